@@ -9,7 +9,7 @@ import path from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { brotliCompressSync } from 'node:zlib'
 import { LOAD_DEFAULTS } from '../src/contract/load'
-import { MEMORY_ONLY } from '../src/contract/ports'
+import { MEMORY_ONLY_SECRET_STORE } from '../src/contract/ports'
 import { diff, fromJson, toJson, type Result } from '../src/core/base'
 import type { NodeObservation } from '../src/core/observation'
 import { childProcesses } from '../src/main/console/hosts'
@@ -48,7 +48,7 @@ const service = value(
     transport: 'loopback',
     forkAgent: childProcesses({ agentEntry: path.join(import.meta.dirname, 'agent.mjs'), log }),
     programs: import.meta.dirname,
-    secrets: MEMORY_ONLY,
+    secrets: MEMORY_ONLY_SECRET_STORE,
     nativeBinding: null,
     firstCluster: false,
     log,

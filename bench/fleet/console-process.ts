@@ -8,10 +8,10 @@ import { Socket } from 'node:net'
 import type { ClusterInfo } from '../../src/contract/clusters'
 import { hostsContract } from '../../src/contract/hosts'
 import { hostHandlers } from '../../src/main/console/host-handlers'
-import type { QuestionDesk } from '../../src/main/console/questions'
+import type { PromptBroker } from '../../src/main/console/questions'
 import { UsedHosts } from '../../src/main/console/used-hosts'
-import { createWays } from '../../src/main/console/ways'
-import { NOBODY, openNetwork } from '../../src/main/ssh'
+import { createConnectionTraces } from '../../src/main/console/ways'
+import { NON_INTERACTIVE, openConnectionPool } from '../../src/main/ssh'
 import { socketChannel } from '../../src/wire/channel'
 import { serveChannel } from '../../src/wire/serve'
 
@@ -26,19 +26,19 @@ export interface Usage {
 
 const TICK_MS = 10
 const [sshConfig = '', ...names] = process.argv.slice(2)
-const ways = createWays()
-const network = openNetwork({ config: sshConfig, questions: NOBODY, tell: ways.tell })
+const ways = createConnectionTraces()
+const network = openConnectionPool({ config: sshConfig, questions: NON_INTERACTIVE, onStep: ways.recordStep })
 let failures = 0
 const used = new UsedHosts({
   network: () => network,
   clusters: () => names.map((id) => ({ id, paused: false }) as ClusterInfo),
   stateOf: () => null,
   targetOf: (via) => ({ via, sshConfig }),
-  tell: () => void (failures += 1),
+  onStep: () => void (failures += 1),
   nowMs: Date.now,
-  onFigures: () => undefined,
+  onMetrics: () => undefined,
 })
-const desk = { answer: () => false } as unknown as QuestionDesk
+const desk = { answer: () => false } as unknown as PromptBroker
 serveChannel(socketChannel(new Socket({ fd: 3 })), hostsContract, hostHandlers({ desk, ways, used }), { log: console })
 
 process

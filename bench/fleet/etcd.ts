@@ -1,7 +1,7 @@
 /** The console's own call to a member of etcd, in turn directly and through a host that is two jumps away. */
 import { EtcdEndpoint } from '../../src/main/console/engines/etcd/endpoint'
 import { splitEndpoint } from '../../src/main/console/engines/transport'
-import { NOBODY, openNetwork, Tunnels } from '../../src/main/ssh'
+import { NON_INTERACTIVE, openConnectionPool, Tunnels } from '../../src/main/ssh'
 import { startEtcd } from '../commit/servers'
 import { atEnd, millisecondsOf, percentile, startServers, TIMEOUT_MS, type Figure } from './stage'
 
@@ -19,7 +19,7 @@ export async function measureEtcd(): Promise<readonly Figure[]> {
   if (etcd === undefined) throw new Error('The part "etcd" needs etcd. On Debian: apt-get install etcd-server')
   atEnd(() => etcd.stop())
   const address = await etcd.leaderEndpoint()
-  const network = openNetwork({ config, questions: NOBODY })
+  const network = openConnectionPool({ config, questions: NON_INTERACTIVE })
   const tunnel = new Tunnels(network, 'host1').open(splitEndpoint(address))
   const [near, far] = [
     new EtcdEndpoint(address, { tls: null, tunnel: null }),

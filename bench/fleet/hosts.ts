@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { HOST_ASKED_EVERY_MS } from '../../src/contract/hosts'
+import { HOST_POLL_INTERVAL_MS } from '../../src/contract/hosts'
 import { hostScript } from '../../src/core/host'
 import { socketChannel } from '../../src/wire/channel'
 import { clientOver, type ConsoleClient } from '../../src/wire/client'
@@ -24,7 +24,7 @@ const HOSTS = 100
 const HOSTS_BEHIND_JUMP = 60
 const SSH_AT_ONCE = 32
 const CALL_EVERY_MS = 20
-const IDLE_MS = 4 * HOST_ASKED_EVERY_MS
+const IDLE_MS = 4 * HOST_POLL_INTERVAL_MS
 
 async function startConsole({ config, names }: Servers) {
   const { child, stop } = startNode(

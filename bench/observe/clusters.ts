@@ -8,7 +8,7 @@ import path from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ClusterView } from '../../src/contract/clusters'
 import { applyPatch } from '../../src/core/base'
-import { inWords } from '../../src/main/console/words'
+import { formatInEnglish } from '../../src/main/console/words'
 import { socketChannel } from '../../src/wire/channel'
 import { clientOver } from '../../src/wire/client'
 import { freePorts } from '../../test/integration/support/ports'
@@ -33,7 +33,10 @@ interface Place {
 
 const wordsOn = (view: ClusterView | undefined): string =>
   view
-    ? [inWords(view.derivation.sentence), ...view.moment.observations.flatMap(({ reason }) => reason ?? [])].join(' ')
+    ? [
+        formatInEnglish(view.derivation.sentence),
+        ...view.moment.observations.flatMap(({ reason }) => reason ?? []),
+      ].join(' ')
     : ''
 
 async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | 0): Promise<Answer> {

@@ -4,7 +4,7 @@
  */
 import { Socket } from 'node:net'
 import { getHeapSpaceStatistics } from 'node:v8'
-import { MEMORY_ONLY } from '../../src/contract/ports'
+import { MEMORY_ONLY_SECRET_STORE } from '../../src/contract/ports'
 import { fail } from '../../src/core/base'
 import { createConsole } from '../../src/main/console/service'
 import { socketChannel } from '../../src/wire/channel'
@@ -20,7 +20,7 @@ const opened = await createConsole({
   dataDirectory: process.argv[2] ?? '',
   version: '0.0.0',
   transport: 'loopback',
-  secrets: MEMORY_ONLY,
+  secrets: MEMORY_ONLY_SECRET_STORE,
   nativeBinding: null,
   firstCluster: false,
   programs: import.meta.dirname,

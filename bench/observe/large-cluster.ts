@@ -8,8 +8,8 @@ import {
   applyChange,
   derive,
   eventsBetween,
-  NOTHING_EARLIER,
-  remember,
+  INITIAL_DERIVATION_STATE,
+  advanceDerivationState,
   type ClusterDerivation,
 } from '../../src/core/observe'
 
@@ -81,7 +81,7 @@ export function largeCluster(members: number) {
     return value
   }
   let moment: ClusterMoment = { clusterId: 'c', atMs: 0, expected, observations: [] }
-  let earlier = NOTHING_EARLIER
+  let earlier = INITIAL_DERIVATION_STATE
   let shown: ClusterDerivation | null = null
   for (let round = 1; round <= ROUNDS; round++) {
     const before = moment
@@ -92,7 +92,7 @@ export function largeCluster(members: number) {
     })
     timed('events', () => eventsBetween(before, moment, undefined, earlier))
     const derivation = timed('derive', () => derive(moment, atMs, undefined, earlier))
-    earlier = timed('remember', () => remember(earlier, moment))
+    earlier = timed('remember', () => advanceDerivationState(earlier, moment))
     timed('compare', () => diff(shown, derivation))
     timed('copy', () => structuredClone(moment))
     shown = derivation

@@ -6,19 +6,19 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { viewChanges, type ClusterView } from '../../src/contract/clusters'
-import { viewIn } from '../../src/contract/groups'
+import { deriveView } from '../../src/contract/groups'
 import { fromJson, present, toJson } from '../../src/core/base'
 import {
   DEFAULT_THRESHOLDS,
   listGroups,
-  NOTHING_EARLIER,
-  remember,
+  INITIAL_DERIVATION_STATE,
+  advanceDerivationState,
   withShownGroups,
   type GroupQuery,
 } from '../../src/core/observe'
-import { expecting, silent } from '../../src/core/observe/cluster.fixture'
-import { broker, BROKERS, brokers, queueWord } from '../../src/core/observe/groups.fixture'
-import { groupsWithFigures, openHistory } from '../../src/main/console/history'
+import { expectedMembers, unreachable } from '../../src/core/observe/cluster.fixture'
+import { broker, BROKERS, brokers, queueReport } from '../../src/core/observe/groups.fixture'
+import { groupsWithMetrics, openHistory } from '../../src/main/console/history'
 import { createReplay } from '../../src/main/console/live'
 import type { NodeObservation } from '../../src/core/observation'
 
@@ -46,7 +46,7 @@ export function manyQueues(queues = 10_000) {
     flushEveryMs: null,
   })
   const history = present(opened.ok ? opened.value : null, 'the database module loads here')
-  const hear = createReplay('c1', expecting(BROKERS), DEFAULT_THRESHOLDS)
+  const hear = createReplay('c1', expectedMembers(BROKERS), DEFAULT_THRESHOLDS)
   let [said, view, committed] = [brokers(queues, atMs), null as ClusterView | null, 100]
   /** Each answer settles by itself, which is the worst case. */
   const round = (answers: readonly NodeObservation[]): number =>
@@ -56,7 +56,7 @@ export function manyQueues(queues = 10_000) {
         const next = { moment: withShownGroups(moment, derivation), derivation, thresholds: DEFAULT_THRESHOLDS }
         toJson(viewChanges(view, next))
         view = next
-        history.record(answer, groupsWithFigures(derivation))
+        history.record(answer, groupsWithMetrics(derivation))
       }
       history.tick()
     })
@@ -66,7 +66,7 @@ export function manyQueues(queues = 10_000) {
       said = said.map(({ nodeId, groups }) =>
         broker(
           nodeId,
-          groups.map((word, at) => (at % every === 1 % every ? queueWord(nodeId, at, { committed }) : word)),
+          groups.map((word, at) => (at % every === 1 % every ? queueReport(nodeId, at, { committed }) : word)),
           atMs,
         ),
       )
@@ -76,10 +76,10 @@ export function manyQueues(queues = 10_000) {
     first: round(said),
     allChange: changing(1),
     onePercentChanges: changing(100),
-    memberDies: round([silent('mq3', 'refused', atMs + 1)]),
+    memberDies: round([unreachable('mq3', 'refused', atMs + 1)]),
   }
-  const moment = { clusterId: 'c1', atMs, expected: expecting(BROKERS), observations: said }
-  const earlier = remember(NOTHING_EARLIER, moment)
+  const moment = { clusterId: 'c1', atMs, expected: expectedMembers(BROKERS), observations: said }
+  const earlier = advanceDerivationState(INITIAL_DERIVATION_STATE, moment)
   /** Includes writing the answer as text and reading it again. */
   const answerMs = (answer: () => unknown): number => medianOf(() => cpuMs(() => fromJson(toJson(answer()))))
   const listMs = (query: Partial<GroupQuery>): number =>
@@ -89,12 +89,12 @@ export function manyQueues(queues = 10_000) {
     worstFirst: listMs({}),
     lastByName: listMs({ order: 'name', offset: queues - PAGE.limit }),
     filtered: listMs({ text: '77' }),
-    oneGroup: answerMs(() => viewIn({ moment, thresholds: DEFAULT_THRESHOLDS, earlier }, `q${queues - 1}`)),
+    oneGroup: answerMs(() => deriveView({ moment, thresholds: DEFAULT_THRESHOLDS, earlier }, `q${queues - 1}`)),
   }
   const pastMomentMs = medianOf(() =>
     cpuMs(() => {
-      const past = history.wholeMoment('c1', atMs - ROUND_MS)
-      return past.ok && remember(NOTHING_EARLIER, past.value)
+      const past = history.fullMoment('c1', atMs - ROUND_MS)
+      return past.ok && advanceDerivationState(INITIAL_DERIVATION_STATE, past.value)
     }),
   )
   history.close()

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Cluster as RedisClient } from 'ioredis'
-import { isUnderWay } from '../../src/contract/operations'
+import { isOperationInProgress } from '../../src/contract/operations'
 import { installed, Servers } from '../../test/integration/engines/support/servers'
 import { freePorts } from '../../test/integration/support/ports'
 import { until } from '../../test/integration/support/until'
@@ -43,7 +43,7 @@ async function addGroup(settings: Settings): Promise<Written> {
     value(await console.call('shards.change', { clusterId, change: { kind: 'add' } }))
     const { phase, failure } = await until('the end of the move', TIMEOUT_MS, async () => {
       const { operation } = value(await console.call('sandbox.state', { clusterId }))
-      return operation === null || isUnderWay(operation) ? sleep(LOOK_EVERY_MS, false as const) : operation
+      return operation === null || isOperationInProgress(operation) ? sleep(LOOK_EVERY_MS, false as const) : operation
     })
     if (phase !== 'done') throw new Error(`The move has ended as ${phase}. ${failure?.message ?? ''}`)
   })

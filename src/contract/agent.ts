@@ -1,15 +1,16 @@
 /**
- * What the console says to a node process and hears from it, over standard input and output (one core/base JSON line a
- * message), a utility process's parent port, or an SSH channel. A process whose control channel closes stops by itself.
- * The first message decides what the process is. Neither side trusts the other: each message goes through its schema.
+ * The control protocol between the console and an agent process. It runs over stdin and stdout (one core/base JSON line
+ * per message), a utility process's parent port, or an SSH channel. A process exits when its control channel closes.
+ * The first message selects the kind of process. Neither side trusts the other: every message is validated against its
+ * schema.
  */
 import * as v from 'valibot'
 import { MEMBER_KINDS, type Control, type ControlOutcome } from '../core/machine'
-import { VITAL_NAMES, type NodeObservation } from '../core/observation'
+import { MEMBER_METRIC_NAMES, type NodeObservation } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
 import { protocolOptions } from './fields'
 import { loadSampleSchema, loadSettingsSchema } from './load'
-import { probeNewsSchema, probePlanSchema } from './probe'
+import { consistencyTestEventSchema, consistencyTestPlanSchema } from './probe'
 import { placementSchema, shardSchema, shardTableSchema } from './shard-schemas'
 
 const TEXT_CHARACTERS_MAX = 4_096
@@ -17,109 +18,118 @@ const LIST_MAX = 64
 const TABLE_CHANGE_CHARACTERS_MAX = 256 * 1024
 const text = v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX))
 const name = v.pipe(text, v.minLength(1))
-const whole = (min: number, max: number = Number.MAX_SAFE_INTEGER) =>
+const integer = (min: number, max: number = Number.MAX_SAFE_INTEGER) =>
   v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max))
 const between = (min: number, max: number) => v.pipe(v.number(), v.minValue(min), v.maxValue(max))
 const list = <Schema extends v.GenericSchema>(schema: Schema) =>
   v.pipe(v.array(schema), v.maxLength(LIST_MAX), v.readonly())
-const some = <Schema extends v.GenericSchema>(schema: Schema) =>
+const nonEmptyList = <Schema extends v.GenericSchema>(schema: Schema) =>
   v.pipe(v.array(schema), v.minLength(1), v.maxLength(LIST_MAX), v.readonly())
 
-const peer = v.object({ nodeId: name, host: name, port: whole(1, 65_535) })
+const peer = v.object({ nodeId: name, host: name, port: integer(1, 65_535) })
 export type PeerAddress = Readonly<v.InferOutput<typeof peer>>
 
-/** A member as a group begins with it. `member` left out: a voter. */
+/** An initial member of a group. `member` defaults to a voter. */
 const member = v.object({ ...peer.entries, member: v.exactOptional(v.picklist(MEMBER_KINDS)) })
 export type MemberAddress = Readonly<v.InferOutput<typeof member>>
 
 /**
- * The way on for a group that has lost its majority for good: this node goes on with those that are left. What none of
- * them holds is lost.
+ * Forced recovery of a group that has permanently lost its majority: this node continues with the surviving members.
+ * Entries that none of them holds are lost.
  */
 const forcedStart = v.object({
-  /** The members that are left, this node included, as they were. */
+  /** The surviving members, including this node, in their previous form. */
   members: list(member),
-  /** The last index of this node's log as the operator saw it: the start is forced on that log only, and once. */
-  lastIndex: whole(0),
+  /**
+   * The last log index that the operator saw on this node. The forced start applies only to that log, and only once.
+   */
+  lastIndex: integer(0),
 })
 export type ForcedStart = Readonly<v.InferOutput<typeof forcedStart>>
 
-/** How many forced recoveries each group with data has had. A group that is not named has had none. */
-const groupRecoveries = list(v.object({ group: whole(1), count: whole(0) }))
+/** The number of forced recoveries per data group. A group that is not listed has had none. */
+const groupRecoveries = list(v.object({ group: integer(1), count: integer(0) }))
 export type GroupRecoveries = v.InferOutput<typeof groupRecoveries>
 
-/** The rest of a start speaks of group 0, the configuration group, which has all processes as members. */
+/**
+ * Start settings of a sharded cluster. The other start fields describe group 0, the configuration group, which includes
+ * all processes.
+ */
 const shardsStart = v.object({
   /**
-   * The table that the cluster was created with. It is the same at every start of every node: the log of group 0
-   * changes it.
+   * The shard table at cluster creation. It is the same at every start of every node: changes come from the log of
+   * group 0.
    */
   firstTable: shardTableSchema,
-  /** Groups with data that this node is forced to go on with. */
-  forced: v.exactOptional(list(v.object({ group: whole(1), ...forcedStart.entries }))),
+  /** Data groups that this node must recover by force. */
+  forced: v.exactOptional(list(v.object({ group: integer(1), ...forcedStart.entries }))),
   recoveries: v.exactOptional(groupRecoveries),
 })
 
-/**
- * What a member that signs its messages signs and checks with. Keys are Ed25519 in the encodings of RFC 8410, as
- * base64.
- */
+/** The keys with which a member signs and verifies messages: Ed25519 in the encodings of RFC 8410, as base64. */
 const signingKeys = v.object({
   /**
-   * The file with this node's private key (PKCS #8), in the node's own folder. The key itself travels over no channel.
+   * The file with this node's private key (PKCS #8), in the node's data folder. The key itself is never transmitted.
    */
   privateKeyFile: name,
   /** Every member's public key (SPKI), its own included. */
   publicKeys: list(v.object({ nodeId: name, key: name })),
   /**
-   * The public key (SPKI) whose private half the clients share: only commands signed with it are taken. Left out:
-   * commands are not signed.
+   * The public key (SPKI) of the key pair that clients share. Only commands signed with it are accepted. Omitted if
+   * commands are unsigned.
    */
   clientKey: v.exactOptional(name),
 })
 export type SigningKeys = Readonly<v.InferOutput<typeof signingKeys>>
 
-/** That a member lied, for whoever has the keys of the cluster to check. `proof`: base64. */
-const lieProof = v.object({ nodeId: name, text: name, proof: name })
-export type LieProof = Readonly<v.InferOutput<typeof lieProof>>
+/** Proof of a member's Byzantine behaviour, verifiable with the cluster's keys. `proof` is base64. */
+const misbehaviourProof = v.object({ nodeId: name, text: name, proof: name })
+export type MisbehaviourProof = Readonly<v.InferOutput<typeof misbehaviourProof>>
 
 const startNode = v.pipe(
   v.object({
     kind: v.literal('start-node'),
     clusterId: name,
     nodeId: name,
-    /** The node's own folder. Holds the log and an identity file; a folder of another cluster or node is refused. */
+    /** The node's data folder, with the log and an identity file. A folder of another cluster or node is rejected. */
     directory: name,
     /**
-     * What the node proves to other members and to clients who it is with (runtime/trust). Only its owner can read the
-     * file.
+     * The credentials with which the node authenticates to members and clients (runtime/trust). Only the owner can read
+     * the file.
      */
     credentialsFile: name,
-    /** The node has run before, in this folder: if its log is missing, it has lost data. */
+    /** True if the node has run in this folder before. A missing log then means data loss. */
     hasLived: v.boolean(),
     /**
-     * The node has run and lost its log. It gets the log from the others, and stays silent until it cannot contradict
-     * itself. Left out: no.
+     * True if the node lost its log and is being rebuilt from the others. It does not vote until it cannot contradict
+     * its earlier votes. Default: false.
      */
     isRefill: v.exactOptional(v.boolean()),
-    listen: v.object({ host: name, port: whole(0, 65_535) }),
-    /** The members that the group was created with, or the current ones if this node joins later; itself included. */
+    listen: v.object({ host: name, port: integer(0, 65_535) }),
+    /** The initial members of the group, or the current ones if this node joins later. Includes this node. */
     members: list(member),
     protocol: v.picklist(PROTOCOL_NAMES),
     options: protocolOptions,
-    /** Null except in a recovery that an operator asked for. */
+    /** Null unless an operator requested a forced recovery. */
     forced: v.nullable(forcedStart),
-    /** How many forced recoveries the group has had: each begins a new lineage of positions. Left out: none. */
-    recoveries: v.exactOptional(whole(0)),
-    /** Once, after terms or ballots are used up: they go on after this one. Left out: they are not restarted. */
-    restartedTerm: v.exactOptional(whole(0)),
-    /** Null if members sign nothing. */
+    /** The group's number of forced recoveries; each starts a new lineage of log positions. Default: 0. */
+    recoveries: v.exactOptional(integer(0)),
+    /**
+     * Set once after terms or ballots are exhausted: numbering continues after this value. Omitted if they are not
+     * restarted.
+     */
+    restartedTerm: v.exactOptional(integer(0)),
+    /** Null if members do not sign messages. */
     keys: v.nullable(signingKeys),
-    /** What the members have proved of each other so far. */
-    proofs: v.exactOptional(list(lieProof)),
+    /** The proofs of misbehaviour collected so far. */
+    proofs: v.exactOptional(list(misbehaviourProof)),
     /** Only in a sharded cluster. */
     shards: v.exactOptional(shardsStart),
-    timing: v.object({ tickMs: whole(1, 10_000), electionTicks: whole(2, 10_000), heartbeatTicks: whole(1, 10_000) }),
+    timing: v.object({
+      tickMs: integer(1, 10_000),
+      electionTicks: integer(2, 10_000),
+      heartbeatTicks: integer(1, 10_000),
+    }),
   }),
   v.check(({ members, nodeId }) => members.some((each) => each.nodeId === nodeId), 'the node itself is no member'),
   v.check(
@@ -143,26 +153,26 @@ export type NodeStart = Readonly<v.InferOutput<typeof startNode>>
 
 const startLoad = v.object({
   kind: v.literal('start-load'),
-  /** Says whether clients ask the leader or count equal answers. */
+  /** Determines whether clients query the leader or count matching responses. */
   protocol: v.picklist(PROTOCOL_NAMES),
   isSharded: v.exactOptional(v.boolean()),
-  members: some(peer),
-  /** What the clients of the group prove who they are with. */
+  members: nonEmptyList(peer),
+  /** The credentials with which the group's clients authenticate. */
   credentialsFile: name,
-  /** The file with the key that the group's clients sign with (PKCS #8); left out if they do not sign. */
+  /** The file with the clients' signing key (PKCS #8). Omitted if they do not sign. */
   clientKeyFile: v.exactOptional(name),
   settings: loadSettingsSchema,
 })
 export type LoadStart = Readonly<v.InferOutput<typeof startLoad>>
 
-const startProbe = v.object({
+const startConsistencyTest = v.object({
   ...v.pick(startLoad, ['protocol', 'isSharded', 'members', 'credentialsFile', 'clientKeyFile']).entries,
   kind: v.literal('start-probe'),
-  plan: probePlanSchema,
+  plan: consistencyTestPlanSchema,
 })
-export type ProbeStart = Readonly<v.InferOutput<typeof startProbe>>
+export type ConsistencyTestStart = Readonly<v.InferOutput<typeof startConsistencyTest>>
 
-/** What a node does to its own outgoing messages, per peer. Peers not named are left alone. */
+/** Faults that a node injects into its outgoing messages, per peer. Other peers are unaffected. */
 const linkRule = v.object({
   to: name,
   cut: v.boolean(),
@@ -174,7 +184,7 @@ const linkRule = v.object({
 })
 export type LinkRule = Readonly<v.InferOutput<typeof linkRule>>
 
-/** What a member that may lie does to the others; `honest` is what the protocol says. */
+/** Byzantine behaviours of a member. `honest` follows the protocol. */
 export const BEHAVIOURS = ['honest', 'equivocate', 'forge', 'silent'] as const
 export type Behaviour = (typeof BEHAVIOURS)[number]
 
@@ -199,8 +209,8 @@ const control: v.GenericSchema<unknown, Control> = v.variant('kind', [
 ])
 
 /**
- * A command of the configuration group of a sharded cluster that changes the table, as base64. The table's refusal is
- * `refused` with its sentence.
+ * A base64 command for the configuration group that changes the shard table. A rejection is returned as `refused`, with
+ * its message.
  */
 const tableControl = v.object({
   kind: v.literal('change-table'),
@@ -210,42 +220,45 @@ const tableControl = v.object({
 const toAgent = v.variant('kind', [
   startNode,
   startLoad,
-  startProbe,
-  /** Ends the load of a probe. `disturbed`: faults of somebody else are in force. `given-up`: only remove the keys. */
+  startConsistencyTest,
+  /**
+   * Stops the load of a consistency test. `disturbed`: faults from another source are active. `given-up`: the test is
+   * aborted, so only remove its keys.
+   */
   v.object({ kind: v.literal('end-probe'), cluster: v.picklist(['whole', 'disturbed', 'given-up']) }),
-  v.object({ kind: v.literal('observe'), id: whole(0) }),
-  /** Replaces all rules in force. */
+  v.object({ kind: v.literal('observe'), id: integer(0) }),
+  /** Replaces all active rules. */
   v.object({ kind: v.literal('link-rules'), rules: list(linkRule) }),
   v.object({ kind: v.literal('load-settings'), settings: loadSettingsSchema }),
-  /** If members may lie: lie from now on, or stop lying. */
+  /** Starts or stops Byzantine behaviour, if the protocol tolerates it. */
   v.object({ kind: v.literal('behave'), behaviour: v.picklist(BEHAVIOURS) }),
-  /** An operator trusts this member again, whatever it was proved to have done. */
+  /** An operator trusts this member again, despite any proof of misbehaviour. */
   v.object({ kind: v.literal('trust'), nodeId: name }),
-  /** Where the members are now: addresses only. Who is a member the protocol decides. `recoveries`: as at the start. */
+  /** Updates member addresses only; the protocol decides membership. `recoveries` is as in `start-node`. */
   v.object({
     kind: v.literal('members'),
-    members: some(peer),
-    recoveries: v.exactOptional(whole(0)),
+    members: nonEmptyList(peer),
+    recoveries: v.exactOptional(integer(0)),
     groupRecoveries: v.exactOptional(groupRecoveries),
   }),
   /**
-   * `group` left out: the group that holds the data, or in a sharded cluster the configuration group. Only a sharded
-   * cluster has groups by number.
+   * `group` defaults to the data group, or in a sharded cluster to the configuration group. Only sharded clusters have
+   * numbered groups.
    */
   v.object({
     kind: v.literal('control'),
-    id: whole(0),
+    id: integer(0),
     control: v.union([control, tableControl]),
-    group: v.exactOptional(v.union([v.literal('configuration'), whole(0)])),
+    group: v.exactOptional(v.union([v.literal('configuration'), integer(0)])),
   }),
-  /** Finish what is under way, flush, and end with exit code 0. */
+  /** Finishes pending work, flushes, and exits with code 0. */
   v.object({ kind: v.literal('stop') }),
 ])
 export type ToAgent = v.InferOutput<typeof toAgent>
-/** What is asked of a group, and of which. */
+/** A control request and its target group. */
 export type GroupControl = Pick<Extract<ToAgent, { kind: 'control' }>, 'control' | 'group'>
 
-/** The message, or in words why it cannot be read. */
+/** Returns the parsed message, or the validation error as text. */
 export function parseToAgent(message: unknown): ToAgent | string {
   const parsed = v.safeParse(toAgent, message, { abortEarly: true })
   if (parsed.success) return parsed.output
@@ -323,13 +336,13 @@ const group = v.object({
   placement: v.exactOptional(placementSchema),
   store: v.exactOptional(
     v.object({
-      onlyHere: v.object({ updates: measured(whole(0)), oldestForMs: measured(number) }),
+      onlyHere: v.object({ updates: measured(integer(0)), oldestForMs: measured(number) }),
       conflicts: v.object({
-        open: whole(0),
-        settled: whole(0),
-        keys: list(v.object({ key: id, versions: whole(0), sinceAtMs: measured(number) })),
+        open: integer(0),
+        settled: integer(0),
+        keys: list(v.object({ key: id, versions: integer(0), sinceAtMs: measured(number) })),
       }),
-      kept: v.object({ updates: whole(0), waitsFor: list(id) }),
+      kept: v.object({ updates: integer(0), waitsFor: list(id) }),
     }),
   ),
 })
@@ -371,7 +384,11 @@ const observation: v.GenericSchema<unknown, NodeObservation> = v.object({
     quotaBytes: measured(v.bigint()),
   }),
   vitals: v.exactOptional(
-    v.object(Object.fromEntries(VITAL_NAMES.map((vital) => [vital, v.exactOptional(measured(between(-1e15, 1e15)))]))),
+    v.object(
+      Object.fromEntries(
+        MEMBER_METRIC_NAMES.map((metricName) => [metricName, v.exactOptional(measured(between(-1e15, 1e15)))]),
+      ),
+    ),
   ),
   extras: v.record(id, v.union([text, v.number(), v.bigint(), v.boolean()])),
 })
@@ -407,24 +424,24 @@ const FAILURES = [
 export type AgentFailureCode = (typeof FAILURES)[number]
 
 const fromAgent = v.variant('kind', [
-  /** The node is still reading its log. */
+  /** The node is still replaying its log. */
   v.object({ kind: v.literal('progress') }),
   v.object({ kind: v.literal('ready'), port: v.number(), recoveredEntries: v.number() }),
   /** The console fills in clusterId, nodeId, atMs, rttMs and source. */
   v.object({ kind: v.literal('observation'), id: v.number(), observation }),
-  /** Something worth an observation now: role, term or leader changed. At most 20 a second. */
+  /** The role, term or leader changed, so the console should poll now. At most 20 per second. */
   v.object({ kind: v.literal('changed') }),
   v.object({ kind: v.literal('control-outcome'), id: v.number(), outcome }),
   v.object({ kind: v.literal('load-sample'), sample: loadSampleSchema }),
-  v.object({ kind: v.literal('probe-news'), news: probeNewsSchema }),
-  /** The process is about to end, and why. */
+  v.object({ kind: v.literal('probe-news'), news: consistencyTestEventSchema }),
+  /** The process is about to exit, for this reason. */
   v.object({ kind: v.literal('failed'), code: v.picklist(FAILURES), message: text, hint: text }),
   v.object({ kind: v.literal('log'), level: v.picklist(['info', 'warn', 'error']), text }),
 ])
 
 export type FromAgent = v.InferOutput<typeof fromAgent>
 
-/** The message; null if an agent may not send it. */
+/** Returns the parsed message, or null if it is invalid. */
 export function parseFromAgent(message: unknown): FromAgent | null {
   const parsed = v.safeParse(fromAgent, message, { abortEarly: true })
   return parsed.success ? parsed.output : null
@@ -435,20 +452,23 @@ export const AGENT_LIMITS = {
   observeTimeoutMs: 1_000,
   controlTimeoutMs: 15_000,
   stopTimeoutMs: 5_000,
-  /** While it reads its log, a node says at least this often that it goes on. */
+  /** The maximum interval between progress reports while a node replays its log. */
   progressEveryMs: 1_000,
-  /** A process that says nothing for this long while it starts is stuck. */
+  /** A starting process that sends nothing for this long is considered stuck. */
   startSilenceMs: 60_000,
 } as const
 
-/** Defaults on loopback: an election after 150 to 300 ms of silence. */
-export const SANDBOX_TIMING = { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 } as const
+/** Defaults on loopback: an election timeout of 150 to 300 ms. */
+export const LOOPBACK_TIMING = { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 } as const
 
-/** The folder beside that of a member, in which it notes how far its log has come (ADR 12). */
-export const markFolderOf = (folder: string): string => `${folder}-mark`
+/**
+ * Returns the folder, next to a member's data folder, in which the member records how far its log has advanced (ADR
+ * 12).
+ */
+export const logMarkFolderOf = (folder: string): string => `${folder}-mark`
 
-/** True if the members of a cluster have such a folder. */
-export const hasOutsideMarks = ({
+/** True if the cluster's members have a log mark folder. */
+export const hasLogMarkFolder = ({
   protocol,
   shards,
 }: {

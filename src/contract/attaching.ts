@@ -1,19 +1,26 @@
-/** From what people have at hand to a cluster that can be attached. */
+/** Discovery: turns a connection string, command line or configuration file into a cluster that can be attached. */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import { call } from './define'
-import { held, REACH_ERRORS, targetSchema, type Target, type TargetField, type Verification } from './engines'
+import {
+  heldSecretsId,
+  CONNECTION_ERROR_CODES,
+  targetSchema,
+  type Target,
+  type TargetField,
+  type Verification,
+} from './engines'
 import { PORT_MAX } from './fields'
-import { REACH_CODES } from './reach'
+import { SSH_ERROR_CODES } from './reach'
 
-/** What a text says about a cluster. A text may leave any of it open. */
-export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
+/** The connection settings parsed from a text. Any of them may be missing. */
+export interface TargetDraft extends Readonly<Partial<Record<TargetField, string>>> {
   readonly engine?: string
   /** A name for the cluster. */
   readonly name?: string
-  /** host:port each; a host alone if the engine is open too. */
+  /** Each is host:port, or only a host if the engine is unknown too. */
   readonly endpoints?: readonly string[]
-  /** Where the addresses of the members can be looked up, if the text holds none. */
+  /** The configuration store (DCS) in which to look up member addresses, if the text has none. */
   readonly store?: string
   readonly security?: 'plain' | Verification
   readonly secondPassword?: string
@@ -21,17 +28,17 @@ export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
   readonly dbUser?: string
   readonly dbPassword?: string
   readonly options?: Readonly<Record<string, string>>
-  /** Names of settings that the text holds and Quorate does not use. */
+  /** Settings in the text that Quorate does not use, by name. */
   readonly ignored?: readonly string[]
 }
 
 /**
- * A password without a user is that of `defaultUser`. A CA that is given is always used: a mode that verifies nothing
- * then verifies the issuer, as in libpq.
+ * Builds a target from a draft. A password without a user belongs to `defaultUser`. A given CA is always used: a mode
+ * without verification then verifies the issuer, as in libpq.
  */
-export function targetOfDraft(draft: Draft, defaultUser?: string): Target {
+export function targetOfDraft(draft: TargetDraft, defaultUser?: string): Target {
   const { ca: given, ...rest } = draft
-  // From libpq 16, this word means the system's authorities, and implies full verification.
+  // Since libpq 16, this value selects the system's CAs and implies full verification.
   if (given === 'system') return targetOfDraft({ ...rest, security: 'full' }, defaultUser)
   const {
     engine,
@@ -60,44 +67,44 @@ export function targetOfDraft(draft: Draft, defaultUser?: string): Target {
   }
 }
 
-/** Stands in a pasted text in place of a secret. */
+/** Replaces a secret in pasted text. */
 export const MASK = '••••••'
 export const PASTED_CHARACTERS_MAX = 16 * 1024
 
-export interface Understood {
-  readonly draft: Omit<Draft, 'password' | 'secondPassword' | 'dbPassword'>
-  /** Why the text cannot be used; null if nothing is wrong with it. */
+export interface ParsedConnectionText {
+  readonly draft: Omit<TargetDraft, 'password' | 'secondPassword' | 'dbPassword'>
+  /** Why the text cannot be used; null if it is valid. */
   readonly failure: Failure | null
-  /** The text with a mask in place of each secret. It can be changed and sent again, with `held`. */
+  /** The text with each secret masked. It can be edited and sent again, together with `held`. */
   readonly masked: string
-  /** The id under which the console holds the secrets; null if the text has none. */
+  /** The id under which the console caches the secrets; null if the text has none. */
   readonly held: string | null
-  /** One of the secrets is the password of the cluster. */
+  /** True if one of the secrets is the cluster's password. */
   readonly hasPassword: boolean
 }
 
-export interface Recognised {
-  /** Null if the port answers as no engine that Quorate knows. */
+export interface DetectedEngine {
+  /** Null if the port does not respond like any supported engine. */
   readonly engine: string | null
   readonly endpoint: string
   readonly isSecure: boolean
 }
 
-/** An engine on a host. */
-export interface Finding {
+/** An engine discovered on a host. */
+export interface DiscoveredEngine {
   readonly engine: string
-  /** As the host sees it. Null if no port answered. */
+  /** The endpoint as seen from the host. Null if no port responded. */
   readonly endpoint: string | null
-  /** The port said itself which engine it is. */
+  /** True if the port's response identified the engine. */
   readonly answers: boolean
   readonly isSecure: boolean
   readonly hasProcess: boolean
-  /** Its configuration; null if none was seen. */
+  /** The engine's configuration file; null if none was found. */
   readonly file: string | null
 }
 
-/** A host may ask for a password, or for trust in its key. */
-export const THROUGH_HOST_TIMEOUT_MS = 3 * 60_000
+/** Allows time for a password prompt or a host key prompt. */
+export const VIA_SSH_TIMEOUT_MS = 3 * 60_000
 
 const { via, sshConfig, tls } = targetSchema.entries
 const text = v.pipe(v.string(), v.maxLength(PASTED_CHARACTERS_MAX))
@@ -109,24 +116,27 @@ const hostOrEndpoint = v.pipe(
 )
 
 export const attachingContract = {
-  /** Reads an address, a command line, variables or a configuration file. Runs nothing, and connects to nobody. */
-  'engines.understand': call<Understood>()(v.object({ text, held }), []),
-  /** The endpoints of the members, from the `store` that a text names. */
+  /**
+   * Parses an address, a command line, environment variables or a configuration file. Runs nothing and opens no
+   * connection.
+   */
+  'engines.understand': call<ParsedConnectionText>()(v.object({ text, held: heldSecretsId }), []),
+  /** Looks up the member endpoints in the `store` that a text names. */
   'engines.locate': call<readonly string[]>()(
-    v.object({ text, held, via, sshConfig }),
-    [...REACH_ERRORS],
-    THROUGH_HOST_TIMEOUT_MS,
+    v.object({ text, held: heldSecretsId, via, sshConfig }),
+    [...CONNECTION_ERROR_CODES],
+    VIA_SSH_TIMEOUT_MS,
   ),
-  /** Asks a port which engine it is. Sends no password. */
-  'engines.recognise': call<Recognised>()(
+  /** Detects the engine behind a port. Sends no password. */
+  'engines.recognise': call<DetectedEngine>()(
     v.object({ endpoint: hostOrEndpoint, tls, via, sshConfig }),
-    [...REACH_ERRORS],
-    THROUGH_HOST_TIMEOUT_MS,
+    [...CONNECTION_ERROR_CODES],
+    VIA_SSH_TIMEOUT_MS,
   ),
-  /** What runs on a host, those that answer first. */
-  'engines.survey': call<readonly Finding[]>()(
+  /** Lists the engines on a host, responding ones first. */
+  'engines.survey': call<readonly DiscoveredEngine[]>()(
     v.object({ via: via.wrapped, sshConfig }),
-    [...REACH_CODES],
-    THROUGH_HOST_TIMEOUT_MS,
+    [...SSH_ERROR_CODES],
+    VIA_SSH_TIMEOUT_MS,
   ),
 } as const

@@ -1,4 +1,4 @@
-/** The canary: a test write that the console repeats, with a login of its own. Off by default. */
+/** The canary: a periodic test write by the console, with its own login. Off by default. */
 import * as v from 'valibot'
 import type { CanaryResult } from '../core/observation'
 import { call } from './define'
@@ -11,9 +11,9 @@ export interface CanaryStatus {
   readonly target: string
   /** Null if it writes without a login. */
   readonly user: string | null
-  /** The password is held in memory only, so a restart loses it. */
+  /** True if the password is held in memory only, so that a restart loses it. */
   readonly isInMemory: boolean
-  /** Null until it has written to the present leader. */
+  /** Null until it has written to the current leader. */
   readonly result: CanaryResult | null
 }
 
@@ -21,7 +21,7 @@ export const CANARY_TIMEOUT_MS = 30_000
 
 export const canaryContract = {
   'canary.status': call<CanaryStatus>()(v.object({ clusterId }), ['no-canary']),
-  /** Writes once at once, if there is a leader. A login or grant that fails changes nothing. */
+  /** Writes once immediately, if there is a leader. If the login or grant fails, nothing changes. */
   'canary.start': call<CanaryStatus>()(
     v.object({ clusterId, auth: v.nullable(loginSchema) }),
     ['no-canary', 'canary-failed'],

@@ -1,4 +1,4 @@
-/** The clusters the console knows, and what their members say now. */
+/** The clusters known to the console, and their live state. */
 import * as v from 'valibot'
 import { diff, piecesOf, type Patch } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
@@ -10,36 +10,36 @@ import { zoneName } from './system'
 export interface ClusterInfo {
   readonly id: string
   readonly name: string
-  /** Who runs it: 'sandbox' for this console, else the engine's id. For programs; the window asks for `isManaged`. */
+  /** 'sandbox' for a managed cluster, else the engine's id. For programs; the UI uses `isManaged`. */
   readonly kind: string
-  /** This console starts and stops its members, so it has a Lab. */
+  /** True if this console starts and stops its members. Such a cluster has a Lab. */
   readonly isManaged: boolean
-  /** What people compare: "Raft", "etcd 3.4.23". */
+  /** The engine's display name: "Raft", "etcd 3.4.23". */
   readonly engine: string
-  /** Marked by the user: dangerous operations ask for its name. */
+  /** Set by the user: dangerous operations require typing the cluster's name. */
   readonly critical: boolean
   readonly group: string | null
   readonly createdAtMs: number
-  /** Stopped on purpose: no alerts are raised. */
+  /** True if it was stopped on purpose. No alerts are raised then. */
   readonly paused: boolean
 }
 
-/** A cluster as the console sees it: what its members say, what follows from that, and by which limits. */
+/** A cluster as the console sees it: the members' observations, their derivation, and the thresholds used. */
 export interface ClusterView {
   readonly moment: ClusterMoment
   readonly derivation: ClusterDerivation
   readonly thresholds: Thresholds
 }
 
-/** What changed in the view of a cluster since the last change. The first one holds the whole view. */
+/** An incremental update of a cluster's view. The first one holds the whole view. */
 export interface ViewChange {
   readonly clusterId: string
   readonly patch: Patch
-  /** The view is not whole before the next change without this mark. */
+  /** The view is incomplete until the next change without this flag. */
   readonly isPartial?: true
 }
 
-/** One message changes at most this many members, so that reading it holds up no frame of the window. */
+/** The most members that one message updates, so that applying it drops no UI frame. */
 const CHANGED_MEMBERS_MAX = 100
 
 export function viewChanges(before: ClusterView | null, after: ClusterView): readonly ViewChange[] {
@@ -57,20 +57,21 @@ export const clustersContract = {
   'clusters.list': call<readonly ClusterInfo[]>()(v.object({}), []),
   'clusters.rename': call<null>()(v.object({ clusterId, name: clusterName }), ['name-taken']),
   'clusters.mark': call<null>()(v.object({ clusterId, critical: v.boolean() }), []),
-  /** Says by hand with which others a member fails. Null: the zone of its host, if that has one. */
+  /** Sets a member's failure zone manually. Null: the zone of its host, if any. */
   'clusters.zone': call<null>()(
     v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }),
     [],
   ),
-  /** Null takes it out of its group. */
+  /** Null removes the cluster from its group. */
   'clusters.group': call<null>()(v.object({ clusterId, group: v.nullable(clusterName) }), []),
-  /** Clusters in the order given; ids left out keep their order behind. */
+  /** Sorts clusters in the given order. Omitted ids follow, in their existing order. */
   'clusters.order': call<null>()(v.object({ clusterIds: v.array(clusterId) }), []),
-  /** The cluster as it is now, once. */
+  /** Returns the current view once. */
   'clusters.view': call<ClusterView>()(v.object({ clusterId }), []),
   'clusters.watch': stream<readonly ClusterInfo[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /**
-   * All clusters: first as they are, then what changes. A receiver that missed a change has to open the stream again.
+   * Streams the views of all clusters: a snapshot, then changes. A subscriber that misses a change must reopen the
+   * stream.
    */
   'clusters.views': stream<ViewChange>()(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096, inFlightMax: 128 }),
 } as const

@@ -1,12 +1,12 @@
-/**
- * Writes of one key of which none had seen another, in clusters without a leader. Values pass through the console, and
- * are never recorded.
- */
+/** Concurrent writes to one key in leaderless clusters. Values pass through the console and are never recorded. */
 import * as v from 'valibot'
 import { call } from './define'
 import { clusterId, nodeId } from './fields'
 
-/** How many open conflicts are listed at most, and as many settled ones; how much of a value is shown or typed. */
+/**
+ * The maximum number of open conflicts listed (and as many resolved ones), and the size limits for shown or typed
+ * values.
+ */
 export const CONFLICT_LIMITS = {
   listedMax: 100,
   valueBytesMax: 16 * 1024,
@@ -15,14 +15,14 @@ export const CONFLICT_LIMITS = {
 } as const
 
 export interface VersionView {
-  /** Names this write for ever: "n1:412". */
+  /** The permanent id of this write: "n1:412". */
   readonly id: string
-  /** The member that took it, and the time by that member's clock. */
+  /** The member that accepted the write, and the time by that member's clock. */
   readonly nodeId: string
   readonly atMs: number
   readonly clientId: string
   readonly stamp: number
-  /** Null if the write deleted the key. A value that is no text is in hexadecimal. `bytes` is the size of the whole. */
+  /** Null if the write deleted the key. A binary value is in hexadecimal. `bytes` is the untruncated size. */
   readonly value: {
     readonly text: string
     readonly isText: boolean
@@ -34,33 +34,33 @@ export interface VersionView {
 export interface ConflictView {
   readonly key: string
   /**
-   * `open`: siblings wait for a person. `later-stamp`, `higher-name`: why the last write won. `joined`: a write
-   * replaced the siblings.
+   * `open`: siblings await a manual merge. `later-stamp`, `higher-name`: how last-write-wins chose the winner.
+   * `joined`: a write replaced the siblings.
    */
   readonly outcome: 'open' | 'later-stamp' | 'higher-name' | 'joined'
-  /** When the versions met. */
+  /** When the conflict was detected. */
   readonly sinceMs: number
   readonly versions: readonly VersionView[]
   /** Null if it is open. */
   readonly winner: VersionView | null
-  /** The members that tell of these very versions. */
+  /** The members that report exactly these versions. */
   readonly nodeIds: readonly string[]
 }
 
 export interface ConflictList {
-  /** The open ones first, oldest first; then the settled ones, newest first. */
+  /** Open conflicts, oldest first, then resolved ones, newest first. */
   readonly conflicts: readonly ConflictView[]
-  /** There are more than are listed. */
+  /** True if the list is truncated. */
   readonly more: boolean
-  /** Members that did not answer: they may know of others. */
+  /** Members that did not respond. They may know of other conflicts. */
   readonly unheard: readonly string[]
 }
 
-/** What one member holds of a key, and the context that replaces exactly that. */
+/** One member's versions of a key, and the causal context that overwrites exactly those. */
 export interface Siblings {
   readonly versions: readonly VersionView[]
   readonly context: string
-  /** Further siblings did not fit, and will stay. */
+  /** True if more siblings exist than fit. A merge leaves those in place. */
   readonly more: boolean
 }
 
@@ -70,13 +70,13 @@ const choice = v.union([v.object({ keep: key }), v.object({ text: text(CONFLICT_
 /** The id of the version to keep, or a new value. */
 export type MergeChoice = v.InferOutput<typeof choice>
 
-const UNASKED = ['protocol-unsupported', 'not-running'] as const
+const UNAVAILABLE_ERRORS = ['protocol-unsupported', 'not-running'] as const
 
 export const conflictsContract = {
-  'conflicts.list': call<ConflictList>()(v.object({ clusterId, prefix: key }), UNASKED),
-  'conflicts.siblings': call<Siblings>()(v.object({ clusterId, nodeId, key }), UNASKED),
+  'conflicts.list': call<ConflictList>()(v.object({ clusterId, prefix: key }), UNAVAILABLE_ERRORS),
+  'conflicts.siblings': call<Siblings>()(v.object({ clusterId, nodeId, key }), UNAVAILABLE_ERRORS),
   'conflicts.merge': call<null>()(
     v.object({ clusterId, nodeId, key, context: text(CONFLICT_LIMITS.contextCharactersMax), choice }),
-    [...UNASKED, 'group-refused', 'unknown-outcome'],
+    [...UNAVAILABLE_ERRORS, 'group-refused', 'unknown-outcome'],
   ),
 } as const

@@ -1,12 +1,12 @@
-import { HOST_SENTENCES } from './host-sentences'
+import { HOST_MESSAGES } from './host-sentences'
 
 /**
- * Every sentence that the console service itself says in events and notices, in English, with its parameters in braces:
- * the checklist for catalogues in other languages. What derivations and alerts say is in core/observe. A parameter
- * whose name ends in `Ms` is a duration, to be written as people do.
+ * The English templates of all event and notice messages of the console service, with parameters in braces. Catalogues
+ * in other languages are checked against it. Messages of derivations and alerts are in core/observe. A parameter whose
+ * name ends in `Ms` is formatted as a duration.
  */
-export const CONSOLE_SENTENCES = {
-  ...HOST_SENTENCES,
+export const CONSOLE_MESSAGES = {
+  ...HOST_MESSAGES,
   'event.console-started': 'Quorate {version} was started.',
   'event.console-stopped': 'Quorate was stopped.',
   'event.console-gap-filled':
@@ -210,4 +210,4 @@ export const CONSOLE_SENTENCES = {
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left alone: {reason}',
   'notice.sandbox-not-started': '{cluster} could not be started: {reason}',
 } as const
-export type ConsoleSentenceKey = keyof typeof CONSOLE_SENTENCES
+export type ConsoleMessageKey = keyof typeof CONSOLE_MESSAGES

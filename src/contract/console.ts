@@ -1,4 +1,4 @@
-/** Everything a window may say to the console service. */
+/** All calls and streams that the console service offers to a window. */
 import { attachingContract } from './attaching'
 import { canaryContract } from './canary'
 import { clustersContract } from './clusters'
@@ -12,10 +12,10 @@ import { hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
 import { metricsContract } from './metrics'
-import { probeContract } from './probe'
+import { consistencyTestContract } from './probe'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
-import { sandboxContract } from './sandbox'
+import { managedContract } from './sandbox'
 import { shardsContract } from './shards'
 import { theoryContract } from './theory'
 import { transactionsContract } from './transactions'
@@ -26,11 +26,11 @@ export const consoleContract = {
   ...clustersContract,
   ...groupsContract,
   ...conflictsContract,
-  ...sandboxContract,
+  ...managedContract,
   ...shardsContract,
   ...transactionsContract,
   ...loadContract,
-  ...probeContract,
+  ...consistencyTestContract,
   ...enginesContract,
   ...attachingContract,
   ...canaryContract,

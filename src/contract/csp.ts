@@ -1,14 +1,16 @@
-/** The content security policy of every page, the same from the desktop's own scheme and from the loopback server. */
+/** The content security policy of every page. The desktop's own scheme and the loopback server use the same one. */
 
-/** The page's <meta> whose content is the nonce of this load, for the few style elements that components insert. */
+/**
+ * The name of the <meta> element that holds this page load's nonce, for the few style elements that components insert.
+ */
 export const NONCE_META_NAME = 'csp-nonce'
-/** What index.html carries in the place of the nonce; replaced with a fresh one each time the page is served. */
+/** The placeholder in index.html, replaced with a fresh nonce each time the page is served. */
 export const NONCE_PLACEHOLDER = '%CSP_NONCE%'
 
 /**
- * The header's value for one load of the page.
+ * Returns the header value for one page load.
  * @param nonce fresh random base64 for each load
- * @param connect sources beside 'self' that the page may connect to, e.g. a loopback WebSocket
+ * @param connect sources other than 'self' that the page may connect to, e.g. a loopback WebSocket
  */
 export function contentSecurityPolicy(nonce: string, connect: readonly string[] = []): string {
   return [
@@ -18,7 +20,7 @@ export function contentSecurityPolicy(nonce: string, connect: readonly string[] 
     "img-src 'self' data:",
     "font-src 'self'",
     ['connect-src', "'self'", ...connect].join(' '),
-    // The simulator computes beside the page.
+    // The simulator runs in a web worker.
     "worker-src 'self'",
     "object-src 'none'",
     "base-uri 'none'",
@@ -29,7 +31,7 @@ export function contentSecurityPolicy(nonce: string, connect: readonly string[] 
   ].join('; ')
 }
 
-/** Headers that go with every response beside the policy. */
+/** Headers sent with every response, in addition to the policy. */
 export const PAGE_HEADERS: Readonly<Record<string, string>> = {
   'X-Content-Type-Options': 'nosniff',
   'Referrer-Policy': 'no-referrer',
@@ -37,13 +39,13 @@ export const PAGE_HEADERS: Readonly<Record<string, string>> = {
   'Cross-Origin-Resource-Policy': 'same-origin',
 }
 
-/** Fills the nonce into the served index.html; a page without a place for it gets one. */
+/** Inserts the nonce into the served index.html. Adds a <meta> element if there is no placeholder. */
 export function pageWithNonce(html: string, nonce: string): string {
   if (html.includes(NONCE_PLACEHOLDER)) return html.replaceAll(NONCE_PLACEHOLDER, nonce)
   return html.replace(/<head>/i, `<head><meta name="${NONCE_META_NAME}" content="${nonce}">`)
 }
 
-/** Types of the files a build of the window consists of; others are not served. */
+/** Content types of the files in a renderer build. Other files are not served. */
 export const CONTENT_TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript; charset=utf-8',

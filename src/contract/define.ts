@@ -1,11 +1,11 @@
 /**
- * How a contract is written: calls and streams, each with the schema of its input, the type of what comes back, and the
- * closed list of errors. Nothing here runs; the binder (main/console/binder) and the bridge (renderer/src/bridge)
- * derive their types from it, so that a handler that is missing does not compile.
+ * Helpers to define a contract: calls and streams, each with an input schema, a result type and a closed list of
+ * errors. The binder (main/console/binder) and the bridge (renderer/src/bridge) derive their types from it, so a
+ * missing handler is a compile error.
  */
 import type { GenericSchema, InferOutput } from 'valibot'
 
-/** Errors that any call may end with, beside its own. */
+/** Errors that any call may return, in addition to its own. */
 export type CommonErrorCode = 'invalid-input' | 'cancelled' | 'internal' | 'not-found' | 'disconnected' | 'too-large'
 
 export interface CallDefinition<
@@ -16,7 +16,7 @@ export interface CallDefinition<
   readonly kind: 'call'
   readonly input: Schema
   readonly errors: readonly Code[]
-  /** For calls that take longer than others. Left out: as long as the server of the contract allows. */
+  /** The timeout of a long-running call. Default: that of the contract's server. */
   readonly timeoutMs?: number
   /** Type only; never present at run time. */
   readonly output?: Output
@@ -27,14 +27,12 @@ export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, 
   readonly input: Schema
   readonly queue: {
     /**
-     * What happens when the receiver is slow: `coalesce` keeps the newest per key, `drop-oldest` counts what it drops.
+     * The backpressure policy for a slow subscriber: `coalesce` retains the newest item per key, `drop-oldest` counts
+     * what it drops.
      */
     readonly policy: 'coalesce' | 'drop-oldest'
     readonly itemsMax: number
-    /**
-     * How many items may be sent before the receiver confirms one, if a stream is so busy that the usual limit would
-     * hold it up.
-     */
+    /** The maximum number of unacknowledged items, for streams that the default limit would throttle. */
     readonly inFlightMax?: number
   }
   /** Type only; never present at run time. */

@@ -1,4 +1,4 @@
-/** An attached cluster may depend on one other, such as the store that holds its leader lock. */
+/** An attached cluster may depend on one other cluster, such as the DCS that holds its leader lock. */
 import * as v from 'valibot'
 import { call } from './define'
 import { clusterId } from './fields'
@@ -6,7 +6,7 @@ import { clusterId } from './fields'
 export interface Dependency {
   /** The id of the cluster that it depends on; null if there is none. */
   readonly on: string | null
-  /** Without a dependency: an attached cluster that was found to be its store; else null. */
+  /** If no dependency is set: an attached cluster detected as its DCS. Otherwise null. */
   readonly suggested: string | null
 }
 

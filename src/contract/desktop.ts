@@ -1,4 +1,4 @@
-/** What a window may ask of Electron's main process itself. Everything else goes to the console service. */
+/** Calls that a window makes to Electron's main process. Everything else goes to the console service. */
 import * as v from 'valibot'
 import { call } from './define'
 
@@ -12,7 +12,7 @@ const fileContent = v.union([
 ])
 
 export const desktopContract = {
-  /** Asks where to, and writes. */
+  /** Prompts for a path and writes the file. */
   'desktop.saveFile': call<{ readonly path: string | null }>()(
     v.object({ suggestedName: v.pipe(v.string(), v.maxLength(120)), content: fileContent }),
     ['write-failed'],

@@ -1,37 +1,34 @@
-/** Clusters that others run: which engines there are, and how their members are reached. */
+/** Attached clusters: the supported engines, and how to connect to their members. */
 import * as v from 'valibot'
-import type { EngineMetricName, EngineRuleCode, NodeObservation, VitalName } from '../core/observation'
-import type { EngineLimit, IssueCode, Sentence } from '../core/observe'
+import type { EngineMetricName, EngineRuleCode, NodeObservation, MemberMetricName } from '../core/observation'
+import type { EngineLimit, IssueCode, LocalizedMessage } from '../core/observe'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
-import { REACH_CODES } from './reach'
+import { SSH_ERROR_CODES } from './reach'
 
-/** What an engine may take beside the addresses of its members. */
+/** Connection settings that an engine may accept in addition to member addresses. */
 export type TargetField = 'ca' | 'certificate' | 'key' | 'serverName' | 'user' | 'password'
 
-/** A text in each language of the window. */
-export type Texts<Text = string> = Readonly<Record<'en' | 'zh-CN', Text>>
+/** A text in each UI language. */
+export type Translations<Text = string> = Readonly<Record<'en' | 'zh-CN', Text>>
 
-/**
- * An alert rule that an engine brings. Its members report readings for it, and the user can change it like any other
- * rule.
- */
+/** An engine-specific alert rule. Members report readings for it, and the user can change it like any other rule. */
 export interface EngineRule extends EngineLimit {
   readonly code: EngineRuleCode
   readonly pendingForMs: number
   /** Who publishes the rule, or "Quorate" if the engine's project has none. */
   readonly source: string
   /**
-   * `says` tells what is wrong, and may hold {name}, {subject}, {detail}, {value} and {limit}; the last two are
-   * {valueMs} and {limitMs} for a duration. {reporters} names who reports it: these are {reporting} of the {answering}
-   * members that answer. `cause` and `advice` hold no parameters.
+   * `says` describes the problem, and may contain {name}, {subject}, {detail}, {value} and {limit}; for a duration the
+   * last two are {valueMs} and {limitMs}. {reporters} lists the members that report it: {reporting} of the {answering}
+   * responding members. `cause` and `advice` take no parameters.
    */
-  readonly words: Texts<Readonly<Record<'title' | 'says' | 'cause' | 'advice', string>>>
+  readonly words: Translations<Readonly<Record<'title' | 'says' | 'cause' | 'advice', string>>>
 }
 
-/** The sentences of rules in one language, under the keys that their issues use. */
-export const sentencesOfRules = (rules: readonly EngineRule[], language: keyof Texts): Record<string, string> =>
+/** Returns the messages of rules in one language, under the keys that their issues use. */
+export const messagesOfRules = (rules: readonly EngineRule[], language: keyof Translations): Record<string, string> =>
   Object.fromEntries(
     rules.flatMap(({ code, words }) => {
       const { title, says, cause, advice } = words[language]
@@ -44,37 +41,40 @@ export const sentencesOfRules = (rules: readonly EngineRule[], language: keyof T
     }),
   )
 
-/** A metric that only this engine has. Members report it in `metrics`. */
+/** An engine-specific metric. Members report it in `metrics`. */
 export interface EngineMetric {
   readonly name: EngineMetricName
   /** A `rate` is a count per second, and a `share` lies between 0 and 1. */
   readonly unit: 'count' | 'rate' | 'bytes' | 'bytes-per-second' | 'ms' | 'share'
-  /** How the values of the members make that of the cluster. */
+  /** How member values are aggregated into the cluster's value. */
   readonly whole: 'sum' | 'highest' | 'lowest'
-  /** The rule that judges it. */
+  /** The alert rule that applies to it. */
   readonly rule?: IssueCode
-  /** `help` says in one sentence what it measures, and names its source in the engine. */
-  readonly words: Texts<Readonly<Record<'title' | 'help', string>>>
+  /** `help` describes in one sentence what it measures, and names its source in the engine. */
+  readonly words: Translations<Readonly<Record<'title' | 'help', string>>>
 }
 
-/** A setting of one engine, such as the name of a database. In an address it is `?name=value`. */
+/** An engine-specific setting, such as a database name. In an address it is `?name=value`. */
 export interface EngineOption {
   readonly name: string
-  readonly label: Texts
-  /** What the driver takes if the option is left out; shown as a placeholder. */
+  readonly label: Translations
+  /** The driver's default, shown as a placeholder. */
   readonly usual: string
-  /** In an address it may also stand as the path: `id://host:port/value`. */
+  /** In an address it may also be given as the path: `id://host:port/value`. */
   readonly isPath?: true
 }
 
-/** An engine as data. The form, the options of the command line and the notation of addresses are made from it. */
+/**
+ * A declarative description of an engine. The attach form, the CLI options and the address syntax are generated from
+ * it.
+ */
 export interface EngineDescription {
-  /** In files and JSON, and what its addresses begin with: `id://host:port`. */
+  /** The id in files and JSON, and the scheme of its addresses: `id://host:port`. */
   readonly id: string
   readonly name: string
   /**
-   * How an address says that the members speak TLS: by another scheme, or by a parameter whose values say how much is
-   * verified (null: no TLS).
+   * How an address enables TLS: by another scheme, or by a parameter whose values select the verification mode (null:
+   * no TLS).
    */
   readonly tls:
     | { readonly scheme: string }
@@ -85,33 +85,31 @@ export interface EngineDescription {
   /** The user that a password without a user name belongs to. */
   readonly defaultUser?: string
   /**
-   * The engine has no agreed list of members, or drops the dead from it. So members stay known until the user removes
-   * them.
+   * The engine has no agreed member list, or drops dead members from it. The console then retains members until the
+   * user removes them.
    */
   readonly forgetsMembers?: true
   /** Its members manage databases, which are queried too if the target has `dbAuth`. */
   readonly takesDbAuth?: true
-  /** Some members may have another password than the rest. This is what it is called. */
-  readonly secondPassword?: Texts
+  /** The label of a second password, if some members may use a different one. */
+  readonly secondPassword?: Translations
   readonly rules: readonly EngineRule[]
   /**
-   * The shared rules that can fire for this engine, beside those that can for every attached cluster. Only these are
+   * The shared rules that can fire for this engine, in addition to those for every attached cluster. Only these are
    * listed.
    */
   readonly sharedRules?: readonly IssueCode[]
-  /**
-   * The six to twelve charts of its Health page, in their order: its own metrics, and the shared ones that it reports.
-   */
-  readonly metrics?: readonly (EngineMetric | VitalName)[]
-  /** The key or table that a canary writes. Left out if the engine has no canary. */
+  /** The six to twelve charts of its Health page, in order: its own metrics, and the shared ones that it reports. */
+  readonly metrics?: readonly (EngineMetric | MemberMetricName)[]
+  /** The key or table that a canary writes. Omitted if the engine has no canary. */
   readonly canaryTarget?: string
 }
 
 const VERIFICATIONS = ['full', 'ca', 'none'] as const
-/** What is checked of a member's certificate: its issuer and its name, its issuer alone, or nothing. */
+/** What is verified in a member's certificate: issuer and host name, only the issuer, or nothing. */
 export type Verification = (typeof VERIFICATIONS)[number]
 
-/** The address of members, as the engine writes it. */
+/** Formats a connection address in the engine's syntax. */
 export function addressOf(
   { id, tls }: Pick<EngineDescription, 'id' | 'tls'>,
   hosts: string,
@@ -138,11 +136,11 @@ export const endpointSchema = v.pipe(
 export const loginSchema = v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })
 export type Login = v.InferOutput<typeof loginSchema>
 
-/** How to reach a cluster. Files are given as PEM text or as a path the console may read. */
+/** How to connect to a cluster. Files are given as PEM text, or as a path that the console may read. */
 export const targetSchema = v.object({
-  /** Left out: the first engine of the list. */
+  /** Default: the first engine of the list. */
   engine: v.exactOptional(engineId),
-  /** host:port each. Every member is asked at its own endpoint. */
+  /** Each is host:port. Every member is polled at its own endpoint. */
   endpoints: v.pipe(v.array(endpointSchema), v.minLength(1), v.maxLength(64)),
   tls: v.nullable(
     v.object({
@@ -152,29 +150,31 @@ export const targetSchema = v.object({
       key: v.nullable(pem),
       /** The name to verify if it differs from the host. */
       serverName: v.nullable(v.pipe(v.string(), v.maxLength(253))),
-      /** Left out: 'full'. */
+      /** Default: 'full'. */
       verify: v.exactOptional(v.picklist(VERIFICATIONS)),
     }),
   ),
   auth: v.nullable(v.object({ ...loginSchema.entries, secondPassword: v.exactOptional(password) })),
   /** The login to the databases that the members manage, if the engine is not the database itself. */
   dbAuth: v.exactOptional(loginSchema),
-  /** By the names of the engine's options. */
+  /** Values of the engine's options, by name. */
   options: v.exactOptional(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16))),
   /**
-   * The host through which all members are reached over SSH, as `ssh` knows it: their addresses hold there. Left out:
-   * they are reached from here.
+   * The SSH host through which all members are reached, as `ssh` knows it. Member addresses are resolved there. Omitted
+   * for direct connections.
    */
   via: v.exactOptional(hostText),
-  /** Another SSH configuration than the user's own, as `ssh -F` takes it. */
+  /** An SSH configuration file other than the user's own, as in `ssh -F`. */
   sshConfig: v.exactOptional(hostText),
 })
 export type Target = v.InferOutput<typeof targetSchema>
 
-/** The id of secrets that were pasted. Beside a target, their password counts in place of the target's own. */
-export const held = v.exactOptional(v.pipe(v.string(), v.maxLength(64)))
+/**
+ * The id of pasted secrets that the console has cached. Sent with a target, their password overrides the target's own.
+ */
+export const heldSecretsId = v.exactOptional(v.pipe(v.string(), v.maxLength(64)))
 
-export const REACH_ERRORS = [
+export const CONNECTION_ERROR_CODES = [
   'unreachable',
   'tls-failed',
   'certificate-rejected',
@@ -185,59 +185,63 @@ export const REACH_ERRORS = [
   'no-rights',
   'too-old',
   'bad-answer',
-  ...REACH_CODES,
+  ...SSH_ERROR_CODES,
 ] as const
-export type ReachCode = (typeof REACH_ERRORS)[number]
+export type ConnectionErrorCode = (typeof CONNECTION_ERROR_CODES)[number]
 
-export interface ProbeStep {
+export interface ConnectionTestStep {
   readonly endpoint: string
   readonly step: 'ssh' | 'dns' | 'tcp' | 'tls' | 'auth' | 'status' | 'members'
   readonly ok: boolean
-  /** What kind of failure it is, if it failed. */
-  readonly code?: ReachCode
+  /** The error code, if the step failed. */
+  readonly code?: ConnectionErrorCode
   readonly text: string
-  /** Of a step that passed: `text`, to be told in any language. */
-  readonly sentence?: Sentence
+  /** The translatable form of `text`, for a step that passed. */
+  readonly sentence?: LocalizedMessage
   readonly hint?: string
-  /** The engine that answers there in place of the expected one. */
+  /** The engine that responded instead of the expected one. */
   readonly instead?: { readonly engine: string; readonly isSecure: boolean }
 }
 
-export interface ProbeReport {
+export interface ConnectionTestReport {
   readonly reachable: boolean
   readonly engine: string | null
   readonly clusterId: string | null
   /** The engine's own name for the cluster, if it has one. */
   readonly clusterName?: string
-  /** Endpoints of all members, as the cluster tells them. */
+  /** The endpoints of all members, as the cluster reports them. */
   readonly membersFound: readonly { readonly id: string; readonly name: string; readonly endpoint: string }[]
-  readonly steps: readonly ProbeStep[]
+  readonly steps: readonly ConnectionTestStep[]
   readonly observations: readonly NodeObservation[]
 }
 
 export const enginesContract = {
   'engines.known': call<readonly EngineDescription[]>()(v.object({}), []),
-  /** Tries each step and tells how far it got; changes nothing. */
-  'engines.probe': call<ProbeReport>()(v.object({ target: targetSchema, held }), [...REACH_ERRORS]),
-  'engines.attach': call<ClusterInfo>()(v.object({ name: clusterName, target: targetSchema, held }), [
+  /** Runs a connection test and reports each step. Changes nothing. */
+  'engines.probe': call<ConnectionTestReport>()(v.object({ target: targetSchema, held: heldSecretsId }), [
+    ...CONNECTION_ERROR_CODES,
+  ]),
+  'engines.attach': call<ClusterInfo>()(v.object({ name: clusterName, target: targetSchema, held: heldSecretsId }), [
     'name-taken',
     'already-attached',
-    ...REACH_ERRORS,
+    ...CONNECTION_ERROR_CODES,
   ]),
-  /** Give the secrets again if they could not be kept. */
-  'engines.authenticate': call<null>()(v.object({ clusterId, target: targetSchema, held }), [...REACH_ERRORS]),
-  /** Adds the address of a member that the others do not tell. */
-  'engines.addEndpoint': call<null>()(v.object({ clusterId, endpoint: endpointSchema }), [...REACH_ERRORS]),
-  /** Takes a member off the list that its engine has forgotten. Refused while a member still names it. */
+  /** Supplies the secrets again if they could not be stored. */
+  'engines.authenticate': call<null>()(v.object({ clusterId, target: targetSchema, held: heldSecretsId }), [
+    ...CONNECTION_ERROR_CODES,
+  ]),
+  /** Adds the address of a member that the others do not report. */
+  'engines.addEndpoint': call<null>()(v.object({ clusterId, endpoint: endpointSchema }), [...CONNECTION_ERROR_CODES]),
+  /** Removes a member that its engine no longer lists. Rejected while any member still lists it. */
   'engines.forget': call<null>()(v.object({ clusterId, nodeId }), ['still-a-member']),
   /**
-   * History, incidents and rules stay unless `deleteHistory` is set, which also works on a cluster that is detached
-   * already.
+   * History, incidents and rules are retained unless `deleteHistory` is set, which also works on an already detached
+   * cluster.
    */
   'engines.detach': call<null>()(v.object({ clusterId, deleteHistory: v.exactOptional(v.boolean()) }), []),
-  /** The detached clusters whose history was kept, oldest first. */
+  /** Lists the detached clusters whose history was retained, oldest first. */
   'engines.detached': call<readonly Pick<ClusterInfo, 'id' | 'name' | 'engine'>[]>()(v.object({}), []),
-  /** The target without its secrets, for the form that edits it. */
+  /** Returns the target without its secrets, for the edit form. */
   'engines.target': call<{ readonly target: Target; readonly secretsHeld: 'none' | 'kept' | 'memory' | 'missing' }>()(
     v.object({ clusterId }),
     [],

@@ -5,8 +5,8 @@ import { OPTIONS, type ProtocolOptions } from '../core/protocols'
 
 export const clusterId = v.pipe(v.string(), v.regex(/^[a-z0-9][a-z0-9-]{0,63}$/))
 export const nodeId = v.pipe(v.string(), v.minLength(1), v.maxLength(64))
-/** As the console names the nodes of its own clusters. */
-export const sandboxNodeId = v.pipe(v.string(), v.regex(/^n[1-9]\d{0,3}$/))
+/** The id of a node in a managed cluster. */
+export const managedNodeId = v.pipe(v.string(), v.regex(/^n[1-9]\d{0,3}$/))
 export const CLUSTER_NAME_CHARACTERS_MAX = 60
 export const clusterName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(CLUSTER_NAME_CHARACTERS_MAX))
 /** Lower ports need root. */
@@ -25,7 +25,7 @@ export function optionSchema(option: OptionDescription): v.GenericSchema<unknown
       return v.pipe(v.number(), v.integer(), v.minValue(option.min), v.maxValue(option.max))
     case 'members':
       return v.pipe(
-        v.array(sandboxNodeId),
+        v.array(managedNodeId),
         v.maxLength(option.max),
         v.check((names) => new Set(names).size === names.length, 'Each name is given once.'),
         v.readonly(),
@@ -33,12 +33,12 @@ export function optionSchema(option: OptionDescription): v.GenericSchema<unknown
   }
 }
 
-/** Options of any protocol, as core/protocols describes them. */
+/** The options of any protocol, as core/protocols describes them. */
 export const protocolOptions = v.object(
   Object.fromEntries(Object.entries(OPTIONS).map(([name, option]) => [name, v.exactOptional(optionSchema(option))])),
 ) as v.GenericSchema<unknown, unknown> as v.GenericSchema<unknown, ProtocolOptions>
 
-/** The operator gives up the acknowledged writes that only this member holds. */
+/** The operator accepts the loss of acknowledged writes that only this member holds. */
 export const acceptLoss = v.exactOptional(v.boolean())
 
 /** The name of a replication group, such as a queue with its virtual host. */

@@ -1,14 +1,14 @@
-/** The groups of a cluster that has several. A view holds only the worst of them; these calls tell of the others. */
+/** The groups of a multi-group cluster. A view holds only the worst ones; these calls return the others. */
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
 import {
   derive,
-  deriveOne,
+  deriveGroupById,
   GROUP_CONDITIONS,
   listGroups,
   withShownGroups,
-  type Earlier,
+  type DerivationState,
   type GroupPage,
   type Thresholds,
 } from '../core/observe'
@@ -37,23 +37,23 @@ export const groupsContract = {
     }),
     ['unavailable'],
   ),
-  /** One group as if it were a cluster of its own. With `groupId` null, the whole cluster. */
+  /** Returns the view of one group, as if it were its own cluster. With `groupId` null, that of the whole cluster. */
   'groups.view': call<ClusterView>()(v.object({ clusterId, atMs, groupId: v.nullable(groupId) }), ['unavailable']),
 } as const
 
-/** A moment with all of its groups, and what it takes to derive from it. */
-export interface WholeMoment {
+/** A moment with all of its groups, and the other inputs needed to derive from it. */
+export interface DerivationInput {
   readonly moment: ClusterMoment
   readonly thresholds: Thresholds
-  readonly earlier: Earlier
+  readonly earlier: DerivationState
 }
 
 /**
- * The view of one group, or with `name` null that of the cluster. A name may lack what stands before its last slash, if
- * that leaves no doubt.
+ * Derives the view of one group, or of the cluster if `name` is null. The part of a name before its last slash may be
+ * omitted, if that is unambiguous.
  */
-export function viewIn(
-  { moment, thresholds, earlier }: WholeMoment,
+export function deriveView(
+  { moment, thresholds, earlier }: DerivationInput,
   name: string | null,
   nowMs = moment.atMs,
 ): Result<ClusterView, 'not-found'> {
@@ -61,20 +61,24 @@ export function viewIn(
     const derivation = derive(moment, nowMs, thresholds, earlier)
     return ok({ moment: withShownGroups(moment, derivation), derivation, thresholds })
   }
-  const named = (text: string, limit: number): string[] =>
+  const matchingIds = (text: string, limit: number): string[] =>
     listGroups({ text, only: null, order: 'name', offset: 0, limit, held: [] }, moment, thresholds, earlier).rows.map(
       (row) => row.groupId,
     )
-  const byEnd = (): string => {
-    const [first = name, ...others] = named(`/${name}`, GROUP_ROWS_MAX).filter((each) => each.endsWith(`/${name}`))
+  const resolveBySuffix = (): string => {
+    const [first = name, ...others] = matchingIds(`/${name}`, GROUP_ROWS_MAX).filter((each) =>
+      each.endsWith(`/${name}`),
+    )
     return others.length === 0 ? first : name
   }
-  const one = deriveOne(name, moment, thresholds, earlier) ?? deriveOne(byEnd(), moment, thresholds, earlier)
+  const one =
+    deriveGroupById(name, moment, thresholds, earlier) ??
+    deriveGroupById(resolveBySuffix(), moment, thresholds, earlier)
   if (one !== null) return ok({ ...one, thresholds })
-  const [alike, any] = [named(name, NAMES_HINTED_MAX), named('', NAMES_HINTED_MAX)]
+  const [similar, any] = [matchingIds(name, NAMES_HINTED_MAX), matchingIds('', NAMES_HINTED_MAX)]
   const hint =
-    alike.length > 0
-      ? `Did you mean ${alike.join(', ')}?`
+    similar.length > 0
+      ? `Did you mean ${similar.join(', ')}?`
       : any.length > 0
         ? `Its groups include ${any.join(', ')}.`
         : 'It has a single group. Name none.'

@@ -1,4 +1,4 @@
-/** Alerts: health issues that lasted, with what the user said of them. */
+/** Alerts: health issues that have persisted, with their acknowledgements. */
 import * as v from 'valibot'
 import type { LimitUnit } from '../core/observe'
 import { call, stream } from './define'
@@ -20,47 +20,50 @@ export interface AlertState {
   readonly phase: AlertPhase
   readonly nodeId: string | null
   readonly peerId: string | null
-  /** Whom it is about. Alerts of earlier versions lack it: use `membersOf`. */
+  /** The affected members. Alerts stored by earlier versions lack it: use `alertMembersOf`. */
   readonly members?: readonly AlertMember[]
-  /** When the condition was first seen, when it began to fire, when it ended. */
+  /** When the condition was first seen, when the alert began to fire, and when it resolved. */
   readonly sinceMs: number
   readonly firedAtMs: number | null
   readonly resolvedAtMs: number | null
-  /** Last time the condition was seen to hold. */
+  /** When the condition was last seen to hold. */
   readonly seenAtMs: number
   readonly by: readonly string[]
-  /** The words that it fired with. */
+  /** The message at the time it fired. */
   readonly sentence: { readonly key: string; readonly parameters: Readonly<Record<string, string | number>> }
   readonly cause: string
   readonly advice: string
   readonly acknowledged: { readonly atMs: number; readonly note: string } | null
-  /** Null if no silence in force quiets it. */
+  /** Null if no active silence matches it. */
   readonly silencedUntilMs: number | null
 }
 
-export const membersOf = ({
+export const alertMembersOf = ({
   members,
   nodeId,
   peerId,
 }: Pick<AlertState, 'members' | 'nodeId' | 'peerId'>): readonly AlertMember[] =>
   members ?? [nodeId, peerId].flatMap((id) => (id === null ? [] : [{ id, name: id }]))
 
-/** Only these alerts count. */
-export const isRinging = ({ phase, silencedUntilMs }: AlertState): boolean =>
+/** True if the alert is firing and not silenced. Only such alerts are counted. */
+export const isFiringUnsilenced = ({ phase, silencedUntilMs }: AlertState): boolean =>
   phase === 'firing' && silencedUntilMs === null
 
 export interface AlertRule {
   readonly code: string
-  /** The user has changed it here: for this cluster, or for all if none was asked for. */
+  /**
+   * True if the user has overridden the rule in the requested scope: this cluster, or the defaults if no cluster was
+   * given.
+   */
   readonly isChanged?: boolean
   readonly enabled: boolean
-  /** The condition must hold this long before it fires, and be gone this long before it is resolved. */
+  /** The condition must hold this long before the alert fires, and be absent this long before it resolves. */
   readonly pendingForMs: number
   readonly resolveAfterMs: number
   readonly notify: boolean
-  /** The limit a measure is held against, where the rule has one. */
+  /** The threshold, if the rule has one. */
   readonly limit: { readonly value: number; readonly unit: LimitUnit } | null
-  /** Of a rule that an engine brings: who publishes it. */
+  /** The publisher of an engine-specific rule. */
   readonly source?: string
 }
 
@@ -77,12 +80,12 @@ export type RuleChange = v.InferOutput<v.ObjectSchema<typeof ruleFields, undefin
 export const RULE_SET_NAMES = ['local', 'same-site', 'wan'] as const
 export type RuleSetName = (typeof RULE_SET_NAMES)[number]
 
-/** Left out: the defaults, which hold for all clusters. */
+/** Without `clusterId`, the scope is the defaults for all clusters. */
 const ruleScope = { clusterId: v.exactOptional(clusterId) }
 const ruleCode = v.pipe(v.string(), v.maxLength(64))
 
 export const healthContract = {
-  /** Alerts that are pending or firing, and the resolved ones of the range asked for, newest first. */
+  /** Lists pending and firing alerts, and those resolved in the requested range, newest first. */
   'health.list': call<readonly AlertState[]>()(
     v.object({
       clusterId: v.nullable(clusterId),
@@ -91,19 +94,19 @@ export const healthContract = {
     }),
     [],
   ),
-  /** The alerts as they stood at a past moment. */
+  /** Returns the alerts as they were at a past time. */
   'health.at': call<readonly AlertState[]>()(v.object({ clusterId: v.nullable(clusterId), atMs: v.number() }), []),
   'health.acknowledge': call<null>()(v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }), []),
   'health.rules': call<readonly AlertRule[]>()(v.object(ruleScope), []),
-  /** Fields that are left out stay as they are. */
+  /** Omitted fields are unchanged. */
   'health.setRule': call<null>()(
     v.object({ ...ruleScope, code: ruleCode, ...v.partial(v.object(ruleFields)).entries }),
     [],
   ),
   'health.resetRule': call<null>()(v.object({ ...ruleScope, code: ruleCode }), []),
-  /** The ready set of a cluster; null if it follows the defaults. */
+  /** Returns the cluster's rule preset; null if it uses the defaults. */
   'health.ruleSet': call<RuleSetName | null>()(v.object({ clusterId }), []),
   'health.useRuleSet': call<null>()(v.object({ clusterId, set: v.nullable(v.picklist(RULE_SET_NAMES)) }), []),
-  /** All pending and firing alerts of all clusters, whenever one changes. */
+  /** Publishes all pending and firing alerts of all clusters, whenever one changes. */
   'health.watch': stream<readonly AlertState[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

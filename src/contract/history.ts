@@ -1,4 +1,4 @@
-/** What was recorded: samples for charts, events, and every change of every observation. */
+/** Recorded history: samples for charts, events, and every change of every observation. */
 import * as v from 'valibot'
 import type { ClusterMoment, EngineMetricName, NodeObservation } from '../core/observation'
 import { METRICS, type MetricName } from '../core/observe'
@@ -6,10 +6,10 @@ import { call, stream } from './define'
 import { clusterId, groupId, nodeId, timeMs } from './fields'
 
 /**
- * Of a member with more groups than this, the history keeps the figures of the worst only, and its moments and
- * recordings leave the groups out.
+ * For a member with more groups than this, history stores the metrics of the worst groups only, and its moments and
+ * recordings omit the groups.
  */
-export const GROUPS_RECORDED_WHOLE_MAX = 16
+export const FULLY_RECORDED_GROUPS_MAX = 16
 
 export type Metric = MetricName
 
@@ -19,14 +19,14 @@ export interface SeriesKey {
   readonly peerId?: string
 }
 
-/** Points of one series in time order. Where nothing was measured there is a gap: no point, never 0. */
+/** The points of one series in time order. A missing measurement is a gap: no point, never 0. */
 export interface SeriesPoints {
   readonly key: SeriesKey
   readonly atMs: readonly number[]
   readonly minimum: readonly number[]
   readonly maximum: readonly number[]
   readonly last: readonly number[]
-  /** The bucket each point covers; a hole longer than this is a gap. */
+  /** The bucket width. A longer interval between points is a gap. */
   readonly stepMs: number
 }
 
@@ -73,13 +73,16 @@ export interface HistoryExtent {
 
 export const historyContract = {
   'history.extent': call<HistoryExtent>()(v.object({ clusterId: v.nullable(clusterId) }), ['unavailable']),
-  /** Points of every series of the metrics asked for, at most `pointsMax` each (min, max and last of each bucket). */
+  /**
+   * Returns every series of the requested metrics, with at most `pointsMax` points each (min, max and last of each
+   * bucket).
+   */
   'history.series': call<{ readonly series: readonly SeriesPoints[] }>()(seriesQuerySchema, ['unavailable']),
-  /** The cluster as it was: the latest word of each member at that time. */
+  /** Returns the cluster at a past time: each member's latest observation up to then. */
   'history.moment': call<ClusterMoment>()(v.object({ clusterId, atMs: timeMs }), ['unavailable']),
   /**
-   * A stretch to scrub through: the moment at its beginning, then every change in time order. With `groupId`, members
-   * speak of that group only.
+   * Returns a time range for playback: the moment at its start, then every change in time order. With `groupId`,
+   * observations contain only that group.
    */
   'history.recording': call<{
     readonly base: ClusterMoment
@@ -95,7 +98,7 @@ export const historyContract = {
     }),
     ['unavailable'],
   ),
-  /** Newest first. `beforeId` pages on. */
+  /** Newest first. `beforeId` is the paging cursor. */
   'history.events': call<{ readonly events: readonly RecordedEvent[]; readonly more: boolean }>()(
     v.object({
       filter: eventFilterSchema,

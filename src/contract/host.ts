@@ -1,7 +1,7 @@
-/** What the console service asks of whoever started it (Electron's main process), over its parent port. */
+/** Messages from the console service to its parent (Electron's main process), over the parent port. */
 export type ToHost =
   | { readonly kind: 'ready' }
-  /** Fork one agent process; the host answers `forked` with a port to it, or `fork-failed`. */
+  /** Forks one agent process. The host replies `forked` with a port to it, or `fork-failed`. */
   | { readonly kind: 'fork-agent'; readonly id: number; readonly name: string }
   | {
       readonly kind: 'notify'
@@ -13,9 +13,9 @@ export type ToHost =
     }
   | { readonly kind: 'seal'; readonly id: number; readonly text: string }
   | { readonly kind: 'unseal'; readonly id: number; readonly sealed: string }
-  /** Ask the person whether this command may get alerts; the host answers `consent`. */
+  /** Prompts the user to allow this command to receive alerts. The host replies `consent`. */
   | { readonly kind: 'may-run'; readonly id: number; readonly line: string }
-  /** Figures for the tray and the dock badge. */
+  /** The status for the tray and the dock badge. */
   | { readonly kind: 'badge'; readonly firing: number; readonly worst: 'quorate' | 'at-risk' | 'no-quorum' | 'unknown' }
   | { readonly kind: 'theme'; readonly theme: 'system' | 'light' | 'dark' }
   | { readonly kind: 'stopped' }
@@ -29,13 +29,13 @@ export type FromHost =
       readonly nativeBinding: string | null
       readonly firstCluster: boolean
     }
-  /** Comes with one MessagePort: a window's end of the console contract. */
+  /** Carries one MessagePort: a window's connection to the console contract. */
   | { readonly kind: 'client' }
-  /** Comes with one MessagePort to the agent, over which ToAgent and FromAgent travel. */
+  /** Carries one MessagePort to the agent, for ToAgent and FromAgent. */
   | { readonly kind: 'forked'; readonly id: number; readonly pid: number }
   | { readonly kind: 'fork-failed'; readonly id: number; readonly message: string }
   | { readonly kind: 'agent-exit'; readonly id: number; readonly exitCode: number }
-  /** null: the system has no secret store that keeps a secret; hold it in memory only. */
+  /** Null: the system has no usable secret store, so the secret must stay in memory. */
   | { readonly kind: 'sealed'; readonly id: number; readonly sealed: string | null }
   | { readonly kind: 'unsealed'; readonly id: number; readonly text: string | null }
   | { readonly kind: 'consent'; readonly id: number; readonly isGiven: boolean }
@@ -44,8 +44,8 @@ export type FromHost =
   | { readonly kind: 'stop' }
 
 /**
- * The one message that an agent forked by the host gets on its parent port, with one MessagePort: over that port
- * ToAgent and FromAgent travel as structured clones. The agent ends when the port closes.
+ * The only message that a forked agent receives on its parent port. It carries one MessagePort, over which ToAgent and
+ * FromAgent are sent as structured clones. The agent exits when that port closes.
  */
 export interface HostToAgent {
   readonly kind: 'control-port'

@@ -1,11 +1,8 @@
-/**
- * Other machines, as SSH knows them: which there are, what happened on the way to each, and what a connection asks a
- * person.
- */
+/** SSH hosts: their list, the connection trace of each, and the prompts that a connection shows to the user. */
 import * as v from 'valibot'
 import type { HostFigures } from '../core/host'
 import { call, stream } from './define'
-import type { ReachStep } from './reach'
+import type { SshConnectionStep } from './reach'
 
 /** A host of an SSH configuration, resolved without connecting. */
 export interface KnownHost {
@@ -14,53 +11,56 @@ export interface KnownHost {
   readonly user: string
   readonly address: string
   readonly port: number
-  /** Jump hosts from near to far. */
+  /** Jump hosts, nearest first. */
   readonly via: readonly string[]
 }
 
-/** A host that clusters of this console run on, or are observed through. */
+/** A host on which managed clusters run, or through which clusters are observed. */
 export interface UsedHost extends KnownHost {
-  /** The SSH configuration that knows it; left out: the user's own. */
+  /** The SSH configuration that defines it. Default: the user's own. */
   readonly sshConfig?: string
   readonly runs: readonly {
     readonly clusterId: string
-    /** None: the cluster is only observed through the host. */
+    /** Empty if the cluster is only observed through the host. */
     readonly members: readonly string[]
   }[]
   /** `ssh2` or `ssh`; null if the host is not connected. */
   readonly transport: string | null
-  /** Null: it has not been heard since this console began. */
+  /** When it last responded; null if it has not since this console started. */
   readonly heardAtMs: number | null
-  /** What it said last; null if it has said nothing. */
+  /** Its latest metrics; null if it has reported none. */
   readonly figures: HostFigures | null
 }
 
-/** Hosts are asked this often what they are doing. */
-export const HOST_ASKED_EVERY_MS = 5_000
-export const HOST_SILENT_AFTER_MS = 3 * HOST_ASKED_EVERY_MS
+/** How often hosts are polled for metrics. */
+export const HOST_POLL_INTERVAL_MS = 5_000
+export const HOST_UNREACHABLE_AFTER_MS = 3 * HOST_POLL_INTERVAL_MS
 
-/** Under this name history keeps what hosts say, as if they were the members of one cluster. */
-export const HOSTS_HISTORY = 'hosts'
+/** The cluster id under which history stores host metrics, with each host as a member. */
+export const HOSTS_HISTORY_ID = 'hosts'
 
-/** The last way to a host that was tried, step by step. A good last step `channel` means that Quorate works there. */
-export interface HostWay {
+/**
+ * The steps of the latest connection attempt to a host. A successful final `channel` step means that Quorate can work
+ * there.
+ */
+export interface HostConnectionTrace {
   readonly name: string
-  readonly steps: readonly ReachStep<string>[]
+  readonly steps: readonly SshConnectionStep<string>[]
 }
 
 /** A command that an SSH configuration runs on the console's machine. */
 export interface HostCommand {
   readonly option: 'Match exec' | 'ProxyCommand' | 'KnownHostsCommand' | 'LocalCommand'
-  /** As the file has it, with tokens such as `%h`: one answer of the user holds for every host. */
+  /** The command as written in the file, with tokens such as `%h`, so that one approval covers every host. */
   readonly text: string
   readonly file: string
-  /** Counted from 1. */
+  /** 1-based. */
   readonly line: number
 }
 
-/** What comes from a host or its server is text from outside, never markup. */
-export type HostQuestion =
-  /** The key of a host that was never seen. The answer that trusts it repeats the fingerprint. */
+/** A prompt for the user. Text from a host or its server is untrusted, and never markup. */
+export type HostPrompt =
+  /** The key of an unknown host. To trust it, the answer repeats the fingerprint. */
   | {
       readonly kind: 'new-key'
       readonly id: string
@@ -73,22 +73,22 @@ export type HostQuestion =
       readonly type: string
       /** `SHA256:` and 43 characters. */
       readonly fingerprint: string
-      /** Where the key will be written down. */
+      /** The file to which the key will be added. */
       readonly file: string
     }
   | {
       readonly kind: 'password' | 'passphrase' | 'answer'
       readonly id: string
       readonly host: string
-      /** User and address, the file of the key, or the server's own words. */
+      /** The user and address, the key file, or the server's own prompt. */
       readonly text: string
       readonly isVisible: boolean
-      /** The answer before was not accepted. */
+      /** True if the previous answer was rejected. */
       readonly isRepeated: boolean
     }
-  /** Every answer but null allows them, from now on. */
+  /** Any answer except null allows the commands from now on. */
   | { readonly kind: 'commands'; readonly id: string; readonly host: string; readonly commands: readonly HostCommand[] }
-  /** A security key waits to be touched. The question goes away by itself; an answer only hides it. */
+  /** A security key is waiting to be touched. The prompt closes by itself; an answer only hides it. */
   | { readonly kind: 'touch'; readonly id: string; readonly host: string; readonly text: string }
 
 const ANSWER_CHARACTERS_MAX = 4_096
@@ -98,17 +98,17 @@ const sshConfig = v.exactOptional(hostText)
 
 export const hostsContract = {
   'hosts.list': call<readonly KnownHost[]>()(v.object({ sshConfig }), ['config-unreadable']),
-  /** Every host that this console has tried to reach. */
-  'hosts.watch': stream<readonly HostWay[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
-  /** Every host in use, whenever one of them has said something. */
+  /** Publishes the connection trace of every host that this console has tried to reach. */
+  'hosts.watch': stream<readonly HostConnectionTrace[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  /** Publishes all hosts in use, whenever one of them reports. */
   'hosts.used': stream<readonly UsedHost[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
-  /** Connects at once. `hosts.watch` tells how that goes. */
+  /** Reconnects immediately. `hosts.watch` reports the progress. */
   'hosts.retry': call<null>()(v.object({ name: hostText, sshConfig }), []),
-  /** All questions that wait for an answer, the oldest first. While no window listens, every answer is no. */
-  'hosts.questions': stream<readonly HostQuestion[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  /** Publishes all pending prompts, oldest first. While no window is subscribed, every prompt is declined. */
+  'hosts.questions': stream<readonly HostPrompt[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /**
-   * The first answer counts. Null: no. `keep`: the system's secret store remembers it, if there is one, until a host
-   * does not accept it.
+   * The first answer wins; null declines. `keep`: save it in the system's secret store, if there is one, until a host
+   * rejects it.
    */
   'hosts.answer': call<null>()(
     v.object({

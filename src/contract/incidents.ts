@@ -1,34 +1,33 @@
-/** Incidents: one for each disturbance, with everything that followed from it. */
+/** Incidents: one per disruption, with all of its consequences. */
 import * as v from 'valibot'
-import type { ClusterDerivation, Need, Sentence } from '../core/observe'
+import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../core/observe'
 import { call, stream } from './define'
 import { clusterId, timeMs } from './fields'
 
 export const INCIDENT_PART_KINDS = ['fault', 'member', 'election', 'link', 'alert', 'unseen'] as const
 export type IncidentPartKind = (typeof INCIDENT_PART_KINDS)[number]
 
-/** One line of how an incident went. */
+/** One entry in an incident's timeline. */
 export interface IncidentPart {
   readonly atMs: number
   readonly kind: IncidentPartKind
-  readonly sentence: Sentence
-  /** Of the kind `alert`: which one. */
+  readonly sentence: LocalizedMessage
+  /** The alert's id, for the kind `alert`. */
   readonly alertId?: string
-  /** Left out unless it happened in a dependent cluster. */
+  /** Set only if it happened in a dependent cluster. */
   readonly clusterId?: string
 }
 
 /**
- * Whether one failover lost writes: the last seen position of the former primary, against the fork point of the new
- * one.
+ * Whether a failover lost writes. Compares the former primary's last seen position with the new primary's fork point.
  */
 export interface LostWrites {
   readonly groupId: string
   readonly formerPrimaryId: string | null
   readonly newPrimaryId: string
-  /** `none-known`: nothing that the console saw is missing. What the former primary wrote after that may be. */
+  /** `none-known`: nothing that the console saw is missing. Later writes of the former primary may be. */
   readonly verdict: 'lost' | 'none-known' | 'unknown'
-  /** These three are null if the verdict is `unknown`. Bytes are of the log; entries are transactions. */
+  /** These three are null if the verdict is `unknown`. Bytes are log bytes; entries are transactions. */
   readonly atLeast: number | null
   readonly unit: 'bytes' | 'entries' | null
   /** How long before its failure the former primary was last seen. */
@@ -36,17 +35,18 @@ export interface LostWrites {
 }
 
 export interface IncidentCost {
-  /** Time without a leader, summed over the stretches that are over. */
+  /** The total time without a leader, over the periods that have ended. */
   readonly leaderlessMs: number
-  /** Null if somebody leads now. */
+  /** Null if there is a leader now. */
   readonly leaderlessSinceMs: number | null
   /**
-   * The cluster elects nobody, or its primary stayed or refused writes: the two times above are times without writes.
+   * The cluster holds no elections, or its primary stayed or refused writes. The two times above then measure write
+   * downtime.
    */
   readonly hasNoElections?: true
-  /** The member that leads is called the primary. */
+  /** The leader is called the primary. */
   readonly hasPrimary?: true
-  /** Requests of the console's own load, and the writes among them; null if no load ran, so that nobody counted. */
+  /** Counts of the load generator's requests, and of the writes among them. Null if no load was running. */
   readonly requests: {
     readonly waited: number
     readonly failed: number
@@ -59,39 +59,39 @@ export interface Incident {
   readonly id: string
   readonly clusterId: string
   readonly sinceMs: number
-  /** Null while it lasts. */
+  /** Null while it is open. */
   readonly untilMs: number | null
-  /** The worst that it has been. */
-  readonly need: Exclude<Need, 'well'>
+  /** The highest attention level that it has reached. */
+  readonly need: Exclude<AttentionLevel, 'well'>
   /** For programs: `killed`, `partition`, `stepped-down`, or the code of an alert rule. docs/json.md lists them. */
   readonly cause: string
-  /** The members that it is about. */
+  /** The affected members. */
   readonly nodeIds: readonly string[]
-  /** The faults of the Lab that caused it, by the ids that undo them; empty if it came by itself. */
+  /** The ids of the Lab faults that caused it, by which they can be removed. Empty if it was not injected. */
   readonly faultIds: readonly string[]
-  /** The alerts that fired as part of it, also those that `parts` leaves out. */
+  /** The alerts that fired as part of it, including those that `parts` omits. */
   readonly alertIds: readonly string[]
-  /** The card: first the cause, then who took over, what it cost, and what the console did not see. */
-  readonly what: readonly Sentence[]
-  /** Keys of sentences. */
+  /** The messages of its card: the cause, the new leader, the impact, and what the console did not observe. */
+  readonly what: readonly LocalizedMessage[]
+  /** Message keys. */
   readonly likelyCause: string
   readonly advice: string
   readonly cost: IncidentCost
-  /** Oldest first. Of a long incident the middle is left out; `counts` counts all. */
+  /** Oldest first. For a long incident the middle is omitted; `counts` includes everything. */
   readonly parts: readonly IncidentPart[]
   readonly counts: Readonly<Record<IncidentPartKind, number>>
-  /** Silences match all of it: it is in no count and notifies nobody. */
+  /** True if silences match all of it. It is then not counted and sends no notifications. */
   readonly isSilenced: boolean
   /** One for each failover of a primary. */
   readonly lostWrites?: readonly LostWrites[]
-  /** The clusters that suffered because they depend on this one. Their alerts and parts are among those above. */
+  /** Clusters affected because they depend on this one. Their alerts and parts are included above. */
   readonly dependents?: readonly (Pick<IncidentCost, 'leaderlessMs' | 'leaderlessSinceMs'> &
     Pick<Incident, 'clusterId' | 'lostWrites'>)[]
-  /** Only in the stream: it has turned out to be part of the incident of this id, and is no longer one of its own. */
+  /** Only in the stream: the id of the incident into which this one was merged. */
   readonly partOf?: string
 }
 
-/** Writes have stopped, and nobody meant them to: for want of a quorum, or because the leader refuses them. */
+/** True if writes have stopped unintentionally: there is no quorum, or the leader refuses them. */
 export const hasOutage = ({
   state,
   writes,
@@ -99,13 +99,16 @@ export const hasOutage = ({
 }: Pick<ClusterDerivation, 'state' | 'writes' | 'isReadOnly'>): boolean =>
   state === 'no-quorum' || (writes === 'refused' && isReadOnly !== true && (state === 'quorate' || state === 'at-risk'))
 
-/** The clusters for which an incident is shown. */
-export const clustersOf = ({ clusterId, dependents = [] }: Incident): string[] => [
+/** Returns the clusters for which an incident is shown. */
+export const affectedClusterIds = ({ clusterId, dependents = [] }: Incident): string[] => [
   clusterId,
   ...dependents.map((each) => each.clusterId),
 ]
 
-/** An incident needs somebody (`critical`), or one that did is over. In the user's language. */
+/**
+ * Notifies that an incident needs attention (`critical`), or that such an incident has resolved. In the user's
+ * language.
+ */
 export interface IncidentNotification {
   readonly title: string
   readonly body: string
@@ -122,7 +125,7 @@ export type ReportLanguage = (typeof REPORT_LANGUAGES)[number]
 const incidentId = v.pipe(v.string(), v.maxLength(256))
 
 export const incidentsContract = {
-  /** Incidents that lasted at some time from `fromMs` to `toMs` (null: now), newest first. */
+  /** Lists incidents that were open at some time between `fromMs` and `toMs` (null: now), newest first. */
   'incidents.list': call<readonly Incident[]>()(
     v.object({
       clusterId: v.nullable(clusterId),
@@ -138,9 +141,9 @@ export const incidentsContract = {
     v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }),
     [],
   ),
-  /** Of all clusters: first each open incident, then each one that begins, changes or ends. */
+  /** For all clusters: publishes each open incident, then each one that opens, changes or resolves. */
   'incidents.watch': stream<Incident>()(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
-  /** Each notification from now on, for a browser to show. */
+  /** Publishes each new notification, for a browser to show. */
   'incidents.notifications': stream<IncidentNotification>()(v.object({}), {
     policy: 'drop-oldest',
     itemsMax: NOTIFICATIONS_QUEUED_MAX,

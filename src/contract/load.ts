@@ -1,13 +1,13 @@
-/** The load generator: a process of its own that writes to and reads from a sandbox cluster as its clients would. */
+/** The load generator: a separate process that reads from and writes to a managed cluster, as clients would. */
 import * as v from 'valibot'
 import { call, stream } from './define'
 import { clusterId } from './fields'
 
 export const loadSettingsSchema = v.object({
-  /** Operations asked for a second, all clients together; null: as fast as answers come. */
+  /** Target operations per second, across all clients. Null: unthrottled. */
   ratePerSecond: v.nullable(v.pipe(v.number(), v.minValue(1), v.maxValue(200_000))),
   valueBytes: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_536)),
-  /** Share of operations that are reads. */
+  /** The fraction of operations that are reads. */
   readShare: v.pipe(v.number(), v.minValue(0), v.maxValue(1)),
   clients: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(512)),
 })
@@ -18,7 +18,9 @@ export const LOAD_DEFAULTS: LoadSettings = { ratePerSecond: 200, valueBytes: 256
 const number = v.pipe(v.number(), v.finite())
 const latency = v.nullable(number)
 
-/** Results of one interval of about a second. Latencies are of completed operations, null where there were none. */
+/**
+ * The results of one interval of about a second. Latencies are of completed operations, and null if there were none.
+ */
 export const loadSampleSchema = v.object({
   atMs: number,
   intervalMs: number,
@@ -26,14 +28,14 @@ export const loadSampleSchema = v.object({
   reads: number,
   writes: number,
   errors: number,
-  /** Sent, never answered: they may or may not have taken effect. */
+  /** Requests without a response. They may or may not have taken effect. */
   unknownOutcomes: number,
-  /** Answers of members that enough others contradicted: lies, where members may lie. */
+  /** Responses that enough other members contradicted: Byzantine behaviour, if the protocol tolerates it. */
   outvoted: number,
   /** Operations that took, or are taking, much longer than usual; each is counted once. */
   waited: number,
   writesWaited: number,
-  /** Writes that ended with an error or without an answer. */
+  /** Writes that ended with an error or without a response. */
   writesFailed: number,
   p50Ms: latency,
   p90Ms: latency,

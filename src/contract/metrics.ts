@@ -4,21 +4,21 @@ import type { Failure } from '../core/base'
 import { call } from './define'
 
 export const METRICS_PATH = '/metrics'
-/** This machine alone, or every network that it is in. */
+/** Listen addresses: loopback only, or all interfaces. */
 export const METRICS_HOSTS = ['127.0.0.1', '0.0.0.0'] as const
-export const METRICS_PORT_USUAL = 9_787
+export const METRICS_DEFAULT_PORT = 9_787
 
 export interface MetricsAccess {
-  /** It opens the metrics and nothing else. */
+  /** Grants access to the metrics and nothing else. */
   readonly token: string
   readonly tokenFile: string
-  /** Where the port of the settings is reached, as host:port; null if none is open. */
+  /** The host:port of the configured listener; null if none is open. */
   readonly address: string | null
-  /** Why that port is not open; null if nothing failed. */
+  /** Why the port is not open; null if nothing failed. */
   readonly failure: Failure | null
 }
 
-/** A job for the file prometheus.yml. */
+/** Returns a scrape job for prometheus.yml. */
 export const scrapeConfiguration = (address: string, token: string): string => `scrape_configs:
   - job_name: quorate
     authorization:
@@ -28,8 +28,8 @@ export const scrapeConfiguration = (address: string, token: string): string => `
 `
 
 export const metricsContract = {
-  /** Answers once the port of the present settings is open, or has failed. */
+  /** Returns once the configured port is open, or has failed to open. */
   'metrics.access': call<MetricsAccess>()(v.object({}), []),
-  /** The old token opens nothing from now on. */
+  /** Revokes the old token immediately. */
   'metrics.renewToken': call<MetricsAccess>()(v.object({}), []),
 } as const

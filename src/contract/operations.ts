@@ -1,16 +1,13 @@
-/**
- * A change of a cluster, member by member: what the window and the command line show of it, and what the console keeps
- * on disk.
- */
+/** A rolling change of a cluster, as the UI and the CLI show it and as the console stores it. */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import type { MoveProgress } from '../core/observation'
 import { nodeId, timeMs } from './fields'
 
 /**
- * What happens to a member at present. `awaiting-member`: its process is paused or starting. `changing`: the group puts
- * it in the place of another member. `later`: it is down, and begins with the new options once it is started. `failed`:
- * the operation stopped here.
+ * A member's current step. `awaiting-member`: its process is paused or starting. `changing`: the group swaps it for
+ * another member. `later`: it is down, and gets the new options when it next starts. `failed`: the operation stopped
+ * here.
  */
 const MEMBER_STEPS = [
   'waiting',
@@ -46,17 +43,17 @@ export const operationSchema = v.object({
   steps: v.pipe(v.array(v.object({ nodeId, step: v.picklist(MEMBER_STEPS) })), v.maxLength(64), v.readonly()),
 })
 
-/** Those that can end between two members, or be taken back. */
-export const CANCELLABLE = ['options', 'upgrade', 'replace', 'shards'] as const
-export type Cancellable = (typeof CANCELLABLE)[number]
+/** Operations that can stop between two members, or be rolled back. */
+export const CANCELLABLE_OPERATIONS = ['options', 'upgrade', 'replace', 'shards'] as const
+export type CancellableOperation = (typeof CANCELLABLE_OPERATIONS)[number]
 
-/** How far the members are with a change of the shards. */
+/** The progress of a resharding. */
 export interface ShardsProgress {
   readonly slotsMoved: number
   readonly slots: number
   /** The groups whose members or leader have yet to change. */
   readonly groupsLeft: readonly number[]
-  /** A group that has given all its slots away, and has not ended yet. */
+  /** A group that has handed over all its slots and is not yet removed. */
   readonly endingGroup?: number
   /** Null until there is enough progress to estimate it, and while the change waits. */
   readonly leftMs: number | null
@@ -65,15 +62,15 @@ export interface ShardsProgress {
 }
 
 export interface Operation extends v.InferOutput<typeof operationSchema> {
-  /** `cancelling`: it ends once the member at hand is done. */
+  /** `cancelling`: it stops once the current member is done. */
   readonly phase: 'running' | 'cancelling' | 'done' | 'cancelled' | 'failed'
-  /** Left out while it is under way. */
+  /** Omitted while it is in progress. */
   readonly endedAtMs?: number
-  /** Why it stopped before the end, and what to do. */
+  /** Why it stopped early, and what to do. */
   readonly failure: Failure | null
-  /** Left out unless slots or replicas move. */
+  /** Set only if slots or replicas move. */
   readonly shards?: ShardsProgress
 }
 
-export const isUnderWay = (operation: Operation | null): boolean =>
+export const isOperationInProgress = (operation: Operation | null): boolean =>
   operation?.phase === 'running' || operation?.phase === 'cancelling'

@@ -1,4 +1,4 @@
-/** What several parts of the console ask of whoever runs them. */
+/** Interfaces that several parts of the console need from their environment. */
 
 export interface Log {
   info(text: string): void
@@ -6,13 +6,13 @@ export interface Log {
   error(text: string): void
 }
 
-/** Keeps secrets if the system can. */
+/** Encrypts secrets for storage, if the system supports it. */
 export interface SecretStore {
-  /** Null if the system keeps no secrets: hold it in memory only. */
+  /** Returns null if the system has no secret store. The secret must then stay in memory. */
   seal(text: string): Promise<string | null>
-  /** Null if it can no longer be opened. */
+  /** Returns null if the secret can no longer be decrypted. */
   unseal(sealed: string): Promise<string | null>
 }
 
 /** For systems without a secret store. */
-export const MEMORY_ONLY: SecretStore = { seal: async () => null, unseal: async () => null }
+export const MEMORY_ONLY_SECRET_STORE: SecretStore = { seal: async () => null, unseal: async () => null }

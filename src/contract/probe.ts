@@ -1,52 +1,52 @@
-/** A probe: load and faults on a running cluster, and the verdict on what its clients were told. */
+/** A consistency test: load and faults on a running cluster, and a verdict on the history that its clients saw. */
 import * as v from 'valibot'
 import { LEVELS, type Level } from '../core/machine'
 import { call, stream } from './define'
 import { clusterId } from './fields'
 
-export const PROBE_LIMITS = {
+export const CONSISTENCY_TEST_LIMITS = {
   secondsMax: 3_600,
   clientsMax: 64,
   ratePerSecondMax: 20_000,
-  /** A long probe asks more slowly, so that its load stays below this. */
+  /** A long test lowers its request rate to stay below this total. */
   requestsMax: 100_000,
-  /** The most requests of a failing part that are shown. Its file has all of them. */
+  /** The most requests of a counterexample that are shown. Its file has all of them. */
   shownMax: 64,
-  /** Characters of history in one message of the clients. */
+  /** The most characters of history in one message from the client process. */
   linesCharactersMax: 256 * 1024,
-  /** Longer than the longest probe with its start, healing and verdict. */
+  /** Longer than the longest test, including its start, healing and check. */
   runTimeoutMs: 80 * 60_000,
 } as const
 
-export const PROBE_FAULTS = ['partition', 'kill', 'pause', 'slow'] as const
-export type ProbeFaultKind = (typeof PROBE_FAULTS)[number]
+export const CONSISTENCY_TEST_FAULTS = ['partition', 'kill', 'pause', 'slow'] as const
+export type ConsistencyTestFaultKind = (typeof CONSISTENCY_TEST_FAULTS)[number]
 
 /** `kv`: reads and writes of single keys. The others are transactions, and need the level `strong`. */
-export const PROBE_MODELS = ['kv', 'list-append', 'bank'] as const
-export type ProbeModel = (typeof PROBE_MODELS)[number]
-/** The accounts of the model `bank`, and what they hold together. */
+export const CONSISTENCY_TEST_MODELS = ['kv', 'list-append', 'bank'] as const
+export type ConsistencyTestModel = (typeof CONSISTENCY_TEST_MODELS)[number]
+/** The number of accounts in the model `bank`, and their total balance. */
 export const BANK = { accounts: 8, total: 800 } as const
 
-const whole = (min: number, max: number = Number.MAX_SAFE_INTEGER) =>
+const integer = (min: number, max: number = Number.MAX_SAFE_INTEGER) =>
   v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max))
 const number = v.pipe(v.number(), v.finite())
 const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
 const list = <Schema extends v.GenericSchema>(schema: Schema) =>
-  v.pipe(v.array(schema), v.maxLength(PROBE_LIMITS.shownMax), v.readonly())
+  v.pipe(v.array(schema), v.maxLength(CONSISTENCY_TEST_LIMITS.shownMax), v.readonly())
 const name = text(256)
 const level = v.picklist(LEVELS)
 
 const settings = v.object({
   consistency: level,
-  model: v.optional(v.picklist(PROBE_MODELS), 'kv'),
-  seconds: whole(1, PROBE_LIMITS.secondsMax),
-  clients: whole(1, PROBE_LIMITS.clientsMax),
-  /** At most this many requests a second, all clients together. */
-  ratePerSecond: whole(1, PROBE_LIMITS.ratePerSecondMax),
-  faults: list(v.picklist(PROBE_FAULTS)),
+  model: v.optional(v.picklist(CONSISTENCY_TEST_MODELS), 'kv'),
+  seconds: integer(1, CONSISTENCY_TEST_LIMITS.secondsMax),
+  clients: integer(1, CONSISTENCY_TEST_LIMITS.clientsMax),
+  /** The maximum request rate, across all clients. */
+  ratePerSecond: integer(1, CONSISTENCY_TEST_LIMITS.ratePerSecondMax),
+  faults: list(v.picklist(CONSISTENCY_TEST_FAULTS)),
 })
-export type ProbeSettings = v.InferOutput<typeof settings>
-export const PROBE_DEFAULTS: ProbeSettings = {
+export type ConsistencyTestSettings = v.InferOutput<typeof settings>
+export const CONSISTENCY_TEST_DEFAULTS: ConsistencyTestSettings = {
   consistency: 'strong',
   model: 'kv',
   seconds: 20,
@@ -55,10 +55,10 @@ export const PROBE_DEFAULTS: ProbeSettings = {
   faults: ['partition', 'kill'],
 }
 
-/** What the process of the clients is started with. */
-export const probePlanSchema = v.object({
+/** The start parameters of the client process. */
+export const consistencyTestPlanSchema = v.object({
   settings,
-  /** Every key of this probe begins with it. */
+  /** The prefix of every key of this test. */
   prefix: name,
   /** The members that hold data. */
   holders: v.pipe(
@@ -66,110 +66,110 @@ export const probePlanSchema = v.object({
     v.check((all) => all.length > 0, 'no member holds data'),
   ),
   keepsSiblings: v.boolean(),
-  /** How long a client waits for a read. */
-  patienceMs: whole(1),
+  /** A client's read timeout. */
+  patienceMs: integer(1),
 })
-export type ProbePlan = v.InferOutput<typeof probePlanSchema>
+export type ConsistencyTestPlan = v.InferOutput<typeof consistencyTestPlanSchema>
 
-/** Times count from the start of the load. */
+/** One client request. Times are relative to the start of the load. */
 const request = v.object({
-  client: whole(0),
+  client: integer(0),
   f: v.picklist(['get', 'put']),
   key: name,
   /** The value written, or the values read: none, one, or siblings. */
   values: list(name),
   outcome: v.picklist(['ok', 'fail', 'unknown']),
-  /** The members that answered. */
+  /** The members that responded. */
   by: list(name),
   fromMs: number,
   untilMs: number,
-  /** This answer breaks the promise. */
+  /** True if this response violates the consistency guarantee. */
   isWrong: v.boolean(),
 })
-export type ProbeRequest = v.InferOutput<typeof request>
+export type ConsistencyTestRequest = v.InferOutput<typeof request>
 
 const verdict = v.picklist(['kept', 'broken', 'undecided'])
-export type ProbeVerdict = v.InferOutput<typeof verdict>
+export type ConsistencyTestVerdict = v.InferOutput<typeof verdict>
 
 const finding = v.object({
   verdict,
-  /** `quorate check --consistency` repeats the verdict with this name. */
+  /** The name with which `quorate check --consistency` reproduces the verdict. */
   check: name,
-  /** The checker's reason, in English; null if the promise was kept. */
+  /** The checker's reason, in English; null if the guarantee held. */
   sentence: v.nullable(text(4_096)),
-  /** The smallest failing part, and the same as lines for a terminal. */
+  /** The minimal counterexample, and its rendering for a terminal. */
   smallest: list(request),
   drawing: list(text(1_024)),
-  /** If the promise was kept: a few requests, to show what was judged. */
+  /** If the guarantee held: a few requests, to show what was checked. */
   sample: list(request),
-  /** The verdicts on the levels below the promised one. */
+  /** The verdicts for the levels weaker than the guaranteed one. */
   weaker: list(v.object({ level, verdict })),
 })
-export type ProbeFinding = v.InferOutput<typeof finding>
+export type ConsistencyTestFinding = v.InferOutput<typeof finding>
 
-const counts = v.object({ ok: whole(0), failed: whole(0), unknown: whole(0) })
-export type ProbeCounts = v.InferOutput<typeof counts>
+const counts = v.object({ ok: integer(0), failed: integer(0), unknown: integer(0) })
+export type ConsistencyTestCounts = v.InferOutput<typeof counts>
 
-/** What the process of the clients tells the console. */
-export const probeNewsSchema = v.variant('kind', [
-  /** The first one tells that the load has begun. */
+/** Events that the client process sends to the console. */
+export const consistencyTestEventSchema = v.variant('kind', [
+  /** The first one signals that the load has started. */
   v.object({ kind: v.literal('counted'), atMs: number, counts }),
   v.object({
     kind: v.literal('lines'),
     file: v.picklist(['history', 'smallest']),
-    text: text(PROBE_LIMITS.linesCharactersMax),
+    text: text(CONSISTENCY_TEST_LIMITS.linesCharactersMax),
   }),
-  /** The history is complete, and the keys are removed as far as that was possible. */
-  v.object({ kind: v.literal('cleared'), keysLeft: whole(0) }),
+  /** The history is complete, and the keys have been removed where possible. */
+  v.object({ kind: v.literal('cleared'), keysLeft: integer(0) }),
   v.object({ kind: v.literal('judged'), finding }),
 ])
-export type ProbeNews = v.InferOutput<typeof probeNewsSchema>
+export type ConsistencyTestEvent = v.InferOutput<typeof consistencyTestEventSchema>
 
-export interface ProbeFault {
-  readonly kind: ProbeFaultKind
-  /** The members that were cut off, killed or paused, or the two ends of the slow link. */
+export interface ConsistencyTestFault {
+  readonly kind: ConsistencyTestFaultKind
+  /** The members that were partitioned, killed or paused, or the two ends of the slow link. */
   readonly members: readonly string[]
   readonly fromMs: number
-  /** Null while the fault is in force. */
+  /** Null while the fault is active. */
   readonly untilMs: number | null
 }
 
-export interface ProbeRun {
+export interface ConsistencyTestRun {
   readonly clusterId: string
-  readonly settings: ProbeSettings
+  readonly settings: ConsistencyTestSettings
   readonly phase: 'starting' | 'running' | 'healing' | 'settling' | 'judging' | 'done'
-  /** When the load began. The other times count from there. */
+  /** When the load started. The other times are relative to it. */
   readonly startedAtMs: number
   readonly elapsedMs: number
-  readonly counts: ProbeCounts
-  /** Answered requests a second, each up to its time. */
+  readonly counts: ConsistencyTestCounts
+  /** Completed requests per second, each for the interval that ends at `atMs`. */
   readonly rates: readonly { readonly atMs: number; readonly perSecond: number }[]
-  readonly faults: readonly ProbeFault[]
+  readonly faults: readonly ConsistencyTestFault[]
   readonly isCancelled: boolean
-  /** Why the probe ended early by itself, in English; null if it did not. */
+  /** The error that ended the test early, in English; null if there was none. */
   readonly trouble: string | null
-  /** Null if the history was not judged. */
-  readonly finding: ProbeFinding | null
-  /** The file of the smallest failing part; empty if nothing failed, or if the file is too long for a message. */
+  /** Null if the history was not checked. */
+  readonly finding: ConsistencyTestFinding | null
+  /** The content of the counterexample file. Empty if nothing failed, or if it is too long for a message. */
   readonly smallestLines: string
   readonly prefix: string
-  /** How many of its keys could not be removed; null if that is not known. */
+  /** How many test keys could not be removed; null if unknown. */
   readonly keysLeft: number | null
   /** Paths on the console's machine; null if there is no such file. */
   readonly files: { readonly history: string | null; readonly smallest: string | null }
 }
 
-export const verdictOf = (run: ProbeRun): ProbeVerdict => run.finding?.verdict ?? 'undecided'
+export const verdictOf = (run: ConsistencyTestRun): ConsistencyTestVerdict => run.finding?.verdict ?? 'undecided'
 export const levelsBelow = (promised: Level): readonly Level[] => LEVELS.slice(LEVELS.indexOf(promised) + 1)
 
-/** The command that judges a file again, for a POSIX shell. */
-export const checkCommandOf = (file: string, { check }: ProbeFinding, model: ProbeModel): string =>
+/** Returns the POSIX shell command that checks a history file again. */
+export const checkCommandOf = (file: string, { check }: ConsistencyTestFinding, model: ConsistencyTestModel): string =>
   `quorate check ${/^[\w./-]+$/.test(file) ? file : `'${file.replaceAll("'", "'\\''")}'`} --model ${model} --consistency ${check}${model === 'bank' ? ` --total ${BANK.total}` : ''}`
 
-/** `isConfirmed`: a person has agreed to faults on other hosts. */
-const wanted = v.object({ clusterId, settings, isConfirmed: v.boolean() })
-export type ProbeWanted = v.InferOutput<typeof wanted>
-const REFUSALS = [
+/** `isConfirmed`: the user has agreed to faults on remote hosts. */
+const startInput = v.object({ clusterId, settings, isConfirmed: v.boolean() })
+export type ConsistencyTestInput = v.InferOutput<typeof startInput>
+const START_ERRORS = [
   'not-a-sandbox',
   'not-running',
   'wrong-state',
@@ -177,14 +177,14 @@ const REFUSALS = [
   'needs-agreement',
   'level-refused',
 ] as const
-export type ProbeRefusal = (typeof REFUSALS)[number]
+export type ConsistencyTestErrorCode = (typeof START_ERRORS)[number]
 
-export const probeContract = {
-  /** Answers at once. The probe goes on without its caller. */
-  'probe.start': call<null>()(wanted, REFUSALS),
-  /** Answers at the end. The probe is cancelled if its caller goes away. */
-  'probe.run': call<ProbeRun>()(wanted, REFUSALS, PROBE_LIMITS.runTimeoutMs),
+export const consistencyTestContract = {
+  /** Returns immediately. The test continues without its caller. */
+  'probe.start': call<null>()(startInput, START_ERRORS),
+  /** Returns when the test ends. The test is cancelled if its caller disconnects. */
+  'probe.run': call<ConsistencyTestRun>()(startInput, START_ERRORS, CONSISTENCY_TEST_LIMITS.runTimeoutMs),
   'probe.cancel': call<null>()(v.object({ clusterId }), []),
-  /** The newest probe of the cluster; null if this console has run none. */
-  'probe.watch': stream<ProbeRun | null>()(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
+  /** Publishes the cluster's latest test; null if this console has run none. */
+  'probe.watch': stream<ConsistencyTestRun | null>()(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
 } as const

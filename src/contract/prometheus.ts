@@ -1,5 +1,5 @@
 /**
- * A Prometheus that collects what the members of a cluster export. Charts take from it what the console has not
+ * A Prometheus server that scrapes the members of a cluster. Charts use it to backfill what the console has not
  * recorded.
  */
 import * as v from 'valibot'
@@ -8,52 +8,52 @@ import { call, stream } from './define'
 import { clusterId } from './fields'
 import { seriesQuerySchema, type Metric, type SeriesPoints } from './history'
 
-/** Without a user, a query or a fragment: a secret has a field of its own. */
+/** A URL without user, query or fragment. The secret has its own field. */
 export const PROMETHEUS_URL = /^https?:\/\/(\[[0-9a-f:.]{2,45}\]|[\w.-]{1,253})(:\d{1,5})?(\/[\w.~%/:-]{0,500})?$/i
 const MATCHER = String.raw`\s*[a-zA-Z_]\w*\s*(=|!=|=~|!~)\s*"([^"\\\p{Cc}]|\\[^\p{Cc}])*"\s*`
-/** Matchers of labels, with or without their braces. Nothing else of PromQL passes. */
+/** Label matchers, with or without braces. No other PromQL is accepted. */
 export const LABEL_SELECTOR = new RegExp(String.raw`^(|${MATCHER}(,${MATCHER})*|\{${MATCHER}(,${MATCHER})*\})$`, 'u')
 
-export const sourceSchema = v.object({
+export const prometheusSourceSchema = v.object({
   url: v.pipe(v.string(), v.regex(PROMETHEUS_URL), v.url()),
-  /** Tells this cluster from others in the same Prometheus. */
+  /** Distinguishes this cluster from others in the same Prometheus. */
   selector: v.pipe(v.string(), v.maxLength(1_000), v.regex(LABEL_SELECTOR)),
-  /** Reached through the SSH host of the cluster, where the address holds. */
+  /** True to connect through the cluster's SSH host, where the address is resolved. */
   isThroughHost: v.boolean(),
-  /** With a user the secret is a password. Empty: it is a bearer token. */
+  /** With a user, the secret is a password. If empty, the secret is a bearer token. */
   user: v.pipe(v.string(), v.regex(/^[^:\p{Cc}]{0,256}$/u)),
-  /** The path of the authority that issued its certificate. Empty: the system's authorities. */
+  /** The path of the CA certificate. Empty: the system's CAs. */
   ca: v.pipe(v.string(), v.maxLength(4_000)),
 })
-export type Source = v.InferOutput<typeof sourceSchema>
+export type PrometheusSource = v.InferOutput<typeof prometheusSourceSchema>
 
-/** Empty: none is needed. Null: the one that the console holds for the same server and user. */
+/** Empty: no secret is needed. Null: reuse the stored secret for the same server and user. */
 const secret = v.nullable(v.pipe(v.string(), v.maxLength(8_192)))
 
-export interface NamedSource extends Source {
+export interface ConfiguredPrometheusSource extends PrometheusSource {
   readonly clusterId: string
   readonly secretHeld: 'none' | 'kept' | 'memory' | 'missing'
 }
 
-export interface MemberFound {
+export interface PrometheusMemberMatch {
   readonly name: string
-  /** The targets of Prometheus that are this member. Where two are at the same time, neither is believed. */
+  /** The Prometheus targets that match this member. If two overlap in time, neither is used. */
   readonly instances: readonly string[]
   readonly isAmbiguous: boolean
-  /** The oldest value that was found; null if none was. */
+  /** The time of the oldest sample found; null if there is none. */
   readonly sinceMs: number | null
   readonly metrics: readonly Metric[]
 }
 
-export interface Stretch {
+export interface TimeInterval {
   readonly fromMs: number
   readonly toMs: number
 }
 
-export interface Borrowed {
+export interface PrometheusBackfill {
   readonly series: readonly SeriesPoints[]
-  /** Where the points lie. The console has recorded nothing there. */
-  readonly stretches: readonly Stretch[]
+  /** The time ranges of the points. The console has recorded nothing in them. */
+  readonly stretches: readonly TimeInterval[]
   /** Why some or all points are missing; null if nothing failed. */
   readonly failure: Failure | null
 }
@@ -62,18 +62,20 @@ export const PROMETHEUS_ERRORS = ['prometheus-unreachable', 'prometheus-refused'
 export type PrometheusCode = (typeof PROMETHEUS_ERRORS)[number]
 
 export const prometheusContract = {
-  /** `engines`: the ids of those whose members export metrics. */
-  'prometheus.watch': stream<{ readonly sources: readonly NamedSource[]; readonly engines: readonly string[] }>()(
-    v.object({}),
-    { policy: 'coalesce', itemsMax: 1 },
-  ),
-  /** Tells what was found for each member; changes nothing. */
-  'prometheus.check': call<readonly MemberFound[]>()(
-    v.object({ clusterId, source: sourceSchema, secret }),
+  /** `engines`: the ids of the engines whose members export metrics. */
+  'prometheus.watch': stream<{
+    readonly sources: readonly ConfiguredPrometheusSource[]
+    readonly engines: readonly string[]
+  }>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  /** Reports what was found for each member. Changes nothing. */
+  'prometheus.check': call<readonly PrometheusMemberMatch[]>()(
+    v.object({ clusterId, source: prometheusSourceSchema, secret }),
     PROMETHEUS_ERRORS,
   ),
-  'prometheus.set': call<null>()(v.object({ clusterId, source: sourceSchema, secret }), PROMETHEUS_ERRORS),
+  'prometheus.set': call<null>()(v.object({ clusterId, source: prometheusSourceSchema, secret }), PROMETHEUS_ERRORS),
   'prometheus.remove': call<null>()(v.object({ clusterId }), []),
-  /** What `history.series` lacks. It is a call of its own, so that a slow Prometheus delays no chart. */
-  'prometheus.series': call<Borrowed>()(seriesQuerySchema, []),
+  /**
+   * Returns the points that `history.series` lacks. It is a separate call, so that a slow Prometheus delays no chart.
+   */
+  'prometheus.series': call<PrometheusBackfill>()(seriesQuerySchema, []),
 } as const

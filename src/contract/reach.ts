@@ -1,7 +1,7 @@
 import type { Failure } from '../core/base'
 
-/** Why a host was not reached over SSH. */
-export const REACH_CODES = [
+/** Why an SSH connection to a host failed. */
+export const SSH_ERROR_CODES = [
   'bad-name',
   'config-unreadable',
   'ssh-failed',
@@ -19,38 +19,46 @@ export const REACH_CODES = [
   'refused',
   'no-socket-files',
 ] as const
-export type ReachCode = (typeof REACH_CODES)[number]
+export type SshErrorCode = (typeof SSH_ERROR_CODES)[number]
 
 /** Where the route to a host is broken, and why. */
-export interface RouteBreak extends Failure<ReachCode> {
-  /** The first hop that does not answer: a jump host, or the host itself. */
+export interface SshRouteFailure extends Failure<SshErrorCode> {
+  /** The first hop that does not respond: a jump host, or the host itself. */
   readonly host: string
 }
 
-/** A host that was reached refused Quorate, or is not to be trusted: only a person can change that. */
-export const REJECTED_CODES = [
+/** The host was reached, but rejected the login or is untrusted. Only the user can fix that. */
+export const SSH_REJECTED_CODES = [
   'host-unknown',
   'host-key-changed',
   'host-key-revoked',
   'login-rejected',
-] as const satisfies readonly ReachCode[]
-export type RejectedCode = (typeof REJECTED_CODES)[number]
+] as const satisfies readonly SshErrorCode[]
+export type SshRejectedCode = (typeof SSH_REJECTED_CODES)[number]
 
-/** Quorate could not begin to work on a host that was reached. */
-export const ENTER_CODES = ['no-node', 'node-too-old', 'read-only', 'agent-changed'] as const
-export type EnterCode = (typeof ENTER_CODES)[number] | 'no-space' | 'start-failed'
+/** The host was reached, but Quorate could not bootstrap on it. */
+export const BOOTSTRAP_ERROR_CODES = ['no-node', 'node-too-old', 'read-only', 'agent-changed'] as const
+export type BootstrapErrorCode = (typeof BOOTSTRAP_ERROR_CODES)[number] | 'no-space' | 'start-failed'
 
-export const REACH_STEPS = ['name', 'connection', 'greeting', 'key-exchange', 'host-key', 'login', 'channel'] as const
+export const SSH_CONNECTION_STEPS = [
+  'name',
+  'connection',
+  'greeting',
+  'key-exchange',
+  'host-key',
+  'login',
+  'channel',
+] as const
 
-/** What happened on the way to one host. */
-export interface ReachStep<Code extends string = ReachCode> {
-  readonly step: (typeof REACH_STEPS)[number]
+/** One step in the connection trace of a host. */
+export interface SshConnectionStep<Code extends string = SshErrorCode> {
+  readonly step: (typeof SSH_CONNECTION_STEPS)[number]
   readonly ok: boolean
-  /** Null if nothing went wrong, or if the next thing is tried. */
+  /** Null if the step succeeded, or if a fallback is tried next. */
   readonly code: Code | null
   readonly text: string
   /** What to do about it. */
   readonly hint: string | null
-  /** How much has been sent to the host, from 0 to 1, while that takes long. */
+  /** The progress of a long upload to the host, from 0 to 1. */
   readonly share?: number
 }

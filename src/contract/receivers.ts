@@ -1,4 +1,4 @@
-/** Receivers: webhooks and commands that get the alerts. docs/alerts.md describes what they get. */
+/** Receivers: webhooks and commands to which alerts are delivered. docs/alerts.md describes the payload. */
 import * as v from 'valibot'
 import { call, stream } from './define'
 import { clusterId } from './fields'
@@ -6,20 +6,22 @@ import { clusterId } from './fields'
 export const RECEIVER_LIMITS = {
   receiversMax: 20,
   urlCharactersMax: 2_000,
-  /** A person reads all of a command in one dialog. */
+  /** The whole command must be readable in one dialog. */
   commandCharactersMax: 1_000,
   consentTimeoutMs: 120_000,
 } as const
 
-/** Writes a command for people, as they would type it. Nothing runs this text. */
-export const commandLine = (words: readonly string[]): string =>
-  words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ')
+/** Formats a command for display, with shell quoting. This text is never executed. */
+export const commandLine = (argv: readonly string[]): string =>
+  argv
+    .map((argument) => (/^[\w@%+=:,./-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`))
+    .join(' ')
 
 /** The program, then its arguments. */
 export const commandSchema = v.pipe(
   v.array(v.pipe(v.string(), v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, 'A command has no invisible characters.'))),
   v.check(([program = '']) => program !== '', 'A command names a program.'),
-  v.check((words) => commandLine(words).length <= RECEIVER_LIMITS.commandCharactersMax, 'The command is too long.'),
+  v.check((argv) => commandLine(argv).length <= RECEIVER_LIMITS.commandCharactersMax, 'The command is too long.'),
 )
 
 const newReceiverSchema = v.object({
@@ -36,25 +38,25 @@ export interface Receiver {
   readonly id: string
   readonly clusterId: string | null
   readonly kind: NewReceiver['target']['kind']
-  /** The command line, or scheme, host and port of a webhook: the rest of an address may be a secret. */
+  /** The command line, or a webhook's scheme, host and port. The rest of a URL may be a secret. */
   readonly name: string
   /** Null if nothing was delivered since the console started. */
   readonly deliveredAtMs: number | null
   /** Null if the last attempt succeeded. `retryAtMs` is null if no retry is planned. */
   readonly failure: { readonly atMs: number; readonly reason: string; readonly retryAtMs: number | null } | null
-  /** How many alerts wait to be delivered, and how many were given up since the console started. */
+  /** How many alerts are queued, and how many were dropped since the console started. */
   readonly waiting: number
   readonly givenUp: number
 }
 
-const one = v.object({ receiverId: v.pipe(v.string(), v.maxLength(64)) })
+const receiverIdInput = v.object({ receiverId: v.pipe(v.string(), v.maxLength(64)) })
 
 export const receiversContract = {
   'receivers.list': call<readonly Receiver[]>()(v.object({}), []),
-  /** A command needs a yes that no page can give: in a dialog of the desktop, or by coming from the command line. */
+  /** A command needs consent that no page can give: from a desktop dialog, or by being added through the CLI. */
   'receivers.add': call<Receiver>()(newReceiverSchema, ['needs-consent'], RECEIVER_LIMITS.consentTimeoutMs),
-  'receivers.remove': call<null>()(one, []),
-  /** Sends one made-up alert. If it arrives, whatever waits follows at once. */
-  'receivers.test': call<null>()(one, ['not-delivered']),
+  'receivers.remove': call<null>()(receiverIdInput, []),
+  /** Sends a test alert. If it is delivered, queued alerts follow immediately. */
+  'receivers.test': call<null>()(receiverIdInput, ['not-delivered']),
   'receivers.watch': stream<readonly Receiver[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

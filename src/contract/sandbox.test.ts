@@ -1,9 +1,9 @@
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
-import { sandboxContract } from './sandbox'
+import { managedContract } from './sandbox'
 
 describe('what a cluster can be asked to be', () => {
-  const accepts = (input: unknown): boolean => v.safeParse(sandboxContract['sandbox.create'].input, input).success
+  const accepts = (input: unknown): boolean => v.safeParse(managedContract['sandbox.create'].input, input).success
   const of = (options: unknown, protocol = 'raft', nodes = 3): unknown => ({ name: 'A', nodes, protocol, options })
 
   it('has options of Raft and Paxos, within bounds', () => {
@@ -60,7 +60,7 @@ describe('what a cluster can be asked to be', () => {
 
   it('grows by a voter, a learner or a witness', () => {
     const grows = (change: unknown): boolean =>
-      v.safeParse(sandboxContract['sandbox.member'].input, { clusterId: 'sandbox-1', change }).success
+      v.safeParse(managedContract['sandbox.member'].input, { clusterId: 'sandbox-1', change }).success
     expect(
       [
         { kind: 'add' },

@@ -1,4 +1,4 @@
-/** Local clusters of real processes: their life, and the faults in force. */
+/** Managed clusters of real processes: their lifecycle and active faults. */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import { MEMBER_KINDS, type MemberKind, type ProtocolName } from '../core/machine'
@@ -8,13 +8,13 @@ import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
 import { call, stream } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
-import { CANCELLABLE, type Operation } from './operations'
-import { ENTER_CODES, REACH_CODES, REJECTED_CODES } from './reach'
-import { COMMIT_PROTOCOLS, shardGroupId, type Losses } from './shards'
+import { CANCELLABLE_OPERATIONS, type Operation } from './operations'
+import { BOOTSTRAP_ERROR_CODES, SSH_ERROR_CODES, SSH_REJECTED_CODES } from './reach'
+import { COMMIT_PROTOCOLS, shardGroupId, type RecoveryLosses } from './shards'
 
 /**
- * `damaged`: its process refuses to run with the log that it finds. `unknown`: it ran on another host, and no longer
- * answers.
+ * `damaged`: the process refuses to run with the log that it finds. `unknown`: it ran on a remote host and no longer
+ * responds.
  */
 export type NodeProcessState =
   | 'starting'
@@ -26,70 +26,70 @@ export type NodeProcessState =
   | 'damaged'
   | 'unknown'
 
-/** True if the protocol has all of the options that are given. */
-export const areOptionsOf = (protocol: ProtocolName, options: ProtocolOptions): boolean =>
+/** True if the protocol supports all of the given options. */
+export const protocolHasOptions = (protocol: ProtocolName, options: ProtocolOptions): boolean =>
   Object.keys(options).every((name) => name in PROTOCOLS[protocol].options)
 
-/** What a change of the options would do, checked against the cluster as it is at this moment. */
+/** The plan for a change of options, checked against the cluster's current state. */
 export interface OptionsPlan {
   readonly changes: readonly OptionChange[]
-  /** Restarted one after the other, whoever leads last; none where the cluster is stopped. */
+  /** The rolling restart order, with the leader last. Empty if the cluster is stopped. */
   readonly restarts: readonly { readonly nodeId: string; readonly leads: boolean }[]
-  /** Members without a process: they begin with the new values whenever they are started. */
+  /** Members without a process. They get the new values when they next start. */
   readonly later: readonly string[]
-  /** How many voters may fail now; null where it is not known, or nobody runs. */
+  /** How many voters may fail now; null if unknown, or if no member is running. */
   readonly canLose: number | null
-  /** Why it would be refused now; null where it would be done. */
-  readonly refused: Failure<OptionsRefusal> | null
+  /** Why the change would be rejected now; null if it would proceed. */
+  readonly refused: Failure<OptionsErrorCode> | null
 }
 
-const OPTIONS_REFUSALS = ['nothing-to-do', 'needs-stop', 'would-lose-quorum', 'wrong-state'] as const
-export type OptionsRefusal = (typeof OPTIONS_REFUSALS)[number]
+const OPTIONS_ERRORS = ['nothing-to-do', 'needs-stop', 'would-lose-quorum', 'wrong-state'] as const
+export type OptionsErrorCode = (typeof OPTIONS_ERRORS)[number]
 
-/** A lie that is in force. */
-export type Lie = Exclude<Behaviour, 'honest'>
+/** An active Byzantine behaviour. */
+export type ByzantineBehaviour = Exclude<Behaviour, 'honest'>
 
-export interface SandboxNode {
+export interface ManagedNode {
   readonly nodeId: string
-  /** What it was started as; the members themselves say what each one is now. */
+  /** The kind that it was started as. Its current kind is in the members' observations. */
   readonly member: MemberKind
   readonly state: NodeProcessState
   readonly pid: number | null
-  /** The host on which it runs, as SSH knows it; left out: the console's own machine. */
+  /** The SSH host on which it runs. Omitted for the console's own machine. */
   readonly host?: string
-  /** Its process runs an older version of the program than this console brings: an upgrade restarts it. */
+  /** Its process runs an older program version than this console ships. An upgrade restarts it. */
   readonly isOutdated?: true
-  /** Where it listens. */
+  /** The listen address. */
   readonly address: string
   readonly port: number
   readonly directory: string
   readonly restarts: number
-  /** What its process was started with; null where none runs. */
+  /** The options of its running process; null if there is none. */
   readonly runsWith: ProtocolOptions | null
-  /** Why it failed or stopped, in words. */
+  /** Why it failed or stopped, as text. */
   readonly reason?: string
 }
 
 const probability = v.pipe(v.number(), v.minValue(0), v.maxValue(1))
 
-/** What is done to the traffic from one node to another. A cut stops everything; the others add up. */
+/** A fault on the traffic from one node to another. A cut drops everything; the other effects combine. */
 export const linkFaultSchema = v.object({
   kind: v.literal('link'),
   from: nodeId,
   to: nodeId,
-  /** Apply it to the opposite direction too. */
+  /** Also applies the fault to the opposite direction. */
   bothWays: v.boolean(),
   cut: v.boolean(),
   latencyMs: v.pipe(v.number(), v.minValue(0), v.maxValue(60_000)),
   jitterMs: v.pipe(v.number(), v.minValue(0), v.maxValue(60_000)),
-  /** Share of messages that are lost. */
+  /** The fraction of messages that are dropped. */
   loss: probability,
-  /** Share of messages that arrive twice. Left out: none. */
+  /** The fraction of messages that are duplicated. Default: 0. */
   duplication: v.exactOptional(probability),
   /** null: no limit. */
   bytesPerSecondMax: v.nullable(v.pipe(v.number(), v.minValue(1_000))),
 })
-/** Nodes in different groups do not hear each other; a node named in no group is alone. */
+/** Nodes in different groups cannot reach each other. A node in no group is isolated. */
 export const partitionFaultSchema = v.object({
   kind: v.literal('partition'),
   groups: v.pipe(v.array(v.array(nodeId)), v.minLength(1), v.maxLength(7)),
@@ -99,109 +99,110 @@ export type LinkFault = v.InferOutput<typeof linkFaultSchema>
 export type PartitionFault = v.InferOutput<typeof partitionFaultSchema>
 export type Fault = v.InferOutput<typeof faultSchema>
 
-export interface FaultInForce {
+export interface ActiveFault {
   readonly id: string
   readonly fault:
     | Fault
     | { readonly kind: 'paused' | 'killed' | 'stopped'; readonly nodeId: string }
-    | { readonly kind: 'lying'; readonly nodeId: string; readonly lie: Lie }
+    | { readonly kind: 'lying'; readonly nodeId: string; readonly lie: ByzantineBehaviour }
   readonly sinceMs: number
 }
 
-export interface SandboxState {
-  /** Another console has removed it from its hosts. Only `sandbox.state` tells this. */
+export interface ManagedClusterState {
+  /** True if another console has deleted the cluster from its hosts. Only `sandbox.state` reports this. */
   readonly isGone?: boolean
-  /** Hosts that were out of reach when their member left the cluster: its process and its data may still be there. */
+  /** Hosts that were unreachable when their member was removed. Its process and data may still be there. */
   readonly formerHosts?: readonly string[]
   readonly clusterId: string
-  /** The SSH configuration that knows its hosts, where that is not the user's own. */
+  /** The SSH configuration that defines its hosts, if not the user's own. */
   readonly sshConfig?: string
-  /** How many forced recoveries it has had; left out: none. */
+  /** The number of forced recoveries. Default: 0. */
   readonly recoveries?: number
   readonly protocol: ProtocolName
-  /** Left out unless the cluster is sharded. */
+  /** Set only for a sharded cluster. */
   readonly shards?: Pick<ShardTable, 'commit'>
   readonly phase: 'stopped' | 'starting' | 'running' | 'stopping'
-  readonly nodes: readonly SandboxNode[]
-  /** Every fault in force, killed, stopped and paused nodes included; each can be undone by its id. */
-  readonly faults: readonly FaultInForce[]
-  /** What its nodes are started with from now on. */
+  readonly nodes: readonly ManagedNode[]
+  /** All active faults, including killed, stopped and paused nodes. Each can be removed by its id. */
+  readonly faults: readonly ActiveFault[]
+  /** The options for nodes that start from now on. */
   readonly options: ProtocolOptions
   readonly timing: NodeStart['timing']
-  /** What is being done to the cluster, or how that ended; null if nothing was begun. */
+  /** The current or latest operation; null if there has been none. */
   readonly operation: Operation | null
-  /** PBFT: members that are proved to have lied, until they are trusted again. */
+  /** PBFT: members with proven misbehaviour, until they are trusted again. */
   readonly proven?: readonly string[]
   /**
-   * PBFT: the file with the key that clients sign their commands with. Left out where they do not: the cluster is older
-   * than that.
+   * PBFT: the file with the key that clients sign commands with. Omitted for clusters created before commands were
+   * signed.
    */
   readonly clientKeyFile?: string
-  /** The file that clients prove with that they are clients of this cluster. */
+  /** The credentials with which clients authenticate to this cluster. */
   readonly credentialsFile: string
 }
 
 const hostText = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
 /**
- * A host as `ssh` knows it. `address` is the one that hosts use among themselves; left out: the one that SSH connects
- * to.
+ * A host as `ssh` knows it. `address` is the one that hosts use among themselves; it defaults to the one that SSH
+ * connects to.
  */
 const hostSchema = v.object({ name: hostText, address: v.exactOptional(hostText) })
 
 /**
- * A change of the members. A new node is started by the console. A voter joins as a learner and votes once it has
- * caught up; a learner stays one until it is promoted; a witness votes and acknowledges from the beginning and keeps no
- * data, and cannot become anything else.
+ * A membership change. The console starts any new node. A voter joins as a learner and is promoted once it has caught
+ * up. A learner stays one until it is promoted. A witness votes and acknowledges from the start, stores no data, and
+ * cannot change its kind.
  */
 export const memberChangeSchema = v.variant('kind', [
   v.object({
     kind: v.literal('add'),
-    /** Left out: a voter. */ member: v.exactOptional(v.picklist(MEMBER_KINDS)),
+    /** Default: a voter. */ member: v.exactOptional(v.picklist(MEMBER_KINDS)),
     host: v.exactOptional(hostSchema),
   }),
   v.object({ kind: v.literal('remove'), nodeId, acceptLoss }),
-  /** A learner becomes a voter. */
+  /** Promotes a learner to a voter. */
   v.object({ kind: v.literal('promote'), nodeId }),
   /**
-   * A new node takes the place of a member and is of its kind: it catches up as a learner, then the group swaps the two
-   * in one step. Answers with the new node once that has joined; `sandbox.watch` tells the rest.
+   * Replaces a member with a new node of the same kind: it catches up as a learner, then the group swaps the two
+   * atomically. Returns the new node once it has joined; `sandbox.watch` reports the rest.
    */
   v.object({
     kind: v.literal('replace'),
     nodeId,
     acceptLoss,
-    /** Left out: the host of the member that goes. */ host: v.exactOptional(hostSchema),
+    /** Default: the host of the replaced member. */ host: v.exactOptional(hostSchema),
   }),
   /**
-   * The same for a damaged member: what it held comes back from the others, and only where a quorum of them agrees. The
-   * new name matters: under the old one it would have forgotten how it voted. In PBFT, whose members are fixed, the
-   * same node comes back, and votes again when it cannot contradict itself.
+   * Rebuilds a damaged member in the same way, with data on which a quorum of the others agrees. It needs a new name,
+   * because under the old one it would have forgotten its votes. In PBFT, whose membership is fixed, the same node
+   * returns, and votes again once it cannot contradict itself.
    */
   v.object({ kind: v.literal('refill'), nodeId, acceptLoss }),
 ])
-export type SandboxMemberChange = v.InferOutput<typeof memberChangeSchema>
+export type ManagedMemberChange = v.InferOutput<typeof memberChangeSchema>
 
 export interface MemberChanged {
   readonly nodeId: string
 }
 
 export interface ClusterRecovered extends MemberChanged {
-  /** Left out unless the cluster is sharded. */
-  readonly losses?: Losses
+  /** Set only for a sharded cluster. */
+  readonly losses?: RecoveryLosses
 }
 
-const LIFE_ERRORS = [
+const LIFECYCLE_ERRORS = [
   'port-in-use',
   'no-space',
   'start-failed',
   'unreachable',
-  ...REJECTED_CODES,
+  ...SSH_REJECTED_CODES,
   'log-corrupt',
   'wrong-folder',
   'not-a-sandbox',
 ] as const
 /**
- * `group-refused`: the group itself said no, and why. `unknown-outcome`: it was begun, and nobody said how it ended.
+ * `group-refused`: the group rejected the request, with a reason. `unknown-outcome`: the request was submitted, but no
+ * result was received.
  */
 const CONTROL_ERRORS = [
   'group-refused',
@@ -215,13 +216,13 @@ const CONTROL_ERRORS = [
 
 const HOSTS_MAX = 64
 
-/** How hosts are reached that a console has not been to. */
+/** SSH settings for hosts that are new to this console. */
 const sshEntries = {
-  /** Another configuration than the user's own, as `ssh -F` takes it. */
+  /** A configuration file other than the user's own, as in `ssh -F`. */
   sshConfig: v.exactOptional(hostText),
-  /** Hosts that were never seen are trusted from now on. */
+  /** Trusts the keys of unknown hosts from now on. */
   acceptNew: v.exactOptional(v.boolean()),
-  /** Commands that the SSH configuration runs on the console's machine are allowed from now on. */
+  /** Allows, from now on, the commands that the SSH configuration runs on the console's machine. */
   allowCommands: v.exactOptional(v.boolean()),
 }
 
@@ -231,16 +232,18 @@ const newClusterSchema = v.pipe(
     nodes: v.number(),
     protocol: v.exactOptional(v.picklist(PROTOCOL_NAMES)),
     options: v.exactOptional(protocolOptions),
-    /** Further members that only vote in the configuration group. Left out: none. */
+    /** Additional members that only vote in the configuration group. Default: 0. */
     witnesses: v.exactOptional(v.number()),
-    /** How many groups hold the data at first. Left out: one group for good. `checkShards` names the range. */
+    /**
+     * The initial number of data groups. If omitted, the cluster permanently has one group. `checkShards` enforces the
+     * range.
+     */
     shards: v.exactOptional(v.number()),
     commit: v.exactOptional(v.picklist(COMMIT_PROTOCOLS)),
-    /** The members are dealt out to them in turn. Left out: this machine. */
+    /** Members are assigned to these hosts round-robin. Default: this machine. */
     hosts: v.exactOptional(v.pipe(v.array(hostSchema), v.minLength(1), v.maxLength(HOSTS_MAX))),
     /**
-     * The port of the first member on each host; further members there get the following ports. Left out: any free
-     * ports.
+     * The port of the first member on each host; further members there get consecutive ports. Default: any free ports.
      */
     port: v.exactOptional(memberPort),
     ...sshEntries,
@@ -250,85 +253,94 @@ const newClusterSchema = v.pipe(
     'The protocol takes other numbers of nodes.',
   ),
   v.check(
-    ({ protocol, options }) => options === undefined || areOptionsOf(protocol ?? 'raft', options),
+    ({ protocol, options }) => options === undefined || protocolHasOptions(protocol ?? 'raft', options),
     'The protocol has none of these options.',
   ),
 )
 export type NewCluster = v.InferOutput<typeof newClusterSchema>
 
-/** Hosts are logged in to, which may wait for a person, and get what they need, which may wait for a slow line. */
+/** Allows for SSH logins, which may prompt the user, and for uploads over a slow link. */
 export const CREATE_TIMEOUT_MS = 10 * 60_000
 
-export const sandboxContract = {
+export const managedContract = {
   'sandbox.create': call<ClusterInfo>()(
     newClusterSchema,
-    ['name-taken', 'too-many', ...REACH_CODES, ...ENTER_CODES, ...LIFE_ERRORS],
-    CREATE_TIMEOUT_MS,
-  ),
-  /** Takes up a cluster that runs on other hosts, from any of them. `name` is needed where there are several. */
-  'sandbox.attach': call<ClusterInfo>()(
-    v.object({ host: hostText, name: v.exactOptional(v.string()), ...sshEntries }),
-    ['name-taken', 'name-needed', 'too-few-hosts', ...REACH_CODES, ...ENTER_CODES, ...LIFE_ERRORS],
+    ['name-taken', 'too-many', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
   /**
-   * Goes to all hosts of a cluster with what somebody allows beforehand. `sshConfig`: the cluster is reached by this
-   * configuration from now on. Fails if no host is reached.
+   * Adopts a cluster that runs on remote hosts, through any one of them. `name` is required if the host has several.
+   */
+  'sandbox.attach': call<ClusterInfo>()(
+    v.object({ host: hostText, name: v.exactOptional(v.string()), ...sshEntries }),
+    ['name-taken', 'name-needed', 'too-few-hosts', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
+    CREATE_TIMEOUT_MS,
+  ),
+  /**
+   * Connects to all hosts of a cluster with the given approvals. `sshConfig` becomes the cluster's SSH configuration
+   * from now on. Fails if no host is reachable.
    */
   'sandbox.reach': call<null>()(
     v.object({ clusterId, ...sshEntries }),
-    ['not-a-sandbox', ...REACH_CODES, ...ENTER_CODES, ...LIFE_ERRORS],
+    ['not-a-sandbox', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
-  /** Answers for a sharded cluster once its groups take writes, as `sandbox.create` does. */
-  'sandbox.start': call<null>()(v.object({ clusterId }), LIFE_ERRORS),
-  /** Asks its hosts now whether another console has started it. Starts no member. */
+  /** For a sharded cluster, returns once its groups accept writes, like `sandbox.create`. */
+  'sandbox.start': call<null>()(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  /** Checks on its hosts whether another console has started the cluster. Starts no member. */
   'sandbox.look': call<null>()(v.object({ clusterId }), ['not-a-sandbox']),
-  'sandbox.stop': call<null>()(v.object({ clusterId }), LIFE_ERRORS),
-  /** Stops it and removes its folder and history. `name` repeats the name of the cluster. */
-  'sandbox.delete': call<null>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', ...LIFE_ERRORS]),
-  'sandbox.state': call<SandboxState>()(v.object({ clusterId }), ['not-a-sandbox']),
+  'sandbox.stop': call<null>()(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  /** Stops the cluster and deletes its folder and history. `name` must match the cluster's name. */
+  'sandbox.delete': call<null>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', ...LIFECYCLE_ERRORS]),
+  'sandbox.state': call<ManagedClusterState>()(v.object({ clusterId }), ['not-a-sandbox']),
   'sandbox.node': call<null>()(
     v.object({ clusterId, nodeId, action: v.picklist(['kill', 'stop', 'start', 'restart', 'pause', 'resume']) }),
-    ['wrong-state', 'unsupported', ...LIFE_ERRORS],
+    ['wrong-state', 'unsupported', ...LIFECYCLE_ERRORS],
   ),
-  /** Makes a member of a PBFT cluster lie to the others, or be honest again. */
+  /** Sets or clears the Byzantine behaviour of a PBFT member. */
   'sandbox.lie': call<null>()(v.object({ clusterId, nodeId, behaviour: v.picklist(BEHAVIOURS) }), [
     'wrong-state',
     'protocol-unsupported',
     'not-a-sandbox',
   ]),
-  /** Forgets what was proved against a member of a PBFT cluster: it counts for the margin again. */
+  /** Clears the proofs of misbehaviour against a PBFT member, so that it counts towards the margin again. */
   'sandbox.trust': call<null>()(v.object({ clusterId, nodeId }), ['wrong-state', 'not-a-sandbox']),
   /**
-   * `not-caught-up` is told by `sandbox.watch` alone. A host that is new to the cluster is reached as at
-   * `sandbox.create`.
+   * Only `sandbox.watch` reports `not-caught-up`. A host that is new to the cluster is set up as in `sandbox.create`.
    */
   'sandbox.member': call<MemberChanged>()(
     v.object({ clusterId, change: memberChangeSchema, ...sshEntries }),
-    ['too-many', 'not-caught-up', 'may-lose-writes', ...REACH_CODES, ...ENTER_CODES, ...CONTROL_ERRORS, ...LIFE_ERRORS],
+    [
+      'too-many',
+      'not-caught-up',
+      'may-lose-writes',
+      ...SSH_ERROR_CODES,
+      ...BOOTSTRAP_ERROR_CODES,
+      ...CONTROL_ERRORS,
+      ...LIFECYCLE_ERRORS,
+    ],
     CREATE_TIMEOUT_MS,
   ),
   /**
-   * To the most up-to-date voter where `to` is null. Answers once another leads. `group`: of a sharded cluster; 0 or
-   * left out: its configuration group.
+   * Transfers leadership, to the most up-to-date voter if `to` is null. Returns once another member leads. `group`
+   * applies to a sharded cluster; 0 or omitted is its configuration group.
    */
   'sandbox.transfer': call<null>()(
     v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }),
     CONTROL_ERRORS,
   ),
   /**
-   * Goes on without a majority that is lost for good, led by the node that holds the most. What only the lost members
-   * held is lost. `name` repeats the name of the cluster.
+   * Forces recovery after a permanent loss of the majority, led by the most up-to-date node. Data that only the lost
+   * members held is lost. `name` must match the cluster's name.
    */
   'sandbox.recover': call<ClusterRecovered>()(
     v.object({ clusterId, name: v.string() }),
-    ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFE_ERRORS],
+    ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
   /**
-   * Brings a cluster back whose terms or ballots are used up, so that nobody can be elected. All members must answer.
-   * `name` repeats its name.
+   * Recovers a cluster that cannot elect a leader because its terms or ballots are exhausted. All members must respond.
+   * `name` must match the cluster's name.
    */
   'sandbox.restartTerms': call<null>()(v.object({ clusterId, name: v.string() }), [
     'name-mismatch',
@@ -336,43 +348,41 @@ export const sandboxContract = {
     'wrong-state',
     'protocol-unsupported',
     'not-a-sandbox',
-    ...LIFE_ERRORS,
+    ...LIFECYCLE_ERRORS,
   ]),
-  /** What `sandbox.setOptions` would do. Changes nothing. What is left out stays as it is. */
+  /** A dry run of `sandbox.setOptions`. Omitted options keep their values. */
   'sandbox.planOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [
     'protocol-unsupported',
     'not-a-sandbox',
   ]),
   /**
-   * Remembers the options. In a running cluster the members are then restarted one at a time, which `sandbox.watch`
-   * tells; it answers once that has begun. With nothing new it goes on with the members that still run with older
-   * values.
+   * Saves the options. In a running cluster it then starts a rolling restart and returns; `sandbox.watch` reports the
+   * progress. If no option changes, it resumes with the members that still run with older values.
    */
   'sandbox.setOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [
-    ...OPTIONS_REFUSALS,
+    ...OPTIONS_ERRORS,
     'protocol-unsupported',
-    ...LIFE_ERRORS,
+    ...LIFECYCLE_ERRORS,
   ]),
   /**
-   * Ends a change of the options or a replacement as soon as nothing would be left half done. Members that were
-   * restarted keep the new options, and so does whatever is started later. A new node that still catches up is taken
-   * back. So are moves of slots that have not ended.
+   * Cancels a change of options or a replacement at the next safe point. Restarted members keep the new options, and so
+   * does any member started later. A new node that is still catching up is rolled back, as are unfinished slot moves.
    */
-  'sandbox.cancel': call<null>()(v.object({ clusterId, kind: v.picklist(CANCELLABLE) }), [
+  'sandbox.cancel': call<null>()(v.object({ clusterId, kind: v.picklist(CANCELLABLE_OPERATIONS) }), [
     'wrong-state',
     'not-a-sandbox',
   ]),
   /**
-   * Restarts, one at a time, the members whose program is older than this console's; refuses if one is newer. Answers
-   * once that has begun.
+   * Starts a rolling restart of the members whose program is older than this console's, and returns. Rejected if any
+   * member is newer.
    */
-  'sandbox.upgrade': call<null>()(v.object({ clusterId }), [...OPTIONS_REFUSALS, ...LIFE_ERRORS]),
+  'sandbox.upgrade': call<null>()(v.object({ clusterId }), [...OPTIONS_ERRORS, ...LIFECYCLE_ERRORS]),
   'sandbox.addFault': call<{ readonly faultId: string }>()(v.object({ clusterId, fault: faultSchema }), [
     'not-a-sandbox',
     'too-many',
   ]),
-  /** Undoes one fault: a link is restored, a killed or stopped node is started, a paused one resumed. */
-  'sandbox.removeFault': call<null>()(v.object({ clusterId, faultId: v.string() }), LIFE_ERRORS),
-  'sandbox.healAll': call<null>()(v.object({ clusterId }), LIFE_ERRORS),
-  'sandbox.watch': stream<SandboxState>()(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
+  /** Removes one fault: restores a link, starts a killed or stopped node, or resumes a paused one. */
+  'sandbox.removeFault': call<null>()(v.object({ clusterId, faultId: v.string() }), LIFECYCLE_ERRORS),
+  'sandbox.healAll': call<null>()(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.watch': stream<ManagedClusterState>()(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
 } as const

@@ -1,14 +1,14 @@
-/** The table of a sharded cluster and what its members say of their groups, as they cross the control channel. */
+/** Schemas of the shard table and of the members' shard observations, as sent over the control channel. */
 import * as v from 'valibot'
 import {
-  TRANSACTIONS_TOLD,
+  REPORTED_TRANSACTION_LIMITS,
   type PlacementObservation,
   type ShardObservation,
   type ShardTable,
 } from '../core/observation'
 import { SLOTS } from '../core/shards'
 
-/** Every other slot, each with a comma, takes half of it. */
+/** Listing every second slot, each with a comma, takes half of this. */
 const RANGES_CHARACTERS_MAX = 5 * SLOTS
 const MEMBERS_MAX = 64
 const GROUPS_MAX = 64
@@ -22,7 +22,7 @@ const list = <Schema extends v.GenericSchema>(schema: Schema, max: number) =>
   v.pipe(v.array(schema), v.maxLength(max), v.readonly())
 const names = list(name, MEMBERS_MAX)
 const key = v.pipe(v.string(), v.maxLength(4_096))
-const keys = list(key, TRANSACTIONS_TOLD.keysMax)
+const keys = list(key, REPORTED_TRANSACTION_LIMITS.keysMax)
 const awaitedGroup = v.object({ group: count })
 const awaitedTransaction = v.object({ transaction: name })
 
@@ -85,7 +85,7 @@ export const shardSchema: v.GenericSchema<unknown, ShardObservation> = v.object(
   lastWaitedMs: v.nullable(amount),
   prepared: list(
     v.object({ id: name, coordinator: count, groups: list(count, GROUPS_MAX), keys, keyCount: count, forMs: amount }),
-    TRANSACTIONS_TOLD.countMax,
+    REPORTED_TRANSACTION_LIMITS.countMax,
   ),
   sagas: list(
     v.object({
@@ -103,7 +103,7 @@ export const shardSchema: v.GenericSchema<unknown, ShardObservation> = v.object(
       waitsFor: v.nullable(v.union([awaitedGroup, awaitedTransaction, v.object({ key })])),
       forMs: amount,
     }),
-    TRANSACTIONS_TOLD.countMax,
+    REPORTED_TRANSACTION_LIMITS.countMax,
   ),
   sagasLeftOut: v.exactOptional(v.object({ unfinished: count, finished: count })),
 })

@@ -1,4 +1,4 @@
-/** The groups of a sharded cluster: what they hold, and changes of which group holds what. */
+/** The groups of a sharded cluster: their contents, and resharding. */
 import * as v from 'valibot'
 import { fail, ok, type Failure, type Result } from '../core/base'
 import type { ProtocolName } from '../core/machine'
@@ -7,7 +7,7 @@ import { optionNames, PROTOCOLS, type OptionName, type ProtocolOptions } from '.
 import { GROUPS_MAX, REPLICAS } from '../core/shards'
 import { call } from './define'
 import { clusterId } from './fields'
-import { REJECTED_CODES } from './reach'
+import { SSH_REJECTED_CODES } from './reach'
 
 export const SHARDS_MAX = GROUPS_MAX
 /** Every group has three members. */
@@ -16,20 +16,20 @@ export const SHARD_NODES_MAX = 9
 export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies readonly ShardTable['commit'][]
 export const THREE_PHASE_WARNING =
   'Three-phase commit is for learning. During a partition, one group may commit what another aborts.'
-export const EVEN_ALREADY =
+export const ALREADY_BALANCED_MESSAGE =
   'Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.'
 
-export interface ShardedShape {
+export interface ShardedClusterSpec {
   readonly protocol: ProtocolName
   readonly nodes: number
-  /** Left out: the cluster has one group, and cannot get more. */
+  /** If omitted, the cluster has one group and cannot get more. */
   readonly shards?: number | undefined
   readonly commit?: ShardTable['commit'] | undefined
   readonly options?: ProtocolOptions | undefined
   readonly isOnHosts: boolean
 }
 
-/** Refuses a sharded cluster that cannot work, and names the valid range. */
+/** Validates the settings of a sharded cluster. An error names the valid range. */
 export function checkShards({
   protocol,
   nodes,
@@ -37,7 +37,7 @@ export function checkShards({
   commit,
   options,
   isOnHosts,
-}: ShardedShape): Result<undefined, 'invalid-input'> {
+}: ShardedClusterSpec): Result<undefined, 'invalid-input'> {
   const refused = (message: string, hint: string) => fail('invalid-input', message, hint)
   if (shards === undefined)
     return commit === undefined
@@ -64,8 +64,8 @@ export function checkShards({
   return checkShardOptions(options)
 }
 
-/** The options that a cluster takes. A sharded one has no `prefer`: its table names the leader of each group. */
-export const optionsOffered = (protocol: ProtocolName, isSharded: boolean): readonly OptionName[] =>
+/** Returns the options that a cluster supports. A sharded one has no `prefer`: its table names each group's leader. */
+export const supportedOptions = (protocol: ProtocolName, isSharded: boolean): readonly OptionName[] =>
   optionNames(protocol).filter((name) => !isSharded || name !== 'prefer')
 
 export function checkShardOptions({ prefer = [] }: ProtocolOptions = {}): Result<undefined, 'invalid-input'> {
@@ -84,14 +84,14 @@ const SLOTS_CHARACTERS_MAX = 16_384
 export const shardChangeSchema = v.variant('kind', [
   /** Starts a group, and moves its share of the slots to it. */
   v.object({ kind: v.literal('add') }),
-  /** Moves the slots of a group away, and ends it. */
+  /** Moves all slots out of a group, and removes it. */
   v.object({ kind: v.literal('remove'), group: shardGroupId }),
   v.object({ kind: v.literal('move'), slots: v.pipe(v.string(), v.maxLength(SLOTS_CHARACTERS_MAX)), to: shardGroupId }),
-  /** Evens out slots, replicas and leaders. */
+  /** Rebalances slots, replicas and leaders. */
   v.object({ kind: v.literal('balance') }),
-  /** Goes on with a change that stopped or was cancelled. */
+  /** Resumes a change that failed or was cancelled. */
   v.object({ kind: v.literal('continue') }),
-  /** Moves back what the last change has moved. */
+  /** Rolls back the moves of the last change. */
   v.object({ kind: v.literal('undo') }),
 ])
 export type ShardChange = v.InferOutput<typeof shardChangeSchema>
@@ -99,33 +99,33 @@ export type ShardChange = v.InferOutput<typeof shardChangeSchema>
 export interface ShardGroup {
   readonly id: number
   readonly members: readonly string[]
-  /** Null if no member says that it leads. */
+  /** Null if no member reports being the leader. */
   readonly leaderId: string | null
   readonly slots: SlotRanges
-  /** Of keys and values. Null if no member answers. */
+  /** The size of keys and values. Null if no member responds. */
   readonly bytes: number | null
   readonly keys: number | null
   readonly isLeaving: boolean
 }
 
-/** `progress` is null unless the move is being carried out. */
+/** `progress` is null unless the move is running. */
 export type ShardMove = Move & { readonly progress: Omit<MoveProgress, 'id'> | null }
 
 export interface ShardsState {
-  /** Of the table. */
+  /** The version of the shard table. */
   readonly version: number
   readonly commit: ShardTable['commit']
   readonly groups: readonly ShardGroup[]
-  /** The moves of the latest plan, the finished ones included. */
+  /** The moves of the latest plan, including finished ones. */
   readonly moves: readonly ShardMove[]
 }
 
-const PLAN_REFUSALS = ['nothing-to-do', 'wrong-state', 'no-leader'] as const
-export type ShardsRefusal = (typeof PLAN_REFUSALS)[number]
+const PLAN_ERRORS = ['nothing-to-do', 'wrong-state', 'no-leader'] as const
+export type ShardsErrorCode = (typeof PLAN_ERRORS)[number]
 
-/** What a change would do to the cluster as it is at this moment. */
+/** The plan for a change, based on the cluster's current state. */
 export interface ShardsPlan {
-  /** The table as it is once the change has begun. */
+  /** The table once the change has started. */
   readonly table: ShardTable
   readonly added: readonly { readonly group: number; readonly members: readonly string[] }[]
   readonly removed: readonly number[]
@@ -142,38 +142,38 @@ export interface ShardsPlan {
     readonly to: readonly string[]
   }[]
   readonly leaders: readonly { readonly group: number; readonly to: string }[]
-  /** How many slots move, and how many bytes are copied, those of replicas included. */
+  /** How many slots move, and how many bytes are copied, including those for replicas. */
   readonly slots: number
   readonly bytes: number | null
   readonly likelyMs: number | null
-  /** Why it would be refused now; null if it would be done. */
-  readonly refused: Failure<ShardsRefusal> | null
+  /** Why the change would be rejected now; null if it would proceed. */
+  readonly refused: Failure<ShardsErrorCode> | null
 }
 
-/** What the forced recovery of a sharded cluster does to one group. Group 0 is the configuration group. */
+/** The effect of a forced recovery on one group. Group 0 is the configuration group. */
 export interface RecoveredGroup {
   readonly group: number
-  /** The member whose log the group goes on with. Null if none was left: its keys are lost. */
+  /** The member from whose log the group continues. Null if none survived: the group's keys are lost. */
   readonly survivor: string | null
   readonly lost: readonly string[]
   readonly slots: number
 }
 
 /** A transaction that some groups may have committed and others not. */
-export interface HalfDone {
+export interface PartialTransaction {
   readonly id: string
   readonly groups: readonly number[]
-  /** The keys that members named, and how many there are in the groups that answered. */
+  /** The keys that members reported, and the number of keys in the groups that responded. */
   readonly keys: readonly string[]
   readonly keyCount: number
 }
 
-/** What a forced recovery gives up. */
-export interface Losses {
+/** What a forced recovery loses. */
+export interface RecoveryLosses {
   /** The groups that have lost their majority. */
   readonly groups: readonly RecoveredGroup[]
-  readonly halfDone: readonly HalfDone[]
-  /** More transactions are in doubt than the members name. */
+  readonly halfDone: readonly PartialTransaction[]
+  /** True if more transactions are in doubt than the members list. */
   readonly hasMore: boolean
 }
 
@@ -181,15 +181,15 @@ const ERRORS = ['not-sharded', 'no-table', 'not-a-sandbox'] as const
 
 export const shardsContract = {
   'shards.state': call<ShardsState>()(v.object({ clusterId }), ERRORS),
-  /** Returns what `shards.change` would do. Changes nothing. */
+  /** A dry run of `shards.change`. */
   'shards.plan': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), ERRORS),
   /**
-   * Answers once the table has the change. The members carry it out, and `sandbox.watch` reports how far they are.
-   * `sandbox.cancel` takes it back.
+   * Returns once the change is in the table. The members execute it, and `sandbox.watch` reports the progress.
+   * `sandbox.cancel` rolls it back.
    */
   'shards.change': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), [
     ...ERRORS,
-    ...PLAN_REFUSALS,
+    ...PLAN_ERRORS,
     'group-refused',
     'no-such-member',
     'unknown-outcome',
@@ -197,8 +197,8 @@ export const shardsContract = {
     'no-space',
     'start-failed',
     'unreachable',
-    ...REJECTED_CODES,
+    ...SSH_REJECTED_CODES,
   ]),
-  /** Returns what `sandbox.recover` would give up. Changes nothing. */
-  'shards.losses': call<Losses>()(v.object({ clusterId }), ERRORS),
+  /** Returns what `sandbox.recover` would lose. Changes nothing. */
+  'shards.losses': call<RecoveryLosses>()(v.object({ clusterId }), ERRORS),
 } as const

@@ -1,11 +1,11 @@
-/** Silences: for a time and for a reason, some alerts are in no count and reach nobody. */
+/** Silences: for a given time and reason, matching alerts are not counted and send no notifications. */
 import * as v from 'valibot'
 import { call, stream } from './define'
 import { clusterId, timeMs } from './fields'
-import { membersOf, type AlertState } from './health'
+import { alertMembersOf, type AlertState } from './health'
 
 export const SILENCE_LIMITS = {
-  /** In force or planned at a time. As many that are over are kept besides. */
+  /** The most silences that are active or scheduled. The same number of expired ones is retained. */
   silencesMax: 200,
   membersMax: 100,
   reasonCharactersMax: 500,
@@ -13,29 +13,33 @@ export const SILENCE_LIMITS = {
   aheadMsMax: 366 * 24 * 3_600_000,
 } as const
 
-const word = (charactersMax: number) => v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax))
+const nonEmptyText = (charactersMax: number) => v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax))
 
-const wanted = {
+const silenceFields = {
   /** Null: every cluster. */
   clusterId: v.nullable(clusterId),
   /** Ids or names. Empty: every member, and the cluster as a whole. */
-  members: v.pipe(v.array(word(256)), v.maxLength(SILENCE_LIMITS.membersMax), v.readonly()),
+  members: v.pipe(v.array(nonEmptyText(256)), v.maxLength(SILENCE_LIMITS.membersMax), v.readonly()),
   /** The code of a rule. Null: every rule. */
-  rule: v.nullable(word(64)),
-  reason: word(SILENCE_LIMITS.reasonCharactersMax),
+  rule: v.nullable(nonEmptyText(64)),
+  reason: nonEmptyText(SILENCE_LIMITS.reasonCharactersMax),
   untilMs: timeMs,
 }
 
-export const silenceSchema = v.object({ id: word(64), ...wanted, fromMs: timeMs, createdAtMs: timeMs })
+export const silenceSchema = v.object({ id: nonEmptyText(64), ...silenceFields, fromMs: timeMs, createdAtMs: timeMs })
 export type Silence = Readonly<v.InferOutput<typeof silenceSchema>>
 export type SilenceScope = Pick<Silence, 'clusterId' | 'members' | 'rule'>
 
-/** `fromMs` null: from now on. With `replaces`, that silence ends in the same step. */
-const newSilenceSchema = v.object({ ...wanted, fromMs: v.nullable(timeMs), replaces: v.exactOptional(word(64)) })
+/** A null `fromMs` means now. With `replaces`, that silence expires atomically. */
+const newSilenceSchema = v.object({
+  ...silenceFields,
+  fromMs: v.nullable(timeMs),
+  replaces: v.exactOptional(nonEmptyText(64)),
+})
 export type NewSilence = v.InferOutput<typeof newSilenceSchema>
 
-export const isInForce = ({ fromMs, untilMs }: Silence, atMs: number): boolean => fromMs <= atMs && atMs < untilMs
-/** A silence that was planned ahead is a maintenance window. */
+export const isSilenceActive = ({ fromMs, untilMs }: Silence, atMs: number): boolean => fromMs <= atMs && atMs < untilMs
+/** True if the silence was scheduled in advance, as a maintenance window. */
 export const isMaintenance = ({ fromMs, createdAtMs }: Silence): boolean => fromMs > createdAtMs
 
 export type Silenceable = Pick<AlertState, 'clusterId' | 'nodeId' | 'peerId' | 'members'> & {
@@ -43,20 +47,20 @@ export type Silenceable = Pick<AlertState, 'clusterId' | 'nodeId' | 'peerId' | '
 }
 
 /**
- * Returns until when silences quiet an alert, or null if it rings. A link is quiet with either of its ends. An alert
- * about several members is quiet only with all of them: work on one member must not hide that a second one is cut off
- * too.
+ * Returns until when an alert is silenced, or null if it is not. A link alert is silenced if either end is. An alert
+ * about several members is silenced only if all of them are: maintenance on one member must not hide that a second one
+ * is cut off too.
  */
-export function quietUntilMs(
+export function silenceEndMs(
   silences: readonly (SilenceScope & Pick<Silence, 'untilMs'>)[],
   alert: Silenceable,
 ): number | null {
-  const fitting = silences.filter(
+  const matching = silences.filter(
     (each) => (each.clusterId ?? alert.clusterId) === alert.clusterId && (each.rule ?? alert.code) === alert.code,
   )
-  const latest = (fits: (members: readonly string[]) => boolean): number =>
-    Math.max(0, ...fitting.flatMap((each) => (fits(each.members) ? [each.untilMs] : [])))
-  const ends = membersOf(alert).map(({ id, name }) =>
+  const latest = (matches: (members: readonly string[]) => boolean): number =>
+    Math.max(0, ...matching.flatMap((each) => (matches(each.members) ? [each.untilMs] : [])))
+  const ends = alertMembersOf(alert).map(({ id, name }) =>
     latest((members) => members.includes(id) || members.includes(name)),
   )
   const ofMembers = alert.peerId === null && ends.length > 0 ? [Math.min(...ends)] : ends
@@ -69,10 +73,10 @@ export function quietUntilMs(
 }
 
 export const silencesContract = {
-  /** Planned ones, those in force and the latest that are over; the latest start first. */
+  /** Lists scheduled, active and recently expired silences, latest start first. */
   'silences.list': call<readonly Silence[]>()(v.object({}), []),
   'silences.add': call<Silence>()(newSilenceSchema, []),
-  /** Ends a silence now. A planned one is removed. */
-  'silences.end': call<null>()(v.object({ silenceId: word(64) }), []),
+  /** Expires a silence now. A scheduled one is removed. */
+  'silences.end': call<null>()(v.object({ silenceId: nonEmptyText(64) }), []),
   'silences.watch': stream<readonly Silence[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

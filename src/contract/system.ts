@@ -1,4 +1,4 @@
-/** The console itself: what it is, how it fares, and its settings. */
+/** The console itself: its version, status and settings. */
 import * as v from 'valibot'
 import { call, stream } from './define'
 import { memberPort } from './fields'
@@ -8,7 +8,7 @@ export interface SystemNotice {
   readonly id: string
   readonly atMs: number
   readonly severity: 'info' | 'warning' | 'critical'
-  /** Message key with parameters, told by the screen. */
+  /** A message key with parameters, translated by the UI. */
   readonly sentence: { readonly key: string; readonly parameters: Readonly<Record<string, string | number>> }
   readonly dismissible: boolean
 }
@@ -17,7 +17,7 @@ export interface SystemStatus {
   readonly version: string
   readonly transport: 'desktop' | 'loopback'
   readonly dataDirectory: string
-  /** null: history is not being recorded; a notice says why. */
+  /** Null if history is not being recorded; a notice gives the reason. */
   readonly databaseBytes: number | null
   readonly secretStore: 'system' | 'memory-only'
   readonly startedAtMs: number
@@ -28,7 +28,7 @@ export const ZONE_CHARACTERS_MAX = 40
 export const zoneName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(ZONE_CHARACTERS_MAX))
 
 export const UPDATES_URL = /^(https:\/\/[!-~]{1,2000})?$/
-/** A full path: the console has a working folder of its own. */
+/** An absolute path, because the console has its own working directory. */
 export const NODE_FILE = /^((\/|[A-Za-z]:\\)\P{Cc}{1,4000})?$/u
 
 export const settingsSchema = v.object({
@@ -38,15 +38,15 @@ export const settingsSchema = v.object({
   retentionDays: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(730)),
   pollIntervalMs: v.pipe(v.number(), v.integer(), v.minValue(200), v.maxValue(60_000)),
   notifications: v.boolean(),
-  /** Local clusters that ran when the window closed are started again. */
+  /** Restarts the local clusters that were running when the window closed. */
   resumeSandboxes: v.boolean(),
-  /** By the name of a host: what it fails together with, as the user calls it. */
+  /** The user-defined failure zone of each host, by host name. */
   zones: v.optional(v.record(v.pipe(v.string(), v.maxLength(1_024)), zoneName), {}),
-  /** Where the newest version is announced. Empty: nobody is asked. */
+  /** The URL of the update check. Empty: no check. */
   updatesUrl: v.optional(v.pipe(v.string(), v.regex(UPDATES_URL)), ''),
-  /** The Node for hosts that have none. Empty: it is fetched. */
+  /** The Node.js runtime for hosts that have none. Empty: it is downloaded. */
   nodeFile: v.optional(v.pipe(v.string(), v.regex(NODE_FILE)), ''),
-  /** Where Prometheus may scrape the metrics. Null: no port is opened for them. */
+  /** The listen address of the Prometheus endpoint. Null: no port is opened. */
   metrics: v.optional(v.nullable(v.object({ host: v.picklist(METRICS_HOSTS), port: memberPort })), null),
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
@@ -71,8 +71,7 @@ interface Flight {
 }
 
 /**
- * A TLS handshake of the console with itself, with one group for the key exchange. `unsupported`: its runtime lacks the
- * group.
+ * A TLS handshake of the console with itself, with one key exchange group. `unsupported`: the runtime lacks the group.
  */
 export type Handshake = { readonly group: string } & (
   | { readonly state: 'done'; readonly client: Flight; readonly server: Flight; readonly tookMs: number }

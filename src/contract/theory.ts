@@ -1,5 +1,5 @@
 /**
- * A scenario of the theory on real processes. They belong to a scratch console, so they are in no list, history or
+ * Runs a theory scenario on real processes. They belong to a temporary console, so they appear in no list, history or
  * alert of this one.
  */
 import * as v from 'valibot'
@@ -7,20 +7,20 @@ import type { Failure } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
 import { stream } from './define'
 
-const word = v.pipe(v.string(), v.maxLength(64))
+const shortText = v.pipe(v.string(), v.maxLength(64))
 
-const wanted = v.object({
-  id: word,
+const runInput = v.object({
+  id: shortText,
   half: v.picklist(['holds', 'breaks']),
   seed: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(2 ** 32 - 1)),
-  /** In place of those of the half. */
-  settings: v.record(word, v.union([v.boolean(), v.number(), word])),
+  /** Overrides the settings of the chosen half. */
+  settings: v.record(shortText, v.union([v.boolean(), v.number(), shortText])),
 })
-export type TheoryWanted = v.InferOutput<typeof wanted>
+export type TheoryRunInput = v.InferOutput<typeof runInput>
 
 /**
- * `Verdict` is that of src/theory. The last state has a verdict or a failure, and comes when the processes and their
- * folder are gone.
+ * `Verdict` is that of src/theory. The final state has a verdict or a failure, and is published after the processes and
+ * their folder are removed.
  */
 export interface TheoryRun<Verdict = unknown> {
   readonly steps: readonly {
@@ -29,7 +29,7 @@ export interface TheoryRun<Verdict = unknown> {
   }[]
   /** An estimate; null after the end. */
   readonly leftMs: number | null
-  /** What the members of the scratch cluster say; null before it exists. */
+  /** The observations of the temporary cluster; null before it exists. */
   readonly moment: ClusterMoment | null
   readonly verdict: Verdict | null
   readonly failure: Failure | null
@@ -37,8 +37,8 @@ export interface TheoryRun<Verdict = unknown> {
 
 export const theoryContract = {
   /**
-   * Opening it starts the run, and closing it cancels the run. One runs at a time. Close it after the last state: a
-   * stream is opened again after a lost connection.
+   * Opening the stream starts the run, and closing it cancels the run. Only one runs at a time. Close it after the
+   * final state, because streams are reopened after a reconnect.
    */
-  'theory.run': stream<TheoryRun>()(wanted, { policy: 'coalesce', itemsMax: 1 }),
+  'theory.run': stream<TheoryRun>()(runInput, { policy: 'coalesce', itemsMax: 1 }),
 } as const

@@ -1,33 +1,33 @@
 /**
- * Transactions and sagas that the window runs, given as the JSON that `quorate data` takes. Values pass through the
- * console, and are never recorded.
+ * Transactions and sagas run from the UI, in the JSON format of `quorate data`. Values pass through the console and are
+ * never recorded.
  */
 import * as v from 'valibot'
 import { REQUEST_CHARACTERS_MAX } from '../core/shards'
 import { call } from './define'
 import { clusterId } from './fields'
 
-/** How long the console waits for the members, and how much of a value that was read it shows. */
-export const TRANSACTION_CALLS = { waitMs: 10_000, valueCharactersMax: 1_024 } as const
+/** The timeout for the members, and how much of a read value is shown. */
+export const TRANSACTION_CALL_LIMITS = { waitMs: 10_000, valueCharactersMax: 1_024 } as const
 
 export interface TransactionResult {
-  /** All but `done` and `unknown`: nothing was changed. */
+  /** For every outcome except `done` and `unknown`, nothing was changed. */
   readonly outcome: 'done' | 'mismatch' | 'limit-reached' | 'locked' | 'unknown'
-  /** With `locked`: the transaction that holds a key. Null if it was one log entry, or got no id. */
+  /** With `locked`: the transaction that holds a key. Null if it was a single log entry, or got no id. */
   readonly id: string | null
-  /** The key whose expectation or limit stopped it. */
+  /** The key whose precondition or limit aborted it. */
   readonly key: string | null
-  /** A null value: the key holds nothing. */
+  /** A null value means that the key does not exist. */
   readonly read: readonly { readonly key: string; readonly value: string | null }[]
-  /** The groups that took part; empty without shards, and unless it is done. */
+  /** The participating groups. Empty without shards, or unless the outcome is `done`. */
   readonly groups: readonly number[]
 }
 
 export interface SagaResult {
-  /** `running`: it goes on, and the observations show how it ends. */
+  /** `running`: it continues, and the observations show its outcome. */
   readonly outcome: 'done' | 'undone' | 'running' | 'unknown'
   readonly id: string | null
-  /** With `undone`: the step that failed, from 0, and its key. */
+  /** With `undone`: the 0-based index of the failed step, and its key. */
   readonly failed: { readonly step: number; readonly why: 'mismatch' | 'limit-reached'; readonly key: string } | null
 }
 
@@ -41,8 +41,8 @@ const ERRORS = [
   'group-refused',
 ] as const
 
-/** Text that cannot be read fails with `invalid-input`, the line, and what was expected there. */
+/** Text that cannot be parsed fails with `invalid-input`, the line, and what was expected there. */
 export const transactionsContract = {
-  'transactions.run': call<TransactionResult>()(request, ERRORS, 3 * TRANSACTION_CALLS.waitMs),
-  'transactions.saga': call<SagaResult>()(request, ERRORS, 3 * TRANSACTION_CALLS.waitMs),
+  'transactions.run': call<TransactionResult>()(request, ERRORS, 3 * TRANSACTION_CALL_LIMITS.waitMs),
+  'transactions.saga': call<SagaResult>()(request, ERRORS, 3 * TRANSACTION_CALL_LIMITS.waitMs),
 } as const

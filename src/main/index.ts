@@ -1,6 +1,6 @@
 /**
- * The desktop app: what has to happen before Electron is ready, in its order, and the events of its life. In a package,
- * also the way to the command line.
+ * Entry point of the desktop app: the ordered setup that must precede Electron's `ready`, and the lifecycle events. In
+ * a packaged app it also dispatches to the CLI.
  */
 import { chmodSync, mkdirSync } from 'node:fs'
 import path from 'node:path'
@@ -12,16 +12,16 @@ import type { ErrorLog } from './desktop/error-log'
 import { registerAppScheme } from './desktop/scheme'
 import { hardenEverything } from './desktop/security'
 import { runInTerminal } from './desktop/terminal'
-import { isPackaged, LINK_SCHEME, linkAmong, roleOf } from './installed'
+import { isPackaged, LINK_SCHEME, findDeepLink, roleOf } from './installed'
 
 const EXIT_USAGE = 2
 const EXIT_REFUSED = 64
 const EXIT_NO_DATA_FOLDER = 73
-const EXIT_BROKEN = 70
+const EXIT_INTERNAL_ERROR = 70
 
-/** The person's own folder, closed to everybody else. Chromium keeps its caches in a folder of their own inside. */
-function prepareDataDirectory(wanted: string | null): string {
-  const directory = wanted ?? app.getPath('userData')
+/** Creates the data directory, accessible to its owner only. Chromium's caches go into a subdirectory. */
+function prepareDataDirectory(requestedDirectory: string | null): string {
+  const directory = requestedDirectory ?? app.getPath('userData')
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 })
     chmodSync(directory, 0o700)
@@ -32,24 +32,27 @@ function prepareDataDirectory(wanted: string | null): string {
     )
     app.exit(EXIT_NO_DATA_FOLDER)
   }
-  // The lock of the single instance lies in here too: one app for each data folder.
+  // The single-instance lock is stored here too, so one app runs per data directory.
   app.setPath('userData', directory)
   app.setPath('sessionData', path.join(directory, 'chromium'))
   app.setPath('crashDumps', path.join(directory, 'crashes'))
   return directory
 }
 
-/** A state that nobody thought of: written down, and the app ends rather than go on with it. */
-function endOnBrokenInvariants(log: ErrorLog): void {
+/** Logs unexpected errors. An uncaught exception exits the app, so that it does not continue in an undefined state. */
+function installCrashHandlers(log: ErrorLog): void {
   process.on('uncaughtException', (error) => {
     log.write('uncaught exception', error)
     console.error(error)
-    app.exit(EXIT_BROKEN)
+    app.exit(EXIT_INTERNAL_ERROR)
   })
   process.on('unhandledRejection', (reason) => log.write('unhandled rejection', reason))
 }
 
-/** The page loads nothing from a network, so a process for that guards nothing (ADR 26). */
+/**
+ * Runs the network service in the main process. The page loads nothing from a network, so a separate process adds no
+ * protection (ADR 26).
+ */
 function runNetworkInMain({ commandLine } = app): void {
   commandLine.appendSwitch(
     'enable-features',
@@ -57,8 +60,8 @@ function runNetworkInMain({ commandLine } = app): void {
   )
 }
 
-function refuse(why: string, exitCode: number): void {
-  console.error(why)
+function exitWithError(message: string, exitCode: number): void {
+  console.error(message)
   app.exit(exitCode)
 }
 
@@ -68,29 +71,29 @@ const hasDisplay = (): boolean =>
   ['ozone-platform', 'display'].some((name) => app.commandLine.hasSwitch(name))
 
 function runDesktop(): void {
-  const { dataDirectory: wanted, firstCluster } = readArguments(process.argv.slice(1), process.cwd())
-  const dataDirectory = prepareDataDirectory(wanted)
+  const { dataDirectory: requestedDirectory, firstCluster } = readArguments(process.argv.slice(1), process.cwd())
+  const dataDirectory = prepareDataDirectory(requestedDirectory)
   if (!app.requestSingleInstanceLock()) {
     app.quit()
     return
   }
   const log = openErrorLog(dataDirectory)
-  endOnBrokenInvariants(log)
+  installCrashHandlers(log)
   runNetworkInMain()
   registerAppScheme()
   hardenEverything(log)
-  let firstLink = linkAmong(process.argv)
+  let firstLink = findDeepLink(process.argv)
   let openLink = (link: string | null): void => void (firstLink = link)
-  // On macOS the link that starts the app comes before `ready`.
+  // On macOS the link that launches the app arrives before `ready`.
   app.on('open-url', (event, url) => {
     event.preventDefault()
-    openLink(linkAmong([url]))
+    openLink(findDeepLink([url]))
   })
-  // On Linux and macOS the package names the scheme.
+  // On Linux and macOS the package registers the scheme.
   if (isPackaged && process.platform === 'win32') app.setAsDefaultProtocolClient(LINK_SCHEME)
-  // `ready` is held back until this module is evaluated, so it must not be awaited at its top level.
+  // `ready` fires only after this module is evaluated, so it must not be awaited at the top level.
   void app.whenReady().then(() => {
-    // A link starts no cluster, not even the first one.
+    // Opening a link never starts a cluster, not even the sandbox of the first start.
     const desktop = new Desktop({
       out: path.join(import.meta.dirname, '..'),
       dataDirectory,
@@ -98,7 +101,7 @@ function runDesktop(): void {
       log,
     })
     openLink = (link) => (link === null ? desktop.show() : desktop.openLink(link))
-    app.on('second-instance', (_event, argv) => openLink(linkAmong(argv)))
+    app.on('second-instance', (_event, argv) => openLink(findDeepLink(argv)))
     app.on('activate', () => desktop.show())
     app.on('before-quit', (event) => desktop.beforeQuit(event))
     app.on('window-all-closed', () => {
@@ -112,11 +115,11 @@ function runDesktop(): void {
 const debugSwitch = isPackaged ? DEBUG_SWITCHES.find((name) => app.commandLine.hasSwitch(name)) : undefined
 const role = roleOf(isPackaged ? process.argv.slice(1) : [])
 if (debugSwitch !== undefined)
-  refuse(`Quorate does not start with --${debugSwitch}: it would let other programs control it.`, EXIT_REFUSED)
+  exitWithError(`Quorate does not start with --${debugSwitch}: it would let other programs control it.`, EXIT_REFUSED)
 else if (role.kind !== 'window') await runInTerminal(path.join(import.meta.dirname, `${role.kind}.js`), role.words)
 else if (hasDisplay()) runDesktop()
 else
-  refuse(
+  exitWithError(
     '✗ There is no display for the window.\n  What to do: run `quorate serve` for a browser, or see `quorate --help`.',
     EXIT_USAGE,
   )

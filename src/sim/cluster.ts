@@ -4,7 +4,7 @@
  */
 import { AssertionError, present } from '../core/base'
 import type { MachineEvent } from '../core/machine'
-import type { MemberClaim } from '../core/observation'
+import type { ReportedMember } from '../core/observation'
 import type { Driver } from '../runtime/driver'
 import { DamagedRead } from '../runtime/wal'
 import { Checks } from './checks'
@@ -50,7 +50,7 @@ export class Cluster {
   readonly ids: readonly string[]
   /** All of them, the second copies of twins last. */
   readonly nodes: SimulatedNode[] = []
-  readonly founders: readonly MemberClaim[]
+  readonly founders: readonly ReportedMember[]
   readonly twins: Twins
   readonly configuration: Decisions | null
   readonly rests: Rests | null

@@ -3,7 +3,7 @@
  * its links.
  */
 import {
-  silentObservation,
+  unreachableObservation,
   unknown,
   type ClusterMoment,
   type LinkObservation,
@@ -43,10 +43,10 @@ function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
   }
   if (!node.isUp || node.driver === null) {
     return node.isRotten
-      ? silentObservation(about, 'damaged', 'Its disk is damaged, and it does not start.')
-      : silentObservation(about, 'ended', 'Its process has ended.')
+      ? unreachableObservation(about, 'damaged', 'Its disk is damaged, and it does not start.')
+      : unreachableObservation(about, 'ended', 'Its process has ended.')
   }
-  if (node.isPaused) return silentObservation(about, 'timeout', 'It is paused.')
+  if (node.isPaused) return unreachableObservation(about, 'timeout', 'It is paused.')
   return {
     ...about,
     rttMs: unknown('not-measured'),

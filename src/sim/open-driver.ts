@@ -1,7 +1,7 @@
 /** Opens the real driver over the simulated ports. */
 import type { Result } from '../core/base'
 import type { LogRecord, MachineEvent } from '../core/machine'
-import type { MemberClaim } from '../core/observation'
+import type { ReportedMember } from '../core/observation'
 import { Driver } from '../runtime/driver'
 import type { RecoveredRecord, Storage } from '../runtime/ports'
 import type { CountedMachine } from './application'
@@ -19,7 +19,7 @@ const WALL_START_MS = 86_400_000
 interface Around {
   readonly plan: SimulationPlan
   readonly adapted: AdaptedProtocol
-  readonly founders: readonly MemberClaim[]
+  readonly founders: readonly ReportedMember[]
   readonly configuration: Decisions | null
   readonly trace: Trace
   readonly rests: Rests | null

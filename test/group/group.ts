@@ -12,7 +12,7 @@ import type {
   Reconfiguration,
   Timing,
 } from '../../src/core/machine'
-import type { MemberClaim } from '../../src/core/observation'
+import type { ReportedMember } from '../../src/core/observation'
 import type { StateMachine } from '../../src/core/statemachine'
 import { Driver, type DriverLimits, type ProposalOutcome, type ReadOutcome } from '../../src/runtime/driver'
 import type { Invariant, InvariantCheck, NodeView } from '../../src/sim/invariant'
@@ -80,10 +80,10 @@ export class GroupNode<Machine extends ProtocolMachine = ProtocolMachine> implem
   incarnation = 0
   readonly events: MachineEvent[] = []
   readonly #group: Group<Machine>
-  readonly #members: readonly MemberClaim[]
+  readonly #members: readonly ReportedMember[]
   #isSnapshotDue = false
 
-  constructor(group: Group<Machine>, id: string, members: readonly MemberClaim[]) {
+  constructor(group: Group<Machine>, id: string, members: readonly ReportedMember[]) {
     this.id = id
     this.#group = group
     this.#members = members
@@ -215,7 +215,7 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     this.options = options
     this.random = options.random ?? seededRandom(1)
     const founders = [
-      ...options.ids.map((id): MemberClaim => ({
+      ...options.ids.map((id): ReportedMember => ({
         ...claim(id, true),
         ...(options.witnesses?.includes(id) === true ? { witness: true } : {}),
       })),
@@ -389,4 +389,4 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
   }
 }
 
-const claim = (id: string, voter: boolean): MemberClaim => ({ id, name: id, address: `memory:${id}`, voter })
+const claim = (id: string, voter: boolean): ReportedMember => ({ id, name: id, address: `memory:${id}`, voter })

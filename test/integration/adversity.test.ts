@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:net'
 import path from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { utf8Decode, utf8Encode } from '../../src/core/base'
-import type { SandboxState } from '../../src/contract/sandbox'
+import type { ManagedClusterState } from '../../src/contract/sandbox'
 import type { ConsoleClient } from '../../src/wire/client'
 import { createClient, write, type Client } from '../../src/runtime/client'
 import { clientOf, createCluster, eventsOf, isAlive, startConsole, stateOf, untilState, value } from './support/console'
@@ -19,7 +19,7 @@ import { until } from './support/until'
 
 const TIMEOUT_MS = 20_000
 
-const statesOf = (state: SandboxState): string[] => state.nodes.map((node) => node.state)
+const statesOf = (state: ManagedClusterState): string[] => state.nodes.map((node) => node.state)
 const noticesOf = async (client: ConsoleClient) => value(await client.call('system.status', {})).notices
 
 async function storeOf(client: ConsoleClient, clusterId: string): Promise<Client> {

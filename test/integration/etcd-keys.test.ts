@@ -1,6 +1,6 @@
 /** The canary's write and the read of one key, at a real etcd with users. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { Access } from '../../src/main/console/engines/engine'
+import type { ConnectionConfig } from '../../src/main/console/engines/engine'
 import { openCanary, readKey } from '../../src/main/console/engines/etcd'
 import { canStallDisks, stallDisk } from './engines/support/hanging'
 import { Servers } from './engines/support/servers'
@@ -10,7 +10,7 @@ import { freePorts } from './support/ports'
 import { until } from './support/until'
 
 const KEY = 'quorate/canary'
-const as = (user: string, password = user): Access => ({ tls: null, tunnel: null, auth: { user, password } })
+const as = (user: string, password = user): ConnectionConfig => ({ tls: null, tunnel: null, auth: { user, password } })
 
 describe.skipIf(!etcdInstalled())('one member of etcd', () => {
   let etcd: EtcdTestCluster
@@ -21,7 +21,7 @@ describe.skipIf(!etcdInstalled())('one member of etcd', () => {
   })
   afterAll(() => etcd.close())
 
-  async function canary(access: Access) {
+  async function canary(access: ConnectionConfig) {
     const connection = await openCanary({ endpoint, clientAddress: endpoint }, access)
     onTestFinished(() => {
       connection.close()

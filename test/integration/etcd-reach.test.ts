@@ -8,9 +8,9 @@ import path from 'node:path'
 import { createServer as createTlsServer, type TlsOptions } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Target } from '../../src/contract/engines'
-import { engineOf, probe } from '../../src/main/console/engines'
+import { engineOf, runConnectionTest } from '../../src/main/console/engines'
 import { present } from '../../src/core/base'
-import { MEMORY_ONLY } from '../../src/contract/ports'
+import { MEMORY_ONLY_SECRET_STORE } from '../../src/contract/ports'
 import { TEST_SECRET_STORE, testDomain } from './support/engines-domain'
 import { EtcdTestCluster, etcdInstalled, makeCertificates, type EtcdFiles } from './support/etcd-cluster'
 import { freePorts } from './support/ports'
@@ -20,7 +20,7 @@ const read = (file: string): string => fs.readFileSync(file, 'utf8')
 const plain = (...endpoints: string[]): Target => ({ endpoints, tls: null, auth: null })
 
 async function outcomeOf(target: Target) {
-  const probed = await probe(present(engineOf(target), 'etcd is known'), target, Date.now, null)
+  const probed = await runConnectionTest(present(engineOf(target), 'etcd is known'), target, Date.now, null)
   if (!probed.ok)
     return { code: probed.error.code as string, text: `${probed.error.message} ${probed.error.hint ?? ''}`, steps: [] }
   const { failure, report } = probed.value
@@ -332,7 +332,7 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
   })
 
   test('without a secret store it has to be given again after a restart, and the members are known all the while', async () => {
-    const first = testDomain(MEMORY_ONLY)
+    const first = testDomain(MEMORY_ONLY_SECRET_STORE)
     const attached = await first.engines.handlers['engines.attach']({ name: 'guarded', target: target('s3cret-root') })
     if (!attached.ok) throw new Error(attached.error.message)
     const clusterId = attached.value.id
@@ -340,7 +340,7 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
       value: { secretsHeld: 'memory', target: { auth: { password: '' } } },
     })
     first.engines.close()
-    const second = testDomain(MEMORY_ONLY, first.disk)
+    const second = testDomain(MEMORY_ONLY_SECRET_STORE, first.disk)
     await second.engines.resume()
     const silent = await second.engines.observeAll(clusterId)
     expect(silent.map((each) => each.reachability)).toEqual(['auth-failed', 'auth-failed', 'auth-failed'])

@@ -5,11 +5,11 @@
 import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import type { NewCluster, SandboxMemberChange } from '../../src/contract/sandbox'
+import type { NewCluster, ManagedMemberChange } from '../../src/contract/sandbox'
 import { present, utf8Encode } from '../../src/core/base'
 import { SessionPositions, type ProtocolName } from '../../src/core/machine'
 import { hasConfigurationGroup, supported } from '../../src/core/protocols'
-import { untilEnded } from '../../src/main/cli/sandbox'
+import { waitForOperation } from '../../src/main/cli/sandbox'
 import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
 import {
   CALM,
@@ -46,7 +46,7 @@ async function stage(wanted: Partial<NewCluster>) {
       'a member',
     )
   const act = (nodeId: string, action: 'kill' | 'start') => client.call('sandbox.node', { clusterId, nodeId, action })
-  const ended = async () => value(await untilEnded(client, info))
+  const ended = async () => value(await waitForOperation(client, info))
   return {
     client,
     service,
@@ -64,7 +64,7 @@ async function stage(wanted: Partial<NewCluster>) {
         const members = (await derivationOf(client, clusterId)).configuration?.members
         return members?.length === count && !members.includes(without) && members
       }),
-    change: async (change: SandboxMemberChange) => {
+    change: async (change: ManagedMemberChange) => {
       // A stalled machine may be without a quorum for a moment; nothing is begun then.
       value(
         await until('the change begins', PATIENCE_MS, async () => {

@@ -3,7 +3,7 @@ import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import type { ClusterView } from '../../src/contract/clusters'
 import { applyPatch } from '../../src/core/base'
-import { asOf } from '../../src/core/observe'
+import { withStaleness } from '../../src/core/observe'
 import { built } from './support/built'
 import { clientOf, createCluster, eventsOf, momentOf, value } from './support/console'
 import { temporaryFolder } from './support/folders'
@@ -18,7 +18,7 @@ it('a console that did not run says that it is behind, blames no member, and goe
   // From the beginning: who begins to look later is first shown what was heard and not yet told as events.
   client.open('clusters.views', {}, ({ patch }) => void (view = applyPatch(view, patch) as ClusterView))
   const { id: clusterId } = await createCluster(client, 3, 'Late')
-  const shown = () => (view === undefined ? undefined : asOf(view.derivation, Date.now(), view.thresholds))
+  const shown = () => (view === undefined ? undefined : withStaleness(view.derivation, Date.now(), view.thresholds))
   await until('the window to show it', 30_000, () => shown()?.state === 'quorate')
 
   const stoppedAtMs = Date.now()

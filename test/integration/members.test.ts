@@ -5,11 +5,11 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { LOAD_DEFAULTS, type LoadState } from '../../src/contract/load'
-import type { SandboxNode } from '../../src/contract/sandbox'
+import type { ManagedNode } from '../../src/contract/sandbox'
 import type { ProtocolName } from '../../src/core/machine'
 import { isUnknown } from '../../src/core/observation'
 import { encodeConfiguration } from '../../src/core/raft/configuration-codec'
-import { patiently } from '../../src/main/console/sandbox/controls'
+import { withRetries } from '../../src/main/console/sandbox/controls'
 import { createClient, write } from '../../src/runtime/client'
 import type { ConsoleClient } from '../../src/wire/client'
 import { credentialsIn } from './support/agent-process'
@@ -48,8 +48,8 @@ async function expectAgreed(
 }
 
 /** The step from these voters to those stands in the logs as a joint configuration. */
-async function expectJoint(before: readonly SandboxNode[], after: readonly SandboxNode[]): Promise<void> {
-  const voters = (nodes: readonly SandboxNode[]) =>
+async function expectJoint(before: readonly ManagedNode[], after: readonly ManagedNode[]): Promise<void> {
+  const voters = (nodes: readonly ManagedNode[]) =>
     nodes.map(({ nodeId, port }) => ({
       id: nodeId,
       name: nodeId,
@@ -199,7 +199,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])(
       await until('n4 votes', 30_000, async () => (await votersOf(first.client, id)).length === 4)
       // A member votes before the change that lets it is committed.
       value(
-        await patiently(() =>
+        await withRetries(() =>
           first.client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: 'n1' } }),
         ),
       )

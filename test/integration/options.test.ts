@@ -3,7 +3,7 @@
  * acknowledged is lost, and they stay.
  */
 import { expect, test } from 'vitest'
-import { isUnderWay, type Operation } from '../../src/contract/operations'
+import { isOperationInProgress, type Operation } from '../../src/contract/operations'
 import type { ProtocolName } from '../../src/core/machine'
 import type { ClusterState } from '../../src/core/observe'
 import type { ConsoleClient } from '../../src/wire/client'
@@ -28,7 +28,7 @@ import { until } from './support/until'
 const settled = (console: ConsoleClient, clusterId: string): Promise<Operation> =>
   until('the change has ended', 60_000, async () => {
     const { operation } = await stateOf(console, clusterId)
-    return operation === null || isUnderWay(operation) ? undefined : operation
+    return operation === null || isOperationInProgress(operation) ? undefined : operation
   })
 const entriesOf = async (console: ConsoleClient, clusterId: string) =>
   (await stateOf(console, clusterId)).nodes.map(({ runsWith }) => runsWith?.snapshotAfterEntries ?? null)

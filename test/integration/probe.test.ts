@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
-import type { ProbeRun } from '../../src/contract/probe'
+import type { ConsistencyTestRun } from '../../src/contract/probe'
 import { childProcesses } from '../../src/main/console/hosts'
 import type { ConsoleOptions } from '../../src/main/console/service'
 import { buildPlantedAgent } from './support/agent-bundle'
@@ -18,7 +18,7 @@ async function begin(options: Partial<ConsoleOptions> = {}) {
   const data = temporaryFolder()
   const { client } = await startConsole(data, options)
   const { id: clusterId } = await createCluster(client, 3, 'orders')
-  const seen: { run: ProbeRun | null } = { run: null }
+  const seen: { run: ConsistencyTestRun | null } = { run: null }
   client.open('probe.watch', { clusterId }, (next) => {
     seen.run = next
   })

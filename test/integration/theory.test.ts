@@ -6,9 +6,9 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { TheoryRun, TheoryWanted } from '../../src/contract/theory'
+import type { TheoryRun, TheoryRunInput } from '../../src/contract/theory'
 import { fail } from '../../src/core/base'
-import { Bench, concludeOnProcesses } from '../../src/main/console/theory/run'
+import { TestCluster, runOnProcesses } from '../../src/main/console/theory/run'
 import { canRunOnProcesses, Inquiry, needsProcesses, SCENARIOS, settingsOf, type Verdict } from '../../src/theory'
 import fiveSets from '../../src/theory/scenarios/five-sets'
 import { built } from './support/built'
@@ -30,10 +30,10 @@ const HALVES = CHOSEN.flatMap((scenario) =>
 
 describe('on one shared cluster', () => {
   const endings: (() => unknown)[] = []
-  let bench: Bench
+  let bench: TestCluster
   beforeAll(async () => {
     const whenOver = (end: () => unknown): void => void endings.unshift(end)
-    bench = new Bench((await startConsole(temporaryFolder(whenOver), {}, whenOver)).client)
+    bench = new TestCluster((await startConsole(temporaryFolder(whenOver), {}, whenOver)).client)
   })
   afterAll(async () => {
     for (const end of endings) await end()
@@ -41,7 +41,7 @@ describe('on one shared cluster', () => {
 
   it.each(HALVES)('%s %s as the theory says', { repeats: ROUNDS - 1 }, async (_id, half, scenario) => {
     const { asExpected, sentence, reason, trial } = value(
-      await concludeOnProcesses(bench, new Inquiry(scenario, { half }, 'processes'), new AbortController().signal),
+      await runOnProcesses(bench, new Inquiry(scenario, { half }, 'processes'), new AbortController().signal),
     )
     expect(asExpected, sentence.en).toBe(true)
     expect(JSON.stringify([sentence, trial.sides.map(({ real }) => real?.sheet)])).not.toMatch(
@@ -60,7 +60,7 @@ it('runs one scenario at a time for a window, cancels it, and keeps nothing of i
   mkdirSync(path.join(scratch, 'left-by-a-crash'), { recursive: true })
   const { client, notified } = await startConsole(folder)
   await until('the folder of a crashed run to go', 60_000, () => !existsSync(scratch))
-  const open = (wanted: Partial<TheoryWanted>) => {
+  const open = (wanted: Partial<TheoryRunInput>) => {
     const states: TheoryRun[] = []
     const close = client.open(
       'theory.run',
@@ -128,9 +128,9 @@ it.each([
     forkAgent: (name) =>
       refused.test(name) ? Promise.resolve(fail('start-failed', 'There is no room.')) : CALM.forkAgent(name),
   })
-  const bench = new Bench(client)
-  bench.look = () => Promise.reject(new Error('It waits for members that will never come.'))
-  const ended = await concludeOnProcesses(
+  const bench = new TestCluster(client)
+  bench.waitForStates = () => Promise.reject(new Error('It waits for members that will never come.'))
+  const ended = await runOnProcesses(
     bench,
     new Inquiry(fiveSets, { half: 'holds' }, 'processes'),
     new AbortController().signal,

@@ -6,11 +6,11 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { CONSOLE_SENTENCES } from '../../src/contract/console-sentences'
+import { CONSOLE_MESSAGES } from '../../src/contract/console-sentences'
 import type { Incident } from '../../src/contract/incidents'
 import { LOAD_DEFAULTS } from '../../src/contract/load'
 import { present } from '../../src/core/base'
-import { say } from '../../src/core/observe'
+import { renderMessage } from '../../src/core/observe'
 import { childProcesses, type ForkAgent } from '../../src/main/console/hosts'
 import type { ConsoleClient } from '../../src/wire/client'
 import { built } from '../integration/support/built'
@@ -80,8 +80,8 @@ async function expectOneIncident<Stage extends Watched>(
   console.log(
     [
       `${name}, after ${tookMs} ms:`,
-      ...incidents.map(({ what }) => what.map((each) => say(each, CONSOLE_SENTENCES)).join(' ')),
-      ...fired.map(({ sentence }) => `  alert: ${say(sentence)}`),
+      ...incidents.map(({ what }) => what.map((each) => renderMessage(each, CONSOLE_MESSAGES)).join(' ')),
+      ...fired.map(({ sentence }) => `  alert: ${renderMessage(sentence)}`),
     ].join('\n'),
   )
   expect([first.cause, ...incidents.map((each) => each.cause)]).toEqual([cause, cause])

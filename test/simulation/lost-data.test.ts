@@ -5,7 +5,7 @@
 import { expect, it } from 'vitest'
 import { present, seededRandom } from '../../src/core/base'
 import type { NodeObservation } from '../../src/core/observation'
-import { knownData, NOTHING_EARLIER, type KnownData } from '../../src/core/observe'
+import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '../../src/core/observe'
 import { drawPlan, Simulation } from '../../src/sim'
 
 const SEEDS = Number(process.env['LOST_DATA_SEEDS'] ?? 8)
@@ -19,7 +19,7 @@ it.each(['raft', 'paxos'] as const)('of %s', (protocol) => {
     const simulation = new Simulation(drawPlan(protocol, seed))
     const unheard = new Map<string, NodeObservation[]>()
     const heard = new Map<string, NodeObservation>()
-    let known: KnownData = NOTHING_EARLIER
+    let known: DataLossState = INITIAL_DERIVATION_STATE
     for (let atMs = 0; atMs <= simulation.endMs && !simulation.isDone; atMs += LOOK_EVERY_MS) {
       simulation.runUntil(atMs)
       const moment = simulation.moment()
@@ -30,7 +30,7 @@ it.each(['raft', 'paxos'] as const)('of %s', (protocol) => {
           heard.set(observation.nodeId, present(words.splice(0, random.integer(1, words.length + 1)).at(-1), 'a word'))
         unheard.set(observation.nodeId, words)
       }
-      known = knownData({ ...moment, observations: [...heard.values()] }, known)
+      known = advanceDataLossState({ ...moment, observations: [...heard.values()] }, known)
       expect([...known.lost.values()], `${protocol}, seed ${seed}, ${atMs} ms`).toEqual([])
     }
   }

@@ -3,7 +3,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import type { ProtocolName } from '../../src/core/machine'
-import { nightlyInWords, nightlyRunInWords } from '../../src/main/cli/sim/words'
+import { formatNightlyReport, formatNightlyRun } from '../../src/main/cli/sim/words'
 import { isClean, type NightlyReport } from '../../src/main/cli/sim/nightly'
 import {
   CampaignSummary,
@@ -141,7 +141,9 @@ describe('the report of a night', () => {
     summary.add(runSeed('raft', 1, { profile: 'calm', faults: [] }, false))
     const report = reportOf(summary)
     expect(isClean(report)).toBe(false)
-    expect(nightlyInWords(report)).toMatch(/✗ empty: crash in idle · .*change-members in state-transfer · .*fail-stop/)
+    expect(formatNightlyReport(report)).toMatch(
+      /✗ empty: crash in idle · .*change-members in state-transfer · .*fail-stop/,
+    )
     expect(report.fewest).toEqual({ cell: 'crash in idle', times: 0 })
   })
 
@@ -153,7 +155,7 @@ describe('the report of a night', () => {
       [9, 'Convergence'],
     ] as const)
       summary.add({ ...outcome, seed, violation: { invariant, source: '', atMs: 1, nodeId: null, message: 'Late.' } })
-    const lines = nightlyRunInWords({ name: 'calm', profile: 'calm', seeds: 2, report: summary.report(1, 1) }).split(
+    const lines = formatNightlyRun({ name: 'calm', profile: 'calm', seeds: 2, report: summary.report(1, 1) }).split(
       '\n',
     )
     expect(lines).toEqual([
@@ -173,7 +175,7 @@ describe('the report of a night', () => {
     const full = new CampaignSummary('raft')
     full.add({ ...outcome, coverage })
     expect(isClean(reportOf(full))).toBe(true)
-    expect(nightlyInWords(reportOf(full))).toContain('✓ no cell and no deed is empty')
+    expect(formatNightlyReport(reportOf(full))).toContain('✓ no cell and no deed is empty')
     full.add({
       ...outcome,
       violation: {

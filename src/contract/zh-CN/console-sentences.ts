@@ -1,7 +1,7 @@
-import type { ConsoleSentenceKey } from '../console-sentences'
+import type { ConsoleMessageKey } from '../console-sentences'
 import hostSentences from './host-sentences'
 
-/** What the console service itself says in events and notices. The English is in the contract. */
+/** The event and notice messages of the console service. The English originals are in the contract. */
 export default {
   ...hostSentences,
   'event.console-started': 'Quorate {version} 已启动。',
@@ -180,4 +180,4 @@ export default {
   'notice.engines-set-aside': '已接入集群的列表无法读取，已另存为 {file}。请重新接入。',
   'notice.sandbox-unreadable': '位于 {directory} 的集群无法读取，未作改动：{reason}',
   'notice.sandbox-not-started': '无法启动 {cluster}：{reason}',
-} satisfies Record<ConsoleSentenceKey, string>
+} satisfies Record<ConsoleMessageKey, string>

@@ -1,4 +1,4 @@
-import type { SentenceKey } from '../../core/observe'
+import type { MessageKey } from '../../core/observe'
 import claims from './claim-sentences'
 import shards from './shard-sentences'
 
@@ -364,4 +364,4 @@ export default {
   'notice.history.disk-full': '磁盘已满：历史未在记录。有空间后会继续记录。',
   'notice.history.not-writable': '历史文件 {file} 无法写入：历史未在记录。',
   'notice.history.no-database': '此处无法加载数据库模块：历史未在记录。',
-} satisfies Record<SentenceKey, string>
+} satisfies Record<MessageKey, string>

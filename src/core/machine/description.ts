@@ -2,7 +2,7 @@
  * What a protocol is to its operators and to the programs around it, as data: nobody else asks for the name of a
  * protocol.
  */
-import type { Fence, Route } from '../observation'
+import type { Epoch, ReplicationRoute } from '../observation'
 import type { MemberKind } from './control'
 import type { Level } from './levels'
 
@@ -147,7 +147,7 @@ export interface ProtocolDescription {
   /** A cluster can spread its keys over several groups of this protocol. */
   readonly mayShard?: true
   /** How entries travel from the member that takes writes. Left out: a star. */
-  readonly route?: Route
+  readonly route?: ReplicationRoute
   /**
    * Says why a group with these options and this many members cannot give a level; null if it can. Left out: it gives
    * every level.
@@ -162,7 +162,7 @@ export interface ProtocolDescription {
   /** The kinds of members that a group may have. */
   readonly members: readonly MemberKind[]
   /** What orders the reigns of its leaders. */
-  readonly epoch: Fence['kind']
+  readonly epoch: Epoch['kind']
   /** The protocol's own words for a leader and its followers, if they are others. */
   readonly roles: Readonly<Partial<Record<string, 'primary' | 'replica'>>>
   /** Operations that the protocol does not support. */

@@ -8,7 +8,7 @@
  * outcome. A token comes back exactly once.
  */
 import type { Random, Result } from '../base'
-import type { Alarm, GroupObservation, MemberClaim } from '../observation'
+import type { Alarm, GroupObservation, ReportedMember } from '../observation'
 import type { Control, ControlOutcome } from './control'
 import type { LogRecord, RecordLocation, RecordReader, RecoveredRecord } from './records'
 import type { FrameRefusal } from './refusals'
@@ -51,7 +51,7 @@ export interface MachineConfig {
   readonly groupId: string
   readonly nodeId: string
   /** The members the group was created with, itself included. What is in the log or in a snapshot replaces them. */
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   readonly timing: Timing
   /** What others must not guess is drawn from it too: in a real process it is the system's secure source. */
   readonly random: Random
@@ -153,7 +153,7 @@ export type MachineEvent =
   /** Term, ballot round or view. */
   | { readonly kind: 'term-changed'; readonly term: LeadershipTerm }
   | { readonly kind: 'leader-changed'; readonly leaderId: string | null; readonly term: LeadershipTerm }
-  | { readonly kind: 'members-changed'; readonly members: readonly MemberClaim[]; readonly index: number }
+  | { readonly kind: 'members-changed'; readonly members: readonly ReportedMember[]; readonly index: number }
   /** This node is no member any more, and will not be again under this id unless it is added. */
   | { readonly kind: 'removed'; readonly index: number }
   /**
@@ -299,7 +299,7 @@ export interface ProtocolMachine {
   /** Takes the effects of all inputs since the last call. Every one of them must be carried out. */
   drain(): Effects
   /** The members as this node now knows them. */
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   status(): MachineStatus
   describe(): GroupObservation
   /** What an operator should know of this member's input. */

@@ -3,7 +3,7 @@
  * and holds back all that the store says until the records before it are durable.
  */
 import { ByteReader, ByteWriter, fail, ok, present } from '../base'
-import type { Alarm, GroupObservation, MemberClaim } from '../observation'
+import type { Alarm, GroupObservation, ReportedMember } from '../observation'
 import type { Control, ControlOutcome } from './control'
 import type {
   Effects,
@@ -184,7 +184,7 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
     this.#compacted = head.index
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.store.members ?? this.#config.members
   }
 

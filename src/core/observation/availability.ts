@@ -1,6 +1,6 @@
 /** Evidence on whether writes succeed, and on which members can take over. */
 
-/** The operator has configured a member this way, so the cluster is healthy with it. */
+/** Reasons that the operator has configured. The cluster is still healthy. */
 export const INTENDED_REASONS = [
   'priority',
   'tag',
@@ -11,37 +11,40 @@ export const INTENDED_REASONS = [
   'paused',
   'configuration',
 ] as const
-/** A member was meant to be able to take over, and cannot now. */
+/** Reasons for which a member that should be a failover candidate currently is not. */
 export const FAULT_REASONS = ['lag', 'diverged', 'replay-stopped', 'syncing', 'disconnected', 'unhealthy'] as const
 export type IneligibilityReason = (typeof INTENDED_REASONS)[number] | (typeof FAULT_REASONS)[number]
 
-/** Why the engine would not promote a member, or would lose data by it. */
+/** Why the engine would not promote a member, or would lose data by promoting it. */
 export interface Ineligibility {
   readonly memberId: string
   readonly reason: IneligibilityReason
   /**
-   * The setting or state that decides, in the engine's spelling: "replica-priority 0". It holds no figure that changes
-   * from poll to poll.
+   * The deciding setting or state, in the engine's spelling: "replica-priority 0". It contains no number that changes
+   * between polls.
    */
   readonly setting: string
 }
 
-/** What an operator may conclude about writes. `partial`: some groups take them, and others do not. */
+/** Whether the cluster accepts writes. `partial`: some groups do, and others do not. */
 export type Writes = 'accepted' | 'refused' | 'partial' | 'unknown'
 
-/** The latest test write. `failed` is a login, grant or connection error, and says nothing about the cluster. */
+/**
+ * The result of the latest test write. `failed` is a login, grant or connection error, and implies nothing about the
+ * cluster.
+ */
 export type CanaryResult =
   | { readonly outcome: 'confirmed'; readonly atMs: number; readonly latencyMs: number }
   | { readonly outcome: 'blocked'; readonly atMs: number }
   | { readonly outcome: 'refused' | 'failed'; readonly atMs: number; readonly error: string }
 
-/** The state of a cluster that this one needs, such as the store that holds its leader lock. */
+/** The state of a cluster that this one depends on, such as the DCS that holds its leader lock. */
 export interface DependencyStatus {
   readonly clusterId: string
   readonly name: string
   readonly writes: Writes
   /** Its margin: negative without a quorum, null if it is not known. */
   readonly canLose: number | null
-  /** It is worse than it was built. */
+  /** It is degraded. */
   readonly isAtRisk?: true
 }

@@ -1,18 +1,18 @@
 /**
- * What one member of a replicated system itself says, and when: the one record from which everything on screen, in
- * history and in alerts is derived. Members' answers are never merged here.
+ * An observation is what one member of a replicated system reports about itself at one time. The UI, history and alerts
+ * are all derived from it. Reports of different members are never merged here.
  *
- * Every value in an observation is a claim by `nodeId` at `atMs`; these two are stated once per observation. A quantity
- * that was not measured is Unknown with its reason, never 0. 64-bit quantities are bigint.
+ * Every value is reported by `nodeId` at `atMs`, which are stated once per observation. A quantity that was not
+ * measured is Unknown with a reason, never 0. 64-bit quantities are bigint.
  */
 import type { CanaryResult, DependencyStatus, Ineligibility } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
-import type { VitalName } from './vitals'
+import type { MemberMetricName } from './vitals'
 
 /** Why a quantity is not known. */
 export type UnknownReason =
-  | 'unreachable' // the member did not answer
-  | 'not-reported' // the member answered and does not say
+  | 'unreachable' // the member did not respond
+  | 'not-reported' // the member responded without this value
   | 'not-supported' // this engine or version has no such quantity
   | 'not-measured' // no measurement has been made yet
   | 'refused' // the member declined: authentication or permission
@@ -29,20 +29,20 @@ export function isUnknown(value: unknown): value is Unknown {
   return typeof value === 'object' && value !== null && 'unknown' in value
 }
 
-/** The value, or `otherwise` where it is not known. */
+/** Returns the value, or `otherwise` if it is unknown. */
 export function knownOr<Value, Other>(value: Measured<Value>, otherwise: Other): Value | Other {
   return isUnknown(value) ? otherwise : value
 }
 
-/** A value with whose word it is and when it was said; what derivations hand to a screen. */
-export type Claim<Value> =
+/** A value with the member that reported it and the time. Derivations pass these to the UI. */
+export type ReportedValue<Value> =
   | { readonly value: Value; readonly by: string; readonly atMs: number }
   | { readonly unknown: UnknownReason; readonly by: string; readonly atMs: number }
 
 /**
- * Whether a member answered, and why not. `stopped`, `ended` and `damaged` are said by who supervises its process,
- * without dialling: stopped on purpose; ended otherwise (killed, crashed, never came up); its data cannot be trusted,
- * so that it takes no part until it is filled again. The rest is what asking it met with.
+ * Whether a member responded, and if not, why. The supervisor of its process sets three values without connecting:
+ * `stopped` (on purpose), `ended` (killed, crashed or never started) and `damaged` (its data is untrusted, so it takes
+ * no part until it is rebuilt). The others are results of polling it.
  */
 export type Reachability =
   | 'ok'
@@ -55,7 +55,7 @@ export type Reachability =
   | 'damaged'
   | 'unknown'
 
-/** The member is known not to run. */
+/** True if the member is known not to be running. */
 export const isDown = (reachability: Reachability | undefined): boolean =>
   reachability === 'refused' || reachability === 'stopped' || reachability === 'ended' || reachability === 'damaged'
 
@@ -72,10 +72,10 @@ export type Role =
   | 'replica'
 
 /**
- * What orders reigns. Values compare within one kind and one lineage only. A `writer` orders nothing: it is the number
- * of the server that wrote last.
+ * The number that orders leader terms: a Raft term, a timeline, a ballot. Values are comparable only within one kind
+ * and lineage. A `writer` is unordered: it is the id of the server that wrote last.
  */
-export interface Fence {
+export interface Epoch {
   readonly kind:
     | 'raft-term'
     | 'ballot'
@@ -87,43 +87,43 @@ export interface Fence {
     | 'configuration'
     | 'writer'
   readonly value: bigint
-  /** How the protocol itself writes it, where that is not the bare number: a ballot as `7.n2`. */
+  /** The protocol's own notation, if not the plain number: a ballot as `7.n2`. */
   readonly label?: string
 }
 
-/** A place in a replicated log. Two positions compare only where unit and lineage are equal. */
+/** A position in a replicated log. Two positions are comparable only if unit and lineage are equal. */
 export interface Position {
   readonly unit: 'entries' | 'bytes'
-  /** What the count is counted in: a cluster id, a timeline, a replication id. */
+  /** The history that the value belongs to: a cluster id, a timeline, a replication id. */
   readonly lineage: string
   readonly value: bigint
   /**
-   * How the engine writes it, where that is not the bare number. `lsn`: both halves of its 64 bits in hexadecimal, as
-   * `5/8A3F21C8`.
+   * The engine's notation, if not the plain number. `lsn`: both halves of its 64 bits in hexadecimal, as `5/8A3F21C8`.
    */
   readonly notation?: 'lsn'
   /**
-   * If the log is several streams that are counted apart: the count of each, and how the engine writes them all.
+   * For a log of several independently counted streams: the count of each, and the engine's notation for all of them.
    * `value` is their sum.
    */
   readonly streams?: { readonly counts: Readonly<Record<string, bigint>>; readonly label: string }
 }
 
-/** As the engine itself writes it. */
+/** Formats a position in the engine's notation. */
 export const positionLabel = ({ value, notation, streams }: Omit<Position, 'unit' | 'lineage'>): string =>
   notation === 'lsn'
     ? `${(value >> 32n).toString(16)}/${BigInt.asUintN(32, value).toString(16)}`.toUpperCase()
     : (streams?.label ?? value.toString())
 
-export interface MemberClaim {
+export interface ReportedMember {
   readonly id: string
   readonly name: string
   readonly address: string
   readonly voter: boolean
-  /** Votes and acknowledges, and keeps no data: it can never lead. */
+  /** Votes and acknowledges, but stores no data. It can never lead. */
   readonly witness?: boolean
   /**
-   * Between two configurations (joint consensus): it votes in this one only. Left out: in both, or there is but one.
+   * During joint consensus: the only configuration in which it votes. Omitted if it votes in both, or if there is only
+   * one.
    */
   readonly half?: 'outgoing' | 'incoming'
 }
@@ -136,88 +136,96 @@ export interface LogObservation {
   readonly committed: Measured<Position>
   readonly applied: Measured<Position>
   /**
-   * If members renew their positions only now and then: what was committed before any of them last did. Lag is counted
-   * from here. Left out: `committed`.
+   * For members that refresh their positions only periodically: the commit position before the oldest of their latest
+   * refreshes. Lag is measured from here. Default: `committed`.
    */
   readonly committedEarlier?: Position
   /**
-   * The protocol promises: every leader whose fence is above this value has all that is committed here, at any time of
-   * its reign. Left out where the engine promises or tells no such thing, and by a leader that still gathers what
-   * earlier ones left.
+   * Leader completeness: every leader with an epoch above this value holds all entries committed here, throughout its
+   * term. Omitted if the engine does not guarantee or report that, and by a leader that is still recovering the entries
+   * of earlier leaders.
    */
   readonly keptAfter?: bigint
   /**
-   * The leader of the reign `keptAfter`, which has it too. Any other leader of that reign breaks the protocol. Left out
-   * where it is not known.
+   * The leader of epoch `keptAfter`, which holds those entries too. Any other leader in that epoch violates the
+   * protocol. Omitted if unknown.
    */
   readonly keptBy?: string
 }
 
-/** How far a follower is behind, on the word of the member that reports it. */
+/** A follower's replication lag, according to the reporting member. */
 export interface Lag {
   readonly entries: Measured<bigint>
   readonly bytes: Measured<bigint>
   readonly seconds: Measured<number>
-  /** How long the follower has said nothing to the reporter. */
+  /** The time since the reporter last received anything from the follower. */
   readonly silentForMs: Measured<number>
   readonly basis: 'leader-progress' | 'self-report-difference' | 'server-computed'
 }
 
-/** What a write goes through on its way to a follower, in this order. */
+/** The stages of replicating a write to a follower, in order. */
 export const STAGES = ['sent', 'written', 'flushed', 'applied'] as const
 export type Stage = (typeof STAGES)[number]
 
 /**
- * Whether commits wait for a standby: each does · it is one of several, of which enough have to confirm · it steps in
- * if a `sync` one fails · none does.
+ * Whether commits wait for a standby. `sync`: always. `quorum`: it is one of several, of which enough must confirm.
+ * `potential`: it replaces a failed `sync` standby. `async`: never.
  */
 export type SyncState = 'sync' | 'quorum' | 'potential' | 'async'
 
 export interface PeerObservation {
   readonly id: string
-  /** What the reporter calls a peer that is no known member. */
+  /** The reporter's name for a peer that is not a known member. */
   readonly name?: string
   readonly stage: Stage
   /** The last position the reporter knows this peer to hold at that stage. */
   readonly position: Measured<Position>
   readonly lag: Lag
-  /** The protocol's own word for the flow to this peer: probe, replicate, snapshot, streaming, catchup... */
+  /**
+   * The protocol's own term for the replication state of this peer: probe, replicate, snapshot, streaming, catchup...
+   */
   readonly flow: Measured<string>
-  /** Its position at each stage that the engine tells apart. Left out if `stage` is the only one. */
+  /** Its position at each stage that the engine distinguishes. Omitted if `stage` is the only one. */
   readonly stages?: { readonly [Each in Stage]?: Measured<Position> }
-  /** By the rule 'primary'. Left out if the engine does not tell. */
+  /** For the rule 'primary'. Omitted if the engine does not report it. */
   readonly sync?: SyncState
-  /** It takes changes that are decoded from the log, and is no copy that could be promoted. */
+  /** A logical subscriber: it receives decoded changes, and cannot be promoted. */
   readonly isSubscriber?: true
-  /** It archives the log and never replays it. It has no address to find, and cannot be promoted. */
+  /** A log archiver: it never replays the log, has no address to discover, and cannot be promoted. */
   readonly isArchiver?: true
 }
 
-/** A promise of a member to keep its log until one reader has it, also while that reader is away. */
+/**
+ * A replication slot: the member retains its log until one consumer has received it, even while that consumer is
+ * disconnected.
+ */
 export interface SlotObservation {
   readonly name: string
-  /** Its reader takes the log as it is, or the changes decoded from it. */
+  /** Whether the consumer receives the raw log or decoded changes. */
   readonly kind: 'physical' | 'logical'
-  /** Of a logical slot: whose changes it gives. */
+  /** The database of a logical slot. */
   readonly database?: string
   readonly isActive: boolean
   readonly keptBytes: Measured<bigint>
-  /** `at-risk`: the member is about to give up log that the reader still needs. `lost`: it has done so. */
+  /** `at-risk`: the member is about to remove log that the consumer still needs. `lost`: it has done so. */
   readonly state: 'kept' | 'at-risk' | 'lost'
 }
 
 /**
- * What a member waits for that lost its log and comes back under its own name: the words of a quorum of the others, a
- * view after all in which it may have spoken, or a checkpoint of all that was committed before. Until then it follows
- * and does not count.
+ * What a member waits for while it is rebuilt under its own name after losing its log: responses from a quorum of the
+ * others, a view later than any in which it may have voted, or a checkpoint of everything committed before. Until then
+ * it follows, but does not count towards the quorum.
  */
-export type RefillStep = 'others' | 'view' | 'checkpoint'
+export type RebuildStep = 'others' | 'view' | 'checkpoint'
 
 /**
- * By which rule a group decides: by more than half of the voters; by so large a part of them that a third may lie; by
- * the leader alone, whose place any other member can take; by all voters; or, where nobody leads, by as many as a read
- * and a write have to reach. By 'last-view' nobody leads either: every member of a view takes writes, and the next view
- * needs more than half of the last one.
+ * How a group reaches decisions.
+ * - 'majority': more than half of the voters.
+ * - 'byzantine': enough voters to tolerate a third being Byzantine.
+ * - 'primary': the leader alone, which any other member can replace.
+ * - 'all': all voters.
+ * - `{ read, write }`: leaderless, with read and write quorums.
+ * - 'last-view': leaderless. Every member of a view accepts writes, and the next view needs a majority of the last one.
  */
 export type QuorumRule =
   | 'majority'
@@ -228,38 +236,37 @@ export type QuorumRule =
   | { readonly read: number; readonly write: number }
 
 /**
- * How entries travel if every member has to hold them: from the first member to all others, or from each member to the
- * next.
+ * How entries are replicated if every member must hold them: from the first member to all others (primary-backup), or
+ * from each member to the next (chain).
  */
-export type Route = 'star' | 'line'
+export type ReplicationRoute = 'star' | 'line'
 
-/** How many conflicts an observation names at most, and how much of each key. */
-export const CONFLICTS_TOLD = { countMax: 16, keyCharactersMax: 128 } as const
-/** The keys of a probe begin so. Their settled conflicts are not kept: they would push out those of the user. */
-export const PROBE_PREFIX = 'quorate-probe/'
+/** The most conflicts that an observation lists, and the most characters of each key. */
+export const REPORTED_CONFLICT_LIMITS = { countMax: 16, keyCharactersMax: 128 } as const
+/**
+ * The key prefix of consistency tests. Their resolved conflicts are not retained, because they would evict the user's.
+ */
+export const CONSISTENCY_TEST_KEY_PREFIX = 'quorate-probe/'
 
 /** A key with siblings. Observations are recorded, so they hold no values. */
-export interface ConflictBrief {
+export interface ConflictSummary {
   readonly key: string
   readonly versions: number
   /** When the newest of its versions was written, by the writer's clock. */
   readonly sinceAtMs: Measured<number>
 }
 
-/** What a member of a group without a leader says of the updates that it holds. */
-export interface StoreObservation {
-  /**
-   * Updates that this member has acknowledged and that no other member is known to hold: what losing its disk would
-   * cost.
-   */
+/** What a member of a leaderless group reports about its updates. */
+export interface LeaderlessObservation {
+  /** Acknowledged updates that no other member is known to hold. They are lost if this member's disk is. */
   readonly onlyHere: { readonly updates: Measured<number>; readonly oldestForMs: Measured<number> }
   /**
-   * `open`: keys with siblings, the first of which `keys` names. `settled`: conflicts that a rule has decided since
-   * this member started.
+   * `open`: the number of keys with siblings; `keys` lists the first of them. `settled`: conflicts resolved
+   * automatically since this member started.
    */
-  readonly conflicts: { readonly open: number; readonly settled: number; readonly keys: readonly ConflictBrief[] }
+  readonly conflicts: { readonly open: number; readonly settled: number; readonly keys: readonly ConflictSummary[] }
   /**
-   * Updates or deletions that this member may not forget yet, and the members that have not confirmed the oldest of
+   * Updates or deletions that this member must still retain, and the members that have not acknowledged the oldest of
    * them.
    */
   readonly kept: { readonly updates: number; readonly waitsFor: readonly string[] }
@@ -269,15 +276,15 @@ export interface StoreObservation {
  * Commits of a primary wait until `count` standbys have confirmed them. `among` are the connected standbys that may
  * confirm.
  */
-export interface Confirmation {
+export interface SyncStandbyRequirement {
   readonly count: number
   readonly among: readonly string[]
-  /** The setting by which the primary refuses writes at once, in place of waiting. */
+  /** The setting that makes the primary reject writes immediately instead of waiting. */
   readonly refusesBy?: string
 }
 
 /**
- * What a group is, if a cluster has several. Two kinds take no writes of clients: `watchers` decide on failovers, and
+ * The kind of a group in a multi-group cluster. Two kinds accept no client writes: `watchers` decide on failovers, and
  * `meta` decides which other groups exist.
  */
 export type GroupKind = 'data' | 'shard' | 'queue' | 'stream' | 'consumer' | 'watchers' | 'meta'
@@ -285,85 +292,82 @@ export type GroupKind = 'data' | 'shard' | 'queue' | 'stream' | 'consumer' | 'wa
 export interface GroupObservation {
   readonly groupId: string
   readonly kind?: GroupKind
-  /** Left out: 'majority'. */
+  /** Default: 'majority'. */
   readonly rule?: QuorumRule
-  /** How many votes a decision takes, if that is more than the rule says. */
+  /** The quorum size, if larger than the rule implies. */
   readonly needed?: number
   /**
-   * A quorum needs more than half of the weight in more than half of these groups. Each has the weights of its members
-   * by their ids.
+   * A hierarchical quorum: more than half of the weight in more than half of these groups. Each maps member ids to
+   * weights.
    */
   readonly votingGroups?: readonly Readonly<Record<string, number>>[]
   /**
-   * Reported by the primary: a failover survives at most this many failures, its own included, although no single
+   * Reported by the primary: a failover tolerates at most this many failures, including its own, although no single
    * member is ineligible.
    */
   readonly canLoseMax?: number
   readonly role: Measured<Role>
-  readonly fence: Measured<Fence>
-  /** Whom this member takes for the leader; null where it says that there is none. */
+  readonly fence: Measured<Epoch>
+  /** The leader according to this member; null if it reports that there is none. */
   readonly leaderId: Measured<string | null>
   /**
-   * The member is in step with an elected leader, and does not tell which. Its fence is that of its last entry, so the
-   * leader's may be later. Standbys need no such word: one that does not name its source follows the member that lists
-   * it among its `peers`.
+   * The member follows an elected leader, but does not report which. Its epoch is that of its last entry, so the
+   * leader's may be later. Standbys do not need this flag: one that names no source follows the member that lists it in
+   * `peers`.
    */
   readonly followsUnnamed?: true
-  readonly members: Measured<readonly MemberClaim[]>
+  readonly members: Measured<readonly ReportedMember[]>
   readonly log: LogObservation
   readonly peers: readonly PeerObservation[]
-  readonly refill?: RefillStep
+  readonly refill?: RebuildStep
   /** A later leader that lacks entries which this member has committed: acknowledged writes are lost. */
   readonly lackedBy?: string
-  /** By the rule 'primary': whether anything promotes a standby when the primary fails. Left out: 'automatic'. */
+  /** For the rule 'primary': whether a standby is promoted when the primary fails. Default: 'automatic'. */
   readonly failover?: 'automatic' | 'manual' | 'paused'
-  /** By the rule 'primary', said by the primary. Left out if commits go on without any standby. */
-  readonly waitsFor?: Confirmation
+  /** For the rule 'primary', reported by the primary. Omitted if commits need no standby. */
+  readonly waitsFor?: SyncStandbyRequirement
   /**
-   * The member refuses or blocks writes to this group, for the reason of this rule. It also reports a reading of the
-   * rule, which gives the alert. It counts if the leader reports it; where several members take writes, if all of them
-   * do.
+   * The member rejects or blocks writes to this group, for the reason that this alert rule describes. It also reports a
+   * reading for the rule, which raises the alert. It takes effect if the leader reports it or, with several writers, if
+   * all of them do.
    */
   readonly writesRefused?: EngineRuleCode
-  /** Like `writesRefused`, if the member shows a sign of refusing writes and does not reveal whether it does. */
+  /** Like `writesRefused`, if the member shows a symptom of rejecting writes but does not reveal whether it does. */
   readonly writesInDoubt?: EngineRuleCode
   /**
-   * Members that the engine would not promote, or that would lose data by it. Any member or watcher may report them,
-   * also of itself.
+   * Members that the engine would not promote, or whose promotion would lose data. Any member or watcher may list them,
+   * including itself.
    */
   readonly ineligible?: readonly Ineligibility[]
-  /**
-   * By the rule 'primary': the members that it replicates from now, if it is a primary itself or has several sources.
-   */
+  /** For the rule 'primary': its current replication sources, if it is a primary itself or has several. */
   readonly sources?: readonly string[]
-  /** By the rule 'primary': this standby restores the log from an archive, and streams from nobody. */
+  /** For the rule 'primary': this standby restores the log from an archive, and does not stream. */
   readonly isFedFromArchive?: true
   /**
-   * Reported by a promoted primary: the last position of the former primary that it holds. It has the unit and the
-   * streams of `log.last`, and the lineage that the former primary reported. Left out if it is not known.
+   * Reported by a promoted primary: the last position of the former primary that it holds. It has the unit and streams
+   * of `log.last`, and the lineage that the former primary reported. Omitted if unknown.
    */
   readonly forkedAt?: Position
   /**
-   * Reported by the primary: it keeps taking writes without the store that the cluster depends on, while it reaches all
-   * members.
+   * Reported by the primary: it keeps accepting writes without the cluster's DCS, as long as it reaches all members.
    */
   readonly hasFailsafe?: true
-  /** Left out if the engine has no slots. */
+  /** Omitted if the engine has no replication slots. */
   readonly slots?: readonly SlotObservation[]
   /**
-   * By the rule 'primary', said by a standby that gets nothing: the address that it is set to follow, if no known
-   * member has it.
+   * For the rule 'primary', reported by a standby that receives nothing: its configured source address, if no known
+   * member has that address.
    */
   readonly unattachedSource?: string
   /**
-   * By the rule 'primary', said by a standby: how old the write is that it applies now. Left out if it is idle or does
-   * not tell.
+   * For the rule 'primary', reported by a standby: the age of the write that it is applying. Omitted if it is idle or
+   * does not report this.
    */
   readonly behindSeconds?: number
   /**
-   * By the rule 'last-view': how many members the view of `fence` has, and how many of them only vote and cannot be
-   * asked. Left out, with an unknown fence, by a member that is in no view. A member's own backlog stands in `peers`,
-   * under its own id.
+   * For the rule 'last-view': the size of the view numbered `fence`, and how many of its members are arbiters, which
+   * only vote and cannot be polled. A member in no view omits it and reports an unknown epoch. A member's own backlog
+   * is in `peers`, under its own id.
    */
   readonly view?: {
     readonly size: number
@@ -371,17 +375,15 @@ export interface GroupObservation {
     readonly weight?: { readonly own: number; readonly total: number }
   }
   /**
-   * With a route, the voters of `members` are the configuration, in its order. A member that is left out or joins has
-   * the role `learner`.
+   * With a route, the voters in `members` are the configuration, in order. An excluded or joining member has the role
+   * `learner`.
    */
-  readonly route?: Route
-  /** This group holds no data: it decides who belongs to the other group of the cluster. */
+  readonly route?: ReplicationRoute
+  /** This group holds no data: it decides the membership of the cluster's other group. */
   readonly purpose?: 'configuration'
-  /**
-   * Only in a group without a leader. `peers` then tells how many of this member's own updates each other member lacks.
-   */
-  readonly store?: StoreObservation
-  /** Only in a sharded cluster: of a group that holds data, and of the configuration group. */
+  /** Only in a leaderless group. `peers` then reports how many of this member's own updates each other member lacks. */
+  readonly store?: LeaderlessObservation
+  /** Only in a sharded cluster: `shard` for a data group, `placement` for the configuration group. */
   readonly shard?: ShardObservation
   readonly placement?: PlacementObservation
 }
@@ -400,22 +402,22 @@ export interface LinkObservation {
 export interface Alarm {
   readonly code: string
   readonly text: string
-  /** Another member that it accuses. Code `misbehaviour`: of having broken the protocol. */
+  /** The member that it accuses. With the code `misbehaviour`: of violating the protocol. */
   readonly about?: string
-  /** Of that, in base64: whoever passes it on has checked it. Absent of a mere accusation. */
+  /** Proof of the accusation, in base64, verified by whoever forwards it. Absent if there is none. */
   readonly proof?: string
 }
 
-/** What a member reports for one alert rule of its engine. A rule without a limit holds whenever it is reported. */
+/** A member's reading for one alert rule of its engine. A rule without a threshold matches whenever it is reported. */
 export interface Reading {
   readonly rule: EngineRuleCode
   readonly value?: number
   /**
-   * The member that it is about. Left out: the reporter. Null: the whole cluster, so that equal readings of several
-   * members are one issue.
+   * The affected member; the reporter by default. Null: the whole cluster, so that equal readings of several members
+   * form one issue.
    */
   readonly about?: string | null
-  /** Which slot, queue or thread it is about. */
+  /** The affected slot, queue or thread. */
   readonly subject?: string
   /** The engine's own text, such as its last error. It may change while the issue stays the same. */
   readonly detail?: string
@@ -427,32 +429,32 @@ export type EngineRuleCode = `${string}.${string}`
 /** The id of the engine, a dot, and the name of the metric. */
 export type EngineMetricName = `${string}.${string}`
 
-/** The code of the alarm that stays with a member that ended because its disk was full. */
+/** The code of the alarm that persists for a member that exited because its disk was full. */
 export const NO_SPACE = 'no-space'
 
-/** Codes of alarms about input that a member had to drop or doubt. */
+/** Codes of alarms about input that a member had to drop or distrust. */
 export const ALARM_CODES = {
   clockAhead: 'clock-ahead',
   unknownGroup: 'unknown-group',
   unknownMember: 'unknown-member',
 } as const
 
-/** A figure that is left out is not reported. */
-export type Vitals = { readonly [Name in VitalName]?: Measured<number> }
+/** The metrics common to all engines. An omitted one is not reported. */
+export type MemberMetrics = { readonly [Name in MemberMetricName]?: Measured<number> }
 
 export interface NodeObservation {
   readonly clusterId: string
   readonly nodeId: string
-  /** What people call this member. */
+  /** The display name. */
   readonly name: string
   /** Console clock. */
   readonly atMs: number
   readonly rttMs: Measured<number>
   readonly source: { readonly endpoint: string; readonly path: 'process' | 'direct' | 'ssh' | 'simulated' }
   readonly reachability: Reachability
-  /** In words, why it is not reachable. */
+  /** Why it is unreachable, as text. */
   readonly reason?: string
-  /** With 'auth-failed': the member was not asked, because its password or key was not kept. */
+  /** With 'auth-failed': the member was not polled, because its password or key was not stored. */
   readonly lacksSecret?: true
   /** With 'tunnel-down': the first host on the route that cannot be reached, such as a jump host. */
   readonly unreachedHost?: string
@@ -461,18 +463,18 @@ export interface NodeObservation {
   /** The host:port at which applications connect to this member. */
   readonly clientAddress?: string
   /**
-   * What the engine's own failure detector says of other members, by their ids. 'up' needs a sign of life from the last
-   * few seconds. A member of which there is no such evidence is left out.
+   * The status of other members according to the engine's own failure detector, by id. 'up' requires a sign of life in
+   * the last few seconds. Members without such evidence are omitted.
    */
   readonly peerStatus?: Readonly<Record<string, 'up' | 'down'>>
-  /** The engine marks a switchover as planned: it is due, under way, or has just made this member the leader. */
+  /** The engine reports a planned switchover: it is scheduled, in progress, or has just made this member the leader. */
   readonly isSwitchingOver?: true
   /** Added by the console to the observation of the member that its canary writes to. */
   readonly canary?: CanaryResult
   /** Added by the console if the cluster depends on another. */
   readonly dependency?: DependencyStatus
   readonly groups: readonly GroupObservation[]
-  /** The member told of more groups. They are left out to keep a message small. */
+  /** The member reported more groups, which are omitted to keep the message small. */
   readonly hasMoreGroups?: true
   readonly links: readonly LinkObservation[]
   readonly alarms: readonly Alarm[]
@@ -483,42 +485,46 @@ export interface NodeObservation {
     readonly inUseBytes: Measured<bigint>
     readonly quotaBytes: Measured<bigint>
   }
-  /** Left out by silent members, older agents and older recordings. */
-  readonly vitals?: Vitals
-  /** The values of the metrics that its engine declares, by their names. A metric that was not measured is left out. */
+  /** The common member metrics. Omitted for unreachable members, and by older agents and recordings. */
+  readonly vitals?: MemberMetrics
+  /** The values of its engine's own metrics, by name. A metric that was not measured is omitted. */
   readonly metrics?: Readonly<Record<EngineMetricName, number>>
-  /** Figures of one engine only, by its own names. */
+  /** Engine-specific values, under the engine's own names. */
   readonly extras: Readonly<Record<string, string | number | bigint | boolean>>
 }
 
-/** Why a member does not answer, as sentences tell it apart. */
-export const silenceOf = ({ reachability, lacksSecret }: NodeObservation): Reachability | 'no-secret' =>
+/** Returns why a member does not respond, with the distinctions that messages make. */
+export const unreachableReasonOf = ({ reachability, lacksSecret }: NodeObservation): Reachability | 'no-secret' =>
   lacksSecret ? 'no-secret' : reachability
 
-/** Members of a managed cluster serve clients at their own endpoint. */
+/** Returns the address for clients. Members of a managed cluster serve them at their own endpoint. */
 export const clientAddressOf = (
   { clientAddress, source }: NodeObservation,
   { isManaged }: { readonly isManaged?: boolean },
 ): string | undefined => (isManaged === true ? source.endpoint : clientAddress)
 
-export const vitalOf = ({ vitals, reachability }: NodeObservation, name: VitalName): Measured<number> =>
+export const memberMetricOf = ({ vitals, reachability }: NodeObservation, name: MemberMetricName): Measured<number> =>
   vitals?.[name] ?? unknown(reachability === 'ok' ? 'not-reported' : 'unreachable')
 
-/** A member the cluster is expected to have. Engines forget the dead; the console does not. */
+/**
+ * A member that the cluster is expected to have. Engines may drop dead members from their lists; the console does not.
+ */
 export interface ExpectedMember {
   readonly id: string
   readonly name: string
   readonly endpoint: string
   readonly voter: boolean
-  /** It votes and keeps no data. */
+  /** It votes, but stores no data. */
   readonly witness?: boolean
-  /** The machine that it runs on, where other members may run on it too. */
+  /** The machine that it runs on, if other members may share it. */
   readonly host?: string
-  /** What fails together, as people call it: a rack or a zone. */
+  /** Its failure domain: a rack or a zone. */
   readonly domain?: string
 }
 
-/** A cluster as of a moment: the latest word of each member at that time. Live and history give the same record. */
+/**
+ * A cluster at one point in time: the latest observation of each member. Live views and history use the same record.
+ */
 export interface ClusterMoment {
   readonly clusterId: string
   readonly atMs: number
@@ -526,18 +532,18 @@ export interface ClusterMoment {
   /** At most one per member: its latest at `atMs`. Each carries its own `atMs`. */
   readonly observations: readonly NodeObservation[]
   /**
-   * In the moment of one group of several: members of the cluster that the group may name, though they do not belong to
-   * it. Left out if the cluster is stopped.
+   * In the moment of a single group of a multi-group cluster: cluster members outside the group, which it may still
+   * refer to. Omitted if the cluster is stopped.
    */
   readonly outsiders?: readonly ExpectedMember[]
-  /** In the moment of one group of several: the `peerStatus` of all members of the cluster, merged. */
+  /** In the moment of a single group of a multi-group cluster: the merged `peerStatus` of all cluster members. */
   readonly peerStatus?: NodeObservation['peerStatus']
-  /** In the moment of one group of several: the members that the watchers would not promote. */
+  /** In the moment of a single group of a multi-group cluster: the members that the watchers would not promote. */
   readonly ineligible?: readonly Ineligibility[]
 }
 
-/** The observation of a member that did not answer. */
-export function silentObservation(
+/** Builds the observation of a member that did not respond. */
+export function unreachableObservation(
   about: Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>,
   reachability: Exclude<Reachability, 'ok'>,
   reason: string,

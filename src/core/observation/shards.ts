@@ -1,49 +1,52 @@
 /**
- * What the members of a sharded cluster say of slots, moves, transactions and sagas. Observations are recorded, so they
- * name keys and hold no values.
+ * What the members of a sharded cluster report about slots, moves, transactions and sagas. Observations are recorded,
+ * so they contain keys but no values.
  */
 
-/** Slots in rising ranges, as `0-41,300`. Empty for none. */
+/** Slots as ascending ranges, such as `0-41,300`. Empty for none. */
 export type SlotRanges = string
 
-/** A group that holds data. Ids begin at 1, and none is given twice. */
+/** A data group. Ids start at 1 and are never reused. */
 export interface ShardEntry {
   readonly id: number
   readonly slots: SlotRanges
-  /** Rises whenever a move of the group ends, either way. */
+  /** Increases whenever a move of the group completes or is rolled back. */
   readonly version: number
-  /** The members that the group was created with. */
+  /** The initial members of the group. */
   readonly founders: readonly string[]
-  /** Its members as its leader last reported them, learners included. */
+  /** Its members as its leader last reported them, including learners. */
   readonly members: readonly string[]
-  /** The voters that it is to have. Its leader changes the members until they are these. */
+  /** The desired voters. The leader reconfigures the group until it has these. */
   readonly wanted: readonly string[]
-  /** The member that is to lead while it is in step. */
+  /** The member that should lead while it is caught up. */
   readonly preferredLeader: string
-  /** The group ends once it has no slots. */
+  /** The group is removed once it has no slots. */
   readonly isLeaving: boolean
 }
 
 /**
- * Why a move was taken back. `too-fast`: keys changed faster than they were copied. `differs`: the copy was not equal
- * to its source.
+ * Why a move was rolled back. `too-fast`: keys changed faster than they were copied. `differs`: the copy did not match
+ * its source.
  */
 export type MoveFailure = 'cancelled' | 'no-space' | 'too-fast' | 'differs' | 'group-lost'
 
 export interface Move {
-  /** None is given twice. */
+  /** Never reused. */
   readonly id: number
   readonly slots: SlotRanges
   readonly from: number
   readonly to: number
-  /** `ending`: the target owns the slots, and the source has yet to forget them. */
+  /**
+   * `ending`: the target owns the slots, and the source has yet to drop them. `taking-back`, `taken-back`: rolling
+   * back, rolled back.
+   */
   readonly state: 'waiting' | 'moving' | 'ending' | 'done' | 'taking-back' | 'taken-back'
   readonly failure: MoveFailure | null
 }
 
-/** What an operator asked for last. */
+/** The operator's latest request. */
 export interface TablePlan {
-  /** 0 for the first table. It rises with every plan, and when a plan is continued. */
+  /** 0 for the first table. Increases with every plan, and when a plan is resumed. */
   readonly id: number
   readonly kind: 'create' | 'add' | 'remove' | 'move' | 'balance' | 'undo'
   /** The group that the plan adds, and the one that it removes. Null if it adds or removes no group. */
@@ -53,97 +56,103 @@ export interface TablePlan {
 
 /** Which group owns which slots: one record in the configuration group. */
 export interface ShardTable {
-  /** Rises with every change. */
+  /** Increases with every change. */
   readonly version: number
   readonly commit: 'two-phase' | 'three-phase'
   readonly nextGroupId: number
   readonly nextMoveId: number
   readonly groups: readonly ShardEntry[]
   readonly plan: TablePlan
-  /** The moves of the latest plan, the finished ones included. */
+  /** The moves of the latest plan, including finished ones. */
   readonly moves: readonly Move[]
 }
 
-/** How far a move is, by the word of the member that carries it out. */
+/** The progress of a move, as reported by the member that executes it. */
 export interface MoveProgress {
   readonly id: number
   readonly copiedBytes: number
   readonly totalBytes: number
-  /** A group that does not answer, or a transaction that holds keys of the slots. Null while the move goes on. */
+  /**
+   * What blocks the move: a group that does not respond, or a transaction that locks keys in the slots. Null while it
+   * progresses.
+   */
   readonly waitsFor: { readonly group: number } | { readonly transaction: string } | null
 }
 
-/** How many transactions and sagas an observation names at most for each group, and how much of their keys. */
-export const TRANSACTIONS_TOLD = {
+/** The most transactions and sagas that an observation lists per group, and the limits for their keys. */
+export const REPORTED_TRANSACTION_LIMITS = {
   countMax: 16,
   keysMax: 8,
   keyCharactersMax: 128,
-  /** Of both together, as JSON. The most groups then take less than half of the longest line that a console reads. */
+  /**
+   * The size of both together, as JSON. With the maximum number of groups, that is less than half of the longest line
+   * that a console reads.
+   */
   bytesMax: 12 * 1024,
-  /** Keys are cut to this where `bytesMax` is too little. Any one transaction and any one saga then fit together. */
+  /** Keys are truncated to this if `bytesMax` is exceeded. Any one transaction and any one saga then fit together. */
   shortKeyCharactersMax: 12,
 } as const
 
-/** A transaction that holds keys of the reporting group and has no outcome there yet. */
-export interface PreparedBrief {
+/** A transaction that locks keys of the reporting group and has no outcome there yet. */
+export interface PreparedTransactionSummary {
   readonly id: string
   readonly coordinator: number
-  /** All groups that take part. */
+  /** All participating groups. */
   readonly groups: readonly number[]
-  /** The first of its keys in this group, and how many there are. */
+  /** Its first keys in this group, and their total number. */
   readonly keys: readonly string[]
   readonly keyCount: number
   /** How long this member has known of the transaction, by its monotonic clock. */
   readonly forMs: number
 }
 
-export interface SagaStepBrief {
+export interface SagaStepSummary {
   /** The keys that it writes. */
   readonly keys: readonly string[]
   readonly group: number
   readonly state: 'waiting' | 'doing' | 'done' | 'failed' | 'undoing' | 'undone'
 }
 
-/** A saga whose log the reporting group keeps. */
-export interface SagaBrief {
+/** A saga whose log the reporting group stores. */
+export interface SagaSummary {
   readonly id: string
   readonly state: 'running' | 'turning-back' | 'done' | 'undone'
-  readonly steps: readonly SagaStepBrief[]
-  /** Why it turned back. `mismatch`: an expectation of the failed step did not hold. */
+  readonly steps: readonly SagaStepSummary[]
+  /** Why it is being compensated. `mismatch`: a precondition of the failed step did not hold. */
   readonly failure: 'mismatch' | 'limit-reached' | null
-  /** What keeps the step at hand from ending. `key`: an expectation of its `undo` does not hold. */
+  /** What blocks the current step. `key`: a precondition of its `undo` does not hold. */
   readonly waitsFor: { readonly group: number } | { readonly transaction: string } | { readonly key: string } | null
   /** How long it has run, or ran, as far as this member saw. */
   readonly forMs: number
 }
 
-/** Of finished sagas only the last few count. */
+/** Only the last few finished sagas are counted. */
 export interface SagaCounts {
   readonly unfinished: number
   readonly finished: number
 }
 
-/** What a member says of a group that holds data. */
+/** What a member reports about a data group. */
 export interface ShardObservation {
-  /** The slots that this member takes the group to own. */
+  /** The slots that the group owns, according to this member. */
   readonly slots: SlotRanges
   readonly keys: number
-  /** Of keys and values. */
+  /** The size of keys and values. */
   readonly bytes: number
-  /** Commands that this member applied lately. Left out until it has been measured. */
+  /** The recent rate of commands that this member applied. Omitted until it has been measured. */
   readonly writesPerSecond?: number
-  /** The oldest of the transactions that have been prepared for longer than a commit takes, and how many there are. */
-  readonly prepared: readonly PreparedBrief[]
+  /** The oldest transactions that have been prepared for longer than a commit takes, and their total number. */
+  readonly prepared: readonly PreparedTransactionSummary[]
   readonly preparedCount: number
-  /** How long the last of those waited that has ended. Null if this member saw none. */
+  /** How long the most recently finished of those waited. Null if this member saw none. */
   readonly lastWaitedMs: number | null
   /** Unfinished sagas first, then the last finished ones. */
-  readonly sagas: readonly SagaBrief[]
-  /** How many sagas `sagas` has no room for. Left out if it names all. */
+  readonly sagas: readonly SagaSummary[]
+  /** How many sagas do not fit in `sagas`. Omitted if all do. */
   readonly sagasLeftOut?: SagaCounts
 }
 
-/** What a member says of the configuration group of a sharded cluster. Only its leader tells `progress`. */
+/** What a member reports about the configuration group of a sharded cluster. Only its leader reports `progress`. */
 export interface PlacementObservation {
   readonly table: ShardTable
   readonly progress: readonly MoveProgress[]

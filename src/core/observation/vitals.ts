@@ -1,33 +1,34 @@
 /**
- * The health figures of a member, the same for every engine. The record, its schema, the recorded samples and the rows
- * of the Health page are made of this table. Percentiles and rates are of the last second or two. A `time` is in
- * milliseconds since 1970.
+ * The member metrics common to all engines, with their units. The record type, its schema, the recorded samples and the
+ * rows of the Health page are generated from this table. Percentiles and rates cover the last second or two. A `time`
+ * is in Unix milliseconds.
  */
-export const VITALS = {
+export const MEMBER_METRICS = {
   'flush-p50-ms': 'ms',
   'flush-p99-ms': 'ms',
   /**
-   * What most flushes have taken for seconds on end, or how long one has been hanging. One slow flush does not move it.
+   * The latency of most flushes over several seconds, or how long one has been hanging. A single slow flush does not
+   * affect it.
    */
   'flush-sustained-ms': 'ms',
-  /** What the engine calls a commit: from proposal to answer, or the commit of its database. */
+  /** Commit latency as the engine defines it: from proposal to response, or the commit of its database. */
   'commit-p50-ms': 'ms',
   'commit-p99-ms': 'ms',
   'requests-per-second': 'rate',
   'proposals-pending': 'count',
   'proposals-failed-per-second': 'rate',
-  /** In the last hour, or in as much of it as was counted. */
+  /** Over the last hour, or the part of it that was measured. */
   'leader-changes-per-hour': 'count',
   'memory-bytes': 'bytes',
   'open-files': 'count',
   /**
-   * How far its clock is at least ahead of the console's (negative: behind). What the round trip can explain is left
-   * out.
+   * A lower bound on how far its clock is ahead of the console's (negative: behind). The part that the RTT can explain
+   * is excluded.
    */
   'clock-offset-ms': 'ms',
   'certificate-ends-at': 'time',
   'snapshot-taken-at': 'time',
 } as const
 
-export type VitalName = keyof typeof VITALS
-export const VITAL_NAMES = Object.keys(VITALS) as readonly VitalName[]
+export type MemberMetricName = keyof typeof MEMBER_METRICS
+export const MEMBER_METRIC_NAMES = Object.keys(MEMBER_METRICS) as readonly MemberMetricName[]

@@ -1,48 +1,49 @@
 /**
- * Members that say of others that they broke the protocol. No word is taken for true: where one accuses another, one of
- * the two is faulty, either because it did it or because it made it up. How many are faulty at least follows from all
- * accusations together.
+ * Accusations of protocol violations between members. None is taken as true: if one member accuses another, one of the
+ * two is faulty, either for the violation or for inventing it. All accusations together give a lower bound on the
+ * number of faulty members.
  */
-import type { Survey } from './survey'
+import type { GroupState } from './survey'
 
 export interface Accusation {
   readonly by: string
   readonly about: string
-  /** What it is said to have done. */
+  /** The alleged violation. */
   readonly text: string
-  /** Whoever has the keys can see that it is true. */
+  /** True if anyone with the keys can verify it. */
   readonly isProven: boolean
 }
 
 /** The code of the alarm by which a member accuses another. */
 export const MISBEHAVIOUR = 'misbehaviour'
-/** More accusers and accused than this are not searched through; at least one of them is faulty all the same. */
+/** With more accusers and accused than this, the search is skipped. At least one of them is still faulty. */
 const SEARCHED_MAX = 16
 
-export function accusationsOf(survey: Survey): readonly Accusation[] {
-  return survey.voices.flatMap((voice) =>
-    (voice.answering ? (voice.observation?.alarms ?? []) : []).flatMap(({ code, text, about, proof }) =>
-      code === MISBEHAVIOUR && about !== undefined && about !== voice.id
-        ? [{ by: voice.id, about, text, isProven: proof !== undefined }]
+export function accusationsOf(groupState: GroupState): readonly Accusation[] {
+  return groupState.voices.flatMap((member) =>
+    (member.answering ? (member.observation?.alarms ?? []) : []).flatMap(({ code, text, about, proof }) =>
+      code === MISBEHAVIOUR && about !== undefined && about !== member.id
+        ? [{ by: member.id, about, text, isProven: proof !== undefined }]
         : [],
     ),
   )
 }
 
 /**
- * How many of `among` are faulty at least: the proven liars, and the smallest set that holds the accuser or the accused
- * of each accusation between two others. An accusation that concerns somebody else may be explained by that one.
+ * Returns a lower bound on the faulty members in `among`: the proven ones, plus the smallest set that contains the
+ * accuser or the accused of each accusation between two others. An accusation that involves a member outside `among`
+ * may be explained by that member.
  */
 export function faultyAtLeast(accusations: readonly Accusation[], among: ReadonlySet<string>): number {
   const proven = new Set(accusations.flatMap(({ about, isProven }) => (isProven && among.has(about) ? [about] : [])))
-  // What a proven liar says, and what is said of it, needs no other one to be faulty.
+  // An accusation by or against a proven faulty member implies no further faulty member.
   const inside = accusations.filter(
     ({ by, about }) => among.has(by) && among.has(about) && !proven.has(by) && !proven.has(about),
   )
-  return proven.size + explaining(inside)
+  return proven.size + minimumVertexCover(inside)
 }
 
-function explaining(inside: readonly Accusation[]): number {
+function minimumVertexCover(inside: readonly Accusation[]): number {
   const ids = [...new Set(inside.flatMap(({ by, about }) => [by, about]))]
   if (ids.length === 0) return 0
   if (ids.length > SEARCHED_MAX) return 1

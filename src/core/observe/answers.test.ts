@@ -1,41 +1,57 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, NodeObservation } from '../observation'
-import { answered, expecting, leader, link, momentOf, NOW, silent, type Told } from './cluster.fixture'
-import { DEFAULT_THRESHOLDS, derive, eventsBetween, recall, say, timeInWords } from './index'
+import {
+  responding,
+  expectedMembers,
+  leader,
+  link,
+  momentOf,
+  NOW,
+  unreachable,
+  type ObservationOptions,
+} from './cluster.fixture'
+import {
+  DEFAULT_THRESHOLDS,
+  derive,
+  eventsBetween,
+  buildDerivationState,
+  renderMessage,
+  formatTimeOfDay,
+} from './index'
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5']
 const at = (afterMs: number, said: readonly NodeObservation[]): ClusterMoment =>
   momentOf(
     said.map((each) => ({ ...each, atMs: NOW + afterMs })),
-    expecting(FIVE.slice(0, Math.max(3, said.length))),
+    expectedMembers(FIVE.slice(0, Math.max(3, said.length))),
     NOW + afterMs,
   )
 const last = (...story: ClusterMoment[]) =>
   derive(story.at(-1) as ClusterMoment, story.at(-1)?.atMs ?? 0, undefined, story.slice(0, -1))
 const told = (...story: ClusterMoment[]): string[] =>
   story
-    .flatMap((each, i) => eventsBetween(story[i - 1] ?? null, each, undefined, recall(story.slice(0, i))))
-    .map(({ severity, sentence }) => `${severity}: ${say(sentence)}`)
-const five = (words: (id: string) => Told): NodeObservation[] =>
-  FIVE.map((id) => (id === 'n2' ? leader : answered)(id, { voters: FIVE, ...words(id) }))
+    .flatMap((each, i) => eventsBetween(story[i - 1] ?? null, each, undefined, buildDerivationState(story.slice(0, i))))
+    .map(({ severity, sentence }) => `${severity}: ${renderMessage(sentence)}`)
+const five = (words: (id: string) => ObservationOptions): NodeObservation[] =>
+  FIVE.map((id) => (id === 'n2' ? leader : responding)(id, { voters: FIVE, ...words(id) }))
 
-const calm = [answered('n1'), leader('n2'), answered('n3')]
-const headless = [answered('n1'), silent('n2', 'refused'), answered('n3')]
-const elected = [answered('n1', { term: 8, leader: 'n3' }), silent('n2', 'refused'), leader('n3', { term: 8 })]
+const calm = [responding('n1'), leader('n2'), responding('n3')]
+const headless = [responding('n1'), unreachable('n2', 'refused'), responding('n3')]
+const elected = [responding('n1', { term: 8, leader: 'n3' }), unreachable('n2', 'refused'), leader('n3', { term: 8 })]
 
 describe('a leader dies', () => {
   const story = [at(0, calm), at(100, headless), at(428, elected)]
 
   test('three answers, one issue, and an election that is no loss of the quorum', () => {
     const found = last(...story, at(120_000, elected))
-    expect(say(found.sentence)).toBe(
-      `Writes go on. n3 leads since ${timeInWords(NOW + 428)} (term 8). n2 refuses connections for 2 min; losing one more stops writes.`,
+    expect(renderMessage(found.sentence)).toBe(
+      `Writes go on. n3 leads since ${formatTimeOfDay(NOW + 428)} (term 8). n2 refuses connections for 2 min; losing one more stops writes.`,
     )
     expect(found).toMatchObject({ need: 'needs-you', issues: [{ key: 'node-failed:n2' }] })
     expect(told(...story).filter((line) => /critical|Quorum|no leader/.test(line))).toEqual([
       'info: There was no leader for 328 ms.',
     ])
-    expect(say(last(...story, at(3 * 86_400_000 + 428, elected)).sentence)).toContain('n3 leads for 3 d')
+    expect(renderMessage(last(...story, at(3 * 86_400_000 + 428, elected)).sentence)).toContain('n3 leads for 3 d')
   })
 
   test('and then a second member: now the quorum is lost, until a leader is back', () => {
@@ -43,7 +59,7 @@ describe('a leader dies', () => {
       told(
         at(0, calm),
         at(100, headless),
-        at(200, headless.with(0, silent('n1', 'refused'))),
+        at(200, headless.with(0, unreachable('n1', 'refused'))),
         at(300, headless),
         at(400, elected),
       ).filter((line) => line.includes('Quorum')),
@@ -53,7 +69,7 @@ describe('a leader dies', () => {
   test.each([[[]], [[at(300, headless)]]])(
     'a quorum is regained although nothing was known while the members started again',
     (between) => {
-      const both = (how: 'refused' | 'unknown') => [silent('n1', how), silent('n2', how), answered('n3')]
+      const both = (how: 'refused' | 'unknown') => [unreachable('n1', how), unreachable('n2', how), responding('n3')]
       expect(
         told(at(0, calm), at(100, both('refused')), at(200, both('unknown')), ...between, at(400, elected)).filter(
           (line) => line.includes('Quorum'),
@@ -71,28 +87,28 @@ describe('a leader dies', () => {
         at(-60_000, calm),
         at(
           0,
-          ['n1', 'n2', 'n3'].map((id) => silent(id)),
+          ['n1', 'n2', 'n3'].map((id) => unreachable(id)),
         ),
       ],
     ],
   ])('a console that %s does not know since when the next one leads', (_name, before) => {
-    expect(say(last(...before, at(100, elected), at(200, elected)).sentence)).toContain('n3 leads (term 8).')
+    expect(renderMessage(last(...before, at(100, elected), at(200, elected)).sentence)).toContain('n3 leads (term 8).')
   })
 })
 
 test('a follower that wakes up and names the old leader tells of no election', () => {
-  const alone = [silent('n1'), answered('n2', { leader: null }), silent('n3', 'ended')]
+  const alone = [unreachable('n1'), responding('n2', { leader: null }), unreachable('n3', 'ended')]
   expect(
-    told(at(0, calm), at(100, alone), at(200, alone), at(300, alone.with(0, answered('n1')))).join(),
+    told(at(0, calm), at(100, alone), at(200, alone), at(300, alone.with(0, responding('n1')))).join(),
   ).not.toContain('elected')
 })
 
 test.each([
-  ['another member', [answered('n1', { leader: null }), silent('n2', 'refused'), silent('n3', 'refused')]],
-  ['the next leader', [silent('n1'), silent('n2'), answered('n3', { leader: null })]],
+  ['another member', [responding('n1', { leader: null }), unreachable('n2', 'refused'), unreachable('n3', 'refused')]],
+  ['the next leader', [unreachable('n1'), unreachable('n2'), responding('n3', { leader: null })]],
 ])('the election after an outage has its time if %s answered all along', (_name, outage) => {
-  expect(say(last(at(0, calm), at(60_000, outage), at(60_500, elected)).sentence)).toContain(
-    `n3 leads since ${timeInWords(NOW + 60_500)}`,
+  expect(renderMessage(last(at(0, calm), at(60_000, outage), at(60_500, elected)).sentence)).toContain(
+    `n3 leads since ${formatTimeOfDay(NOW + 60_500)}`,
   )
 })
 
@@ -100,7 +116,7 @@ describe('cuts', () => {
   const cut = (
     isCut: (one: string, other: string) => boolean,
     forMs: number,
-    words: (id: string) => Told = () => ({}),
+    words: (id: string) => ObservationOptions = () => ({}),
   ) =>
     last(
       at(
@@ -112,16 +128,16 @@ describe('cuts', () => {
       ),
     )
   const across = (one: string, other: string): boolean => one > 'n3' !== other > 'n3'
-  const adrift = (id: string): Told =>
+  const adrift = (id: string): ObservationOptions =>
     id === 'n4' ? { leader: null, term: 9 } : { last: 9_000, committed: 9_000, applied: id === 'n5' ? 100 : 9_000 }
 
   test('a partition is one issue, and nothing else is blamed while it shows', () => {
     expect(cut(across, 2_000, adrift).issues).toEqual([])
     const { issues, sentence } = cut(across, 4_000, adrift)
-    expect(issues.map((each) => [each.key, each.nodeIds, say(each.sentence)])).toEqual([
+    expect(issues.map((each) => [each.key, each.nodeIds, renderMessage(each.sentence)])).toEqual([
       ['link-failed:partition', ['n4', 'n5'], 'n4, n5 are cut off from n1, n2, n3.'],
     ])
-    expect(say(sentence)).toContain('n4, n5 are cut off from the others; losing one more stops writes.')
+    expect(renderMessage(sentence)).toContain('n4, n5 are cut off from the others; losing one more stops writes.')
   })
 
   test('a member that dies in a partition does not hide it', () => {
@@ -129,15 +145,15 @@ describe('cuts', () => {
       ...(id > 'n2' && { leader: null }),
       links: FIVE.filter((other) => other !== id).map((other) => link(other, id > 'n2' === other > 'n2')),
     }))
-    const { issues, sentence } = last(at(0, split.with(4, silent('n5', 'ended'))))
+    const { issues, sentence } = last(at(0, split.with(4, unreachable('n5', 'ended'))))
     expect(issues.map(({ key }) => key)).toContain('link-failed:partition')
-    expect(say(sentence)).toContain('n3, n4 are cut off from n1, n2. n5 is down.')
+    expect(renderMessage(sentence)).toContain('n3, n4 are cut off from n1, n2. n5 is down.')
   })
 
   test('a slow link is one issue', () => {
-    const slowTo = (id: string): Told => ({ links: [{ ...link(id, true), rttMs: 900 }] })
+    const slowTo = (id: string): ObservationOptions => ({ links: [{ ...link(id, true), rttMs: 900 }] })
     expect(
-      last(at(0, [answered('n1', slowTo('n3')), leader('n2'), answered('n3', slowTo('n1'))])).issues.map(
+      last(at(0, [responding('n1', slowTo('n3')), leader('n2'), responding('n3', slowTo('n1'))])).issues.map(
         ({ key }) => key,
       ),
     ).toEqual(['high-latency:n1<>n3'])
@@ -145,14 +161,17 @@ describe('cuts', () => {
 
   test('a link that is cut both ways blames no direction', () => {
     const { issues, need } = cut((one, other) => one > 'n3' && other > 'n3', 4_000)
-    expect([need, ...issues.map((each) => say(each.sentence))]).toEqual(['watch', 'n4 and n5 do not hear each other.'])
+    expect([need, ...issues.map((each) => renderMessage(each.sentence))]).toEqual([
+      'watch',
+      'n4 and n5 do not hear each other.',
+    ])
   })
 })
 
 test('members that fail together are called by their zone', () => {
-  const moment = at(0, [...five(() => ({})).slice(0, 3), silent('n4'), silent('n5')])
+  const moment = at(0, [...five(() => ({})).slice(0, 3), unreachable('n4'), unreachable('n5')])
   const zoned = (from: string): string =>
-    say(
+    renderMessage(
       last({ ...moment, expected: moment.expected.map((each) => ({ ...each, domain: each.id >= from ? 'b' : 'a' })) })
         .sentence,
     )
@@ -167,18 +186,18 @@ test('a full database stops writes although all agree, and is one issue', () => 
       five(() => ({ alarms: ['NOSPACE'] })),
     ),
   )
-  expect([say(sentence), need, issues.length]).toEqual([
+  expect([renderMessage(sentence), need, issues.length]).toEqual([
     'Writes have stopped. n2 leads (term 7). The database is full (alarm NOSPACE).',
     'needs-you',
     1,
   ])
-  expect(issues.map((each) => [say(each.sentence), each.advice])).toEqual([
+  expect(issues.map((each) => [renderMessage(each.sentence), each.advice])).toEqual([
     ['The database is full (alarm NOSPACE); writes have stopped.', 'advice.alarm.nospace'],
   ])
 })
 
 test('one slow answer changes nothing; slowness that lasts is the third answer', () => {
-  const slow = calm.with(0, answered('n1', { rttMs: 400 }))
+  const slow = calm.with(0, responding('n1', { rttMs: 400 }))
   expect(last(at(0, slow), at(500, calm), at(6_000, slow)).need).toBe('well')
   const { need, sentence } = last(at(0, slow), at(6_000, slow))
   expect([need, sentence.rest?.[1]?.key]).toEqual(['watch', 'issue.high-latency.node'])
@@ -190,6 +209,9 @@ test('one slow answer changes nothing; slowness that lasts is the third answer',
 test.each([1, 2])('%i voters that all run are well', (count) => {
   const voters = ['n2', 'n1'].slice(0, count)
   expect(
-    derive(momentOf([leader('n2', { voters }), answered('n1', { voters })].slice(0, count), expecting(voters)), NOW),
+    derive(
+      momentOf([leader('n2', { voters }), responding('n1', { voters })].slice(0, count), expectedMembers(voters)),
+      NOW,
+    ),
   ).toMatchObject({ state: 'quorate', need: 'well', issues: [] })
 })

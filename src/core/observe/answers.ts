@@ -1,209 +1,235 @@
-/** One sentence, three answers: whether writes go on, who leads, and what is wrong. */
-import { isUnknown, silenceOf, type Writes } from '../observation'
+/** The cluster summary: whether writes are accepted, who leads, and what is wrong. */
+import { isUnknown, unreachableReasonOf, type Writes } from '../observation'
 import { accusationsOf } from './accusations'
-import { lineupTrouble, smallerMargin, whoStandsWhere, whyWritesWait } from './configuration'
-import { dependencyInWords, type MarginLimit } from './dependency'
-import type { Earlier } from './earlier'
+import {
+  membershipFailureClause,
+  smallerMarginMessage,
+  chainRolesMessage,
+  blockedWritesDiagnosis,
+} from './configuration'
+import { dependencyMessages, type MarginLimit } from './dependency'
+import type { DerivationState } from './earlier'
 import { isEngineRule } from './engine-issues'
-import { layoutsInWords } from './layouts'
-import { cutOff, PARTITION } from './link-issues'
+import { layoutMessages } from './layouts'
+import { cutOffMembers, PARTITION_ISSUE_KEY } from './link-issues'
 import { lacksMajority } from './margin'
-import { notObserved } from './not-observed'
-import { coPrimariesInWords, standbysInWords, whyPrimaryStopped } from './primary'
-import { ineligibleInWords } from './promotion'
-import { about, fenceParameters, sentence } from './sentence'
-import { beginningsOf, reignKey, type Beginnings } from './since'
-import { conflictsIn, storeNews, strandedUpdates, tooFewFor, whoTakesWrites } from './store'
-import { nameOf, type Survey, type Voice } from './survey'
-import type { HealthIssue, IssueCode, MemberState, Need, QuorumMargin, Sentence } from './types'
-import { viewInWords, whyViewStopped } from './view-words'
-import { canaryInWords, doubtingRule, isReadOnly, mayHang, refusingRule } from './writes'
+import { notObservedIssues } from './not-observed'
+import { coPrimariesMessage, standbyMessages, primaryOutageDiagnosis } from './primary'
+import { ineligibleMessages } from './promotion'
+import { membersMessage, epochParameters, message } from './sentence'
+import { startTimesOf, leaderTermKey, type StartTimes } from './since'
+import {
+  openConflictCount,
+  leaderlessMessages,
+  strandedUpdateMessages,
+  quorumShortfallMessage,
+  writersMessage,
+} from './store'
+import { nameOf, type GroupState, type MemberState } from './survey'
+import type { HealthIssue, IssueCode, QuorumState, AttentionLevel, QuorumMargin, LocalizedMessage } from './types'
+import { viewMarginMessages, viewOutageDiagnosis } from './view-words'
+import { canaryMessages, writesInDoubtRule, isReadOnly, possiblyHungMembers, refusingRule } from './writes'
 
-/** After this long a time of day no longer tells which day is meant. */
+/** Beyond this age, a time of day is ambiguous. */
 const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
-/** One slow answer raises these issues, so they count only after `STRAINED_MS_MIN`. */
-const FLEETING: readonly IssueCode[] = ['high-latency', 'replication-lag']
-const isFleeting = ({ code, measure }: HealthIssue): boolean =>
-  FLEETING.includes(code) || (isEngineRule(code) && measure !== undefined)
-const STRAINED_MS_MIN = 5_000
-/** Critical issues that `troubleOf` has shorter words for. */
-const TOLD_AS_TROUBLE: readonly IssueCode[] = ['data-lost', 'member-damaged', 'misbehaviour']
-/** Issues that the words for the margin repeat. */
-const TOLD_WITH_MARGIN: readonly IssueCode[] = ['not-observed', 'cannot-take-over']
+/** A single slow response raises these issues, so they count only after `TRANSIENT_GRACE_MS`. */
+const TRANSIENT_ISSUES: readonly IssueCode[] = ['high-latency', 'replication-lag']
+const isTransient = ({ code, measure }: HealthIssue): boolean =>
+  TRANSIENT_ISSUES.includes(code) || (isEngineRule(code) && measure !== undefined)
+const TRANSIENT_GRACE_MS = 5_000
+/** Critical issues for which `failureClause` has a shorter message. */
+const COVERED_BY_FAILURE_CLAUSE: readonly IssueCode[] = ['data-lost', 'member-damaged', 'misbehaviour']
+/** Issues that the margin messages already cover. */
+const COVERED_BY_MARGIN_MESSAGES: readonly IssueCode[] = ['not-observed', 'cannot-take-over']
 
-export interface Findings {
-  readonly survey: Survey
-  readonly state: MemberState
+export interface SummaryInput {
+  readonly survey: GroupState
+  readonly state: QuorumState
   readonly writes: Writes
   readonly margin: QuorumMargin
   readonly limit: MarginLimit | null
-  readonly earlier: Earlier
+  readonly earlier: DerivationState
   readonly issues: readonly HealthIssue[]
 }
 
-export const inOrder = (first: Sentence, ...rest: readonly Sentence[]): Sentence => ({
+export const joinMessages = (first: LocalizedMessage, ...rest: readonly LocalizedMessage[]): LocalizedMessage => ({
   ...first,
   rest: [...(first.rest ?? []), ...rest],
 })
-const silentIn = ({ counted }: Survey): Voice[] => counted.filter((voice) => !voice.answering)
+const unreachableMembers = ({ counted }: GroupState): MemberState[] => counted.filter((member) => !member.answering)
 
-const heededIn = ({ survey, issues }: Findings): HealthIssue[] =>
-  issues.filter(({ code, severity }) => severity !== 'info' && survey.thresholds.rulesOff?.includes(code) !== true)
+const relevantIssues = ({ survey: groupState, issues }: SummaryInput): HealthIssue[] =>
+  issues.filter(({ code, severity }) => severity !== 'info' && groupState.thresholds.rulesOff?.includes(code) !== true)
 
-export function worstIssue(findings: Findings): HealthIssue | undefined {
-  const { survey, earlier, issues } = findings
-  const lasts = survey.nowMs - (earlier.strainedSinceMs ?? survey.nowMs) >= STRAINED_MS_MIN
-  const heeded = heededIn(findings)
-  // The first round trip of a single look includes its handshake.
-  const measured = lasts
-    ? heeded[0]
-    : heeded.find(({ code }) => survey.thresholds.isSingleLook === true && code !== 'high-latency')
+export function worstIssue(input: SummaryInput): HealthIssue | undefined {
+  const { survey: groupState, earlier, issues } = input
+  const hasPersisted = groupState.nowMs - (earlier.strainedSinceMs ?? groupState.nowMs) >= TRANSIENT_GRACE_MS
+  const relevant = relevantIssues(input)
+  // The first RTT of a one-off check includes the handshake.
+  const measured = hasPersisted
+    ? relevant[0]
+    : relevant.find(({ code }) => groupState.thresholds.isSingleLook === true && code !== 'high-latency')
   return (
-    issues.find(({ severity }) => severity === 'critical') ?? heeded.find((issue) => !isFleeting(issue)) ?? measured
+    issues.find(({ severity }) => severity === 'critical') ?? relevant.find((issue) => !isTransient(issue)) ?? measured
   )
 }
 
-/** A console that listens writes down a silence again and again. */
-function isUnrecorded(survey: Survey): boolean {
-  const silent = silentIn(survey)
-  return silent.length > 0 && silent.every(({ observation, stale }) => observation?.reachability === 'unknown' && stale)
+/** True if all unreachable members are only gaps in the recording. A running console records every failed poll. */
+function isUnrecorded(groupState: GroupState): boolean {
+  const unreachable = unreachableMembers(groupState)
+  return (
+    unreachable.length > 0 &&
+    unreachable.every(({ observation, stale }) => observation?.reachability === 'unknown' && stale)
+  )
 }
 
-export function needOf(findings: Findings): Need {
-  const { survey, writes, margin, limit } = findings
+export function attentionLevelOf(input: SummaryInput): AttentionLevel {
+  const { survey: groupState, writes, margin, limit } = input
   const state =
-    findings.state === 'quorate' && (limit?.isAtRisk === true || limit?.canLose === null) ? 'at-risk' : findings.state
-  const issue = worstIssue(findings) ?? (survey.thresholds.isSingleLook === true ? heededIn(findings)[0] : undefined)
-  const isAsMeant = writes === 'accepted' || isReadOnly(survey)
-  if (state !== 'stopped' && !isAsMeant && writes !== 'unknown') return 'needs-you'
-  if (issue?.severity === 'critical' || (state === 'at-risk' && margin.canLose === 0 && !isUnrecorded(survey)))
+    input.state === 'quorate' && (limit?.isAtRisk === true || limit?.canLose === null) ? 'at-risk' : input.state
+  const issue =
+    worstIssue(input) ?? (groupState.thresholds.isSingleLook === true ? relevantIssues(input)[0] : undefined)
+  const isAsIntended = writes === 'accepted' || isReadOnly(groupState)
+  if (state !== 'stopped' && !isAsIntended && writes !== 'unknown') return 'needs-you'
+  if (issue?.severity === 'critical' || (state === 'at-risk' && margin.canLose === 0 && !isUnrecorded(groupState)))
     return 'needs-you'
-  // From here, a cluster that has lost its power looks like one that cannot be reached.
+  // From the console, a cluster that has lost power looks the same as an unreachable one.
   if (
     state === 'unknown' &&
-    survey.voters.some(({ stale, observation }) => !stale && observation?.reachability === 'timeout')
+    groupState.voters.some(({ stale, observation }) => !stale && observation?.reachability === 'timeout')
   )
     return 'needs-you'
-  return state === 'stopped' || (state === 'quorate' && isAsMeant && issue === undefined && conflictsIn(survey) === 0)
+  return state === 'stopped' ||
+    (state === 'quorate' && isAsIntended && issue === undefined && openConflictCount(groupState) === 0)
     ? 'well'
     : 'watch'
 }
 
-function whoLeads(survey: Survey, { reigns }: Beginnings): Sentence {
-  const { reign, nowMs, lineup, rule } = survey
-  if (lineup !== null) return whoStandsWhere(lineup)
-  if (typeof rule === 'object') return whoTakesWrites(survey, rule)
-  if (survey.view !== null) return sentence('leads.view', fenceParameters(survey.view.fence))
-  if (reign === null || reign.leaderId === null) return sentence('leads.nobody')
-  const several = coPrimariesInWords(survey)
+function leadershipMessage(groupState: GroupState, { reigns }: StartTimes): LocalizedMessage {
+  const { reign, nowMs, lineup, rule } = groupState
+  if (lineup !== null) return chainRolesMessage(lineup)
+  if (typeof rule === 'object') return writersMessage(groupState, rule)
+  if (groupState.view !== null) return message('leads.view', epochParameters(groupState.view.fence))
+  if (reign === null || reign.leaderId === null) return message('leads.nobody')
+  const several = coPrimariesMessage(groupState)
   if (several !== null) return several
-  const words = { leader: nameOf(survey, reign.leaderId), ...fenceParameters(reign.fence) }
-  if (isUnknown(reign.fence)) return sentence('leads.unfenced', words)
-  if (survey.byId.get(reign.leaderId)?.voter === true && !reign.agreeing.has(reign.leaderId))
-    return sentence('leads.named', words)
-  const sinceAtMs = reigns.get(reignKey(reign.leaderId, reign.fence)) ?? null
-  if (sinceAtMs === null) return sentence('leads.now', words)
+  const params = { leader: nameOf(groupState, reign.leaderId), ...epochParameters(reign.fence) }
+  if (isUnknown(reign.fence)) return message('leads.unfenced', params)
+  if (groupState.byId.get(reign.leaderId)?.voter === true && !reign.agreeing.has(reign.leaderId))
+    return message('leads.named', params)
+  const sinceAtMs = reigns.get(leaderTermKey(reign.leaderId, reign.fence)) ?? null
+  if (sinceAtMs === null) return message('leads.now', params)
   return nowMs - sinceAtMs <= TIME_OF_DAY_MS_MAX
-    ? sentence('leads.since', { ...words, sinceAtMs })
-    : sentence('leads.for', { ...words, forMs: nowMs - sinceAtMs })
+    ? message('leads.since', { ...params, sinceAtMs })
+    : message('leads.for', { ...params, forMs: nowMs - sinceAtMs })
 }
 
-/** Names the host or zone, if all of its voters are silent and no others. */
-function whoIsSilent(survey: Survey, silent: readonly Voice[]): Sentence {
+/** Describes unreachable members. Names the host or zone if exactly its voters are unreachable. */
+function unreachableClause(groupState: GroupState, unreachable: readonly MemberState[]): LocalizedMessage {
   const reasons = new Set(
-    silent.map(({ stale, observation }) =>
-      stale || observation === null || observation.reachability === 'tunnel-down' ? 'unknown' : silenceOf(observation),
+    unreachable.map(({ stale, observation }) =>
+      stale || observation === null || observation.reachability === 'tunnel-down'
+        ? 'unknown'
+        : unreachableReasonOf(observation),
     ),
   )
   const [reason] = reasons.size === 1 ? reasons : ['unknown']
-  for (const kind of silent.length > 1 && reason !== 'stopped' && reason !== 'damaged'
+  for (const kind of unreachable.length > 1 && reason !== 'stopped' && reason !== 'damaged'
     ? (['host', 'domain'] as const)
     : []) {
-    const place = silent[0]?.[kind]
-    if (place !== undefined && survey.counted.every((voice) => voice.answering !== (voice[kind] === place)))
-      return about(`trouble.${kind}`, silent, { place })
+    const place = unreachable[0]?.[kind]
+    if (place !== undefined && groupState.counted.every((member) => member.answering !== (member[kind] === place)))
+      return membersMessage(`trouble.${kind}`, unreachable, { place })
   }
-  return about(`trouble.${reason}`, silent)
+  return membersMessage(`trouble.${reason}`, unreachable)
 }
 
-function silence({ survey, earlier }: Pick<Findings, 'survey' | 'earlier'>, silent: readonly Voice[]): Sentence {
-  const who = whoIsSilent(survey, silent)
+function unreachableClauseWithDuration(
+  { survey: groupState, earlier }: Pick<SummaryInput, 'survey' | 'earlier'>,
+  unreachable: readonly MemberState[],
+): LocalizedMessage {
+  const who = unreachableClause(groupState, unreachable)
   const forMs =
-    survey.nowMs - Math.max(...silent.map(({ id }) => earlier.answeredAtMs.get(id) ?? Number.POSITIVE_INFINITY))
+    groupState.nowMs -
+    Math.max(...unreachable.map(({ id }) => earlier.answeredAtMs.get(id) ?? Number.POSITIVE_INFINITY))
   return forMs < 0 || who.key === 'trouble.damaged'
     ? who
-    : sentence('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
+    : message('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
 }
 
-const accusedIn = (survey: Survey): Pick<Voice, 'name'>[] =>
-  [...new Set(accusationsOf(survey).map((each) => each.about))].map((id) => ({ name: nameOf(survey, id) }))
+const accusedMembers = (groupState: GroupState): Pick<MemberState, 'name'>[] =>
+  [...new Set(accusationsOf(groupState).map((each) => each.about))].map((id) => ({ name: nameOf(groupState, id) }))
 
-/** Why voters cannot be counted on, as a clause; null if no voter stands out. */
-function troubleOf(findings: Findings): Sentence | null {
-  const { survey, margin } = findings
-  const proofs = survey.voices.filter(({ id }) => survey.lost.has(id))
+/** Returns a clause on why some voters cannot be relied on; null if none stands out. */
+function failureClause(input: SummaryInput): LocalizedMessage | null {
+  const { survey: groupState, margin } = input
+  const proofs = groupState.voices.filter(({ id }) => groupState.lost.has(id))
   if (proofs.length > 0)
-    return about(
-      `trouble.data-lost.${proofs.some(({ id }) => typeof survey.lost.get(id)?.leaderId === 'string') ? 'leader' : 'own'}`,
+    return membersMessage(
+      `trouble.data-lost.${proofs.some(({ id }) => typeof groupState.lost.get(id)?.leaderId === 'string') ? 'leader' : 'own'}`,
       proofs,
     )
-  const failed = silentIn(survey).filter(({ id }) => !survey.unobserved.has(id))
-  if (failed.length > 0) return silence(findings, failed)
-  const beyond = cutOff(survey)
-  if (beyond.length > 0) return about('trouble.cut-off', beyond)
-  if (!survey.quorum) return null
-  if (survey.lineup !== null) return silentIn(survey).length > 0 ? null : lineupTrouble(survey, survey.lineup)
-  const apart = survey.voters.filter(({ id }) => survey.reign?.agreeing.has(id) !== true && !survey.unobserved.has(id))
-  if (apart.length === 0) return margin.faulty > 0 ? about('trouble.misbehaves', accusedIn(survey)) : null
-  if (survey.view !== null) return about('trouble.out-of-view', apart)
-  if (apart.every(({ id }) => survey.mute.has(id))) return about('trouble.mute', apart)
-  const refill = apart[0]?.group?.refill
-  return refill !== undefined && apart.every(({ group }) => group?.refill !== undefined)
-    ? about('trouble.refill', apart, { waitsKey: `refill.${refill}` })
-    : about('trouble.disagrees', apart)
+  const failed = unreachableMembers(groupState).filter(({ id }) => !groupState.unobserved.has(id))
+  if (failed.length > 0) return unreachableClauseWithDuration(input, failed)
+  const partitioned = cutOffMembers(groupState)
+  if (partitioned.length > 0) return membersMessage('trouble.cut-off', partitioned)
+  if (!groupState.quorum) return null
+  if (groupState.lineup !== null)
+    return unreachableMembers(groupState).length > 0 ? null : membershipFailureClause(groupState, groupState.lineup)
+  const disagreeing = groupState.voters.filter(
+    ({ id }) => groupState.reign?.agreeing.has(id) !== true && !groupState.unobserved.has(id),
+  )
+  if (disagreeing.length === 0)
+    return margin.faulty > 0 ? membersMessage('trouble.misbehaves', accusedMembers(groupState)) : null
+  if (groupState.view !== null) return membersMessage('trouble.out-of-view', disagreeing)
+  if (disagreeing.every(({ id }) => groupState.mute.has(id))) return membersMessage('trouble.mute', disagreeing)
+  const rebuildStep = disagreeing[0]?.group?.refill
+  return rebuildStep !== undefined && disagreeing.every(({ group }) => group?.refill !== undefined)
+    ? membersMessage('trouble.refill', disagreeing, { waitsKey: `refill.${rebuildStep}` })
+    : membersMessage('trouble.disagrees', disagreeing)
 }
 
-/** A partition, where the clause speaks of another trouble. */
-const cutBesides = ({ issues }: Findings, trouble: Sentence | null): Sentence[] =>
-  trouble === null || trouble.key === 'trouble.cut-off'
+/** Returns the message for a partition, if the clause describes a different failure. */
+const partitionMessages = ({ issues }: SummaryInput, failure: LocalizedMessage | null): LocalizedMessage[] =>
+  failure === null || failure.key === 'trouble.cut-off'
     ? []
-    : issues.filter(({ key }) => key === PARTITION).map((issue) => issue.sentence)
+    : issues.filter(({ key }) => key === PARTITION_ISSUE_KEY).map((issue) => issue.sentence)
 
-const asSentence = (trouble: Sentence | null): Sentence[] =>
-  trouble === null ? [] : [sentence('margin.lost', { ...trouble.parameters, troubleKey: trouble.key })]
+const clauseAsMessages = (failure: LocalizedMessage | null): LocalizedMessage[] =>
+  failure === null ? [] : [message('margin.lost', { ...failure.parameters, troubleKey: failure.key })]
 
-const unobservedInWords = (survey: Survey): Sentence[] => notObserved({ survey }).map((issue) => issue.sentence)
+const unobservedMessages = (groupState: GroupState): LocalizedMessage[] =>
+  notObservedIssues({ survey: groupState }).map((issue) => issue.sentence)
 
-function marginInWords({ survey, margin, limit }: Findings, trouble: Sentence | null): Sentence[] {
+function marginMessages(
+  { survey: groupState, margin, limit }: SummaryInput,
+  failure: LocalizedMessage | null,
+): LocalizedMessage[] {
   const { voters, agreeing } = margin
   const canLose = margin.canLose ?? 0
-  if (survey.counted.some(({ id }) => survey.unobserved.has(id))) {
+  if (groupState.counted.some(({ id }) => groupState.unobserved.has(id))) {
     return [
-      ...asSentence(trouble),
-      ...unobservedInWords(survey),
-      ...(limit?.sentences ?? [canLose > 0 ? sentence('margin.at-least', { canLose }) : sentence('margin.not-known')]),
+      ...clauseAsMessages(failure),
+      ...unobservedMessages(groupState),
+      ...(limit?.sentences ?? [canLose > 0 ? message('margin.at-least', { canLose }) : message('margin.not-known')]),
     ]
   }
-  if (limit !== null && (trouble !== null || survey.rule !== 'primary'))
+  if (limit !== null && (failure !== null || groupState.rule !== 'primary'))
     return [
-      ...(trouble === null ? [sentence('margin.agree', { agreeing, voters })] : asSentence(trouble)),
+      ...(failure === null ? [message('margin.agree', { agreeing, voters })] : clauseAsMessages(failure)),
       ...limit.sentences,
     ]
-  if (survey.lineup !== null) return [...asSentence(trouble), smallerMargin(survey, canLose)]
-  if (trouble !== null)
+  if (groupState.lineup !== null) return [...clauseAsMessages(failure), smallerMarginMessage(groupState, canLose)]
+  if (failure !== null)
     return [
-      sentence(canLose > 0 ? 'margin.more' : 'margin.none', {
-        ...trouble.parameters,
-        troubleKey: trouble.key,
-        canLose,
-      }),
+      message(canLose > 0 ? 'margin.more' : 'margin.none', { ...failure.parameters, troubleKey: failure.key, canLose }),
     ]
-  if (survey.view !== null) return viewInWords(survey.view, canLose)
-  if (survey.rule === 'primary') return standbysInWords(survey, canLose, limit?.sentences ?? null)
-  if (typeof survey.rule === 'object')
-    return [sentence(canLose > 0 ? 'margin.store.whole' : 'margin.store.small', { voters, canLose })]
+  if (groupState.view !== null) return viewMarginMessages(groupState.view, canLose)
+  if (groupState.rule === 'primary') return standbyMessages(groupState, canLose, limit?.sentences ?? null)
+  if (typeof groupState.rule === 'object')
+    return [message(canLose > 0 ? 'margin.store.whole' : 'margin.store.small', { voters, canLose })]
   return [
-    sentence(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', {
+    message(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', {
       agreeing,
       voters,
       canLose,
@@ -211,189 +237,206 @@ function marginInWords({ survey, margin, limit }: Findings, trouble: Sentence | 
   ]
 }
 
-function whatIsWrong(findings: Findings): Sentence[] {
+function problemMessages(input: SummaryInput): LocalizedMessage[] {
   const {
-    survey,
+    survey: groupState,
     margin: { critical },
-  } = findings
-  const canLose = findings.margin.canLose ?? 0
-  if (isUnrecorded(survey)) return [about('margin.unrecorded', silentIn(survey))]
-  const trouble = findings.state === 'at-risk' ? troubleOf(findings) : null
-  const issue = worstIssue(findings)
-  const isNews =
+  } = input
+  const canLose = input.margin.canLose ?? 0
+  if (isUnrecorded(groupState)) return [membersMessage('margin.unrecorded', unreachableMembers(groupState))]
+  const failure = input.state === 'at-risk' ? failureClause(input) : null
+  const issue = worstIssue(input)
+  const showsIssue =
     issue !== undefined &&
-    !TOLD_WITH_MARGIN.includes(issue.code) &&
-    (trouble === null ||
+    !COVERED_BY_MARGIN_MESSAGES.includes(issue.code) &&
+    (failure === null ||
       issue.code === 'standby-astray' ||
-      (issue.severity === 'critical' && !TOLD_AS_TROUBLE.includes(issue.code)))
+      (issue.severity === 'critical' && !COVERED_BY_FAILURE_CLAUSE.includes(issue.code)))
   return [
-    ...(isNews ? [issue.sentence] : []),
-    ...cutBesides(findings, trouble),
-    ...marginInWords(findings, trouble),
-    ...ineligibleInWords(survey),
-    ...strandedUpdates(survey, findings.earlier.vitals.answers),
-    ...storeNews(survey, trouble === null),
-    // Voters that share a host or a zone are lost together, which their number does not tell.
+    ...(showsIssue ? [issue.sentence] : []),
+    ...partitionMessages(input, failure),
+    ...marginMessages(input, failure),
+    ...ineligibleMessages(groupState),
+    ...strandedUpdateMessages(groupState, input.earlier.vitals.answers),
+    ...leaderlessMessages(groupState, failure === null),
+    // Voters that share a host or a zone fail together, which the count alone does not show.
     ...(canLose > 0 && critical.length > 0
-      ? [sentence(`margin.places.${critical.length === 1 ? 'one' : 'any'}`, { places: critical.join(', ') })]
+      ? [message(`margin.places.${critical.length === 1 ? 'one' : 'any'}`, { places: critical.join(', ') })]
       : []),
   ]
 }
 
-/** Null unless several members take writes apart from each other. That says more than whether writes go on. */
-export function splitBrain({ issues }: Findings): Sentence | null {
+/** Returns null unless several members accept writes independently. That takes priority over the write status. */
+export function splitBrainMessage({ issues }: SummaryInput): LocalizedMessage | null {
   const issue = issues.find(({ code }) => code === 'two-primaries')
-  return issue === undefined ? null : inOrder(sentence('writes.split'), issue.sentence)
+  return issue === undefined ? null : joinMessages(message('writes.split'), issue.sentence)
 }
 
-/** The issue of a rule, or its title if the rule is switched off or the issues are those of one group. */
-const ruleInWords = ({ issues }: Findings, rule: string | undefined): Sentence[] =>
+/**
+ * Returns the message of a rule's issue, or the rule's title if the rule is disabled or the issues are those of one
+ * group.
+ */
+const ruleMessages = ({ issues }: SummaryInput, rule: string | undefined): LocalizedMessage[] =>
   rule === undefined
     ? []
-    : [issues.find(({ code }) => code === rule)?.sentence ?? sentence('writes.rule', { ruleKey: `rule.${rule}` })]
+    : [issues.find(({ code }) => code === rule)?.sentence ?? message('writes.rule', { ruleKey: `rule.${rule}` })]
 
-/** Why the engine refuses writes, beside any lack of a leader; empty if it gives no reason. */
-export function whyRefused(findings: Findings): Sentence[] {
-  const { key, parameters } = findings.issues.find(({ stopsWrites }) => stopsWrites)?.sentence ?? {}
-  if (key === undefined || parameters === undefined) return ruleInWords(findings, refusingRule(findings.survey))
-  return [sentence(key.replace(/^issue\.alarm\./, 'writes.alarm.'), parameters)]
+/** Returns why the engine rejects writes, apart from a missing leader; empty if it gives no reason. */
+export function refusalMessages(input: SummaryInput): LocalizedMessage[] {
+  const { key, parameters } = input.issues.find(({ stopsWrites }) => stopsWrites)?.sentence ?? {}
+  if (key === undefined || parameters === undefined) return ruleMessages(input, refusingRule(input.survey))
+  return [message(key.replace(/^issue\.alarm\./, 'writes.alarm.'), parameters)]
 }
 
-function withQuorum(findings: Findings, beginnings: Beginnings): Sentence {
-  const { survey, margin } = findings
+function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): LocalizedMessage {
+  const { survey: groupState, margin } = input
   const most = margin.voters - margin.needed
-  if (margin.faulty > most) return about('state.overrun', accusedIn(survey), { most })
-  const split = splitBrain(findings)
+  if (margin.faulty > most) return membersMessage('state.overrun', accusedMembers(groupState), { most })
+  const split = splitBrainMessage(input)
   if (split !== null) return split
-  const leads = whoLeads(survey, beginnings)
-  if (isReadOnly(survey)) return inOrder(sentence('writes.read-only'), leads, ...whatIsWrong(findings))
-  if (findings.writes === 'refused') return inOrder(sentence('writes.stopped'), leads, ...whyRefused(findings))
-  if (findings.writes === 'accepted') return inOrder(sentence('writes.go-on'), leads, ...whatIsWrong(findings))
+  const leads = leadershipMessage(groupState, startTimes)
+  if (isReadOnly(groupState)) return joinMessages(message('writes.read-only'), leads, ...problemMessages(input))
+  if (input.writes === 'refused') return joinMessages(message('writes.stopped'), leads, ...refusalMessages(input))
+  if (input.writes === 'accepted') return joinMessages(message('writes.go-on'), leads, ...problemMessages(input))
   const [doubt, hung] = [
-    findings.issues.find(({ stopsSomeWrites }) => stopsSomeWrites)?.code ?? doubtingRule(survey),
-    mayHang(survey),
+    input.issues.find(({ stopsSomeWrites }) => stopsSomeWrites)?.code ?? writesInDoubtRule(groupState),
+    possiblyHungMembers(groupState),
   ]
   const headline =
-    findings.writes === 'partial'
-      ? sentence('writes.partial')
+    input.writes === 'partial'
+      ? message('writes.partial')
       : hung.length > 0
-        ? about('writes.unless-hung', hung)
-        : sentence('writes.unknown')
-  const issues = findings.issues.filter(({ code }) => code !== doubt)
-  return inOrder(headline, leads, ...ruleInWords(findings, doubt), ...whatIsWrong({ ...findings, issues }))
+        ? membersMessage('writes.unless-hung', hung)
+        : message('writes.unknown')
+  const issues = input.issues.filter(({ code }) => code !== doubt)
+  return joinMessages(headline, leads, ...ruleMessages(input, doubt), ...problemMessages({ ...input, issues }))
 }
 
-function whyStopped({ survey, margin: { answering, voters } }: Findings): Sentence {
-  if (survey.lineup !== null) return whyWritesWait(survey).sentence
-  if (survey.rule === 'last-view') return whyViewStopped(survey).sentence
-  if (survey.rule === 'primary') return whyPrimaryStopped(survey).sentence
-  return typeof survey.rule === 'object'
-    ? tooFewFor(survey, survey.rule)
-    : sentence(lacksMajority(survey) ? 'leads.too-few' : 'leads.undecided', { answering, voters })
+function outageMessage({ survey: groupState, margin: { answering, voters } }: SummaryInput): LocalizedMessage {
+  if (groupState.lineup !== null) return blockedWritesDiagnosis(groupState).sentence
+  if (groupState.rule === 'last-view') return viewOutageDiagnosis(groupState).sentence
+  if (groupState.rule === 'primary') return primaryOutageDiagnosis(groupState).sentence
+  return typeof groupState.rule === 'object'
+    ? quorumShortfallMessage(groupState, groupState.rule)
+    : message(lacksMajority(groupState) ? 'leads.too-few' : 'leads.undecided', { answering, voters })
 }
 
-function withoutQuorum(findings: Findings, { outage }: Beginnings): Sentence {
-  const { survey, margin } = findings
-  const lacksReaders = typeof survey.rule === 'object' && margin.agreeing >= survey.rule.write
-  const forMs = survey.nowMs - (outage?.sinceMs ?? survey.nowMs)
-  const [trouble, refusal] = [troubleOf(findings), whyRefused(findings)]
+function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): LocalizedMessage {
+  const { survey: groupState, margin } = input
+  const lacksReaders = typeof groupState.rule === 'object' && margin.agreeing >= groupState.rule.write
+  const forMs = groupState.nowMs - (outage?.sinceMs ?? groupState.nowMs)
+  const [failure, refusal] = [failureClause(input), refusalMessages(input)]
   return (
-    splitBrain(findings) ??
-    inOrder(
+    splitBrainMessage(input) ??
+    joinMessages(
       lacksReaders
-        ? sentence('writes.unread')
+        ? message('writes.unread')
         : forMs > 0
-          ? sentence('writes.stopped-for', { forMs })
-          : sentence('writes.stopped'),
-      ...(refusal.length > 0 && !lacksMajority(survey) ? refusal : [whyStopped(findings)]),
-      ...findings.issues.flatMap((issue) => (issue.code === 'dependency-down' ? [issue.sentence] : [])),
-      ...cutBesides(findings, trouble),
-      ...asSentence(trouble),
-      ...unobservedInWords(survey),
+          ? message('writes.stopped-for', { forMs })
+          : message('writes.stopped'),
+      ...(refusal.length > 0 && !lacksMajority(groupState) ? refusal : [outageMessage(input)]),
+      ...input.issues.flatMap((issue) => (issue.code === 'dependency-down' ? [issue.sentence] : [])),
+      ...partitionMessages(input, failure),
+      ...clauseAsMessages(failure),
+      ...unobservedMessages(groupState),
     )
   )
 }
 
-function notKnown(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sentence {
-  const alone = survey.voters.filter(({ answering, observation }) => answering && observation?.isUnidentified)
-  if (alone.length > 0) return about('state.unknown.alone', alone)
-  if (margin.answering > 0 && survey.rule === 'primary')
-    return sentence('state.unknown.primary', { answering: margin.answering })
+function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, earlier: DerivationState): LocalizedMessage {
+  const alone = groupState.voters.filter(({ answering, observation }) => answering && observation?.isUnidentified)
+  if (alone.length > 0) return membersMessage('state.unknown.alone', alone)
+  if (margin.answering > 0 && groupState.rule === 'primary')
+    return message('state.unknown.primary', { answering: margin.answering })
   if (margin.answering > 0)
-    return sentence('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
-  if (survey.voices.some(({ observation }) => observation?.lacksSecret)) return sentence('state.unknown.no-secret')
-  const rejecting = survey.voters.filter(
+    return message('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
+  if (groupState.voices.some(({ observation }) => observation?.lacksSecret)) return message('state.unknown.no-secret')
+  const rejecting = groupState.voters.filter(
     ({ stale, observation }) => !stale && observation?.reachability === 'auth-failed',
   )
-  if (rejecting.length > 0) return about('state.unknown.rejected', rejecting)
-  const unidentified = survey.voices.filter(
+  if (rejecting.length > 0) return membersMessage('state.unknown.rejected', rejecting)
+  const unidentified = groupState.voices.filter(
     ({ observation }) => observation?.isUnidentified && observation.reachability !== 'tunnel-down',
   )
   const unread = unidentified.find(({ observation }) => observation?.reachability === 'unknown')?.observation?.reason
-  if (unread !== undefined) return sentence('state.unknown.unread', { reason: unread })
-  if (unidentified.length > 0) return about('state.unknown.unidentified', unidentified)
-  const answers = [...earlier.answeredAtMs.values()]
-  for (const { observation } of survey.voices) if (observation?.reachability === 'ok') answers.push(observation.atMs)
-  if (answers.length === 0) {
-    return sentence(survey.voices.some((voice) => !voice.stale) ? 'state.unknown.no-answer' : 'state.unknown.never', {})
+  if (unread !== undefined) return message('state.unknown.unread', { reason: unread })
+  if (unidentified.length > 0) return membersMessage('state.unknown.unidentified', unidentified)
+  const responseTimes = [...earlier.answeredAtMs.values()]
+  for (const { observation } of groupState.voices)
+    if (observation?.reachability === 'ok') responseTimes.push(observation.atMs)
+  if (responseTimes.length === 0) {
+    return message(
+      groupState.voices.some((member) => !member.stale) ? 'state.unknown.no-answer' : 'state.unknown.never',
+      {},
+    )
   }
-  const forMs = Math.max(0, survey.nowMs - Math.max(...answers))
-  if (earlier.lastSeen === null) return sentence('state.unknown.silent', { forMs })
-  return sentence('state.unknown.last-seen', { forMs, lastKey: `last.${earlier.lastSeen}` })
+  const forMs = Math.max(0, groupState.nowMs - Math.max(...responseTimes))
+  if (earlier.lastSeen === null) return message('state.unknown.silent', { forMs })
+  return message('state.unknown.last-seen', { forMs, lastKey: `last.${earlier.lastSeen}` })
 }
 
-const NAMING_THE_CAUSE = [
+const KEYS_NAMING_THE_CAUSE = [
   'state.unknown.no-secret',
   'state.unknown.rejected',
   'state.unknown.unidentified',
   'state.unknown.unread',
 ]
 
-export function sentenceOf(findings: Findings): Sentence {
-  const { survey, state, margin, earlier } = findings
-  if ((state === 'starting' || state === 'unknown') && findings.writes === 'refused')
-    return inOrder(sentence('writes.stopped'), ...whyRefused(findings))
-  if (state === 'starting') return sentence('state.starting', { answering: margin.answering, voters: margin.voters })
-  if (state === 'stopped') return sentence('state.stopped', { voters: margin.voters })
+export function summaryOf(input: SummaryInput): LocalizedMessage {
+  const { survey: groupState, state, margin, earlier } = input
+  if ((state === 'starting' || state === 'unknown') && input.writes === 'refused')
+    return joinMessages(message('writes.stopped'), ...refusalMessages(input))
+  if (state === 'starting') return message('state.starting', { answering: margin.answering, voters: margin.voters })
+  if (state === 'stopped') return message('state.stopped', { voters: margin.voters })
   if (state === 'unknown') {
-    const why = notKnown(survey, margin, earlier)
-    return NAMING_THE_CAUSE.includes(why.key) || survey.unobserved.size === 0
+    const why = unknownStateMessage(groupState, margin, earlier)
+    return KEYS_NAMING_THE_CAUSE.includes(why.key) || groupState.unobserved.size === 0
       ? why
-      : inOrder(why, ...unobservedInWords(survey))
+      : joinMessages(why, ...unobservedMessages(groupState))
   }
-  return (state === 'no-quorum' ? withoutQuorum : withQuorum)(findings, beginningsOf(survey, state, earlier))
+  return (state === 'no-quorum' ? summaryWithoutQuorum : summaryWithQuorum)(
+    input,
+    startTimesOf(groupState, state, earlier),
+  )
 }
 
 /**
- * Adds the intended layouts and the last test write to the summary of a cluster that takes writes. `members` is the
- * survey of all members.
+ * Appends the intended layouts and the last test write to the summary of a cluster that accepts writes. `members` is
+ * the state of all members.
  */
-export function withNotes(summary: Sentence, { writes, limit, issues }: Findings, members: Survey): Sentence {
+export function withNotes(
+  summary: LocalizedMessage,
+  { writes, limit, issues }: SummaryInput,
+  members: GroupState,
+): LocalizedMessage {
   if ((writes !== 'accepted' && summary.key !== 'writes.read-only') || summary.key === 'writes.split') return summary
   const dependency =
-    limit === null && !issues.some(({ code }) => code === 'dependency-down') ? dependencyInWords(members) : []
-  const notes = [...layoutsInWords(members), ...dependency, ...canaryInWords(members)]
-  return notes.length === 0 ? summary : inOrder(summary, ...notes)
+    limit === null && !issues.some(({ code }) => code === 'dependency-down') ? dependencyMessages(members) : []
+  const notes = [...layoutMessages(members), ...dependency, ...canaryMessages(members)]
+  return notes.length === 0 ? summary : joinMessages(summary, ...notes)
 }
 
-/** Says who of `silent` has failed, and who is only out of the console's sight. */
-export function silenceInWords(findings: Pick<Findings, 'survey' | 'earlier'>, silent: readonly Voice[]): Sentence[] {
-  const failed = silent.filter(({ id }) => !findings.survey.unobserved.has(id))
+/** Describes which of the `unreachable` members have failed, and which only the console cannot reach. */
+export function unreachableMessages(
+  input: Pick<SummaryInput, 'survey' | 'earlier'>,
+  unreachable: readonly MemberState[],
+): LocalizedMessage[] {
+  const failed = unreachable.filter(({ id }) => !input.survey.unobserved.has(id))
   return [
-    ...asSentence(failed.length > 0 ? silence(findings, failed) : null),
-    ...(failed.length < silent.length ? unobservedInWords(findings.survey) : []),
+    ...clauseAsMessages(failed.length > 0 ? unreachableClauseWithDuration(input, failed) : null),
+    ...(failed.length < unreachable.length ? unobservedMessages(input.survey) : []),
   ]
 }
 
-/** What is wrong with a group, in one sentence; null if nothing is. */
-export function ailmentOf(findings: Findings): Sentence | null {
-  const { state, issues } = findings
-  if (state === 'no-quorum') return whyStopped(findings)
-  if (state !== 'quorate' && state !== 'at-risk') return sentenceOf(findings)
+/** Returns a group's main problem as one message; null if it is healthy. */
+export function symptomOf(input: SummaryInput): LocalizedMessage | null {
+  const { state, issues } = input
+  if (state === 'no-quorum') return outageMessage(input)
+  if (state !== 'quorate' && state !== 'at-risk') return summaryOf(input)
   return (
-    ruleInWords(findings, refusingRule(findings.survey) ?? doubtingRule(findings.survey))[0] ??
+    ruleMessages(input, refusingRule(input.survey) ?? writesInDoubtRule(input.survey))[0] ??
     issues.find(({ severity }) => severity === 'critical')?.sentence ??
-    asSentence(state === 'at-risk' ? troubleOf(findings) : null)[0] ??
+    clauseAsMessages(state === 'at-risk' ? failureClause(input) : null)[0] ??
     issues[0]?.sentence ??
     null
   )

@@ -2,15 +2,23 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { NodeObservation } from '../observation'
 import { faultyAtLeast, type Accusation } from './accusations'
-import { answered, expecting, momentOf, NOW, peer, silent, type Told } from './cluster.fixture'
-import { derive, eventsBetween, say } from './index'
+import {
+  responding,
+  expectedMembers,
+  momentOf,
+  NOW,
+  peer,
+  unreachable,
+  type ObservationOptions,
+} from './cluster.fixture'
+import { derive, eventsBetween, renderMessage } from './index'
 import { failuresTolerated, quorumSize } from './quorum-rule'
 
 const FOUR = ['n1', 'n2', 'n3', 'n4']
 const SEVEN = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7']
 const view = (value: number) => ({ kind: 'view' as const, value: BigInt(value) })
-const replica = (id: string, voters: readonly string[], told: Told = {}): NodeObservation =>
-  answered(id, {
+const replica = (id: string, voters: readonly string[], told: ObservationOptions = {}): NodeObservation =>
+  responding(id, {
     role: told.leader === id || (told.leader === undefined && id === 'n1') ? 'primary' : 'replica',
     leader: 'n1',
     rule: 'byzantine',
@@ -18,16 +26,16 @@ const replica = (id: string, voters: readonly string[], told: Told = {}): NodeOb
     voters,
     ...told,
   })
-const group = (voters: readonly string[], told: Readonly<Record<string, Told | NodeObservation>> = {}) =>
+const group = (voters: readonly string[], told: Readonly<Record<string, ObservationOptions | NodeObservation>> = {}) =>
   momentOf(
     voters.map((id) => {
       const each = told[id]
       return each !== undefined && 'nodeId' in each ? each : replica(id, voters, each)
     }),
-    expecting(voters),
+    expectedMembers(voters),
   )
 
-const spoken = (moment: ReturnType<typeof group>): string => say(derive(moment, NOW).sentence)
+const spoken = (moment: ReturnType<typeof group>): string => renderMessage(derive(moment, NOW).sentence)
 
 describe('a group in which members may lie', () => {
   test('of four one may be lost, of seven two', () => {
@@ -37,17 +45,19 @@ describe('a group in which members may lie', () => {
   })
 
   test('two of four lost are too many, which a majority rule would not see of seven', () => {
-    expect(derive(group(FOUR, { n3: silent('n3', 'ended'), n4: silent('n4', 'ended') }), NOW).state).toBe('no-quorum')
+    expect(derive(group(FOUR, { n3: unreachable('n3', 'ended'), n4: unreachable('n4', 'ended') }), NOW).state).toBe(
+      'no-quorum',
+    )
     const threeOfSeven = group(SEVEN, {
-      n5: silent('n5', 'ended'),
-      n6: silent('n6', 'ended'),
-      n7: silent('n7', 'ended'),
+      n5: unreachable('n5', 'ended'),
+      n6: unreachable('n6', 'ended'),
+      n7: unreachable('n7', 'ended'),
     })
     expect(derive(threeOfSeven, NOW)).toMatchObject({ state: 'no-quorum', margin: { needed: 5, agreeing: 4 } })
   })
 
   test('a primary that is down takes nothing with it: the others change the view as soon as there is something to decide', () => {
-    expect(spoken(group(FOUR, { n1: silent('n1', 'ended') }))).toBe(
+    expect(spoken(group(FOUR, { n1: unreachable('n1', 'ended') }))).toBe(
       'Writes go on. The others still name n1 as leader (view 0). n1 is down; losing one more stops writes.',
     )
   })
@@ -87,7 +97,7 @@ describe('a group in which members may lie', () => {
   })
 
   test('a member that says nothing to the others is not counted on, though it answers the console', () => {
-    const silentTo = (id: string): Told => ({
+    const silentTo = (id: string): ObservationOptions => ({
       peers: [{ ...peer(id, 0), lag: { ...peer(id, 0).lag, silentForMs: 60_000 } }],
     })
     const moment = group(FOUR, { n2: silentTo('n4'), n3: silentTo('n4') })
@@ -103,7 +113,7 @@ describe('a group in which members may lie', () => {
     const { issues } = derive(group(FOUR, { n2: { accuses: ['n1'] }, n3: { accuses: ['n1'] } }), NOW)
     const told = issues.filter(({ code }) => code === 'misbehaviour' || code === 'engine-alarm')
     expect(told).toMatchObject([{ key: 'misbehaviour:n1', severity: 'critical', nodeId: 'n1', by: ['n2', 'n3'] }])
-    expect(told.map((each) => say(each.sentence))).toEqual([
+    expect(told.map((each) => renderMessage(each.sentence))).toEqual([
       'n1 broke the protocol, according to n2, n3. It proposed two different batches at view 3, sequence 17.',
     ])
   })
@@ -125,7 +135,7 @@ describe('a group in which members may lie', () => {
   })
 
   test('an accused member that does not agree anyway is not counted twice', () => {
-    expect(derive(group(FOUR, { n4: silent('n4', 'ended'), n2: { accuses: ['n4'] } }), NOW).margin).toMatchObject({
+    expect(derive(group(FOUR, { n4: unreachable('n4', 'ended'), n2: { accuses: ['n4'] } }), NOW).margin).toMatchObject({
       agreeing: 3,
       faulty: 0,
       canLose: 0,
@@ -134,11 +144,11 @@ describe('a group in which members may lie', () => {
 
   test('events say primary and view', () => {
     const before = group(FOUR)
-    const told: Told = { fence: view(1), leader: 'n2' }
+    const told: ObservationOptions = { fence: view(1), leader: 'n2' }
     const after = {
       ...momentOf(
         FOUR.map((id) =>
-          answered(id, {
+          responding(id, {
             voters: FOUR,
             rule: 'byzantine',
             role: id === 'n2' ? 'primary' : 'replica',
@@ -146,17 +156,17 @@ describe('a group in which members may lie', () => {
             atMs: NOW + 1,
           }),
         ),
-        expecting(FOUR),
+        expectedMembers(FOUR),
         NOW + 1,
       ),
     }
-    const words = eventsBetween(before, after).map((each) => say(each.sentence))
+    const words = eventsBetween(before, after).map((each) => renderMessage(each.sentence))
     expect(words).toContain('n2 is primary in view 1.')
     expect(words).toContain('The view went from 0 to 1.')
     const asking = group(FOUR, { n3: { role: 'candidate', leader: null, fence: view(1) } })
-    expect(eventsBetween(before, asking).map((each) => say(each.sentence))).toContain('n3 asks for view 1.')
+    expect(eventsBetween(before, asking).map((each) => renderMessage(each.sentence))).toContain('n3 asks for view 1.')
     const accusing = group(FOUR, { n2: { accuses: ['n1'] } })
-    expect(eventsBetween(before, accusing).map((each) => say(each.sentence))).toEqual([
+    expect(eventsBetween(before, accusing).map((each) => renderMessage(each.sentence))).toEqual([
       'n2 says that n1 broke the protocol. It proposed two different batches at view 3, sequence 17.',
     ])
     expect(eventsBetween(accusing, accusing)).toEqual([])
@@ -166,7 +176,7 @@ describe('a group in which members may lie', () => {
 test('ballots are written as the protocol writes them', () => {
   const fence = { kind: 'ballot' as const, value: 7n * 1024n + 2n, label: '7.n2' }
   const moment = momentOf(
-    ['n1', 'n2', 'n3'].map((id) => answered(id, { role: id === 'n2' ? 'leader' : 'follower', fence })),
+    ['n1', 'n2', 'n3'].map((id) => responding(id, { role: id === 'n2' ? 'leader' : 'follower', fence })),
   )
   expect(spoken(moment)).toBe('Writes go on. n2 leads (ballot 7.n2). 3 of 3 voters agree; can lose 1.')
   const cells = derive(moment, NOW).matrix.rows.flatMap(({ cells: each }) =>

@@ -1,26 +1,26 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { unknown, type ClusterMoment, type NodeObservation } from '../observation'
-import { answered, leader, link, momentOf, NOW, peer, silent } from './cluster.fixture'
+import { responding, leader, link, momentOf, NOW, peer, unreachable } from './cluster.fixture'
 import {
   applyChange,
   DEFAULT_THRESHOLDS,
   derive,
   eventsBetween,
-  recall,
+  buildDerivationState,
   samplesOf,
   samplesOfLag,
-  say,
-  SENTENCES,
+  renderMessage,
+  MESSAGE_PARAMETERS,
   timelineOf,
-  type Earlier,
+  type DerivationState,
 } from './index'
 
 const kinds = (before: ClusterMoment | null, after: ClusterMoment): string[] =>
   eventsBetween(before, after).map(({ kind, nodeId }) => (nodeId === undefined ? kind : `${kind} ${nodeId}`))
 
 describe('events', () => {
-  const calm = momentOf([answered('n1'), leader('n2'), answered('n3')])
+  const calm = momentOf([responding('n1'), leader('n2'), responding('n3')])
 
   test('the first moment and an equal one bring none', () => {
     expect(eventsBetween(null, calm)).toEqual([])
@@ -29,11 +29,11 @@ describe('events', () => {
 
   test('a leader is killed and another elected: each change is told once', () => {
     const story = [
-      silent('n2', 'refused', NOW + 100),
-      answered('n3', { role: 'candidate', term: 8, leader: null, atMs: NOW + 300 }),
+      unreachable('n2', 'refused', NOW + 100),
+      responding('n3', { role: 'candidate', term: 8, leader: null, atMs: NOW + 300 }),
       leader('n3', { term: 8, atMs: NOW + 320 }),
-      answered('n1', { term: 8, leader: 'n3', atMs: NOW + 400 }),
-      answered('n2', { term: 8, leader: 'n3', atMs: NOW + 900 }),
+      responding('n1', { term: 8, leader: 'n3', atMs: NOW + 400 }),
+      responding('n2', { term: 8, leader: 'n3', atMs: NOW + 900 }),
     ]
     let moment = calm
     const told: string[][] = []
@@ -52,9 +52,9 @@ describe('events', () => {
   })
 
   function electingWithoutFences(): ClusterMoment {
-    const candidates = ['n1', 'n3'].map((id) => answered(id, { role: 'candidate', leader: null }))
+    const candidates = ['n1', 'n3'].map((id) => responding(id, { role: 'candidate', leader: null }))
     return momentOf([
-      silent('n2', 'refused'),
+      unreachable('n2', 'refused'),
       ...candidates.map((said) => ({
         ...said,
         groups: said.groups.map((group) => ({ ...group, fence: unknown('not-reported') })),
@@ -63,7 +63,7 @@ describe('events', () => {
   }
 
   test('a candidate that tells no fence is told of once, not with each answer', () => {
-    expect(eventsBetween(calm, electingWithoutFences()).map(({ sentence }) => say(sentence))).toContain(
+    expect(eventsBetween(calm, electingWithoutFences()).map(({ sentence }) => renderMessage(sentence))).toContain(
       'n1 looks for a leader.',
     )
     expect(kinds(electingWithoutFences(), electingWithoutFences())).toEqual([])
@@ -72,36 +72,42 @@ describe('events', () => {
   test('a leader is new although no member told its fence during the election', () => {
     const untold = electingWithoutFences()
     const led = momentOf([
-      silent('n2', 'refused'),
+      unreachable('n2', 'refused'),
       leader('n3', { term: 8 }),
-      answered('n1', { term: 8, leader: 'n3' }),
+      responding('n1', { term: 8, leader: 'n3' }),
     ])
-    const elected = (earlier: Earlier) =>
+    const elected = (earlier: DerivationState) =>
       eventsBetween(untold, led, DEFAULT_THRESHOLDS, earlier)
         .filter(({ kind }) => kind === 'leader-elected')
         .map(({ nodeId }) => nodeId)
-    expect([elected(recall([calm, untold])), elected(recall([untold]))]).toEqual([['n3'], []])
+    expect([elected(buildDerivationState([calm, untold])), elected(buildDerivationState([untold]))]).toEqual([
+      ['n3'],
+      [],
+    ])
   })
 
   test('who answers for the first time is not told as being back, and neither is a link', () => {
-    const unborn = momentOf([silent('n1', 'unknown'), answered('n2', { links: [link('n1', false)] })])
-    const born = momentOf([answered('n1'), answered('n2', { links: [link('n1', true)] })])
-    const words = (earlier: Earlier): string[] =>
+    const unborn = momentOf([unreachable('n1', 'unknown'), responding('n2', { links: [link('n1', false)] })])
+    const born = momentOf([responding('n1'), responding('n2', { links: [link('n1', true)] })])
+    const words = (earlier: DerivationState): string[] =>
       eventsBetween(unborn, born, DEFAULT_THRESHOLDS, earlier)
         .slice(0, 2)
-        .map((event) => say(event.sentence))
-    expect(words(recall([unborn]))).toEqual(['n1 answers.', 'The link from n2 to n1 is up.'])
-    expect(words(recall([born, unborn]))).toEqual(['n1 answers again.', 'The link from n2 to n1 is up again.'])
+        .map((event) => renderMessage(event.sentence))
+    expect(words(buildDerivationState([unborn]))).toEqual(['n1 answers.', 'The link from n2 to n1 is up.'])
+    expect(words(buildDerivationState([born, unborn]))).toEqual([
+      'n1 answers again.',
+      'The link from n2 to n1 is up again.',
+    ])
   })
 
   test('links, alarms, versions and members', () => {
-    const before = momentOf([leader('n2', { links: [link('n1', true)] }), answered('n1')])
+    const before = momentOf([leader('n2', { links: [link('n1', true)] }), responding('n1')])
     const after = momentOf([
       {
         ...leader('n2', { links: [link('n1', false)], alarms: ['CORRUPT'], voters: ['n1', 'n2', 'n4'] }),
         version: '2',
       },
-      answered('n1'),
+      responding('n1'),
     ])
     expect(kinds(before, after)).toEqual([
       'link-down n2',
@@ -114,15 +120,15 @@ describe('events', () => {
   })
 
   test('a deposed leader changes its role', () => {
-    expect(kinds(calm, applyChange(calm, answered('n2', { term: 8, leader: null, atMs: NOW + 1 })))).toContain(
+    expect(kinds(calm, applyChange(calm, responding('n2', { term: 8, leader: null, atMs: NOW + 1 })))).toContain(
       'role-changed n2',
     )
   })
 })
 
 describe('timeline', () => {
-  const change = (nodeId: string, atMs: number, told: Parameters<typeof answered>[1] = {}): NodeObservation =>
-    answered(nodeId, { atMs: NOW + atMs, ...told })
+  const change = (nodeId: string, atMs: number, told: Parameters<typeof responding>[1] = {}): NodeObservation =>
+    responding(nodeId, { atMs: NOW + atMs, ...told })
 
   test('merges what stays the same, marks elections, and leaves a gap where nothing was heard', () => {
     const base = momentOf([change('n1', 0)])
@@ -177,16 +183,16 @@ describe('timeline', () => {
 
 describe('changes and samples', () => {
   test('an older observation changes nothing', () => {
-    const moment = momentOf([answered('n1')])
-    expect(applyChange(moment, answered('n1', { atMs: NOW - 1 }))).toBe(moment)
-    expect(applyChange(moment, answered('n2', { atMs: NOW + 5 }))).toMatchObject({
+    const moment = momentOf([responding('n1')])
+    expect(applyChange(moment, responding('n1', { atMs: NOW - 1 }))).toBe(moment)
+    expect(applyChange(moment, responding('n2', { atMs: NOW + 5 }))).toMatchObject({
       atMs: NOW + 5,
       observations: [{ nodeId: 'n1' }, { nodeId: 'n2' }],
     })
   })
 
   test('what is unknown gives no sample', () => {
-    expect(samplesOf(silent('n1')).map(({ metric, value }) => [metric, value])).toEqual([['up', 0]])
+    expect(samplesOf(unreachable('n1')).map(({ metric, value }) => [metric, value])).toEqual([['up', 0]])
     const samples = samplesOf(leader('n2', { peers: [peer('n1', 5)], links: [link('n1', true)] }))
     expect(samples.find(({ metric }) => metric === 'lag-entries')).toEqual({
       nodeId: 'n2',
@@ -199,7 +205,7 @@ describe('changes and samples', () => {
   })
 
   test('lag that nobody reports is sampled from the derivation, under the same name', () => {
-    const derivation = derive(momentOf([answered('n1', { applied: 90 }), leader('n2')]), NOW)
+    const derivation = derive(momentOf([responding('n1', { applied: 90 }), leader('n2')]), NOW)
     expect(samplesOfLag(derivation)).toEqual([
       { nodeId: 'n2', peerId: 'n1', metric: 'lag-entries', atMs: NOW, value: 10 },
     ])
@@ -207,15 +213,15 @@ describe('changes and samples', () => {
 })
 
 describe('sentences', () => {
-  const keys = Object.keys(SENTENCES)
+  const keys = Object.keys(MESSAGE_PARAMETERS)
   test.each(keys)('%s has English words that use its parameters only', (key) => {
     const parameters = Object.fromEntries(
-      SENTENCES[key as keyof typeof SENTENCES].map((name: string) => [
+      MESSAGE_PARAMETERS[key as keyof typeof MESSAGE_PARAMETERS].map((name: string) => [
         name,
         name.endsWith('Key') ? 'role.leader' : name.endsWith('Ms') ? 5_000 : `<${name}>`,
       ]),
     )
-    const words = say({ key, parameters })
+    const words = renderMessage({ key, parameters })
     expect(words).not.toMatch(/[{}]|undefined/)
     expect(words).not.toBe(key)
   })
@@ -226,7 +232,7 @@ describe('sentences', () => {
 
   test('a sentence of a later version still says something', () => {
     const unheardOf = { key: 'event.unheard-of', parameters: { name: 'n1', forMs: 5_000 } }
-    expect(say(unheardOf)).toBe('event.unheard-of (name: n1, forMs: 5000)')
-    expect(say(unheardOf, { 'event.unheard-of': '{name} hums for {forMs}.' })).toBe('n1 hums for 5 s.')
+    expect(renderMessage(unheardOf)).toBe('event.unheard-of (name: n1, forMs: 5000)')
+    expect(renderMessage(unheardOf, { 'event.unheard-of': '{name} hums for {forMs}.' })).toBe('n1 hums for 5 s.')
   })
 })

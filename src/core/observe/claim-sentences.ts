@@ -1,5 +1,5 @@
-/** The sentences about the evidence for writes and for the margin: their parameters, and their English words. */
-export const CLAIM_SENTENCES = {
+/** Messages about the evidence for write availability and the margin: their parameters and English templates. */
+export const AVAILABILITY_MESSAGE_PARAMETERS = {
   'writes.unknown': [],
   'writes.partial': [],
   'writes.read-only': [],
@@ -85,7 +85,7 @@ export const CLAIM_SENTENCES = {
   'notice.dependencies-set-aside': ['file'],
 } as const
 
-export const CLAIMS_IN_ENGLISH = {
+export const AVAILABILITY_MESSAGES_EN = {
   'writes.unknown': 'Writes may be refused.',
   'writes.partial': 'Some writes are refused.',
   'writes.read-only': 'Read-only by design.',
@@ -178,4 +178,4 @@ export const CLAIMS_IN_ENGLISH = {
     'The settings of the canaries could not be read and were set aside as {file}. Switch them on again.',
   'notice.dependencies-set-aside':
     'The dependencies between clusters could not be read and were set aside as {file}. Set them again.',
-} satisfies Readonly<Record<keyof typeof CLAIM_SENTENCES, string>>
+} satisfies Readonly<Record<keyof typeof AVAILABILITY_MESSAGE_PARAMETERS, string>>

@@ -7,9 +7,9 @@ import {
   type NodeObservation,
   type Reachability,
 } from '../observation'
-import { answered, expecting, leader, link, momentOf, NOW, peer, silent } from './cluster.fixture'
-import { broker, BROKERS, queueWord } from './groups.fixture'
-import { DEFAULT_THRESHOLDS, derive, say, type Thresholds } from './index'
+import { responding, expectedMembers, leader, link, momentOf, NOW, peer, unreachable } from './cluster.fixture'
+import { broker, BROKERS, queueReport } from './groups.fixture'
+import { DEFAULT_THRESHOLDS, derive, renderMessage, type Thresholds } from './index'
 
 const RULES = {
   'e.full': { severity: 'critical', limit: null },
@@ -36,7 +36,7 @@ function member(
   more: Partial<GroupObservation> = {},
   own: Partial<NodeObservation> = {},
 ): NodeObservation {
-  const said = answered(id, {
+  const said = responding(id, {
     rule: 'primary',
     role: follows === id ? 'primary' : 'standby',
     leader: follows,
@@ -53,7 +53,7 @@ const away = (
   id: string,
   reachability: Exclude<Reachability, 'ok'>,
   own: Partial<NodeObservation> = {},
-): NodeObservation => ({ ...silent(id, reachability), source: DIRECT, ...own })
+): NodeObservation => ({ ...unreachable(id, reachability), source: DIRECT, ...own })
 const trio = (more: Partial<GroupObservation> = {}, own: Partial<NodeObservation> = {}) => [
   member('n1', 'n1', more, own),
   member('n2', 'n1'),
@@ -62,7 +62,7 @@ const trio = (more: Partial<GroupObservation> = {}, own: Partial<NodeObservation
 
 function seen(observations: readonly NodeObservation[], more: Partial<Thresholds> = {}) {
   const { state, writes, need, sentence, issues, margin, lag, isReadOnly } = derive(
-    momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId))),
+    momentOf(observations, expectedMembers(observations.map(({ nodeId }) => nodeId))),
     NOW,
     { ...DEFAULT_THRESHOLDS, engineRules: RULES, ...more },
   )
@@ -70,7 +70,7 @@ function seen(observations: readonly NodeObservation[], more: Partial<Thresholds
     state,
     writes,
     need,
-    text: say(sentence, WORDS),
+    text: renderMessage(sentence, WORDS),
     codes: issues.map(({ code, severity }) => `${code}${severity === 'critical' ? '!' : ''}`),
     canLose: margin.canLose,
     lag,
@@ -145,7 +145,7 @@ describe('writes', () => {
     const queues = BROKERS.map((id) => ({
       ...broker(
         id,
-        [0, 1, 2].map((at) => ({ ...queueWord(id, at), ...(at === 1 && full[0]) })),
+        [0, 1, 2].map((at) => ({ ...queueReport(id, at), ...(at === 1 && full[0]) })),
       ),
       ...(id === 'mq2' && full[1]),
     }))
@@ -159,7 +159,7 @@ describe('writes', () => {
 
   test("the engine's reason for having no leader is the cause", () => {
     const voters = ['n1', 'n2', 'n3'].map((id) => ({
-      ...answered(id, { leader: null }),
+      ...responding(id, { leader: null }),
       readings: [{ rule: 'e.alarm', about: null } as const],
     }))
     expect(seen(voters)).toMatchObject({ writes: 'refused', codes: ['e.alarm!'], text: 'Writes have stopped. Alarm.' })
@@ -167,7 +167,7 @@ describe('writes', () => {
 
   test('a full queue does not hide that another has no leader', () => {
     const queues = BROKERS.map((id) => ({
-      ...broker(id, [{ ...queueWord(id, 0), ...full[0] }, queueWord(id, 1, { leaderId: null })]),
+      ...broker(id, [{ ...queueReport(id, 0), ...full[0] }, queueReport(id, 1, { leaderId: null })]),
       ...(id === 'mq1' && full[1]),
     }))
     expect(seen(queues).codes).toEqual(['no-leader!', 'e.full!'])
@@ -292,15 +292,15 @@ describe('blindness is no outage', () => {
   })
 
   test('a follower that still has a leader speaks for the voters that the console misses', () => {
-    expect(seen([answered('n1'), away('n2', 'timeout'), away('n3', 'timeout')]).writes).toBe('unknown')
-    expect(seen([answered('n1', { leader: null }), away('n2', 'timeout'), away('n3', 'timeout')]).writes).toBe(
+    expect(seen([responding('n1'), away('n2', 'timeout'), away('n3', 'timeout')]).writes).toBe('unknown')
+    expect(seen([responding('n1', { leader: null }), away('n2', 'timeout'), away('n3', 'timeout')]).writes).toBe(
       'refused',
     )
   })
 
   test('behind a lost tunnel, the links of the others tell whether a member is down', () => {
     const codesWith = (isUp: boolean) =>
-      seen([leader('n2', { links: [link('n3', isUp)] }), answered('n1'), silent('n3', 'tunnel-down')]).codes
+      seen([leader('n2', { links: [link('n3', isUp)] }), responding('n1'), unreachable('n3', 'tunnel-down')]).codes
     expect([codesWith(true), codesWith(false)]).toEqual([['not-observed'], ['node-failed']])
   })
 })

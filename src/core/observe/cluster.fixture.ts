@@ -1,22 +1,22 @@
-/** Clusters made up for the tests of this folder. */
+/** Cluster fixtures for the tests of this folder. */
 import type {
   ClusterMoment,
   ExpectedMember,
-  Fence,
+  Epoch,
   GroupObservation,
   LinkObservation,
   NodeObservation,
   PeerObservation,
   QuorumRule,
   Reachability,
-  RefillStep,
+  RebuildStep,
   Role,
 } from '../observation'
-import { silentObservation, unknown } from '../observation'
+import { unreachableObservation, unknown } from '../observation'
 
 export const NOW = 1_700_000_000_000
 
-export interface Told {
+export interface ObservationOptions {
   readonly groupId?: string
   readonly rule?: QuorumRule
   readonly role?: Role
@@ -24,12 +24,12 @@ export interface Told {
   readonly leader?: string | null
   readonly voters?: readonly string[]
   readonly learners?: readonly string[]
-  /** Between two configurations: those of the voters that vote in one of them only. */
+  /** During joint consensus: the voters that vote in only one configuration. */
   readonly halves?: Readonly<Record<string, 'outgoing' | 'incoming'>>
   readonly last?: number
   readonly committed?: number
   readonly applied?: number
-  /** Left out: not told, nor what is on disk. */
+  /** If omitted, neither this nor the persisted position is reported. */
   readonly keptAfter?: number
   readonly keptBy?: string
   readonly lackedBy?: string
@@ -38,12 +38,12 @@ export interface Told {
   readonly atMs?: number
   readonly rttMs?: number
   readonly alarms?: readonly string[]
-  /** Members that it says broke the protocol. */
+  /** Members that it accuses of violating the protocol. */
   readonly accuses?: readonly string[]
   /** Members that it has proof against. */
   readonly convicts?: readonly string[]
-  readonly fence?: Fence
-  readonly refill?: RefillStep
+  readonly fence?: Epoch
+  readonly refill?: RebuildStep
 }
 
 const entries = (value: number): { unit: 'entries'; lineage: string; value: bigint } => ({
@@ -52,56 +52,56 @@ const entries = (value: number): { unit: 'entries'; lineage: string; value: bigi
   value: BigInt(value),
 })
 
-export function answered(id: string, told: Told = {}): NodeObservation {
-  const voters = told.voters ?? ['n1', 'n2', 'n3']
+export function responding(id: string, options: ObservationOptions = {}): NodeObservation {
+  const voters = options.voters ?? ['n1', 'n2', 'n3']
   const members = [
     ...voters.map((each) => [each, true] as const),
-    ...(told.learners ?? []).map((each) => [each, false] as const),
+    ...(options.learners ?? []).map((each) => [each, false] as const),
   ]
   const group: GroupObservation = {
-    groupId: told.groupId ?? 'main',
-    ...(told.rule === undefined ? {} : { rule: told.rule }),
-    role: told.role ?? 'follower',
-    fence: told.fence ?? { kind: 'raft-term', value: BigInt(told.term ?? 7) },
-    leaderId: told.leader === undefined ? 'n2' : told.leader,
+    groupId: options.groupId ?? 'main',
+    ...(options.rule === undefined ? {} : { rule: options.rule }),
+    role: options.role ?? 'follower',
+    fence: options.fence ?? { kind: 'raft-term', value: BigInt(options.term ?? 7) },
+    leaderId: options.leader === undefined ? 'n2' : options.leader,
     members: members.map(([each, voter]) => ({
       id: each,
       name: each,
       address: `${each}:1`,
       voter,
-      ...(told.halves?.[each] === undefined ? {} : { half: told.halves[each] }),
+      ...(options.halves?.[each] === undefined ? {} : { half: options.halves[each] }),
     })),
     log: {
       firstAvailable: entries(1),
-      last: entries(told.last ?? 100),
-      persisted: told.keptAfter === undefined ? unknown('not-reported') : entries(told.last ?? 100),
-      committed: entries(told.committed ?? 100),
-      applied: entries(told.applied ?? 100),
-      ...(told.keptAfter === undefined ? {} : { keptAfter: BigInt(told.keptAfter) }),
-      ...(told.keptBy === undefined ? {} : { keptBy: told.keptBy }),
+      last: entries(options.last ?? 100),
+      persisted: options.keptAfter === undefined ? unknown('not-reported') : entries(options.last ?? 100),
+      committed: entries(options.committed ?? 100),
+      applied: entries(options.applied ?? 100),
+      ...(options.keptAfter === undefined ? {} : { keptAfter: BigInt(options.keptAfter) }),
+      ...(options.keptBy === undefined ? {} : { keptBy: options.keptBy }),
     },
-    peers: told.peers ?? [],
-    ...(told.refill === undefined ? {} : { refill: told.refill }),
-    ...(told.lackedBy === undefined ? {} : { lackedBy: told.lackedBy }),
+    peers: options.peers ?? [],
+    ...(options.refill === undefined ? {} : { refill: options.refill }),
+    ...(options.lackedBy === undefined ? {} : { lackedBy: options.lackedBy }),
   }
   return {
     clusterId: 'c1',
     nodeId: id,
     name: id,
-    atMs: told.atMs ?? NOW,
-    rttMs: told.rttMs ?? 1,
+    atMs: options.atMs ?? NOW,
+    rttMs: options.rttMs ?? 1,
     source: { endpoint: `${id}:1`, path: 'process' },
     reachability: 'ok',
     groups: [group],
-    links: told.links ?? [],
+    links: options.links ?? [],
     alarms: [
-      ...(told.alarms ?? []).map((code) => ({ code, text: code })),
-      ...(told.accuses ?? []).map((about) => ({
+      ...(options.alarms ?? []).map((code) => ({ code, text: code })),
+      ...(options.accuses ?? []).map((about) => ({
         code: 'misbehaviour',
         text: 'It proposed two different batches at view 3, sequence 17.',
         about,
       })),
-      ...(told.convicts ?? []).map((about) => ({
+      ...(options.convicts ?? []).map((about) => ({
         code: 'misbehaviour',
         text: 'It signed two different batches.',
         about,
@@ -114,30 +114,30 @@ export function answered(id: string, told: Told = {}): NodeObservation {
   }
 }
 
-export const silent = (
+export const unreachable = (
   id: string,
   reachability: Exclude<Reachability, 'ok'> = 'timeout',
   atMs = NOW,
 ): NodeObservation =>
-  silentObservation(
+  unreachableObservation(
     { clusterId: 'c1', nodeId: id, name: id, atMs, source: { endpoint: `${id}:1`, path: 'process' } },
     reachability,
     'no answer',
   )
 
-export const expecting = (ids: readonly string[], learners: readonly string[] = []): ExpectedMember[] => [
+export const expectedMembers = (ids: readonly string[], learners: readonly string[] = []): ExpectedMember[] => [
   ...ids.map((id) => ({ id, name: id, endpoint: `${id}:1`, voter: true })),
   ...learners.map((id) => ({ id, name: id, endpoint: `${id}:1`, voter: false })),
 ]
 
 export const momentOf = (
   observations: readonly NodeObservation[],
-  expected: readonly ExpectedMember[] = expecting(['n1', 'n2', 'n3']),
+  expected: readonly ExpectedMember[] = expectedMembers(['n1', 'n2', 'n3']),
   atMs = NOW,
 ): ClusterMoment => ({ clusterId: 'c1', atMs, expected, observations })
 
-export const leader = (id: string, told: Told = {}): NodeObservation =>
-  answered(id, { role: 'leader', leader: id, ...told })
+export const leader = (id: string, options: ObservationOptions = {}): NodeObservation =>
+  responding(id, { role: 'leader', leader: id, ...options })
 
 export const peer = (id: string, behind: number): PeerObservation => ({
   id,

@@ -1,44 +1,47 @@
-/** Primary-backup and chain: who belongs, who decides that, and which of the two margins is the smaller. */
-import { agreeingIn, lacksMajority, marginOf, stateOf } from './margin'
+/**
+ * Primary-backup and chain replication: the membership, the configuration group that decides it, and which of their two
+ * margins is smaller.
+ */
+import { agreeingVoters, lacksMajority, marginOf, quorumStateOf } from './margin'
 import { matrixOf } from './matrix'
-import { about, fenceParameters, sentence } from './sentence'
-import { spareAmong, type Lineup, type Survey, type Voice } from './survey'
+import { membersMessage, epochParameters, message } from './sentence'
+import { spareAmong, type OrderedMembership, type GroupState, type MemberState } from './survey'
 import { nodesOf } from './topology'
-import type { ConfigurationDerivation, HealthIssue, Sentence } from './types'
+import type { ConfigurationDerivation, HealthIssue, LocalizedMessage } from './types'
 
-const idsOf = (voices: readonly Voice[]): string[] => voices.map(({ id }) => id)
-const votesOf = ({ needed, voters }: Survey): Sentence['parameters'] => ({ needed, voters: voters.length })
+const idsOf = (members: readonly MemberState[]): string[] => members.map(({ id }) => id)
+const votesOf = ({ needed, voters }: GroupState): LocalizedMessage['parameters'] => ({ needed, voters: voters.length })
 
 /**
- * The configuration group, if it can lose no more than the members can. The last member is the limit whatever the votes
- * are.
+ * Returns the configuration group if its margin is no larger than that of the members. With one member left, that
+ * member is the limit regardless of votes.
  */
-const limiting = ({ deciders, voters }: Survey): Survey | null =>
-  deciders !== null && voters.length > 1 && spareAmong(deciders.electorates, agreeingIn(deciders)) < voters.length
+const limitingConfigurationGroup = ({ deciders, voters }: GroupState): GroupState | null =>
+  deciders !== null && voters.length > 1 && spareAmong(deciders.electorates, agreeingVoters(deciders)) < voters.length
     ? deciders
     : null
 
-function groupOf(deciders: Survey): ConfigurationDerivation['group'] {
+function groupOf(deciders: GroupState): ConfigurationDerivation['group'] {
   const matrix = matrixOf(deciders)
   return {
     leaderId: deciders.quorum ? (deciders.reign?.leaderId ?? null) : null,
-    margin: marginOf(deciders, stateOf(deciders, { everLed: true })),
+    margin: marginOf(deciders, quorumStateOf(deciders, { everLed: true })),
     nodes: nodesOf(deciders).filter(({ voter }) => voter),
     matrix: { ...matrix, rows: matrix.rows.filter(({ nodeId }) => deciders.byId.get(nodeId)?.voter) },
   }
 }
 
 export function configurationOf(
-  survey: Survey,
-  { route, members, outside, witnesses }: Lineup,
+  groupState: GroupState,
+  { route, members, outside, witnesses }: OrderedMembership,
 ): ConfigurationDerivation {
-  const { deciders } = survey
+  const { deciders } = groupState
   return {
     route,
     members: idsOf(members),
     outside: idsOf(outside),
     witnesses: idsOf(witnesses),
-    limitedBy: limiting(survey) === null ? 'members' : 'configuration-group',
+    limitedBy: limitingConfigurationGroup(groupState) === null ? 'members' : 'configuration-group',
     canLoseAsBuilt: Math.min(
       members.length + outside.length - 1,
       deciders === null ? Infinity : deciders.voters.length - deciders.needed,
@@ -47,42 +50,56 @@ export function configurationOf(
   }
 }
 
-export const whoStandsWhere = ({ route, members, fence }: Lineup): Sentence =>
-  sentence(`leads.${members.length === 1 ? 'alone' : route}`, {
+export const chainRolesMessage = ({ route, members, fence }: OrderedMembership): LocalizedMessage =>
+  message(`leads.${members.length === 1 ? 'alone' : route}`, {
     leader: members[0]?.name ?? '',
     tail: members.at(-1)?.name ?? '',
-    ...fenceParameters(fence),
+    ...epochParameters(fence),
   })
 
-export function smallerMargin(survey: Survey, canLose: number): Sentence {
-  const deciders = limiting(survey)
+export function smallerMarginMessage(groupState: GroupState, canLose: number): LocalizedMessage {
+  const deciders = limitingConfigurationGroup(groupState)
   const left = canLose > 0 ? 'more' : 'none'
   return deciders === null
-    ? sentence(`margin.members.${left}`, { canLose })
-    : sentence(`margin.votes.${left}`, { canLose, ...votesOf(deciders) })
+    ? message(`margin.members.${left}`, { canLose })
+    : message(`margin.votes.${left}`, { canLose, ...votesOf(deciders) })
 }
 
-/** What is wrong although all answer and hear each other, as a clause; null if nothing is. */
-export function lineupTrouble({ deciders }: Survey, { outside }: Lineup): Sentence | null {
-  if (outside.length > 0) return about('trouble.outside', outside)
+/** Returns a clause on what is wrong although all members respond and are connected; null if nothing is. */
+export function membershipFailureClause(
+  { deciders }: GroupState,
+  { outside }: OrderedMembership,
+): LocalizedMessage | null {
+  if (outside.length > 0) return membersMessage('trouble.outside', outside)
   if (deciders === null) return null
-  if (!deciders.quorum) return sentence('trouble.undecided')
-  const apart = deciders.voters.filter(({ id }) => !agreeingIn(deciders).has(id))
-  return apart.length > 0 ? about('trouble.no-vote', apart) : null
+  if (!deciders.quorum) return message('trouble.undecided')
+  const disagreeing = deciders.voters.filter(({ id }) => !agreeingVoters(deciders).has(id))
+  return disagreeing.length > 0 ? membersMessage('trouble.no-vote', disagreeing) : null
 }
 
-/** Whom writes wait for, and whether the others can go on without them. */
-export function whyWritesWait(survey: Survey): Pick<HealthIssue, 'sentence' | 'cause' | 'advice'> {
-  const { deciders, voters } = survey
-  const awaited = voters.filter(({ id }) => !agreeingIn(survey).has(id))
+/** Explains which members block writes, and whether the others can continue without them. */
+export function blockedWritesDiagnosis(groupState: GroupState): Pick<HealthIssue, 'sentence' | 'cause' | 'advice'> {
+  const { deciders, voters } = groupState
+  const awaited = voters.filter(({ id }) => !agreeingVoters(groupState).has(id))
   if (!voters.some(({ answering }) => answering))
-    return { sentence: about('waits.last', awaited), cause: 'cause.several-down', advice: 'advice.restore-members' }
-  if (deciders !== null && (lacksMajority(deciders) || (!deciders.quorum && survey.partition?.isCertain === true))) {
     return {
-      sentence: about('waits.stuck', awaited, votesOf(deciders)),
+      sentence: membersMessage('waits.last', awaited),
+      cause: 'cause.several-down',
+      advice: 'advice.restore-members',
+    }
+  if (
+    deciders !== null &&
+    (lacksMajority(deciders) || (!deciders.quorum && groupState.partition?.isCertain === true))
+  ) {
+    return {
+      sentence: membersMessage('waits.stuck', awaited, votesOf(deciders)),
       cause: 'cause.majority-down',
       advice: 'advice.restore-votes',
     }
   }
-  return { sentence: about('waits.change', awaited), cause: 'cause.members-missing', advice: 'advice.check-links' }
+  return {
+    sentence: membersMessage('waits.change', awaited),
+    cause: 'cause.members-missing',
+    advice: 'advice.check-links',
+  }
 }

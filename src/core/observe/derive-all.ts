@@ -1,40 +1,48 @@
 /**
- * A cluster of several groups: members and links are looked at once, the worst groups one by one, and all others by
- * their shapes.
+ * Derives a multi-group cluster: members and links once, the worst groups individually, and all other groups by shape.
  */
 import { present } from '../base'
 import { unknown, type ClusterMoment } from '../observation'
 import { withNotes } from './answers'
-import { CONDITIONS, deriveRow } from './census'
+import { GROUP_CONDITION_TESTS, deriveRow } from './census'
 import type { MarginLimit } from './dependency'
-import { briefOf, findingsOf, inFull, issuesIn, limitedTo, needIn, withWrites, type Derived } from './derive-group'
-import type { Earlier } from './earlier'
-import { withoutExplained } from './engine-issues'
-import { sentenceOfAll } from './group-answers'
-import { partOf, type Census, type GroupRow, type Placement, type Verdict } from './group-table'
-import { GROUP_KINDS, GROUPS_SHOWN_MAX, OF_WRITERS, takesWrites, withoutGroups } from './groups'
+import {
+  groupOverviewOf,
+  summaryInputOf,
+  withMatrixAndPositions,
+  groupIssues,
+  withMarginLimit,
+  groupAttentionLevel,
+  withWrites,
+  type DerivedGroup,
+} from './derive-group'
+import type { DerivationState } from './earlier'
+import { withoutSupersededIssues } from './engine-issues'
+import { multiGroupSummary } from './group-answers'
+import { groupMomentOf, type GroupRanking, type GroupRow, type Placement, type GroupVerdict } from './group-table'
+import { GROUP_KINDS, GROUPS_SHOWN_MAX, WRITABLE_GROUPS_SUFFIX, isWritableKind, withoutGroups } from './groups'
 import { issuesOf } from './issues'
-import { GROUPS_NAMED_MAX, inGroups, sentence } from './sentence'
-import { briefInShardWords, inShardWords, sentenceOfShards } from './shards/answers'
+import { GROUPS_NAMED_MAX, messageForGroups, message } from './sentence'
+import { overviewWithShardTerms, withShardTerms, shardedSummary } from './shards/answers'
 import { shardIssuesOf } from './shards/issues'
-import { shardsOf } from './shards/view'
-import { surveyOf, type Survey } from './survey'
+import { deriveShards } from './shards/view'
+import { groupStateOf, type GroupState } from './survey'
 import { assumedLink, nodesOf, topologyOf } from './topology'
 import {
   GROUP_CONDITIONS,
   type ClusterDerivation,
   type GroupTotals,
   type HealthIssue,
-  type MemberState,
-  type Need,
+  type QuorumState,
+  type AttentionLevel,
   type Thresholds,
   type TopologyNode,
 } from './types'
-import { vitalIssuesOf } from './vital-issues'
+import { metricIssuesOf } from './vital-issues'
 import { withRefusals, writesOfAll } from './writes'
 
-export function totalsOf({ cohorts, ranked }: Census): GroupTotals {
-  const count = (holds: (verdict: Verdict, first: GroupRow | undefined) => boolean): number =>
+export function totalsOf({ cohorts, ranked }: GroupRanking): GroupTotals {
+  const count = (holds: (verdict: GroupVerdict, first: GroupRow | undefined) => boolean): number =>
     [...cohorts].reduce((sum, [verdict, rows]) => sum + (holds(verdict, rows[0]) ? rows.length : 0), 0)
   const members = new Map<string, { nodeId: string; groups: number; leads: number; neededBy: number }>()
   for (const [{ leaderId, state, margin }, rows] of cohorts) {
@@ -57,68 +65,71 @@ export function totalsOf({ cohorts, ranked }: Census): GroupTotals {
       ({ total }) => total > 0,
     ),
     conditions: Object.fromEntries(
-      GROUP_CONDITIONS.map((name) => [name, count(CONDITIONS[name])]),
+      GROUP_CONDITIONS.map((name) => [name, count(GROUP_CONDITION_TESTS[name])]),
     ) as GroupTotals['conditions'],
   }
 }
 
-/** A member that only its groups name is a member of the cluster, too. */
-function membersOf({ moment, cohorts }: Census): ClusterMoment {
+/** Returns the moment without its groups. A member that only a group lists is a cluster member too. */
+function membersOnlyMoment({ moment, cohorts }: GroupRanking): ClusterMoment {
   const expected = new Map(moment.expected.map((each) => [each.id, each]))
   for (const [row] of cohorts.values()) {
     if (row?.ids.some((id) => !expected.has(id)))
-      for (const each of partOf(moment, row).expected) if (!expected.has(each.id)) expected.set(each.id, each)
+      for (const each of groupMomentOf(moment, row).expected) if (!expected.has(each.id)) expected.set(each.id, each)
   }
   return { ...withoutGroups(moment), expected: [...expected.values()] }
 }
 
 /**
- * One issue for all groups that have it, in the words of the worst of them. Its key names no group, so that it stays
- * while groups come and go.
+ * Aggregates each issue over all groups that have it, with the message of the worst group. Its key names no group, so
+ * it is stable while groups come and go.
  */
-function foldedIssues({ cohorts }: Census, derivedOf: (row: GroupRow) => Derived, writers: number): HealthIssue[] {
-  const folds = new Map<string, { key: string; first: GroupRow; count: number; worst: string[] }>()
+function aggregatedIssues(
+  { cohorts }: GroupRanking,
+  derivedOf: (row: GroupRow) => DerivedGroup,
+  writers: number,
+): HealthIssue[] {
+  const aggregates = new Map<string, { key: string; first: GroupRow; count: number; worst: string[] }>()
   for (const [{ issues }, rows] of cohorts) {
     const first = present(rows[0], 'a cohort has a group')
     for (const key of issues) {
-      const name = key + (takesWrites(first.kind) ? OF_WRITERS : `@${first.kind}`)
-      const fold = folds.get(name) ?? { key, first, count: 0, worst: [] }
-      const worst = [...fold.worst, ...rows.slice(0, GROUPS_NAMED_MAX + 1).map(({ groupId }) => groupId)].slice(
+      const name = key + (isWritableKind(first.kind) ? WRITABLE_GROUPS_SUFFIX : `@${first.kind}`)
+      const aggregate = aggregates.get(name) ?? { key, first, count: 0, worst: [] }
+      const worst = [...aggregate.worst, ...rows.slice(0, GROUPS_NAMED_MAX + 1).map(({ groupId }) => groupId)].slice(
         0,
         GROUPS_NAMED_MAX + 1,
       )
-      folds.set(name, { ...fold, count: fold.count + rows.length, worst })
+      aggregates.set(name, { ...aggregate, count: aggregate.count + rows.length, worst })
     }
   }
-  return [...folds].flatMap(([name, { key, first, count, worst }]) =>
-    issuesIn(derivedOf(first))
+  return [...aggregates].flatMap(([name, { key, first, count, worst }]) =>
+    groupIssues(derivedOf(first))
       .filter((issue) => issue.key === key)
       .map((issue) => {
-        const isPlain = takesWrites(first.kind) ? writers === 1 : issue.sentence.key.startsWith('groups.')
+        const isPlain = isWritableKind(first.kind) ? writers === 1 : issue.sentence.key.startsWith('groups.')
         return {
           ...issue,
           key: name,
           groups: { count, worst },
-          sentence: isPlain ? issue.sentence : inGroups(first.kind, worst, count, issue.sentence),
+          sentence: isPlain ? issue.sentence : messageForGroups(first.kind, worst, count, issue.sentence),
         }
       }),
   )
 }
 
 /**
- * A member has the role that it has in its only group, or in the meta group. A member of many groups is a leader if it
- * leads any.
+ * A member has its role in its only group, or in the meta group. A member of many groups is a leader if it leads any.
  */
 function topologyOfAll(
-  { cohorts }: Census,
-  survey: Survey,
+  { cohorts }: GroupRanking,
+  groupState: GroupState,
   totals: GroupTotals,
-  derivedOf: (row: GroupRow) => Derived,
+  derivedOf: (row: GroupRow) => DerivedGroup,
 ): ClusterDerivation['topology'] {
   const firsts = [...cohorts].flatMap(([{ leaderId }, [row]]) => (row === undefined ? [] : [{ row, leaderId }]))
   const withRole = (node: TopologyNode): TopologyNode => {
     const tally = totals.members.find(({ nodeId }) => nodeId === node.id)
-    if (survey.byId.get(node.id)?.answering !== true) return node
+    if (groupState.byId.get(node.id)?.answering !== true) return node
     const row = firsts.find(
       (each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id),
     )?.row
@@ -130,7 +141,7 @@ function topologyOfAll(
       fence: unknown('not-supported'),
     }
   }
-  const { nodes, links } = topologyOf(survey)
+  const { nodes, links } = topologyOf(groupState)
   const flows = new Map(
     firsts.flatMap(({ row: { ids }, leaderId }) =>
       leaderId !== null && ids.includes(leaderId)
@@ -145,9 +156,12 @@ function topologyOfAll(
   }
 }
 
-/** Writes stop only with a group that takes them. Whatever else is not as built puts the cluster at risk. */
-function stateOfAll({ cohorts }: Census, members: Survey): MemberState {
-  const all = [...cohorts].map(([{ state }, [row]]) => ({ state, writes: row !== undefined && takesWrites(row.kind) }))
+/** Only a group that accepts writes can stop them. Any other degradation puts the cluster at risk. */
+function stateOfAll({ cohorts }: GroupRanking, members: GroupState): QuorumState {
+  const all = [...cohorts].map(([{ state }, [row]]) => ({
+    state,
+    writes: row !== undefined && isWritableKind(row.kind),
+  }))
   const writing = all.filter(({ writes }) => writes).map(({ state }) => state)
   if (writing.includes('no-quorum')) return 'no-quorum'
   const [worst] =
@@ -158,107 +172,117 @@ function stateOfAll({ cohorts }: Census, members: Survey): MemberState {
     : 'at-risk'
 }
 
-/** Adds what the table, the moves and the transactions say. `needWith` judges the issues of the whole cluster. */
+/**
+ * Adds what follows from the shard table, moves and transactions. `attentionWith` computes the attention level from the
+ * issues of the whole cluster.
+ */
 function withShards(
   general: ClusterDerivation,
-  census: Census,
+  ranking: GroupRanking,
   placement: Placement,
-  survey: Survey,
-  needWith: (issues: readonly HealthIssue[]) => Need,
+  groupState: GroupState,
+  attentionWith: (issues: readonly HealthIssue[]) => AttentionLevel,
 ): ClusterDerivation {
-  const shards = shardsOf(census, placement, general.groups, general.atMs, survey.thresholds.staleAfterMs)
+  const shards = deriveShards(ranking, placement, general.groups, general.atMs, groupState.thresholds.staleAfterMs)
   const own = shardIssuesOf(
     shards,
     general.clusterId,
-    survey.voices.filter(({ answering }) => !answering).map(({ id }) => id),
+    groupState.voices.filter(({ answering }) => !answering).map(({ id }) => id),
   )
-  const issues = [...general.issues.map((issue) => ({ ...issue, sentence: inShardWords(issue.sentence) })), ...own]
+  const issues = [...general.issues.map((issue) => ({ ...issue, sentence: withShardTerms(issue.sentence) })), ...own]
   const isStarting = general.state !== 'no-quorum' && shards.groups.some(({ state }) => state === 'starting')
   return {
     ...general,
     shards,
     issues,
-    need: needWith(issues),
+    need: attentionWith(issues),
     state: isStarting ? 'starting' : general.state,
-    groups: general.groups.map(briefInShardWords),
-    sentence: sentenceOfShards(shards, general.sentence, own),
+    groups: general.groups.map(overviewWithShardTerms),
+    sentence: shardedSummary(shards, general.sentence, own),
   }
 }
 
 /**
- * A failover takes a quorum of the watchers. So beside the primary, only as many members may fail as the watchers can
- * lose.
+ * A failover needs a quorum of the watchers. So apart from the primary, only as many members may fail as the watchers
+ * can lose.
  */
-function watchersLimit({ cohorts }: Census): MarginLimit | null {
+function watchersLimit({ cohorts }: GroupRanking): MarginLimit | null {
   const spare = [...cohorts].find(([, [row]]) => row?.kind === 'watchers')?.[0].margin.canLose ?? null
   if (spare === null) return null
   const canLose = Math.max(0, spare + 1)
-  return { canLose, sentences: canLose === 0 ? [] : [sentence('margin.plain', { canLose })] }
+  return { canLose, sentences: canLose === 0 ? [] : [message('margin.plain', { canLose })] }
 }
 
-export function deriveAll(census: Census, asOfMs: number, thresholds: Thresholds, earlier: Earlier): ClusterDerivation {
-  const { moment, ranked } = census
-  const derived = new Map<GroupRow, Derived>()
-  const derivedOf = (row: GroupRow): Derived =>
+export function deriveMultiGroup(
+  ranking: GroupRanking,
+  asOfMs: number,
+  thresholds: Thresholds,
+  earlier: DerivationState,
+): ClusterDerivation {
+  const { moment, ranked } = ranking
+  const derived = new Map<GroupRow, DerivedGroup>()
+  const derivedOf = (row: GroupRow): DerivedGroup =>
     present(
       derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, earlier)).get(row),
       'it was just set',
     )
   const groups = ranked
     .slice(0, GROUPS_SHOWN_MAX)
-    .map(({ row, verdict }) => briefOf(row.groupId, derivedOf(row), verdict.need))
-  const writing = ranked.filter(({ row }) => takesWrites(row.kind))
+    .map(({ row, verdict }) => groupOverviewOf(row.groupId, derivedOf(row), verdict.need))
+  const writing = ranked.filter(({ row }) => isWritableKind(row.kind))
   const { row, verdict } = present(writing[0] ?? ranked[0], 'a census has a group')
-  const [worst, totals, survey] = [
-    limitedTo(derivedOf(row), watchersLimit(census)),
-    totalsOf(census),
-    surveyOf(membersOf(census), asOfMs, thresholds),
+  const [worst, totals, groupState] = [
+    withMarginLimit(derivedOf(row), watchersLimit(ranking)),
+    totalsOf(ranking),
+    groupStateOf(membersOnlyMoment(ranking), asOfMs, thresholds),
   ]
-  const topology = topologyOfAll(census, survey, totals, derivedOf)
-  const found = withoutExplained(
+  const topology = topologyOfAll(ranking, groupState, totals, derivedOf)
+  const found = withoutSupersededIssues(
     [
-      ...foldedIssues(census, derivedOf, writing.length),
-      ...issuesOf({ ...worst.group, survey, links: topology.links }, 'members'),
-      ...vitalIssuesOf(survey, earlier.vitals),
+      ...aggregatedIssues(ranking, derivedOf, writing.length),
+      ...issuesOf({ ...worst.group, survey: groupState, links: topology.links }, 'members'),
+      ...metricIssuesOf(groupState, earlier.vitals),
     ],
     thresholds,
   )
-  const verdicts = [...census.cohorts].flatMap(([each, [first]]) =>
-    writing.length === 0 || (first !== undefined && takesWrites(first.kind)) ? [each] : [],
+  const verdicts = [...ranking.cohorts].flatMap(([each, [first]]) =>
+    writing.length === 0 || (first !== undefined && isWritableKind(first.kind)) ? [each] : [],
   )
   const issues = withRefusals(found, verdicts)
-  const state = stateOfAll(census, survey)
+  const state = stateOfAll(ranking, groupState)
   const whole = withWrites(
     { ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } },
     found,
     writesOfAll(verdicts.map(({ writes }) => writes)),
   )
-  const needWith = (all: readonly HealthIssue[]): Need => {
-    const need = needIn(whole, all)
+  const attentionWith = (all: readonly HealthIssue[]): AttentionLevel => {
+    const need = groupAttentionLevel(whole, all)
     return need === 'well' && state === 'at-risk' ? 'watch' : need
   }
-  // The group that needs an operator most may not be the one with the smallest margin.
+  // The most urgent group may not be the one with the smallest margin.
   const canLose =
     whole.group.margin.canLose &&
     Math.min(whole.group.margin.canLose, ...verdicts.map(({ margin }) => margin.canLose ?? Infinity))
-  const findings = findingsOf(whole, issues)
+  const findings = summaryInputOf(whole, issues)
   const general = {
     clusterId: moment.clusterId,
     atMs: asOfMs,
-    ...inFull(whole),
+    ...withMatrixAndPositions(whole),
     margin: { ...whole.group.margin, canLose },
     groupId: row.groupId,
     state,
-    need: needWith(issues),
+    need: attentionWith(issues),
     sentence: withNotes(
-      sentenceOfAll(census, findings, briefOf(row.groupId, worst, verdict.need), survey),
+      multiGroupSummary(ranking, findings, groupOverviewOf(row.groupId, worst, verdict.need), groupState),
       findings,
-      survey,
+      groupState,
     ),
     topology,
     issues,
     groups,
     totals,
   }
-  return census.placement === null ? general : withShards(general, census, census.placement, survey, needWith)
+  return ranking.placement === null
+    ? general
+    : withShards(general, ranking, ranking.placement, groupState, attentionWith)
 }

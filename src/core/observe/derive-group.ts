@@ -1,68 +1,79 @@
-/** What follows for one replication group, whether it is the only one of its cluster or one of thousands. */
-import type { Claim, ClusterMoment, Fence, GroupKind } from '../observation'
+/** Derives one replication group, whether it is the only one in its cluster or one of thousands. */
+import type { ReportedValue, ClusterMoment, Epoch, GroupKind } from '../observation'
 import { isUnknown, unknown } from '../observation'
-import { ailmentOf, needOf, sentenceOf, type Findings } from './answers'
+import { symptomOf, attentionLevelOf, summaryOf, type SummaryInput } from './answers'
 import { configurationOf } from './configuration'
 import { dependencyLimit, type MarginLimit } from './dependency'
 import { disagreementsOf } from './disagreements'
-import type { Earlier } from './earlier'
-import { takesWrites } from './groups'
+import type { DerivationState } from './earlier'
+import { isWritableKind } from './groups'
 import { issuesOf } from './issues'
 import { lagOf } from './lag'
-import { knownData } from './lost-data'
-import { agreeingIn, marginOf, stateOf } from './margin'
+import { advanceDataLossState } from './lost-data'
+import { agreeingVoters, marginOf, quorumStateOf } from './margin'
 import { matrixOf } from './matrix'
-import { CONSOLE, servingInWords } from './sentence'
-import { storeOf } from './store'
-import { compareFences, holdersIn, isLed, surveyOf, type Reign, type Survey, type Voice } from './survey'
+import { CONSOLE, controlGroupMessage } from './sentence'
+import { deriveLeaderless } from './store'
+import {
+  compareEpochs,
+  dataMembers,
+  hasLeader,
+  groupStateOf,
+  type LeaderTerm,
+  type GroupState,
+  type MemberState,
+} from './survey'
 import type {
   ClusterState,
-  GroupBrief,
+  GroupOverview,
   GroupDerivation,
   HealthIssue,
   LogPositions,
-  Need,
-  Sentence,
+  AttentionLevel,
+  LocalizedMessage,
   Thresholds,
   TopologyLink,
 } from './types'
 import { isReadOnly, writesOf } from './writes'
 
-/** Whose word a reign is: that of its leader if it can be heard, else of a member that agrees. */
-function speakerOf({ byId, nowMs }: Survey, { leaderId, agreeing }: Reign): Pick<Claim<unknown>, 'by' | 'atMs'> {
+/** Returns the member that a leader term is attributed to: its leader if reachable, else a member that agrees. */
+function reporterOf(
+  { byId, nowMs }: GroupState,
+  { leaderId, agreeing }: LeaderTerm,
+): Pick<ReportedValue<unknown>, 'by' | 'atMs'> {
   const by = leaderId !== null && agreeing.has(leaderId) ? leaderId : ([...agreeing][0] ?? CONSOLE)
   return { by, atMs: byId.get(by)?.observation?.atMs ?? nowMs }
 }
 
-function leaderClaim(survey: Survey, state: ClusterState): Claim<string | null> {
-  const { reign, nowMs } = survey
-  if (isLed(survey) && reign !== null) return { value: reign.leaderId, ...speakerOf(survey, reign) }
+function reportedLeader(groupState: GroupState, state: ClusterState): ReportedValue<string | null> {
+  const { reign, nowMs } = groupState
+  if (hasLeader(groupState) && reign !== null) return { value: reign.leaderId, ...reporterOf(groupState, reign) }
   if (state === 'unknown' || state === 'stopped') return { unknown: 'unreachable', by: CONSOLE, atMs: nowMs }
   return { value: null, by: CONSOLE, atMs: nowMs }
 }
 
-function fenceClaim(survey: Survey): Claim<Fence> {
-  const { reign, nowMs } = survey
-  if (isLed(survey) && reign !== null && !isUnknown(reign.fence))
-    return { value: reign.fence, ...speakerOf(survey, reign) }
-  let best: { fence: Fence; voice: Voice } | null = null
-  // A standby may still be in the reign of the primary before.
-  for (const voice of isLed(survey) && survey.rule === 'primary' ? [] : survey.voices) {
-    const fence = voice.group?.fence
+function reportedEpoch(groupState: GroupState): ReportedValue<Epoch> {
+  const { reign, nowMs } = groupState
+  if (hasLeader(groupState) && reign !== null && !isUnknown(reign.fence))
+    return { value: reign.fence, ...reporterOf(groupState, reign) }
+  let best: { fence: Epoch; voice: MemberState } | null = null
+  // A standby may still be in the previous primary's epoch.
+  for (const member of hasLeader(groupState) && groupState.rule === 'primary' ? [] : groupState.voices) {
+    const fence = member.group?.fence
     if (fence === undefined || isUnknown(fence)) continue
-    if (best === null || (compareFences(fence, best.fence) ?? 0) > 0) best = { fence, voice }
+    if (best === null || (compareEpochs(fence, best.fence) ?? 0) > 0) best = { fence, voice: member }
   }
   if (best === null)
     return {
-      unknown: survey.voices.some((voice) => voice.answering) ? 'not-reported' : 'unreachable',
+      unknown: groupState.voices.some((member) => member.answering) ? 'not-reported' : 'unreachable',
       by: CONSOLE,
       atMs: nowMs,
     }
   return { value: best.fence, by: best.voice.id, atMs: best.voice.observation?.atMs ?? nowMs }
 }
 
-function positionsOf(survey: Survey): LogPositions[] {
-  return holdersIn(survey).map(({ id, name, group, observation }) => {
+function positionsOf(groupState: GroupState): LogPositions[] {
+  return dataMembers(groupState).map(({ id, name, group, observation }) => {
     const none = unknown(observation === null ? 'not-measured' : 'unreachable')
     const log = group?.log
     return {
@@ -77,17 +88,17 @@ function positionsOf(survey: Survey): LogPositions[] {
   })
 }
 
-export interface Derived {
+export interface DerivedGroup {
   readonly kind: GroupKind
-  readonly survey: Survey
-  readonly earlier: Earlier
+  readonly survey: GroupState
+  readonly earlier: DerivationState
   readonly group: Omit<GroupDerivation, 'groupId' | 'sentence' | 'matrix' | 'positions'>
   /** What lowers the margin from outside the group; null if nothing does. */
   readonly limit: MarginLimit | null
 }
 
-/** Lowers the margin to the limit, or makes it unknown with it. */
-export function limitedTo(derived: Derived, limit: MarginLimit | null): Derived {
+/** Lowers the margin to the limit, or makes it unknown if the limit is. */
+export function withMarginLimit(derived: DerivedGroup, limit: MarginLimit | null): DerivedGroup {
   const { group } = derived
   const own = group.margin.canLose
   if (limit === null || own === null || own <= (limit.canLose ?? 0)) return derived
@@ -99,102 +110,111 @@ export function deriveGroup(
   moment: ClusterMoment,
   asOfMs: number,
   thresholds: Thresholds,
-  earlier: Earlier,
-): Derived {
-  const survey = surveyOf(moment, asOfMs, thresholds, knownData(moment, earlier).lost)
-  const state = stateOf(survey, earlier)
-  const margin = marginOf(survey, state)
-  return limitedTo(
+  earlier: DerivationState,
+): DerivedGroup {
+  const groupState = groupStateOf(moment, asOfMs, thresholds, advanceDataLossState(moment, earlier).lost)
+  const state = quorumStateOf(groupState, earlier)
+  const margin = marginOf(groupState, state)
+  return withMarginLimit(
     {
       kind,
-      survey,
+      survey: groupState,
       earlier,
       limit: null,
       group: {
         state,
-        writes: writesOf(survey, state, margin),
-        ...(isReadOnly(survey) && { isReadOnly: true }),
-        leader: leaderClaim(survey, state),
-        fence: fenceClaim(survey),
+        writes: writesOf(groupState, state, margin),
+        ...(isReadOnly(groupState) && { isReadOnly: true }),
+        leader: reportedLeader(groupState, state),
+        fence: reportedEpoch(groupState),
         margin,
-        disagreements: disagreementsOf(survey),
-        lag: lagOf(survey, earlier),
-        ...(survey.lineup !== null && { configuration: configurationOf(survey, survey.lineup) }),
-        ...(typeof survey.rule === 'object' && { store: storeOf(survey, survey.rule) }),
-        ...(survey.lineup === null &&
-          (survey.rule === 'primary' || survey.rule === 'last-view') && { rule: survey.rule }),
+        disagreements: disagreementsOf(groupState),
+        lag: lagOf(groupState, earlier),
+        ...(groupState.lineup !== null && { configuration: configurationOf(groupState, groupState.lineup) }),
+        ...(typeof groupState.rule === 'object' && { store: deriveLeaderless(groupState, groupState.rule) }),
+        ...(groupState.lineup === null &&
+          (groupState.rule === 'primary' || groupState.rule === 'last-view') && { rule: groupState.rule }),
       },
     },
-    takesWrites(kind) ? dependencyLimit(survey) : null,
+    isWritableKind(kind) ? dependencyLimit(groupState) : null,
   )
 }
 
-export const inFull = ({ survey, group }: Derived): Omit<GroupDerivation, 'groupId' | 'sentence'> => ({
+export const withMatrixAndPositions = ({
+  survey: groupState,
+  group,
+}: DerivedGroup): Omit<GroupDerivation, 'groupId' | 'sentence'> => ({
   ...group,
-  matrix: matrixOf(survey),
-  positions: positionsOf(survey),
+  matrix: matrixOf(groupState),
+  positions: positionsOf(groupState),
 })
 
-export const findingsOf = (
-  { survey, earlier, limit, group: { state, writes, margin } }: Derived,
-  issues: Findings['issues'],
-): Findings => ({ survey, state, writes, margin, limit, earlier, issues })
+export const summaryInputOf = (
+  { survey: groupState, earlier, limit, group: { state, writes, margin } }: DerivedGroup,
+  issues: SummaryInput['issues'],
+): SummaryInput => ({ survey: groupState, state, writes, margin, limit, earlier, issues })
 
-/** The group with `writes` of the whole cluster, which a rule or an alarm among its issues may stop. */
-export function withWrites(derived: Derived, issues: readonly HealthIssue[], ofGroups = derived.group.writes): Derived {
+/** Returns the group with the cluster-wide `writes`, which a rule or an alarm among the issues may stop. */
+export function withWrites(
+  derived: DerivedGroup,
+  issues: readonly HealthIssue[],
+  ofGroups = derived.group.writes,
+): DerivedGroup {
   const isLimited = ofGroups === 'accepted' && issues.some(({ stopsSomeWrites }) => stopsSomeWrites)
   const writes = issues.some(({ stopsWrites }) => stopsWrites) ? 'refused' : isLimited ? 'partial' : ofGroups
   return { ...derived, group: { ...derived.group, writes } }
 }
 
-/** Issues whose words speak of writes. */
-export const ABOUT_WRITES: readonly string[] = ['quorum-lost', 'no-leader', 'quorum-at-risk']
+/** Issues whose messages mention writes. */
+export const WRITE_ISSUE_CODES: readonly string[] = ['quorum-lost', 'no-leader', 'quorum-at-risk']
 
-/** The issues of the group alone. With `links`, those of its members and links as well. */
-export function issuesIn(
-  { kind, survey, group }: Derived,
+/** Returns the group's own issues. With `links`, also those of its members and links. */
+export function groupIssues(
+  { kind, survey: groupState, group }: DerivedGroup,
   links: readonly TopologyLink[] | null = null,
 ): HealthIssue[] {
-  const issues = issuesOf({ ...group, survey, links: links ?? [] }, links === null ? 'group' : 'both')
-  return takesWrites(kind)
+  const issues = issuesOf({ ...group, survey: groupState, links: links ?? [] }, links === null ? 'group' : 'both')
+  return isWritableKind(kind)
     ? issues
     : issues.map((issue) =>
-        ABOUT_WRITES.includes(issue.code) ? { ...issue, sentence: servingInWords(kind, group.margin) } : issue,
+        WRITE_ISSUE_CODES.includes(issue.code)
+          ? { ...issue, sentence: controlGroupMessage(kind, group.margin) }
+          : issue,
       )
 }
 
-export const sentenceIn = (derived: Derived, issues: readonly HealthIssue[]): Sentence =>
-  takesWrites(derived.kind)
-    ? sentenceOf(findingsOf(derived, issues))
-    : servingInWords(derived.kind, derived.group.margin)
+export const groupSummary = (derived: DerivedGroup, issues: readonly HealthIssue[]): LocalizedMessage =>
+  isWritableKind(derived.kind)
+    ? summaryOf(summaryInputOf(derived, issues))
+    : controlGroupMessage(derived.kind, derived.group.margin)
 
-/** One more loss stops no writes in a group that takes none. */
-export function needIn(derived: Derived, issues: readonly HealthIssue[]): Need {
-  const findings = findingsOf(derived, issues)
-  return needOf(
-    takesWrites(derived.kind) || findings.state !== 'at-risk'
-      ? findings
-      : { ...findings, margin: { ...findings.margin, canLose: null } },
+/** In a group that accepts no writes, one more failure stops none. */
+export function groupAttentionLevel(derived: DerivedGroup, issues: readonly HealthIssue[]): AttentionLevel {
+  const input = summaryInputOf(derived, issues)
+  return attentionLevelOf(
+    isWritableKind(derived.kind) || input.state !== 'at-risk'
+      ? input
+      : { ...input, margin: { ...input.margin, canLose: null } },
   )
 }
 
-export function briefOf(groupId: string, derived: Derived, need: Need): GroupBrief {
-  const { kind, survey, group } = derived
-  const [issues, agreeing] = [issuesIn(derived), agreeingIn(survey)]
-  const members = survey.voices.map(({ id, name, group: word, answering }) => ({
+export function groupOverviewOf(groupId: string, derived: DerivedGroup, need: AttentionLevel): GroupOverview {
+  const { kind, survey: groupState, group } = derived
+  const [issues, agreeing] = [groupIssues(derived), agreeingVoters(groupState)]
+  const members = groupState.voices.map(({ id, name, group: report, answering }) => ({
     nodeId: id,
     name,
-    role: word?.role ?? unknown(answering ? 'not-reported' : 'unreachable'),
+    role: report?.role ?? unknown(answering ? 'not-reported' : 'unreachable'),
     agrees: agreeing.has(id),
   }))
-  const ailment = ailmentOf(findingsOf(derived, issues))
+  const symptom = symptomOf(summaryInputOf(derived, issues))
   return {
     ...group,
     groupId,
     kind,
     need,
     members,
-    sentence: sentenceIn(derived, issues),
-    ailment: takesWrites(kind) || group.state !== 'no-quorum' ? ailment : servingInWords(kind, group.margin),
+    sentence: groupSummary(derived, issues),
+    ailment: isWritableKind(kind) || group.state !== 'no-quorum' ? symptom : controlGroupMessage(kind, group.margin),
   }
 }

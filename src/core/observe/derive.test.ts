@@ -2,19 +2,19 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, NodeObservation } from '../observation'
 import { unknown } from '../observation'
-import { answered, expecting, leader, link, momentOf, NOW, peer, silent } from './cluster.fixture'
-import { derive, eventsBetween, recall, say } from './index'
+import { responding, expectedMembers, leader, link, momentOf, NOW, peer, unreachable } from './cluster.fixture'
+import { derive, eventsBetween, buildDerivationState, renderMessage } from './index'
 
 const quorate = (atMs = NOW): ClusterMoment =>
-  momentOf([answered('n1', { atMs }), leader('n2', { atMs }), answered('n3', { atMs })], undefined, atMs)
+  momentOf([responding('n1', { atMs }), leader('n2', { atMs }), responding('n3', { atMs })], undefined, atMs)
 const spoken = (moment: ClusterMoment, nowMs = NOW, earlier: readonly ClusterMoment[] = []): string =>
-  say(derive(moment, nowMs, undefined, earlier).sentence)
+  renderMessage(derive(moment, nowMs, undefined, earlier).sentence)
 
 describe('a member whose data is damaged', () => {
-  const found = derive(momentOf([answered('n1'), leader('n2'), silent('n3', 'damaged')]), NOW)
+  const found = derive(momentOf([responding('n1'), leader('n2'), unreachable('n3', 'damaged')]), NOW)
   test('does not count, and is called by what it is', () => {
     expect(found).toMatchObject({ state: 'at-risk', margin: { agreeing: 2, canLose: 0 } })
-    expect(say(found.sentence)).toBe(
+    expect(renderMessage(found.sentence)).toBe(
       'Writes go on. n2 leads (term 7). n3 is damaged and takes no part; losing one more stops writes.',
     )
   })
@@ -26,31 +26,31 @@ describe('a member whose data is damaged', () => {
 })
 
 describe('the state in words', () => {
-  const withLearner = expecting(['n1', 'n2', 'n3'], ['n4'])
+  const withLearner = expectedMembers(['n1', 'n2', 'n3'], ['n4'])
   const five = ['n1', 'n2', 'n3', 'n4', 'n5']
   const table: readonly [string, ClusterMoment, string, (readonly ClusterMoment[])?][] = [
     ['all agree', quorate(), 'Writes go on. n2 leads (term 7). 3 of 3 voters agree; can lose 1.'],
     [
       'one is silent',
-      momentOf([answered('n1'), leader('n2'), silent('n3')]),
+      momentOf([responding('n1'), leader('n2'), unreachable('n3')]),
       'Writes go on. n2 leads (term 7). n3 is silent for 12 s; losing one more stops writes.',
       [quorate(NOW - 12_000)],
     ],
     [
       'one was never heard',
-      momentOf([answered('n1'), leader('n2')]),
+      momentOf([responding('n1'), leader('n2')]),
       'Writes go on. n2 leads (term 7). n3 does not answer; losing one more stops writes.',
     ],
     [
       'two of five are silent',
       momentOf(
         [
-          ...['n1', 'n3'].map((id) => answered(id, { voters: five })),
+          ...['n1', 'n3'].map((id) => responding(id, { voters: five })),
           leader('n2', { voters: five }),
-          silent('n4'),
-          silent('n5'),
+          unreachable('n4'),
+          unreachable('n5'),
         ],
-        expecting(five),
+        expectedMembers(five),
       ),
       'Writes go on. n2 leads (term 7). n4, n5 are silent; losing one more stops writes.',
     ],
@@ -58,27 +58,31 @@ describe('the state in words', () => {
       'one of five is silent',
       momentOf(
         [
-          ...['n1', 'n3', 'n4'].map((id) => answered(id, { voters: five })),
+          ...['n1', 'n3', 'n4'].map((id) => responding(id, { voters: five })),
           leader('n2', { voters: five }),
-          silent('n5'),
+          unreachable('n5'),
         ],
-        expecting(five),
+        expectedMembers(five),
       ),
       'Writes go on. n2 leads (term 7). n5 is silent; can lose 1 more.',
     ],
     [
       'a partitioned candidate',
-      momentOf([answered('n1'), leader('n2'), answered('n3', { role: 'candidate', term: 9, leader: null })]),
+      momentOf([responding('n1'), leader('n2'), responding('n3', { role: 'candidate', term: 9, leader: null })]),
       'Writes go on. n2 leads (term 7). n3 does not follow; losing one more stops writes.',
     ],
     [
       'a majority is down',
-      momentOf([answered('n1', { leader: null, role: 'candidate', term: 8 }), silent('n2', 'refused'), silent('n3')]),
+      momentOf([
+        responding('n1', { leader: null, role: 'candidate', term: 8 }),
+        unreachable('n2', 'refused'),
+        unreachable('n3'),
+      ]),
       'Writes have stopped for 48 s. 1 of 3 voters answers. n2, n3 do not answer for 49 s.',
       [
         quorate(NOW - 49_000),
         momentOf(
-          ['n2', 'n3'].map((id) => silent(id, 'refused', NOW - 48_000)),
+          ['n2', 'n3'].map((id) => unreachable(id, 'refused', NOW - 48_000)),
           undefined,
           NOW - 48_000,
         ),
@@ -86,7 +90,7 @@ describe('the state in words', () => {
     ],
     [
       'nobody leads',
-      momentOf(['n1', 'n2', 'n3'].map((id) => answered(id, { leader: null }))),
+      momentOf(['n1', 'n2', 'n3'].map((id) => responding(id, { leader: null }))),
       'Writes have stopped. No leader, though 3 of 3 voters answer.',
     ],
     [
@@ -103,7 +107,7 @@ describe('the state in words', () => {
     [
       'a console that is late, before the first election',
       momentOf(
-        [answered('n1', { leader: null, term: 0, last: 0, committed: 0, applied: 0, atMs: NOW - 6_000 })],
+        [responding('n1', { leader: null, term: 0, last: 0, committed: 0, applied: 0, atMs: NOW - 6_000 })],
         undefined,
         NOW - 6_000,
       ),
@@ -112,42 +116,42 @@ describe('the state in words', () => {
     ['nothing heard ever', momentOf([]), 'Unknown. Nothing has been heard yet.'],
     [
       'behind a broken tunnel',
-      momentOf([answered('n1'), silent('n2', 'tunnel-down'), silent('n3', 'tunnel-down')]),
+      momentOf([responding('n1'), unreachable('n2', 'tunnel-down'), unreachable('n3', 'tunnel-down')]),
       'Unknown. 1 of 3 voters answers, too few to tell. The tunnel to n2, n3 is down.',
     ],
     [
       'every question timed out, so the console itself may be cut off',
-      momentOf(['n1', 'n2', 'n3'].map((id) => silent(id))),
+      momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id))),
       'Unknown. Nothing heard for 30 s; last seen quorate.',
       [quorate(NOW - 30_000)],
     ],
     [
       'every connection was refused',
-      momentOf(['n1', 'n2', 'n3'].map((id) => silent(id, 'refused'))),
+      momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'refused'))),
       'Writes have stopped. 0 of 3 voters answer. n1, n2, n3 refuse connections.',
     ],
     [
       'before the first election',
-      momentOf(['n1', 'n2'].map((id) => answered(id, { leader: null, term: 0, last: 0, committed: 0, applied: 0 }))),
+      momentOf(['n1', 'n2'].map((id) => responding(id, { leader: null, term: 0, last: 0, committed: 0, applied: 0 }))),
       'Starting. 2 of 3 voters answer; no leader has been elected yet.',
     ],
     [
       'stopped on purpose',
-      momentOf(['n1', 'n2', 'n3'].map((id) => silent(id, 'stopped'))),
+      momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'stopped'))),
       'Stopped. All 3 voters were stopped.',
     ],
     [
       'a single voter',
-      momentOf([leader('n1', { voters: ['n1'] })], expecting(['n1'])),
+      momentOf([leader('n1', { voters: ['n1'] })], expectedMembers(['n1'])),
       'Writes go on. n1 leads (term 7). One voter, as built.',
     ],
     [
       'a learner is missing',
       momentOf(
         [
-          ...['n1', 'n3'].map((id) => answered(id, { learners: ['n4'] })),
+          ...['n1', 'n3'].map((id) => responding(id, { learners: ['n4'] })),
           leader('n2', { learners: ['n4'] }),
-          silent('n4'),
+          unreachable('n4'),
         ],
         withLearner,
       ),
@@ -157,22 +161,22 @@ describe('the state in words', () => {
   test.each(table)('%s', (_name, moment, words, earlier) => expect(spoken(moment, NOW, earlier)).toBe(words))
 
   test('a leader that was killed is not agreed on, although both followers still name it', () => {
-    const moment = momentOf([answered('n1'), silent('n2', 'refused'), answered('n3')])
+    const moment = momentOf([responding('n1'), unreachable('n2', 'refused'), responding('n3')])
     const { state, leader: claim, margin } = derive(moment, NOW)
     expect([state, claim, margin.canLose]).toEqual(['no-quorum', { value: null, by: 'console', atMs: NOW }, -2])
   })
 
   test('a stale answer agrees with nobody', () => {
-    const moment = momentOf([answered('n1', { atMs: NOW - 60_000 }), leader('n2'), answered('n3')])
+    const moment = momentOf([responding('n1', { atMs: NOW - 60_000 }), leader('n2'), responding('n3')])
     expect(derive(moment, NOW).margin).toMatchObject({ answering: 2, agreeing: 2, canLose: 0, critical: ['n2', 'n3'] })
   })
 
   test('members are called by name', () => {
-    const expected = [...expecting(['n1', 'n2']), { id: 'ab12', name: 'tokyo', endpoint: 'x:1', voter: true }]
+    const expected = [...expectedMembers(['n1', 'n2']), { id: 'ab12', name: 'tokyo', endpoint: 'x:1', voter: true }]
     const moment = momentOf(
       [
-        answered('n1', { leader: 'ab12', voters: ['n1', 'n2', 'ab12'] }),
-        answered('n2', { leader: 'ab12' }),
+        responding('n1', { leader: 'ab12', voters: ['n1', 'n2', 'ab12'] }),
+        responding('n2', { leader: 'ab12' }),
         leader('ab12', { voters: ['n1', 'n2', 'ab12'] }),
       ],
       expected,
@@ -185,10 +189,13 @@ describe('between two configurations', () => {
   // n4 takes the place of n3, by the leader's word.
   const words = { voters: ['n1', 'n2', 'n3', 'n4'], halves: { n3: 'outgoing', n4: 'incoming' } } as const
   const between = (...others: NodeObservation[]): ClusterMoment =>
-    momentOf([leader('n2', words), ...others], expecting(['n1', 'n2', 'n3', 'n4']))
+    momentOf([leader('n2', words), ...others], expectedMembers(['n1', 'n2', 'n3', 'n4']))
 
   test('each has to agree, and two of three in both are enough, though they are but half of the four', () => {
-    const { state, margin, topology } = derive(between(answered('n1', words), silent('n3'), silent('n4')), NOW)
+    const { state, margin, topology } = derive(
+      between(responding('n1', words), unreachable('n3'), unreachable('n4')),
+      NOW,
+    )
     expect([state, margin.voters, margin.agreeing, margin.needed, margin.canLose, margin.critical]).toEqual([
       'at-risk',
       4,
@@ -206,18 +213,18 @@ describe('between two configurations', () => {
   })
 
   test('the one that is short decides: the other half does not make up for it', () => {
-    const { margin } = derive(between(answered('n1', words), silent('n3'), answered('n4', words)), NOW)
+    const { margin } = derive(between(responding('n1', words), unreachable('n3'), responding('n4', words)), NOW)
     expect([margin.agreeing, margin.canLose, margin.critical]).toEqual([3, 0, ['n1', 'n2']])
-    expect(derive(between(silent('n1', 'refused'), silent('n3', 'refused'), answered('n4', words)), NOW).state).toBe(
-      'no-quorum',
-    )
     expect(
-      derive(between(silent('n1', 'refused'), silent('n3'), answered('n4', words)), NOW).margin.canLose,
+      derive(between(unreachable('n1', 'refused'), unreachable('n3', 'refused'), responding('n4', words)), NOW).state,
+    ).toBe('no-quorum')
+    expect(
+      derive(between(unreachable('n1', 'refused'), unreachable('n3'), responding('n4', words)), NOW).margin.canLose,
     ).toBeLessThan(0)
   })
 
   test('all four agree: one more may fail', () =>
-    expect(spoken(between(...['n1', 'n3', 'n4'].map((id) => answered(id, words))))).toBe(
+    expect(spoken(between(...['n1', 'n3', 'n4'].map((id) => responding(id, words))))).toBe(
       'Writes go on. n2 leads (term 7). 4 of 4 voters agree; can lose 1.',
     ))
 })
@@ -246,21 +253,21 @@ describe('margin', () => {
     const observations = [...voters, ...others].map((id, i): NodeObservation => {
       if (i === 0) return leader('v0', words)
       const fate = fates[i - 1]
-      if (fate === 'refused' || fate === 'timeout') return silent(id, fate)
-      if (fate === 'apart') return answered(id, { ...words, role: 'candidate', term: 9, leader: null })
-      if (fate === 'other-leader') return answered(id, { ...words, leader: 'v1' })
-      return answered(id, {
+      if (fate === 'refused' || fate === 'timeout') return unreachable(id, fate)
+      if (fate === 'apart') return responding(id, { ...words, role: 'candidate', term: 9, leader: null })
+      if (fate === 'other-leader') return responding(id, { ...words, leader: 'v1' })
+      return responding(id, {
         ...words,
         role: i < size ? 'follower' : 'learner',
         ...(fate === 'stale' ? { atMs: NOW - 60_000 } : {}),
       })
     })
-    return momentOf(observations, expecting(voters, others))
+    return momentOf(observations, expectedMembers(voters, others))
   }
   const without = (moment: ClusterMoment, lost: readonly string[]): ClusterMoment => ({
     ...moment,
     observations: moment.observations.map((each) =>
-      lost.includes(each.nodeId) ? silent(each.nodeId, 'timeout') : each,
+      lost.includes(each.nodeId) ? unreachable(each.nodeId, 'timeout') : each,
     ),
   })
 
@@ -309,9 +316,9 @@ describe('margin', () => {
 
   test('names the failure domain whose loss stops writes', () => {
     const voters = ['a', 'b', 'c', 'd', 'e']
-    const expected = expecting(voters).map((member, i) => ({ ...member, domain: i < 3 ? 'rack-1' : 'rack-2' }))
+    const expected = expectedMembers(voters).map((member, i) => ({ ...member, domain: i < 3 ? 'rack-1' : 'rack-2' }))
     const moment = momentOf(
-      [leader('a', { voters, leader: 'a' }), ...voters.slice(1).map((id) => answered(id, { voters, leader: 'a' }))],
+      [leader('a', { voters, leader: 'a' }), ...voters.slice(1).map((id) => responding(id, { voters, leader: 'a' }))],
       expected,
     )
     expect(derive(moment, NOW).margin).toMatchObject({ canLose: 2, critical: ['rack-1'] })
@@ -330,24 +337,27 @@ describe('margin', () => {
     ['places that are not known', ['', '', ''], ''],
   ])('counts voters as lost together: %s', (_story, places, told) => {
     const voters = places.map((_, i) => `n${i + 1}`)
-    const expected = expecting(voters).map((member, i) => {
+    const expected = expectedMembers(voters).map((member, i) => {
       const [host = '', domain] = places[i]?.split(' ') ?? []
       return { ...member, ...(host !== '' && { host }), ...(domain !== undefined && { domain }) }
     })
     const moment = momentOf(
-      [leader('n1', { voters, leader: 'n1' }), ...voters.slice(1).map((id) => answered(id, { voters, leader: 'n1' }))],
+      [
+        leader('n1', { voters, leader: 'n1' }),
+        ...voters.slice(1).map((id) => responding(id, { voters, leader: 'n1' })),
+      ],
       expected,
     )
-    expect(say(derive(moment, NOW).sentence)).toMatch(new RegExp(`can lose \\d\\.${told}$`))
+    expect(renderMessage(derive(moment, NOW).sentence)).toMatch(new RegExp(`can lose \\d\\.${told}$`))
     // Once any loss stops writes, places say nothing new.
     const hurt = {
       ...moment,
       observations: moment.observations.map((each) =>
-        voters.indexOf(each.nodeId) >= Math.ceil(voters.length / 2) ? silent(each.nodeId, 'ended') : each,
+        voters.indexOf(each.nodeId) >= Math.ceil(voters.length / 2) ? unreachable(each.nodeId, 'ended') : each,
       ),
     }
-    expect(say(derive(hurt, NOW).sentence)).toMatch(/stops writes\.$/)
-    expect(say(derive(hurt, NOW).sentence)).not.toContain('Losing')
+    expect(renderMessage(derive(hurt, NOW).sentence)).toMatch(/stops writes\.$/)
+    expect(renderMessage(derive(hurt, NOW).sentence)).not.toContain('Losing')
   })
 })
 
@@ -358,11 +368,11 @@ describe('disagreement', () => {
         .topology.nodes.filter((node) => node.isDeposed)
         .map(({ id }) => id)
     expect(deposed(leader('n2'))).toEqual(['n1'])
-    expect(deposed(answered('n2', { role: 'candidate' }))).toEqual([])
+    expect(deposed(responding('n2', { role: 'candidate' }))).toEqual([])
   })
 
   test('two leaders in one term are critical', () => {
-    const moment = momentOf([leader('n1', { leader: 'n1' }), leader('n2'), answered('n3')])
+    const moment = momentOf([leader('n1', { leader: 'n1' }), leader('n2'), responding('n3')])
     const { disagreements, issues } = derive(moment, NOW)
     expect(disagreements.map(({ about }) => about)).toEqual(['leaders-in-one-reign', 'leader'])
     expect(issues.find(({ key }) => key === 'members-disagree:leaders-in-one-reign')).toMatchObject({
@@ -371,7 +381,7 @@ describe('disagreement', () => {
   })
 
   test('an old leader in an older term is behind, and is no second leader', () => {
-    const moment = momentOf([leader('n1', { leader: 'n1', term: 6 }), leader('n2'), answered('n3')])
+    const moment = momentOf([leader('n1', { leader: 'n1', term: 6 }), leader('n2'), responding('n3')])
     const { disagreements, matrix, leader: claim } = derive(moment, NOW)
     expect(disagreements.map(({ about }) => about)).toEqual(['leader', 'fence'])
     expect(matrix.rows[0]?.cells.slice(0, 2).map(({ verdict }) => verdict)).toEqual(['behind', 'behind'])
@@ -380,7 +390,7 @@ describe('disagreement', () => {
 
   test('a member that says there is no leader disagrees; one that does not answer does not', () => {
     expect(
-      derive(momentOf([answered('n1', { leader: null }), leader('n2'), answered('n3')]), NOW).disagreements,
+      derive(momentOf([responding('n1', { leader: null }), leader('n2'), responding('n3')]), NOW).disagreements,
     ).toEqual([
       {
         about: 'leader',
@@ -390,20 +400,20 @@ describe('disagreement', () => {
         ],
       },
     ])
-    expect(derive(momentOf([silent('n1'), leader('n2'), answered('n3')]), NOW).disagreements).toEqual([])
+    expect(derive(momentOf([unreachable('n1'), leader('n2'), responding('n3')]), NOW).disagreements).toEqual([])
   })
 
   test('fences of different kinds are not compared', () => {
-    const odd = answered('n1')
+    const odd = responding('n1')
     const ballot = {
       ...odd,
       groups: odd.groups.map((group) => ({ ...group, fence: { kind: 'ballot', value: 1n } as const })),
     }
-    expect(derive(momentOf([ballot, leader('n2'), answered('n3')]), NOW).disagreements).toEqual([])
+    expect(derive(momentOf([ballot, leader('n2'), responding('n3')]), NOW).disagreements).toEqual([])
   })
 
   test('unknown cells carry their reason', () => {
-    const rows = derive(momentOf([silent('n1'), leader('n2')]), NOW).matrix.rows
+    const rows = derive(momentOf([unreachable('n1'), leader('n2')]), NOW).matrix.rows
     expect(rows[0]?.cells[0]).toEqual({
       column: 'leader',
       claim: { unknown: 'unreachable', by: 'n1', atMs: NOW },
@@ -415,7 +425,11 @@ describe('disagreement', () => {
 
 describe('lag', () => {
   test("is the leader's word where it gives one", () => {
-    const moment = momentOf([answered('n1'), leader('n2', { peers: [peer('n1', 5), peer('n3', 40)] }), silent('n3')])
+    const moment = momentOf([
+      responding('n1'),
+      leader('n2', { peers: [peer('n1', 5), peer('n3', 40)] }),
+      unreachable('n3'),
+    ])
     expect(derive(moment, NOW).lag.map(({ nodeId, by, entries, basis }) => [nodeId, by, entries, basis])).toEqual([
       ['n1', 'n2', 5n, 'leader-progress'],
       ['n3', 'n2', 40n, 'leader-progress'],
@@ -423,7 +437,7 @@ describe('lag', () => {
   })
 
   test('is otherwise the difference of what both say, never below zero, and unknown for a silent member', () => {
-    const moment = momentOf([answered('n1', { applied: 90 }), leader('n2', { committed: 100 }), silent('n3')])
+    const moment = momentOf([responding('n1', { applied: 90 }), leader('n2', { committed: 100 }), unreachable('n3')])
     expect(derive(moment, NOW).lag).toMatchObject([
       {
         nodeId: 'n1',
@@ -434,12 +448,12 @@ describe('lag', () => {
       },
       { nodeId: 'n3', entries: unknown('unreachable'), basis: 'self-report-difference' },
     ])
-    const ahead = momentOf([answered('n1', { applied: 105 }), leader('n2', { committed: 100 })])
+    const ahead = momentOf([responding('n1', { applied: 105 }), leader('n2', { committed: 100 })])
     expect(derive(ahead, NOW).lag[0]?.entries).toBe(0n)
   })
 
   test('of positions of different lineages is unknown', () => {
-    const odd = answered('n1')
+    const odd = responding('n1')
     const other = {
       ...odd,
       groups: odd.groups.map((group) => ({
@@ -454,13 +468,13 @@ describe('lag', () => {
     const at = (secondsAgo: number, behind: number): ClusterMoment =>
       momentOf(
         [
-          answered('n1', { atMs: NOW - secondsAgo * 1_000 }),
+          responding('n1', { atMs: NOW - secondsAgo * 1_000 }),
           leader('n2', { atMs: NOW - secondsAgo * 1_000, peers: [peer('n1', behind)] }),
         ],
         undefined,
         NOW - secondsAgo * 1_000,
       )
-    const lag = derive(at(0, 40), NOW, undefined, recall([at(3, 100), at(2, 80), at(1, 60)])).lag[0]
+    const lag = derive(at(0, 40), NOW, undefined, buildDerivationState([at(3, 100), at(2, 80), at(1, 60)])).lag[0]
     expect(lag?.trendPerSecond).toBeCloseTo(-20)
     expect(lag?.etaSeconds).toBeCloseTo(2)
     expect(derive(at(0, 40), NOW).lag[0]?.trendPerSecond).toEqual(unknown('not-measured'))
@@ -470,9 +484,9 @@ describe('lag', () => {
 describe('topology and issues', () => {
   test('a fault of one direction shows on that direction only', () => {
     const moment = momentOf([
-      answered('n1', { links: [link('n2', true)] }),
+      responding('n1', { links: [link('n2', true)] }),
       leader('n2', { links: [link('n1', true, 9_000)] }),
-      answered('n3'),
+      responding('n3'),
     ])
     const { topology, issues } = derive(moment, NOW)
     expect(topology.links.map(({ from, to, state }) => `${from}>${to} ${state}`)).toEqual(['n1>n2 down', 'n2>n1 up'])
@@ -483,34 +497,32 @@ describe('topology and issues', () => {
     expect(derive(quorate(), NOW).issues).toEqual([])
     const keys = (observations: readonly NodeObservation[]): string[] =>
       derive(momentOf(observations), NOW).issues.map(({ key }) => key)
-    expect(keys([answered('n1'), leader('n2'), silent('n3')])).toEqual(['node-failed:n3'])
-    expect(keys([answered('n1', { leader: null }), silent('n2', 'refused'), silent('n3', 'refused')])).toEqual([
-      'node-failed:n2',
-      'node-failed:n3',
-      'quorum-lost',
-    ])
-    expect(keys(['n1', 'n2', 'n3'].map((id) => answered(id, { leader: null })))).toEqual(['no-leader'])
-    expect(keys([answered('n1', { rttMs: 400 }), leader('n2'), answered('n3')])).toEqual(['high-latency:n1'])
+    expect(keys([responding('n1'), leader('n2'), unreachable('n3')])).toEqual(['node-failed:n3'])
     expect(
-      keys([answered('n1', { alarms: ['NOSPACE'] }), leader('n2', { peers: [peer('n1', 5_000)] }), answered('n3')]),
+      keys([responding('n1', { leader: null }), unreachable('n2', 'refused'), unreachable('n3', 'refused')]),
+    ).toEqual(['node-failed:n2', 'node-failed:n3', 'quorum-lost'])
+    expect(keys(['n1', 'n2', 'n3'].map((id) => responding(id, { leader: null })))).toEqual(['no-leader'])
+    expect(keys([responding('n1', { rttMs: 400 }), leader('n2'), responding('n3')])).toEqual(['high-latency:n1'])
+    expect(
+      keys([responding('n1', { alarms: ['NOSPACE'] }), leader('n2', { peers: [peer('n1', 5_000)] }), responding('n3')]),
     ).toEqual(['replication-lag:n1', 'engine-alarm:NOSPACE'])
-    expect(keys(['n1', 'n2', 'n3'].map((id) => silent(id, 'stopped')))).toEqual([])
+    expect(keys(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'stopped')))).toEqual([])
   })
 
   test('any moment at all derives without error', () => {
     const anyNode = fc.constantFrom<NodeObservation>(
-      answered('n1'),
+      responding('n1'),
       leader('n1'),
       leader('n2', { term: 9 }),
-      silent('n2'),
-      silent('n3', 'tunnel-down'),
-      answered('x', { voters: [] }),
-      { ...answered('n3'), groups: [] },
+      unreachable('n2'),
+      unreachable('n3', 'tunnel-down'),
+      responding('x', { voters: [] }),
+      { ...responding('n3'), groups: [] },
       {
-        ...answered('n2'),
+        ...responding('n2'),
         groups: [
           {
-            ...answered('n2').groups[0]!,
+            ...responding('n2').groups[0]!,
             fence: unknown('refused'),
             leaderId: unknown('refused'),
             members: unknown('refused'),
@@ -525,7 +537,7 @@ describe('topology and issues', () => {
         (observations, shift) => {
           const derivation = derive(momentOf(observations), NOW + shift, undefined, [momentOf(observations)])
           for (const words of [derivation.sentence, ...derivation.issues.map((issue) => issue.sentence)])
-            expect(say(words)).not.toMatch(/undefined|[{}]|^\S+\.\S+$/)
+            expect(renderMessage(words)).not.toMatch(/undefined|[{}]|^\S+\.\S+$/)
         },
       ),
     )
@@ -536,17 +548,17 @@ describe('acknowledged data that is lost', () => {
   // n1 led in term 7 and committed 500 entries. Then n2 leads in term 8, and its log ends at 300.
   const before = momentOf([
     leader('n1', { term: 7, leader: 'n1', last: 500, committed: 500, keptAfter: 7 }),
-    answered('n2', { leader: 'n1', last: 500, committed: 480, keptAfter: 7 }),
-    answered('n3', { leader: 'n1', last: 300, committed: 300, keptAfter: 7 }),
+    responding('n2', { leader: 'n1', last: 500, committed: 480, keptAfter: 7 }),
+    responding('n3', { leader: 'n1', last: 300, committed: 300, keptAfter: 7 }),
   ])
   const shortened = leader('n2', { term: 8, last: 300, committed: 290, keptAfter: 7 })
-  const follower = answered('n3', { term: 8, last: 300, committed: 290, keptAfter: 7 })
-  const ahead = answered('n1', { term: 8, last: 500, committed: 500, keptAfter: 7 })
+  const follower = responding('n3', { term: 8, last: 300, committed: 290, keptAfter: 7 })
+  const ahead = responding('n1', { term: 8, last: 500, committed: 500, keptAfter: 7 })
 
   test('is proven by a member that has committed more than a later leader holds; it does not count in the margin', () => {
     const found = derive(momentOf([ahead, shortened, follower]), NOW)
     expect(found).toMatchObject({ state: 'at-risk', margin: { voters: 3, agreeing: 2, canLose: 0 } })
-    expect(say(found.sentence)).toBe(
+    expect(renderMessage(found.sentence)).toBe(
       'Writes go on. n2 leads (term 8). Acknowledged writes are lost, as n1 proves; losing one more stops writes.',
     )
     expect(found.issues.find(({ code }) => code === 'data-lost')).toMatchObject({
@@ -556,58 +568,62 @@ describe('acknowledged data that is lost', () => {
       sentence: { parameters: { had: 500, has: 300, leader: 'n2' } },
     })
     // One more is lost, and writes stop, although two of three answer and name one leader.
-    expect(derive(momentOf([ahead, shortened, silent('n3', 'ended')]), NOW, undefined, [before]).state).toBe(
+    expect(derive(momentOf([ahead, shortened, unreachable('n3', 'ended')]), NOW, undefined, [before]).state).toBe(
       'no-quorum',
     )
   })
   test('is proven by what members said before they went down, and told once', () => {
-    const after = momentOf([silent('n1', 'ended'), shortened, follower])
+    const after = momentOf([unreachable('n1', 'ended'), shortened, follower])
     const found = derive(after, NOW, undefined, [before]).issues.filter(({ code }) => code === 'data-lost')
     expect(found.map(({ nodeId }) => nodeId)).toEqual(['n1', 'n2'])
     expect(
-      eventsBetween(before, after, undefined, recall([before])).filter(({ kind }) => kind === 'data-lost'),
+      eventsBetween(before, after, undefined, buildDerivationState([before])).filter(
+        ({ kind }) => kind === 'data-lost',
+      ),
     ).toHaveLength(2)
     expect(
-      eventsBetween(after, after, undefined, recall([before, after])).filter(({ kind }) => kind === 'data-lost'),
+      eventsBetween(after, after, undefined, buildDerivationState([before, after])).filter(
+        ({ kind }) => kind === 'data-lost',
+      ),
     ).toEqual([])
   })
   test('is not forgotten as the new leader writes on, until the member that proves it is gone', () => {
     const grown = momentOf([
       ahead,
       leader('n2', { term: 8, last: 900, committed: 900, keptAfter: 8 }),
-      answered('n3', { term: 8, last: 900, committed: 900, keptAfter: 8 }),
+      responding('n3', { term: 8, last: 900, committed: 900, keptAfter: 8 }),
     ])
-    const memory = recall([before, momentOf([ahead, shortened, follower])])
+    const memory = buildDerivationState([before, momentOf([ahead, shortened, follower])])
     expect(
       derive(grown, NOW, undefined, memory)
         .issues.filter(({ code }) => code === 'data-lost')
         .map(({ nodeId }) => nodeId),
     ).toEqual(['n1'])
-    const replaced = momentOf(grown.observations.slice(1), expecting(['n2', 'n3', 'n4']))
+    const replaced = momentOf(grown.observations.slice(1), expectedMembers(['n2', 'n3', 'n4']))
     expect(derive(replaced, NOW, undefined, memory).issues.filter(({ code }) => code === 'data-lost')).toEqual([])
   })
   test('is told by the member itself to a console that has seen nothing before, and stands while that member is down', () => {
-    const told = momentOf([answered('n1', { lackedBy: 'n2' }), leader('n2'), answered('n3')])
+    const told = momentOf([responding('n1', { lackedBy: 'n2' }), leader('n2'), responding('n3')])
     const found = derive(told, NOW)
     expect(found).toMatchObject({ state: 'at-risk', margin: { canLose: 0 } })
-    expect(found.issues.filter(({ code }) => code === 'data-lost').map((issue) => say(issue.sentence))).toEqual([
-      'Acknowledged writes are lost. n1 has committed entries that n2, a later leader, lacks.',
-    ])
+    expect(
+      found.issues.filter(({ code }) => code === 'data-lost').map((issue) => renderMessage(issue.sentence)),
+    ).toEqual(['Acknowledged writes are lost. n1 has committed entries that n2, a later leader, lacks.'])
     const codesWith = (n1: NodeObservation) =>
-      derive(momentOf([n1, leader('n2'), answered('n3')]), NOW, undefined, [told]).issues.map(({ code }) => code)
-    expect(codesWith(silent('n1', 'ended'))).toContain('data-lost')
-    expect(codesWith(answered('n1'))).toEqual([])
+      derive(momentOf([n1, leader('n2'), responding('n3')]), NOW, undefined, [told]).issues.map(({ code }) => code)
+    expect(codesWith(unreachable('n1', 'ended'))).toContain('data-lost')
+    expect(codesWith(responding('n1'))).toEqual([])
   })
   test('is proven by a second leader of the same term, never by the first one', () => {
     // n1 led in term 7. Then the old folders of n2 and n3 are put back, and the two elect n2 in term 7 again.
     const again = momentOf([
-      silent('n1', 'ended'),
+      unreachable('n1', 'ended'),
       leader('n2', { last: 300, committed: 290, keptAfter: 7, keptBy: 'n2' }),
-      answered('n3', { last: 300, committed: 290, keptAfter: 7, keptBy: 'n2' }),
+      responding('n3', { last: 300, committed: 290, keptAfter: 7, keptBy: 'n2' }),
     ])
     const led = momentOf(
       ['n1', 'n2', 'n3'].map((id) =>
-        answered(id, {
+        responding(id, {
           role: id === 'n1' ? 'leader' : 'follower',
           leader: 'n1',
           last: 500,
@@ -624,8 +640,8 @@ describe('acknowledged data that is lost', () => {
     // A late answer of n1 itself; and a follower that was restarted and has heard of no leader yet.
     const late = momentOf([
       leader('n1', { leader: 'n1', last: 300, committed: 290, keptAfter: 7, keptBy: 'n1' }),
-      answered('n2', { leader: null, last: 500, committed: 480, keptAfter: 7 }),
-      answered('n3', { leader: 'n1', last: 500 }),
+      responding('n2', { leader: null, last: 500, committed: 480, keptAfter: 7 }),
+      responding('n3', { leader: 'n1', last: 500 }),
     ])
     expect(
       derive(late, NOW, undefined, [momentOf(led.observations.slice(1))]).issues.filter(
@@ -638,9 +654,9 @@ describe('acknowledged data that is lost', () => {
     expect(
       derive(
         momentOf([
-          answered('n1', { term: 8, last: 500, committed: 500, keptAfter: 8 }),
+          responding('n1', { term: 8, last: 500, committed: 500, keptAfter: 8 }),
           early,
-          answered('n3', { term: 8 }),
+          responding('n3', { term: 8 }),
         ]),
         NOW,
       ).issues,

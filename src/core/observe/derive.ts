@@ -1,33 +1,36 @@
-/** The one entry from observations to everything that is shown. */
+/** The single entry point from observations to everything that is shown. */
 import type { ClusterMoment } from '../observation'
 import { withNotes } from './answers'
-import { censusOf, deriveRow } from './census'
-import { deriveAll } from './derive-all'
+import { groupRankingOf, deriveRow } from './census'
+import { deriveMultiGroup } from './derive-all'
 import {
-  briefOf,
+  groupOverviewOf,
   deriveGroup,
-  findingsOf,
-  inFull,
-  issuesIn,
-  needIn,
-  sentenceIn,
+  summaryInputOf,
+  withMatrixAndPositions,
+  groupIssues,
+  groupAttentionLevel,
+  groupSummary,
   withWrites,
-  type Derived,
+  type DerivedGroup,
 } from './derive-group'
-import { earlierOf, type Earlier } from './earlier'
-import { withoutExplained } from './engine-issues'
+import { stateOfOnlyGroup, type DerivationState } from './earlier'
+import { withoutSupersededIssues } from './engine-issues'
 import { onlyGroupId } from './groups'
-import { recall } from './remember'
-import { behindSentence } from './sentence'
-import { briefInShardWords, inShardWords } from './shards/answers'
+import { buildDerivationState } from './remember'
+import { consoleBehindMessage } from './sentence'
+import { overviewWithShardTerms, withShardTerms } from './shards/answers'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
 import type { ClusterDerivation, Thresholds } from './types'
-import { vitalIssuesOf } from './vital-issues'
-import { besideOtherWriters, refusingRule, withRefusals } from './writes'
+import { metricIssuesOf } from './vital-issues'
+import { downgradeIfOthersWrite, refusingRule, withRefusals } from './writes'
 
-/** Of a console that is late nothing follows about the members: what was last known stays, marked as old. */
-export function asOf(
+/**
+ * Marks a derivation as stale if the console has fallen behind. That implies nothing about the members, so the last
+ * known state is retained.
+ */
+export function withStaleness(
   known: ClusterDerivation,
   nowMs: number,
   { staleAfterMs }: Pick<Thresholds, 'staleAfterMs'>,
@@ -40,30 +43,33 @@ export function asOf(
     ...known,
     state: 'behind',
     writes: 'unknown',
-    sentence: behindSentence(state, behindMs),
+    sentence: consoleBehindMessage(state, behindMs),
     topology: { ...topology, nodes: topology.nodes.map((node) => ({ ...node, stale: true })) },
     matrix: { ...matrix, rows: matrix.rows.map((row) => ({ ...row, stale: true })) },
   }
 }
 
-function asCluster(group: Derived): ClusterDerivation {
-  const { survey, earlier } = group
-  const topology = topologyOf(survey)
-  const found = besideOtherWriters(
-    withoutExplained([...issuesIn(group, topology.links), ...vitalIssuesOf(survey, earlier.vitals)], survey.thresholds),
-    survey,
+function asCluster(group: DerivedGroup): ClusterDerivation {
+  const { survey: groupState, earlier } = group
+  const topology = topologyOf(groupState)
+  const found = downgradeIfOthersWrite(
+    withoutSupersededIssues(
+      [...groupIssues(group, topology.links), ...metricIssuesOf(groupState, earlier.vitals)],
+      groupState.thresholds,
+    ),
+    groupState,
   )
   const [derived, issues] = [
     withWrites(group, found),
-    withRefusals(found, [{ state: group.group.state, refusal: refusingRule(survey) }]),
+    withRefusals(found, [{ state: group.group.state, refusal: refusingRule(groupState) }]),
   ]
-  const sentence = withNotes(sentenceIn(derived, issues), findingsOf(derived, issues), survey)
+  const summary = withNotes(groupSummary(derived, issues), summaryInputOf(derived, issues), groupState)
   return {
-    clusterId: survey.moment.clusterId,
-    atMs: survey.nowMs,
-    ...inFull(derived),
-    need: needIn(derived, issues),
-    sentence,
+    clusterId: groupState.moment.clusterId,
+    atMs: groupState.nowMs,
+    ...withMatrixAndPositions(derived),
+    need: groupAttentionLevel(derived, issues),
+    sentence: summary,
     topology,
     issues,
     groups: [],
@@ -71,46 +77,50 @@ function asCluster(group: Derived): ClusterDerivation {
 }
 
 /**
- * Derives state, margin, topology, matrix, lag and issues of a cluster as of `nowMs` (console clock), or as of the
- * moment where that is older: a console writes down every answer and every silence, so a moment that nothing renews is
- * the console's own delay. `earlier` gives durations and trends: a list of moments (oldest first), or what `remember`
- * has kept of them.
+ * Derives the state, margin, topology, matrix, lag and issues of a cluster as of `nowMs` (console clock), or as of the
+ * moment if that is older. The console records every response and every failed poll, so a moment that is not updated
+ * means that the console itself is delayed. `earlier` provides durations and trends: a list of moments (oldest first),
+ * or the state that `advanceDerivationState` built from them.
  */
 export function derive(
   moment: ClusterMoment,
   nowMs: number,
   thresholds: Thresholds = DEFAULT_THRESHOLDS,
-  earlier: Earlier | readonly ClusterMoment[] = [],
+  earlier: DerivationState | readonly ClusterMoment[] = [],
 ): ClusterDerivation {
-  const before: Earlier = 'answeredAtMs' in earlier ? earlier : recall(earlier, thresholds)
+  const before: DerivationState = 'answeredAtMs' in earlier ? earlier : buildDerivationState(earlier, thresholds)
   const asOfMs = Math.min(nowMs, moment.atMs)
-  const census = censusOf(moment, thresholds, before)
-  if (census !== null) return asOf(deriveAll(census, asOfMs, thresholds, before), nowMs, thresholds)
-  return asOf(
-    asCluster(deriveGroup('data', moment, asOfMs, thresholds, earlierOf(before, onlyGroupId(moment)))),
+  const ranking = groupRankingOf(moment, thresholds, before)
+  if (ranking !== null) return withStaleness(deriveMultiGroup(ranking, asOfMs, thresholds, before), nowMs, thresholds)
+  return withStaleness(
+    asCluster(deriveGroup('data', moment, asOfMs, thresholds, stateOfOnlyGroup(before, onlyGroupId(moment)))),
     nowMs,
     thresholds,
   )
 }
 
 /**
- * One group as if it were a cluster of its own, with what its members say of it. Null if the cluster has no such group.
+ * Derives one group as if it were its own cluster, and returns it with that group's observations. Null if the cluster
+ * has no such group.
  */
-export function deriveOne(
+export function deriveGroupById(
   groupId: string,
   moment: ClusterMoment,
   thresholds: Thresholds,
-  earlier: Earlier,
+  earlier: DerivationState,
 ): { moment: ClusterMoment; derivation: ClusterDerivation } | null {
-  const census = censusOf(moment, thresholds, earlier)
-  if (census === null)
+  const ranking = groupRankingOf(moment, thresholds, earlier)
+  if (ranking === null)
     return onlyGroupId(moment) === groupId
       ? { moment, derivation: { ...derive(moment, moment.atMs, thresholds, earlier), groupId } }
       : null
-  const found = census.named.find(({ row }) => row.groupId === groupId)
+  const found = ranking.named.find(({ row }) => row.groupId === groupId)
   if (found === undefined) return null
   const derived = deriveRow(found.row, moment, moment.atMs, thresholds, earlier)
-  const [own, brief] = [asCluster(derived), briefOf(groupId, derived, found.verdict.need)]
-  const words = found.row.isOfShards && { sentence: inShardWords(own.sentence), groups: [briefInShardWords(brief)] }
-  return { moment: derived.survey.moment, derivation: { ...own, groupId, groups: [brief], ...words } }
+  const [own, overview] = [asCluster(derived), groupOverviewOf(groupId, derived, found.verdict.need)]
+  const shardMessages = found.row.isOfShards && {
+    sentence: withShardTerms(own.sentence),
+    groups: [overviewWithShardTerms(overview)],
+  }
+  return { moment: derived.survey.moment, derivation: { ...own, groupId, groups: [overview], ...shardMessages } }
 }

@@ -1,62 +1,61 @@
 import { isUnknown } from '../observation'
 import { leaderText, membersText } from './matrix'
-import type { Survey } from './survey'
-import { fenceLabel, fenceText, isJoining, isOrdered, nameOf } from './survey'
+import type { GroupState } from './survey'
+import { epochLabel, epochKey, isJoining, isOrderedEpoch, nameOf } from './survey'
 import type { Disagreement } from './types'
 
-type Views = Map<string, string[]>
+type ReportersByValue = Map<string, string[]>
 
-function tell(views: Views, value: string, nodeId: string): void {
-  const told = views.get(value)
-  if (told === undefined) views.set(value, [nodeId])
-  else told.push(nodeId)
+function addReport(views: ReportersByValue, value: string, nodeId: string): void {
+  const reporters = views.get(value)
+  if (reporters === undefined) views.set(value, [nodeId])
+  else reporters.push(nodeId)
 }
 
-const asDisagreement = (about: Disagreement['about'], views: Views): Disagreement[] =>
+const asDisagreement = (about: Disagreement['about'], views: ReportersByValue): Disagreement[] =>
   views.size < 2 ? [] : [{ about, views: [...views].map(([value, nodeIds]) => ({ value, nodeIds })) }]
 
-/**
- * Two members that lead, or are named as leader, in one and the same fence: what every consensus protocol rules out.
- */
-function leadersInOneReign(survey: Survey): Disagreement[] {
-  const reigns = new Map<string, Views>()
-  for (const { id, group } of survey.voices) {
-    if (group === null || isUnknown(group.fence) || !isOrdered(group.fence) || typeof group.leaderId !== 'string')
+/** Finds two members that lead, or are named as leader, in the same epoch. Every consensus protocol rules that out. */
+function leadersInOneEpoch(groupState: GroupState): Disagreement[] {
+  const byEpoch = new Map<string, ReportersByValue>()
+  for (const { id, group } of groupState.voices) {
+    if (group === null || isUnknown(group.fence) || !isOrderedEpoch(group.fence) || typeof group.leaderId !== 'string')
       continue
-    const reign = fenceText(group.fence)
-    const views: Views = reigns.get(reign) ?? new Map<string, string[]>()
-    tell(views, nameOf(survey, group.leaderId), id)
-    reigns.set(reign, views)
+    const epoch = epochKey(group.fence)
+    const views: ReportersByValue = byEpoch.get(epoch) ?? new Map<string, string[]>()
+    addReport(views, nameOf(groupState, group.leaderId), id)
+    byEpoch.set(epoch, views)
   }
-  return [...reigns.values()].flatMap((views) => asDisagreement('leaders-in-one-reign', views))
+  return [...byEpoch.values()].flatMap((views) => asDisagreement('leaders-in-one-reign', views))
 }
 
-/** Where members that answered recently contradict each other. Stale words contradict nobody. */
-export function disagreementsOf(survey: Survey): Disagreement[] {
-  const leader: Views = new Map<string, string[]>()
-  const members: Views = new Map<string, string[]>()
-  const fences = new Map<string, Views>()
-  // A member that was left out is the last to hear of it.
-  for (const { id, group } of survey.lineup?.members ?? survey.voices.filter((voice) => !isJoining(voice))) {
+/** Finds contradictions between members that responded recently. Stale observations are ignored. */
+export function disagreementsOf(groupState: GroupState): Disagreement[] {
+  const leader: ReportersByValue = new Map<string, string[]>()
+  const members: ReportersByValue = new Map<string, string[]>()
+  const epochsByKind = new Map<string, ReportersByValue>()
+  // An excluded member is the last to learn of it.
+  for (const { id, group } of groupState.lineup?.members ?? groupState.voices.filter((member) => !isJoining(member))) {
     if (group === null) continue
-    const word = leaderText(survey, group)
-    // Co-primaries and their standbys name different sources, and agree all the same.
-    const isInStep =
-      survey.rule === 'primary' &&
-      survey.voices.some((voice) => voice.group?.sources !== undefined) &&
-      survey.reign?.agreeing.has(id) === true
-    if (!isUnknown(word)) tell(leader, isInStep ? nameOf(survey, survey.reign?.leaderId ?? id) : word, id)
-    const list = membersText(survey, group)
-    if (!isUnknown(list)) tell(members, list, id)
-    if (isUnknown(group.fence) || !isOrdered(group.fence) || group.followsUnnamed === true) continue
-    const views: Views = fences.get(group.fence.kind) ?? new Map<string, string[]>()
-    tell(views, fenceLabel(group.fence), id)
-    fences.set(group.fence.kind, views)
+    const reportedLeader = leaderText(groupState, group)
+    // Co-primaries and their standbys name different sources, but still agree.
+    const followsPrimary =
+      groupState.rule === 'primary' &&
+      groupState.voices.some((member) => member.group?.sources !== undefined) &&
+      groupState.reign?.agreeing.has(id) === true
+    if (!isUnknown(reportedLeader))
+      addReport(leader, followsPrimary ? nameOf(groupState, groupState.reign?.leaderId ?? id) : reportedLeader, id)
+    const list = membersText(groupState, group)
+    if (!isUnknown(list)) addReport(members, list, id)
+    if (isUnknown(group.fence) || !isOrderedEpoch(group.fence) || group.followsUnnamed === true) continue
+    const views: ReportersByValue = epochsByKind.get(group.fence.kind) ?? new Map<string, string[]>()
+    addReport(views, epochLabel(group.fence), id)
+    epochsByKind.set(group.fence.kind, views)
   }
   return [
-    ...leadersInOneReign(survey),
+    ...leadersInOneEpoch(groupState),
     ...asDisagreement('leader', leader),
-    ...[...fences.values()].flatMap((views) => asDisagreement('fence', views)),
+    ...[...epochsByKind.values()].flatMap((views) => asDisagreement('fence', views)),
     ...asDisagreement('members', members),
   ]
 }

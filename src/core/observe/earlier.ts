@@ -1,55 +1,55 @@
 /**
- * What came before a moment, as far as a derivation needs it: when each member last answered, when a quorum was last
- * seen, and the latest lag readings. Built from a list of moments or kept up to date moment by moment.
+ * The state that a derivation carries over from earlier moments: when each member last responded, when a quorum was
+ * last seen, and the latest lag readings. It is built from a list of moments, or updated incrementally.
  */
 import type { ClusterMoment, Measured } from '../observation'
 import { isUnknown } from '../observation'
-import { brokenRules } from './engine-issues'
+import { violatedRules } from './engine-issues'
 import { lagReadings } from './lag-readings'
-import { partOf, type Census, type GroupRow } from './group-table'
-import { knownData, type KnownData } from './lost-data'
-import { hasBeenLed, stateOf } from './margin'
-import { beginningsOf, type Beginnings } from './since'
-import { surveyOf } from './survey'
+import { groupMomentOf, type GroupRanking, type GroupRow } from './group-table'
+import { advanceDataLossState, type DataLossState } from './lost-data'
+import { hasHadLeader, quorumStateOf } from './margin'
+import { startTimesOf, type StartTimes } from './since'
+import { groupStateOf } from './survey'
 import { TREND_LIMITS } from './thresholds'
 import type { Thresholds } from './types'
-import { NO_EARLIER_VITALS, rememberVitals, type EarlierVitals } from './vital-issues'
+import { INITIAL_METRIC_ISSUE_STATE, advanceMetricIssueState, type MetricIssueState } from './vital-issues'
 
 export interface LagPoint {
   readonly atMs: number
   readonly value: number
 }
 
-export interface Earlier extends KnownData, Beginnings {
-  /** Per member: its last answer. */
+export interface DerivationState extends DataLossState, StartTimes {
+  /** When each member last responded. */
   readonly answeredAtMs: ReadonlyMap<string, number>
-  /** When a quorum was last seen to hold; null: never. */
+  /** When a quorum was last seen; null if never. */
   readonly quorumAtMs: number | null
-  /** The last state in which it was known whether writes go on; null if there was none. */
+  /** The last state in which the write status was known; null if there was none. */
   readonly lastSeen: 'quorate' | 'at-risk' | 'no-quorum' | null
-  /** Since when some round trip, lag or reading is over its limit without a break; null if none is. */
+  /** Since when some RTT, lag or reading has continuously exceeded its threshold; null if none does. */
   readonly strainedSinceMs: number | null
-  /** Directions that have been up, as "from>to". */
+  /** Link directions that have been up, as "from>to". */
   readonly linked: ReadonlySet<string>
   /** Some member has named a leader, or holds entries that only a leader can have written. */
   readonly everLed: boolean
-  /** Per follower, oldest first. */
+  /** Lag readings per follower, oldest first. */
   readonly lag: ReadonlyMap<string, readonly LagPoint[]>
-  readonly vitals: EarlierVitals
-  /** Which group all this is about; '' while no group is known. */
+  readonly vitals: MetricIssueState
+  /** The group that this state describes; '' while no group is known. */
   readonly groupId: string
   /**
-   * The last moment of a cluster of several groups; null for a cluster of one. The rest of this record then speaks of
-   * members and links only.
+   * The last group ranking of a multi-group cluster; null for a single group. With a ranking, the other fields describe
+   * only members and links.
    */
-  readonly census: Census | null
-  /** What came before in the worst groups. Of the others, the census tells one moment. */
-  readonly groups: ReadonlyMap<string, Earlier>
+  readonly census: GroupRanking | null
+  /** The state of each of the worst groups. For the others, the ranking provides one moment. */
+  readonly groups: ReadonlyMap<string, DerivationState>
 }
 
 export const linkKey = (fromId: string, toId: string): string => `${fromId}>${toId}`
 
-export const NOTHING_EARLIER: Earlier = {
+export const INITIAL_DERIVATION_STATE: DerivationState = {
   answeredAtMs: new Map(),
   linked: new Set(),
   quorumAtMs: null,
@@ -65,14 +65,14 @@ export const NOTHING_EARLIER: Earlier = {
   groupId: '',
   census: null,
   groups: new Map(),
-  vitals: NO_EARLIER_VITALS,
+  vitals: INITIAL_METRIC_ISSUE_STATE,
 }
 
 function extendLag(
-  known: Earlier['lag'],
+  known: DerivationState['lag'],
   moment: ClusterMoment,
   readings: readonly { nodeId: string; atMs: number; value: number | null }[],
-): Earlier['lag'] {
+): DerivationState['lag'] {
   const lag = new Map(known)
   for (const { nodeId, atMs, value } of readings) {
     if (value === null) continue
@@ -84,15 +84,18 @@ function extendLag(
   return lag
 }
 
-/** The same set while nothing new is up: it is kept for every moment. */
-function extendLinked(known: Earlier['linked'], moment: ClusterMoment): Earlier['linked'] {
+/** Returns the same set if no new link is up, because one is retained for every moment. */
+function extendLinked(known: DerivationState['linked'], moment: ClusterMoment): DerivationState['linked'] {
   const fresh = moment.observations.flatMap(({ nodeId, links }) =>
     links.filter(({ connected }) => connected === true).map(({ peerId }) => linkKey(nodeId, peerId)),
   )
   return fresh.every((key) => known.has(key)) ? known : new Set([...known, ...fresh])
 }
 
-function withAnswers(known: Earlier['answeredAtMs'], moment: ClusterMoment): Earlier['answeredAtMs'] {
+function withResponseTimes(
+  known: DerivationState['answeredAtMs'],
+  moment: ClusterMoment,
+): DerivationState['answeredAtMs'] {
   const answeredAtMs = new Map(known)
   for (const { nodeId, reachability, atMs } of moment.observations) {
     if (reachability === 'ok') answeredAtMs.set(nodeId, Math.max(atMs, answeredAtMs.get(nodeId) ?? 0))
@@ -100,59 +103,69 @@ function withAnswers(known: Earlier['answeredAtMs'], moment: ClusterMoment): Ear
   return answeredAtMs
 }
 
-/** What came before in the only group of a cluster. */
-export function earlierOf(earlier: Earlier, groupId: string): Earlier {
-  const isAboutIt = earlier.census === null && [groupId, ''].includes(earlier.groupId)
-  return earlier.groups.get(groupId) ?? (isAboutIt || groupId === '' ? earlier : NOTHING_EARLIER)
+/** Returns the state for the only group of a cluster. */
+export function stateOfOnlyGroup(earlier: DerivationState, groupId: string): DerivationState {
+  const isSameGroup = earlier.census === null && [groupId, ''].includes(earlier.groupId)
+  return earlier.groups.get(groupId) ?? (isSameGroup || groupId === '' ? earlier : INITIAL_DERIVATION_STATE)
 }
 
-/** What came before in one group of several. */
-export function earlierOfRow(earlier: Earlier, { groupId, everLed, known }: GroupRow, thresholds: Thresholds): Earlier {
+/** Returns the state for one group of a multi-group cluster. */
+export function stateOfRow(
+  earlier: DerivationState,
+  { groupId, everLed, known }: GroupRow,
+  thresholds: Thresholds,
+): DerivationState {
   const { census, answeredAtMs } = earlier
   const was = earlier.groups.has(groupId) ? undefined : census?.table.rows.get(groupId)
   const own =
-    census && was ? rememberGroup(NOTHING_EARLIER, partOf(census.moment, was), thresholds) : earlierOf(earlier, groupId)
+    census && was
+      ? advanceGroupState(INITIAL_DERIVATION_STATE, groupMomentOf(census.moment, was), thresholds)
+      : stateOfOnlyGroup(earlier, groupId)
   return {
     ...own,
     ...known,
     everLed: own.everLed || everLed,
     answeredAtMs,
     census: null,
-    groups: NOTHING_EARLIER.groups,
+    groups: INITIAL_DERIVATION_STATE.groups,
   }
 }
 
-/** Adds one more moment of one group. */
-export function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thresholds): Earlier {
-  const known = knownData(moment, earlier)
-  const survey = surveyOf(moment, moment.atMs, thresholds, known.lost)
-  const state = stateOf(survey, earlier)
-  const readings = lagReadings(survey)
+/** Advances the state of one group by one moment. */
+export function advanceGroupState(
+  earlier: DerivationState,
+  moment: ClusterMoment,
+  thresholds: Thresholds,
+): DerivationState {
+  const known = advanceDataLossState(moment, earlier)
+  const groupState = groupStateOf(moment, moment.atMs, thresholds, known.lost)
+  const state = quorumStateOf(groupState, earlier)
+  const readings = lagReadings(groupState)
   const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean =>
     !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
-  const isStrained =
+  const isOverThreshold =
     readings.some(({ entries }) => !isUnknown(entries) && entries > thresholds.lagEntries) ||
     moment.observations.some(
       (each) =>
         isSlow(each) ||
         each.links.some(isSlow) ||
-        brokenRules(each, thresholds).some(([, { limit }]) => limit !== null),
+        violatedRules(each, thresholds).some(([, { limit }]) => limit !== null),
     )
   return {
     ...earlier,
     ...known,
-    answeredAtMs: withAnswers(earlier.answeredAtMs, moment),
+    answeredAtMs: withResponseTimes(earlier.answeredAtMs, moment),
     linked: extendLinked(earlier.linked, moment),
-    quorumAtMs: survey.quorum ? moment.atMs : earlier.quorumAtMs,
-    ...beginningsOf(survey, state, earlier),
+    quorumAtMs: groupState.quorum ? moment.atMs : earlier.quorumAtMs,
+    ...startTimesOf(groupState, state, earlier),
     lastSeen: state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : earlier.lastSeen,
-    strainedSinceMs: isStrained ? (earlier.strainedSinceMs ?? moment.atMs) : null,
-    everLed: earlier.everLed || hasBeenLed(moment),
-    vitals: rememberVitals(earlier.vitals, survey),
+    strainedSinceMs: isOverThreshold ? (earlier.strainedSinceMs ?? moment.atMs) : null,
+    everLed: earlier.everLed || hasHadLeader(moment),
+    vitals: advanceMetricIssueState(earlier.vitals, groupState),
     lag: extendLag(
       earlier.lag,
       moment,
-      readings.map(({ voice, atMs, distance }) => ({ nodeId: voice.id, atMs, value: distance })),
+      readings.map(({ voice: member, atMs, distance }) => ({ nodeId: member.id, atMs, value: distance })),
     ),
   }
 }

@@ -1,70 +1,74 @@
 /**
- * Issues by the rules that an engine brings: its members report readings, and the rule says from which value a reading
- * is an issue.
+ * Issues from engine-specific rules: members report readings, and the rule sets the threshold at which a reading is an
+ * issue.
  */
 import type { NodeObservation, Reading } from '../observation'
-import { listed, sentence } from './sentence'
-import { nameOf, type Survey } from './survey'
-import type { EngineLimit, HealthIssue, LimitUnit, Sentence, Thresholds } from './types'
-import { bytesInWords } from './words'
+import { formatNames, message } from './sentence'
+import { nameOf, type GroupState } from './survey'
+import type { EngineLimit, HealthIssue, LimitUnit, LocalizedMessage, Thresholds } from './types'
+import { formatBytes } from './words'
 
 export const isEngineRule = (code: string): boolean => code.includes('.')
 
-function breaks({ value }: Reading, { limit }: EngineLimit): boolean {
+function exceedsLimit({ value }: Reading, { limit }: EngineLimit): boolean {
   if (limit === null) return true
   return value !== undefined && (limit.isLower === true ? value < limit.value : value > limit.value)
 }
 
-/** The readings of one member that are issues, each with its rule. */
-export function brokenRules(
+/** Returns the readings of one member that violate a rule, each with that rule. */
+export function violatedRules(
   { readings = [] }: NodeObservation,
   { engineRules }: Thresholds,
 ): readonly (readonly [Reading, EngineLimit])[] {
   return readings.flatMap((reading) => {
     const rule = engineRules?.[reading.rule]
-    return rule !== undefined && breaks(reading, rule) ? [[reading, rule] as const] : []
+    return rule !== undefined && exceedsLimit(reading, rule) ? [[reading, rule] as const] : []
   })
 }
 
-/** Durations stay numbers, because each language has its own words for them. */
-function amount(name: 'value' | 'limit', value: number, unit: LimitUnit | undefined): Sentence['parameters'] {
+/** Durations stay numbers, because each language formats them differently. */
+function amountParameter(
+  name: 'value' | 'limit',
+  value: number,
+  unit: LimitUnit | undefined,
+): LocalizedMessage['parameters'] {
   if (unit === 'ms') return { [`${name}Ms`]: Math.round(value) }
   return {
     [name]:
       unit === 'bytes'
-        ? bytesInWords(value)
+        ? formatBytes(value)
         : unit === 'share'
           ? `${Math.round(value * 100)} %`
           : Math.round(value * 10) / 10,
   }
 }
 
-function readingsAsIssues(survey: Survey, areLayouts: boolean): HealthIssue[] {
+function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIssue[] {
   const found = new Map<string, HealthIssue>()
-  const answeringCount = survey.voices.filter((voice) => voice.answering).length
-  for (const { id, name, answering, observation } of survey.voices) {
+  const answeringCount = groupState.voices.filter((member) => member.answering).length
+  for (const { id, name, answering, observation } of groupState.voices) {
     for (const [reading, { severity, limit, isEffect, stopsWrites, stopsSomeWrites, isLayout = false }] of answering &&
     observation !== null
-      ? brokenRules(observation, survey.thresholds)
+      ? violatedRules(observation, groupState.thresholds)
       : []) {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
-      // What others say of a member that is away follows from that, and its own issue says more.
+      // Readings about an unreachable member are a consequence of that, and its own issue is more informative.
       if (
         about !== null &&
-        survey.byId.get(about)?.answering === false &&
-        !(stopsWrites && survey.unobserved.has(about))
+        groupState.byId.get(about)?.answering === false &&
+        !(stopsWrites && groupState.unobserved.has(about))
       )
         continue
       const key = [code, about ?? '', subject].join(':')
       const by = [...new Set(found.get(key)?.by).add(id)]
-      const words = {
-        name: about === null ? name : nameOf(survey, about),
+      const params = {
+        name: about === null ? name : nameOf(groupState, about),
         subject,
         detail,
-        ...(value !== undefined && amount('value', value, limit?.unit)),
-        ...(limit && amount('limit', limit.value, limit.unit)),
-        reporters: listed(by.map((each) => ({ name: nameOf(survey, each) }))),
+        ...(value !== undefined && amountParameter('value', value, limit?.unit)),
+        ...(limit && amountParameter('limit', limit.value, limit.unit)),
+        reporters: formatNames(by.map((each) => ({ name: nameOf(groupState, each) }))),
         reporting: by.length,
         answering: answeringCount,
       }
@@ -72,10 +76,10 @@ function readingsAsIssues(survey: Survey, areLayouts: boolean): HealthIssue[] {
         key,
         code,
         severity,
-        clusterId: survey.moment.clusterId,
+        clusterId: groupState.moment.clusterId,
         ...(about !== null && { nodeId: about }),
         by,
-        sentence: sentence(`issue.${code}`, words),
+        sentence: message(`issue.${code}`, params),
         cause: `cause.${code}`,
         advice: `advice.${code}`,
         ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }),
@@ -88,29 +92,30 @@ function readingsAsIssues(survey: Survey, areLayouts: boolean): HealthIssue[] {
   return [...found.values()]
 }
 
-export const engineIssues = ({ survey }: { readonly survey: Survey }): HealthIssue[] => readingsAsIssues(survey, false)
+export const engineIssues = ({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] =>
+  readingsAsIssues(groupState, false)
 
-/** How many layouts a summary names. */
+/** The most layouts that a summary lists. */
 const LAYOUTS_MAX = 4
 
-export const engineLayouts = (survey: Survey): Sentence[] =>
-  readingsAsIssues(survey, true)
+export const engineLayouts = (groupState: GroupState): LocalizedMessage[] =>
+  readingsAsIssues(groupState, true)
     .slice(0, LAYOUTS_MAX)
     .map((each) => each.sentence)
 
 /**
- * Drops the shared issues for which the engine has words of its own. Its warning about a member says more than that the
- * member cannot take over.
+ * Drops the shared issues that an engine rule replaces. An engine's warning about a member also supersedes
+ * `cannot-take-over` for it.
  */
-export function withoutExplained(
+export function withoutSupersededIssues(
   issues: readonly HealthIssue[],
   { engineRules = {} }: Thresholds,
 ): readonly HealthIssue[] {
-  const isWarnedOf = (nodeId: string | undefined): boolean =>
+  const hasEngineWarning = (nodeId: string | undefined): boolean =>
     issues.some((each) => isEngineRule(each.code) && each.severity !== 'info' && each.nodeId === nodeId)
   return issues.filter(({ code, nodeId }) =>
     code === 'cannot-take-over'
-      ? !isWarnedOf(nodeId)
+      ? !hasEngineWarning(nodeId)
       : !Object.values(engineRules).some(({ replaces }) => replaces === code),
   )
 }

@@ -1,25 +1,30 @@
-/** The events between two moments of a cluster. What happens to many groups at once is one event. */
+/** Detects the events between two moments of a cluster. A change in many groups at the same time is one event. */
 import { isUnknown, type ClusterMoment } from '../observation'
-import { censusOf } from './census'
-import { earlierOfRow, NOTHING_EARLIER, type Earlier } from './earlier'
-import { draft, groupDrafts, memberDrafts, pairOf, type Draft, type Pair } from './events'
-import { isInFlux, partOf, type Census, type GroupRow } from './group-table'
-import { takesWrites, withoutGroups } from './groups'
-import { marginOf, stateOf } from './margin'
-import { GROUPS_NAMED_MAX, inGroups, sentence, servingInWords } from './sentence'
-import { inShardWords } from './shards/answers'
+import { groupRankingOf } from './census'
+import { stateOfRow, INITIAL_DERIVATION_STATE, type DerivationState } from './earlier'
+import { eventDraft, groupDrafts, memberDrafts, transitionOf, type EventDraft, type GroupTransition } from './events'
+import { isBeingCreatedOrDeleted, groupMomentOf, type GroupRanking, type GroupRow } from './group-table'
+import { isWritableKind, withoutGroups } from './groups'
+import { marginOf, quorumStateOf } from './margin'
+import { GROUPS_NAMED_MAX, messageForGroups, message, controlGroupMessage } from './sentence'
+import { withShardTerms } from './shards/answers'
 import { tableDrafts } from './shards/events'
 import { nameOf } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterEvent, Thresholds } from './types'
 
-/** The same change in more groups than this is folded into one event. */
-const TOLD_APART_MAX = 3
-/** Watchers repeat who leads the data, which the data tells itself. */
-const OF_WATCHERS: readonly Draft['kind'][] = ['quorum-lost', 'quorum-regained', 'member-added', 'member-removed']
+/** The same change in more groups than this is aggregated into one event. */
+const SEPARATE_EVENTS_MAX = 3
+/** Watchers repeat the leader of the data group, which that group reports itself. */
+const WATCHER_EVENT_KINDS: readonly EventDraft['kind'][] = [
+  'quorum-lost',
+  'quorum-regained',
+  'member-added',
+  'member-removed',
+]
 
-/** Without a fence, only its name tells that a leader is new. */
-function unfencedLeader({ before, after, earlier }: Pair): Draft[] {
+/** Without an epoch, only the leader's name shows that it is new. */
+function leaderChangeWithoutEpoch({ before, after, earlier }: GroupTransition): EventDraft[] {
   const { reign } = after
   if (
     typeof reign?.leaderId !== 'string' ||
@@ -32,10 +37,10 @@ function unfencedLeader({ before, after, earlier }: Pair): Draft[] {
   return isKnown
     ? []
     : [
-        draft(
+        eventDraft(
           'leader-elected',
           'info',
-          sentence(after.rule === 'primary' ? 'event.took-over' : 'event.leader-changed', {
+          message(after.rule === 'primary' ? 'event.took-over' : 'event.leader-changed', {
             leader: nameOf(after, reign.leaderId),
           }),
           reign.leaderId,
@@ -43,30 +48,33 @@ function unfencedLeader({ before, after, earlier }: Pair): Draft[] {
       ]
 }
 
-/** A primary that learns its fence only after it has taken over is told of once, by `unfencedLeader`. */
-const isOfUnfenced = ({ before, after }: Pair, { kind, nodeId }: Draft): boolean =>
+/** A primary whose epoch is known only after its promotion is reported once, by `leaderChangeWithoutEpoch`. */
+const isElectionWithoutEpoch = ({ before, after }: GroupTransition, { kind, nodeId }: EventDraft): boolean =>
   kind === 'leader-elected' &&
   [before, after].some(
     ({ rule, reign }) => rule === 'primary' && reign !== null && reign.leaderId === nodeId && isUnknown(reign.fence),
   )
 
-function draftsOfRow({ kind }: GroupRow, pair: Pair): Draft[] {
-  const ofGroup = groupDrafts(pair).filter((each) => !isOfUnfenced(pair, each))
-  const drafts = [...memberDrafts(pair, 'group'), ...ofGroup, ...unfencedLeader(pair)].filter(
-    (each) => kind !== 'watchers' || OF_WATCHERS.includes(each.kind),
+function draftsOfRow({ kind }: GroupRow, pair: GroupTransition): EventDraft[] {
+  const ofGroup = groupDrafts(pair).filter((each) => !isElectionWithoutEpoch(pair, each))
+  const drafts = [...memberDrafts(pair, 'group'), ...ofGroup, ...leaderChangeWithoutEpoch(pair)].filter(
+    (each) => kind !== 'watchers' || WATCHER_EVENT_KINDS.includes(each.kind),
   )
   return drafts.map((each) =>
-    takesWrites(kind) || each.kind !== 'quorum-lost'
+    isWritableKind(kind) || each.kind !== 'quorum-lost'
       ? each
-      : { ...each, sentence: servingInWords(kind, marginOf(pair.after, stateOf(pair.after, { everLed: true }))) },
+      : {
+          ...each,
+          sentence: controlGroupMessage(kind, marginOf(pair.after, quorumStateOf(pair.after, { everLed: true }))),
+        },
   )
 }
 
 /**
- * The groups that changed, by how they changed. A group that begins or ends between the two moments has nothing to be
- * compared with.
+ * Returns the changed groups, bucketed by the kind of change. A group created or deleted between the two moments has
+ * nothing to be compared with.
  */
-function changesBetween(before: Census, after: Census): GroupRow[][] {
+function changesBetween(before: GroupRanking, after: GroupRanking): GroupRow[][] {
   const isSameContext = before.context === after.context
   if (isSameContext && before.table.rows === after.table.rows) return []
   const numbers = new Map([...before.verdicts.keys(), ...after.verdicts.keys()].map((shape, at) => [shape, at]))
@@ -75,7 +83,7 @@ function changesBetween(before: Census, after: Census): GroupRow[][] {
     const was = before.table.rows.get(row.groupId)
     if (
       was === undefined ||
-      (isInFlux(was, before.moment.atMs) && !before.verdicts.has(was.shape)) ||
+      (isBeingCreatedOrDeleted(was, before.moment.atMs) && !before.verdicts.has(was.shape)) ||
       (row.isOfShards && !before.named.some((each) => each.row === was)) ||
       (isSameContext && was.shape === row.shape && was.fences === row.fences)
     )
@@ -83,75 +91,84 @@ function changesBetween(before: Census, after: Census): GroupRow[][] {
     const key = `${numbers.get(was.shape)} ${numbers.get(row.shape)} ${was.fences === row.fences}`
     if (changes.get(key)?.push(row) === undefined) changes.set(key, [row])
   }
-  return [...changes.values()].flatMap((rows) => (rows.length > TOLD_APART_MAX ? [rows] : rows.map((row) => [row])))
+  return [...changes.values()].flatMap((rows) =>
+    rows.length > SEPARATE_EVENTS_MAX ? [rows] : rows.map((row) => [row]),
+  )
 }
 
-function draftsOfGroups(before: Census, after: Census, thresholds: Thresholds, earlier: Earlier | null): Draft[] {
-  const folds = new Map<string, { readonly told: Draft; readonly rows: readonly GroupRow[] }[]>()
+function draftsOfGroups(
+  before: GroupRanking,
+  after: GroupRanking,
+  thresholds: Thresholds,
+  earlier: DerivationState | null,
+): EventDraft[] {
+  const aggregates = new Map<string, { readonly told: EventDraft; readonly rows: readonly GroupRow[] }[]>()
   for (const rows of changesBetween(before, after)) {
     const [row] = rows
     const was = row && before.table.rows.get(row.groupId)
     if (row === undefined || was === undefined) continue
-    const pair = pairOf(
-      partOf(before.moment, was),
-      partOf(after.moment, row),
+    const pair = transitionOf(
+      groupMomentOf(before.moment, was),
+      groupMomentOf(after.moment, row),
       thresholds,
-      earlier && earlierOfRow(earlier, was, thresholds),
+      earlier && stateOfRow(earlier, was, thresholds),
     )
-    for (const told of draftsOfRow(row, pair)) {
-      const key = [row.kind, told.sentence.key, told.nodeId].join()
-      if (folds.get(key)?.push({ told, rows }) === undefined) folds.set(key, [{ told, rows }])
+    for (const event of draftsOfRow(row, pair)) {
+      const key = [row.kind, event.sentence.key, event.nodeId].join()
+      if (aggregates.get(key)?.push({ told: event, rows }) === undefined) aggregates.set(key, [{ told: event, rows }])
     }
   }
-  const count = (alike: readonly { readonly rows: readonly GroupRow[] }[]): number =>
-    alike.reduce((sum, { rows }) => sum + rows.length, 0)
-  return [...folds.values()]
-    .flatMap((alike) => (count(alike) > TOLD_APART_MAX ? [alike] : alike.map((each) => [each])))
-    .flatMap((alike) => {
-      const named = alike.flatMap(({ rows }) => rows.slice(0, GROUPS_NAMED_MAX + 1))
-      return alike.slice(0, 1).map(({ told }) => ({
-        ...told,
-        sentence: inGroups(
+  const count = (similar: readonly { readonly rows: readonly GroupRow[] }[]): number =>
+    similar.reduce((sum, { rows }) => sum + rows.length, 0)
+  return [...aggregates.values()]
+    .flatMap((similar) => (count(similar) > SEPARATE_EVENTS_MAX ? [similar] : similar.map((each) => [each])))
+    .flatMap((similar) => {
+      const named = similar.flatMap(({ rows }) => rows.slice(0, GROUPS_NAMED_MAX + 1))
+      return similar.slice(0, 1).map(({ told: event }) => ({
+        ...event,
+        sentence: messageForGroups(
           named[0]?.kind ?? 'data',
           named.map(({ groupId }) => groupId),
-          count(alike),
-          told.sentence,
+          count(similar),
+          event.sentence,
         ),
       }))
     })
 }
 
 /**
- * What changed between two moments, in the order in which it is best read. The first moment ever (`previous` null)
- * changes nothing. `earlier` is what came before `next`: it tells who is back from who answers for the first time.
- * Without it everybody is taken as back.
+ * Returns the changes between two moments, in reading order. The first moment (`previous` null) has none. `earlier` is
+ * the state before `next`, and distinguishes a returning member from one that responds for the first time. Without it,
+ * every member counts as returning.
  */
 export function eventsBetween(
   previous: ClusterMoment | null,
   next: ClusterMoment,
   thresholds: Thresholds = DEFAULT_THRESHOLDS,
-  earlier: Earlier | null = null,
+  earlier: DerivationState | null = null,
 ): ClusterEvent[] {
   if (previous === null) return []
-  const known = earlier ?? NOTHING_EARLIER
+  const known = earlier ?? INITIAL_DERIVATION_STATE
   const before =
-    known.census?.moment.observations === previous.observations ? known.census : censusOf(previous, thresholds, known)
-  const after = censusOf(next, thresholds, known.census === null ? { ...known, census: before } : known)
-  const isOne = before === null && after === null
-  const whole = isOne
-    ? pairOf(previous, next, thresholds, earlier)
-    : pairOf(withoutGroups(previous), withoutGroups(next), thresholds, earlier)
-  const drafts = isOne
+    known.census?.moment.observations === previous.observations
+      ? known.census
+      : groupRankingOf(previous, thresholds, known)
+  const after = groupRankingOf(next, thresholds, known.census === null ? { ...known, census: before } : known)
+  const isSingleGroup = before === null && after === null
+  const whole = isSingleGroup
+    ? transitionOf(previous, next, thresholds, earlier)
+    : transitionOf(withoutGroups(previous), withoutGroups(next), thresholds, earlier)
+  const drafts = isSingleGroup
     ? [...memberDrafts(whole, 'both'), ...groupDrafts(whole)]
     : [
         ...memberDrafts(whole, 'members'),
         ...(before && after ? draftsOfGroups(before, after, thresholds, earlier) : []),
       ]
-  const told = after?.placement
+  const event = after?.placement
     ? [
-        ...drafts.map((each) => ({ ...each, sentence: inShardWords(each.sentence) })),
+        ...drafts.map((each) => ({ ...each, sentence: withShardTerms(each.sentence) })),
         ...tableDrafts(before?.placement?.table, after.placement.table),
       ]
     : drafts
-  return told.map((each) => ({ atMs: next.atMs, clusterId: next.clusterId, ...each }))
+  return event.map((each) => ({ atMs: next.atMs, clusterId: next.clusterId, ...each }))
 }

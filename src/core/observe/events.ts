@@ -1,128 +1,141 @@
-/** Changes worth a line in the list of events, found by comparing two moments of one cluster. */
-import type { Alarm, ClusterMoment, Fence, NodeObservation } from '../observation'
-import { isUnknown, silenceOf } from '../observation'
-import { whoStandsWhere, whyWritesWait } from './configuration'
+/** Detects events by comparing two moments of one cluster. */
+import type { Alarm, ClusterMoment, Epoch, NodeObservation } from '../observation'
+import { isUnknown, unreachableReasonOf } from '../observation'
+import { chainRolesMessage, blockedWritesDiagnosis } from './configuration'
 import { disagreementsOf } from './disagreements'
-import { linkKey, NOTHING_EARLIER, type Earlier } from './earlier'
-import { knownData } from './lost-data'
-import { lacksMajority, marginOf, stateOf } from './margin'
-import { whyPrimaryStopped } from './primary'
-import { fenceParameters, listed, lossInWords, sentence } from './sentence'
-import { isFenced, reignKey } from './since'
-import { conflictsIn, tooFewFor } from './store'
-import type { Lineup, Survey } from './survey'
+import { linkKey, INITIAL_DERIVATION_STATE, type DerivationState } from './earlier'
+import { advanceDataLossState } from './lost-data'
+import { lacksMajority, marginOf, quorumStateOf } from './margin'
+import { primaryOutageDiagnosis } from './primary'
+import { epochParameters, formatNames, dataLossMessage, message } from './sentence'
+import { keyHasEpoch, leaderTermKey } from './since'
+import { openConflictCount, quorumShortfallMessage } from './store'
+import type { OrderedMembership, GroupState } from './survey'
 import {
   authoritativeMembers,
-  compareFences,
-  fenceLabel,
-  fenceText,
-  isLed,
-  isOrdered,
-  leads,
+  compareEpochs,
+  epochLabel,
+  epochKey,
+  hasLeader,
+  isOrderedEpoch,
+  isLeaderRole,
   mainGroup,
   nameOf,
-  surveyOf,
+  groupStateOf,
 } from './survey'
-import type { ClusterEvent, Sentence, Severity, Thresholds } from './types'
-import { whyViewStopped } from './view-words'
+import type { ClusterEvent, LocalizedMessage, Severity, Thresholds } from './types'
+import { viewOutageDiagnosis } from './view-words'
 
-export interface Pair {
-  readonly before: Survey
-  readonly after: Survey
-  readonly earlier: Earlier | null
+export interface GroupTransition {
+  readonly before: GroupState
+  readonly after: GroupState
+  readonly earlier: DerivationState | null
 }
 
-export type Draft = Pick<ClusterEvent, 'kind' | 'severity' | 'sentence'> & { readonly nodeId?: string }
+export type EventDraft = Pick<ClusterEvent, 'kind' | 'severity' | 'sentence'> & { readonly nodeId?: string }
 
-export const draft = (kind: ClusterEvent['kind'], severity: Severity, words: Sentence, nodeId?: string): Draft =>
-  nodeId === undefined ? { kind, severity, sentence: words } : { kind, severity, sentence: words, nodeId }
+export const eventDraft = (
+  kind: ClusterEvent['kind'],
+  severity: Severity,
+  content: LocalizedMessage,
+  nodeId?: string,
+): EventDraft =>
+  nodeId === undefined ? { kind, severity, sentence: content } : { kind, severity, sentence: content, nodeId }
 
-/** Every (leader, fence) that some member names, by its text. */
-function namedReigns(survey: Survey): Map<string, { leaderId: string; fence: Fence }> {
-  const named = new Map<string, { leaderId: string; fence: Fence }>()
-  for (const { observation } of survey.voices) {
+/** Returns every (leader, epoch) pair that some member reports, by its key. */
+function reportedLeaderTerms(groupState: GroupState): Map<string, { leaderId: string; fence: Epoch }> {
+  const named = new Map<string, { leaderId: string; fence: Epoch }>()
+  for (const { observation } of groupState.voices) {
     const group = observation?.reachability === 'ok' ? mainGroup(observation) : null
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') continue
-    // Where fences tell no order, only a member's own word tells that it leads.
-    if (isOrdered(group.fence) || leads(group))
-      named.set(reignKey(group.leaderId, group.fence), { leaderId: group.leaderId, fence: group.fence })
+    // With unordered epochs, only a member's own report shows that it leads.
+    if (isOrderedEpoch(group.fence) || isLeaderRole(group))
+      named.set(leaderTermKey(group.leaderId, group.fence), { leaderId: group.leaderId, fence: group.fence })
   }
   return named
 }
 
-function highestFence(survey: Survey): Fence | null {
-  let highest: Fence | null = null
-  for (const { observation } of survey.voices) {
+function highestEpoch(groupState: GroupState): Epoch | null {
+  let highest: Epoch | null = null
+  for (const { observation } of groupState.voices) {
     const fence = observation?.reachability === 'ok' ? mainGroup(observation)?.fence : undefined
     if (fence === undefined || isUnknown(fence)) continue
-    if (highest === null || (compareFences(fence, highest) ?? 0) > 0) highest = fence
+    if (highest === null || (compareEpochs(fence, highest) ?? 0) > 0) highest = fence
   }
   return highest
 }
 
-/** A new configuration is one event. It is a change of the leader only if another member stands first. */
-function lineupEvents(was: Lineup | null, is: Lineup): Draft[] {
+/** A new configuration is one event. It is also a leader change only if a different member comes first. */
+function configurationEvents(was: OrderedMembership | null, is: OrderedMembership): EventDraft[] {
   if (was === null || is.fence.value <= was.fence.value) return []
-  const onlyIn = (one: Lineup, other: Lineup) =>
+  const onlyIn = (one: OrderedMembership, other: OrderedMembership) =>
     one.members.filter(({ id }) => !other.members.some((each) => each.id === id))
   const [left, joined] = [onlyIn(was, is), onlyIn(is, was)]
   const [how, who] =
     left.length > 0
       ? ['left', left]
       : [joined.length > 0 ? 'joined' : was.fence.value === 0n ? 'first' : 'same', joined]
-  const words = {
-    fence: fenceLabel(is.fence),
+  const content = {
+    fence: epochLabel(is.fence),
     members: is.members.map(({ name }) => name).join(', '),
     howKey: `change.${how}`,
-    names: listed(who),
+    names: formatNames(who),
     count: who.length,
   }
   const first = is.members[0]?.id
   return [
-    draft('epoch-changed', left.length > 0 ? 'warning' : 'info', sentence('event.configuration', words), who[0]?.id),
-    ...(first === was.members[0]?.id ? [] : [draft('leader-elected', 'info', whoStandsWhere(is), first)]),
+    eventDraft(
+      'epoch-changed',
+      left.length > 0 ? 'warning' : 'info',
+      message('event.configuration', content),
+      who[0]?.id,
+    ),
+    ...(first === was.members[0]?.id ? [] : [eventDraft('leader-elected', 'info', chainRolesMessage(is), first)]),
   ]
 }
 
-function conflictEvents({ before, after }: Pair): Draft[] {
-  const count = conflictsIn(after)
-  // A member that does not answer may hold the only siblings.
-  if (![...before.voters, ...after.voters].every(({ answering }) => answering) || conflictsIn(before) > 0 === count > 0)
+function conflictEvents({ before, after }: GroupTransition): EventDraft[] {
+  const count = openConflictCount(after)
+  // An unreachable member may hold the only siblings.
+  if (
+    ![...before.voters, ...after.voters].every(({ answering }) => answering) ||
+    openConflictCount(before) > 0 === count > 0
+  )
     return []
   return [
     count > 0
-      ? draft('disagreement', 'warning', sentence('store.conflicts', { count }))
-      : draft('agreement', 'info', sentence('event.merged')),
+      ? eventDraft('disagreement', 'warning', message('store.conflicts', { count }))
+      : eventDraft('agreement', 'info', message('event.merged')),
   ]
 }
 
-function reignEvents({ before, after, earlier }: Pair): Draft[] {
-  if (after.lineup !== null) return lineupEvents(before.lineup, after.lineup)
-  const drafts: Draft[] = []
-  const known = highestFence(before)
-  const now = highestFence(after)
-  if (known !== null && now !== null && (compareFences(now, known) ?? 0) > 0) {
+function leadershipEvents({ before, after, earlier }: GroupTransition): EventDraft[] {
+  if (after.lineup !== null) return configurationEvents(before.lineup, after.lineup)
+  const drafts: EventDraft[] = []
+  const known = highestEpoch(before)
+  const now = highestEpoch(after)
+  if (known !== null && now !== null && (compareEpochs(now, known) ?? 0) > 0) {
     drafts.push(
-      draft(
+      eventDraft(
         'epoch-changed',
         'info',
-        sentence('event.epoch-changed', { ...fenceParameters(now), earlier: fenceLabel(known) }),
+        message('event.epoch-changed', { ...epochParameters(now), earlier: epochLabel(known) }),
       ),
     )
   }
-  const named = namedReigns(before)
-  // A reign is new when nobody named it before. If no member has ever told its fence, new cannot be told from newly
-  // heard.
-  const least = known ?? ([...(earlier?.reigns.keys() ?? [])].some(isFenced) ? now : null)
-  for (const [text, { leaderId, fence }] of namedReigns(after)) {
+  const named = reportedLeaderTerms(before)
+  // A leader term is new if no member reported it before. If no member has ever reported its epoch, a new term cannot
+  // be distinguished from a newly observed one.
+  const least = known ?? ([...(earlier?.reigns.keys() ?? [])].some(keyHasEpoch) ? now : null)
+  for (const [text, { leaderId, fence }] of reportedLeaderTerms(after)) {
     if (
       least === null ||
       named.has(text) ||
       earlier?.reigns.has(text) === true ||
-      (isOrdered(fence) && (compareFences(fence, least) ?? -1) < 0)
+      (isOrderedEpoch(fence) && (compareEpochs(fence, least) ?? -1) < 0)
     )
       continue
-    // A leader that answers for the first time, and that nobody has missed, was there before.
+    // A leader that responds for the first time, and that no member reported missing, was already leading.
     if (
       named.size === 0 &&
       !before.byId.get(leaderId)?.observation &&
@@ -136,26 +149,26 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
           ? 'event.primary-named'
           : 'event.leader-elected'
     drafts.push(
-      draft(
+      eventDraft(
         'leader-elected',
         'info',
-        sentence(isOrdered(fence) ? key : 'event.took-over', {
+        message(isOrderedEpoch(fence) ? key : 'event.took-over', {
           leader: nameOf(after, leaderId),
-          ...fenceParameters(fence),
+          ...epochParameters(fence),
         }),
         leaderId,
       ),
     )
   }
-  const lost = isLed(before) && !isLed(after) ? before.reign : null
-  if (lost !== null && lost.leaderId !== null && stateOf(after, NOTHING_EARLIER) !== 'unknown') {
+  const lost = hasLeader(before) && !hasLeader(after) ? before.reign : null
+  if (lost !== null && lost.leaderId !== null && quorumStateOf(after, INITIAL_DERIVATION_STATE) !== 'unknown') {
     drafts.unshift(
-      draft(
+      eventDraft(
         'leader-lost',
         'warning',
-        sentence(!isUnknown(lost.fence) && isOrdered(lost.fence) ? 'event.leader-lost' : 'event.gave-up', {
+        message(!isUnknown(lost.fence) && isOrderedEpoch(lost.fence) ? 'event.leader-lost' : 'event.gave-up', {
           leader: nameOf(before, lost.leaderId),
-          ...fenceParameters(lost.fence),
+          ...epochParameters(lost.fence),
         }),
         lost.leaderId,
       ),
@@ -164,130 +177,145 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
   return drafts
 }
 
-function reachEvents({ earlier }: Pair, was: NodeObservation, is: NodeObservation, name: string): Draft[] {
+function reachabilityEvents(
+  { earlier }: GroupTransition,
+  was: NodeObservation,
+  is: NodeObservation,
+  name: string,
+): EventDraft[] {
   if (was.reachability === 'ok' && is.reachability !== 'ok') {
     return [
-      draft(
+      eventDraft(
         'node-down',
         'warning',
-        sentence('event.node-down', { name, whyKey: `reachability.${silenceOf(is)}` }),
+        message('event.node-down', { name, whyKey: `reachability.${unreachableReasonOf(is)}` }),
         is.nodeId,
       ),
     ]
   }
   if (was.reachability !== 'ok' && is.reachability === 'ok') {
     const again = earlier?.answeredAtMs.has(is.nodeId) ?? true
-    return [draft('node-up', 'info', sentence(again ? 'event.node-up' : 'event.node-answers', { name }), is.nodeId)]
+    return [eventDraft('node-up', 'info', message(again ? 'event.node-up' : 'event.node-answers', { name }), is.nodeId)]
   }
   return []
 }
 
-function roleEvents(was: NodeObservation, is: NodeObservation, name: string): Draft[] {
+function roleEvents(was: NodeObservation, is: NodeObservation, name: string): EventDraft[] {
   const earlier = mainGroup(was)
   const group = mainGroup(is)
   if (group === null || isUnknown(group.role) || group.route !== undefined) return []
   if (group.role === 'candidate') {
-    // Without a fence, one bid cannot be told from the next.
+    // Without an epoch, consecutive candidacies cannot be distinguished.
     if (isUnknown(group.fence))
       return earlier?.role === 'candidate'
         ? []
-        : [draft('election-started', 'info', sentence('event.seeks-leader', { name }), is.nodeId)]
-    const sameBid =
-      earlier?.role === 'candidate' && !isUnknown(earlier.fence) && fenceText(earlier.fence) === fenceText(group.fence)
-    return sameBid
+        : [eventDraft('election-started', 'info', message('event.seeks-leader', { name }), is.nodeId)]
+    const isSameCandidacy =
+      earlier?.role === 'candidate' && !isUnknown(earlier.fence) && epochKey(earlier.fence) === epochKey(group.fence)
+    return isSameCandidacy
       ? []
       : [
-          draft(
+          eventDraft(
             'election-started',
             'info',
-            sentence(group.rule === 'byzantine' ? 'event.view-change-started' : 'event.election-started', {
+            message(group.rule === 'byzantine' ? 'event.view-change-started' : 'event.election-started', {
               name,
-              ...fenceParameters(group.fence),
+              ...epochParameters(group.fence),
             }),
             is.nodeId,
           ),
         ]
   }
-  // Winning is told by leader-elected, and losing an election is nothing new.
+  // A won election is reported as leader-elected, and a lost one is not an event.
   if (
     earlier === null ||
     isUnknown(earlier.role) ||
     earlier.role === group.role ||
-    leads(group) ||
+    isLeaderRole(group) ||
     earlier.role === 'candidate'
   )
     return []
   return [
-    draft(
+    eventDraft(
       'role-changed',
       'info',
-      sentence('event.role-changed', { name, fromKey: `role.${earlier.role}`, toKey: `role.${group.role}` }),
+      message('event.role-changed', { name, fromKey: `role.${earlier.role}`, toKey: `role.${group.role}` }),
       is.nodeId,
     ),
   ]
 }
 
-function linkEvents({ after, earlier }: Pair, was: NodeObservation, is: NodeObservation, name: string): Draft[] {
+function linkEvents(
+  { after, earlier }: GroupTransition,
+  was: NodeObservation,
+  is: NodeObservation,
+  name: string,
+): EventDraft[] {
   if (was.reachability !== 'ok' || is.reachability !== 'ok') return []
   const connectedBefore = new Map(was.links.map((link) => [link.peerId, link.connected]))
-  return is.links.flatMap(({ peerId, connected }): Draft[] => {
+  return is.links.flatMap(({ peerId, connected }): EventDraft[] => {
     const before = connectedBefore.get(peerId)
-    const words = { from: name, to: nameOf(after, peerId) }
+    const content = { from: name, to: nameOf(after, peerId) }
     if (before === true && connected === false)
-      return [draft('link-down', 'warning', sentence('event.link-down', words), is.nodeId)]
+      return [eventDraft('link-down', 'warning', message('event.link-down', content), is.nodeId)]
     if (before === false && connected === true) {
       const again = earlier?.linked.has(linkKey(is.nodeId, peerId)) ?? true
-      return [draft('link-up', 'info', sentence(again ? 'event.link-up' : 'event.link-made', words), is.nodeId)]
+      return [eventDraft('link-up', 'info', message(again ? 'event.link-up' : 'event.link-made', content), is.nodeId)]
     }
     return []
   })
 }
 
-function alarmEvents({ after }: Pair, was: NodeObservation, is: NodeObservation, name: string): Draft[] {
+function alarmEvents(
+  { after }: GroupTransition,
+  was: NodeObservation,
+  is: NodeObservation,
+  name: string,
+): EventDraft[] {
   if (was.reachability !== 'ok' || is.reachability !== 'ok') return []
   const plain = (alarms: readonly Alarm[]): string[] =>
     alarms.flatMap(({ code, about }) => (about === undefined ? [code] : []))
   const earlier = new Set(plain(was.alarms))
   const now = new Set(plain(is.alarms))
-  const words = (alarm: string): Sentence['parameters'] => ({ name, alarm })
+  const content = (alarm: string): LocalizedMessage['parameters'] => ({ name, alarm })
   const accused = new Set(was.alarms.map(({ about }) => about))
   return [
     ...is.alarms.flatMap(({ about, text }) =>
       about === undefined || about === is.nodeId || accused.has(about)
         ? []
         : [
-            draft(
+            eventDraft(
               'misbehaviour',
               'critical',
-              sentence('event.misbehaviour', { name, accused: after.byId.get(about)?.name ?? about, text }),
+              message('event.misbehaviour', { name, accused: after.byId.get(about)?.name ?? about, text }),
               about,
             ),
           ],
     ),
     ...[...now]
       .filter((code) => !earlier.has(code))
-      .map((code) => draft('alarm-raised', 'warning', sentence('event.alarm-raised', words(code)), is.nodeId)),
+      .map((code) => eventDraft('alarm-raised', 'warning', message('event.alarm-raised', content(code)), is.nodeId)),
     ...[...earlier]
       .filter((code) => !now.has(code))
-      .map((code) => draft('alarm-cleared', 'info', sentence('event.alarm-cleared', words(code)), is.nodeId)),
+      .map((code) => eventDraft('alarm-cleared', 'info', message('event.alarm-cleared', content(code)), is.nodeId)),
   ]
 }
 
-function versionEvents(was: NodeObservation, is: NodeObservation, name: string): Draft[] {
+function versionEvents(was: NodeObservation, is: NodeObservation, name: string): EventDraft[] {
   if (isUnknown(was.version) || isUnknown(is.version) || was.version === is.version) return []
   return [
-    draft(
+    eventDraft(
       'version-changed',
       'info',
-      sentence('event.version-changed', { name, from: was.version, to: is.version }),
+      message('event.version-changed', { name, from: was.version, to: is.version }),
       is.nodeId,
     ),
   ]
 }
 
-function memberEvents({ before, after }: Pair): Draft[] {
+function membershipEvents({ before, after }: GroupTransition): EventDraft[] {
   const was = authoritativeMembers(before)
-  // A member that is left out of a configuration is still a member of the cluster.
+  // A member excluded from a configuration is still a member of the cluster.
   const is = after.lineup === null ? authoritativeMembers(after) : null
   const earlier = new Map(
     (was !== null && is !== null ? was : before.moment.expected).map((member) => [member.id, member]),
@@ -297,99 +325,108 @@ function memberEvents({ before, after }: Pair): Draft[] {
   const removed = [...earlier.values()].filter(({ id }) => !now.has(id))
   return [
     ...added.map(({ id, name }) =>
-      draft('member-added', 'info', sentence('event.member-added', { name: name === '' ? id : name }), id),
+      eventDraft('member-added', 'info', message('event.member-added', { name: name === '' ? id : name }), id),
     ),
     ...removed.map(({ id, name }) =>
-      draft('member-removed', 'warning', sentence('event.member-removed', { name: name === '' ? id : name }), id),
+      eventDraft('member-removed', 'warning', message('event.member-removed', { name: name === '' ? id : name }), id),
     ),
   ]
 }
 
-function quorumLost(survey: Survey, counts: Sentence['parameters']): Sentence {
-  if (survey.lineup !== null) return whyWritesWait(survey).sentence
-  if (survey.rule === 'last-view') return whyViewStopped(survey).sentence
-  if (survey.rule === 'primary') return whyPrimaryStopped(survey).sentence
-  return typeof survey.rule === 'object' ? tooFewFor(survey, survey.rule) : sentence('event.quorum-lost', counts)
+function quorumLostMessage(groupState: GroupState, counts: LocalizedMessage['parameters']): LocalizedMessage {
+  if (groupState.lineup !== null) return blockedWritesDiagnosis(groupState).sentence
+  if (groupState.rule === 'last-view') return viewOutageDiagnosis(groupState).sentence
+  if (groupState.rule === 'primary') return primaryOutageDiagnosis(groupState).sentence
+  return typeof groupState.rule === 'object'
+    ? quorumShortfallMessage(groupState, groupState.rule)
+    : message('event.quorum-lost', counts)
 }
 
-function quorumEvents({ before, after, earlier }: Pair): Draft[] {
-  const was = stateOf(before, NOTHING_EARLIER)
-  const is = stateOf(after, NOTHING_EARLIER)
+function quorumEvents({ before, after, earlier }: GroupTransition): EventDraft[] {
+  const was = quorumStateOf(before, INITIAL_DERIVATION_STATE)
+  const is = quorumStateOf(after, INITIAL_DERIVATION_STATE)
   const margin = marginOf(after, is)
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters }
   const lacked =
     !before.quorum && (earlier?.outage?.lackedMajority === true || (was === 'no-quorum' && lacksMajority(before)))
   if ((before.quorum || was === 'no-quorum') && !lacked && is === 'no-quorum' && lacksMajority(after))
-    return [draft('quorum-lost', 'critical', quorumLost(after, counts))]
+    return [eventDraft('quorum-lost', 'critical', quorumLostMessage(after, counts))]
   if ((was !== 'no-quorum' && !lacked) || !after.quorum) return []
-  if (lacked) return [draft('quorum-regained', 'info', sentence('event.quorum-regained', counts))]
+  if (lacked) return [eventDraft('quorum-regained', 'info', message('event.quorum-regained', counts))]
   const sinceMs = earlier?.outage?.sinceMs ?? null
   if (sinceMs === null) return []
   const forMs = Math.round(after.nowMs - sinceMs)
   return [
     after.lineup === null
-      ? draft('no-leader', 'info', sentence('event.no-leader', { forMs }))
-      : draft('quorum-regained', 'info', sentence('event.writes-waited', { forMs })),
+      ? eventDraft('no-leader', 'info', message('event.no-leader', { forMs }))
+      : eventDraft('quorum-regained', 'info', message('event.writes-waited', { forMs })),
   ]
 }
 
-function disagreementEvents({ before, after }: Pair): Draft[] {
+function disagreementEvents({ before, after }: GroupTransition): EventDraft[] {
   const was = disagreementsOf(before)
   const is = disagreementsOf(after)
   const twoLeaders = (found: typeof is): boolean => found.some(({ about }) => about === 'leaders-in-one-reign')
-  if (twoLeaders(is) && !twoLeaders(was)) return [draft('disagreement', 'critical', sentence('event.two-leaders', {}))]
-  // During an election members differ as a matter of course, and so they do while a configuration spreads.
+  if (twoLeaders(is) && !twoLeaders(was))
+    return [eventDraft('disagreement', 'critical', message('event.two-leaders', {}))]
+  // Members normally disagree during an election, and while a configuration propagates.
   if (after.lineup !== null) return []
   const differed = before.quorum && was.length > 0
   if (after.quorum && is.length > 0 && !differed)
     return [
-      draft(
+      eventDraft(
         'disagreement',
         'warning',
-        sentence('event.disagreement', { aboutKey: `about.${is[0]?.about ?? 'leader'}` }),
+        message('event.disagreement', { aboutKey: `about.${is[0]?.about ?? 'leader'}` }),
       ),
     ]
-  if (after.quorum && is.length === 0 && differed) return [draft('agreement', 'info', sentence('event.agreement', {}))]
+  if (after.quorum && is.length === 0 && differed)
+    return [eventDraft('agreement', 'info', message('event.agreement', {}))]
   return []
 }
 
-function lossEvents({ before, after }: Pair): Draft[] {
+function dataLossEvents({ before, after }: GroupTransition): EventDraft[] {
   return [...after.lost.values()]
     .filter(({ nodeId }) => !before.lost.has(nodeId))
-    .map((found) => draft('data-lost', 'critical', lossInWords(after, found), found.nodeId))
+    .map((found) => eventDraft('data-lost', 'critical', dataLossMessage(after, found), found.nodeId))
 }
 
-/** What each member says anew: of itself and its links, of one group, or of both. */
-export function memberDrafts(pair: Pair, about: 'members' | 'group' | 'both'): Draft[] {
-  return pair.after.voices.flatMap(({ id, name, observation: is }) => {
-    const was = pair.before.byId.get(id)?.observation ?? null
+/** Returns the events from each member's changed observation: about itself and its links, about one group, or both. */
+export function memberDrafts(transition: GroupTransition, about: 'members' | 'group' | 'both'): EventDraft[] {
+  return transition.after.voices.flatMap(({ id, name, observation: is }) => {
+    const was = transition.before.byId.get(id)?.observation ?? null
     if (was === null || is === null || was === is) return []
     const roles = about === 'members' ? [] : roleEvents(was, is, name)
     if (about === 'group') return roles
     return [
-      ...reachEvents(pair, was, is, name),
+      ...reachabilityEvents(transition, was, is, name),
       ...roles,
-      ...linkEvents(pair, was, is, name),
-      ...alarmEvents(pair, was, is, name),
+      ...linkEvents(transition, was, is, name),
+      ...alarmEvents(transition, was, is, name),
       ...versionEvents(was, is, name),
     ]
   })
 }
 
-export const groupDrafts = (pair: Pair): Draft[] => [
-  ...lossEvents(pair),
-  ...reignEvents(pair),
-  ...quorumEvents(pair),
-  ...memberEvents(pair),
-  ...disagreementEvents(pair),
-  ...conflictEvents(pair),
+export const groupDrafts = (transition: GroupTransition): EventDraft[] => [
+  ...dataLossEvents(transition),
+  ...leadershipEvents(transition),
+  ...quorumEvents(transition),
+  ...membershipEvents(transition),
+  ...disagreementEvents(transition),
+  ...conflictEvents(transition),
 ]
 
-export function pairOf(was: ClusterMoment, is: ClusterMoment, thresholds: Thresholds, earlier: Earlier | null): Pair {
-  const known = knownData(was, earlier ?? NOTHING_EARLIER)
+export function transitionOf(
+  was: ClusterMoment,
+  is: ClusterMoment,
+  thresholds: Thresholds,
+  earlier: DerivationState | null,
+): GroupTransition {
+  const known = advanceDataLossState(was, earlier ?? INITIAL_DERIVATION_STATE)
   return {
-    before: surveyOf(was, was.atMs, thresholds, known.lost),
-    after: surveyOf(is, is.atMs, thresholds, knownData(is, known).lost),
+    before: groupStateOf(was, was.atMs, thresholds, known.lost),
+    after: groupStateOf(is, is.atMs, thresholds, advanceDataLossState(is, known).lost),
     earlier,
   }
 }

@@ -1,23 +1,31 @@
-/** The one sentence for all groups of a cluster, which calls them by their own noun. */
+/** The summary of a multi-group cluster. It uses the engine's own noun for the groups. */
 import type { GroupKind } from '../observation'
-import { inOrder, sentenceOf, silenceInWords, splitBrain, whyRefused, worstIssue, type Findings } from './answers'
-import { CONDITIONS } from './census'
-import { ABOUT_WRITES } from './derive-group'
-import type { Census, Verdict } from './group-table'
-import { GROUP_KINDS, takesWrites } from './groups'
-import { ineligibleInWords } from './promotion'
-import { GROUPS_NAMED_MAX, groupsListed, inGroups, sentence, servingInWords } from './sentence'
-import type { Survey } from './survey'
-import type { GroupBrief, Sentence } from './types'
+import {
+  joinMessages,
+  summaryOf,
+  unreachableMessages,
+  splitBrainMessage,
+  refusalMessages,
+  worstIssue,
+  type SummaryInput,
+} from './answers'
+import { GROUP_CONDITION_TESTS } from './census'
+import { WRITE_ISSUE_CODES } from './derive-group'
+import type { GroupRanking, GroupVerdict } from './group-table'
+import { GROUP_KINDS, isWritableKind } from './groups'
+import { ineligibleMessages } from './promotion'
+import { GROUPS_NAMED_MAX, formatGroupNames, messageForGroups, message, controlGroupMessage } from './sentence'
+import type { GroupState } from './survey'
+import type { GroupOverview, LocalizedMessage } from './types'
 
-/** Issues that the counts of groups, or the words about silent members, tell already. */
-const TOLD = [...ABOUT_WRITES, 'not-observed', 'node-failed', 'low-availability']
+/** Issues that the group counts, or the messages about unreachable members, already cover. */
+const COVERED_ISSUE_CODES = [...WRITE_ISSUE_CODES, 'not-observed', 'node-failed', 'low-availability']
 
-const goesOn = ({ writes }: Verdict): boolean => writes === 'accepted'
+const acceptsWrites = ({ writes }: GroupVerdict): boolean => writes === 'accepted'
 
-function tallyOf({ cohorts }: Census, kind: GroupKind) {
+function tallyOf({ cohorts }: GroupRanking, kind: GroupKind) {
   const own = [...cohorts].filter(([, rows]) => rows[0]?.kind === kind)
-  const among = (holds: (verdict: Verdict) => boolean) => {
+  const among = (holds: (verdict: GroupVerdict) => boolean) => {
     const found = own.filter(([verdict]) => holds(verdict))
     const count = found.reduce((sum, [, rows]) => sum + rows.length, 0)
     const first = found
@@ -25,122 +33,132 @@ function tallyOf({ cohorts }: Census, kind: GroupKind) {
       .flatMap(([, rows]) => rows.slice(0, GROUPS_NAMED_MAX).map(({ groupId }) => groupId))
     return {
       count,
-      groups: groupsListed(first, count),
+      groups: formatGroupNames(first, count),
       canLose: found.reduce((least, [{ margin }]) => Math.min(least, margin.canLose ?? 0), Infinity),
     }
   }
   return {
     among,
-    going: among(goesOn).count,
+    going: among(acceptsWrites).count,
     noun: { total: among(() => true).count, nounsKey: `group.nouns.${kind}` },
   }
 }
 
 type Tally = ReturnType<typeof tallyOf>
 
-function conditionsInWords({ among, going, noun }: Tally): Sentence[] {
+function conditionMessages({ among, going, noun }: Tally): LocalizedMessage[] {
   const kindKey = noun.nounsKey.replace('nouns', 'noun')
-  const told = (key: string, holds: (verdict: Verdict) => boolean): Sentence[] => {
+  const describe = (key: string, holds: (verdict: GroupVerdict) => boolean): LocalizedMessage[] => {
     const { count, groups, canLose } = among(holds)
-    if (count === 1 && noun.total === 1) return [sentence(`groups.one.${key}`, { kindKey, group: groups, canLose })]
+    if (count === 1 && noun.total === 1) return [message(`groups.one.${key}`, { kindKey, group: groups, canLose })]
     return count === 0
       ? []
-      : [sentence(`groups.${key}`, { ...noun, count, ...(key === 'stopped' ? { groups } : { canLose }) })]
+      : [message(`groups.${key}`, { ...noun, count, ...(key === 'stopped' ? { groups } : { canLose }) })]
   }
-  const isAtEdge = (verdict: Verdict): boolean => goesOn(verdict) && CONDITIONS.edge(verdict)
-  const edge = among((verdict) => isAtEdge(verdict) && verdict.state === 'at-risk').count > 0 ? 'edge' : 'small'
+  const hasZeroMargin = (verdict: GroupVerdict): boolean =>
+    acceptsWrites(verdict) && GROUP_CONDITION_TESTS.edge(verdict)
+  const edge = among((verdict) => hasZeroMargin(verdict) && verdict.state === 'at-risk').count > 0 ? 'edge' : 'small'
   const worse = [
-    ...told('stopped', CONDITIONS.stopped),
-    ...told(edge, isAtEdge),
-    ...told('reduced', (verdict) => goesOn(verdict) && CONDITIONS.reduced(verdict)),
-    ...told('unknown', CONDITIONS.unknown),
-    ...told('unobserved', (verdict) => goesOn(verdict) && verdict.margin.canLose === null),
+    ...describe('stopped', GROUP_CONDITION_TESTS.stopped),
+    ...describe(edge, hasZeroMargin),
+    ...describe('reduced', (verdict) => acceptsWrites(verdict) && GROUP_CONDITION_TESTS.reduced(verdict)),
+    ...describe('unknown', GROUP_CONDITION_TESTS.unknown),
+    ...describe('unobserved', (verdict) => acceptsWrites(verdict) && verdict.margin.canLose === null),
   ]
   if (worse.length > 0) return worse
-  const { canLose } = among(goesOn)
+  const { canLose } = among(acceptsWrites)
   return [
     going === 1
-      ? sentence('groups.only', { kindKey, group: among(goesOn).groups, canLose })
-      : sentence('groups.whole', { ...noun, canLose }),
+      ? message('groups.only', { kindKey, group: among(acceptsWrites).groups, canLose })
+      : message('groups.whole', { ...noun, canLose }),
   ]
 }
 
-/** Watchers always say what they can lose. The meta group speaks if it lacks a member, or is all there is. */
-function servingIn({ cohorts }: Census, hasWriters: boolean): Sentence[] {
+/**
+ * The margin of the watchers is always reported. That of the meta group is reported if it lacks a member, or if there
+ * is no other group.
+ */
+function controlGroupMessages({ cohorts }: GroupRanking, hasWriters: boolean): LocalizedMessage[] {
   return [...cohorts]
     .flatMap(([{ state, margin }, [row]]) =>
-      row === undefined || takesWrites(row.kind) || (row.kind === 'meta' && state === 'quorate' && hasWriters)
+      row === undefined || isWritableKind(row.kind) || (row.kind === 'meta' && state === 'quorate' && hasWriters)
         ? []
-        : [servingInWords(row.kind, margin)],
+        : [controlGroupMessage(row.kind, margin)],
     )
     .slice(0, 1)
 }
 
-function headline(tallies: readonly Tally[], worst: Findings): Sentence {
-  if (worst.writes === 'accepted') return sentence('writes.go-on')
+function headline(tallies: readonly Tally[], worst: SummaryInput): LocalizedMessage {
+  if (worst.writes === 'accepted') return message('writes.go-on')
   const short = tallies.find(({ going, noun }) => going < noun.total)
   if (short !== undefined && tallies.some(({ going }) => going > 0))
-    return sentence('groups.writes-for', { ...short.noun, going: short.going })
-  if (worst.writes === 'partial') return sentence('writes.partial')
+    return message('groups.writes-for', { ...short.noun, going: short.going })
+  if (worst.writes === 'partial') return message('writes.partial')
   if (worst.writes === 'unknown' && worst.state !== 'unknown' && worst.state !== 'starting')
-    return sentence('writes.unknown')
-  const { key, parameters } = sentenceOf(worst)
-  return sentence(key, parameters)
+    return message('writes.unknown')
+  const { key, parameters } = summaryOf(worst)
+  return message(key, parameters)
 }
 
 /**
- * `worst` is the worst group that takes writes, with the issues of the whole cluster. `members` is the survey of all
+ * `worst` is the worst group that accepts writes, with the issues of the whole cluster. `members` is the state of all
  * members.
  */
-export function sentenceOfAll(
-  census: Census,
-  worst: Findings,
-  brief: Pick<GroupBrief, 'groupId' | 'kind' | 'writes' | 'ailment'>,
-  members: Survey,
-): Sentence {
-  const tallies = GROUP_KINDS.filter(takesWrites)
-    .map((kind) => tallyOf(census, kind))
+export function multiGroupSummary(
+  ranking: GroupRanking,
+  worst: SummaryInput,
+  overview: Pick<GroupOverview, 'groupId' | 'kind' | 'writes' | 'ailment'>,
+  members: GroupState,
+): LocalizedMessage {
+  const tallies = GROUP_KINDS.filter(isWritableKind)
+    .map((kind) => tallyOf(ranking, kind))
     .filter(({ noun }) => noun.total > 0)
   const writers = tallies.reduce((sum, { noun }) => sum + noun.total, 0)
-  const findings = { ...worst, issues: worst.issues.filter(({ code }) => !TOLD.includes(code)) }
-  const silent = members.voices.filter(({ answering, voter }) => voter && !answering)
-  const silence = (voices: typeof silent): Sentence[] =>
-    silenceInWords({ survey: members, earlier: worst.earlier }, voices)
-  if (!members.voices.some(({ answering }) => answering)) return sentenceOf(findings)
-  const serving = servingIn(census, writers > 0)
+  const input = { ...worst, issues: worst.issues.filter(({ code }) => !COVERED_ISSUE_CODES.includes(code)) }
+  const unreachable = members.voices.filter(({ answering, voter }) => voter && !answering)
+  const describeUnreachable = (subset: typeof unreachable): LocalizedMessage[] =>
+    unreachableMessages({ survey: members, earlier: worst.earlier }, subset)
+  if (!members.voices.some(({ answering }) => answering)) return summaryOf(input)
+  const controlGroups = controlGroupMessages(ranking, writers > 0)
   if (writers === 1)
-    return inOrder(sentenceOf(findings), ...serving, ...silence(silent.filter(({ id }) => !worst.survey.byId.has(id))))
-  const split = splitBrain(findings)
-  if (split !== null) return inOrder(split, ...silence(silent))
-  const refusal = findings.issues.find(({ stopsWrites }) => stopsWrites)
+    return joinMessages(
+      summaryOf(input),
+      ...controlGroups,
+      ...describeUnreachable(unreachable.filter(({ id }) => !worst.survey.byId.has(id))),
+    )
+  const split = splitBrainMessage(input)
+  if (split !== null) return joinMessages(split, ...describeUnreachable(unreachable))
+  const refusal = input.issues.find(({ stopsWrites }) => stopsWrites)
   if (refusal !== undefined && worst.writes === 'refused')
-    return inOrder(sentence('writes.stopped'), ...whyRefused(findings), ...silence(silent))
-  const issue = refusal ?? findings.issues.find(({ stopsSomeWrites }) => stopsSomeWrites) ?? worstIssue(findings)
-  const isAiling =
-    silent.length === 0 &&
+    return joinMessages(message('writes.stopped'), ...refusalMessages(input), ...describeUnreachable(unreachable))
+  const issue = refusal ?? input.issues.find(({ stopsSomeWrites }) => stopsSomeWrites) ?? worstIssue(input)
+  const hasSymptom =
+    unreachable.length === 0 &&
     refusal === undefined &&
-    brief.ailment !== null &&
-    (worst.state !== 'quorate' || brief.writes === 'refused') &&
-    takesWrites(brief.kind)
-  const trouble = isAiling ? [inGroups(brief.kind, [brief.groupId], 1, brief.ailment)] : silence(silent)
-  const news =
+    overview.ailment !== null &&
+    (worst.state !== 'quorate' || overview.writes === 'refused') &&
+    isWritableKind(overview.kind)
+  const failures = hasSymptom
+    ? [messageForGroups(overview.kind, [overview.groupId], 1, overview.ailment)]
+    : describeUnreachable(unreachable)
+  const issueMessages =
     issue !== undefined &&
-    (trouble.length === 0 ||
+    (failures.length === 0 ||
       issue.stopsSomeWrites === true ||
-      (issue.severity === 'critical' && !(isAiling && issue.groups?.worst[0] === brief.groupId)))
+      (issue.severity === 'critical' && !(hasSymptom && issue.groups?.worst[0] === overview.groupId)))
       ? [issue.sentence]
       : []
-  // A fault that bars a promotion is the group's ailment, and is told with it.
-  const barred =
-    isAiling || worst.margin.canLose !== 0
+  // A fault that prevents a promotion is the group's symptom, and is reported with it.
+  const ineligible =
+    hasSymptom || worst.margin.canLose !== 0
       ? []
-      : ineligibleInWords(worst.survey).map((each) => inGroups(brief.kind, [brief.groupId], 1, each))
-  return inOrder(
-    headline(tallies, findings),
-    ...tallies.flatMap(conditionsInWords),
-    ...serving,
-    ...trouble,
-    ...barred,
-    ...news,
+      : ineligibleMessages(worst.survey).map((each) => messageForGroups(overview.kind, [overview.groupId], 1, each))
+  return joinMessages(
+    headline(tallies, input),
+    ...tallies.flatMap(conditionMessages),
+    ...controlGroups,
+    ...failures,
+    ...ineligible,
+    ...issueMessages,
   )
 }

@@ -1,68 +1,70 @@
-/** The groups that a view does not hold, page by page. */
+/** Pages through the groups that a view does not include. */
 import type { ClusterMoment, GroupObservation } from '../observation'
-import { censusOf, CONDITIONS, deriveRow } from './census'
-import { briefOf } from './derive-group'
-import type { Earlier } from './earlier'
-import type { Judged } from './group-table'
-import { briefInShardWords } from './shards/answers'
-import type { ClusterDerivation, GroupBrief, GroupCondition, Thresholds } from './types'
+import { groupRankingOf, GROUP_CONDITION_TESTS, deriveRow } from './census'
+import { groupOverviewOf } from './derive-group'
+import type { DerivationState } from './earlier'
+import type { EvaluatedGroup } from './group-table'
+import { overviewWithShardTerms } from './shards/answers'
+import type { ClusterDerivation, GroupOverview, GroupCondition, Thresholds } from './types'
 
 export interface GroupQuery {
-  /** A part of the name, in any case. */
+  /** A case-insensitive substring of the name. */
   readonly text: string
   readonly only: GroupCondition | null
   readonly order: 'worst' | 'name'
   readonly offset: number
   readonly limit: number
-  /** Groups to tell of as well, wherever they stand now. */
+  /** Pinned groups: also returned, regardless of their current rank. */
   readonly held: readonly string[]
 }
 
 export interface GroupPage {
   /** How many groups pass the filter. */
   readonly matching: number
-  readonly rows: readonly GroupBrief[]
-  /** Those of `held` that still exist and are not among the rows. */
-  readonly held: readonly GroupBrief[]
+  readonly rows: readonly GroupOverview[]
+  /** The groups in `held` that still exist and are not among the rows. */
+  readonly held: readonly GroupOverview[]
 }
 
 export function listGroups(
   { text, only, order, offset, limit, held }: GroupQuery,
   moment: ClusterMoment,
   thresholds: Thresholds,
-  earlier: Earlier,
+  earlier: DerivationState,
 ): GroupPage {
-  const census = censusOf(moment, thresholds, earlier)
-  const all = (order === 'worst' ? census?.ranked : census?.named) ?? []
-  const wanted = text.toLowerCase()
+  const ranking = groupRankingOf(moment, thresholds, earlier)
+  const all = (order === 'worst' ? ranking?.ranked : ranking?.named) ?? []
+  const needle = text.toLowerCase()
   const matching = all.filter(
     ({ row, verdict }) =>
-      (only === null || CONDITIONS[only](verdict)) && (wanted === '' || row.groupId.toLowerCase().includes(wanted)),
+      (only === null || GROUP_CONDITION_TESTS[only](verdict)) &&
+      (needle === '' || row.groupId.toLowerCase().includes(needle)),
   )
   const page = matching.slice(offset, offset + limit)
   const missing = new Set(held.filter((groupId) => !page.some(({ row }) => row.groupId === groupId)))
-  const brief = ({ row, verdict }: Judged): GroupBrief => {
-    const found = briefOf(row.groupId, deriveRow(row, moment, moment.atMs, thresholds, earlier), verdict.need)
-    return row.isOfShards ? briefInShardWords(found) : found
+  const overviewOf = ({ row, verdict }: EvaluatedGroup): GroupOverview => {
+    const found = groupOverviewOf(row.groupId, deriveRow(row, moment, moment.atMs, thresholds, earlier), verdict.need)
+    return row.isOfShards ? overviewWithShardTerms(found) : found
   }
   return {
     matching: matching.length,
-    rows: page.map(brief),
-    held: missing.size === 0 ? [] : all.filter(({ row }) => missing.has(row.groupId)).map(brief),
+    rows: page.map(overviewOf),
+    held: missing.size === 0 ? [] : all.filter(({ row }) => missing.has(row.groupId)).map(overviewOf),
   }
 }
 
 /**
- * By all words of a member: those that were picked last, and for which groups. Reading thousands of words again for
- * each view would cost most.
+ * Caches, per list of a member's group reports, the last selection and its group ids. Filtering thousands of reports
+ * for each view would dominate the cost.
  */
-const picked = new WeakMap<
+const shownReportsCache = new WeakMap<
   readonly GroupObservation[],
   { readonly key: string; readonly words: readonly GroupObservation[] }
 >()
 
 /**
- * The moment with the words on those groups only that the derivation shows. A member of a single group keeps its word.
+ * Returns the moment with only the reports of the groups that the derivation shows. A member of a single group keeps
+ * its report.
  */
 export function withShownGroups(moment: ClusterMoment, { groups, groupId, totals }: ClusterDerivation): ClusterMoment {
   if (totals === undefined || totals.total === groups.length) return moment
@@ -71,13 +73,15 @@ export function withShownGroups(moment: ClusterMoment, { groups, groupId, totals
   return {
     ...moment,
     observations: moment.observations.map((each) => {
-      const known = picked.get(each.groups)
-      const words =
-        known?.key === key ? known.words : each.groups.filter((word) => shown.has(word.groupId)).slice(0, groups.length)
-      picked.set(each.groups, { key, words })
-      return words.length === each.groups.length || each.groups.length === 1
+      const known = shownReportsCache.get(each.groups)
+      const reports =
+        known?.key === key
+          ? known.words
+          : each.groups.filter((report) => shown.has(report.groupId)).slice(0, groups.length)
+      shownReportsCache.set(each.groups, { key, words: reports })
+      return reports.length === each.groups.length || each.groups.length === 1
         ? each
-        : { ...each, groups: words, hasMoreGroups: true }
+        : { ...each, groups: reports, hasMoreGroups: true }
     }),
   }
 }

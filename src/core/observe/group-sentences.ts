@@ -1,5 +1,5 @@
-/** The sentences about clusters of several groups: their parameters, and their English words. */
-export const GROUP_SENTENCES = {
+/** Messages about multi-group clusters: their parameters and English templates. */
+export const GROUP_MESSAGE_PARAMETERS = {
   'groups.writes-for': ['going', 'total', 'nounsKey'],
   'groups.whole': ['total', 'nounsKey', 'canLose'],
   'groups.only': ['kindKey', 'group', 'canLose'],
@@ -38,7 +38,7 @@ export const GROUP_SENTENCES = {
   'group.noun.watchers': [],
 } as const
 
-export const GROUPS_IN_ENGLISH = {
+export const GROUP_MESSAGES_EN = {
   'groups.writes-for': 'Writes go on for {going} of {total} {nounsKey}.',
   'groups.whole': 'Each of {total} {nounsKey} can lose {canLose}.',
   'groups.only': '{kindKey} {group} can lose {canLose}.',
@@ -79,4 +79,4 @@ export const GROUPS_IN_ENGLISH = {
   'group.nouns.consumer': 'consumers',
   'group.noun.meta': 'Meta group',
   'group.noun.watchers': 'Watchers',
-} satisfies Readonly<Record<keyof typeof GROUP_SENTENCES, string>>
+} satisfies Readonly<Record<keyof typeof GROUP_MESSAGE_PARAMETERS, string>>

@@ -1,6 +1,6 @@
 /**
- * What each member says of each group, kept up to date by what changed. Groups of one `shape` are in the same state for
- * the same reasons, so that one of them is derived for all.
+ * Each member's report on each group, updated incrementally. Groups with the same `shape` are in the same state for the
+ * same reasons, so only one of them is derived.
  */
 import { toJson } from '../base'
 import {
@@ -13,35 +13,38 @@ import {
   type NodeObservation,
   type PlacementObservation,
 } from '../observation'
-import { barredByWatchers, dataGroups } from './groups'
+import { ineligibleByWatchers, dataGroups } from './groups'
 import { distanceBehind } from './lag-readings'
-import { knownData, NOTHING_KNOWN, type KnownData } from './lost-data'
-import { digestOf, hasPlainRule, isAlike, outliner } from './outline'
-import { leads } from './survey'
-import type { GroupBrief } from './types'
+import { advanceDataLossState, INITIAL_DATA_LOSS_STATE, type DataLossState } from './lost-data'
+import { digestOf, hasPlainRule, differsOnlyInPositions, createSignatureEncoder } from './outline'
+import { isLeaderRole } from './survey'
+import type { GroupOverview } from './types'
 import { peerStatusIn } from './visibility'
 
 export interface GroupRow {
   readonly groupId: string
   readonly kind: GroupKind
-  /** The name, written so that q2 sorts before q10. */
+  /** The sort key of the name: q2 sorts before q10. */
   readonly order: string
-  /** The members: who speaks of the group, who is named, and who was a member before it fell silent. */
+  /**
+   * The members: those that report the group, those that are listed in it, and those that were members before they
+   * became unreachable.
+   */
   readonly ids: readonly string[]
-  /** In the order of `ids`; null if that member says nothing of the group. */
+  /** The members' reports, in the order of `ids`; null if that member does not report the group. */
   readonly words: readonly (GroupObservation | null)[]
-  /** The members with their outlines, and whose fence is above whose. */
+  /** The members with their report signatures, and the order of their epochs. */
   readonly outlines: string
-  /** What the figures add to the shape: who lags, and proof of lost data. */
+  /** What the positions add to the shape: lagging members, and proof of data loss. */
   readonly marks: string
   readonly shape: string
   readonly fences: string
-  /** How many entries the last member is behind; 0 within the limit. */
+  /** How many entries the slowest member is behind; 0 within the threshold. */
   readonly overLimit: number
   readonly everLed: boolean
-  readonly known: KnownData
+  readonly known: DataLossState
   /**
-   * When a member began or ceased to tell of the group, while other members that answer have not followed yet; else
+   * When a member started or stopped reporting the group, while other responding members have not yet done so; else
    * null.
    */
   readonly unevenSinceMs: number | null
@@ -50,11 +53,11 @@ export interface GroupRow {
 }
 
 export interface GroupTable {
-  /** By group, in the order of their names. */
+  /** By group id, sorted by name. */
   readonly rows: ReadonlyMap<string, GroupRow>
-  /** The words that the rows hold, by member. */
+  /** The reports in the rows, by member. */
   readonly lists: ReadonlyMap<string, readonly GroupObservation[]>
-  /** The silent members and the limit of lag, as text. Every row depends on them. */
+  /** The unreachable members and the lag threshold, as a cache key. Every row depends on them. */
   readonly terms: string
 }
 
@@ -72,44 +75,45 @@ export const blankRow = (groupId: string): GroupRow => ({
   fences: '',
   overLimit: 0,
   everLed: true,
-  known: NOTHING_KNOWN,
+  known: INITIAL_DATA_LOSS_STATE,
   unevenSinceMs: null,
 })
 
-/**
- * Members are asked at different times, so they learn of a new or deleted group one after the other. They get this long
- * for that.
- */
-const SPREADS_MS_MAX = 15_000
-const MADE_BY_CLIENTS: readonly GroupKind[] = ['queue', 'stream', 'consumer']
+/** The grace period for a new or deleted group to appear in all reports. Members are polled at different times. */
+const PROPAGATION_MS_MAX = 15_000
+const CLIENT_CREATED_KINDS: readonly GroupKind[] = ['queue', 'stream', 'consumer']
 
-/** The group is probably being created or deleted. */
-export const isInFlux = ({ kind, unevenSinceMs }: GroupRow, atMs: number): boolean =>
-  unevenSinceMs !== null && Math.abs(atMs - unevenSinceMs) < SPREADS_MS_MAX && MADE_BY_CLIENTS.includes(kind)
+/** True if the group is probably being created or deleted. */
+export const isBeingCreatedOrDeleted = ({ kind, unevenSinceMs }: GroupRow, atMs: number): boolean =>
+  unevenSinceMs !== null && Math.abs(atMs - unevenSinceMs) < PROPAGATION_MS_MAX && CLIENT_CREATED_KINDS.includes(kind)
 
-function claimedIn({ words }: GroupRow, id: string): ExpectedMember | undefined {
-  const claim = words.flatMap((word) => knownOr(word?.members ?? [], [])).find((each) => each.id === id)
-  return claim && { id, name: claim.name, endpoint: claim.address, voter: claim.voter }
+function reportedMemberIn({ words }: GroupRow, id: string): ExpectedMember | undefined {
+  const reported = words.flatMap((report) => knownOr(report?.members ?? [], [])).find((each) => each.id === id)
+  return reported && { id, name: reported.name, endpoint: reported.address, voter: reported.voter }
 }
 
-/** The moment of one group, as if it were a cluster of its own. A member that only the group names is expected, too. */
-export function partOf(moment: ClusterMoment, row: GroupRow): ClusterMoment {
+/**
+ * Returns the moment of one group, as if it were its own cluster. A member that only the group lists is expected too.
+ */
+export function groupMomentOf(moment: ClusterMoment, row: GroupRow): ClusterMoment {
   const known = moment.expected
     .filter(({ id }) => row.ids.includes(id))
     .map((each) => ({
       ...each,
-      voter: claimedIn(row, each.id)?.voter ?? (each.voter && row.words[row.ids.indexOf(each.id)]?.role !== 'observer'),
+      voter:
+        reportedMemberIn(row, each.id)?.voter ??
+        (each.voter && row.words[row.ids.indexOf(each.id)]?.role !== 'observer'),
     }))
-  const named = row.ids.flatMap((id) => (known.some((each) => each.id === id) ? [] : (claimedIn(row, id) ?? [])))
+  const named = row.ids.flatMap((id) => (known.some((each) => each.id === id) ? [] : (reportedMemberIn(row, id) ?? [])))
   const observations = moment.observations
     .filter(({ nodeId }) => row.ids.includes(nodeId))
     .map(({ readings: _ofMember, ...observation }) => {
-      const word = row.words[row.ids.indexOf(observation.nodeId)]
-      return { ...observation, groups: word ? [word] : [] }
+      const report = row.words[row.ids.indexOf(observation.nodeId)]
+      return { ...observation, groups: report ? [report] : [] }
     })
   const isRunning = row.isOfShards === true && moment.observations.some(({ reachability }) => reachability === 'ok')
   const peerStatus = observations.every(({ reachability }) => reachability === 'ok') ? {} : peerStatusIn(moment)
-  const ineligible = row.kind === 'data' ? barredByWatchers(moment) : []
+  const ineligible = row.kind === 'data' ? ineligibleByWatchers(moment) : []
   return {
     ...moment,
     expected: [...known, ...named],
@@ -123,58 +127,58 @@ export function partOf(moment: ClusterMoment, row: GroupRow): ClusterMoment {
 }
 
 /**
- * Finds the members and outlines again. Returns null if the group is gone: nobody speaks of it, and none of its members
- * is silent.
+ * Recomputes the members and signatures. Returns null if the group is gone: no member reports it, and none of its
+ * members is unreachable.
  */
-function outlined(
+function withRefreshedMembers(
   row: GroupRow,
-  silent: ReadonlySet<string>,
-  outlineOf: (word: GroupObservation) => string,
+  unreachable: ReadonlySet<string>,
+  signatureOf: (report: GroupObservation) => string,
 ): GroupRow | null {
-  const said = row.words.filter((word) => word !== null)
-  const isListed = said.some(({ role, members }) => role === 'leader' && !isUnknown(members))
-  const members = new Set(row.ids.filter((id, at) => row.words[at] !== null || (silent.has(id) && !isListed)))
-  for (const word of said) for (const { id } of knownOr(word.members, [])) members.add(id)
+  const presentReports = row.words.filter((report) => report !== null)
+  const isListed = presentReports.some(({ role, members }) => role === 'leader' && !isUnknown(members))
+  const members = new Set(row.ids.filter((id, at) => row.words[at] !== null || (unreachable.has(id) && !isListed)))
+  for (const report of presentReports) for (const { id } of knownOr(report.members, [])) members.add(id)
   if (members.size === 0) return null
   const ids = [...members].sort()
   const words = ids.map((id) => row.words[row.ids.indexOf(id)] ?? null)
-  const kind = said.length === 0 ? row.kind : (said[0]?.kind ?? 'data')
-  const isUneven = ids.some((id, at) => words[at] === null && !silent.has(id))
-  return withOutlines({ ...row, kind, ids, words, unevenSinceMs: isUneven ? row.unevenSinceMs : null }, outlineOf)
+  const kind = presentReports.length === 0 ? row.kind : (presentReports[0]?.kind ?? 'data')
+  const isUneven = ids.some((id, at) => words[at] === null && !unreachable.has(id))
+  return withSignatures({ ...row, kind, ids, words, unevenSinceMs: isUneven ? row.unevenSinceMs : null }, signatureOf)
 }
 
-function withOutlines(row: GroupRow, outlineOf: (word: GroupObservation) => string): GroupRow {
+function withSignatures(row: GroupRow, signatureOf: (report: GroupObservation) => string): GroupRow {
   const { kind, ids, words } = row
-  const fences = words.map((word) => (word === null || isUnknown(word.fence) ? -1n : word.fence.value))
-  const texts = words.map((word, at) =>
-    word === null
+  const fences = words.map((report) => (report === null || isUnknown(report.fence) ? -1n : report.fence.value))
+  const texts = words.map((report, at) =>
+    report === null
       ? ''
-      : `${fences.filter((other) => other < (fences[at] ?? 0n)).length} ${hasPlainRule(word) ? outlineOf(word) : toJson(word)}`,
+      : `${fences.filter((other) => other < (fences[at] ?? 0n)).length} ${hasPlainRule(report) ? signatureOf(report) : toJson(report)}`,
   )
   return { ...row, fences: fences.join(), outlines: [kind, ...ids, ...texts].join('\n'), shape: '' }
 }
 
-function entriesBehind(leader: GroupObservation, id: string, word: GroupObservation | null): number {
-  const told = leader.peers.find((peer) => peer.id === id)?.lag.entries
-  if (told !== undefined || word === null) return Number(knownOr(told ?? 0n, 0n))
-  const distance = distanceBehind(leader.log, word.log)
+function entriesBehind(leader: GroupObservation, id: string, report: GroupObservation | null): number {
+  const reported = leader.peers.find((peer) => peer.id === id)?.lag.entries
+  if (reported !== undefined || report === null) return Number(knownOr(reported ?? 0n, 0n))
+  const distance = distanceBehind(leader.log, report.log)
   return isUnknown(distance) || distance.unit !== 'entries' ? 0 : Number(distance.value)
 }
 
-const isUnwritten = (word: GroupObservation | null): boolean =>
-  word === null || (!isUnknown(word.log.committed) && word.log.committed.value === 0n)
+const isUnwritten = (report: GroupObservation | null): boolean =>
+  report === null || (!isUnknown(report.log.committed) && report.log.committed.value === 0n)
 
-/** Reads the figures of a row. */
-function marked(row: GroupRow, moment: ClusterMoment, lagEntries: number): GroupRow {
+/** Updates the parts of a row that depend on log positions. */
+function withPositionMarks(row: GroupRow, moment: ClusterMoment, lagEntries: number): GroupRow {
   const { ids, words } = row
-  const everLed = !words.every(isUnwritten) || words.every((word) => word === null)
-  const known = words.some((word) => word?.log.keptAfter !== undefined)
-    ? knownData(partOf(moment, row), row.known)
+  const everLed = !words.every(isUnwritten) || words.every((report) => report === null)
+  const known = words.some((report) => report?.log.keptAfter !== undefined)
+    ? advanceDataLossState(groupMomentOf(moment, row), row.known)
     : row.known
   let marks = `${everLed ? '' : 'new'}${known.lost.size === 0 ? '' : toJson([...known.lost])}`
   let overLimit = 0
   for (const [from, leader] of words.entries()) {
-    for (const [to, id] of leader !== null && leads(leader) ? ids.entries() : []) {
+    for (const [to, id] of leader !== null && isLeaderRole(leader) ? ids.entries() : []) {
       const behind = leader === null || from === to ? 0 : entriesBehind(leader, id, words[to] ?? null)
       if (behind > lagEntries) [marks, overLimit] = [`${marks} ${from}>${to}`, Math.max(overLimit, behind)]
     }
@@ -183,72 +187,74 @@ function marked(row: GroupRow, moment: ClusterMoment, lagEntries: number): Group
   return { ...row, everLed, known, overLimit, marks, shape: marks === '' ? row.outlines : `${marks}\n${row.outlines}` }
 }
 
-/** The row of a group whose members are known from elsewhere. */
+/** Builds the row of a group whose members are known from another source. */
 export const rowOf = (
   before: GroupRow,
   ids: GroupRow['ids'],
   words: GroupRow['words'],
   moment: ClusterMoment,
   lagEntries: number,
-): GroupRow => marked(withOutlines({ ...before, ids, words }, outliner(digestOf)), moment, lagEntries)
+): GroupRow =>
+  withPositionMarks(withSignatures({ ...before, ids, words }, createSignatureEncoder(digestOf)), moment, lagEntries)
 
 /**
- * Calls `put` with each word that is not the very word of before, and with null for each group that is no longer told.
+ * Calls `put` with each report that is not identical to the previous one, and with null for each group that is no
+ * longer reported.
  */
-function eachChange(
+function forEachChange(
   was: readonly GroupObservation[],
   is: readonly GroupObservation[],
-  put: (groupId: string, word: GroupObservation | null) => void,
+  put: (groupId: string, report: GroupObservation | null) => void,
 ): void {
   if (was === is) return
   let isInPlace = was.length <= is.length
-  for (const [at, word] of is.entries()) {
-    if (word !== was[at]) put(word.groupId, word)
-    isInPlace &&= at >= was.length || word.groupId === was[at]?.groupId
+  for (const [at, report] of is.entries()) {
+    if (report !== was[at]) put(report.groupId, report)
+    isInPlace &&= at >= was.length || report.groupId === was[at]?.groupId
   }
   if (isInPlace) return
-  const told = new Set(is.map(({ groupId }) => groupId))
-  for (const { groupId } of was) if (!told.has(groupId)) put(groupId, null)
+  const reported = new Set(is.map(({ groupId }) => groupId))
+  for (const { groupId } of was) if (!reported.has(groupId)) put(groupId, null)
 }
 
-/** The table after `moment`. Its `rows` are the very same map if no member says anything new. */
+/** Returns the table after `moment`. Its `rows` are the identical map if no report changed. */
 export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: number): GroupTable {
   const listOf = (each: NodeObservation) =>
     each.groups === before.lists.get(each.nodeId) ? each.groups : dataGroups(each)
   const lists = new Map(
     moment.observations.flatMap((each) => (each.reachability === 'ok' ? [[each.nodeId, listOf(each)] as const] : [])),
   )
-  const silent = new Set(moment.observations.flatMap(({ nodeId }) => (lists.has(nodeId) ? [] : [nodeId])))
-  const terms = JSON.stringify([lagEntries, ...[...silent].sort()])
-  // An empty shape marks a row of which more than figures changed.
+  const unreachable = new Set(moment.observations.flatMap(({ nodeId }) => (lists.has(nodeId) ? [] : [nodeId])))
+  const terms = JSON.stringify([lagEntries, ...[...unreachable].sort()])
+  // An empty shape marks a row in which more than positions changed.
   const changed = new Map<string, GroupRow>(
     terms === before.terms ? [] : [...before.rows].map(([groupId, row]) => [groupId, { ...row, shape: '' }]),
   )
   for (const nodeId of new Set([...before.lists.keys(), ...lists.keys()])) {
-    eachChange(before.lists.get(nodeId) ?? [], lists.get(nodeId) ?? [], (groupId, word) => {
+    forEachChange(before.lists.get(nodeId) ?? [], lists.get(nodeId) ?? [], (groupId, report) => {
       const row = changed.get(groupId) ?? before.rows.get(groupId) ?? blankRow(groupId)
       const at = row.ids.indexOf(nodeId)
       const was = row.words[at] ?? null
-      if (was === word) return
-      const shape = was !== null && word !== null && isAlike(was, word) ? row.shape : ''
-      const beginsOrEnds = word === null ? lists.has(nodeId) : row.ids.length === 0 && before.lists.has(nodeId)
+      if (was === report) return
+      const shape = was !== null && report !== null && differsOnlyInPositions(was, report) ? row.shape : ''
+      const beginsOrEnds = report === null ? lists.has(nodeId) : row.ids.length === 0 && before.lists.has(nodeId)
       const unevenSinceMs = row.unevenSinceMs ?? (beginsOrEnds ? moment.atMs : null)
       changed.set(
         groupId,
         at < 0
-          ? { ...row, shape, unevenSinceMs, ids: [...row.ids, nodeId], words: [...row.words, word] }
-          : { ...row, shape, unevenSinceMs, words: row.words.with(at, word) },
+          ? { ...row, shape, unevenSinceMs, ids: [...row.ids, nodeId], words: [...row.words, report] }
+          : { ...row, shape, unevenSinceMs, words: row.words.with(at, report) },
       )
     })
   }
   if (changed.size === 0) return { rows: before.rows, lists, terms }
-  const [rows, outlineOf] = [new Map(before.rows), outliner(digestOf)]
+  const [rows, signatureOf] = [new Map(before.rows), createSignatureEncoder(digestOf)]
   let hasGrown = false
   for (const [groupId, draft] of changed) {
-    const row = draft.shape === '' ? outlined(draft, silent, outlineOf) : draft
+    const row = draft.shape === '' ? withRefreshedMembers(draft, unreachable, signatureOf) : draft
     hasGrown ||= !rows.has(groupId)
     if (row === null) rows.delete(groupId)
-    else rows.set(groupId, marked(row, moment, lagEntries))
+    else rows.set(groupId, withPositionMarks(row, moment, lagEntries))
   }
   return {
     rows: hasGrown ? new Map([...rows].sort(([, one], [, other]) => (one.order < other.order ? -1 : 1))) : rows,
@@ -257,9 +263,9 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
   }
 }
 
-/** What a state comes to, for all groups of one shape. */
-export interface Verdict extends Pick<GroupBrief, 'state' | 'writes' | 'need' | 'margin'> {
-  /** The rule by which they refuse writes. */
+/** The evaluation shared by all groups of one shape. */
+export interface GroupVerdict extends Pick<GroupOverview, 'state' | 'writes' | 'need' | 'margin'> {
+  /** The rule that makes them reject writes. */
   readonly refusal: string | undefined
   readonly leaderId: string | null
   /** The keys of their issues. */
@@ -268,30 +274,30 @@ export interface Verdict extends Pick<GroupBrief, 'state' | 'writes' | 'need' | 
   readonly rank: number
 }
 
-export interface Judged {
+export interface EvaluatedGroup {
   readonly row: GroupRow
-  readonly verdict: Verdict
+  readonly verdict: GroupVerdict
 }
 
-/** The newest table of a sharded cluster, with the member that told it and when. */
+/** The newest table of a sharded cluster, with the member that reported it and the time. */
 export interface Placement extends PlacementObservation {
   readonly by: string
   readonly atMs: number
 }
 
-/** All groups of a cluster at one moment. */
-export interface Census {
+/** All groups of a cluster at one moment, evaluated and ranked. */
+export interface GroupRanking {
   readonly moment: ClusterMoment
   readonly table: GroupTable
   /** Null unless the cluster is sharded. */
   readonly placement: Placement | null
-  /** Everything but the shape on which a verdict depends, as text. */
+  /** A cache key of everything other than the shape on which a verdict depends. */
   readonly context: string
-  readonly verdicts: ReadonlyMap<string, Verdict>
-  /** In the order of their names. */
-  readonly named: readonly Judged[]
+  readonly verdicts: ReadonlyMap<string, GroupVerdict>
+  /** Sorted by name. */
+  readonly named: readonly EvaluatedGroup[]
   /** Worst first. */
-  readonly ranked: readonly Judged[]
+  readonly ranked: readonly EvaluatedGroup[]
   /** The groups that share a verdict, worst first. */
-  readonly cohorts: ReadonlyMap<Verdict, readonly GroupRow[]>
+  readonly cohorts: ReadonlyMap<GroupVerdict, readonly GroupRow[]>
 }

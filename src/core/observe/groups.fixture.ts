@@ -1,12 +1,12 @@
-/** Clusters of many groups, made up for tests, benchmarks and the made-up console. */
+/** Multi-group cluster fixtures for tests, benchmarks and the mock console. */
 import { unknown, type GroupObservation, type NodeObservation } from '../observation'
-import { answered } from './cluster.fixture'
+import { responding } from './cluster.fixture'
 
 export const BROKERS = ['mq1', 'mq2', 'mq3']
 const MEMBERS = BROKERS.map((id) => ({ id, name: id, address: `${id}:1`, voter: true }))
 
-/** What one broker says of queue `at`. The brokers lead in turn. */
-export function queueWord(
+/** Returns one broker's report on queue `at`. Leaders are assigned round-robin. */
+export function queueReport(
   nodeId: string,
   at: number,
   {
@@ -35,7 +35,7 @@ export function queueWord(
 }
 
 export const broker = (nodeId: string, groups: readonly GroupObservation[], atMs?: number): NodeObservation => ({
-  ...answered(nodeId, atMs === undefined ? {} : { atMs }),
+  ...responding(nodeId, atMs === undefined ? {} : { atMs }),
   groups,
 })
 
@@ -43,7 +43,7 @@ export const brokers = (queues: number, atMs?: number): NodeObservation[] =>
   BROKERS.map((id) =>
     broker(
       id,
-      Array.from({ length: queues }, (_, at) => queueWord(id, at)),
+      Array.from({ length: queues }, (_, at) => queueReport(id, at)),
       atMs,
     ),
   )

@@ -1,31 +1,35 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeObservation, QuorumRule } from '../observation'
-import { answered, expecting, momentOf, NOW, silent, type Told } from './cluster.fixture'
-import { derive, eventsBetween, recall, say } from './index'
+import { responding, expectedMembers, momentOf, NOW, unreachable, type ObservationOptions } from './cluster.fixture'
+import { derive, eventsBetween, buildDerivationState, renderMessage } from './index'
 
 /** One member with its word on each of its groups. */
-const says = (id: string, groups: Readonly<Record<string, Told>>): NodeObservation => ({
-  ...answered(id),
-  groups: Object.entries(groups).flatMap(([groupId, told]) => answered(id, { groupId, ...told }).groups),
+const says = (id: string, groups: Readonly<Record<string, ObservationOptions>>): NodeObservation => ({
+  ...responding(id),
+  groups: Object.entries(groups).flatMap(([groupId, told]) => responding(id, { groupId, ...told }).groups),
 })
 
-const FIVE = expecting(['n1', 'n2', 'n3', 'n4', 'n5'])
-const ORDERS: Told = { voters: ['n1', 'n2', 'n3'], leader: 'n1' }
-const MAIL: Told = { voters: ['n3', 'n4', 'n5'], leader: 'n4', term: 12 }
+const FIVE = expectedMembers(['n1', 'n2', 'n3', 'n4', 'n5'])
+const ORDERS: ObservationOptions = { voters: ['n1', 'n2', 'n3'], leader: 'n1' }
+const MAIL: ObservationOptions = { voters: ['n3', 'n4', 'n5'], leader: 'n4', term: 12 }
 const n1 = says('n1', { orders: { ...ORDERS, role: 'leader' } })
 const n2 = says('n2', { orders: ORDERS })
 const n3 = says('n3', { orders: ORDERS, mail: MAIL })
 const calm = momentOf([n1, n2, n3, says('n4', { mail: { ...MAIL, role: 'leader' } }), says('n5', { mail: MAIL })], FIVE)
 /** The two members that only `mail` has beside n3 are killed. */
-const hurt = momentOf([n1, n2, n3, silent('n4', 'ended', NOW + 1), silent('n5', 'ended', NOW + 1)], FIVE, NOW + 1)
+const hurt = momentOf(
+  [n1, n2, n3, unreachable('n4', 'ended', NOW + 1), unreachable('n5', 'ended', NOW + 1)],
+  FIVE,
+  NOW + 1,
+)
 
 describe('a cluster of several groups', () => {
   test('is as well as its worst group', () => {
     const well = derive(calm, NOW)
-    expect(say(well.sentence)).toBe('Writes go on. Each of 2 groups can lose 1.')
+    expect(renderMessage(well.sentence)).toBe('Writes go on. Each of 2 groups can lose 1.')
     expect([well.state, well.issues]).toEqual(['quorate', []])
     const ill = derive(hurt, NOW + 1, undefined, [calm])
-    expect(say(ill.sentence)).toBe(
+    expect(renderMessage(ill.sentence)).toBe(
       'Writes go on for 1 of 2 groups. 1 of 2 groups takes no writes (mail). n4, n5 are down for 1 ms.',
     )
     expect(
@@ -34,7 +38,7 @@ describe('a cluster of several groups', () => {
         state,
         margin.voters,
         margin.canLose,
-        say(sentence),
+        renderMessage(sentence),
       ]),
     ).toEqual([
       ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters answers. n4, n5 are down for 1 ms.'],
@@ -43,12 +47,14 @@ describe('a cluster of several groups', () => {
   })
 
   test('tells of each group what is its own, and of members once', () => {
-    expect(derive(hurt, NOW + 1, undefined, [calm]).issues.map(({ key, sentence }) => [key, say(sentence)])).toEqual([
+    expect(
+      derive(hurt, NOW + 1, undefined, [calm]).issues.map(({ key, sentence }) => [key, renderMessage(sentence)]),
+    ).toEqual([
       ['quorum-lost@groups', 'Group mail: Quorum lost. 1 of 3 voters answers; 2 are needed. Writes have stopped.'],
       ['node-failed:n4', 'n4 does not answer: its process is not running.'],
       ['node-failed:n5', 'n5 does not answer: its process is not running.'],
     ])
-    expect(eventsBetween(calm, hurt).map(({ sentence }) => say(sentence))).toEqual([
+    expect(eventsBetween(calm, hurt).map(({ sentence }) => renderMessage(sentence))).toEqual([
       'n4 stopped answering: its process is not running.',
       'n5 stopped answering: its process is not running.',
       'Group mail: n4 no longer leads in term 12.',
@@ -57,20 +63,23 @@ describe('a cluster of several groups', () => {
   })
 
   test('remembers a group of which nobody is left to speak, until its members answer without it', () => {
-    const gone = momentOf([n1, n2, says('n3', { orders: ORDERS }), silent('n4'), silent('n5')], FIVE, NOW + 1)
+    const gone = momentOf([n1, n2, says('n3', { orders: ORDERS }), unreachable('n4'), unreachable('n5')], FIVE, NOW + 1)
     expect(
       derive(gone, NOW + 1, undefined, [calm])
         .groups.map(({ groupId }) => groupId)
         .sort(),
     ).toEqual(['mail', 'orders'])
     const deleted = momentOf([n1, n2, says('n3', { orders: ORDERS }), says('n4', {}), says('n5', {})], FIVE, NOW + 1)
-    expect(derive(deleted, NOW + 1, undefined, recall([calm, gone])).groups).toEqual([])
+    expect(derive(deleted, NOW + 1, undefined, buildDerivationState([calm, gone])).groups).toEqual([])
   })
 
   test('keeps what it knows of its first group when a second one begins', () => {
-    const later = derive(momentOf([silent('n1'), silent('n2'), n3], FIVE, NOW + 5_000), NOW + 5_000, undefined, [
-      momentOf([n1, n2, says('n3', { orders: ORDERS })], FIVE),
-    ])
+    const later = derive(
+      momentOf([unreachable('n1'), unreachable('n2'), n3], FIVE, NOW + 5_000),
+      NOW + 5_000,
+      undefined,
+      [momentOf([n1, n2, says('n3', { orders: ORDERS })], FIVE)],
+    )
     expect(later.groups.map(({ groupId, sentence }) => [groupId, sentence.key])).toContainEqual([
       'orders',
       'state.unknown.last-seen',
@@ -88,7 +97,7 @@ test.each<[QuorumRule, number, string, number | null]>([
   const voters = ['n1', 'n2', 'n3', 'n4', 'n5']
   const leader = typeof rule === 'object' ? null : 'n1'
   const group = momentOf(
-    voters.map((id) => answered(id, { voters, rule, leader, role: id === leader ? 'leader' : 'replica' })),
+    voters.map((id) => responding(id, { voters, rule, leader, role: id === leader ? 'leader' : 'replica' })),
     FIVE,
   )
   const found = derive(group, NOW)
@@ -100,7 +109,7 @@ test.each<[QuorumRule, number, string, number | null]>([
   ])
   const down = {
     ...group,
-    observations: group.observations.map((each) => (each.nodeId === 'n1' ? silent('n1', 'ended') : each)),
+    observations: group.observations.map((each) => (each.nodeId === 'n1' ? unreachable('n1', 'ended') : each)),
   }
   const stops = typeof rule === 'string' && rule !== 'byzantine'
   expect(derive(down, NOW).state).toBe(stops ? 'no-quorum' : 'at-risk')

@@ -5,8 +5,14 @@ export type VotingGroups = readonly Readonly<Record<string, number>>[]
 
 const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0)
 
-/** Whether `present` hold the group, and how few members have to leave or join to change that. */
-function standingOf(group: VotingGroups[number], present: ReadonlySet<string>): { isHeld: boolean; changes: number } {
+/**
+ * Returns whether `present` have a majority of the group's weight, and the fewest members that must leave or join to
+ * change that.
+ */
+function majorityStatusOf(
+  group: VotingGroups[number],
+  present: ReadonlySet<string>,
+): { isHeld: boolean; changes: number } {
   const weightsOf = (isPresent: boolean): number[] =>
     Object.entries(group).flatMap(([id, weight]) => (present.has(id) === isPresent ? [weight] : []))
   const half = sum(Object.values(group)) / 2
@@ -17,16 +23,16 @@ function standingOf(group: VotingGroups[number], present: ReadonlySet<string>): 
   return { isHeld, changes: last + 1 }
 }
 
-/** How many of `present` may fail, whichever they are. Without a quorum: minus the fewest that have to return. */
+/** Returns how many of `present` may fail in the worst case. Without a quorum: minus the fewest that must return. */
 export function hierarchicalSpare(groups: VotingGroups, present: ReadonlySet<string>): number {
-  const standings = groups.map((group) => standingOf(group, present))
+  const statuses = groups.map((group) => majorityStatusOf(group, present))
   const cheapest = (isHeld: boolean, count: number): number =>
     sum(
-      standings
+      statuses
         .flatMap((each) => (each.isHeld === isHeld ? [each.changes] : []))
         .sort((a, b) => a - b)
         .slice(0, count),
     )
-  const spareGroups = standings.filter(({ isHeld }) => isHeld).length - (Math.floor(groups.length / 2) + 1)
+  const spareGroups = statuses.filter(({ isHeld }) => isHeld).length - (Math.floor(groups.length / 2) + 1)
   return spareGroups >= 0 ? cheapest(true, spareGroups + 1) - 1 : -cheapest(false, -spareGroups)
 }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { answered, expecting, leader, momentOf, NOW, silent } from './cluster.fixture'
-import { DEFAULT_THRESHOLDS, derive, hostIssuesOf, say, withHostIssues, type HostWord } from './index'
+import { responding, expectedMembers, leader, momentOf, NOW, unreachable } from './cluster.fixture'
+import { DEFAULT_THRESHOLDS, derive, hostIssuesOf, renderMessage, withHostIssues, type HostStatus } from './index'
 
-const WELL: HostWord = {
+const WELL: HostStatus = {
   name: 'db1',
   answers: true,
   diskShare: 0.5,
@@ -11,7 +11,7 @@ const WELL: HostWord = {
   clock: { aheadMs: 3, uncertaintyMs: 5 },
 }
 
-it.each<[string, Partial<HostWord>, readonly string[]]>([
+it.each<[string, Partial<HostStatus>, readonly string[]]>([
   ['is well', {}, []],
   ['has not said anything yet', { diskShare: null, clock: null }, []],
   [
@@ -31,15 +31,15 @@ it.each<[string, Partial<HostWord>, readonly string[]]>([
   ],
   ['is so far away that its clock may be right', { clock: { aheadMs: 2_000, uncertaintyMs: 1_900 } }, []],
 ])('a host that %s', (_what, change, said) => {
-  expect(hostIssuesOf('c1', [{ ...WELL, ...change }], DEFAULT_THRESHOLDS).map(({ sentence }) => say(sentence))).toEqual(
-    said,
-  )
+  expect(
+    hostIssuesOf('c1', [{ ...WELL, ...change }], DEFAULT_THRESHOLDS).map(({ sentence }) => renderMessage(sentence)),
+  ).toEqual(said)
 })
 
 it('a wrong clock is one issue, though member and host both tell of it', () => {
-  const expected = expecting(['n1', 'n2', 'n3']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
+  const expected = expectedMembers(['n1', 'n2', 'n3']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
   const moment = momentOf(
-    [{ ...answered('n1'), vitals: { 'clock-offset-ms': 5_000 } }, leader('n2'), answered('n3')],
+    [{ ...responding('n1'), vitals: { 'clock-offset-ms': 5_000 } }, leader('n2'), responding('n3')],
     expected,
   )
   const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, clock: { aheadMs: 5_000, uncertaintyMs: 5 } }))
@@ -50,11 +50,11 @@ it('a wrong clock is one issue, though member and host both tell of it', () => {
 })
 
 it.each([
-  ['the route to one of them is lost', [silent('n1', 'tunnel-down'), silent('n2', 'stopped')], []],
-  ['their members are heard again', [answered('n1'), leader('n2')], []],
-  ['no member shows it', [answered('n1'), silent('n2', 'stopped')], ['host-away:db2']],
+  ['the route to one of them is lost', [unreachable('n1', 'tunnel-down'), unreachable('n2', 'stopped')], []],
+  ['their members are heard again', [responding('n1'), leader('n2')], []],
+  ['no member shows it', [responding('n1'), unreachable('n2', 'stopped')], ['host-away:db2']],
 ])('two silent hosts, while %s', (_what, observations, keys) => {
-  const expected = expecting(['n1', 'n2']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
+  const expected = expectedMembers(['n1', 'n2']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
   const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, answers: false }))
   expect(withHostIssues([], momentOf(observations, expected), hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(
     keys,

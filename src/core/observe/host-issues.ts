@@ -1,21 +1,21 @@
-/** What is wrong with the machines of a cluster. They say it themselves; the members may not notice for long. */
+/** Issues of a cluster's hosts, from the hosts' own metrics. The members may not notice them for a long time. */
 import type { ClusterMoment } from '../observation'
 import type { HealthIssue, Thresholds } from './types'
-import { CONSOLE, sentence } from './sentence'
+import { CONSOLE, message } from './sentence'
 
-/** What a host said last, and whether it still answers. */
-export interface HostWord {
+/** A host's latest metrics, and whether it still responds. */
+export interface HostStatus {
   readonly name: string
   readonly answers: boolean
-  /** Null: not known. */
+  /** Null if unknown. */
   readonly diskShare: number | null
   readonly memoryShare: number | null
   readonly cpuShare: number | null
   readonly clock: { readonly aheadMs: number; readonly uncertaintyMs: number } | null
 }
 
-/** What a host can run out of. */
-const SHARES = [
+/** The resources that a host can exhaust. */
+const RESOURCE_RULES = [
   {
     code: 'host-disk',
     figure: 'diskShare',
@@ -39,8 +39,8 @@ const SHARES = [
   },
 ] as const
 
-/** A host that has fallen silent keeps its issues: silence is no recovery. */
-export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thresholds: Thresholds): HealthIssue[] {
+/** Returns the issues of hosts. An unreachable host keeps its issues: missing data is not a recovery. */
+export function hostIssuesOf(clusterId: string, hosts: readonly HostStatus[], thresholds: Thresholds): HealthIssue[] {
   const { hostClockMs } = thresholds
   return hosts.flatMap(({ name, answers, clock, ...shares }): HealthIssue[] => {
     const found: HealthIssue[] = []
@@ -51,12 +51,12 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thre
         severity: 'warning',
         clusterId,
         by: [CONSOLE],
-        sentence: sentence('issue.host-away', { name }),
+        sentence: message('issue.host-away', { name }),
         cause: 'cause.tunnel',
         advice: 'advice.see-hosts',
       })
     }
-    for (const { code, figure, threshold, cause, advice } of SHARES) {
+    for (const { code, figure, threshold, cause, advice } of RESOURCE_RULES) {
       const [value, limit] = [shares[figure], thresholds[threshold]]
       if (value === null || value < limit) continue
       found.push({
@@ -68,11 +68,11 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thre
         cause,
         advice,
         measure: { value, limit, unit: 'share' },
-        sentence: sentence(`issue.${code}`, { name, share: Math.floor(value * 100), limit: Math.round(limit * 100) }),
+        sentence: message(`issue.${code}`, { name, share: Math.floor(value * 100), limit: Math.round(limit * 100) }),
       })
     }
     const offMs = clock === null ? 0 : Math.abs(clock.aheadMs)
-    // What the time of the round trip may explain is no fault of the clock.
+    // An offset that the RTT can explain is not a clock fault.
     if (clock !== null && offMs - clock.uncertaintyMs > hostClockMs) {
       found.push({
         key: `host-clock:${name}`,
@@ -80,7 +80,7 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thre
         severity: 'warning',
         clusterId,
         by: [name],
-        sentence: sentence(`issue.host-clock.${clock.aheadMs > 0 ? 'ahead' : 'behind'}`, {
+        sentence: message(`issue.host-clock.${clock.aheadMs > 0 ? 'ahead' : 'behind'}`, {
           name,
           offMs: Math.round(offMs),
           limitMs: hostClockMs,
@@ -95,9 +95,9 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thre
 }
 
 /**
- * Whether the members already show how the route to a host stands. If it is broken, their own issue names the cause,
- * which may cut off further hosts. If one of them is heard through it, the host is not away. Members without a host of
- * their own are all reached through the same one.
+ * True if the members' observations already show the state of the route to a host. If it is broken, their own issue
+ * names the cause, which may cut off other hosts too. If any of them is reached through it, the host is up. Members
+ * without their own host are all reached through the same one.
  */
 function isRouteKnown(name: string, { expected, observations }: ClusterMoment): boolean {
   return observations.some(({ nodeId, reachability }) => {
@@ -109,22 +109,22 @@ function isRouteKnown(name: string, { expected, observations }: ClusterMoment): 
 }
 
 /**
- * Adds the issues of the hosts to those of the members. A wrong clock or a lost route that members show is not told
- * again of a host.
+ * Adds the hosts' issues to the members'. A clock offset or broken route that members already show is not repeated for
+ * the host.
  */
 export function withHostIssues(
   issues: readonly HealthIssue[],
   moment: ClusterMoment,
-  hosts: readonly HostWord[],
+  hosts: readonly HostStatus[],
   thresholds: Thresholds,
 ): HealthIssue[] {
   const { clusterId, expected } = moment
   const clocks = issues.filter(({ code }) => code === 'clock-offset' && thresholds.rulesOff?.includes(code) !== true)
-  const told = new Set(clocks.map(({ nodeId }) => expected.find(({ id }) => id === nodeId)?.host))
-  const untold = hosts.map((host) => ({
+  const hostsWithClockIssue = new Set(clocks.map(({ nodeId }) => expected.find(({ id }) => id === nodeId)?.host))
+  const deduplicated = hosts.map((host) => ({
     ...host,
-    clock: told.has(host.name) ? null : host.clock,
+    clock: hostsWithClockIssue.has(host.name) ? null : host.clock,
     answers: host.answers || isRouteKnown(host.name, moment),
   }))
-  return [...issues, ...hostIssuesOf(clusterId, untold, thresholds)]
+  return [...issues, ...hostIssuesOf(clusterId, deduplicated, thresholds)]
 }

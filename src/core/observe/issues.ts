@@ -1,26 +1,26 @@
-/** Conditions that call for attention, each with whose word it rests on, a likely cause and what to do. */
+/** Health issues, each with the members that report it, a likely cause and advice. */
 import type { Alarm, Reachability } from '../observation'
-import { ALARM_CODES, isUnknown, silenceOf } from '../observation'
+import { ALARM_CODES, isUnknown, unreachableReasonOf } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
-import { smallerMargin, whyWritesWait } from './configuration'
-import { dependencyDown } from './dependency'
+import { smallerMarginMessage, blockedWritesDiagnosis } from './configuration'
+import { dependencyDownIssues } from './dependency'
 import { engineIssues } from './engine-issues'
-import { isCutBetween, isCutFromLeader, linkFailed } from './link-issues'
+import { isCutBetween, isCutFromLeader, linkIssues } from './link-issues'
 import { lacksMajority } from './margin'
-import { notObserved } from './not-observed'
-import { failoverIn, primaryIssues, whyPrimaryStopped } from './primary'
-import { cannotTakeOver, ineligibleIn } from './promotion'
-import { CONSOLE, lossInWords, sentence } from './sentence'
-import { tooFewFor } from './store'
-import type { Survey, Voice } from './survey'
+import { notObservedIssues } from './not-observed'
+import { failoverModeOf, primaryIssues, primaryOutageDiagnosis } from './primary'
+import { ineligibilityIssues, ineligibleMembers } from './promotion'
+import { CONSOLE, dataLossMessage, message } from './sentence'
+import { quorumShortfallMessage } from './store'
+import type { GroupState, MemberState } from './survey'
 import { isJoining, nameOf } from './survey'
-import { figure } from './topology'
+import { numberOrNull } from './topology'
 import type { ClusterState, Disagreement, FollowerLag, HealthIssue, QuorumMargin, TopologyLink } from './types'
-import { splitViews, whyViewStopped } from './view-words'
+import { splitViewIssues, viewOutageDiagnosis } from './view-words'
 import { canaryIssues } from './writes'
 
 export interface IssueInput {
-  readonly survey: Survey
+  readonly survey: GroupState
   readonly state: ClusterState
   readonly margin: QuorumMargin
   readonly links: readonly TopologyLink[]
@@ -35,78 +35,81 @@ const CAUSE_OF: Readonly<Partial<Record<Reachability | 'no-secret', string>>> = 
   unknown: 'cause.not-told',
 }
 
-function nodeFailed({ survey }: IssueInput): HealthIssue[] {
-  // Without automatic failover, nothing keeps an old primary from taking writes again.
-  const look =
-    survey.rule === 'primary' && failoverIn(survey) !== 'automatic' ? 'advice.check-old-primary' : 'advice.check-node'
-  return survey.voices.flatMap((voice) => {
-    const why = voice.observation && silenceOf(voice.observation)
-    if (voice.stale || why === null || why === 'ok' || why === 'damaged' || survey.unobserved.has(voice.id)) return []
+function nodeFailed({ survey: groupState }: IssueInput): HealthIssue[] {
+  // Without automatic failover, nothing prevents an old primary from accepting writes again.
+  const advice =
+    groupState.rule === 'primary' && failoverModeOf(groupState) !== 'automatic'
+      ? 'advice.check-old-primary'
+      : 'advice.check-node'
+  return groupState.voices.flatMap((member) => {
+    const why = member.observation && unreachableReasonOf(member.observation)
+    if (member.stale || why === null || why === 'ok' || why === 'damaged' || groupState.unobserved.has(member.id))
+      return []
     return [
       {
-        key: `node-failed:${voice.id}`,
+        key: `node-failed:${member.id}`,
         code: 'node-failed' as const,
         severity: 'warning' as const,
-        clusterId: survey.moment.clusterId,
-        nodeId: voice.id,
+        clusterId: groupState.moment.clusterId,
+        nodeId: member.id,
         by: [CONSOLE],
-        sentence: sentence('issue.node-failed', {
-          name: voice.name,
+        sentence: message('issue.node-failed', {
+          name: member.name,
           whyKey: `reachability.${why === 'tunnel-down' ? 'reported-down' : why}`,
         }),
         cause: CAUSE_OF[why] ?? 'cause.hangs-or-cut-off',
-        advice: look,
+        advice,
       },
     ]
   })
 }
 
-/** Critical although the others go on: it never comes back by itself. */
-function memberDamaged({ survey }: IssueInput): HealthIssue[] {
-  return survey.voices
-    .filter((voice) => !voice.stale && voice.observation?.reachability === 'damaged')
-    .map((voice) => ({
-      key: `member-damaged:${voice.id}`,
+/** Critical although the others continue, because the member never recovers by itself. */
+function memberDamaged({ survey: groupState }: IssueInput): HealthIssue[] {
+  return groupState.voices
+    .filter((member) => !member.stale && member.observation?.reachability === 'damaged')
+    .map((member) => ({
+      key: `member-damaged:${member.id}`,
       code: 'member-damaged',
       severity: 'critical',
-      clusterId: survey.moment.clusterId,
-      nodeId: voice.id,
+      clusterId: groupState.moment.clusterId,
+      nodeId: member.id,
       by: [CONSOLE],
-      sentence: sentence('issue.member-damaged', { name: voice.name }),
+      sentence: message('issue.member-damaged', { name: member.name }),
       cause: 'cause.damaged',
       advice: 'advice.refill',
     }))
 }
 
-function dataLost({ survey }: IssueInput): HealthIssue[] {
-  return [...survey.lost.values()].map((found) => ({
+function dataLost({ survey: groupState }: IssueInput): HealthIssue[] {
+  return [...groupState.lost.values()].map((found) => ({
     key: `data-lost:${found.nodeId}`,
     code: 'data-lost',
     severity: 'critical',
-    clusterId: survey.moment.clusterId,
+    clusterId: groupState.moment.clusterId,
     nodeId: found.nodeId,
     by: found.leaderId === null ? [found.nodeId] : [found.nodeId, found.leaderId],
-    sentence: lossInWords(survey, found),
+    sentence: dataLossMessage(groupState, found),
     cause: 'cause.data-lost',
     advice: found.leaderId === null ? 'advice.replace-member' : 'advice.save-data',
   }))
 }
 
-function highLatency({ survey, links }: IssueInput): HealthIssue[] {
-  const { clusterId } = survey.moment
-  const limit = survey.thresholds.highLatencyMs
-  const slow = (voice: Voice): HealthIssue[] => {
-    const value = voice.answering && voice.observation !== null ? figure(voice.observation.rttMs) : null
+function highLatency({ survey: groupState, links }: IssueInput): HealthIssue[] {
+  const { clusterId } = groupState.moment
+  const limit = groupState.thresholds.highLatencyMs
+  const slow = (member: MemberState): HealthIssue[] => {
+    const value = member.answering && member.observation !== null ? numberOrNull(member.observation.rttMs) : null
     if (value === null || value <= limit) return []
     return [
       {
-        key: `high-latency:${voice.id}`,
+        key: `high-latency:${member.id}`,
         code: 'high-latency',
         severity: 'warning',
         clusterId,
-        nodeId: voice.id,
+        nodeId: member.id,
         by: [CONSOLE],
-        sentence: sentence('issue.high-latency.node', { name: voice.name, rttMs: Math.round(value), limitMs: limit }),
+        sentence: message('issue.high-latency.node', { name: member.name, rttMs: Math.round(value), limitMs: limit }),
         cause: 'cause.overload-or-distance',
         advice: 'advice.check-load',
         measure: { value, limit, unit: 'ms' },
@@ -114,8 +117,8 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
     ]
   }
   const slowLinks = links.flatMap((link): HealthIssue[] => {
-    const value = figure(link.rttMs)
-    if (value === null || value <= limit || link.state === 'down' || survey.byId.get(link.to)?.answering !== true)
+    const value = numberOrNull(link.rttMs)
+    if (value === null || value <= limit || link.state === 'down' || groupState.byId.get(link.to)?.answering !== true)
       return []
     return [
       {
@@ -126,9 +129,9 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
         nodeId: link.from,
         peerId: link.to,
         by: [link.from],
-        sentence: sentence('issue.high-latency.link', {
-          from: nameOf(survey, link.from),
-          to: nameOf(survey, link.to),
+        sentence: message('issue.high-latency.link', {
+          from: nameOf(groupState, link.from),
+          to: nameOf(groupState, link.to),
           rttMs: Math.round(value),
           limitMs: limit,
         }),
@@ -138,31 +141,31 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
       },
     ]
   })
-  // Both ends measure the same round trip.
+  // Both ends measure the same RTT.
   return [
-    ...survey.voices.flatMap(slow),
+    ...groupState.voices.flatMap(slow),
     ...slowLinks.filter(({ key }, at) => slowLinks.findIndex((each) => each.key === key) === at),
   ]
 }
 
-function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
-  // At the edge of the quorum and beyond it, other issues say more.
-  if (state !== 'at-risk' || (margin.canLose ?? 0) === 0 || survey.rule === 'primary') return []
+function lowAvailability({ survey: groupState, state, margin }: IssueInput): HealthIssue[] {
+  // With a margin of zero or less, other issues are more informative.
+  if (state !== 'at-risk' || (margin.canLose ?? 0) === 0 || groupState.rule === 'primary') return []
   const value =
     (margin.answering +
-      (survey.view?.unasked ?? 0) +
-      survey.voters.filter(({ id }) => survey.unobserved.has(id)).length) /
+      (groupState.view?.unasked ?? 0) +
+      groupState.voters.filter(({ id }) => groupState.unobserved.has(id)).length) /
     margin.voters
-  const limit = survey.thresholds.lowAvailabilityShare
+  const limit = groupState.thresholds.lowAvailabilityShare
   if (value >= limit) return []
   return [
     {
       key: 'low-availability',
       code: 'low-availability',
       severity: 'warning',
-      clusterId: survey.moment.clusterId,
+      clusterId: groupState.moment.clusterId,
       by: [CONSOLE],
-      sentence: sentence('issue.low-availability', {
+      sentence: message('issue.low-availability', {
         answering: margin.answering,
         voters: margin.voters,
         share: Math.round(value * 100),
@@ -174,40 +177,40 @@ function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
   ]
 }
 
-type Words = Pick<HealthIssue, 'sentence' | 'cause' | 'advice'>
+type Diagnosis = Pick<HealthIssue, 'sentence' | 'cause' | 'advice'>
 
 const withNeeded = (key: string, counts: HealthIssue['sentence']['parameters']): HealthIssue['sentence'] =>
-  sentence(counts['needed'] === 1 ? `${key}-one` : key, counts)
+  message(counts['needed'] === 1 ? `${key}-one` : key, counts)
 
-/** Why writes have stopped. */
-function outageOf(
-  survey: Survey,
+/** Explains why writes have stopped. */
+function outageDiagnosis(
+  groupState: GroupState,
   counts: HealthIssue['sentence']['parameters'],
-): Words & { readonly code: 'quorum-lost' | 'no-leader' } {
-  const { lineup, rule } = survey
+): Diagnosis & { readonly code: 'quorum-lost' | 'no-leader' } {
+  const { lineup, rule } = groupState
   if (lineup !== null)
     return {
-      code: lacksMajority(survey) || lineup.members[0]?.answering === true ? 'quorum-lost' : 'no-leader',
-      ...whyWritesWait(survey),
+      code: lacksMajority(groupState) || lineup.members[0]?.answering === true ? 'quorum-lost' : 'no-leader',
+      ...blockedWritesDiagnosis(groupState),
     }
-  if (rule === 'primary') return whyPrimaryStopped(survey)
-  if (rule === 'last-view') return whyViewStopped(survey)
+  if (rule === 'primary') return primaryOutageDiagnosis(groupState)
+  if (rule === 'last-view') return viewOutageDiagnosis(groupState)
   if (typeof rule === 'object')
     return {
       code: 'quorum-lost',
-      sentence: tooFewFor(survey, rule),
+      sentence: quorumShortfallMessage(groupState, rule),
       cause: 'cause.several-down',
       advice: 'advice.restore-members',
     }
-  // Only a member that answers tells by which rule the group decides.
+  // The group's quorum rule is known only from a responding member.
   if (counts['answering'] === 0)
     return {
       code: 'quorum-lost',
-      sentence: sentence('issue.quorum-lost-all', { voters: survey.voters.length }),
+      sentence: message('issue.quorum-lost-all', { voters: groupState.voters.length }),
       cause: 'cause.several-down',
       advice: 'advice.restore-members',
     }
-  return lacksMajority(survey)
+  return lacksMajority(groupState)
     ? {
         code: 'quorum-lost',
         sentence: withNeeded('issue.quorum-lost', counts),
@@ -216,15 +219,15 @@ function outageOf(
       }
     : {
         code: 'no-leader',
-        sentence: sentence('issue.no-leader', counts),
+        sentence: message('issue.no-leader', counts),
         cause: 'cause.election-not-won',
         advice: 'advice.check-links',
       }
 }
 
-function quorumIssues({ survey, state, margin, disagreements }: IssueInput): HealthIssue[] {
-  const { clusterId } = survey.moment
-  const by = survey.voters.filter((voice) => voice.answering).map((voice) => voice.id)
+function quorumIssues({ survey: groupState, state, margin, disagreements }: IssueInput): HealthIssue[] {
+  const { clusterId } = groupState.moment
+  const by = groupState.voters.filter((member) => member.answering).map((member) => member.id)
   const measure = { value: margin.agreeing, limit: margin.needed, unit: 'voters' } as const
   const counts = {
     answering: margin.answering,
@@ -233,21 +236,22 @@ function quorumIssues({ survey, state, margin, disagreements }: IssueInput): Hea
     needed: margin.needed,
   }
   if (state === 'no-quorum') {
-    const outage = outageOf(survey, counts)
+    const outage = outageDiagnosis(groupState, counts)
     return [
       { ...outage, key: outage.code, severity: 'critical', clusterId, by: by.length > 0 ? by : [CONSOLE], measure },
     ]
   }
-  // Each standby that is away or astray has an issue of its own.
-  if (state !== 'at-risk' || margin.canLose !== 0 || survey.rule === 'primary') return []
-  // A single cause has an issue of its own, which says more.
-  const silent = survey.counted.filter((voice) => !voice.answering && !voice.stale).length
+  // Each standby that is unreachable or not replicating has its own issue.
+  if (state !== 'at-risk' || margin.canLose !== 0 || groupState.rule === 'primary') return []
+  // A single cause has its own, more specific issue.
+  const unreachable = groupState.counted.filter((member) => !member.answering && !member.stale).length
   const others =
-    survey.partition !== null ||
+    groupState.partition !== null ||
     margin.faulty > 0 ||
-    survey.lost.size > 0 ||
+    groupState.lost.size > 0 ||
     disagreements.some(({ about }) => about !== 'members')
-  if (silent + Number(others) === 1 || (silent === 0 && !others && ineligibleIn(survey).size > 0)) return []
+  if (unreachable + Number(others) === 1 || (unreachable === 0 && !others && ineligibleMembers(groupState).size > 0))
+    return []
   return [
     {
       key: 'quorum-at-risk',
@@ -255,23 +259,27 @@ function quorumIssues({ survey, state, margin, disagreements }: IssueInput): Hea
       severity: 'warning',
       clusterId,
       by,
-      sentence: survey.lineup === null ? withNeeded('issue.quorum-at-risk', counts) : smallerMargin(survey, 0),
-      cause: typeof survey.rule === 'object' || survey.view !== null ? 'cause.several-down' : 'cause.members-missing',
+      sentence:
+        groupState.lineup === null ? withNeeded('issue.quorum-at-risk', counts) : smallerMarginMessage(groupState, 0),
+      cause:
+        typeof groupState.rule === 'object' || groupState.view !== null
+          ? 'cause.several-down'
+          : 'cause.members-missing',
       advice: 'advice.restore-members',
       measure,
     },
   ]
 }
 
-const viewsText = (survey: Survey, { views }: Disagreement): string =>
-  views.map(({ value, nodeIds }) => `${nodeIds.map((id) => nameOf(survey, id)).join(', ')}: ${value}`).join('; ')
+const viewsText = (groupState: GroupState, { views }: Disagreement): string =>
+  views.map(({ value, nodeIds }) => `${nodeIds.map((id) => nameOf(groupState, id)).join(', ')}: ${value}`).join('; ')
 
-/** A voter that answers and does not follow the leader. */
-const isApart = ({ reign }: Survey, voice: Voice | undefined): boolean =>
-  voice?.voter === true && voice.answering && reign?.agreeing.has(voice.id) === false
+/** True for a voter that responds but does not follow the leader. */
+const isNotFollowing = ({ reign }: GroupState, member: MemberState | undefined): boolean =>
+  member?.voter === true && member.answering && reign?.agreeing.has(member.id) === false
 
-function disagreementIssues({ survey, state, disagreements }: IssueInput): HealthIssue[] {
-  if (survey.rule === 'primary') return []
+function disagreementIssues({ survey: groupState, state, disagreements }: IssueInput): HealthIssue[] {
+  if (groupState.rule === 'primary') return []
   const issueOf = (
     about: Disagreement['about'],
     severity: HealthIssue['severity'],
@@ -280,23 +288,23 @@ function disagreementIssues({ survey, state, disagreements }: IssueInput): Healt
   ): HealthIssue[] => {
     const found = disagreements.find((each) => each.about === about)
     if (found === undefined) return []
-    // Without a leader, or cut off from it, members cannot agree.
+    // Members cannot agree without a leader, or while cut off from it.
     const stillDiffer =
-      found.views.filter(({ nodeIds }) => nodeIds.some((id) => !isCutFromLeader(survey, id))).length > 1
+      found.views.filter(({ nodeIds }) => nodeIds.some((id) => !isCutFromLeader(groupState, id))).length > 1
     if (severity !== 'critical' && (state === 'no-quorum' || !stillDiffer)) return []
-    const apart =
+    const affected =
       about === 'leader' || about === 'fence'
-        ? { nodeIds: survey.voters.filter((voice) => isApart(survey, voice)).map(({ id }) => id) }
+        ? { nodeIds: groupState.voters.filter((member) => isNotFollowing(groupState, member)).map(({ id }) => id) }
         : {}
     return [
       {
         key: `members-disagree:${about}`,
         code: 'members-disagree',
         severity,
-        clusterId: survey.moment.clusterId,
-        ...apart,
+        clusterId: groupState.moment.clusterId,
+        ...affected,
         by: found.views.flatMap(({ nodeIds }) => nodeIds),
-        sentence: sentence(`issue.members-disagree.${about}`, { views: viewsText(survey, found) }),
+        sentence: message(`issue.members-disagree.${about}`, { views: viewsText(groupState, found) }),
         cause,
         advice,
       },
@@ -305,7 +313,7 @@ function disagreementIssues({ survey, state, disagreements }: IssueInput): Healt
   const leader = issueOf('leader', 'warning', 'cause.partition-or-election', 'advice.compare-matrix')
   return [
     ...issueOf('leaders-in-one-reign', 'critical', 'cause.protocol-violated', 'advice.stop-writes'),
-    // Members in different fences usually name different leaders too: one alert, not two.
+    // Members in different epochs usually name different leaders too: raise one alert, not two.
     ...(leader.length > 0
       ? leader
       : issueOf('fence', 'warning', 'cause.partition-or-election', 'advice.compare-matrix')),
@@ -313,21 +321,21 @@ function disagreementIssues({ survey, state, disagreements }: IssueInput): Healt
   ]
 }
 
-function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
-  const limit = survey.thresholds.lagEntries
+function replicationLag({ survey: groupState, lag }: IssueInput): HealthIssue[] {
+  const limit = groupState.thresholds.lagEntries
   return lag.flatMap((each): HealthIssue[] => {
     if (
       isUnknown(each.entries) ||
       each.entries <= BigInt(Math.floor(limit)) ||
-      survey.byId.get(each.nodeId)?.answering !== true
+      groupState.byId.get(each.nodeId)?.answering !== true
     )
       return []
-    if (ineligibleIn(survey).get(each.nodeId)?.reason === 'delayed') return []
+    if (ineligibleMembers(groupState).get(each.nodeId)?.reason === 'delayed') return []
     if (
-      isCutFromLeader(survey, each.nodeId) ||
-      isCutBetween(survey, each.nodeId, each.by) ||
-      isApart(survey, survey.byId.get(each.nodeId)) ||
-      isJoining(survey.byId.get(each.nodeId))
+      isCutFromLeader(groupState, each.nodeId) ||
+      isCutBetween(groupState, each.nodeId, each.by) ||
+      isNotFollowing(groupState, groupState.byId.get(each.nodeId)) ||
+      isJoining(groupState.byId.get(each.nodeId))
     )
       return []
     const value = Number(each.entries)
@@ -336,10 +344,10 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
         key: `replication-lag:${each.nodeId}`,
         code: 'replication-lag',
         severity: 'warning',
-        clusterId: survey.moment.clusterId,
+        clusterId: groupState.moment.clusterId,
         nodeId: each.nodeId,
         by: [each.by],
-        sentence: sentence('issue.replication-lag', { name: each.name, entries: value, limit }),
+        sentence: message('issue.replication-lag', { name: each.name, entries: value, limit }),
         cause: 'cause.slow-follower',
         advice: 'advice.check-follower',
         measure: { value, limit, unit: 'entries' },
@@ -348,27 +356,29 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
   })
 }
 
-/** Alarms that stop writes or forbid trust in what is read, by the codes that engines give them. */
+/** The engines' codes of alarms that stop writes or make reads untrustworthy. */
 const CRITICAL_ALARM = /^(nospace|no-space|corrupt|disk-failed)$/i
 
-/** The whole cluster refuses writes under it, although it has a leader. */
+/** True if the alarm makes the whole cluster reject writes, although it has a leader. */
 const stopsWrites = ({ code }: Alarm): boolean => code === 'NOSPACE' || code === 'CORRUPT'
 
-/** Every member repeats an alarm of the whole cluster: it is one issue. */
-function clusterAlarms({ survey }: IssueInput): HealthIssue[] {
-  const alarmsOf = (voice: Voice): Alarm[] =>
-    (voice.answering ? (voice.observation?.alarms ?? []) : []).filter(stopsWrites)
-  return [...new Set(survey.voices.flatMap(alarmsOf).map(({ code }) => code))].map((alarm) => {
-    const by = survey.voices.filter((voice) => alarmsOf(voice).some(({ code }) => code === alarm)).map(({ id }) => id)
+/** Every member repeats a cluster-wide alarm, so it becomes a single issue. */
+function clusterAlarms({ survey: groupState }: IssueInput): HealthIssue[] {
+  const alarmsOf = (member: MemberState): Alarm[] =>
+    (member.answering ? (member.observation?.alarms ?? []) : []).filter(stopsWrites)
+  return [...new Set(groupState.voices.flatMap(alarmsOf).map(({ code }) => code))].map((alarm) => {
+    const by = groupState.voices
+      .filter((member) => alarmsOf(member).some(({ code }) => code === alarm))
+      .map(({ id }) => id)
     const kind = alarm.toLowerCase()
     return {
       key: `engine-alarm:${alarm}`,
       code: 'engine-alarm',
       severity: 'critical',
-      clusterId: survey.moment.clusterId,
+      clusterId: groupState.moment.clusterId,
       nodeIds: by,
       by,
-      sentence: sentence(`issue.alarm.${kind}`, { alarm }),
+      sentence: message(`issue.alarm.${kind}`, { alarm }),
       cause: `cause.alarm.${kind}`,
       advice: `advice.alarm.${kind}`,
       stopsWrites: true,
@@ -376,35 +386,35 @@ function clusterAlarms({ survey }: IssueInput): HealthIssue[] {
   })
 }
 
-const STRANGER = { cause: 'cause.other-build', advice: 'advice.compare-members' }
-const EXPLAINED = new Map<string, Omit<Words, 'sentence'>>([
+const UNKNOWN_PEER_DIAGNOSIS = { cause: 'cause.other-build', advice: 'advice.compare-members' }
+const ALARM_DIAGNOSES = new Map<string, Omit<Diagnosis, 'sentence'>>([
   [ALARM_CODES.clockAhead, { cause: 'cause.clock', advice: 'advice.check-clock' }],
-  [ALARM_CODES.unknownGroup, STRANGER],
-  [ALARM_CODES.unknownMember, STRANGER],
+  [ALARM_CODES.unknownGroup, UNKNOWN_PEER_DIAGNOSIS],
+  [ALARM_CODES.unknownMember, UNKNOWN_PEER_DIAGNOSIS],
 ])
 
-function engineAlarms({ survey }: IssueInput): HealthIssue[] {
-  return survey.voices.flatMap((voice) =>
-    (voice.answering ? (voice.observation?.alarms ?? []) : [])
+function engineAlarms({ survey: groupState }: IssueInput): HealthIssue[] {
+  return groupState.voices.flatMap((member) =>
+    (member.answering ? (member.observation?.alarms ?? []) : [])
       .filter((alarm) => !stopsWrites(alarm) && (alarm.code !== MISBEHAVIOUR || alarm.about === undefined))
       .map((alarm) => ({
-        key: `engine-alarm:${voice.id}:${alarm.code}`,
+        key: `engine-alarm:${member.id}:${alarm.code}`,
         code: 'engine-alarm' as const,
         severity: CRITICAL_ALARM.test(alarm.code) ? ('critical' as const) : ('warning' as const),
-        clusterId: survey.moment.clusterId,
-        nodeId: voice.id,
-        by: [voice.id],
-        sentence: sentence('issue.engine-alarm', { name: voice.name, alarm: alarm.code, text: alarm.text }),
+        clusterId: groupState.moment.clusterId,
+        nodeId: member.id,
+        by: [member.id],
+        sentence: message('issue.engine-alarm', { name: member.name, alarm: alarm.code, text: alarm.text }),
         cause: 'cause.engine-says',
         advice: 'advice.see-engine',
-        ...EXPLAINED.get(alarm.code),
+        ...ALARM_DIAGNOSES.get(alarm.code),
       })),
   )
 }
 
-/** One for each member that is accused, whoever accuses it. */
-function misbehaviour({ survey }: IssueInput): HealthIssue[] {
-  const accusations = accusationsOf(survey)
+/** Returns one issue per accused member, regardless of the accusers. */
+function misbehaviour({ survey: groupState }: IssueInput): HealthIssue[] {
+  const accusations = accusationsOf(groupState)
   return [...new Set(accusations.map(({ about }) => about))].map((about) => {
     const found = accusations.filter((each) => each.about === about)
     const by = found.map((each) => each.by)
@@ -412,12 +422,12 @@ function misbehaviour({ survey }: IssueInput): HealthIssue[] {
       key: `misbehaviour:${about}`,
       code: 'misbehaviour',
       severity: 'critical',
-      clusterId: survey.moment.clusterId,
+      clusterId: groupState.moment.clusterId,
       nodeId: about,
       by,
-      sentence: sentence('issue.misbehaviour', {
-        name: nameOf(survey, about),
-        by: by.map((id) => nameOf(survey, id)).join(', '),
+      sentence: message('issue.misbehaviour', {
+        name: nameOf(groupState, about),
+        by: by.map((id) => nameOf(groupState, id)).join(', '),
         text: found[0]?.text ?? '',
       }),
       cause: 'cause.lies',
@@ -426,27 +436,27 @@ function misbehaviour({ survey }: IssueInput): HealthIssue[] {
   })
 }
 
-const OF_GROUPS = [
+const GROUP_DETECTORS = [
   dataLost,
   quorumIssues,
-  splitViews,
+  splitViewIssues,
   primaryIssues,
-  cannotTakeOver,
+  ineligibilityIssues,
   disagreementIssues,
   lowAvailability,
   replicationLag,
 ]
-const ALL = [
+const ALL_DETECTORS = [
   dataLost,
-  dependencyDown,
-  notObserved,
+  dependencyDownIssues,
+  notObservedIssues,
   nodeFailed,
   memberDamaged,
   quorumIssues,
-  splitViews,
+  splitViewIssues,
   primaryIssues,
   disagreementIssues,
-  linkFailed,
+  linkIssues,
   lowAvailability,
   highLatency,
   replicationLag,
@@ -454,7 +464,7 @@ const ALL = [
   clusterAlarms,
   engineAlarms,
   engineIssues,
-  cannotTakeOver,
+  ineligibilityIssues,
   canaryIssues,
 ]
 
@@ -463,7 +473,7 @@ const ALL = [
  */
 export function issuesOf(input: IssueInput, about: 'members' | 'group' | 'both'): HealthIssue[] {
   if (input.state === 'stopped') return []
-  return ALL.filter((find) => about === 'both' || OF_GROUPS.includes(find) === (about === 'group')).flatMap((find) =>
-    find(input),
-  )
+  return ALL_DETECTORS.filter(
+    (find) => about === 'both' || GROUP_DETECTORS.includes(find) === (about === 'group'),
+  ).flatMap((find) => find(input))
 }

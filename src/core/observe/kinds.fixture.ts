@@ -1,10 +1,16 @@
-/** What the members of chains, stars and groups without a leader say, made up for tests. */
-import { unknown, type ClusterMoment, type GroupObservation, type Route, type StoreObservation } from '../observation'
-import { answered, expecting, link, momentOf, NOW, peer, silent } from './cluster.fixture'
+/** Fixtures for chain, primary-backup and leaderless groups. */
+import {
+  unknown,
+  type ClusterMoment,
+  type GroupObservation,
+  type ReplicationRoute,
+  type LeaderlessObservation,
+} from '../observation'
+import { responding, expectedMembers, link, momentOf, NOW, peer, unreachable } from './cluster.fixture'
 
 const HOLDERS = ['n1', 'n2', 'n3']
 
-export interface Scene {
+export interface Scenario {
   readonly down?: readonly string[]
   /** One side of a partition. */
   readonly cutOff?: readonly string[]
@@ -13,7 +19,7 @@ export interface Scene {
 
 function momentWith(
   ids: readonly string[],
-  { down = [], cutOff = [], atMs = NOW }: Scene,
+  { down = [], cutOff = [], atMs = NOW }: Scenario,
   groupsOf: (id: string) => readonly GroupObservation[],
 ): ClusterMoment {
   const linksOf = (id: string) =>
@@ -22,34 +28,34 @@ function momentWith(
       .map((other) => link(other, !down.includes(other) && cutOff.includes(id) === cutOff.includes(other)))
   const said = ids.map((id) =>
     down.includes(id)
-      ? silent(id, 'ended', atMs)
-      : { ...answered(id, { atMs, links: linksOf(id) }), groups: groupsOf(id) },
+      ? unreachable(id, 'ended', atMs)
+      : { ...responding(id, { atMs, links: linksOf(id) }), groups: groupsOf(id) },
   )
   return momentOf(
     said,
-    expecting(ids).map((each) => ({ ...each, witness: !HOLDERS.includes(each.id) })),
+    expectedMembers(ids).map((each) => ({ ...each, witness: !HOLDERS.includes(each.id) })),
     atMs,
   )
 }
 
-export interface Ordered extends Scene {
-  readonly route?: Route
+export interface OrderedScenario extends Scenario {
+  readonly route?: ReplicationRoute
   readonly epoch?: number
   readonly members?: readonly string[]
   readonly witnesses?: readonly string[]
-  /** Members that still believe in the first configuration. */
+  /** Members that are still in the first configuration. */
   readonly unaware?: readonly string[]
 }
 
-export function ordered(scene: Ordered = {}): ClusterMoment {
-  const { route = 'line', witnesses = [], down = [], cutOff = [], unaware = [] } = scene
+export function ordered(scenario: OrderedScenario = {}): ClusterMoment {
+  const { route = 'line', witnesses = [], down = [], cutOff = [], unaware = [] } = scenario
   const ids = [...HOLDERS, ...witnesses]
   const voting = ids.filter((id) => !down.includes(id) && !cutOff.includes(id))
-  return momentWith(ids, scene, (id) => {
-    const { epoch = 1, members = HOLDERS } = unaware.includes(id) ? {} : scene
+  return momentWith(ids, scenario, (id) => {
+    const { epoch = 1, members = HOLDERS } = unaware.includes(id) ? {} : scenario
     const at = members.indexOf(id)
     const receivers = at < 0 ? [] : route === 'line' ? members.slice(at + 1, at + 2) : at === 0 ? members.slice(1) : []
-    const data = answered(id, {
+    const data = responding(id, {
       rule: 'all',
       voters: members,
       leader: members[0] ?? null,
@@ -58,7 +64,7 @@ export function ordered(scene: Ordered = {}): ClusterMoment {
       peers: receivers.map((other) => peer(other, at + 1)),
     })
     const leader = voting.includes(id) && 2 * voting.length > ids.length ? (voting.at(-1) ?? null) : null
-    const votes = answered(id, {
+    const votes = responding(id, {
       groupId: 'configuration',
       voters: ids,
       leader,
@@ -71,7 +77,7 @@ export function ordered(scene: Ordered = {}): ClusterMoment {
   })
 }
 
-const CALM: StoreObservation = {
+const CALM: LeaderlessObservation = {
   onlyHere: { updates: 0, oldestForMs: 0 },
   conflicts: { open: 0, settled: 0, keys: [] },
   kept: { updates: 0, waitsFor: [] },
@@ -81,18 +87,18 @@ const CALM: StoreObservation = {
 export function leaderless(
   read: number,
   write: number,
-  scene: Scene = {},
-  says: Readonly<Record<string, Partial<StoreObservation>>> = {},
+  scenario: Scenario = {},
+  overrides: Readonly<Record<string, Partial<LeaderlessObservation>>> = {},
 ): ClusterMoment {
   const none = unknown('not-supported')
   const log = { firstAvailable: none, last: none, persisted: none, committed: none, applied: none }
-  return momentWith(HOLDERS, scene, (id) => {
+  return momentWith(HOLDERS, scenario, (id) => {
     const peers = HOLDERS.filter((other) => other !== id).map((other) => peer(other, HOLDERS.indexOf(id)))
-    return answered(id, { rule: { read, write }, role: 'primary', leader: null, peers }).groups.map((group) => ({
+    return responding(id, { rule: { read, write }, role: 'primary', leader: null, peers }).groups.map((group) => ({
       ...group,
       fence: none,
       log,
-      store: { ...CALM, ...says[id] },
+      store: { ...CALM, ...overrides[id] },
     }))
   })
 }

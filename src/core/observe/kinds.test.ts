@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, GroupObservation } from '../observation'
-import { answered, NOW, silent } from './cluster.fixture'
-import { derive, eventsBetween, samplesOf, say, timelineOf } from './index'
-import { leaderless, ordered, type Ordered } from './kinds.fixture'
+import { responding, NOW, unreachable } from './cluster.fixture'
+import { derive, eventsBetween, samplesOf, renderMessage, timelineOf } from './index'
+import { leaderless, ordered, type OrderedScenario } from './kinds.fixture'
 
 function told(moment: ClusterMoment) {
   const { state, margin, issues, sentence } = derive(moment, NOW)
@@ -13,16 +13,16 @@ function told(moment: ClusterMoment) {
       .map(({ code }) => code)
       .filter((code) => code !== 'node-failed')
       .join(),
-    say(sentence),
+    renderMessage(sentence),
   ]
 }
 const events = (before: ClusterMoment, after: ClusterMoment): string[] =>
-  eventsBetween(before, after).map(({ sentence }) => say(sentence))
+  eventsBetween(before, after).map(({ sentence }) => renderMessage(sentence))
 const witnesses = ['w1', 'w2']
 const WITHOUT_HEAD = { epoch: 2, members: ['n2', 'n3'] }
 
 describe('a chain or a star', () => {
-  test.each<[string, Ordered, string, number, string, string]>([
+  test.each<[string, OrderedScenario, string, number, string, string]>([
     [
       'as built',
       {},
@@ -133,8 +133,8 @@ describe('a chain or a star', () => {
 
   test('a member that is left out may cut its log; one that belongs may not', () => {
     const logOf = (last: number) =>
-      answered('n1', { last, committed: last, keptAfter: 1 }).groups.map(({ log }) => ({ log }))[0] ?? {}
-    const issuesIn = (scene: Ordered) =>
+      responding('n1', { last, committed: last, keptAfter: 1 }).groups.map(({ log }) => ({ log }))[0] ?? {}
+    const issuesIn = (scene: OrderedScenario) =>
       derive(amended(ordered(scene), logOf(40)), NOW, undefined, [amended(ordered(), logOf(100))]).issues.map(
         ({ code }) => code,
       )
@@ -247,14 +247,14 @@ describe('without a leader', () => {
 
   test('what a member held alone is still told after its death', () => {
     expect(
-      say(derive(leaderless(1, 1, { down: ['n3'] }), NOW, undefined, [leaderless(1, 1, {}, ALONE)]).sentence),
+      renderMessage(derive(leaderless(1, 1, { down: ['n3'] }), NOW, undefined, [leaderless(1, 1, {}, ALONE)]).sentence),
     ).toContain('When last heard, n3 alone held 27 acknowledged updates.')
   })
 
   test('after a disk is lost, nobody knows what is on one disk only', () => {
     const moment = leaderless(2, 2)
     expect(
-      derive({ ...moment, observations: [...moment.observations.slice(0, 2), silent('n3', 'damaged')] }, NOW).store
+      derive({ ...moment, observations: [...moment.observations.slice(0, 2), unreachable('n3', 'damaged')] }, NOW).store
         ?.onOneDisk[0]?.updates,
     ).toEqual({ unknown: 'not-reported' })
   })

@@ -1,11 +1,11 @@
 import { unknown } from '../observation'
-import type { Earlier, LagPoint } from './earlier'
+import type { DerivationState, LagPoint } from './earlier'
 import { lagReadings } from './lag-readings'
-import type { Survey } from './survey'
+import type { GroupState } from './survey'
 import { TREND_LIMITS } from './thresholds'
 import type { FollowerLag } from './types'
 
-/** Least-squares slope in units per second; null where the points are too few or too close to tell. */
+/** Returns the least-squares slope in units per second; null if the points are too few or too close together. */
 export function slopePerSecond(points: readonly LagPoint[]): number | null {
   const first = points[0]
   const last = points.at(-1)
@@ -27,19 +27,20 @@ export function slopePerSecond(points: readonly LagPoint[]): number | null {
 }
 
 /**
- * Lag of every follower by the leader's word or, where it gives none, by the difference of the members' own positions.
+ * Returns every follower's lag as the leader reports it or, failing that, from the difference of the members' own
+ * positions.
  */
-export function lagOf(survey: Survey, earlier: Earlier): FollowerLag[] {
-  return lagReadings(survey).map(({ voice, distance, ...reading }) => {
-    const points = (earlier.lag.get(voice.id) ?? []).filter(
+export function lagOf(groupState: GroupState, earlier: DerivationState): FollowerLag[] {
+  return lagReadings(groupState).map(({ voice: member, distance, ...reading }) => {
+    const points = (earlier.lag.get(member.id) ?? []).filter(
       (point) => point.atMs < reading.atMs && reading.atMs - point.atMs <= TREND_LIMITS.windowMs,
     )
     const slope = distance === null ? null : slopePerSecond([...points, { atMs: reading.atMs, value: distance }])
-    const answeredAtMs = earlier.answeredAtMs.get(voice.id)
+    const answeredAtMs = earlier.answeredAtMs.get(member.id)
     const silentForMs =
-      typeof reading.silentForMs === 'number' || voice.answering || answeredAtMs === undefined
+      typeof reading.silentForMs === 'number' || member.answering || answeredAtMs === undefined
         ? reading.silentForMs
-        : Math.max(0, survey.nowMs - answeredAtMs)
+        : Math.max(0, groupState.nowMs - answeredAtMs)
     const etaSeconds =
       distance === 0
         ? 0
@@ -47,8 +48,8 @@ export function lagOf(survey: Survey, earlier: Earlier): FollowerLag[] {
           ? distance / -slope
           : unknown('not-measured')
     return {
-      nodeId: voice.id,
-      name: voice.name,
+      nodeId: member.id,
+      name: member.name,
       ...reading,
       silentForMs,
       trendPerSecond: slope ?? unknown('not-measured'),

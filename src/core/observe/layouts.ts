@@ -1,20 +1,20 @@
-/** Names what is unusual about a cluster and intended. */
+/** Describes the unusual but intended parts of a cluster's layout. */
 import { engineLayouts } from './engine-issues'
-import { about } from './sentence'
-import type { Survey } from './survey'
-import type { Sentence } from './types'
+import { membersMessage } from './sentence'
+import type { GroupState } from './survey'
+import type { LocalizedMessage } from './types'
 
-export function layoutsInWords(survey: Survey): Sentence[] {
-  const peers = survey.voices.flatMap(({ group }) => group?.peers ?? [])
+export function layoutMessages(groupState: GroupState): LocalizedMessage[] {
+  const peers = groupState.voices.flatMap(({ group }) => group?.peers ?? [])
   const namesOf = (flag: 'isArchiver' | 'isSubscriber') =>
     [...new Set(peers.flatMap((peer) => (peer[flag] ? [peer.name ?? peer.id] : [])))].map((name) => ({ name }))
   const layouts = [
-    ['layout.archive-fed', survey.voices.filter(({ group }) => group?.isFedFromArchive)],
+    ['layout.archive-fed', groupState.voices.filter(({ group }) => group?.isFedFromArchive)],
     ['layout.archivers', namesOf('isArchiver')],
     ['layout.subscribers', namesOf('isSubscriber')],
   ] as const
   return [
-    ...layouts.flatMap(([key, members]) => (members.length > 0 ? [about(key, members)] : [])),
-    ...engineLayouts(survey),
+    ...layouts.flatMap(([key, members]) => (members.length > 0 ? [membersMessage(key, members)] : [])),
+    ...engineLayouts(groupState),
   ]
 }

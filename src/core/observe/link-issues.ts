@@ -1,64 +1,66 @@
 /** One issue for each cut: a partition, a link that is cut both ways, or a single direction. */
-import { areApart, isQuiet } from './partition'
-import { listed, sentence } from './sentence'
-import { nameOf, type Survey, type Voice } from './survey'
+import { areOnDifferentSides, isLinkSuspect } from './partition'
+import { formatNames, message } from './sentence'
+import { nameOf, type GroupState, type MemberState } from './survey'
 import type { HealthIssue, TopologyLink } from './types'
 
-/** The key names no side: which one is the smaller can change while the cut stays the same. */
-export const PARTITION = 'link-failed:partition'
+/** The key names no side, because the smaller side can change while the partition stays the same. */
+export const PARTITION_ISSUE_KEY = 'link-failed:partition'
 
-/** The sides of a partition, first the one with most voters; empty if there is no partition. */
-export function sidesOf({ partition, voices }: Survey): Voice[][] {
+/** Returns the sides of a partition, the one with the most voters first; empty if there is no partition. */
+export function partitionSides({ partition, voices }: GroupState): MemberState[][] {
   if (partition?.isCertain !== true) return []
-  const votes = (side: readonly Voice[]): number => side.filter(({ voter }) => voter).length
+  const votes = (side: readonly MemberState[]): number => side.filter(({ voter }) => voter).length
   const sides = new Set(voices.map(({ id }) => partition.sideOf.get(id)).filter((side) => side !== undefined))
   return [...sides]
     .map((side) => voices.filter(({ id }) => side.has(id)))
     .sort((left, right) => votes(right) - votes(left))
 }
 
-export const cutOff = (survey: Survey): Voice[] => sidesOf(survey).slice(1).flat()
+export const cutOffMembers = (groupState: GroupState): MemberState[] => partitionSides(groupState).slice(1).flat()
 
-/** Both members answer the console, and `to` has not heard `from` lately. */
-function missesWord({ byId, thresholds }: Survey, from: string, to: string): boolean {
+/** True if both members respond to the console, and `to` has recently received nothing from `from`. */
+function isDirectionDown({ byId, thresholds }: GroupState, from: string, to: string): boolean {
   const linkOf = (id: string, peerId: string) => byId.get(id)?.observation?.links.find((link) => link.peerId === peerId)
-  const heard = linkOf(to, from)
+  const incoming = linkOf(to, from)
   const isMissed =
     linkOf(from, to)?.connected === false ||
-    (typeof heard?.silentForMs === 'number' && isQuiet(heard, thresholds.staleAfterMs))
+    (typeof incoming?.silentForMs === 'number' && isLinkSuspect(incoming, thresholds.staleAfterMs))
   return isMissed && [from, to].every((id) => byId.get(id)?.answering)
 }
 
-export const isCutBetween = (survey: Survey, one: string, other: string): boolean =>
-  areApart(survey.partition, one, other) || missesWord(survey, other, one) || missesWord(survey, one, other)
+export const isCutBetween = (groupState: GroupState, one: string, other: string): boolean =>
+  areOnDifferentSides(groupState.partition, one, other) ||
+  isDirectionDown(groupState, other, one) ||
+  isDirectionDown(groupState, one, other)
 
-/** A cut between the member and the leader explains that it disagrees or lags. */
-export const isCutFromLeader = (survey: Survey, id: string): boolean =>
-  isCutBetween(survey, id, survey.reign?.leaderId ?? id)
+/** True if the member is cut off from the leader, which explains why it disagrees or lags. */
+export const isCutFromLeader = (groupState: GroupState, id: string): boolean =>
+  isCutBetween(groupState, id, groupState.reign?.leaderId ?? id)
 
-export function linkFailed({
-  survey,
+export function linkIssues({
+  survey: groupState,
   links,
 }: {
-  readonly survey: Survey
+  readonly survey: GroupState
   readonly links: readonly TopologyLink[]
 }): HealthIssue[] {
   const common = {
     code: 'link-failed',
     severity: 'warning',
-    clusterId: survey.moment.clusterId,
+    clusterId: groupState.moment.clusterId,
     advice: 'advice.check-network',
   } as const
-  // A link to a member that is down itself is explained by that.
+  // A member that is down explains the failure of its links.
   const down = links.filter(
     ({ state, from, to }) =>
       state === 'down' &&
-      [from, to].every((id) => survey.byId.get(id)?.answering) &&
-      !areApart(survey.partition, from, to),
+      [from, to].every((id) => groupState.byId.get(id)?.answering) &&
+      !areOnDifferentSides(groupState.partition, from, to),
   )
   const cuts = new Map(
     down.map((link): [string, HealthIssue] => {
-      const isBoth = missesWord(survey, link.to, link.from)
+      const isBoth = isDirectionDown(groupState, link.to, link.from)
       const [from, to] = isBoth && link.to < link.from ? [link.to, link.from] : [link.from, link.to]
       const key = `link-failed:${from}${isBoth ? '<>' : '>'}${to}`
       return [
@@ -71,28 +73,28 @@ export function linkFailed({
           nodeIds: [from, to],
           by: [from, to],
           cause: isBoth ? 'cause.network-cut-both' : 'cause.network-cut',
-          sentence: sentence(isBoth ? 'issue.link-cut' : 'issue.link-failed', {
-            from: nameOf(survey, from),
-            to: nameOf(survey, to),
+          sentence: message(isBoth ? 'issue.link-cut' : 'issue.link-failed', {
+            from: nameOf(groupState, from),
+            to: nameOf(groupState, to),
           }),
         },
       ]
     }),
   )
-  const [main, ...others] = sidesOf(survey)
+  const [main, ...others] = partitionSides(groupState)
   if (main === undefined) return [...cuts.values()]
   const nodeIds = others.flat().map(({ id }) => id)
   return [
     {
       ...common,
-      key: PARTITION,
+      key: PARTITION_ISSUE_KEY,
       nodeIds,
       by: [...nodeIds, ...main.map(({ id }) => id)],
       cause: 'cause.network-cut-both',
-      sentence: sentence(others.length === 1 ? 'issue.partition' : 'issue.partitions', {
-        names: listed(others.flat()),
+      sentence: message(others.length === 1 ? 'issue.partition' : 'issue.partitions', {
+        names: formatNames(others.flat()),
         count: nodeIds.length,
-        others: listed(main),
+        others: formatNames(main),
         sides: others.length + 1,
       }),
     },

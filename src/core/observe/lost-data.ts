@@ -1,17 +1,17 @@
 /**
- * Proof that acknowledged data is lost, from what members say and have said. When anything was said plays no part, so
- * that neither a late answer nor a clock that jumps can make a false alarm: a protocol promises that every leader after
- * a certain reign has all that a member knows to be committed (`keptAfter`). A leader of a later reign whose log ends
- * before that proves the loss, whichever of the two spoke first. So does a second leader of the same reign: members
- * whose old data folders were put back can elect one, for they forgot that they had elected another.
+ * Proves the loss of acknowledged data from the members' current and past reports. Timing plays no part, so neither a
+ * late response nor a clock jump can cause a false alarm. A protocol guarantees that every leader after a certain epoch
+ * (`keptAfter`) has all entries that a member knows to be committed. A later leader with a shorter log proves the loss,
+ * whichever of the two reported first. So does a second leader in the same epoch: members restored from old data
+ * folders can elect one, because they have forgotten their earlier vote.
  */
 import type { ClusterMoment, GroupObservation, LogObservation } from '../observation'
 import { isUnknown } from '../observation'
-import { leads, mainGroup } from './survey'
-import type { CountedLoss, LostData } from './types'
+import { isLeaderRole, mainGroup } from './survey'
+import type { CountedDataLoss, DataLoss } from './types'
 
-/** The most that a member has ever said. */
-interface Word {
+/** The highest commit position that a member has ever reported. */
+interface CommitHighWaterMark {
   readonly committed: bigint
   readonly keptAfter: bigint
   readonly keptBy: string | null
@@ -19,17 +19,20 @@ interface Word {
   readonly durable: bigint
 }
 
-export interface KnownData {
-  readonly words: ReadonlyMap<string, Word>
-  readonly lost: ReadonlyMap<string, LostData>
+export interface DataLossState {
+  readonly words: ReadonlyMap<string, CommitHighWaterMark>
+  readonly lost: ReadonlyMap<string, DataLoss>
 }
 
-export const NOTHING_KNOWN: KnownData = { words: new Map(), lost: new Map() }
+export const INITIAL_DATA_LOSS_STATE: DataLossState = { words: new Map(), lost: new Map() }
 
 const indexOf = (position: LogObservation['last']): bigint | null => (isUnknown(position) ? null : position.value)
 
-function furthest(before: Word | undefined, { log, route, role }: GroupObservation): Word | undefined {
-  // A member that is left out cuts its log back to what it knows to be committed, which is little after a restart.
+function advanceMark(
+  before: CommitHighWaterMark | undefined,
+  { log, route, role }: GroupObservation,
+): CommitHighWaterMark | undefined {
+  // An excluded member truncates its log to what it knows to be committed, which is little after a restart.
   if (route !== undefined && role === 'learner') return before && { ...before, durable: 0n }
   const [committed, persisted] = [indexOf(log.committed), indexOf(log.persisted)]
   if (log.keptAfter === undefined || committed === null) return before
@@ -45,15 +48,20 @@ function furthest(before: Word | undefined, { log, route, role }: GroupObservati
     : { ...before, durable }
 }
 
-/** The leader must hold all that the member knows to be committed, and is not the one that the member has it from. */
-const owes = ({ leaderId, fence }: Pick<CountedLoss, 'leaderId' | 'fence'>, { keptAfter, keptBy }: Word): boolean =>
-  fence > keptAfter || (fence === keptAfter && keptBy !== null && leaderId !== keptBy)
+/**
+ * True if the leader must hold all that the member knows to be committed, and is not the leader that the member
+ * received it from.
+ */
+const mustHoldEntries = (
+  { leaderId, fence }: Pick<CountedDataLoss, 'leaderId' | 'fence'>,
+  { keptAfter, keptBy }: CommitHighWaterMark,
+): boolean => fence > keptAfter || (fence === keptAfter && keptBy !== null && leaderId !== keptBy)
 
 /**
- * What is known after `moment`. A proof stands until its member is gone, or is level with the leader that lacked
- * something.
+ * Returns the state after `moment`. A proof holds until its member is removed, or has caught up with the leader that
+ * lacked entries.
  */
-export function knownData(moment: ClusterMoment, earlier: KnownData): KnownData {
+export function advanceDataLossState(moment: ClusterMoment, earlier: DataLossState): DataLossState {
   const groups = new Map<string, GroupObservation>()
   for (const observation of moment.observations) {
     const group = observation.reachability === 'ok' ? mainGroup(observation) : null
@@ -61,35 +69,41 @@ export function knownData(moment: ClusterMoment, earlier: KnownData): KnownData 
   }
   const leaders = [...groups].flatMap(([leaderId, { role, fence, log }]) => {
     const has = indexOf(log.last)
-    return leads({ role }) && !isUnknown(fence) && has !== null && log.keptAfter !== undefined
+    return isLeaderRole({ role }) && !isUnknown(fence) && has !== null && log.keptAfter !== undefined
       ? [{ leaderId, fence: fence.value, has }]
       : []
   })
-  const words = new Map<string, Word>()
-  const lost = new Map<string, LostData>()
+  const marks = new Map<string, CommitHighWaterMark>()
+  const lost = new Map<string, DataLoss>()
   for (const nodeId of new Set([...moment.expected.map(({ id }) => id), ...groups.keys()])) {
     const group = groups.get(nodeId)
     const before = earlier.words.get(nodeId)
-    const word = group === undefined ? before : furthest(before, group)
-    if (word !== undefined) words.set(nodeId, word)
+    const mark = group === undefined ? before : advanceMark(before, group)
+    if (mark !== undefined) marks.set(nodeId, mark)
     const counted =
-      word &&
-      (ownLoss(nodeId, word, group) ??
+      mark &&
+      (ownLoss(nodeId, mark, group) ??
         leaders
-          .map((leader) => ({ nodeId, had: word.committed, ...leader }))
-          .find((leader) => leader.leaderId !== nodeId && owes(leader, word) && leader.has < word.committed))
+          .map((leader) => ({ nodeId, had: mark.committed, ...leader }))
+          .find((leader) => leader.leaderId !== nodeId && mustHoldEntries(leader, mark) && leader.has < mark.committed))
     const found = counted ?? (group?.lackedBy === undefined ? undefined : { nodeId, leaderId: group.lackedBy })
     const known = earlier.lost.get(nodeId)
-    const stands =
+    const stillHolds =
       known !== undefined &&
-      ('had' in known && known.leaderId !== null ? word !== undefined && owes(known, word) : group === undefined)
+      ('had' in known && known.leaderId !== null
+        ? mark !== undefined && mustHoldEntries(known, mark)
+        : group === undefined)
     if (found !== undefined) lost.set(nodeId, found)
-    else if (stands) lost.set(nodeId, known)
+    else if (stillHolds) lost.set(nodeId, known)
   }
-  return { words, lost }
+  return { words: marks, lost }
 }
 
-function ownLoss(nodeId: string, { durable }: Word, group: GroupObservation | undefined): CountedLoss | undefined {
+function ownLoss(
+  nodeId: string,
+  { durable }: CommitHighWaterMark,
+  group: GroupObservation | undefined,
+): CountedDataLoss | undefined {
   const has = group === undefined ? null : indexOf(group.log.last)
   return has !== null && has < durable ? { nodeId, leaderId: null, fence: 0n, had: durable, has } : undefined
 }

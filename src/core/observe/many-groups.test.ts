@@ -1,51 +1,51 @@
 import { describe, expect, test } from 'vitest'
 import { unknown, type ClusterMoment, type GroupObservation, type NodeObservation } from '../observation'
-import { answered, expecting, momentOf, NOW, silent, type Told } from './cluster.fixture'
-import { broker, BROKERS, brokers, queueWord } from './groups.fixture'
+import { responding, expectedMembers, momentOf, NOW, unreachable, type ObservationOptions } from './cluster.fixture'
+import { broker, BROKERS, brokers, queueReport } from './groups.fixture'
 import {
   DEFAULT_THRESHOLDS,
   derive,
-  deriveOne,
+  deriveGroupById,
   eventsBetween,
   listGroups,
-  recall,
-  remember,
+  buildDerivationState,
+  advanceDerivationState,
   samplesOfLag,
-  say,
+  renderMessage,
   withShownGroups,
   type GroupQuery,
 } from './index'
 
 const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []) => {
   const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, earlier)
-  return [state, need, say(sentence), ...issues.map(({ key }) => key)]
+  return [state, need, renderMessage(sentence), ...issues.map(({ key }) => key)]
 }
 const events = (before: ClusterMoment, after: ClusterMoment): string[] =>
-  eventsBetween(before, after, undefined, recall([before])).map(({ sentence }) => say(sentence))
-const member = (id: string, said: Told, more: Partial<GroupObservation>): NodeObservation =>
+  eventsBetween(before, after, undefined, buildDerivationState([before])).map(({ sentence }) => renderMessage(sentence))
+const member = (id: string, said: ObservationOptions, more: Partial<GroupObservation>): NodeObservation =>
   broker(
     id,
-    answered(id, said).groups.map((each) => ({ ...each, ...more })),
+    responding(id, said).groups.map((each) => ({ ...each, ...more })),
   )
 
 describe('4,180 queues on three brokers', () => {
   const [mq1, mq2, mq3] = brokers(4_180) as [NodeObservation, NodeObservation, NodeObservation]
   const at = (observations: readonly NodeObservation[], laterMs = 0) =>
-    momentOf(observations, expecting(BROKERS), NOW + laterMs)
+    momentOf(observations, expectedMembers(BROKERS), NOW + laterMs)
   const calm = at([mq1, mq2, mq3])
-  const killed = at([mq1, mq2, silent('mq3', 'refused', NOW + 100)], 100)
+  const killed = at([mq1, mq2, unreachable('mq3', 'refused', NOW + 100)], 100)
   const elected = (said: NodeObservation) =>
     broker(
       said.nodeId,
       said.groups.map((word, i) =>
-        word.leaderId === 'mq3' ? queueWord(said.nodeId, i, { leaderId: 'mq1', term: 4 }) : word,
+        word.leaderId === 'mq3' ? queueReport(said.nodeId, i, { leaderId: 'mq1', term: 4 }) : word,
       ),
     )
-  const after = at([elected(mq1), elected(mq2), silent('mq3', 'refused', NOW + 2_000)], 2_000)
+  const after = at([elected(mq1), elected(mq2), unreachable('mq3', 'refused', NOW + 2_000)], 2_000)
 
   test('charts get the largest lag of a broker in any of its queues', () => {
     const behind = (word: GroupObservation, i: number) =>
-      i === 3 || i === 6 ? queueWord('mq2', i, { committed: 100 - 10 * i }) : word
+      i === 3 || i === 6 ? queueReport('mq2', i, { committed: 100 - 10 * i }) : word
     const samples = samplesOfLag(
       derive(
         at(brokers(9).map((said) => (said.nodeId === 'mq2' ? broker('mq2', said.groups.map(behind)) : said))),
@@ -106,7 +106,7 @@ describe('4,180 queues on three brokers', () => {
       15_000,
     )
     const found = derive(later, later.atMs, undefined, [calm, lacking])
-    expect(say(found.sentence)).toBe(
+    expect(renderMessage(found.sentence)).toBe(
       'Writes go on. 2 of 4,180 queues cannot lose another member. Queue q4: mq3 does not follow.',
     )
     expect(found.groups.slice(0, 3).map(({ groupId }) => groupId)).toEqual(['q4', 'q3000', 'q0'])
@@ -122,7 +122,7 @@ describe('4,180 queues on three brokers', () => {
   })
 
   test('a queue that the brokers learn of one after the other, or forget so, alarms nobody', () => {
-    const more = (said: NodeObservation) => broker(said.nodeId, [...said.groups, queueWord(said.nodeId, 4_180)])
+    const more = (said: NodeObservation) => broker(said.nodeId, [...said.groups, queueReport(said.nodeId, 4_180)])
     const story = [
       calm,
       at([more(mq1), mq2, mq3]),
@@ -132,19 +132,19 @@ describe('4,180 queues on three brokers', () => {
       at([mq1, mq2, more(mq3)]),
       calm,
     ]
-    let earlier = recall([])
+    let earlier = buildDerivationState([])
     const seen = story.map((moment, i) => {
       const { state, totals } = derive(moment, NOW, undefined, earlier)
       const news = eventsBetween(story[i - 1] ?? null, moment, undefined, earlier)
-      earlier = remember(earlier, moment)
+      earlier = advanceDerivationState(earlier, moment)
       return `${state} ${totals?.total} ${news.length}`
     })
     expect(seen).toEqual([4_180, 4_180, 4_180, 4_181, 4_180, 4_180, 4_180].map((total) => `quorate ${total} 0`))
   })
 
   test('a lag is found by its figures alone, and lists are filtered and paged', () => {
-    const busy = at([broker('mq1', mq1.groups.with(3_999, queueWord('mq1', 3_999, { committed: 9_100 }))), mq2, mq3])
-    const earlier = recall([calm])
+    const busy = at([broker('mq1', mq1.groups.with(3_999, queueReport('mq1', 3_999, { committed: 9_100 }))), mq2, mq3])
+    const earlier = buildDerivationState([calm])
     const list = (query: Partial<GroupQuery>) =>
       listGroups(
         { text: '', only: null, order: 'worst', offset: 0, limit: 2, held: [], ...query },
@@ -162,14 +162,14 @@ describe('4,180 queues on three brokers', () => {
       [91, 'q410', 'q411'],
     ])
     expect(list({ held: ['q0', 'q77', 'gone'] }).held.map(({ groupId }) => groupId)).toEqual(['q77'])
-    expect(deriveOne('q3999', busy, DEFAULT_THRESHOLDS, earlier)?.derivation.lag.map(({ entries }) => entries)).toEqual(
-      [9_000n, 9_000n],
-    )
-    expect(deriveOne('gone', busy, DEFAULT_THRESHOLDS, earlier)).toBeNull()
+    expect(
+      deriveGroupById('q3999', busy, DEFAULT_THRESHOLDS, earlier)?.derivation.lag.map(({ entries }) => entries),
+    ).toEqual([9_000n, 9_000n])
+    expect(deriveGroupById('gone', busy, DEFAULT_THRESHOLDS, earlier)).toBeNull()
   })
 
   test('a lag is counted as the engine says, and any field of a word may change its verdict', () => {
-    const word = queueWord('mq1', 0, { committed: 9_100 })
+    const word = queueReport('mq1', 0, { committed: 9_100 })
     const late = at([
       broker(
         'mq1',
@@ -185,7 +185,7 @@ describe('4,180 queues on three brokers', () => {
     const saying = (more: Partial<GroupObservation>) =>
       at([
         mq1,
-        broker('mq2', mq2.groups.with(0, { ...queueWord('mq2', 0), leaderId: unknown('not-reported'), ...more })),
+        broker('mq2', mq2.groups.with(0, { ...queueReport('mq2', 0), leaderId: unknown('not-reported'), ...more })),
         mq3,
       ])
     expect([told(saying({}))[0], told(saying({ followsUnnamed: true }), [saying({})])[0]]).toEqual([
@@ -195,7 +195,7 @@ describe('4,180 queues on three brokers', () => {
   })
 
   test('a single look counts a broker that only its queues name', () => {
-    expect(told(momentOf([elected(mq1), elected(mq2)], expecting(['mq1', 'mq2'])))[2]).toBe(
+    expect(told(momentOf([elected(mq1), elected(mq2)], expectedMembers(['mq1', 'mq2'])))[2]).toBe(
       'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 does not answer.',
     )
   })
@@ -225,7 +225,7 @@ test('shards: each member has its role, and one shard stops alone', () => {
       ),
     )
   const all = ['a', 'b', 'c'].flatMap(shard)
-  const calm = momentOf(all, expecting(all.map(({ nodeId }) => nodeId)))
+  const calm = momentOf(all, expectedMembers(all.map(({ nodeId }) => nodeId)))
   const found = derive(calm, NOW)
   expect(found.topology.nodes.map(({ role }) => role)).toEqual([
     'primary',
@@ -240,7 +240,10 @@ test('shards: each member has its role, and one shard stops alone', () => {
     ['b2', 10],
     ['c2', 10],
   ])
-  const lost = { ...calm, observations: [...all.slice(0, 4), silent('c1', 'refused'), silent('c2', 'refused')] }
+  const lost = {
+    ...calm,
+    observations: [...all.slice(0, 4), unreachable('c1', 'refused'), unreachable('c2', 'refused')],
+  }
   expect(told(lost, [calm]).slice(0, 3)).toEqual([
     'no-quorum',
     'needs-you',
@@ -261,19 +264,20 @@ describe('groups that take no writes', () => {
       { groupId: 'watchers', voters: ['s1', 's2', 's3'], leader: 'r1', role: 'observer' },
       { kind: 'watchers', needed },
     )
-  const of = (...observations: NodeObservation[]) => momentOf(observations, expecting(['r1', 'r2', 's1', 's2', 's3']))
+  const of = (...observations: NodeObservation[]) =>
+    momentOf(observations, expectedMembers(['r1', 'r2', 's1', 's2', 's3']))
   const calm = of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), watcher('s3'))
 
   test('without its watchers the data goes on, and nobody can fail over', () => {
     const own = 'Writes go on. r1 leads. 1 standby follows; can lose 1.'
     expect(told(calm)).toEqual(['quorate', 'well', `${own} 3 of 3 watchers agree; they can lose 1.`])
-    expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), silent('s3')))).toEqual([
+    expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), unreachable('s3')))).toEqual([
       'at-risk',
       'watch',
       `${own} 2 of 3 watchers agree; losing one more stops failovers. s3 is silent.`,
       'node-failed:s3',
     ])
-    expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), silent('s3')))).toEqual([
+    expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), unreachable('s3')))).toEqual([
       'at-risk',
       'needs-you',
       'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 watchers agree, and it takes 3. s3 is silent.',
@@ -284,19 +288,19 @@ describe('groups that take no writes', () => {
 
   test('a new primary is an event, and watchers alone do not say that writes go on', () => {
     const watchers = calm.observations.slice(2)
-    expect(events(calm, of(silent('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain(
+    expect(events(calm, of(unreachable('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain(
       'Group cache: r2 takes writes as primary.',
     )
-    expect(told(of(silent('r1', 'refused'), silent('r2', 'refused'), ...watchers))[0]).toBe('no-quorum')
+    expect(told(of(unreachable('r1', 'refused'), unreachable('r2', 'refused'), ...watchers))[0]).toBe('no-quorum')
   })
 
   test('without the meta group streams go on', () => {
     const server = (id: string) =>
       broker(id, [
-        ...[0, 1].map((at) => ({ ...queueWord(id, at), kind: 'stream' as const })),
-        { ...queueWord(id, 9, { leaderId: null }), groupId: 'meta', kind: 'meta' as const },
+        ...[0, 1].map((at) => ({ ...queueReport(id, at), kind: 'stream' as const })),
+        { ...queueReport(id, 9, { leaderId: null }), groupId: 'meta', kind: 'meta' as const },
       ])
-    expect(told(momentOf(BROKERS.map(server), expecting(BROKERS)))).toEqual([
+    expect(told(momentOf(BROKERS.map(server), expectedMembers(BROKERS)))).toEqual([
       'at-risk',
       'needs-you',
       'Writes go on. Each of 2 streams can lose 1. Nothing can be created or changed: the meta group has no quorum.',

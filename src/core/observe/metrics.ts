@@ -1,6 +1,6 @@
-import { VITAL_NAMES, type EngineMetricName } from '../observation'
+import { MEMBER_METRIC_NAMES, type EngineMetricName } from '../observation'
 
-/** Every figure that history keeps samples of, beside the metrics that engines declare. */
+/** All metrics that history samples, apart from engine-specific ones. */
 export const METRICS = [
   'up',
   'rtt-ms',
@@ -9,7 +9,7 @@ export const METRICS = [
   'committed-index',
   'applied-index',
   'storage-bytes',
-  ...VITAL_NAMES,
+  ...MEMBER_METRIC_NAMES,
   'lag-entries',
   'lag-bytes',
   'lag-seconds',

@@ -1,9 +1,9 @@
-/** One issue for all members that the console cannot see, which names the cause. */
-import { about, CONSOLE } from './sentence'
-import type { Survey, Voice } from './survey'
+/** A single issue, with its cause, for all members that the console cannot observe. */
+import { membersMessage, CONSOLE } from './sentence'
+import type { GroupState, MemberState } from './survey'
 import type { ClusterState, HealthIssue } from './types'
 
-/** The first that holds for some member names the issue. */
+/** The first cause that applies to any member names the issue. */
 const CAUSES = [
   { kind: 'no-secret', cause: 'cause.no-secret', advice: 'advice.check-credentials' },
   { kind: 'host', cause: 'cause.route', advice: 'advice.check-route' },
@@ -15,11 +15,12 @@ const CAUSES = [
 ] as const
 
 /**
- * The others take up to this long to report a frozen member. Until then it looks like one that only the console misses.
+ * The other members take up to this long to report a hung member. Until then it looks like one that only the console
+ * cannot reach.
  */
 const DETECTED_WITHIN_MS = 15_000
 
-function kindOf({ observation }: Voice): (typeof CAUSES)[number]['kind'] {
+function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
   if (observation?.lacksSecret) return 'no-secret'
   if (observation?.reachability === 'tunnel-down')
     return observation.unreachedHost === undefined ? 'tunnel-down' : 'host'
@@ -28,36 +29,36 @@ function kindOf({ observation }: Voice): (typeof CAUSES)[number]['kind'] {
   return observation?.isUnidentified ? 'unidentified' : 'unreachable'
 }
 
-export function notObserved({
-  survey,
+export function notObservedIssues({
+  survey: groupState,
   state,
 }: {
-  readonly survey: Survey
+  readonly survey: GroupState
   readonly state?: ClusterState
 }): HealthIssue[] {
-  const unseen = survey.voices.filter(({ id }) => survey.unobserved.has(id))
-  const found = CAUSES.find(({ kind }) => unseen.some((voice) => kindOf(voice) === kind))
+  const unseen = groupState.voices.filter(({ id }) => groupState.unobserved.has(id))
+  const found = CAUSES.find(({ kind }) => unseen.some((member) => kindOf(member) === kind))
   if (found === undefined) return []
   const { kind, cause, advice } = found
-  const named = unseen.filter((voice) => kindOf(voice) === kind)
+  const named = unseen.filter((member) => kindOf(member) === kind)
   const hosts = [...new Set(named.flatMap(({ observation }) => observation?.unreachedHost ?? []))].join(', ')
-  const isWhole = state !== 'no-quorum' && !survey.voices.some(({ answering }) => answering)
+  const isWholeCluster = state !== 'no-quorum' && !groupState.voices.some(({ answering }) => answering)
   return [
     {
       key: 'not-observed',
       code: 'not-observed',
-      severity: isWhole ? 'critical' : 'warning',
-      clusterId: survey.moment.clusterId,
+      severity: isWholeCluster ? 'critical' : 'warning',
+      clusterId: groupState.moment.clusterId,
       nodeIds: unseen.map(({ id }) => id),
       by: [CONSOLE],
-      sentence: about(
+      sentence: membersMessage(
         `issue.not-observed.${kind}`,
         named,
         kind === 'host' ? { hosts } : kind === 'unread' ? { reason: named[0]?.observation?.reason ?? '' } : {},
       ),
       cause,
       advice,
-      ...((kind === 'unreachable' || kind === 'unread') && !isWhole && { pendingForMsMin: DETECTED_WITHIN_MS }),
+      ...((kind === 'unreachable' || kind === 'unread') && !isWholeCluster && { pendingForMsMin: DETECTED_WITHIN_MS }),
     },
   ]
 }

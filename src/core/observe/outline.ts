@@ -1,12 +1,12 @@
 /**
- * What a member says of a group, without the name of the group and without its figures. Thousands of groups share a few
- * outlines.
+ * The signature of a member's report on a group: the report without the group's name, positions and lag. Thousands of
+ * groups share a few signatures.
  */
 import { fromJson, toJson } from '../base'
 import { isUnknown, unknown, type GroupObservation, type Measured } from '../observation'
-import { isSameList } from './roster'
+import { isSameMemberList } from './roster'
 
-/** How many outlines are compared with a new word before the word is written out. */
+/** How many recent signatures a new report is compared with before it is serialized. */
 const COMPARED_MAX = 8
 
 const isEqual = <Value>(
@@ -16,11 +16,11 @@ const isEqual = <Value>(
 ): boolean =>
   one === other || (isUnknown(one) || isUnknown(other) ? isUnknown(one) && isUnknown(other) : equals(one, other))
 
-/** By these rules the state of a group does not depend on its figures. */
+/** True if, under the group's quorum rule, its state does not depend on positions or lag. */
 export const hasPlainRule = ({ rule = 'majority', route }: GroupObservation): boolean =>
   route === undefined && typeof rule === 'string' && rule !== 'byzantine'
 
-const COMPARED_APART: ReadonlySet<string> = new Set([
+const SPECIALLY_COMPARED_FIELDS: ReadonlySet<string> = new Set([
   'groupId',
   'log',
   'peers',
@@ -32,45 +32,48 @@ const COMPARED_APART: ReadonlySet<string> = new Set([
   'placement',
 ] satisfies (keyof GroupObservation)[])
 
-/** Compares all other fields by identity, so that a field that is added later counts, too. */
+/** Compares all other fields by identity, so that fields added later are covered too. */
 function hasFieldsOf(one: GroupObservation, other: GroupObservation): boolean {
   for (const key in one)
-    if (!COMPARED_APART.has(key) && one[key as keyof GroupObservation] !== other[key as keyof GroupObservation])
+    if (
+      !SPECIALLY_COMPARED_FIELDS.has(key) &&
+      one[key as keyof GroupObservation] !== other[key as keyof GroupObservation]
+    )
       return false
   return true
 }
 
-const hasSameOutline = (one: GroupObservation, other: GroupObservation): boolean =>
+const hasSameSignature = (one: GroupObservation, other: GroupObservation): boolean =>
   isEqual(one.role, other.role) &&
   isEqual(one.leaderId, other.leaderId) &&
   hasPlainRule(one) &&
   hasFieldsOf(one, other) &&
   hasFieldsOf(other, one) &&
   isEqual(one.fence, other.fence, (left, right) => left.kind === right.kind) &&
-  isEqual(one.members, other.members, isSameList)
+  isEqual(one.members, other.members, isSameMemberList)
 
-/** Returns true if at most figures differ: positions and lag. */
-export const isAlike = (one: GroupObservation, other: GroupObservation): boolean =>
+/** True if the reports differ at most in positions and lag. */
+export const differsOnlyInPositions = (one: GroupObservation, other: GroupObservation): boolean =>
   one === other ||
-  (isEqual(one.fence, other.fence, (left, right) => left.value === right.value) && hasSameOutline(one, other))
+  (isEqual(one.fence, other.fence, (left, right) => left.value === right.value) && hasSameSignature(one, other))
 
 /**
- * Returns the function that writes the outline of a word as text. The value of the fence is left out, too. `shorten` is
- * applied to each text.
+ * Returns a function that serializes the signature of a report. The epoch's value is omitted too. `shorten` is applied
+ * to each text.
  */
-export function outliner(shorten = (text: string): string => text): (word: GroupObservation) => string {
+export function createSignatureEncoder(shorten = (text: string): string => text): (report: GroupObservation) => string {
   const recent: { readonly word: GroupObservation; readonly text: string }[] = []
-  return (word) => {
-    const known = recent.find((each) => hasSameOutline(each.word, word))
+  return (report) => {
+    const known = recent.find((each) => hasSameSignature(each.word, report))
     if (known !== undefined) return known.text
-    const { groupId: _id, log: _log, peers: _peers, shard: _shard, placement: _placement, fence, ...rest } = word
+    const { groupId: _id, log: _log, peers: _peers, shard: _shard, placement: _placement, fence, ...rest } = report
     const text = shorten(toJson({ ...rest, fence: isUnknown(fence) ? fence : { kind: fence.kind } }))
-    if (recent.unshift({ word, text }) > COMPARED_MAX) recent.pop()
+    if (recent.unshift({ word: report, text }) > COMPARED_MAX) recent.pop()
     return text
   }
 }
 
-/** 64 bits that stand for a text: two multiplicative hashes. */
+/** Returns a 64-bit digest of a text, from two multiplicative hashes. */
 export function digestOf(text: string): string {
   let [low, high] = [0x811c9dc5, 0x811c9dc5]
   for (let at = 0; at < text.length; at += 1) {
@@ -81,17 +84,17 @@ export function digestOf(text: string): string {
 }
 
 const NONE = unknown('not-measured')
-const NO_FIGURES = {
+const NO_POSITIONS = {
   log: { firstAvailable: NONE, last: NONE, persisted: NONE, committed: NONE, applied: NONE },
   peers: [],
 }
 
-/** Returns the function that makes words of one outline. Their figures are unknown. */
-export function wordsOfOutline(text: string): (groupId: string, fence: bigint) => GroupObservation {
-  const word = { ...(fromJson(text) as GroupObservation), ...NO_FIGURES }
+/** Returns a function that builds reports with the given signature. Their positions are unknown. */
+export function reportFactoryOfSignature(text: string): (groupId: string, fence: bigint) => GroupObservation {
+  const report = { ...(fromJson(text) as GroupObservation), ...NO_POSITIONS }
   return (groupId, value) => ({
-    ...word,
+    ...report,
     groupId,
-    fence: isUnknown(word.fence) ? word.fence : { ...word.fence, value },
+    fence: isUnknown(report.fence) ? report.fence : { ...report.fence, value },
   })
 }

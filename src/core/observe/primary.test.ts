@@ -6,8 +6,8 @@ import {
   type PeerObservation,
   type Reading,
 } from '../observation'
-import { answered, expecting, momentOf, NOW, peer, silent } from './cluster.fixture'
-import { DEFAULT_THRESHOLDS, derive, eventsBetween, say, type Thresholds } from './index'
+import { responding, expectedMembers, momentOf, NOW, peer, unreachable } from './cluster.fixture'
+import { DEFAULT_THRESHOLDS, derive, eventsBetween, renderMessage, type Thresholds } from './index'
 
 function member(
   id: string,
@@ -15,7 +15,7 @@ function member(
   timeline = 2,
   more: Partial<GroupObservation> = {},
 ): NodeObservation {
-  const said = answered(id, {
+  const said = responding(id, {
     rule: 'primary',
     role: follows === id ? 'primary' : 'standby',
     leader: follows,
@@ -29,11 +29,17 @@ function member(
 
 function seen(observations: readonly NodeObservation[], thresholds?: Thresholds) {
   const { state, sentence, issues, margin } = derive(
-    momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId))),
+    momentOf(observations, expectedMembers(observations.map(({ nodeId }) => nodeId))),
     NOW,
     thresholds,
   )
-  return { state, text: say(sentence), codes: issues.map(({ code }) => code), canLose: margin.canLose, issues }
+  return {
+    state,
+    text: renderMessage(sentence),
+    codes: issues.map(({ code }) => code),
+    canLose: margin.canLose,
+    issues,
+  }
 }
 
 test('standbys follow directly or through each other', () => {
@@ -45,7 +51,7 @@ test('standbys follow directly or through each other', () => {
 })
 
 test('a standby that is away is one issue', () => {
-  expect(seen([member('n1', 'n1'), member('n2', 'n1'), silent('n3')])).toMatchObject({
+  expect(seen([member('n1', 'n1'), member('n2', 'n1'), unreachable('n3')])).toMatchObject({
     state: 'at-risk',
     codes: ['node-failed'],
     canLose: 1,
@@ -53,7 +59,7 @@ test('a standby that is away is one issue', () => {
 })
 
 test('without its primary nothing is written, however many standbys answer', () => {
-  expect(seen([silent('n1', 'refused'), member('n2', null), member('n3', 'n1')])).toMatchObject({
+  expect(seen([unreachable('n1', 'refused'), member('n2', null), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'no-leader'],
     text: 'Writes have stopped. No member is primary, and nothing promotes a standby. n1 refuses connections.',
@@ -66,7 +72,7 @@ test('synchronous standbys bound the margin, and stop writes when too few can co
     canLose: 0,
     text: expect.stringContaining('2 standbys follow; every commit waits for n2.') as string,
   })
-  expect(seen([waiting(), silent('n2'), member('n3', 'n1')])).toMatchObject({
+  expect(seen([waiting(), unreachable('n2'), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'quorum-lost'],
     text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is silent.',
@@ -85,14 +91,14 @@ test('a primary whose commits wait is still the primary', () => {
 })
 
 test('if no member answers, the alert does not guess how many are needed', () => {
-  const { issues } = seen(['n1', 'n2', 'n3'].map((id) => silent(id, 'refused')))
-  expect(issues.filter(({ code }) => code === 'quorum-lost').map(({ sentence }) => say(sentence))).toEqual([
+  const { issues } = seen(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'refused')))
+  expect(issues.filter(({ code }) => code === 'quorum-lost').map(({ sentence }) => renderMessage(sentence))).toEqual([
     'Quorum lost. None of 3 members answers. Writes have stopped.',
   ])
 })
 
 test('members that ask for credentials are not said to have given no answer', () => {
-  expect(seen([silent('n1', 'auth-failed'), silent('n2', 'auth-failed')]).text).toBe(
+  expect(seen([unreachable('n1', 'auth-failed'), unreachable('n2', 'auth-failed')]).text).toBe(
     'Unknown. n1, n2 ask for valid credentials.',
   )
 })
@@ -154,7 +160,7 @@ test('a reading is an issue beyond the limit of its rule, once for the whole clu
     [
       { ...member('n1', 'n1'), readings: [...readings, paused] },
       { ...member('n2', 'n1'), readings: [paused] },
-      silent('n3'),
+      unreachable('n3'),
     ],
     { ...DEFAULT_THRESHOLDS, engineRules },
   )

@@ -1,15 +1,17 @@
-/** Members that follow the leader and cannot take over from it. */
+/** Members that follow the leader but are not failover candidates. */
 import { FAULT_REASONS, type Ineligibility } from '../observation'
-import { about, CONSOLE, sentence } from './sentence'
-import type { Survey, Voice } from './survey'
-import type { HealthIssue, Sentence } from './types'
+import { membersMessage, CONSOLE, message } from './sentence'
+import type { GroupState, MemberState } from './survey'
+import type { HealthIssue, LocalizedMessage } from './types'
 
 const NONE: ReadonlyMap<string, Ineligibility> = new Map()
 
 export const isFault = ({ reason }: Ineligibility): boolean => FAULT_REASONS.some((each) => each === reason)
 
-/** By member. An intended reason outweighs a fault: a delayed standby is meant to lag. */
-export function ineligibleIn({ voices, reign, moment }: Survey): ReadonlyMap<string, Ineligibility> {
+/**
+ * Returns the reason per member. An intended reason takes precedence over a fault: a delayed standby is meant to lag.
+ */
+export function ineligibleMembers({ voices, reign, moment }: GroupState): ReadonlyMap<string, Ineligibility> {
   if (
     reign === null ||
     (moment.ineligible === undefined && voices.every(({ group }) => group?.ineligible === undefined))
@@ -21,42 +23,44 @@ export function ineligibleIn({ voices, reign, moment }: Survey): ReadonlyMap<str
   return new Map([...reports, ...reports.filter((each) => !isFault(each))].map((each) => [each.memberId, each]))
 }
 
-const wordsOf = ({ reason, setting }: Ineligibility): Sentence['parameters'] => ({
+const parametersOf = ({ reason, setting }: Ineligibility): LocalizedMessage['parameters'] => ({
   reasonKey: `ineligible.${reason}`,
   setting,
 })
 
-/** One sentence for each reason, with the members that it holds for. */
-export function ineligibleInWords(survey: Survey): Sentence[] {
-  const ineligible = ineligibleIn(survey)
-  const alike = new Map<string, { readonly why: Ineligibility; readonly members: Voice[] }>()
-  for (const voice of survey.voices) {
-    const why = ineligible.get(voice.id)
-    // The words for the failover say that already.
-    if (why === undefined || (why.reason === 'paused' && voice.group?.failover === 'paused')) continue
+/** Returns one message per reason, with the members that it applies to. */
+export function ineligibleMessages(groupState: GroupState): LocalizedMessage[] {
+  const ineligible = ineligibleMembers(groupState)
+  const byReason = new Map<string, { readonly why: Ineligibility; readonly members: MemberState[] }>()
+  for (const member of groupState.voices) {
+    const why = ineligible.get(member.id)
+    // The failover message already covers this.
+    if (why === undefined || (why.reason === 'paused' && member.group?.failover === 'paused')) continue
     const key = `${why.reason} ${why.setting}`
-    alike.set(key, { why, members: [...(alike.get(key)?.members ?? []), voice] })
+    byReason.set(key, { why, members: [...(byReason.get(key)?.members ?? []), member] })
   }
-  return [...alike.values()].map(({ why, members }) => about('margin.ineligible', members, wordsOf(why)))
+  return [...byReason.values()].map(({ why, members }) =>
+    membersMessage('margin.ineligible', members, parametersOf(why)),
+  )
 }
 
-export function cannotTakeOver({ survey }: { readonly survey: Survey }): HealthIssue[] {
+export function ineligibilityIssues({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] {
   const reporters = (why: Ineligibility): string[] =>
-    survey.voices.flatMap(({ id, group }) => (group?.ineligible?.includes(why) ? [id] : []))
-  return [...ineligibleIn(survey).values()]
+    groupState.voices.flatMap(({ id, group }) => (group?.ineligible?.includes(why) ? [id] : []))
+  return [...ineligibleMembers(groupState).values()]
     .filter(isFault)
     .map((why) => ({
       key: `cannot-take-over:${why.memberId}`,
       code: 'cannot-take-over',
       severity: 'warning',
-      clusterId: survey.moment.clusterId,
+      clusterId: groupState.moment.clusterId,
       nodeId: why.memberId,
       isEffect: true,
       by: reporters(why).length > 0 ? reporters(why) : [CONSOLE],
-      sentence: sentence('margin.ineligible', {
-        names: survey.byId.get(why.memberId)?.name ?? why.memberId,
+      sentence: message('margin.ineligible', {
+        names: groupState.byId.get(why.memberId)?.name ?? why.memberId,
         count: 1,
-        ...wordsOf(why),
+        ...parametersOf(why),
       }),
       cause: `cause.ineligible.${why.reason}`,
       advice: `advice.ineligible.${why.reason}`,

@@ -1,4 +1,4 @@
-/** How many voters each rule takes. */
+/** Returns the number of voters that a rule requires. */
 import type { QuorumRule } from '../observation'
 import { AllQuorum, ByzantineQuorum, MajorityQuorum } from '../quorum'
 
@@ -10,14 +10,14 @@ export function quorumSize(rule: QuorumRule, voters: readonly string[]): number 
   ](voters).size
 }
 
-/** The same by number. */
+/** Like `quorumSize`, for a voter count. */
 export const quorumSizeOf = (rule: QuorumRule, voters: number): number =>
   quorumSize(
     rule,
     Array.from({ length: voters }, (_, i) => String(i)),
   )
 
-/** How many of `voters` members may fail, or by the Byzantine rule lie, while the others go on. */
+/** Returns how many of `voters` members may fail, or be Byzantine under that rule, while the others continue. */
 export function failuresTolerated(rule: QuorumRule, voters: number): number {
   return rule === 'byzantine'
     ? Math.max(0, Math.floor((voters - 1) / 3))

@@ -1,48 +1,60 @@
-/** Keeps what came before a moment up to date, moment by moment. */
+/** Updates the derivation state, one moment at a time. */
 import type { ClusterMoment } from '../observation'
-import { censusOf } from './census'
-import { earlierOf, earlierOfRow, NOTHING_EARLIER, rememberGroup, type Earlier } from './earlier'
-import { partOf } from './group-table'
+import { groupRankingOf } from './census'
+import {
+  stateOfOnlyGroup,
+  stateOfRow,
+  INITIAL_DERIVATION_STATE,
+  advanceGroupState,
+  type DerivationState,
+} from './earlier'
+import { groupMomentOf } from './group-table'
 import { GROUPS_SHOWN_MAX, onlyGroupId, withoutGroups } from './groups'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { Thresholds } from './types'
 
-/** Adds one more moment to what is remembered. */
-export function remember(
-  earlier: Earlier,
+/** Returns the state after one more moment. */
+export function advanceDerivationState(
+  earlier: DerivationState,
   moment: ClusterMoment,
   thresholds: Thresholds = DEFAULT_THRESHOLDS,
-): Earlier {
-  const census = censusOf(moment, thresholds, earlier)
-  if (census === null) {
+): DerivationState {
+  const ranking = groupRankingOf(moment, thresholds, earlier)
+  if (ranking === null) {
     const groupId = onlyGroupId(moment)
     const { answeredAtMs, linked } = earlier
     return {
-      ...rememberGroup({ ...earlierOf(earlier, groupId), answeredAtMs, linked }, moment, thresholds),
+      ...advanceGroupState({ ...stateOfOnlyGroup(earlier, groupId), answeredAtMs, linked }, moment, thresholds),
       groupId,
-      census,
-      groups: NOTHING_EARLIER.groups,
+      census: ranking,
+      groups: INITIAL_DERIVATION_STATE.groups,
     }
   }
-  const members = rememberGroup(earlier, withoutGroups(moment), thresholds)
+  const members = advanceGroupState(earlier, withoutGroups(moment), thresholds)
   const groups = new Map(
-    census.ranked
+    ranking.ranked
       .slice(0, GROUPS_SHOWN_MAX)
       .map(({ row }) => [
         row.groupId,
-        rememberGroup(earlierOfRow(earlier, row, thresholds), partOf(moment, row), thresholds),
+        advanceGroupState(stateOfRow(earlier, row, thresholds), groupMomentOf(moment, row), thresholds),
       ]),
   )
-  const lags = census.ranked.some(({ row }) => row.overLimit > 0)
+  const lags = ranking.ranked.some(({ row }) => row.overLimit > 0)
   return {
     ...members,
-    census,
+    census: ranking,
     groups,
     strainedSinceMs: members.strainedSinceMs ?? (lags ? (earlier.strainedSinceMs ?? moment.atMs) : null),
   }
 }
 
-/** What is remembered of a list of moments, oldest first. */
-export function recall(moments: readonly ClusterMoment[], thresholds: Thresholds = DEFAULT_THRESHOLDS): Earlier {
-  return moments.reduce((earlier, moment) => remember(earlier, moment, thresholds), NOTHING_EARLIER)
+/** Builds the state from a list of moments, oldest first. */
+export function buildDerivationState(
+  moments: readonly ClusterMoment[],
+  thresholds: Thresholds = DEFAULT_THRESHOLDS,
+): DerivationState {
+  return moments.reduce(
+    (earlier, moment) => advanceDerivationState(earlier, moment, thresholds),
+    INITIAL_DERIVATION_STATE,
+  )
 }

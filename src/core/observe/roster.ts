@@ -1,20 +1,20 @@
 /**
- * Lists of members. Each member repeats the whole list, so equal lists share one roster, and a long list is read once.
+ * Interns member lists. Each member repeats the whole list, so equal lists share one object and a long list is
+ * processed once.
  */
-import type { MemberClaim } from '../observation'
+import type { ReportedMember } from '../observation'
 
-export interface Roster {
-  readonly members: readonly MemberClaim[]
+export interface MemberList {
+  readonly members: readonly ReportedMember[]
   readonly ids: ReadonlySet<string>
 }
 
 /**
- * How many different lists are compared with a new one. More than two are rare: before a change of the members, and
- * after it.
+ * How many distinct lists a new one is compared with. More than two (before and after a membership change) are rare.
  */
 const COMPARED_MAX = 4
 
-export const isSameList = (left: readonly MemberClaim[], right: readonly MemberClaim[]): boolean =>
+export const isSameMemberList = (left: readonly ReportedMember[], right: readonly ReportedMember[]): boolean =>
   left.length === right.length &&
   left.every((each, i) => {
     const other = right[i]
@@ -28,15 +28,15 @@ export const isSameList = (left: readonly MemberClaim[], right: readonly MemberC
     )
   })
 
-/** Returns the function that finds the roster of a list. */
-export function rosterFinder(): (members: readonly MemberClaim[]) => Roster {
-  const known = new Map<readonly MemberClaim[], Roster>()
-  const different: Roster[] = []
+/** Returns a function that finds the shared object for a list. */
+export function createMemberListInterner(): (members: readonly ReportedMember[]) => MemberList {
+  const known = new Map<readonly ReportedMember[], MemberList>()
+  const different: MemberList[] = []
   return (members) => {
-    const before = known.get(members) ?? different.find((each) => isSameList(each.members, members))
-    const roster = before ?? { members, ids: new Set(members.map(({ id }) => id)) }
-    if (before === undefined && different.length < COMPARED_MAX) different.push(roster)
-    known.set(members, roster)
-    return roster
+    const before = known.get(members) ?? different.find((each) => isSameMemberList(each.members, members))
+    const list = before ?? { members, ids: new Set(members.map(({ id }) => id)) }
+    if (before === undefined && different.length < COMPARED_MAX) different.push(list)
+    known.set(members, list)
+    return list
   }
 }

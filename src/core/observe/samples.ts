@@ -1,20 +1,20 @@
 import type { Measured, NodeObservation, Position } from '../observation'
-import { isUnknown, knownOr, VITAL_NAMES } from '../observation'
+import { isUnknown, knownOr, MEMBER_METRIC_NAMES } from '../observation'
 import type { MetricName } from './metrics'
 import { mainGroup } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterDerivation, Sample } from './types'
 
-/** Members list first the slots that keep most. */
+/** Members list the slots that retain the most log first. */
 const SLOTS_CHARTED_MAX = 16
 
-/** Of a silent peer a member repeats what it knew last. That is no measurement: charts show a gap. */
-const isSilent = ({ silentForMs }: { readonly silentForMs: Measured<number> }): boolean =>
+/** For an unreachable peer, a member repeats its last known values. They are not measurements, so charts show a gap. */
+const isStalePeer = ({ silentForMs }: { readonly silentForMs: Measured<number> }): boolean =>
   knownOr(silentForMs, 0) > DEFAULT_THRESHOLDS.staleAfterMs
 
 /**
- * The figures of one observation, for history. What is unknown gives no sample at all. Positions above 2^53 lose
- * precision in charts; the recorded observations keep them whole.
+ * Returns the metric samples of one observation, for history. An unknown value yields no sample. Positions above 2^53
+ * lose precision in charts; the recorded observations keep them exact.
  */
 export function samplesOf(observation: NodeObservation): Sample[] {
   const { nodeId, atMs } = observation
@@ -28,7 +28,7 @@ export function samplesOf(observation: NodeObservation): Sample[] {
   put('up', observation.reachability === 'ok' ? 1 : 0)
   put('rtt-ms', observation.rttMs)
   put('storage-bytes', observation.storage.usedBytes)
-  for (const name of VITAL_NAMES) put(name, observation.vitals?.[name])
+  for (const name of MEMBER_METRIC_NAMES) put(name, observation.vitals?.[name])
   for (const [name, value] of Object.entries(observation.metrics ?? {}))
     if (Number.isFinite(value)) put(name as MetricName, value)
   const group = mainGroup(observation)
@@ -43,14 +43,14 @@ export function samplesOf(observation: NodeObservation): Sample[] {
       put('slot-kept-bytes', keptBytes, name)
     for (const peer of group.peers) {
       put('silent-ms', peer.lag.silentForMs, peer.id)
-      if (isSilent(peer.lag)) continue
+      if (isStalePeer(peer.lag)) continue
       put('lag-entries', peer.lag.entries, peer.id)
       put('lag-bytes', peer.lag.bytes, peer.id)
       put('lag-seconds', peer.lag.seconds, peer.id)
     }
   }
   for (const link of observation.links) {
-    if (link.connected !== false && !isSilent(link)) put('link-rtt-ms', link.rttMs, link.peerId)
+    if (link.connected !== false && !isStalePeer(link)) put('link-rtt-ms', link.rttMs, link.peerId)
     put('link-bytes-per-second', link.bytesPerSecond, link.peerId)
     const kinds = Object.values(link.messagesPerSecond)
     if (kinds.length > 0)
@@ -70,15 +70,16 @@ const LAG_METRICS = [
 ] as const
 
 /**
- * Lag that has no place in one observation: it is computed from two members' words (etcd), or a member has several
- * groups. Charts know members and not groups, so they get the largest lag between two members in any group that is
- * shown. As with reported lag, `nodeId` is the leader and `peerId` the follower. Call it once per change of the moment.
+ * Returns the lag samples that no single observation provides: lag computed from two members' reports (etcd), or lag of
+ * a member with several groups. Charts are per member, not per group, so they get the largest lag between two members
+ * in any shown group. As with reported lag, `nodeId` is the leader and `peerId` the follower. Call it once per change
+ * of the moment.
  */
 export function samplesOfLag({ totals, groups, lag: ofOne }: ClusterDerivation): Sample[] {
   const inSeveral = new Set(totals?.members.flatMap(({ nodeId, groups: count }) => (count > 1 ? [nodeId] : [])))
   const largest = new Map<string, Sample>()
   for (const lag of totals === undefined ? ofOne : groups.flatMap((group) => group.lag)) {
-    if (lag.basis !== 'self-report-difference' && (!inSeveral.has(lag.by) || isSilent(lag))) continue
+    if (lag.basis !== 'self-report-difference' && (!inSeveral.has(lag.by) || isStalePeer(lag))) continue
     for (const [unit, metric] of LAG_METRICS) {
       const [value, key] = [lag[unit], `${metric} ${lag.by} ${lag.nodeId}`]
       if (!isUnknown(value) && Number(value) > (largest.get(key)?.value ?? -Infinity))

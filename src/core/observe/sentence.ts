@@ -1,82 +1,91 @@
-import type { Fence, GroupKind, Measured } from '../observation'
+import type { Epoch, GroupKind, Measured } from '../observation'
 import { isUnknown } from '../observation'
-import type { Survey, Voice } from './survey'
-import { fenceLabel, nameOf } from './survey'
-import type { LostData, MemberState, QuorumMargin, Sentence } from './types'
+import type { GroupState, MemberState } from './survey'
+import { epochLabel, nameOf } from './survey'
+import type { DataLoss, QuorumState, QuorumMargin, LocalizedMessage } from './types'
 
-/** Whose word a derived claim is when no single member said it. */
+/** The reporter of a derived value that no single member reported. */
 export const CONSOLE = 'console'
 
-export const sentence = (key: string, parameters: Sentence['parameters'] = {}): Sentence => ({ key, parameters })
+export const message = (key: string, parameters: LocalizedMessage['parameters'] = {}): LocalizedMessage => ({
+  key,
+  parameters,
+})
 
-/** A fence as two parameters: the word for its kind (itself a key) and its value. */
-export const fenceParameters = (fence: Measured<Fence>): { fenceKey: string; fence: string } =>
-  isUnknown(fence)
+/** Returns an epoch as two parameters: the message key of its kind, and its value. */
+export const epochParameters = (epoch: Measured<Epoch>): { fenceKey: string; fence: string } =>
+  isUnknown(epoch)
     ? { fenceKey: 'fence.unknown', fence: '' }
-    : { fenceKey: `fence.${fence.kind}`, fence: fenceLabel(fence) }
+    : { fenceKey: `fence.${epoch.kind}`, fence: epochLabel(epoch) }
 
-/** By whom, and how much. */
-export function lossInWords(survey: Survey, loss: LostData): Sentence {
+/** Describes who lost data, and how much. */
+export function dataLossMessage(groupState: GroupState, loss: DataLoss): LocalizedMessage {
   const names = {
-    name: nameOf(survey, loss.nodeId),
-    ...(loss.leaderId !== null && { leader: nameOf(survey, loss.leaderId) }),
+    name: nameOf(groupState, loss.nodeId),
+    ...(loss.leaderId !== null && { leader: nameOf(groupState, loss.leaderId) }),
   }
   return 'had' in loss
-    ? sentence(`issue.data-lost.${loss.leaderId === null ? 'own' : 'leader'}`, {
+    ? message(`issue.data-lost.${loss.leaderId === null ? 'own' : 'leader'}`, {
         ...names,
         had: Number(loss.had),
         has: Number(loss.has),
       })
-    : sentence('issue.data-lost.told', names)
+    : message('issue.data-lost.told', names)
 }
 
-/** Members that a sentence names at most; the others are counted. */
+/** The most members that a message names. The rest are counted. */
 const NAMES_MAX = 5
 
-export function listed(voices: readonly Pick<Voice, 'name'>[]): string {
-  const names = voices
+export function formatNames(members: readonly Pick<MemberState, 'name'>[]): string {
+  const names = members
     .slice(0, NAMES_MAX)
     .map(({ name }) => name)
     .join(', ')
-  return voices.length > NAMES_MAX ? `${names} +${voices.length - NAMES_MAX}` : names
+  return members.length > NAMES_MAX ? `${names} +${members.length - NAMES_MAX}` : names
 }
 
-export const about = (
+export const membersMessage = (
   key: string,
-  voices: readonly Pick<Voice, 'name'>[],
-  more: Sentence['parameters'] = {},
-): Sentence => sentence(key, { names: listed(voices), count: voices.length, ...more })
+  members: readonly Pick<MemberState, 'name'>[],
+  more: LocalizedMessage['parameters'] = {},
+): LocalizedMessage => message(key, { names: formatNames(members), count: members.length, ...more })
 
-/** How many groups a sentence names. */
+/** The most groups that a message names. */
 export const GROUPS_NAMED_MAX = 3
 
-/** `first` are the first of `count` groups. */
-export const groupsListed = (first: readonly string[], count: number): string =>
+/** Formats a list of group names. `first` are the first of `count` groups. */
+export const formatGroupNames = (first: readonly string[], count: number): string =>
   `${first.slice(0, GROUPS_NAMED_MAX).join(', ')}${count > GROUPS_NAMED_MAX ? ', …' : ''}`
 
-/** The same sentence about the first of some groups, for which it holds alike. `first` names some of them. */
-export function inGroups(
+/**
+ * Wraps a message that applies equally to `count` groups, so that it names the first one. The list holds some of their
+ * ids.
+ */
+export function messageForGroups(
   kind: GroupKind,
   [group = '', ...others]: readonly string[],
   count: number,
-  { key, parameters }: Sentence,
-): Sentence {
-  const words = { ...parameters, groupKey: key, group, kindKey: `group.noun.${kind}` }
+  { key, parameters }: LocalizedMessage,
+): LocalizedMessage {
+  const params = { ...parameters, groupKey: key, group, kindKey: `group.noun.${kind}` }
   return count === 1
-    ? sentence('group.one', words)
-    : sentence('group.many', { ...words, more: count - 1, groups: groupsListed(others, count - 1) })
+    ? message('group.one', params)
+    : message('group.many', { ...params, more: count - 1, groups: formatGroupNames(others, count - 1) })
 }
 
-/** What a group that takes no writes can lose, or what is lost without it. */
-export function servingInWords(kind: GroupKind, { agreeing, voters, needed, canLose }: QuorumMargin): Sentence {
+/** Describes the margin of a group that accepts no writes (meta or watchers), or the impact of losing it. */
+export function controlGroupMessage(
+  kind: GroupKind,
+  { agreeing, voters, needed, canLose }: QuorumMargin,
+): LocalizedMessage {
   const how = canLose === null ? 'unknown' : canLose < 0 ? 'lost' : canLose === 0 ? 'edge' : 'spare'
-  return sentence(`groups.${kind}.${how}`, { agreeing, voters, needed, canLose: canLose ?? 0 })
+  return message(`groups.${kind}.${how}`, { agreeing, voters, needed, canLose: canLose ?? 0 })
 }
 
-/** Of a console that is late: how old the rest is, and what it says. */
-export function behindSentence(last: MemberState, forMs: number): Sentence {
+/** Describes a console that has fallen behind: the age of its data, and the last known state. */
+export function consoleBehindMessage(last: QuorumState, forMs: number): LocalizedMessage {
   const isKnown = last === 'quorate' || last === 'at-risk' || last === 'no-quorum'
   return isKnown
-    ? sentence('state.behind.last-seen', { forMs, lastKey: `last.${last}` })
-    : sentence('state.behind.unseen', { forMs })
+    ? message('state.behind.last-seen', { forMs, lastKey: `last.${last}` })
+    : message('state.behind.unseen', { forMs })
 }

@@ -1,20 +1,20 @@
 /**
- * Every sentence that derivations and alerts can say, with its parameters: the checklist for catalogues in other
- * languages.
+ * Every message key of derivations and alerts, with its parameters. Catalogues in other languages are checked against
+ * it.
  *
- * A parameter whose name ends in `Key` holds another key of this table, to be put into words first with the same
- * parameters. One that ends in `AtMs` is a time of day; any other that ends in `Ms` is a duration, to be written as
- * people do ("12 s"). Numbers that decide between singular and plural come as numbers. A fence travels as text, for it
- * may exceed 2^53.
+ * A parameter whose name ends in `Key` holds another key of this table, which is rendered first with the same
+ * parameters. One that ends in `AtMs` is a time of day; any other that ends in `Ms` is formatted as a duration ("12
+ * s"). Counts that select singular or plural are passed as numbers. An epoch is passed as text, because it may exceed
+ * 2^53.
  */
-import { CLAIM_SENTENCES } from './claim-sentences'
-import { GROUP_SENTENCES } from './group-sentences'
-import { SHARD_SENTENCES } from './shards/sentences'
+import { AVAILABILITY_MESSAGE_PARAMETERS } from './claim-sentences'
+import { GROUP_MESSAGE_PARAMETERS } from './group-sentences'
+import { SHARD_MESSAGE_PARAMETERS } from './shards/sentences'
 
-const FENCED = ['leader', 'fenceKey', 'fence'] as const
+const LEADER_AND_EPOCH = ['leader', 'fenceKey', 'fence'] as const
 const COUNTS = ['answering', 'agreeing', 'voters'] as const
 
-export const SENTENCES = {
+export const MESSAGE_PARAMETERS = {
   'writes.go-on': [],
   'writes.unless-hung': ['names', 'count'],
   'writes.stopped': [],
@@ -26,7 +26,7 @@ export const SENTENCES = {
   'leads.since': ['leader', 'sinceAtMs', 'fenceKey', 'fence'],
   'leads.for': ['leader', 'forMs', 'fenceKey', 'fence'],
   'leads.now': ['leader', 'fenceKey', 'fence'],
-  'leads.named': FENCED,
+  'leads.named': LEADER_AND_EPOCH,
   'leads.unfenced': ['leader'],
   'leads.nobody': [],
   'leads.too-few': ['answering', 'voters'],
@@ -112,10 +112,10 @@ export const SENTENCES = {
   'state.behind.unseen': ['forMs'],
   'state.behind.last-seen': ['forMs', 'lastKey'],
 
-  ...CLAIM_SENTENCES,
-  ...GROUP_SENTENCES,
-  ...SHARD_SENTENCES,
-  // Events that earlier versions recorded have this key.
+  ...AVAILABILITY_MESSAGE_PARAMETERS,
+  ...GROUP_MESSAGE_PARAMETERS,
+  ...SHARD_MESSAGE_PARAMETERS,
+  // Events recorded by earlier versions have this key.
   'group.says': ['groupKey', 'group'],
   'refill.others': [],
   'refill.view': [],
@@ -289,12 +289,12 @@ export const SENTENCES = {
   'advice.standby.left-behind': [],
   'advice.standby.detached': [],
 
-  'event.leader-elected': FENCED,
-  'event.new-primary': FENCED,
-  'event.primary-named': FENCED,
+  'event.leader-elected': LEADER_AND_EPOCH,
+  'event.new-primary': LEADER_AND_EPOCH,
+  'event.primary-named': LEADER_AND_EPOCH,
   'event.gave-up': ['leader'],
   'event.took-over': ['leader'],
-  'event.leader-lost': FENCED,
+  'event.leader-lost': LEADER_AND_EPOCH,
   'event.election-started': ['name', 'fenceKey', 'fence'],
   'event.seeks-leader': ['name'],
   'event.view-change-started': ['name', 'fenceKey', 'fence'],
@@ -334,4 +334,4 @@ export const SENTENCES = {
   'notice.history.no-database': [],
 } as const satisfies Readonly<Record<string, readonly string[]>>
 
-export type SentenceKey = keyof typeof SENTENCES
+export type MessageKey = keyof typeof MESSAGE_PARAMETERS

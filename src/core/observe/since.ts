@@ -1,72 +1,75 @@
-/** When things began. A beginning is known only if the console also saw the moment before it. */
-import { isUnknown, unknown, type Fence, type Measured } from '../observation'
+/**
+ * Tracks when leader terms and outages started. A start time is known only if the console also observed the moment
+ * before it.
+ */
+import { isUnknown, unknown, type Epoch, type Measured } from '../observation'
 import { lacksMajority } from './margin'
-import { fenceText, isOrdered, type Survey } from './survey'
-import type { MemberState } from './types'
+import { epochKey, isOrderedEpoch, type GroupState } from './survey'
+import type { QuorumState } from './types'
 
-/** Reigns that are remembered while no quorum holds: a member that wakes up may name one again. */
-const REIGNS_MAX = 16
+/** The most leader terms retained while there is no quorum. A member that wakes up may report one again. */
+const LEADER_TERMS_MAX = 16
 
-export interface Beginnings {
-  /** The last moment in which enough voters answered to reveal any leader; null if that never happened. */
+export interface StartTimes {
+  /** The last time that enough voters responded to reveal any leader; null if never. */
   readonly watchedAtMs: number | null
-  /** By `reignKey`: when it was first named; null if it began unseen. */
+  /** When each leader term was first reported, by `leaderTermKey`; null if its start was not observed. */
   readonly reigns: ReadonlyMap<string, number | null>
-  /** The time without a quorum that lasts now; null if a quorum holds, or nothing is known. */
+  /** The current period without a quorum; null if there is a quorum, or if nothing is known. */
   readonly outage: { readonly sinceMs: number | null; readonly lackedMajority: boolean } | null
 }
 
-export const reignKey = (leaderId: string, fence: Measured<Fence>): string =>
-  `${isUnknown(fence) || !isOrdered(fence) ? '' : fenceText(fence)} ${leaderId}`
+export const leaderTermKey = (leaderId: string, epoch: Measured<Epoch>): string =>
+  `${isUnknown(epoch) || !isOrderedEpoch(epoch) ? '' : epochKey(epoch)} ${leaderId}`
 
-/** The reign of this key has a fence. */
-export const isFenced = (key: string): boolean => !key.startsWith(' ')
+/** True if the leader term of this key has an epoch. */
+export const keyHasEpoch = (key: string): boolean => !key.startsWith(' ')
 
 /**
- * A leader whose fence is heard late, or is not heard for a while, has not begun a new reign. Returns the key that its
- * reign had before that.
+ * Returns the previous key of the same leader term. A leader whose epoch is reported late, or not for a while, has not
+ * started a new term.
  */
-const sameReign = (reigns: Beginnings['reigns'], leaderId: string, fence: Measured<Fence>): string =>
-  isUnknown(fence)
-    ? ([...reigns.keys()].findLast((key) => key.endsWith(` ${leaderId}`)) ?? '')
-    : reignKey(leaderId, unknown('not-reported'))
+const previousTermKey = (terms: StartTimes['reigns'], leaderId: string, epoch: Measured<Epoch>): string =>
+  isUnknown(epoch)
+    ? ([...terms.keys()].findLast((key) => key.endsWith(` ${leaderId}`)) ?? '')
+    : leaderTermKey(leaderId, unknown('not-reported'))
 
-export function beginningsOf(
-  survey: Survey,
-  state: MemberState,
-  earlier: Beginnings & { readonly quorumAtMs: number | null; readonly answeredAtMs: ReadonlyMap<string, number> },
-): Beginnings {
-  const { nowMs, voters, needed, thresholds } = survey
+export function startTimesOf(
+  groupState: GroupState,
+  state: QuorumState,
+  earlier: StartTimes & { readonly quorumAtMs: number | null; readonly answeredAtMs: ReadonlyMap<string, number> },
+): StartTimes {
+  const { nowMs, voters, needed, thresholds } = groupState
   const nowIfSeen = (beforeMs: number | null): number | null =>
     beforeMs !== null && nowMs - beforeMs <= thresholds.staleAfterMs ? nowMs : null
-  // Where all refuse, it may be the way to them that is closed.
+  // If all members refuse connections, the route to them may be the cause.
   const down = ['stopped', 'ended', ...(voters.some(({ answering }) => answering) ? ['refused'] : [])]
   const seen = voters.filter(
     ({ group, stale, observation }) => group !== null || (!stale && down.includes(observation?.reachability ?? '')),
   )
-  // A standby that is fed by a primary which is not known yet reveals no leader.
+  // A standby whose primary is not yet known reveals no leader.
   const isWatched =
-    (survey.rule !== 'primary' || state !== 'unknown') && seen.length > 0 && seen.length > voters.length - needed
-  const reigns = new Map(survey.quorum || state === 'stopped' ? [] : [...earlier.reigns].slice(-REIGNS_MAX))
+    (groupState.rule !== 'primary' || state !== 'unknown') && seen.length > 0 && seen.length > voters.length - needed
+  const terms = new Map(groupState.quorum || state === 'stopped' ? [] : [...earlier.reigns].slice(-LEADER_TERMS_MAX))
   for (const { group } of voters) {
     if (typeof group?.leaderId !== 'string') continue
-    const key = reignKey(group.leaderId, group.fence)
+    const key = leaderTermKey(group.leaderId, group.fence)
     const known = earlier.reigns.get(
-      earlier.reigns.has(key) ? key : sameReign(earlier.reigns, group.leaderId, group.fence),
+      earlier.reigns.has(key) ? key : previousTermKey(earlier.reigns, group.leaderId, group.fence),
     )
-    // A member that answered through the outage would have said that it leads.
-    const heardAtMs = earlier.outage && (earlier.answeredAtMs.get(group.leaderId) ?? null)
-    reigns.set(key, known === undefined ? (nowIfSeen(earlier.watchedAtMs) ?? nowIfSeen(heardAtMs)) : known)
+    // A member that responded throughout the outage would have reported that it leads.
+    const lastSeenAtMs = earlier.outage && (earlier.answeredAtMs.get(group.leaderId) ?? null)
+    terms.set(key, known === undefined ? (nowIfSeen(earlier.watchedAtMs) ?? nowIfSeen(lastSeenAtMs)) : known)
   }
   const { sinceMs, lackedMajority } = earlier.outage ?? {
     sinceMs: nowIfSeen(earlier.quorumAtMs),
     lackedMajority: false,
   }
-  // The state is unknown while members start again. A lost majority stays lost until a quorum is seen.
+  // The state is unknown while members restart. A lost majority stays lost until a quorum is seen.
   const unseen = state === 'unknown' && lackedMajority ? { sinceMs: null, lackedMajority } : null
   return {
-    reigns,
+    reigns: terms,
     watchedAtMs: isWatched ? nowMs : earlier.watchedAtMs,
-    outage: state === 'no-quorum' ? { sinceMs, lackedMajority: lackedMajority || lacksMajority(survey) } : unseen,
+    outage: state === 'no-quorum' ? { sinceMs, lackedMajority: lackedMajority || lacksMajority(groupState) } : unseen,
   }
 }

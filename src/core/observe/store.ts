@@ -1,23 +1,26 @@
-/** Groups without a leader: who lacks whose updates, what a lost disk would cost, and what waits for a person. */
+/**
+ * Leaderless groups: which member lacks whose updates, what a lost disk would cost, and which conflicts await a manual
+ * merge.
+ */
 import { knownOr, unknown, type NodeObservation } from '../observation'
-import { isCutBetween, sidesOf } from './link-issues'
-import { agreeingIn } from './margin'
-import { about, sentence } from './sentence'
-import { mainGroup, type Survey, type Voice } from './survey'
-import type { PairLag, Sentence, StoreDerivation } from './types'
+import { isCutBetween, partitionSides } from './link-issues'
+import { agreeingVoters } from './margin'
+import { membersMessage, message } from './sentence'
+import { mainGroup, type GroupState, type MemberState } from './survey'
+import type { PairLag, LocalizedMessage, LeaderlessDerivation } from './types'
 
-type Rule = Pick<StoreDerivation, 'read' | 'write'>
+type Rule = Pick<LeaderlessDerivation, 'read' | 'write'>
 
-const untold = ({ answering }: Voice) => unknown(answering ? 'not-reported' : 'unreachable')
+const unknownValueFor = ({ answering }: MemberState) => unknown(answering ? 'not-reported' : 'unreachable')
 
-const hears = (survey: Survey, id: string, other: string): boolean =>
-  survey.byId.get(other)?.answering === true && !isCutBetween(survey, id, other)
+const canReach = (groupState: GroupState, id: string, other: string): boolean =>
+  groupState.byId.get(other)?.answering === true && !isCutBetween(groupState, id, other)
 
-function pairOf(survey: Survey, from: Voice, to: Voice): PairLag {
-  const none = untold(from)
-  // Nobody has counted what a member lacks that lost its disk.
-  const told = to.group?.refill === undefined ? from.group?.peers.find(({ id }) => id === to.id)?.lag : undefined
-  const { entries = none, bytes = none, seconds = none, silentForMs = none } = told ?? {}
+function pairLagOf(groupState: GroupState, from: MemberState, to: MemberState): PairLag {
+  const none = unknownValueFor(from)
+  // The lag of a member that lost its disk has not been measured.
+  const reported = to.group?.refill === undefined ? from.group?.peers.find(({ id }) => id === to.id)?.lag : undefined
+  const { entries = none, bytes = none, seconds = none, silentForMs = none } = reported ?? {}
   return {
     from: from.id,
     to: to.id,
@@ -25,16 +28,18 @@ function pairOf(survey: Survey, from: Voice, to: Voice): PairLag {
     bytes,
     seconds,
     silentForMs,
-    isHeard: hears(survey, from.id, to.id) && knownOr(silentForMs, 0) <= survey.thresholds.staleAfterMs,
+    isHeard: canReach(groupState, from.id, to.id) && knownOr(silentForMs, 0) <= groupState.thresholds.staleAfterMs,
   }
 }
 
-/** Under load somebody has always yet to confirm something. That holds nothing up as long as it is heard. */
-function heldUpIn(survey: Survey): StoreDerivation['heldUp'] {
-  // Each side of a partition waits for the other: the largest one speaks.
-  const waits = (sidesOf(survey)[0] ?? survey.voters).flatMap(({ id, group }) => {
+/** Under load, some acknowledgement is always pending. That blocks nothing as long as the member is reachable. */
+function blockedCleanupOf(groupState: GroupState): LeaderlessDerivation['heldUp'] {
+  // Each side of a partition waits for the other, so use the largest side's reports.
+  const waits = (partitionSides(groupState)[0] ?? groupState.voters).flatMap(({ id, group }) => {
     const { updates = 0, waitsFor = [] } = group?.store?.kept ?? {}
-    return waitsFor.filter((other) => updates > 0 && !hears(survey, id, other)).map((other) => ({ other, updates }))
+    return waitsFor
+      .filter((other) => updates > 0 && !canReach(groupState, id, other))
+      .map((other) => ({ other, updates }))
   })
   return waits.length === 0
     ? null
@@ -44,62 +49,65 @@ function heldUpIn(survey: Survey): StoreDerivation['heldUp'] {
       }
 }
 
-export const conflictsIn = ({ voters }: Survey): number =>
+export const openConflictCount = ({ voters }: GroupState): number =>
   voters.reduce((most, { group }) => Math.max(most, group?.store?.conflicts.open ?? 0), 0)
 
-export function storeOf(survey: Survey, { read, write }: Rule): StoreDerivation {
-  const { voters } = survey
-  // Members count on copies that went with a disk.
+export function deriveLeaderless(groupState: GroupState, { read, write }: Rule): LeaderlessDerivation {
+  const { voters } = groupState
+  // Members still count copies that were lost with a disk.
   const hasLostDisk = voters.some(
     ({ group, observation }) => group?.refill !== undefined || observation?.reachability === 'damaged',
   )
   return {
     read,
     write,
-    conflicts: conflictsIn(survey),
-    heldUp: heldUpIn(survey),
-    pairs: voters.flatMap((from) => voters.filter((to) => to !== from).map((to) => pairOf(survey, from, to))),
-    onOneDisk: voters.map((voice) => ({
-      nodeId: voice.id,
-      ...((hasLostDisk ? null : voice.group?.store?.onlyHere) ?? {
-        updates: untold(voice),
-        oldestForMs: untold(voice),
+    conflicts: openConflictCount(groupState),
+    heldUp: blockedCleanupOf(groupState),
+    pairs: voters.flatMap((from) => voters.filter((to) => to !== from).map((to) => pairLagOf(groupState, from, to))),
+    onOneDisk: voters.map((member) => ({
+      nodeId: member.id,
+      ...((hasLostDisk ? null : member.group?.store?.onlyHere) ?? {
+        updates: unknownValueFor(member),
+        oldestForMs: unknownValueFor(member),
       }),
     })),
   }
 }
 
-export function whoTakesWrites(survey: Survey, rule: Rule): Sentence {
-  const sides = sidesOf(survey)
+export function writersMessage(groupState: GroupState, rule: Rule): LocalizedMessage {
+  const sides = partitionSides(groupState)
   const writing = sides.filter(({ length }) => length >= rule.write)
-  if (writing.length > 1 && writing.length === sides.length) return sentence('leads.each-side')
-  if (writing.length > 0) return about('leads.some-sides', writing.flat())
-  return survey.needed === 1
-    ? sentence('leads.any')
-    : sentence('leads.quorums', { ...rule, voters: survey.voters.length })
+  if (writing.length > 1 && writing.length === sides.length) return message('leads.each-side')
+  if (writing.length > 0) return membersMessage('leads.some-sides', writing.flat())
+  return groupState.needed === 1
+    ? message('leads.any')
+    : message('leads.quorums', { ...rule, voters: groupState.voters.length })
 }
 
-export const tooFewFor = (survey: Survey, rule: Rule): Sentence =>
-  sentence('waits.quorums', { ...rule, agreeing: agreeingIn(survey).size, voters: survey.voters.length })
+export const quorumShortfallMessage = (groupState: GroupState, rule: Rule): LocalizedMessage =>
+  message('waits.quorums', { ...rule, agreeing: agreeingVoters(groupState).size, voters: groupState.voters.length })
 
-/** What members that no longer answer held alone at their last answer. */
-export function strandedUpdates({ voters }: Survey, lastAnswers: ReadonlyMap<string, NodeObservation>): Sentence[] {
+/** Describes the updates that only now unreachable members held, as of their last response. */
+export function strandedUpdateMessages(
+  { voters }: GroupState,
+  lastResponses: ReadonlyMap<string, NodeObservation>,
+): LocalizedMessage[] {
   const holders = voters.flatMap(({ id, name, answering }) => {
-    const said = answering ? undefined : lastAnswers.get(id)
-    const updates = knownOr((said && mainGroup(said)?.store?.onlyHere.updates) ?? 0, 0)
+    const lastResponse = answering ? undefined : lastResponses.get(id)
+    const updates = knownOr((lastResponse && mainGroup(lastResponse)?.store?.onlyHere.updates) ?? 0, 0)
     return updates > 0 ? [{ name, updates }] : []
   })
   return holders.length === 0
     ? []
-    : [about('store.stranded', holders, { count: holders.reduce((sum, { updates }) => sum + updates, 0) })]
+    : [membersMessage('store.stranded', holders, { count: holders.reduce((sum, { updates }) => sum + updates, 0) })]
 }
 
-/** While all is well, updates are on one disk only for an instant, which is not worth a sentence. */
-export function storeNews(survey: Survey, isWhole: boolean): Sentence[] {
-  const alone = isWhole
+/** In a healthy cluster, updates are on a single disk only briefly, which is not worth a message. */
+export function leaderlessMessages(groupState: GroupState, isHealthy: boolean): LocalizedMessage[] {
+  const alone = isHealthy
     ? 0
-    : survey.voters.reduce((sum, { group }) => sum + knownOr(group?.store?.onlyHere.updates ?? 0, 0), 0)
-  return Object.entries({ 'store.on-one-disk': alone, 'store.conflicts': conflictsIn(survey) }).flatMap(
-    ([key, count]) => (count > 0 ? [sentence(key, { count })] : []),
+    : groupState.voters.reduce((sum, { group }) => sum + knownOr(group?.store?.onlyHere.updates ?? 0, 0), 0)
+  return Object.entries({ 'store.on-one-disk': alone, 'store.conflicts': openConflictCount(groupState) }).flatMap(
+    ([key, count]) => (count > 0 ? [message(key, { count })] : []),
   )
 }

@@ -1,176 +1,180 @@
 /**
- * The moment of one replication group, read once for all derivations: who is a member, who is a voter, whose word is
- * fresh, and on which reign (leader and fence) the voters agree.
+ * The state of one replication group at a moment, computed once for all derivations: its members and voters, whose
+ * observations are fresh, and the leader term (leader and epoch) on which the voters agree.
  */
 import type {
   ClusterMoment,
-  Fence,
+  Epoch,
   GroupObservation,
   Measured,
-  MemberClaim,
+  ReportedMember,
   NodeObservation,
   QuorumRule,
-  Route,
+  ReplicationRoute,
 } from '../observation'
 import { isDown, isUnknown, knownOr, unknown } from '../observation'
 import { ByzantineQuorum } from '../quorum'
-import { configurationPart, dataGroups, onlyVotes } from './groups'
+import { configurationGroupMoment, dataGroups, isWitnessOnly } from './groups'
 import { hierarchicalSpare, type VotingGroups } from './hierarchical-quorum'
-import { areApart, partitionOf, type Partition } from './partition'
+import { areOnDifferentSides, partitionOf, type Partition } from './partition'
 import { quorumSize } from './quorum-rule'
-import { rosterFinder, type Roster } from './roster'
-import type { LostData, Thresholds } from './types'
-import { newestView, type View } from './view'
+import { createMemberListInterner, type MemberList } from './roster'
+import type { DataLoss, Thresholds } from './types'
+import { newestView, type MembershipView } from './view'
 import { isRemote, isUnobserved, reportedStatus, type PeerStatus } from './visibility'
 
-export interface Voice {
+export interface MemberState {
   readonly id: string
   readonly name: string
   readonly endpoint: string
   readonly host: string | undefined
   readonly domain: string | undefined
   readonly voter: boolean
-  /** Between two configurations: it votes in this one only. */
-  readonly half: MemberClaim['half']
+  /** During joint consensus: the only configuration in which it votes. */
+  readonly half: ReportedMember['half']
   readonly expected: boolean
-  /** The latest word, or the latest failure to get one. */
+  /** The latest observation, which may be a failed poll. */
   readonly observation: NodeObservation | null
   readonly ageMs: number | null
-  /** Nothing recent is known of it: neither an answer nor a failure to answer. */
+  /** True if there is neither a recent response nor a recent failed poll. */
   readonly stale: boolean
-  /** It answered, and recently. */
+  /** True if it responded recently. */
   readonly answering: boolean
-  /** What it says of the replication group; only while it is answering. */
+  /** Its report on the replication group; null unless it is responding. */
   readonly group: GroupObservation | null
 }
 
-/** The largest set of voters that name one leader in one fence. */
-export interface Reign {
-  /** Null if nobody leads in this group: then the voters that answer agree. */
+/** The largest set of voters that report the same leader in the same epoch. */
+export interface LeaderTerm {
+  /** Null in a leaderless group. The responding voters then count as agreeing. */
   readonly leaderId: string | null
-  readonly fence: Measured<Fence>
+  readonly fence: Measured<Epoch>
   readonly agreeing: ReadonlySet<string>
-  /** The leader they name says otherwise, or is known not to run. */
+  /** True if the named leader contradicts them, or is known to be down. */
   readonly denied: boolean
 }
 
-/** Voters of whom `needed` have to agree. */
-export interface Electorate {
+/** A set of voters of which `needed` must agree. */
+export interface VoterSet {
   readonly ids: readonly string[]
   readonly needed: number
-  /** If votes have weights, these decide in place of `needed`. */
+  /** If votes are weighted, these decide instead of `needed`. */
   readonly votingGroups?: VotingGroups
 }
 
-/** The members of a group in which all hold every entry, by the newest configuration that anybody tells. */
-export interface Lineup {
-  readonly route: Route
-  readonly fence: Fence
-  /** In their order: the first takes writes. */
-  readonly members: readonly Voice[]
-  /** Expected members that are left out, or still join. */
-  readonly outside: readonly Voice[]
-  readonly witnesses: readonly Voice[]
+/**
+ * The members of a chain or primary-backup group, in which all hold every entry, according to the newest reported
+ * configuration.
+ */
+export interface OrderedMembership {
+  readonly route: ReplicationRoute
+  readonly fence: Epoch
+  /** In order: the first accepts writes. */
+  readonly members: readonly MemberState[]
+  /** Expected members that are excluded or still joining. */
+  readonly outside: readonly MemberState[]
+  readonly witnesses: readonly MemberState[]
 }
 
-export interface Survey {
+export interface GroupState {
   readonly moment: ClusterMoment
   readonly nowMs: number
   readonly thresholds: Thresholds
-  /** Expected members first, in their order, then the others by name. */
-  readonly voices: readonly Voice[]
-  readonly byId: ReadonlyMap<string, Voice>
-  readonly voters: readonly Voice[]
-  /**
-   * The members without which the cluster is worse than it was built: the voters, and with a lineup those outside it
-   * too.
-   */
-  readonly counted: readonly Voice[]
+  /** All members: the expected ones in their order, then the others by name. */
+  readonly voices: readonly MemberState[]
+  readonly byId: ReadonlyMap<string, MemberState>
+  readonly voters: readonly MemberState[]
+  /** The members whose loss degrades the cluster: the voters and, with an ordered membership, also those outside it. */
+  readonly counted: readonly MemberState[]
   readonly rule: QuorumRule
-  /** Null if the group has no route. */
-  readonly lineup: Lineup | null
+  /** The ordered membership; null if the group has no route. */
+  readonly lineup: OrderedMembership | null
   /** Null unless the rule is 'last-view' and some member is in a view. */
-  readonly view: View | null
-  /** The configuration group, which decides who belongs; null if no member tells of one. */
-  readonly deciders: Survey | null
-  /** The lists of members that members tell, and how each reads. */
-  readonly rosterOf: (members: readonly MemberClaim[]) => Roster
-  readonly rosterTexts: Map<Roster, string>
-  /** How many voters a decision takes at least. */
+  readonly view: MembershipView | null
+  /** The configuration group, which decides membership; null if no member reports one. */
+  readonly deciders: GroupState | null
+  /** Interns the reported member lists; `rosterTexts` caches their formatted text. */
+  readonly rosterOf: (members: readonly ReportedMember[]) => MemberList
+  readonly rosterTexts: Map<MemberList, string>
+  /** The quorum size. */
   readonly needed: number
-  /** The sets of voters each of which has to agree: two between two configurations (joint consensus), else one. */
-  readonly electorates: readonly Electorate[]
-  /** Voters that say nothing to the others, by the word of enough of them. Only where members may lie. */
+  /** The voter sets that must each agree: two during joint consensus, else one. */
+  readonly electorates: readonly VoterSet[]
+  /** Voters that send nothing to the others, as reported by enough of them. Only under the Byzantine rule. */
   readonly mute: ReadonlySet<string>
-  /** Members that do not answer, and that those who do report as down. */
+  /** Members that do not respond, and that responding members report as down. */
   readonly reportedDown: ReadonlySet<string>
-  /** Members whose silence is a fact about the console: they may well take part. */
+  /** Members that only the console cannot reach. They may still be participating. */
   readonly unobserved: ReadonlySet<string>
-  /** Members whose word proves that acknowledged data is lost. */
-  readonly lost: ReadonlyMap<string, LostData>
+  /** Members whose reports prove the loss of acknowledged data. */
+  readonly lost: ReadonlyMap<string, DataLoss>
   readonly partition: Partition | null
-  readonly reign: Reign | null
-  /** A quorum of voters, between two configurations one of each, agrees and the leader does not deny it. */
+  readonly reign: LeaderTerm | null
+  /**
+   * True if a quorum of voters agrees (in both configurations during joint consensus), and the leader does not
+   * contradict them.
+   */
   readonly quorum: boolean
 }
 
-export const fenceText = (fence: Fence): string => `${fence.kind}:${fence.value}`
+export const epochKey = (fence: Epoch): string => `${fence.kind}:${fence.value}`
 
-/** As the protocol itself writes it. */
-export const fenceLabel = (fence: Fence): string => fence.label ?? fence.value.toString()
+/** Formats an epoch in the protocol's notation. */
+export const epochLabel = (fence: Epoch): string => fence.label ?? fence.value.toString()
 
-export const isOrdered = ({ kind }: Fence): boolean => kind !== 'writer'
+export const isOrderedEpoch = ({ kind }: Epoch): boolean => kind !== 'writer'
 
-/** Negative, zero or positive; null where the two do not compare. */
-export function compareFences(left: Fence, right: Fence): number | null {
-  if (left.kind !== right.kind || !isOrdered(left)) return null
+/** Returns a negative number, zero or a positive number; null if the two are not comparable. */
+export function compareEpochs(left: Epoch, right: Epoch): number | null {
+  if (left.kind !== right.kind || !isOrderedEpoch(left)) return null
   return left.value < right.value ? -1 : left.value > right.value ? 1 : 0
 }
 
 /**
- * What a member says of its replication group; null if it takes part in several, which are looked at one by one
- * (`partOf`).
+ * Returns a member's report on its replication group; null if it belongs to several, which are derived one by one
+ * (`groupMomentOf`).
  */
 export function mainGroup(observation: NodeObservation): GroupObservation | null {
   const groups = dataGroups(observation)
-  return groups.length === 1 && !onlyVotes(observation) ? (groups[0] ?? null) : null
+  return groups.length === 1 && !isWitnessOnly(observation) ? (groups[0] ?? null) : null
 }
 
-/** Where every member is a primary, none leads. */
-export const leads = ({ role, rule }: Pick<GroupObservation, 'role' | 'rule'>): boolean =>
+/** True if the report is that of a leader. Where every member is a primary, none is the leader. */
+export const isLeaderRole = ({ role, rule }: Pick<GroupObservation, 'role' | 'rule'>): boolean =>
   role === 'leader' || (role === 'primary' && typeof rule !== 'object' && rule !== 'last-view')
 
-/** A standby that gets data from a source which nobody can ask. There is a primary somewhere, then. */
-export const isFedFromAfar = ({ leaderId }: GroupObservation): boolean =>
+/** True for a standby that replicates from a source which cannot be polled. A primary then exists somewhere. */
+export const hasUnreachableSource = ({ leaderId }: GroupObservation): boolean =>
   isUnknown(leaderId) && leaderId.unknown === 'unreachable'
 
-/** A replica that a group of a sharded cluster takes in. It is expected to lag, and to know no leader yet. */
-export const isJoining = (voice: Voice | undefined): boolean =>
-  voice?.voter === false && voice.group?.shard !== undefined
+/**
+ * True for a replica that is being added to a group of a sharded cluster. It is expected to lag, and to know no leader
+ * yet.
+ */
+export const isJoining = (member: MemberState | undefined): boolean =>
+  member?.voter === false && member.group?.shard !== undefined
 
-/** All members but those that only vote on who belongs. */
-export const holdersIn = ({ voices, lineup }: Survey): readonly Voice[] =>
-  lineup === null ? voices : voices.filter((voice) => !lineup.witnesses.includes(voice))
+/** Returns all members except those that only vote on membership. */
+export const dataMembers = ({ voices, lineup }: GroupState): readonly MemberState[] =>
+  lineup === null ? voices : voices.filter((member) => !lineup.witnesses.includes(member))
 
-export const nameOf = (survey: Survey, id: string): string =>
-  survey.byId.get(id)?.name ?? survey.moment.outsiders?.find((each) => each.id === id)?.name ?? id
+export const nameOf = (groupState: GroupState, id: string): string =>
+  groupState.byId.get(id)?.name ?? groupState.moment.outsiders?.find((each) => each.id === id)?.name ?? id
 
-const isAnswering = (observation: NodeObservation, nowMs: number, staleAfterMs: number): boolean =>
+const isResponding = (observation: NodeObservation, nowMs: number, staleAfterMs: number): boolean =>
   observation.reachability === 'ok' && nowMs - observation.atMs <= staleAfterMs
 
-type Configuration = Pick<Lineup, 'route' | 'fence'> & { readonly members: readonly MemberClaim[] }
+type Configuration = Pick<OrderedMembership, 'route' | 'fence'> & { readonly members: readonly ReportedMember[] }
 
-/**
- * A configuration is decided before any member hears of it, so the newest counts, no matter which member reports it.
- */
+/** A configuration is decided before any member learns of it, so the newest one counts, whichever member reports it. */
 function newestConfiguration({
   moment,
   nowMs,
   thresholds,
-}: Pick<Survey, 'moment' | 'nowMs' | 'thresholds'>): Configuration | null {
+}: Pick<GroupState, 'moment' | 'nowMs' | 'thresholds'>): Configuration | null {
   let newest: Configuration | null = null
   for (const observation of moment.observations) {
-    const group = isAnswering(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
+    const group = isResponding(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
     if (
       group?.route === undefined ||
       isUnknown(group.fence) ||
@@ -183,11 +187,15 @@ function newestConfiguration({
   return newest
 }
 
-function lineupOf({ route, fence, members }: Configuration, { expected }: ClusterMoment, byId: Survey['byId']): Lineup {
-  const others = [...byId.values()].filter((voice) => voice.expected && !voice.voter)
+function orderedMembershipOf(
+  { route, fence, members }: Configuration,
+  { expected }: ClusterMoment,
+  byId: GroupState['byId'],
+): OrderedMembership {
+  const others = [...byId.values()].filter((member) => member.expected && !member.voter)
   const witnesses = others.filter(
     ({ id, observation }) =>
-      (observation !== null && onlyVotes(observation)) ||
+      (observation !== null && isWitnessOnly(observation)) ||
       expected.some((each) => each.id === id && each.witness === true),
   )
   return {
@@ -195,27 +203,29 @@ function lineupOf({ route, fence, members }: Configuration, { expected }: Cluste
     fence,
     members: members.flatMap(({ id }) => byId.get(id) ?? []),
     witnesses,
-    outside: others.filter((voice) => !witnesses.includes(voice)),
+    outside: others.filter((member) => !witnesses.includes(member)),
   }
 }
 
-/** The member that sends entries to `voice`; undefined for the first. A member that joins is the last receiver. */
-export function senderOf({ route, members }: Lineup, voice: Voice): Voice | undefined {
-  const at = members.includes(voice) ? members.indexOf(voice) : members.length
+/**
+ * Returns the member that sends entries to `member`; undefined for the first. A joining member is the last receiver.
+ */
+export function senderOf({ route, members }: OrderedMembership, member: MemberState): MemberState | undefined {
+  const at = members.includes(member) ? members.indexOf(member) : members.length
   return at === 0 ? undefined : members[route === 'star' ? 0 : at - 1]
 }
 
-/** Membership by the word of the leading member in the highest fence, else of the member in the highest fence. */
+/** Returns the membership reported by the leader with the highest epoch, else by the member with the highest epoch. */
 export function authoritativeMembers({
   moment,
   nowMs,
   thresholds,
   rosterOf,
-}: Pick<Survey, 'moment' | 'nowMs' | 'thresholds' | 'rosterOf'>): readonly MemberClaim[] | null {
-  let best: { fence: bigint; leading: boolean; members: readonly MemberClaim[] } | null = null
+}: Pick<GroupState, 'moment' | 'nowMs' | 'thresholds' | 'rosterOf'>): readonly ReportedMember[] | null {
+  let best: { fence: bigint; leading: boolean; members: readonly ReportedMember[] } | null = null
   for (const observation of moment.observations) {
-    const group = isAnswering(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
-    // A primary forgets its standbys when they die. Leaders and followers of an engine that tells no terms still know
+    const group = isResponding(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
+    // A primary drops dead standbys from its list. Leaders and followers of an engine that reports no terms still know
     // their members.
     if (
       group === null ||
@@ -227,14 +237,14 @@ export function authoritativeMembers({
     if (!rosterOf(group.members).ids.has(observation.nodeId)) continue
     const candidate = {
       fence: isUnknown(group.fence) ? -1n : group.fence.value,
-      leading: leads(group),
+      leading: isLeaderRole(group),
       members: group.members,
     }
     const better =
       best === null ||
       candidate.fence > best.fence ||
       (candidate.fence === best.fence && candidate.leading && !best.leading)
-    // A candidate alone in a newer term does not decide who is a member: a leader's word goes before it.
+    // A lone candidate in a newer term does not decide membership: a leader's report takes precedence.
     if (best?.leading === true && !candidate.leading) continue
     if (better || (candidate.leading && best?.leading === false)) best = candidate
   }
@@ -247,40 +257,40 @@ interface Identity {
   host: string | undefined
   domain: string | undefined
   voter: boolean
-  half: MemberClaim['half']
+  half: ReportedMember['half']
   expected: boolean
 }
 
-function identities(moment: ClusterMoment, claims: readonly MemberClaim[] | null): Map<string, Identity> {
+function identities(moment: ClusterMoment, reportedMembers: readonly ReportedMember[] | null): Map<string, Identity> {
   const found = new Map<string, Identity>()
   for (const { id, name, endpoint, voter, host, domain } of moment.expected)
     found.set(id, { name, endpoint, host, domain, voter, half: undefined, expected: true })
-  const claimed = new Map((claims ?? []).map((claim) => [claim.id, claim]))
-  // In a consensus group the leader's membership decides; an expected member that it does not list is no voter any
-  // more.
-  if (claims !== null)
+  const reportedById = new Map((reportedMembers ?? []).map((reported) => [reported.id, reported]))
+  // In a consensus group the leader's membership is authoritative. An expected member that it does not list is no
+  // longer a voter.
+  if (reportedMembers !== null)
     for (const [id, identity] of found)
-      [identity.voter, identity.half] = [claimed.get(id)?.voter ?? false, claimed.get(id)?.half]
+      [identity.voter, identity.half] = [reportedById.get(id)?.voter ?? false, reportedById.get(id)?.half]
   const extra: [string, Identity][] = []
-  for (const claim of claimed.values()) {
-    if (found.has(claim.id)) continue
+  for (const reported of reportedById.values()) {
+    if (found.has(reported.id)) continue
     extra.push([
-      claim.id,
+      reported.id,
       {
-        name: claim.name,
-        endpoint: claim.address,
+        name: reported.name,
+        endpoint: reported.address,
         host: undefined,
         domain: undefined,
-        voter: claim.voter,
-        half: claim.half,
+        voter: reported.voter,
+        half: reported.half,
         expected: false,
       },
     ])
   }
   for (const observation of moment.observations) {
-    if (found.has(observation.nodeId) || claimed.has(observation.nodeId)) continue
+    if (found.has(observation.nodeId) || reportedById.has(observation.nodeId)) continue
     const role = mainGroup(observation)?.role
-    const voter = claims === null && role !== 'learner' && role !== 'observer'
+    const voter = reportedMembers === null && role !== 'learner' && role !== 'observer'
     extra.push([
       observation.nodeId,
       {
@@ -299,25 +309,25 @@ function identities(moment: ClusterMoment, claims: readonly MemberClaim[] | null
   return found
 }
 
-function voicesOf(
+function memberStatesOf(
   moment: ClusterMoment,
   nowMs: number,
   staleAfterMs: number,
-  claims: readonly MemberClaim[] | null,
-): Voice[] {
+  reportedMembers: readonly ReportedMember[] | null,
+): MemberState[] {
   const latest = new Map<string, NodeObservation>()
   for (const observation of moment.observations) {
     const known = latest.get(observation.nodeId)
     if (known === undefined || known.atMs <= observation.atMs) latest.set(observation.nodeId, observation)
   }
-  const voices: Voice[] = []
-  for (const [id, identity] of identities(moment, claims)) {
+  const voices: MemberState[] = []
+  for (const [id, identity] of identities(moment, reportedMembers)) {
     const observation = latest.get(id) ?? null
     const ageMs = observation === null ? null : Math.max(0, nowMs - observation.atMs)
     const stale = ageMs === null || ageMs > staleAfterMs
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
-    const voter = identity.voter && (observation === null || !onlyVotes(observation))
+    const voter = identity.voter && (observation === null || !isWitnessOnly(observation))
     voices.push({
       id,
       ...identity,
@@ -333,29 +343,34 @@ function voicesOf(
   return voices
 }
 
-function isDenied(leader: Voice | undefined, leaderId: string, fence: Measured<Fence>, rule: QuorumRule): boolean {
+function isLeaderContradicted(
+  leader: MemberState | undefined,
+  leaderId: string,
+  fence: Measured<Epoch>,
+  rule: QuorumRule,
+): boolean {
   if (leader === undefined || leader.stale) return false
   const reachability = leader.observation?.reachability
-  // Where the primary follows from the view, one that is gone or lost its log is replaced as soon as there is something
+  // Where the view determines the primary, one that is down or lost its log is replaced as soon as there is a request
   // to decide.
   if (rule === 'byzantine' && (reachability !== 'ok' || leader.group?.refill !== undefined)) return false
   if (isDown(reachability)) return true
   if (leader.group === null) return false
-  if (!isUnknown(leader.group.role) && !leads(leader.group)) return true
+  if (!isUnknown(leader.group.role) && !isLeaderRole(leader.group)) return true
   if (!isUnknown(leader.group.leaderId) && leader.group.leaderId !== leaderId) return true
-  return !isUnknown(leader.group.fence) && !isUnknown(fence) && fenceText(leader.group.fence) !== fenceText(fence)
+  return !isUnknown(leader.group.fence) && !isUnknown(fence) && epochKey(leader.group.fence) !== epochKey(fence)
 }
 
 /**
- * Without a leader, the members count that reach each other: the largest side of a partition, or all sides if one
+ * In a leaderless group, the members that reach each other count: the largest side of a partition, or all sides if one
  * member is enough.
  */
-function leaderlessReign(voters: readonly Voice[], needed: number, partition: Partition | null): Reign {
-  const able = voters.flatMap(({ id, group }) => (group === null || group.refill !== undefined ? [] : [id]))
+function leaderlessTerm(voters: readonly MemberState[], needed: number, partition: Partition | null): LeaderTerm {
+  const eligible = voters.flatMap(({ id, group }) => (group === null || group.refill !== undefined ? [] : [id]))
   const sides =
     needed > 1 && partition?.isCertain === true
-      ? able.map((id) => able.filter((other) => !areApart(partition, id, other)))
-      : [able]
+      ? eligible.map((id) => eligible.filter((other) => !areOnDifferentSides(partition, id, other)))
+      : [eligible]
   return {
     leaderId: null,
     fence: unknown('not-supported'),
@@ -365,62 +380,65 @@ function leaderlessReign(voters: readonly Voice[], needed: number, partition: Pa
 }
 
 /**
- * Members adopt a configuration one after the other. As long as they name the same first member and their sender hears
- * them, writes go on.
+ * Members adopt a configuration one at a time. Writes continue as long as they name the same first member and their
+ * sender reaches them.
  */
-function reignAlong(lineup: Lineup, voters: readonly Voice[], silentAfterMs: number): Reign {
+function orderedMembershipTerm(
+  lineup: OrderedMembership,
+  voters: readonly MemberState[],
+  timeoutMs: number,
+): LeaderTerm {
   const leaderId = lineup.members[0]?.id ?? null
-  const isMissed = (voice: Voice): boolean =>
-    senderOf(lineup, voice)?.group?.peers.some(
-      ({ id, lag }) => id === voice.id && knownOr(lag.silentForMs, 0) > silentAfterMs,
+  const isMissed = (member: MemberState): boolean =>
+    senderOf(lineup, member)?.group?.peers.some(
+      ({ id, lag }) => id === member.id && knownOr(lag.silentForMs, 0) > timeoutMs,
     ) === true
-  // A first member that has restarted is a candidate until it gets a new configuration.
+  // A restarted first member is a candidate until it gets a new configuration.
   const agreeing = voters.filter(
-    (voice) => voice.group?.leaderId === leaderId && voice.group.role !== 'candidate' && !isMissed(voice),
+    (member) => member.group?.leaderId === leaderId && member.group.role !== 'candidate' && !isMissed(member),
   )
   return { leaderId, fence: lineup.fence, agreeing: new Set(agreeing.map(({ id }) => id)), denied: false }
 }
 
 /**
- * The word of the member that says that it leads in the highest fence, unless the follower holds entries of a later
- * one.
+ * Returns the report of the member that leads in the highest epoch, unless the follower holds entries of a later epoch.
  */
-function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly Voice[]): GroupObservation | null {
-  let best: { readonly group: GroupObservation | null; readonly fence: Measured<Fence> } = { group: null, fence }
+function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly MemberState[]): GroupObservation | null {
+  let best: { readonly group: GroupObservation | null; readonly fence: Measured<Epoch> } = { group: null, fence }
   for (const { group } of voters) {
-    if (group === null || !leads(group)) continue
+    if (group === null || !isLeaderRole(group)) continue
     const isLatest =
       isUnknown(group.fence) || isUnknown(best.fence)
         ? best.group === null
-        : (compareFences(group.fence, best.fence) ?? -1) >= 0
+        : (compareEpochs(group.fence, best.fence) ?? -1) >= 0
     if (isLatest) best = { group, fence: group.fence }
   }
   return best.group
 }
 
-/** A voter that tells no fence contradicts none: it counts with others that name the same leader. */
-const fenceOf = ({ fence, leaderId }: GroupObservation, voters: readonly Voice[]): Measured<Fence> =>
+/** A voter that reports no epoch contradicts none: it counts with the others that name the same leader. */
+const effectiveEpoch = ({ fence, leaderId }: GroupObservation, voters: readonly MemberState[]): Measured<Epoch> =>
   isUnknown(fence)
     ? (voters.find(({ group }) => group?.leaderId === leaderId && !isUnknown(group.fence))?.group?.fence ?? fence)
     : fence
 
-function reignOf(
-  voters: readonly Voice[],
-  byId: ReadonlyMap<string, Voice>,
+function electedTerm(
+  voters: readonly MemberState[],
+  byId: ReadonlyMap<string, MemberState>,
   rule: QuorumRule,
-  reportedDown: Survey['reportedDown'],
-): Reign | null {
-  const groups = new Map<string, { leaderId: string; fence: Measured<Fence>; agreeing: Set<string> }>()
+  reportedDown: GroupState['reportedDown'],
+): LeaderTerm | null {
+  const groups = new Map<string, { leaderId: string; fence: Measured<Epoch>; agreeing: Set<string> }>()
   for (const { id, group: own } of voters) {
     const group = own?.followsUnnamed === true ? unnamedLeaderOf(own, voters) : own
     if (group === null || isUnknown(group.leaderId) || group.leaderId === null) continue
-    const fence = fenceOf(group, voters)
-    const key = `${isUnknown(fence) ? '' : fenceText(fence)} ${group.leaderId}`
+    const fence = effectiveEpoch(group, voters)
+    const key = `${isUnknown(fence) ? '' : epochKey(fence)} ${group.leaderId}`
     const known = groups.get(key) ?? { leaderId: group.leaderId, fence, agreeing: new Set<string>() }
     known.agreeing.add(id)
     groups.set(key, known)
   }
-  let best: { leaderId: string; fence: Measured<Fence>; agreeing: Set<string> } | null = null
+  let best: { leaderId: string; fence: Measured<Epoch>; agreeing: Set<string> } | null = null
   for (const each of groups.values()) if (best === null || each.agreeing.size > best.agreeing.size) best = each
   return best === null
     ? null
@@ -428,95 +446,101 @@ function reignOf(
         ...best,
         denied:
           (rule !== 'byzantine' && reportedDown.has(best.leaderId)) ||
-          isDenied(byId.get(best.leaderId), best.leaderId, best.fence, rule),
+          isLeaderContradicted(byId.get(best.leaderId), best.leaderId, best.fence, rule),
       }
 }
 
-/** True if what `from` writes reaches `to`, directly or through other primaries. */
-function replicatesTo(from: Voice, to: Voice, byId: Survey['byId']): boolean {
+/** True if the writes of `from` replicate to `to`, directly or through other primaries. */
+function replicatesTo(from: MemberState, to: MemberState, byId: GroupState['byId']): boolean {
   const upstream = new Set(to.group?.sources)
   for (const id of upstream) for (const next of byId.get(id)?.group?.sources ?? []) upstream.add(next)
   return upstream.has(from.id)
 }
 
-export const followEachOther = (one: Voice, other: Voice, byId: Survey['byId']): boolean =>
+export const replicateMutually = (one: MemberState, other: MemberState, byId: GroupState['byId']): boolean =>
   replicatesTo(one, other, byId) && replicatesTo(other, one, byId)
 
-const isOtherSource = ({ id, group }: Voice): boolean =>
+const isOtherSource = ({ id, group }: MemberState): boolean =>
   group?.ineligible?.some(({ memberId, reason }) => memberId === id && reason === 'other-source') === true
 
-/** Two primaries are meant to take writes side by side: they follow each other, or feed one multi-source replica. */
-const areCoPrimaries = (primary: Voice, other: Voice, byId: Survey['byId']): boolean =>
-  followEachOther(primary, other, byId) ||
+/**
+ * True if two primaries are meant to accept writes concurrently: they replicate from each other, or to one multi-source
+ * replica.
+ */
+const areCoPrimaries = (primary: MemberState, other: MemberState, byId: GroupState['byId']): boolean =>
+  replicateMutually(primary, other, byId) ||
   isOtherSource(other) ||
   [...byId.values()].some(
-    ({ group }) => group !== null && !leads(group) && [primary, other].every(({ id }) => group.sources?.includes(id)),
+    ({ group }) =>
+      group !== null && !isLeaderRole(group) && [primary, other].every(({ id }) => group.sources?.includes(id)),
   )
 
 /**
- * The member that says that it is primary in the highest fence, with its co-primaries and the standbys that they feed,
- * directly or not.
+ * Returns the term of the member that reports being primary in the highest epoch, with its co-primaries and their
+ * direct or cascading standbys.
  */
-function reignOfPrimary(voters: readonly Voice[], byId: Survey['byId']): Reign | null {
-  const follows = (voice: Voice | undefined, primary: Voice, hops: number): boolean => {
-    const group = voice?.group ?? null
-    if (voice === undefined || voice === primary || group === null) return voice === primary
-    if (leads(group)) return areCoPrimaries(primary, voice, byId)
+function primaryTerm(voters: readonly MemberState[], byId: GroupState['byId']): LeaderTerm | null {
+  const follows = (member: MemberState | undefined, primary: MemberState, hops: number): boolean => {
+    const group = member?.group ?? null
+    if (member === undefined || member === primary || group === null) return member === primary
+    if (isLeaderRole(group)) return areCoPrimaries(primary, member, byId)
     if (group.isFedFromArchive) return true
     if (hops === 0 || group.leaderId === null) return false
     const source = isUnknown(group.leaderId)
-      ? voters.find((each) => each.group?.peers.some(({ id }) => id === voice.id))
+      ? voters.find((each) => each.group?.peers.some(({ id }) => id === member.id))
       : byId.get(group.leaderId)
     return follows(source, primary, hops - 1)
   }
-  const reigns = voters.flatMap((primary): Reign[] => {
-    if (primary.group === null || !leads(primary.group)) return []
+  const terms = voters.flatMap((primary): LeaderTerm[] => {
+    if (primary.group === null || !isLeaderRole(primary.group)) return []
     return [
       {
         leaderId: primary.id,
         fence: primary.group.fence,
-        agreeing: new Set(voters.filter((voice) => follows(voice, primary, voters.length)).map(({ id }) => id)),
+        agreeing: new Set(voters.filter((member) => follows(member, primary, voters.length)).map(({ id }) => id)),
         denied: false,
       },
     ]
   })
-  const later = (one: Reign, other: Reign): number =>
-    isUnknown(one.fence) || isUnknown(other.fence) ? 0 : (compareFences(other.fence, one.fence) ?? 0)
-  const refuses = ({ leaderId }: Reign): number => Number(byId.get(leaderId ?? '')?.group?.writesRefused !== undefined)
+  const later = (one: LeaderTerm, other: LeaderTerm): number =>
+    isUnknown(one.fence) || isUnknown(other.fence) ? 0 : (compareEpochs(other.fence, one.fence) ?? 0)
+  const refuses = ({ leaderId }: LeaderTerm): number =>
+    Number(byId.get(leaderId ?? '')?.group?.writesRefused !== undefined)
   return (
-    reigns.sort(
+    terms.sort(
       (one, other) => later(one, other) || other.agreeing.size - one.agreeing.size || refuses(one) - refuses(other),
     )[0] ?? null
   )
 }
 
-export const primaryIn = ({ reign, byId }: Pick<Survey, 'reign' | 'byId'>): Voice | undefined =>
+export const primaryOf = ({ reign, byId }: Pick<GroupState, 'reign' | 'byId'>): MemberState | undefined =>
   byId.get(reign?.leaderId ?? '')
 
-/** A leader needs its quorum. A primary stays the primary while its commits wait for standbys. */
-export const isLed = ({ quorum, rule, reign }: Survey): boolean => quorum || (rule === 'primary' && reign !== null)
+/** A leader needs its quorum. A primary remains the primary while its commits wait for standbys. */
+export const hasLeader = ({ quorum, rule, reign }: GroupState): boolean =>
+  quorum || (rule === 'primary' && reign !== null)
 
-function electoratesOf(voters: readonly Voice[], rule: QuorumRule): readonly Electorate[] {
+function voterSetsOf(voters: readonly MemberState[], rule: QuorumRule): readonly VoterSet[] {
   const votingGroups = voters.find(({ group }) => group?.votingGroups !== undefined)?.group?.votingGroups
   if (votingGroups)
     return [{ ids: voters.map(({ id }) => id), needed: -hierarchicalSpare(votingGroups, new Set()), votingGroups }]
   const halves = voters.some(({ half }) => half !== undefined) ? (['incoming', 'outgoing'] as const) : [null]
-  const said = voters.reduce((most, { group }) => Math.max(most, group?.needed ?? 0), 0)
+  const reportedQuorumSize = voters.reduce((most, { group }) => Math.max(most, group?.needed ?? 0), 0)
   return halves.map((other) => {
     const ids = voters.flatMap(({ id, half }) => (half === other ? [] : [id]))
-    return { ids, needed: Math.max(said, quorumSize(rule, ids)) }
+    return { ids, needed: Math.max(reportedQuorumSize, quorumSize(rule, ids)) }
   })
 }
 
 /**
- * Voters that answer the console and say nothing to the others. A member that says so may lie, so it takes the word of
- * f + 1 others, of whom one is honest.
+ * Returns the voters that respond to the console but send nothing to the others. A reporter may be Byzantine, so it
+ * takes f + 1 reports, of which one is honest.
  */
-function muteAmong(voters: readonly Voice[], silentAfterMs: number): ReadonlySet<string> {
+function unresponsiveToPeers(voters: readonly MemberState[], timeoutMs: number): ReadonlySet<string> {
   const missedBy = new Map<string, number>()
   for (const { id, group } of voters) {
     const missed = (group?.peers ?? []).filter(
-      (peer) => peer.id !== id && !isUnknown(peer.lag.silentForMs) && peer.lag.silentForMs > silentAfterMs,
+      (peer) => peer.id !== id && !isUnknown(peer.lag.silentForMs) && peer.lag.silentForMs > timeoutMs,
     )
     for (const peerId of new Set(missed.map((peer) => peer.id))) missedBy.set(peerId, (missedBy.get(peerId) ?? 0) + 1)
   }
@@ -524,8 +548,10 @@ function muteAmong(voters: readonly Voice[], silentAfterMs: number): ReadonlySet
   return new Set(voters.flatMap(({ id }) => ((missedBy.get(id) ?? 0) >= weakSize ? [id] : [])))
 }
 
-/** How many of `ids` are beyond what a quorum takes, where that is fewest; negative where it takes more. */
-export function spareAmong(electorates: readonly Electorate[], ids: ReadonlySet<string>): number {
+/**
+ * Returns how many of `ids` exceed the quorum size, in the voter set with the fewest; negative if there is no quorum.
+ */
+export function spareAmong(electorates: readonly VoterSet[], ids: ReadonlySet<string>): number {
   return Math.min(
     ...electorates.map((each) =>
       each.votingGroups
@@ -535,37 +561,40 @@ export function spareAmong(electorates: readonly Electorate[], ids: ReadonlySet<
   )
 }
 
-/** By moment, its last survey: deriving, finding events and remembering all ask for the same. */
-const surveys = new WeakMap<ClusterMoment, Survey>()
+/**
+ * Caches the last group state per moment. Derivation, event detection and the state update all request the same one.
+ */
+const groupStateCache = new WeakMap<ClusterMoment, GroupState>()
 
-export function surveyOf(
+export function groupStateOf(
   moment: ClusterMoment,
   nowMs: number,
   thresholds: Thresholds,
-  lost: Survey['lost'] = new Map(),
-): Survey {
-  const last = surveys.get(moment)
+  lost: GroupState['lost'] = new Map(),
+): GroupState {
+  const last = groupStateCache.get(moment)
   if (last?.nowMs === nowMs && last.thresholds === thresholds && last.lost.size + lost.size === 0) return last
-  const survey = surveyed(moment, nowMs, thresholds, lost)
-  surveys.set(moment, survey)
-  return survey
+  const groupState = computeGroupState(moment, nowMs, thresholds, lost)
+  groupStateCache.set(moment, groupState)
+  return groupState
 }
 
-/** It takes no entries of a leader whose log ends before what it has committed. */
-const isAhead = (loss: LostData | undefined): boolean => loss !== undefined && 'had' in loss && loss.leaderId !== null
+/** True if the member has committed more than its leader holds. It then accepts no entries from that leader. */
+const isAheadOfLeader = (loss: DataLoss | undefined): boolean =>
+  loss !== undefined && 'had' in loss && loss.leaderId !== null
 
-/** A watcher that would take no part in a failover. */
-const isIdleWatcher = ({ id, group }: Voice): boolean =>
+/** True for a watcher that would not take part in a failover. */
+const isIdleWatcher = ({ id, group }: MemberState): boolean =>
   group?.kind === 'watchers' && group.ineligible?.some(({ memberId }) => memberId === id) === true
 
 function unobservedAmong(
-  { voices, rule, reign, quorum }: Pick<Survey, 'voices' | 'rule' | 'reign' | 'quorum'>,
+  { voices, rule, reign, quorum }: Pick<GroupState, 'voices' | 'rule' | 'reign' | 'quorum'>,
   statuses: ReadonlyMap<string, PeerStatus | undefined>,
 ): Set<string> {
   if (statuses.size === 0) return new Set()
-  const othersAnswer = voices.some(({ answering }) => answering)
-  // An elected leader steps down soon after it loses its majority. Until then, the members that the console misses may
-  // make it up.
+  const othersRespond = voices.some(({ answering }) => answering)
+  // An elected leader steps down soon after it loses its majority. Until it does, the members that the console cannot
+  // reach may complete that majority.
   const mayHaveQuorum =
     rule === 'majority' &&
     !quorum &&
@@ -573,38 +602,55 @@ function unobservedAmong(
   const isFollowed = (id: string): boolean => !quorum && voices.some(({ group }) => group?.leaderId === id)
   return new Set(
     voices
-      .filter((voice) =>
-        isUnobserved(voice, statuses.get(voice.id), mayHaveQuorum || isFollowed(voice.id), othersAnswer),
+      .filter((member) =>
+        isUnobserved(member, statuses.get(member.id), mayHaveQuorum || isFollowed(member.id), othersRespond),
       )
       .map(({ id }) => id),
   )
 }
 
-function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, lost: Survey['lost']): Survey {
-  const asked = { moment, nowMs, thresholds, rosterOf: rosterFinder(), rosterTexts: new Map<Roster, string>() }
-  const configuration = newestConfiguration(asked)
-  const voices = voicesOf(moment, nowMs, thresholds.staleAfterMs, configuration?.members ?? authoritativeMembers(asked))
-  const byId = new Map(voices.map((voice) => [voice.id, voice]))
-  const voters = voices.filter((voice) => voice.voter)
+function computeGroupState(
+  moment: ClusterMoment,
+  nowMs: number,
+  thresholds: Thresholds,
+  lost: GroupState['lost'],
+): GroupState {
+  const context = {
+    moment,
+    nowMs,
+    thresholds,
+    rosterOf: createMemberListInterner(),
+    rosterTexts: new Map<MemberList, string>(),
+  }
+  const configuration = newestConfiguration(context)
+  const voices = memberStatesOf(
+    moment,
+    nowMs,
+    thresholds.staleAfterMs,
+    configuration?.members ?? authoritativeMembers(context),
+  )
+  const byId = new Map(voices.map((member) => [member.id, member]))
+  const voters = voices.filter((member) => member.voter)
   const rule = voices.find(({ group }) => group?.rule !== undefined)?.group?.rule ?? 'majority'
   const view = rule === 'last-view' ? newestView(voters) : null
   const electorates =
-    view === null ? electoratesOf(voters, rule) : [{ ids: [...view.agreeing], needed: view.needed - view.unasked }]
+    view === null ? voterSetsOf(voters, rule) : [{ ids: [...view.agreeing], needed: view.needed - view.unasked }]
   const needed = view?.needed ?? Math.max(...electorates.map((each) => each.needed))
-  const mute = rule === 'byzantine' ? muteAmong(voters, thresholds.staleAfterMs) : new Set<string>()
+  const mute = rule === 'byzantine' ? unresponsiveToPeers(voters, thresholds.staleAfterMs) : new Set<string>()
   const partition = partitionOf(
     voices.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])),
     thresholds.staleAfterMs,
   )
-  const isCutOff = ({ id, group }: Voice): boolean =>
+  const isCutOff = ({ id, group }: MemberState): boolean =>
     rule !== 'byzantine' &&
     partition?.isCertain === true &&
     typeof group?.leaderId === 'string' &&
-    areApart(partition, id, group.leaderId)
+    areOnDifferentSides(partition, id, group.leaderId)
   // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it
-  // says.
-  const able = voters.filter(
-    (voice) => !mute.has(voice.id) && !isCutOff(voice) && !isAhead(lost.get(voice.id)) && !isIdleWatcher(voice),
+  // reports.
+  const eligible = voters.filter(
+    (member) =>
+      !mute.has(member.id) && !isCutOff(member) && !isAheadOfLeader(lost.get(member.id)) && !isIdleWatcher(member),
   )
   const statuses = new Map(
     voices.flatMap(({ id, answering }) =>
@@ -620,26 +666,26 @@ function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, 
         : [],
     ),
   )
-  const lineup = configuration && lineupOf(configuration, moment, byId)
+  const lineup = configuration && orderedMembershipOf(configuration, moment, byId)
   const reign =
     view !== null
       ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false }
       : lineup !== null
-        ? reignAlong(lineup, able, thresholds.staleAfterMs)
+        ? orderedMembershipTerm(lineup, eligible, thresholds.staleAfterMs)
         : typeof rule === 'object'
-          ? leaderlessReign(able, needed, partition)
+          ? leaderlessTerm(eligible, needed, partition)
           : rule === 'primary'
-            ? reignOfPrimary(able, byId)
-            : reignOf(able, byId, rule, reportedDown)
-  const waitsFor = primaryIn({ reign, byId })?.group?.waitsFor
+            ? primaryTerm(eligible, byId)
+            : electedTerm(eligible, byId, rule, reportedDown)
+  const waitsFor = primaryOf({ reign, byId })?.group?.waitsFor
   const commits = reign !== null && !reign.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
   const quorum = commits && spareAmong(electorates, reign.agreeing) >= 0
-  const deciding = configurationPart(moment)
-  const deciders = deciding && surveyOf(deciding, nowMs, thresholds)
+  const configurationMoment = configurationGroupMoment(moment)
+  const deciders = configurationMoment && groupStateOf(configurationMoment, nowMs, thresholds)
   const counted = lineup === null ? voters : voices.filter(({ voter, expected }) => voter || expected)
   const unobserved = unobservedAmong({ voices, rule, reign, quorum }, statuses)
   return {
-    ...asked,
+    ...context,
     voices,
     byId,
     voters,

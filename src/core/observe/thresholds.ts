@@ -1,6 +1,6 @@
 import type { Thresholds } from './types'
 
-/** Limits that hold where the user has set none. 150 ms is the peer round trip at which etcd's own mixin warns. */
+/** The thresholds that apply unless the user overrides them. 150 ms is the peer RTT at which etcd's own mixin warns. */
 export const DEFAULT_THRESHOLDS: Thresholds = {
   staleAfterMs: 3_000,
   highLatencyMs: 150,
@@ -18,12 +18,12 @@ export const DEFAULT_THRESHOLDS: Thresholds = {
 }
 
 /**
- * For members that are asked this often: an answer is stale after six polls have brought nothing newer, and never
- * sooner than after three seconds.
+ * Returns the thresholds for a poll interval. A response is stale after six polls without a newer one, and never before
+ * three seconds.
  */
 export function thresholdsFor(pollIntervalMs: number): Thresholds {
   return { ...DEFAULT_THRESHOLDS, staleAfterMs: Math.max(DEFAULT_THRESHOLDS.staleAfterMs, 6 * pollIntervalMs) }
 }
 
-/** Earlier lag readings kept for the trend, and how far back they reach. */
+/** How many lag readings are retained for the trend, and over what window. */
 export const TREND_LIMITS = { pointsMax: 64, windowMs: 60_000, pointsMin: 3, spanMsMin: 1_000 } as const

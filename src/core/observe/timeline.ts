@@ -1,9 +1,10 @@
 /**
- * The epoch timeline: per member, stretches of one role in one epoch; and the moments at which reigns began and ended.
+ * The epoch timeline: each member's spans of one role in one epoch, and the times at which leader terms started and
+ * ended.
  */
 import type {
   ClusterMoment,
-  Fence,
+  Epoch,
   GroupObservation,
   Measured,
   NodeObservation,
@@ -11,29 +12,29 @@ import type {
   Role,
 } from '../observation'
 import { isDown, isUnknown, unknown } from '../observation'
-import { onlyVotes } from './groups'
-import { compareFences, fenceText, isOrdered, leads, mainGroup } from './survey'
+import { isWitnessOnly } from './groups'
+import { compareEpochs, epochKey, isOrderedEpoch, isLeaderRole, mainGroup } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { EpochTimeline, TimelineMark, TimelineSpan } from './types'
 
 interface OpenSpan {
   readonly fromMs: number
   readonly role: Measured<Role>
-  readonly fence: Measured<Fence>
+  readonly fence: Measured<Epoch>
   readonly reachability: Reachability
-  /** The last word that confirmed it. */
-  heardMs: number
+  /** The time of the last observation that confirmed it. */
+  lastSeenMs: number
 }
 
 const sameRole = (left: Measured<Role>, right: Measured<Role>): boolean =>
   isUnknown(left) ? isUnknown(right) : left === right
-const sameFence = (left: Measured<Fence>, right: Measured<Fence>): boolean =>
-  isUnknown(left) ? isUnknown(right) : !isUnknown(right) && fenceText(left) === fenceText(right)
+const sameEpoch = (left: Measured<Epoch>, right: Measured<Epoch>): boolean =>
+  isUnknown(left) ? isUnknown(right) : !isUnknown(right) && epochKey(left) === epochKey(right)
 
-/** Collects observations in time order; ask for the timeline at any time between. */
+/** Collects observations in time order. The timeline can be read at any point. */
 export interface TimelineBuilder {
   add(observation: NodeObservation): void
-  /** Spans and marks from the start up to `toMs`; open spans end there, or where their member was last heard. */
+  /** Returns the spans and marks up to `toMs`. Open spans end there, or where their member was last seen. */
   until(toMs: number): EpochTimeline
 }
 
@@ -43,9 +44,9 @@ class Timeline implements TimelineBuilder {
   private readonly open = new Map<string, OpenSpan>()
   private readonly spans: TimelineSpan[] = []
   private readonly marks: TimelineMark[] = []
-  private reign: { leaderId: string; fence: Fence } | null = null
+  private leaderTerm: { leaderId: string; fence: Epoch } | null = null
   private leading = false
-  /** Members that were heard while they did not lead. */
+  /** Members that were observed while not leading. */
   private readonly followers = new Set<string>()
 
   constructor(base: ClusterMoment, fromMs: number, staleAfterMs: number) {
@@ -59,32 +60,32 @@ class Timeline implements TimelineBuilder {
   add(observation: NodeObservation): void {
     const { nodeId, reachability, atMs } = observation
     const group = reachability === 'ok' ? mainGroup(observation) : null
-    const role = group?.role ?? (onlyVotes(observation) ? 'witness' : unknown('unreachable'))
+    const role = group?.role ?? (isWitnessOnly(observation) ? 'witness' : unknown('unreachable'))
     const fence = group?.fence ?? unknown('unreachable')
     const open = this.open.get(nodeId)
-    if (open !== undefined && atMs < open.heardMs) return
-    if (group !== null && !isUnknown(group.role) && !leads(group)) this.followers.add(nodeId)
-    const broken = open !== undefined && atMs - open.heardMs > this.staleAfterMs
+    if (open !== undefined && atMs < open.lastSeenMs) return
+    if (group !== null && !isUnknown(group.role) && !isLeaderRole(group)) this.followers.add(nodeId)
+    const broken = open !== undefined && atMs - open.lastSeenMs > this.staleAfterMs
     const same =
       open !== undefined &&
       !broken &&
       open.reachability === reachability &&
       sameRole(open.role, role) &&
-      sameFence(open.fence, fence)
+      sameEpoch(open.fence, fence)
     if (same) {
-      open.heardMs = atMs
+      open.lastSeenMs = atMs
     } else {
       if (open !== undefined)
-        this.spans.push(...this.close(nodeId, open, broken ? open.heardMs + this.staleAfterMs : atMs))
-      this.open.set(nodeId, { fromMs: atMs, role, fence, reachability, heardMs: atMs })
+        this.spans.push(...this.close(nodeId, open, broken ? open.lastSeenMs + this.staleAfterMs : atMs))
+      this.open.set(nodeId, { fromMs: atMs, role, fence, reachability, lastSeenMs: atMs })
       if (group?.route === undefined) this.markCandidate(nodeId, atMs, role, fence, open)
     }
-    this.markReign(observation, group, open?.role === 'primary' || this.reign?.leaderId === nodeId)
+    this.markLeaderTerm(observation, group, open?.role === 'primary' || this.leaderTerm?.leaderId === nodeId)
   }
 
   until(toMs: number): EpochTimeline {
     const open = [...this.open].flatMap(([nodeId, span]) =>
-      this.close(nodeId, span, Math.min(toMs, span.heardMs + this.staleAfterMs)),
+      this.close(nodeId, span, Math.min(toMs, span.lastSeenMs + this.staleAfterMs)),
     )
     const spans = [...this.spans, ...open].map((span) => (span.toMs > toMs ? { ...span, toMs } : span))
     return {
@@ -102,59 +103,63 @@ class Timeline implements TimelineBuilder {
     nodeId: string,
     atMs: number,
     role: Measured<Role>,
-    fence: Measured<Fence>,
+    fence: Measured<Epoch>,
     before: OpenSpan | undefined,
   ): void {
-    if (role !== 'candidate' || (before?.role === 'candidate' && sameFence(before.fence, fence))) return
+    if (role !== 'candidate' || (before?.role === 'candidate' && sameEpoch(before.fence, fence))) return
     this.marks.push({ atMs, kind: 'election-started', nodeId, fence })
   }
 
-  /** A reign begins when its leader is first named by anyone, and ends when its leader no longer says that it leads. */
-  private markReign(
+  /**
+   * A leader term starts when any member first names its leader, and ends when that leader no longer reports leading.
+   */
+  private markLeaderTerm(
     { nodeId, atMs, reachability }: NodeObservation,
     group: GroupObservation | null,
     hasLed: boolean,
   ): void {
-    if (this.reign?.leaderId === nodeId && this.leading) {
+    if (this.leaderTerm?.leaderId === nodeId && this.leading) {
       const stillLeads =
         group !== null &&
-        leads(group) &&
-        (group.route !== undefined || !isOrdered(this.reign.fence) || sameFence(group.fence, this.reign.fence))
-      // Not answering in time, or through a broken tunnel, ends nothing: the others will tell.
+        isLeaderRole(group) &&
+        (group.route !== undefined ||
+          !isOrderedEpoch(this.leaderTerm.fence) ||
+          sameEpoch(group.fence, this.leaderTerm.fence))
+      // A timeout or a broken tunnel does not end the term: the other members will report that.
       const ended = reachability === 'ok' ? !stillLeads : isDown(reachability)
       if (ended) {
-        this.marks.push({ atMs, kind: 'leader-lost', nodeId, fence: this.reign.fence })
+        this.marks.push({ atMs, kind: 'leader-lost', nodeId, fence: this.leaderTerm.fence })
         this.leading = false
       }
     }
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') return
-    // Along a route, members name the first before it has begun.
-    if (group.route !== undefined && !leads(group)) return
-    // Where fences tell no order, a reign begins when a member that did not lead says that it does.
-    if (!isOrdered(group.fence)) {
-      if (leads(group) && (!this.leading || !hasLed)) this.begin(nodeId, group.fence, atMs)
+    // With a route, members name the first member before it has started leading.
+    if (group.route !== undefined && !isLeaderRole(group)) return
+    // With unordered epochs, a term starts when a member that was not leading reports that it is.
+    if (!isOrderedEpoch(group.fence)) {
+      if (isLeaderRole(group) && (!this.leading || !hasLed)) this.startTerm(nodeId, group.fence, atMs)
       return
     }
-    const order = this.reign === null ? 1 : compareFences(group.fence, this.reign.fence)
-    if (order === null || order < 0 || (order === 0 && this.reign?.leaderId === group.leaderId)) return
-    // Along a route, a reign goes on through all configurations with the same first member.
-    if (group.route !== undefined && this.leading && this.reign?.leaderId === group.leaderId)
-      return void (this.reign.fence = group.fence)
-    if (this.reign !== null && this.leading && order > 0)
-      this.marks.push({ atMs, kind: 'leader-lost', nodeId: this.reign.leaderId, fence: this.reign.fence })
-    this.begin(group.leaderId, group.fence, atMs)
+    const order = this.leaderTerm === null ? 1 : compareEpochs(group.fence, this.leaderTerm.fence)
+    if (order === null || order < 0 || (order === 0 && this.leaderTerm?.leaderId === group.leaderId)) return
+    // With a route, a term continues through all configurations with the same first member.
+    if (group.route !== undefined && this.leading && this.leaderTerm?.leaderId === group.leaderId)
+      return void (this.leaderTerm.fence = group.fence)
+    if (this.leaderTerm !== null && this.leading && order > 0)
+      this.marks.push({ atMs, kind: 'leader-lost', nodeId: this.leaderTerm.leaderId, fence: this.leaderTerm.fence })
+    this.startTerm(group.leaderId, group.fence, atMs)
   }
 
-  private begin(leaderId: string, fence: Fence, atMs: number): void {
-    // A reign that is under way when the record begins did not begin then.
-    if (this.reign !== null || this.followers.has(leaderId))
+  private startTerm(leaderId: string, fence: Epoch, atMs: number): void {
+    // A term already in progress when the recording starts gets no election mark.
+    if (this.leaderTerm !== null || this.followers.has(leaderId))
       this.marks.push({ atMs, kind: 'leader-elected', nodeId: leaderId, fence })
-    this.reign = { leaderId, fence }
+    this.leaderTerm = { leaderId, fence }
     this.leading = true
   }
 }
 
-/** A timeline that grows observation by observation. The base only says where things stood; it sets no marks. */
+/** Starts an incremental timeline. The base only provides the initial state, and sets no marks. */
 export function startTimeline(
   base: ClusterMoment,
   fromMs: number,
@@ -163,7 +168,7 @@ export function startTimeline(
   return new Timeline(base, fromMs, staleAfterMs)
 }
 
-/** The timeline of a recorded stretch: the moment at its beginning and every change since, in time order. */
+/** Builds the timeline of a recorded range from the moment at its start and every later change, in time order. */
 export function timelineOf(
   base: ClusterMoment,
   changes: readonly NodeObservation[],

@@ -1,13 +1,20 @@
 import type { LinkObservation, Measured } from '../observation'
 import { isUnknown, unknown } from '../observation'
-import { onlyVotes } from './groups'
-import { leadingVoice } from './lag-readings'
-import { compareFences, leads, senderOf, type Lineup, type Survey, type Voice } from './survey'
+import { isWitnessOnly } from './groups'
+import { leadingMember } from './lag-readings'
+import {
+  compareEpochs,
+  isLeaderRole,
+  senderOf,
+  type OrderedMembership,
+  type GroupState,
+  type MemberState,
+} from './survey'
 import type { ClusterDerivation, TopologyLink, TopologyNode } from './types'
 
-function nodeOf(voice: Voice): TopologyNode {
-  const why = unknown(voice.observation === null ? 'not-measured' : 'unreachable')
-  const { id, name, endpoint, voter, half, expected, stale, group, domain } = voice
+function nodeOf(member: MemberState): TopologyNode {
+  const why = unknown(member.observation === null ? 'not-measured' : 'unreachable')
+  const { id, name, endpoint, voter, half, expected, stale, group, domain } = member
   const node: TopologyNode = {
     id,
     name,
@@ -15,10 +22,11 @@ function nodeOf(voice: Voice): TopologyNode {
     voter,
     expected,
     stale,
-    heardAtMs: voice.observation?.atMs ?? null,
+    heardAtMs: member.observation?.atMs ?? null,
     role:
-      group?.role ?? (voice.answering && voice.observation !== null && onlyVotes(voice.observation) ? 'witness' : why),
-    reachability: voice.observation?.reachability ?? ('unknown' as const),
+      group?.role ??
+      (member.answering && member.observation !== null && isWitnessOnly(member.observation) ? 'witness' : why),
+    reachability: member.observation?.reachability ?? ('unknown' as const),
     fence: group?.fence ?? why,
   }
   return {
@@ -29,40 +37,41 @@ function nodeOf(voice: Voice): TopologyNode {
   }
 }
 
-function placeOf(lineup: Lineup, voice: Voice): Pick<TopologyNode, 'place' | 'fedBy'> {
+function chainPositionOf(lineup: OrderedMembership, member: MemberState): Pick<TopologyNode, 'place' | 'fedBy'> {
   const { route, members, outside } = lineup
-  const sender = senderOf(lineup, voice)
+  const sender = senderOf(lineup, member)
   if (sender === undefined) return { place: members.length === 1 ? 'alone' : route === 'line' ? 'head' : 'primary' }
-  if (voice.voter)
-    return { place: route === 'star' ? 'backup' : voice === members.at(-1) ? 'tail' : 'middle', fedBy: sender.id }
-  if (!outside.includes(voice)) return {}
-  return voice.answering && sender.group?.peers.some(({ id }) => id === voice.id) === true
+  if (member.voter)
+    return { place: route === 'star' ? 'backup' : member === members.at(-1) ? 'tail' : 'middle', fedBy: sender.id }
+  if (!outside.includes(member)) return {}
+  return member.answering && sender.group?.peers.some(({ id }) => id === member.id) === true
     ? { place: 'joining', fedBy: sender.id }
     : { place: 'left-out' }
 }
 
-export function nodesOf({ voices, lineup, deciders, unobserved }: Survey): TopologyNode[] {
-  const reignOf = ({ group }: Voice) => (group !== null && leads(group) && !isUnknown(group.fence) ? group.fence : null)
-  const reigns = voices.flatMap((voice) => reignOf(voice) ?? [])
-  return voices.map((voice) => {
-    const own = reignOf(voice)
+export function nodesOf({ voices, lineup, deciders, unobserved }: GroupState): TopologyNode[] {
+  const leaderEpochOf = ({ group }: MemberState) =>
+    group !== null && isLeaderRole(group) && !isUnknown(group.fence) ? group.fence : null
+  const leaderEpochs = voices.flatMap((member) => leaderEpochOf(member) ?? [])
+  return voices.map((member) => {
+    const own = leaderEpochOf(member)
     const node =
       lineup === null
-        ? nodeOf(voice)
+        ? nodeOf(member)
         : {
-            ...nodeOf(voice),
-            ...placeOf(lineup, voice),
-            voter: voice.voter || deciders?.byId.get(voice.id)?.voter === true,
+            ...nodeOf(member),
+            ...chainPositionOf(lineup, member),
+            voter: member.voter || deciders?.byId.get(member.id)?.voter === true,
           }
-    if (unobserved.has(voice.id)) return { ...node, isUnobserved: true }
-    return own !== null && reigns.some((other) => compareFences(own, other) === -1)
+    if (unobserved.has(member.id)) return { ...node, isUnobserved: true }
+    return own !== null && leaderEpochs.some((other) => compareEpochs(own, other) === -1)
       ? { ...node, isDeposed: true }
       : node
   })
 }
 
-/** What the sender and the receiver say of one direction of a link. */
-interface Ends {
+/** What the sender and the receiver report about one direction of a link. */
+interface LinkEnds {
   sent?: LinkObservation
   received?: LinkObservation
 }
@@ -71,30 +80,35 @@ const exceeds = (value: Measured<number> | undefined, limit: number): boolean =>
   typeof value === 'number' && value > limit
 
 /**
- * The direction from one member to another, as either end measured it. The sender tells whether it is connected;
- * whether anything arrives is the receiver's word, so a fault of one direction shows on that direction only.
+ * Builds one direction of a link from the measurements at both ends. The sender reports whether it is connected, and
+ * the receiver whether anything arrives, so a one-way fault shows in that direction only.
  */
-function linkBetween(survey: Survey, from: Voice, to: Voice, { sent, received }: Ends = {}): TopologyLink {
-  const silent = from.answering && exceeds(received?.silentForMs, survey.thresholds.staleAfterMs)
+function linkBetween(
+  groupState: GroupState,
+  from: MemberState,
+  to: MemberState,
+  { sent, received }: LinkEnds = {},
+): TopologyLink {
+  const isTimedOut = from.answering && exceeds(received?.silentForMs, groupState.thresholds.staleAfterMs)
   const disconnected = sent?.connected === false
   const up = sent?.connected === true || (sent === undefined && received?.connected === true && from.answering)
   return {
     from: from.id,
     to: to.id,
-    state: disconnected || silent ? 'down' : up ? 'up' : 'unknown',
+    state: disconnected || isTimedOut ? 'down' : up ? 'up' : 'unknown',
     rttMs: sent?.rttMs ?? unknown('unreachable'),
     bytesPerSecond: sent?.bytesPerSecond ?? unknown('unreachable'),
     messagesPerSecond: sent?.messagesPerSecond ?? {},
   }
 }
 
-/** In the order of the members. Takes time by the number of links, not by that of pairs of members. */
-function measuredLinks(survey: Survey): TopologyLink[] {
-  const { voices } = survey
+/** Returns the links in member order. The cost depends on the number of links, not of member pairs. */
+function measuredLinks(groupState: GroupState): TopologyLink[] {
+  const { voices } = groupState
   const order = new Map(voices.map(({ id }, i) => [id, i]))
-  /** By the places of sender and receiver, as one number. */
-  const ends = new Map<number, Ends>()
-  const endsOf = (from: number, to: number): Ends => {
+  /** Keyed by the indexes of sender and receiver, combined into one number. */
+  const ends = new Map<number, LinkEnds>()
+  const endsOf = (from: number, to: number): LinkEnds => {
     const known = ends.get(from * voices.length + to) ?? {}
     ends.set(from * voices.length + to, known)
     return known
@@ -109,9 +123,9 @@ function measuredLinks(survey: Survey): TopologyLink[] {
   })
   return Array.from(Float64Array.from(ends.keys()).sort(), (place) =>
     linkBetween(
-      survey,
-      voices[Math.floor(place / voices.length)] as Voice,
-      voices[place % voices.length] as Voice,
+      groupState,
+      voices[Math.floor(place / voices.length)] as MemberState,
+      voices[place % voices.length] as MemberState,
       ends.get(place),
     ),
   )
@@ -127,18 +141,20 @@ export const assumedLink = (from: string, to: string): TopologyLink => ({
 })
 
 /**
- * Engines that measure no links still have a flow from the leader to each of the others; what it is like is unknown.
+ * Engines that measure no links still replicate from the leader to each other member. The state of those links is
+ * unknown.
  */
-function assumedLinks(survey: Survey): TopologyLink[] {
-  const leader = leadingVoice(survey)
+function assumedLinks(groupState: GroupState): TopologyLink[] {
+  const leader = leadingMember(groupState)
   if (leader === null) return []
-  return survey.voices.filter((voice) => voice.id !== leader.id).map((voice) => assumedLink(leader.id, voice.id))
+  return groupState.voices
+    .filter((member) => member.id !== leader.id)
+    .map((member) => assumedLink(leader.id, member.id))
 }
 
-export function topologyOf(survey: Survey): ClusterDerivation['topology'] {
-  const measured = measuredLinks(survey)
-  return { nodes: nodesOf(survey), links: measured.length > 0 ? measured : assumedLinks(survey) }
+export function topologyOf(groupState: GroupState): ClusterDerivation['topology'] {
+  const measured = measuredLinks(groupState)
+  return { nodes: nodesOf(groupState), links: measured.length > 0 ? measured : assumedLinks(groupState) }
 }
 
-/** A figure, if it is known. */
-export const figure = (value: Measured<number>): number | null => (isUnknown(value) ? null : value)
+export const numberOrNull = (value: Measured<number>): number | null => (isUnknown(value) ? null : value)

@@ -1,20 +1,17 @@
-/**
- * What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing
- * else.
- */
+/** The results of deriving a ClusterMoment. The UI, alerts and the CLI show these and derive nothing themselves. */
 import type {
-  Claim,
+  ReportedValue,
   EngineRuleCode,
-  Fence,
+  Epoch,
   GroupKind,
   Lag,
   Measured,
   Position,
   Reachability,
   Role,
-  Route,
+  ReplicationRoute,
   Stage,
-  StoreObservation,
+  LeaderlessObservation,
   SyncState,
   Writes,
 } from '../observation'
@@ -22,56 +19,60 @@ import type { MetricName } from './metrics'
 import type { ShardsDerivation } from './shards/types'
 
 /**
- * quorate: every voter takes part, as built · at-risk: a quorum holds, but a voter is missing or cannot be
- * relied on · no-quorum: writes have stopped · starting: never yet quorate · stopped: stopped on purpose ·
- * unknown: too little was heard to say.
+ * The state of a group or cluster, according to its members.
+ * - quorate: every voter participates, as designed.
+ * - at-risk: there is a quorum, but a voter is missing or unreliable.
+ * - no-quorum: writes have stopped.
+ * - starting: it has never had a quorum.
+ * - stopped: it was stopped on purpose.
+ * - unknown: too few members responded.
  */
-export type MemberState = 'quorate' | 'at-risk' | 'no-quorum' | 'starting' | 'stopped' | 'unknown'
+export type QuorumState = 'quorate' | 'at-risk' | 'no-quorum' | 'starting' | 'stopped' | 'unknown'
 /**
- * behind: the console is late with reading what the members say, so what it knows is old. It says nothing about the
+ * `behind`: the console is late in processing observations, so its data is stale. That implies nothing about the
  * members.
  */
-export type ClusterState = MemberState | 'behind'
+export type ClusterState = QuorumState | 'behind'
 
 /**
- * needs-you: writes have stopped, or one more loss stops them and the cluster is worse than it was built · watch: it is
- * worse than it was built in any other way · well: as built, or stopped on purpose.
+ * How urgently a cluster needs an operator.
+ * - needs-you: writes have stopped, or the cluster is degraded and one more failure stops them.
+ * - watch: it is degraded in any other way.
+ * - well: it is healthy, or was stopped on purpose.
  */
-export type Need = 'needs-you' | 'watch' | 'well'
+export type AttentionLevel = 'needs-you' | 'watch' | 'well'
 
-/**
- * A state in words: a message key with its parameters, told in the user's language by the screen, in English by
- * words.ts.
- */
-export interface Sentence {
+/** A message key with its parameters. The UI renders it in the user's language, and messages.ts in English. */
+export interface LocalizedMessage {
   readonly key: string
   readonly parameters: Readonly<Record<string, string | number>>
   /**
-   * Sentences that follow it. Of a cluster: this one says whether writes go on, these say who leads and what is wrong.
+   * The messages that follow. In a cluster summary, the first gives the write status, and these give the leader and the
+   * problems.
    */
-  readonly rest?: readonly Sentence[]
+  readonly rest?: readonly LocalizedMessage[]
 }
 
 export interface QuorumMargin {
   readonly voters: number
-  /** Voters that answered recently. */
+  /** Voters that responded recently. */
   readonly answering: number
-  /** Voters that answered and agree on the leader and the fence of the majority. */
+  /** Voters that responded and agree with the majority on the leader and the epoch. */
   readonly agreeing: number
-  /** How many of those that agree have broken the protocol at least, by the word of others. */
+  /** A lower bound on how many agreeing voters have violated the protocol, according to others. */
   readonly faulty: number
   readonly needed: number
   /**
-   * How many more voters may fail before writes stop; negative where quorum is already lost; null where it is not
-   * known. Only members that can take over count.
+   * How many more voters may fail before writes stop; negative if the quorum is already lost; null if unknown. Only
+   * failover candidates count.
    */
   readonly canLose: number | null
   /** Members or failure domains whose loss alone would stop writes. */
   readonly critical: readonly string[]
 }
 
-/** What a member is in a group with a route. `alone`: the only member of the configuration. */
-export type Place = 'head' | 'middle' | 'tail' | 'primary' | 'backup' | 'alone' | 'joining' | 'left-out'
+/** A member's position in a group with a route. `alone`: the only member of the configuration. */
+export type ChainPosition = 'head' | 'middle' | 'tail' | 'primary' | 'backup' | 'alone' | 'joining' | 'left-out'
 
 export interface TopologyNode {
   readonly id: string
@@ -82,19 +83,19 @@ export interface TopologyNode {
   readonly voter: boolean
   readonly expected: boolean
   readonly stale: boolean
-  /** When it last answered, or failed to; null if it was never asked. */
+  /** The time of the last response or failed poll; null if it was never polled. */
   readonly heardAtMs: number | null
-  readonly fence: Measured<Fence>
+  readonly fence: Measured<Epoch>
   readonly domain?: string
-  /** It does not answer the console, and nothing shows that it has failed. */
+  /** It does not respond to the console, but nothing shows that it has failed. */
   readonly isUnobserved?: true
-  /** It says that it leads, and another member leads in a later epoch. */
+  /** It reports being the leader, but another member leads in a later epoch. */
   readonly isDeposed?: true
-  /** Between two configurations (joint consensus): it votes in this one only. */
+  /** During joint consensus: the only configuration in which it votes. */
   readonly half?: 'outgoing' | 'incoming'
-  /** It lost its log and gets it from the others: it does not vote yet. */
+  /** It lost its log and is being rebuilt from the others. It does not vote yet. */
   readonly isRefilling?: true
-  readonly place?: Place
+  readonly place?: ChainPosition
   /** The member that sends it entries along the route. */
   readonly fedBy?: string
 }
@@ -113,9 +114,9 @@ export type MatrixColumn = 'leader' | 'fence' | 'members' | 'last' | 'committed'
 
 export interface MatrixCell {
   readonly column: MatrixColumn
-  /** As text, ready to be typeset; unknown with its reason. In the column `age`: when it was said, in ms. */
-  readonly claim: Claim<string>
-  /** agrees with the majority's word · differs · none (unknown, or nothing to compare with). */
+  /** The value as display text, or unknown with a reason. In the column `age`: the time of the observation, in ms. */
+  readonly claim: ReportedValue<string>
+  /** The comparison with the majority's value. `none`: the value is unknown, or there is nothing to compare it with. */
   readonly verdict: 'agrees' | 'differs' | 'behind' | 'none'
 }
 
@@ -131,35 +132,32 @@ export interface DisagreementMatrix {
 
 export interface Disagreement {
   readonly about: 'leader' | 'fence' | 'members' | 'leaders-in-one-reign'
-  /** Each distinct word, with the members who say it. */
+  /** Each distinct value, with the members that report it. */
   readonly views: readonly { readonly value: string; readonly nodeIds: readonly string[] }[]
 }
 
 export interface FollowerLag {
   readonly nodeId: string
   readonly name: string
-  /** Whose word the lag is. */
+  /** The member that reports the lag. */
   readonly by: string
   readonly atMs: number
   readonly stage: Stage
-  /**
-   * How it was found: told by the leader, computed by the server, or the difference of what two members say of
-   * themselves.
-   */
+  /** The source: reported by the leader, computed by the server, or the difference of two members' own positions. */
   readonly basis: Lag['basis']
   readonly entries: Measured<bigint>
   readonly bytes: Measured<bigint>
   readonly seconds: Measured<number>
   readonly silentForMs: Measured<number>
   /**
-   * Entries, or bytes where entries are not known, per second by which the lag grows (positive) or shrinks; from
-   * earlier moments where given.
+   * The growth of the lag per second (negative: shrinking), in entries, or in bytes if entries are unknown. Needs
+   * earlier moments.
    */
   readonly trendPerSecond: Measured<number>
-  /** When it will have caught up at the present trend. */
+  /** The time to catch up at the current trend. */
   readonly etaSeconds: Measured<number>
   readonly flow: Measured<string>
-  /** How far it is behind `by` at each stage that the engine tells apart, in the unit of the log. */
+  /** How far it is behind `by` at each stage that the engine distinguishes, in the unit of the log. */
   readonly behind?: { readonly [Each in Stage]?: Measured<bigint> }
   readonly sync?: SyncState
   readonly isSubscriber?: true
@@ -216,103 +214,103 @@ export type IssueCode =
 export type Severity = 'info' | 'warning' | 'critical'
 
 export interface HealthIssue {
-  /** Stable over time for one and the same condition: code and what it is about. */
+  /** Stable over time for the same condition: the code and its subject. */
   readonly key: string
   readonly code: IssueCode
   readonly severity: Severity
   readonly clusterId: string
   readonly nodeId?: string
   readonly peerId?: string
-  /** The members that it is about, if they can be several: the ends of a cut link, the side that is cut off. */
+  /** The affected members, if there can be several: the ends of a cut link, or the side that is cut off. */
   readonly nodeIds?: readonly string[]
-  /** Whose word it rests on. */
+  /** The reporters on which it is based. */
   readonly by: readonly string[]
-  readonly sentence: Sentence
+  readonly sentence: LocalizedMessage
   /** Message keys: likely cause, and what to do. */
   readonly cause: string
   readonly advice: string
-  /** The measured figure and the limit it crossed, with their unit, where the issue has one. */
+  /** The measured value and the threshold that it crossed, with their unit, if the issue has one. */
   readonly measure?: { readonly value: number; readonly limit: number; readonly unit: LimitUnit | 'voters' }
-  /** Of an engine's rule: it often follows from another failure, and then belongs to the incident of that failure. */
+  /** For an engine rule: it is often a consequence of another failure, and then belongs to that failure's incident. */
   readonly isEffect?: true
-  /** In a cluster of several groups: how many groups have this issue, and the worst of them. */
+  /** In a multi-group cluster: how many groups have this issue, and the worst of them. */
   readonly groups?: { readonly count: number; readonly worst: readonly string[] }
   /** The cluster, or some of its groups, refuse writes because of it. */
   readonly stopsWrites?: true
   /** Only some writes are refused because of it. */
   readonly stopsSomeWrites?: true
-  /** Its alert waits at least this long, whatever its rule says. */
+  /** The minimum pending time of its alert, regardless of the rule. */
   readonly pendingForMsMin?: number
 }
 
 export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'
 
-/** When the readings for a rule of an engine are an issue. */
+/** Defines when the readings for an engine rule are an issue. */
 export interface EngineLimit {
   readonly severity: Severity
   /** A reading above the value is an issue, or with `isLower` one below it. Null: every reading is. */
   readonly limit: { readonly value: number; readonly unit: LimitUnit; readonly isLower?: true } | null
   readonly isEffect?: true
-  /** While the rule is broken the cluster refuses writes, although its groups have leaders. */
+  /** While the rule is violated, the cluster rejects writes, although its groups have leaders. */
   readonly stopsWrites?: true
-  /** While the rule is broken the cluster refuses some writes, such as those to one database. */
+  /** While the rule is violated, the cluster rejects some writes, such as those to one database. */
   readonly stopsSomeWrites?: true
   /**
-   * While the rule is switched on, this shared issue is not raised: the rule has the engine's own cause and advice for
+   * The shared issue that is suppressed while this rule is enabled. The rule has the engine's own cause and advice for
    * it.
    */
   readonly replaces?: IssueCode
   /**
-   * A reading names an intended layout, such as a pooler in front. The summary repeats it, and it raises no alert. As
-   * `writesRefused`: the cluster is meant to be read-only.
+   * A reading describes an intended layout, such as a connection pooler. It appears in the summary and raises no alert.
+   * Used in `writesRefused`, it means that the cluster is read-only by design.
    */
   readonly isLayout?: true
 }
 
 export interface Thresholds {
-  /** An answer older than this is stale. */
+  /** A response older than this is stale. */
   readonly staleAfterMs: number
-  /** Nothing came before, and nothing follows: a warning counts without having lasted. */
+  /** A one-off check, with no earlier or later moments: a warning counts without a grace period. */
   readonly isSingleLook?: true
-  /** Rules that the user has switched off: their warnings do not put a cluster on watch. */
+  /** Rules that the user has disabled. Their warnings do not raise a cluster to `watch`. */
   readonly rulesOff?: readonly string[]
   readonly highLatencyMs: number
-  /** Share of members answering below which availability is low. */
+  /** The fraction of responding members below which availability is low. */
   readonly lowAvailabilityShare: number
   readonly lagEntries: number
-  /** Shares of a host's disk, memory and processor time that may be in use. */
+  /** The fractions of a host's disk, memory and CPU that may be in use. */
   readonly hostDiskShare: number
   readonly hostMemoryShare: number
   readonly hostCpuShare: number
   /** How far the clock of a host may differ from the console's. */
   readonly hostClockMs: number
-  /** How often the leader may change in a quarter of an hour. */
+  /** The most leader changes allowed in 15 minutes. */
   readonly leaderChanges: number
-  /** How long most flushes of a member may take for seconds on end. */
+  /** The maximum sustained flush latency of a member. */
   readonly slowDiskMs: number
-  /** Share of its quota that a database may fill. */
+  /** The fraction of its quota that a database may fill. */
   readonly quotaShare: number
-  /** How long a certificate must still be valid. */
+  /** The minimum remaining validity of a certificate. */
   readonly certificateDays: number
   /** How far the clock of a member may differ from the console's. */
   readonly clockOffsetMs: number
-  /** The rules of the cluster's engine that are switched on, by their codes. */
+  /** The enabled rules of the cluster's engine, by code. */
   readonly engineRules?: Readonly<Record<string, EngineLimit>>
 }
 
-/** Who belongs to a group with a route, and who decides that. */
+/** The membership of a group with a route, and the configuration group that decides it. */
 export interface ConfigurationDerivation {
-  readonly route: Route
-  /** In their order: the first takes writes. */
+  readonly route: ReplicationRoute
+  /** In order: the first accepts writes. */
   readonly members: readonly string[]
-  /** Left out, or still joining. */
+  /** Excluded or still joining. */
   readonly outside: readonly string[]
   readonly witnesses: readonly string[]
   /** Which of the two margins is the smaller, and so the cluster's. */
   readonly limitedBy: 'members' | 'configuration-group'
-  /** How many members the cluster can lose while all take part. */
+  /** The margin while all members participate. */
   readonly canLoseAsBuilt: number
-  /** The configuration group; null if no member tells of it. */
+  /** The configuration group; null if no member reports it. */
   readonly group: {
     readonly leaderId: string | null
     readonly margin: QuorumMargin
@@ -321,25 +319,24 @@ export interface ConfigurationDerivation {
   } | null
 }
 
-/** How many updates that were written at `from` have not reached `to`, by the word of `from`. */
+/** How many updates written at `from` have not reached `to`, as reported by `from`. */
 export interface PairLag extends Omit<Lag, 'basis'> {
   readonly from: string
   readonly to: string
-  /** False if `to` is down, cut off or silent: the figures then tell only what it has not confirmed. */
+  /** False if `to` is down, cut off or not responding. The values then show only what it has not acknowledged. */
   readonly isHeard: boolean
 }
 
-/** A group without a leader. */
-export interface StoreDerivation {
+/** What is derived for a leaderless group. */
+export interface LeaderlessDerivation {
   readonly read: number
   readonly write: number
   readonly pairs: readonly PairLag[]
-  readonly onOneDisk: readonly ({ readonly nodeId: string } & StoreObservation['onlyHere'])[]
-  /** Keys with siblings, at the member that has most. */
+  readonly onOneDisk: readonly ({ readonly nodeId: string } & LeaderlessObservation['onlyHere'])[]
+  /** The number of keys with siblings, on the member that has the most. */
   readonly conflicts: number
   /**
-   * Members that are not heard, and for which others keep updates: at most `updates` each. Null if nobody holds up
-   * forgetting.
+   * Unreachable members for which others retain updates, at most `updates` each. Null if no member blocks the cleanup.
    */
   readonly heldUp: { readonly by: readonly string[]; readonly updates: number } | null
 }
@@ -347,53 +344,56 @@ export interface StoreDerivation {
 /** What is derived for each replication group. */
 export interface GroupDerivation {
   readonly groupId: string
-  readonly state: MemberState
+  readonly state: QuorumState
   readonly writes: Writes
-  /** Writes are refused by design, as in a standby cluster. That is no outage. */
+  /** Writes are rejected by design, as in a standby cluster. That is not an outage. */
   readonly isReadOnly?: true
-  readonly sentence: Sentence
-  readonly leader: Claim<string | null>
-  readonly fence: Claim<Fence>
+  readonly sentence: LocalizedMessage
+  readonly leader: ReportedValue<string | null>
+  readonly fence: ReportedValue<Epoch>
   readonly margin: QuorumMargin
   readonly matrix: DisagreementMatrix
   readonly disagreements: readonly Disagreement[]
   readonly positions: readonly LogPositions[]
-  /** Along a route: behind its sender. Without a leader: behind the member that it lacks most of. */
+  /** With a route: the lag behind its sender. In a leaderless group: behind the member from which it lacks the most. */
   readonly lag: readonly FollowerLag[]
   readonly configuration?: ConfigurationDerivation
-  readonly store?: StoreDerivation
-  /** Only of the rules by which nobody is elected, and that have neither a configuration nor a store. */
+  readonly store?: LeaderlessDerivation
+  /** Set only for the rules without elections that have neither `configuration` nor `store`. */
   readonly rule?: 'primary' | 'last-view'
 }
 
-/** One group of several, as lists show it. */
-export interface GroupBrief extends Omit<GroupDerivation, 'matrix' | 'positions'> {
+/** One group of a multi-group cluster, as lists show it. */
+export interface GroupOverview extends Omit<GroupDerivation, 'matrix' | 'positions'> {
   readonly kind: GroupKind
-  readonly need: Need
-  /** `role` is the member's own word. */
+  readonly need: AttentionLevel
+  /** `role` is as the member itself reports it. */
   readonly members: readonly {
     readonly nodeId: string
     readonly name: string
     readonly role: Measured<Role>
     readonly agrees: boolean
   }[]
-  /** What is wrong with it; null if nothing is. */
-  readonly ailment: Sentence | null
+  /** Its main symptom; null if it is healthy. */
+  readonly ailment: LocalizedMessage | null
 }
 
 /**
- * stopped: takes no writes · edge: cannot lose a member · reduced: lacks a member, and can lose another · lagging: a
- * member is over the limit of lag.
+ * Conditions by which groups are counted and filtered.
+ * - stopped: accepts no writes.
+ * - edge: cannot lose a member.
+ * - reduced: lacks a member, and can lose another.
+ * - lagging: a member exceeds the lag threshold.
  */
 export const GROUP_CONDITIONS = ['stopped', 'edge', 'reduced', 'lagging', 'unknown'] as const
 export type GroupCondition = (typeof GROUP_CONDITIONS)[number]
 
 export interface GroupTotals {
   readonly total: number
-  /** Each kind that the cluster has, the most telling first. */
+  /** Each kind that the cluster has, the most significant first. */
   readonly kinds: readonly { readonly kind: GroupKind; readonly total: number }[]
   readonly conditions: Readonly<Record<GroupCondition, number>>
-  /** In how many groups each member is, how many it leads, and how many would stop or stay stopped without it. */
+  /** Per member: how many groups it is in, how many it leads, and how many would stop or stay stopped without it. */
   readonly members: readonly {
     readonly nodeId: string
     readonly groups: number
@@ -403,55 +403,55 @@ export interface GroupTotals {
 }
 
 /**
- * Of several groups the worst one that takes writes gives the leader, the margin and all else that is a group's own;
- * the sentence speaks for all of them.
+ * In a multi-group cluster, the worst group that accepts writes provides the leader, the margin and the other per-group
+ * fields. The summary (`sentence`) covers all groups.
  */
 export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'state'> {
   readonly clusterId: string
-  /** As of when: earlier than asked for where the console had not heard that far. */
+  /** The time of the derivation. Earlier than requested if the console had no observations up to then. */
   readonly atMs: number
   readonly state: ClusterState
-  readonly need: Need
+  readonly need: AttentionLevel
   readonly topology: { readonly nodes: readonly TopologyNode[]; readonly links: readonly TopologyLink[] }
   readonly issues: readonly HealthIssue[]
   /** The worst groups, worst first. Empty if there is only one. */
-  readonly groups: readonly GroupBrief[]
-  /** Of several groups: the one whose leader, margin and matrix these are. */
+  readonly groups: readonly GroupOverview[]
+  /** In a multi-group cluster: the group that the leader, margin and matrix belong to. */
   readonly groupId?: string
-  /** Left out if there is only one group. */
+  /** Omitted if there is only one group. */
   readonly totals?: GroupTotals
-  /** Only of a sharded cluster whose table is known. */
+  /** Set only for a sharded cluster whose table is known. */
   readonly shards?: ShardsDerivation
 }
 
 /**
- * Proof that acknowledged data is lost: from what members have said of their logs, or as a member tells it
+ * Proof that acknowledged data is lost: from the members' reported log positions, or from a member's own report
  * (`lackedBy`).
  */
-export type LostData = CountedLoss | { readonly nodeId: string; readonly leaderId: string }
+export type DataLoss = CountedDataLoss | { readonly nodeId: string; readonly leaderId: string }
 
-export interface CountedLoss {
-  /** Whose word proves it. */
+export interface CountedDataLoss {
+  /** The member whose report proves it. */
   readonly nodeId: string
   /**
-   * The later leader that lacks what the member has committed; null where the member itself lacks what was on its own
+   * The later leader that lacks what the member has committed; null if the member itself lacks entries that were on its
    * disk.
    */
   readonly leaderId: string | null
-  /** The reign of that leader; 0 without one. */
+  /** That leader's epoch; 0 if there is none. */
   readonly fence: bigint
-  /** Entries that were committed, and where the log of the one that lacks them ends. */
+  /** The number of committed entries, and the end of the log that lacks them. */
   readonly had: bigint
   readonly has: bigint
 }
 
-/** One stretch of the epoch timeline: a member kept one role in one epoch for this long. */
+/** One span of the epoch timeline, in which a member had one role in one epoch. */
 export interface TimelineSpan {
   readonly nodeId: string
   readonly fromMs: number
   readonly toMs: number
   readonly role: Measured<Role>
-  readonly fence: Measured<Fence>
+  readonly fence: Measured<Epoch>
   readonly reachability: Reachability
 }
 
@@ -459,7 +459,7 @@ export interface TimelineMark {
   readonly atMs: number
   readonly kind: 'election-started' | 'leader-elected' | 'leader-lost'
   readonly nodeId: string
-  readonly fence: Measured<Fence>
+  readonly fence: Measured<Epoch>
 }
 
 export interface EpochTimeline {
@@ -467,7 +467,7 @@ export interface EpochTimeline {
   readonly marks: readonly TimelineMark[]
 }
 
-/** A change worth a line in the list of events, found by comparing two moments. */
+/** An entry in the event list, found by comparing two moments. */
 export interface ClusterEvent {
   readonly atMs: number
   readonly clusterId: string
@@ -497,14 +497,14 @@ export interface ClusterEvent {
     | 'groups-changed'
     | 'slots-moved'
   readonly severity: Severity
-  readonly sentence: Sentence
+  readonly sentence: LocalizedMessage
 }
 
-/** One measured figure of one member, for history. */
+/** One metric sample of one member, for history. */
 export interface Sample {
   readonly nodeId: string
   readonly metric: MetricName
-  /** For figures about a link or a follower: the other end. Of a slot: its name. */
+  /** For a metric of a link or a follower: the other end. For a replication slot: its name. */
   readonly peerId?: string
   readonly atMs: number
   readonly value: number

@@ -1,12 +1,12 @@
 /** Members that do not tell whom they follow. */
 import { expect, test } from 'vitest'
 import { unknown, type GroupObservation, type NodeObservation, type PeerObservation } from '../observation'
-import { answered, leader, momentOf, NOW, peer, silent, type Told } from './cluster.fixture'
-import { derive, eventsBetween, say, timelineOf } from './index'
+import { responding, leader, momentOf, NOW, peer, unreachable, type ObservationOptions } from './cluster.fixture'
+import { derive, eventsBetween, renderMessage, timelineOf } from './index'
 
 const NONE = unknown('not-reported')
-function saying(id: string, told: Told, more: Partial<GroupObservation>): NodeObservation {
-  const said = answered(id, told)
+function saying(id: string, told: ObservationOptions, more: Partial<GroupObservation>): NodeObservation {
+  const said = responding(id, told)
   return { ...said, groups: said.groups.map((group) => ({ ...group, leaderId: NONE, ...more })) }
 }
 const follower = (id: string, term: number) => saying(id, { term }, { followsUnnamed: true })
@@ -34,7 +34,7 @@ test('they count for the later of two leaders, and never for one that is older t
     state: 'at-risk',
     leader: { value: 'n2' },
   })
-  expect(seen(leader('n1', { term: 7 }), silent('n2'), follower('n3', 8)).state).toBe('unknown')
+  expect(seen(leader('n1', { term: 7 }), unreachable('n2'), follower('n3', 8)).state).toBe('unknown')
 })
 
 test('members without a leader that tell nothing of their logs are not taken for new', () => {
@@ -44,7 +44,7 @@ test('members without a leader that tell nothing of their logs are not taken for
       { role: 'candidate' },
       { leaderId: null, log: { firstAvailable: NONE, last: NONE, persisted: NONE, committed: NONE, applied: NONE } },
     )
-  expect(seen(lost('n1'), silent('n2', 'refused'), silent('n3', 'refused')).state).toBe('no-quorum')
+  expect(seen(lost('n1'), unreachable('n2', 'refused'), unreachable('n3', 'refused')).state).toBe('no-quorum')
 })
 
 test('a standby follows the member that lists it, and its lag is the difference of their positions', () => {
@@ -57,12 +57,12 @@ test('a standby follows the member that lists it, and its lag is the difference 
     ],
   })
   expect(seen(primary, standby('n2'), standby('n3')).issues).toMatchObject([{ code: 'standby-astray', nodeId: 'n3' }])
-  expect(seen(silent('n1', 'refused'), standby('n2'), standby('n3')).state).toBe('no-quorum')
+  expect(seen(unreachable('n1', 'refused'), standby('n2'), standby('n3')).state).toBe('no-quorum')
 })
 
 test('a voter that tells no term counts for the leader that it names', () => {
   expect(
-    seen(leader('n1', { term: 8 }), saying('n2', {}, { leaderId: 'n1', fence: NONE }), silent('n3')),
+    seen(leader('n1', { term: 8 }), saying('n2', {}, { leaderId: 'n1', fence: NONE }), unreachable('n3')),
   ).toMatchObject({ state: 'at-risk', fence: { value: { value: 8n } } })
 })
 
@@ -88,5 +88,5 @@ test('a standby that is promoted is not said to be elected', () => {
     momentOf([standby('n2')]),
     momentOf([leader('n2', { rule: 'primary', role: 'primary', term: 8 })]),
   )
-  expect(events.map(({ sentence }) => say(sentence))).toContain('n2 is the primary now, in term 8.')
+  expect(events.map(({ sentence }) => renderMessage(sentence))).toContain('n2 is the primary now, in term 8.')
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { unknown, type NodeObservation } from '../observation'
-import { answered, expecting, momentOf, NOW, peer, silent } from './cluster.fixture'
-import { derive, eventsBetween, say } from './index'
+import { responding, expectedMembers, momentOf, NOW, peer, unreachable } from './cluster.fixture'
+import { derive, eventsBetween, renderMessage } from './index'
 
 /** `view` is null for a member that is in none. */
 function member(
@@ -11,7 +11,7 @@ function member(
   arbiters = 0,
   weight?: { own: number; total: number },
 ): NodeObservation {
-  const said = answered(id, {
+  const said = responding(id, {
     rule: 'last-view',
     role: view === null ? 'observer' : 'primary',
     leader: null,
@@ -25,11 +25,11 @@ function member(
 }
 
 const all = (...observations: NodeObservation[]) =>
-  momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId)))
+  momentOf(observations, expectedMembers(observations.map(({ nodeId }) => nodeId)))
 
 function seen(...observations: NodeObservation[]) {
   const derivation = derive(all(...observations), NOW)
-  return { ...derivation, text: say(derivation.sentence), codes: derivation.issues.map(({ code }) => code) }
+  return { ...derivation, text: renderMessage(derivation.sentence), codes: derivation.issues.map(({ code }) => code) }
 }
 
 test('every member takes writes, none leads, and each tells its own backlog', () => {
@@ -45,10 +45,10 @@ test('every member takes writes, none leads, and each tells its own backlog', ()
 })
 
 test('a silent member holds up commits only while it may be in the view', () => {
-  expect(seen(member('n1', 3), member('n2', 3), silent('n3')).text).toMatch(
+  expect(seen(member('n1', 3), member('n2', 3), unreachable('n3')).text).toMatch(
     /^Writes may be blocked: if n3 hangs, every commit waits until it is out of the view\./,
   )
-  expect(seen(member('n1', 4, 2), member('n2', 4, 2), silent('n3'))).toMatchObject({
+  expect(seen(member('n1', 4, 2), member('n2', 4, 2), unreachable('n3'))).toMatchObject({
     state: 'at-risk',
     codes: ['node-failed'],
     text: 'Writes go on. Any member of view 4 takes them. n3 is silent; losing one more stops writes.',
@@ -65,7 +65,7 @@ test('a member that wakes up in an old view does not agree', () => {
 })
 
 test('the quorum shrinks with the view, and members that left stay known', () => {
-  const gone = ['n4', 'n5'].map((id) => silent(id, 'refused'))
+  const gone = ['n4', 'n5'].map((id) => unreachable(id, 'refused'))
   expect(seen(member('n1', 7), member('n2', 7), member('n3', 7), ...gone)).toMatchObject({
     state: 'at-risk',
     margin: { voters: 5, needed: 2, canLose: 1 },
@@ -77,7 +77,7 @@ test('the quorum shrinks with the view, and members that left stay known', () =>
 })
 
 test('a view that no majority confirms proves nothing, and without any view writes stop', () => {
-  const gone = ['n2', 'n3'].map((id) => silent(id, 'refused'))
+  const gone = ['n2', 'n3'].map((id) => unreachable(id, 'refused'))
   expect(seen(member('n1', 3), ...gone).state).toBe('unknown')
   const [before, after] = [
     ['n1', 'n2', 'n3'].map((id) => member(id, 3)),
@@ -95,7 +95,7 @@ test('an arbiter counts on the word of the others', () => {
   expect(seen(member('n1', 3, 3, 1), member('n2', 3, 3, 1)).text).toContain(
     '3 of 3 voters agree; can lose 1. 1 of them cannot be asked',
   )
-  expect(seen(member('n1', 4, 2, 1), silent('n2'))).toMatchObject({
+  expect(seen(member('n1', 4, 2, 1), unreachable('n2'))).toMatchObject({
     state: 'at-risk',
     text: expect.stringMatching(/^Writes go on\. /) as string,
   })

@@ -1,32 +1,32 @@
 /**
- * Groups by the rule 'last-view'. A claim is worth the number of its view: a member that wakes up in an old view agrees
- * with nobody. Members tell how large their view is, and not always who is in it.
+ * Groups with the rule 'last-view'. A report counts only for its view number: a member that wakes up in an old view
+ * agrees with nobody. Members report the size of their view, but not always its members.
  */
-import { isUnknown, type Fence, type GroupObservation } from '../observation'
+import { isUnknown, type Epoch, type GroupObservation } from '../observation'
 import { hierarchicalSpare } from './hierarchical-quorum'
 
-export interface View {
-  readonly fence: Fence
+export interface MembershipView {
+  readonly fence: Epoch
   readonly size: number
-  /** How many of its members the next view takes, whichever they are. */
+  /** How many of its members the next view needs, in the worst case. */
   readonly needed: number
-  /** The members that say that they are in it. */
+  /** The members that report being in it. */
   readonly agreeing: ReadonlySet<string>
-  /** How many of its members may be among those that do not answer. */
+  /** How many of its members may be among the unreachable ones. */
   readonly doubtful: number
-  /** How many of its other members count on the word of those that agree. */
+  /** How many of its other members cannot be polled, and count on the basis of the agreeing members' reports. */
   readonly unasked: number
 }
 
-interface Speaker {
+interface Reporter {
   readonly id: string
   readonly group: GroupObservation | null
 }
 
 type Weight = NonNullable<GroupObservation['view']>['weight']
 
-/** The weight of the members that cannot be asked lies on one of them, unless it is 1 for each. */
-function neededOf(size: number, reported: readonly Weight[]): number {
+/** The weight of the members that cannot be polled is assumed to be on one of them, unless it is 1 for each. */
+function quorumSizeOfView(size: number, reported: readonly Weight[]): number {
   const total = reported.find((each) => each !== undefined)?.total ?? 0
   if (total === 0) return Math.floor(size / 2) + 1
   const own = reported.map((each) => each?.own ?? 1)
@@ -41,22 +41,22 @@ function neededOf(size: number, reported: readonly Weight[]): number {
   return size - Math.max(0, hierarchicalSpare([Object.fromEntries(weights.entries())], new Set(Object.keys(weights))))
 }
 
-/** Every view that some member is in, the newest first. */
-export function viewsOf(speakers: readonly Speaker[]): View[] {
-  const claims = speakers.flatMap(({ id, group }) =>
+/** Returns every view that some member is in, newest first. */
+export function viewsOf(reporters: readonly Reporter[]): MembershipView[] {
+  const reports = reporters.flatMap(({ id, group }) =>
     group?.view === undefined || isUnknown(group.fence) ? [] : [{ id, fence: group.fence, ...group.view }],
   )
-  const silent = speakers.filter(({ group }) => group === null).length
-  return [...new Map(claims.map((claim) => [`${claim.fence.value} ${claim.size}`, claim])).values()]
+  const unreachable = reporters.filter(({ group }) => group === null).length
+  return [...new Map(reports.map((report) => [`${report.fence.value} ${report.size}`, report])).values()]
     .map(({ fence, size, arbiters }) => {
-      const members = claims.filter((each) => each.fence.value === fence.value && each.size === size)
+      const members = reports.filter((each) => each.fence.value === fence.value && each.size === size)
       const agreeing = new Set(members.map(({ id }) => id))
       const others = Math.max(0, size - agreeing.size)
-      const doubtful = Math.min(silent, Math.max(0, others - arbiters))
+      const doubtful = Math.min(unreachable, Math.max(0, others - arbiters))
       return {
         fence,
         size,
-        needed: neededOf(
+        needed: quorumSizeOfView(
           size,
           members.map(({ weight }) => weight),
         ),
@@ -68,4 +68,4 @@ export function viewsOf(speakers: readonly Speaker[]): View[] {
     .sort((one, other) => Number(other.fence.value - one.fence.value) || other.size - one.size)
 }
 
-export const newestView = (speakers: readonly Speaker[]): View | null => viewsOf(speakers)[0] ?? null
+export const newestView = (reporters: readonly Reporter[]): MembershipView | null => viewsOf(reporters)[0] ?? null

@@ -1,18 +1,16 @@
-/** Tells a member that has failed from one that only the console cannot see. */
+/** Distinguishes a failed member from one that only the console cannot reach. */
 import { isDown, knownOr, type ClusterMoment, type NodeObservation } from '../observation'
 
 export type PeerStatus = 'up' | 'down'
 
-/**
- * What the failure detectors of all members that answer report, by member. One report of 'down' outweighs all others.
- */
+/** Merges the failure detector reports of all responding members, by member. One 'down' overrides all other reports. */
 export function peerStatusIn({ observations, peerStatus }: ClusterMoment): Readonly<Record<string, PeerStatus>> {
   if (peerStatus !== undefined) return peerStatus
   const reports = observations.flatMap((each) => Object.entries(each.peerStatus ?? {}))
   return Object.fromEntries([...reports, ...reports.filter(([, status]) => status === 'down')])
 }
 
-/** The console reaches it over a network, and does not supervise its process. */
+/** True if the console reaches the member over a network, and does not supervise its process. */
 export const isRemote = (observation: NodeObservation | null): boolean =>
   observation?.source.path === 'direct' || observation?.source.path === 'ssh'
 
@@ -23,7 +21,7 @@ interface Member {
   readonly stale: boolean
 }
 
-/** The status of a member that does not answer, by the failure detectors or the links of those that do. */
+/** Returns the status of an unreachable member, from the failure detectors or links of the responding ones. */
 export function reportedStatus(
   moment: ClusterMoment,
   members: readonly Member[],
@@ -43,21 +41,21 @@ export function reportedStatus(
 }
 
 /**
- * True if the member's silence is a fact about the console. `isVouchedFor`: the others still follow it, or follow a
- * leader that would have stepped down without it.
+ * True if only the console cannot reach the member. `isImpliedAlive`: the others still follow it, or follow a leader
+ * that would have stepped down without it.
  */
 export function isUnobserved(
   { observation, stale, answering }: Member,
   status: PeerStatus | undefined,
-  isVouchedFor: boolean,
-  othersAnswer: boolean,
+  isImpliedAlive: boolean,
+  othersRespond: boolean,
 ): boolean {
   if (observation === null || stale || answering) return false
   const { reachability, isUnidentified } = observation
-  if (isUnidentified === true && !othersAnswer) return true
-  // A member that rejects a login runs, whatever its peers report.
+  if (isUnidentified === true && !othersRespond) return true
+  // A member that rejects a login is running, whatever its peers report.
   if (reachability === 'auth-failed') return true
   if (isDown(reachability) || status === 'down') return false
   if (reachability === 'tunnel-down') return true
-  return isRemote(observation) && (status === 'up' || isVouchedFor || !othersAnswer)
+  return isRemote(observation) && (status === 'up' || isImpliedAlive || !othersRespond)
 }

@@ -1,13 +1,15 @@
 import { expect, test } from 'vitest'
 import { NO_SPACE, unknown, type ClusterMoment, type NodeObservation } from '../observation'
-import { answered, leader, momentOf, NOW, silent } from './cluster.fixture'
-import { DEFAULT_THRESHOLDS, derive, samplesOf, say } from './index'
+import { responding, leader, momentOf, NOW, unreachable } from './cluster.fixture'
+import { DEFAULT_THRESHOLDS, derive, samplesOf, renderMessage } from './index'
 
 const DAY_MS = 86_400_000
 const whereN1 = (says: Partial<NodeObservation>): ClusterMoment =>
-  momentOf([{ ...answered('n1'), ...says }, leader('n2'), answered('n3')])
+  momentOf([{ ...responding('n1'), ...says }, leader('n2'), responding('n3')])
 const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []): string[] =>
-  derive(moment, moment.atMs, DEFAULT_THRESHOLDS, earlier).issues.map(({ key, sentence }) => `${key} ${say(sentence)}`)
+  derive(moment, moment.atMs, DEFAULT_THRESHOLDS, earlier).issues.map(
+    ({ key, sentence }) => `${key} ${renderMessage(sentence)}`,
+  )
 
 test('each figure beyond its limit is an issue of its member', () => {
   expect(
@@ -32,16 +34,16 @@ test('what is not known is no issue and no sample', () => {
     'certificate-ends-at': unknown('not-supported'),
   }
   expect(told(whereN1({ vitals }))).toEqual([])
-  expect(samplesOf({ ...answered('n1'), vitals }).filter(({ metric }) => metric in vitals)).toMatchObject([
+  expect(samplesOf({ ...responding('n1'), vitals }).filter(({ metric }) => metric in vitals)).toMatchObject([
     { metric: 'flush-p99-ms', value: 900 },
   ])
 })
 
 test('a member that is gone is told with its expired certificate, or its full disk', () => {
-  expect(told(whereN1(silent('n1')), [whereN1({ vitals: { 'certificate-ends-at': NOW - 5_000 } })])).toContain(
+  expect(told(whereN1(unreachable('n1')), [whereN1({ vitals: { 'certificate-ends-at': NOW - 5_000 } })])).toContain(
     'certificate-expiry:n1 The certificate of n1 expired 5 s ago.',
   )
-  expect(told(whereN1({ ...silent('n1', 'ended'), alarms: [{ code: NO_SPACE, text: '' }] }))).toContain(
+  expect(told(whereN1({ ...unreachable('n1', 'ended'), alarms: [{ code: NO_SPACE, text: '' }] }))).toContain(
     'quota:n1 The disk of n1 is full.',
   )
 })
@@ -50,7 +52,7 @@ test('a few elections are ordinary, six in a quarter of an hour are not', () => 
   const reign = (term: number, atMs = NOW + term * 1_000): ClusterMoment => {
     const id = `n${(term % 2) + 1}`
     return momentOf(
-      ['n1', 'n2', 'n3'].map((each) => (each === id ? leader : answered)(each, { leader: id, term, atMs })),
+      ['n1', 'n2', 'n3'].map((each) => (each === id ? leader : responding)(each, { leader: id, term, atMs })),
       undefined,
       atMs,
     )

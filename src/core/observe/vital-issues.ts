@@ -1,25 +1,25 @@
 /**
- * What the health figures of members call for: a slow disk, a quota, a certificate, a clock, and leaders that change
- * too often.
+ * Issues from member metrics: a slow disk, a quota, an expiring certificate, a clock offset, and frequent leader
+ * changes.
  */
-import { knownOr, NO_SPACE, vitalOf, type NodeObservation } from '../observation'
-import type { Survey } from './survey'
+import { knownOr, NO_SPACE, memberMetricOf, type NodeObservation } from '../observation'
+import type { GroupState } from './survey'
 import type { HealthIssue, Thresholds } from './types'
 
 const DAY_MS = 86_400_000
 const LIMITS = { leaderChangesWithinMs: 15 * 60_000, leaderChangesKeptMax: 1_000, plannedBeforeMs: 2_000 } as const
 
-export interface EarlierVitals {
-  /** The last answer of each member. Silence renews no certificate and frees no space. */
+export interface MetricIssueState {
+  /** Each member's last response. Becoming unreachable renews no certificate and frees no space. */
   readonly answers: ReadonlyMap<string, NodeObservation>
-  /** Who led last; null if nobody has, or that member was stopped on purpose. */
+  /** The last leader; null if there has been none, or if it was stopped on purpose. */
   readonly leaderId: string | null
   readonly leaderChangesAtMs: readonly number[]
-  /** When the user last changed the cluster through Quorate; null: never. */
+  /** When the user last changed the cluster through Quorate; null if never. */
   readonly plannedAtMs: number | null
 }
 
-export const NO_EARLIER_VITALS: EarlierVitals = {
+export const INITIAL_METRIC_ISSUE_STATE: MetricIssueState = {
   answers: new Map(),
   leaderId: null,
   leaderChangesAtMs: [],
@@ -27,23 +27,22 @@ export const NO_EARLIER_VITALS: EarlierVitals = {
 }
 
 /**
- * A change of leader that the user asked for does not count. It may be seen just before its command is done, or just
- * after.
+ * Excludes a leader change that the user requested. It may be observed just before or just after the command completes.
  */
-export const withPlannedChange = (earlier: EarlierVitals, nowMs: number): EarlierVitals => ({
+export const withPlannedChange = (earlier: MetricIssueState, nowMs: number): MetricIssueState => ({
   ...earlier,
   plannedAtMs: nowMs,
   leaderChangesAtMs: earlier.leaderChangesAtMs.filter((atMs) => nowMs - atMs > LIMITS.plannedBeforeMs),
 })
 
-export function rememberVitals(
-  earlier: EarlierVitals,
-  { voices, byId, quorum, reign, nowMs, thresholds }: Survey,
-): EarlierVitals {
-  const answers = new Map<string, NodeObservation>()
+export function advanceMetricIssueState(
+  earlier: MetricIssueState,
+  { voices, byId, quorum, reign, nowMs, thresholds }: GroupState,
+): MetricIssueState {
+  const lastResponses = new Map<string, NodeObservation>()
   for (const { id, observation } of voices) {
-    const answer = observation?.reachability === 'ok' ? observation : earlier.answers.get(id)
-    if (answer !== undefined && observation?.reachability !== 'stopped') answers.set(id, answer)
+    const response = observation?.reachability === 'ok' ? observation : earlier.answers.get(id)
+    if (response !== undefined && observation?.reachability !== 'stopped') lastResponses.set(id, response)
   }
   const before = byId.get(earlier.leaderId ?? '')?.observation?.reachability === 'stopped' ? null : earlier.leaderId
   const leaderId = (quorum ? reign?.leaderId : null) ?? before
@@ -51,7 +50,7 @@ export function rememberVitals(
   const isPlanned = Math.abs(nowMs - (earlier.plannedAtMs ?? Infinity)) <= thresholds.staleAfterMs
   return {
     ...earlier,
-    answers,
+    answers: lastResponses,
     leaderId,
     leaderChangesAtMs:
       before === null || before === leaderId || isPlanned
@@ -64,8 +63,8 @@ type Finding = Pick<HealthIssue, 'code' | 'sentence' | 'cause' | 'advice' | 'mea
   readonly severity?: 'critical'
 }
 
-function slowDisk(said: NodeObservation, { slowDiskMs: limit }: Thresholds): Finding | null {
-  const value = knownOr(vitalOf(said, 'flush-sustained-ms'), 0)
+function slowDisk(lastResponse: NodeObservation, { slowDiskMs: limit }: Thresholds): Finding | null {
+  const value = knownOr(memberMetricOf(lastResponse, 'flush-sustained-ms'), 0)
   return value <= limit
     ? null
     : {
@@ -101,8 +100,12 @@ const DISK_FULL: Finding = {
   advice: 'advice.free-disk-and-start',
 }
 
-function certificate(said: NodeObservation, { certificateDays: limit }: Thresholds, nowMs: number): Finding | null {
-  const leftMs = knownOr(vitalOf(said, 'certificate-ends-at'), Infinity) - nowMs
+function certificate(
+  lastResponse: NodeObservation,
+  { certificateDays: limit }: Thresholds,
+  nowMs: number,
+): Finding | null {
+  const leftMs = knownOr(memberMetricOf(lastResponse, 'certificate-ends-at'), Infinity) - nowMs
   return leftMs >= limit * DAY_MS
     ? null
     : {
@@ -118,8 +121,8 @@ function certificate(said: NodeObservation, { certificateDays: limit }: Threshol
       }
 }
 
-function clock(said: NodeObservation, { clockOffsetMs: limit }: Thresholds): Finding | null {
-  const aheadMs = knownOr(vitalOf(said, 'clock-offset-ms'), 0)
+function clock(lastResponse: NodeObservation, { clockOffsetMs: limit }: Thresholds): Finding | null {
+  const aheadMs = knownOr(memberMetricOf(lastResponse, 'clock-offset-ms'), 0)
   const value = Math.abs(aheadMs)
   return value <= limit
     ? null
@@ -136,8 +139,8 @@ function clock(said: NodeObservation, { clockOffsetMs: limit }: Thresholds): Fin
 }
 
 function leaderChanges(
-  { moment, thresholds: { leaderChanges: limit } }: Survey,
-  { leaderId, leaderChangesAtMs: { length: count } }: EarlierVitals,
+  { moment, thresholds: { leaderChanges: limit } }: GroupState,
+  { leaderId, leaderChangesAtMs: { length: count } }: MetricIssueState,
 ): HealthIssue[] {
   return leaderId === null || count <= limit
     ? []
@@ -159,20 +162,20 @@ function leaderChanges(
       ]
 }
 
-export function vitalIssuesOf(survey: Survey, earlier: EarlierVitals): HealthIssue[] {
+export function metricIssuesOf(groupState: GroupState, earlier: MetricIssueState): HealthIssue[] {
   const {
     thresholds,
     nowMs,
     moment: { clusterId },
-  } = survey
-  const known = rememberVitals(earlier, survey)
-  const ofMembers = survey.voices.flatMap(({ id, name, answering, observation }) => {
-    const said = known.answers.get(id)
+  } = groupState
+  const known = advanceMetricIssueState(earlier, groupState)
+  const ofMembers = groupState.voices.flatMap(({ id, name, answering, observation }) => {
+    const lastResponse = known.answers.get(id)
     const isFull = observation?.reachability === 'ended' && observation.alarms.some(({ code }) => code === NO_SPACE)
     const findings = [
-      isFull ? DISK_FULL : said && quota(said, thresholds),
-      said && certificate(said, thresholds, nowMs),
-      ...(said && answering ? [slowDisk(said, thresholds), clock(said, thresholds)] : []),
+      isFull ? DISK_FULL : lastResponse && quota(lastResponse, thresholds),
+      lastResponse && certificate(lastResponse, thresholds, nowMs),
+      ...(lastResponse && answering ? [slowDisk(lastResponse, thresholds), clock(lastResponse, thresholds)] : []),
     ]
     return findings.flatMap((found): HealthIssue[] =>
       found
@@ -190,5 +193,5 @@ export function vitalIssuesOf(survey: Survey, earlier: EarlierVitals): HealthIss
         : [],
     )
   })
-  return [...ofMembers, ...leaderChanges(survey, known)]
+  return [...ofMembers, ...leaderChanges(groupState, known)]
 }

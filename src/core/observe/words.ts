@@ -1,16 +1,16 @@
 /**
- * Every sentence in English: for the command line, notifications and logs, and the English catalogue of the screens. A
- * bar parts singular from plural.
+ * The English template of every message, for the CLI, notifications and logs, and as the UI's English catalogue. A bar
+ * separates singular from plural.
  */
-import { CLAIMS_IN_ENGLISH } from './claim-sentences'
-import { GROUPS_IN_ENGLISH } from './group-sentences'
-import type { SentenceKey } from './sentences'
-import { SHARDS_IN_ENGLISH } from './shards/sentences'
-import type { Sentence } from './types'
+import { AVAILABILITY_MESSAGES_EN } from './claim-sentences'
+import { GROUP_MESSAGES_EN } from './group-sentences'
+import type { MessageKey } from './sentences'
+import { SHARD_MESSAGES_EN } from './shards/sentences'
+import type { LocalizedMessage } from './types'
 
-type Parameters = Sentence['parameters']
+type Parameters = LocalizedMessage['parameters']
 
-export const ENGLISH = {
+export const ENGLISH_MESSAGES = {
   'writes.go-on': 'Writes go on.',
   'writes.unless-hung':
     'Writes may be blocked: if {names} hangs, every commit waits until it is out of the view. | Writes may be blocked: if {names} hang, every commit waits until they are out of the view.',
@@ -130,9 +130,9 @@ export const ENGLISH = {
   'state.behind.last-seen':
     'This console is behind. What it shows is {forMs} old; the cluster was last seen {lastKey}.',
 
-  ...CLAIMS_IN_ENGLISH,
-  ...GROUPS_IN_ENGLISH,
-  ...SHARDS_IN_ENGLISH,
+  ...AVAILABILITY_MESSAGES_EN,
+  ...GROUP_MESSAGES_EN,
+  ...SHARD_MESSAGES_EN,
   'group.says': 'Group {group}: {groupKey}',
   'refill.others': 'the others to say where they are',
   'refill.view': 'a later view',
@@ -386,12 +386,12 @@ export const ENGLISH = {
   'notice.history.disk-full': 'The disk is full: history is not being recorded. Recording resumes once there is space.',
   'notice.history.not-writable': 'The history file {file} cannot be written: history is not being recorded.',
   'notice.history.no-database': 'The database module cannot be loaded here: history is not being recorded.',
-} satisfies Readonly<Record<SentenceKey, string>>
+} satisfies Readonly<Record<MessageKey, string>>
 
 const UNITS = { ms: 'ms', s: 's', min: 'min', h: 'h', d: 'd' }
 
-/** "340 ms", "12 s", "2 min", "5 h", "3 d": one unit, rounded down, as one says it. */
-export function durationInWords(ms: number, units = UNITS): string {
+/** Formats a duration in one unit, rounded down: "340 ms", "12 s", "2 min", "5 h", "3 d". */
+export function formatDuration(ms: number, units = UNITS): string {
   if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ${units.ms}`
   if (ms < 120_000) return `${Math.floor(ms / 1_000)} ${units.s}`
   if (ms < 2 * 3_600_000) return `${Math.floor(ms / 60_000)} ${units.min}`
@@ -401,58 +401,60 @@ export function durationInWords(ms: number, units = UNITS): string {
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
 
-/** "812 B", "38.4 GiB". */
-export function bytesInWords(bytes: number): string {
+/** Formats a size: "812 B", "38.4 GiB". */
+export function formatBytes(bytes: number): string {
   const power = Math.min(BYTE_UNITS.length - 1, Math.max(0, Math.floor(Math.log2(bytes) / 10)))
   return `${Math.round((bytes / 1_024 ** power) * 10) / 10} ${BYTE_UNITS[power] ?? ''}`
 }
 
-/** "11:36:48", in the time zone of the reader. */
-export const timeInWords = (atMs: number): string => new Date(atMs).toTimeString().slice(0, 8)
+/** Formats a time in the local time zone: "11:36:48". */
+export const formatTimeOfDay = (atMs: number): string => new Date(atMs).toTimeString().slice(0, 8)
 
-/** The first of these that a sentence has decides between singular and plural. */
-const COUNTED = ['count', 'answering', 'agreeing', 'voters'] as const
+/** The first of these parameters that a message has selects singular or plural. */
+const PLURAL_PARAMETERS = ['count', 'answering', 'agreeing', 'voters'] as const
 
-export const counted = (parameters: Parameters): number | undefined =>
-  COUNTED.map((name) => parameters[name]).find((value) => typeof value === 'number')
+export const pluralCount = (parameters: Parameters): number | undefined =>
+  PLURAL_PARAMETERS.map((name) => parameters[name]).find((value) => typeof value === 'number')
 
 /** Parameters that count groups, of which there may be thousands. */
-const TALLIES = ['count', 'going', 'total', 'more', 'slots']
+const LARGE_COUNT_PARAMETERS = ['count', 'going', 'total', 'more', 'slots']
 
-/** "4,180". */
-export const countInWords = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')
+/** Formats a count with thousands separators: "4,180". */
+export const formatCount = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 
-const hasWords = (key: string): key is SentenceKey => Object.hasOwn(ENGLISH, key)
+const isMessageKey = (key: string): key is MessageKey => Object.hasOwn(ENGLISH_MESSAGES, key)
 
 /**
- * The sentence in English. `further` holds templates of sentences that are not of this folder, or of another language.
- * A key that nobody knows comes back as it is, with its parameters, rather than as nothing.
+ * Renders a message in English. `extraTemplates` holds templates from outside this folder, or in another language. An
+ * unknown key is returned as it is, with its parameters.
  */
-export function say(
-  { key, parameters, rest }: Sentence,
-  further: Readonly<Record<string, string>> = {},
+export function renderMessage(
+  { key, parameters, rest }: LocalizedMessage,
+  extraTemplates: Readonly<Record<string, string>> = {},
   units = UNITS,
 ): string {
-  if (rest !== undefined) return [{ key, parameters }, ...rest].map((each) => say(each, further, units)).join(' ')
-  const words: string | undefined = Object.hasOwn(further, key)
-    ? further[key]
-    : hasWords(key)
-      ? ENGLISH[key]
+  if (rest !== undefined)
+    return [{ key, parameters }, ...rest].map((each) => renderMessage(each, extraTemplates, units)).join(' ')
+  const forms: string | undefined = Object.hasOwn(extraTemplates, key)
+    ? extraTemplates[key]
+    : isMessageKey(key)
+      ? ENGLISH_MESSAGES[key]
       : undefined
-  if (words === undefined) {
-    const told = Object.entries(parameters).map(([name, value]) => `${name}: ${value}`)
-    return told.length === 0 ? key : `${key} (${told.join(', ')})`
+  if (forms === undefined) {
+    const pairs = Object.entries(parameters).map(([name, value]) => `${name}: ${value}`)
+    return pairs.length === 0 ? key : `${key} (${pairs.join(', ')})`
   }
-  const [one = '', many = one] = words.split(' | ')
-  const template = counted(parameters) === 1 ? one : many
+  const [one = '', many = one] = forms.split(' | ')
+  const template = pluralCount(parameters) === 1 ? one : many
   return template
     .replaceAll(/\{(\w+)\}/g, (_match, name: string) => {
       const value = parameters[name]
       if (value === undefined) return ''
-      if (name.endsWith('Key') && typeof value === 'string') return say({ key: value, parameters }, further, units)
-      if (name.endsWith('AtMs') && typeof value === 'number') return timeInWords(value)
-      if (typeof value === 'number' && TALLIES.includes(name)) return countInWords(value)
-      return name.endsWith('Ms') && typeof value === 'number' ? durationInWords(value, units) : String(value)
+      if (name.endsWith('Key') && typeof value === 'string')
+        return renderMessage({ key: value, parameters }, extraTemplates, units)
+      if (name.endsWith('AtMs') && typeof value === 'number') return formatTimeOfDay(value)
+      if (typeof value === 'number' && LARGE_COUNT_PARAMETERS.includes(name)) return formatCount(value)
+      return name.endsWith('Ms') && typeof value === 'number' ? formatDuration(value, units) : String(value)
     })
     .replaceAll(/ +(?=[ .;,])/g, '')
 }

@@ -1,70 +1,81 @@
-/** Whether writes succeed. A leader is needed for that, and is not enough: its own signals and the canary count too. */
+/**
+ * Determines whether writes succeed. A leader is necessary but not sufficient: its own signals and the canary count
+ * too.
+ */
 import type { CanaryResult, EngineRuleCode, Writes } from '../observation'
 import { isFault } from './promotion'
-import { sentence } from './sentence'
-import { leads, type Survey, type Voice } from './survey'
-import type { HealthIssue, MemberState, QuorumMargin, Sentence } from './types'
+import { message } from './sentence'
+import { isLeaderRole, type GroupState, type MemberState } from './survey'
+import type { HealthIssue, QuorumState, QuorumMargin, LocalizedMessage } from './types'
 
-/** A confirmed test write outweighs a doubt for this long. */
+/** How long a confirmed test write overrides a doubt. */
 const CONFIRMED_FOR_MS = 15_000
 
-/** The members that take writes for the group. If its leader does not answer, those that follow speak for it. */
-function writersIn({ voters, reign }: Survey): readonly Voice[] {
+/**
+ * Returns the members that accept writes for the group. If its leader does not respond, its followers' reports are
+ * used.
+ */
+function writersIn({ voters, reign }: GroupState): readonly MemberState[] {
   const agreeing = voters.filter(({ id }) => reign?.agreeing.has(id))
-  const leading = agreeing.filter(({ group }) => group !== null && leads(group))
+  const leading = agreeing.filter(({ group }) => group !== null && isLeaderRole(group))
   return leading.length > 0 ? leading : agreeing
 }
 
-/** The rule by which every member that takes writes refuses them. Without a leader, any member's reason counts. */
-export function refusingRule(survey: Survey): EngineRuleCode | undefined {
-  if (!survey.quorum) return survey.voices.find(({ group }) => group?.writesRefused !== undefined)?.group?.writesRefused
-  const rules = writersIn(survey).map(({ group }) => group?.writesRefused)
+/** Returns the rule that makes every writer reject writes. Without a leader, any member's reason counts. */
+export function refusingRule(groupState: GroupState): EngineRuleCode | undefined {
+  if (!groupState.quorum)
+    return groupState.voices.find(({ group }) => group?.writesRefused !== undefined)?.group?.writesRefused
+  const rules = writersIn(groupState).map(({ group }) => group?.writesRefused)
   return rules.includes(undefined) ? undefined : rules[0]
 }
 
-/** The leader refuses writes because the cluster is meant to be read-only. */
-export const isReadOnly = (survey: Survey): boolean =>
-  survey.quorum && survey.thresholds.engineRules?.[refusingRule(survey) ?? '']?.isLayout === true
+/** True if the leader rejects writes because the cluster is read-only by design. */
+export const isReadOnly = (groupState: GroupState): boolean =>
+  groupState.quorum && groupState.thresholds.engineRules?.[refusingRule(groupState) ?? '']?.isLayout === true
 
-export function doubtingRule(survey: Survey): EngineRuleCode | undefined {
-  const groups = writersIn(survey).map(({ group }) => group)
+export function writesInDoubtRule(groupState: GroupState): EngineRuleCode | undefined {
+  const groups = writersIn(groupState).map(({ group }) => group)
   return groups.every((group) => (group?.writesInDoubt ?? group?.writesRefused) !== undefined)
     ? groups.find((group) => group?.writesInDoubt !== undefined)?.writesInDoubt
     : undefined
 }
 
-/** In a view every commit waits for all members, so it is blocked if one of the silent ones hangs. */
-export const mayHang = ({ view, voters, unobserved }: Survey): readonly Voice[] =>
+/** In a view, every commit waits for all members, so it blocks if one of the unreachable members is hung. */
+export const possiblyHungMembers = ({ view, voters, unobserved }: GroupState): readonly MemberState[] =>
   view === null || view.doubtful === 0
     ? []
     : voters.filter(({ id, observation }) => observation?.reachability === 'timeout' && !unobserved.has(id))
 
-function canaryIn({ voices }: Survey): (CanaryResult & { readonly member: Voice }) | null {
+function canaryIn({ voices }: GroupState): (CanaryResult & { readonly member: MemberState }) | null {
   const member = voices.find(({ answering, observation }) => answering && observation?.canary !== undefined)
   return member?.observation?.canary === undefined ? null : { ...member.observation.canary, member }
 }
 
-/** Of one group. What stops the whole cluster is found among its issues: see `withRefusals`. */
-export function writesOf(survey: Survey, state: MemberState, { faulty, voters, needed }: QuorumMargin): Writes {
+/**
+ * Returns the write status of one group. What stops the whole cluster is found among its issues: see `withRefusals`.
+ */
+export function writesOf(groupState: GroupState, state: QuorumState, { faulty, voters, needed }: QuorumMargin): Writes {
   if (state === 'no-quorum' || state === 'stopped') return 'refused'
-  if (state === 'unknown' && survey.rule === 'majority' && refusingRule(survey) !== undefined) return 'refused'
+  if (state === 'unknown' && groupState.rule === 'majority' && refusingRule(groupState) !== undefined) return 'refused'
   if (state === 'unknown' || state === 'starting' || (faulty > 0 && faulty > voters - needed)) return 'unknown'
-  const canary = canaryIn(survey)
-  if (refusingRule(survey) !== undefined || canary?.outcome === 'refused' || canary?.outcome === 'blocked')
+  const canary = canaryIn(groupState)
+  if (refusingRule(groupState) !== undefined || canary?.outcome === 'refused' || canary?.outcome === 'blocked')
     return 'refused'
-  if (canary?.outcome === 'confirmed' && survey.nowMs - canary.atMs <= CONFIRMED_FOR_MS) return 'accepted'
-  return doubtingRule(survey) !== undefined || mayHang(survey).length > 0 ? 'unknown' : 'accepted'
+  if (canary?.outcome === 'confirmed' && groupState.nowMs - canary.atMs <= CONFIRMED_FOR_MS) return 'accepted'
+  return writesInDoubtRule(groupState) !== undefined || possiblyHungMembers(groupState).length > 0
+    ? 'unknown'
+    : 'accepted'
 }
 
-/** Of a cluster, from those of its groups that take writes. */
+/** Returns the write status of a cluster, from those of its writable groups. */
 export function writesOfAll(groups: readonly Writes[]): Writes {
   if (groups.includes('refused') && groups.includes('accepted')) return 'partial'
   return groups.includes('unknown') ? 'unknown' : (groups[0] ?? 'unknown')
 }
 
-export function canaryIssues({ survey }: { readonly survey: Survey }): HealthIssue[] {
-  const canary = canaryIn(survey)
-  if (canary === null || canary.outcome === 'confirmed' || isReadOnly(survey)) return []
+export function canaryIssues({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] {
+  const canary = canaryIn(groupState)
+  if (canary === null || canary.outcome === 'confirmed' || isReadOnly(groupState)) return []
   const { id, name } = canary.member
   const [code, severity] =
     canary.outcome === 'failed' ? (['canary-failed', 'warning'] as const) : (['canary-refused', 'critical'] as const)
@@ -73,35 +84,35 @@ export function canaryIssues({ survey }: { readonly survey: Survey }): HealthIss
       key: code,
       code,
       severity,
-      clusterId: survey.moment.clusterId,
+      clusterId: groupState.moment.clusterId,
       nodeId: id,
       by: [id],
       cause: `cause.canary.${canary.outcome}`,
       advice: `advice.canary.${canary.outcome}`,
-      sentence: sentence(
+      sentence: message(
         `issue.canary.${canary.outcome}`,
         canary.outcome === 'blocked'
-          ? { name, forMs: Math.max(0, survey.nowMs - canary.atMs) }
+          ? { name, forMs: Math.max(0, groupState.nowMs - canary.atMs) }
           : { name, error: canary.error },
       ),
     },
   ]
 }
 
-export function canaryInWords(survey: Survey): Sentence[] {
-  const canary = canaryIn(survey)
+export function canaryMessages(groupState: GroupState): LocalizedMessage[] {
+  const canary = canaryIn(groupState)
   return canary?.outcome === 'confirmed'
-    ? [sentence('writes.confirmed', { agoMs: Math.max(0, survey.nowMs - canary.atMs), latencyMs: canary.latencyMs })]
+    ? [message('writes.confirmed', { agoMs: Math.max(0, groupState.nowMs - canary.atMs), latencyMs: canary.latencyMs })]
     : []
 }
 
 /**
- * Marks the issues by which groups refuse writes, and drops those that only follow from another: one cause raises one
- * alert. `groups` are those that take writes, each with the rule by which it refuses them.
+ * Marks the issues that make groups reject writes, and drops those that only follow from another, so that one cause
+ * raises one alert. `groups` are the writable groups, each with the rule that makes it reject writes.
  */
 export function withRefusals(
   issues: readonly HealthIssue[],
-  groups: readonly { readonly state: MemberState; readonly refusal: string | undefined }[],
+  groups: readonly { readonly state: QuorumState; readonly refusal: string | undefined }[],
 ): HealthIssue[] {
   const marked = issues.map((issue): HealthIssue =>
     groups.some(({ refusal }) => refusal === issue.code) || issue.code === 'canary-refused'
@@ -120,11 +131,13 @@ export function withRefusals(
   })
 }
 
-/** While others take the writes, a member that refuses them is a warning, and nothing at all if it is meant to. */
-export function besideOtherWriters(issues: readonly HealthIssue[], survey: Survey): HealthIssue[] {
-  if (!survey.quorum || refusingRule(survey) !== undefined) return [...issues]
+/**
+ * While other members accept writes, one that rejects them is only a warning, and no issue at all if that is intended.
+ */
+export function downgradeIfOthersWrite(issues: readonly HealthIssue[], groupState: GroupState): HealthIssue[] {
+  if (!groupState.quorum || refusingRule(groupState) !== undefined) return [...issues]
   return issues.flatMap((issue): HealthIssue[] => {
-    const group = survey.byId.get(issue.nodeId ?? '')?.group
+    const group = groupState.byId.get(issue.nodeId ?? '')?.group
     if (group?.writesRefused !== issue.code) return [issue]
     return group.ineligible?.some((each) => each.memberId === issue.nodeId && !isFault(each))
       ? []

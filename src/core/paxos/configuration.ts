@@ -5,7 +5,7 @@
  * and any set of changes is safe at once.
  */
 import { assert } from '../base'
-import type { MemberClaim } from '../observation'
+import type { ReportedMember } from '../observation'
 import { AllQuorum, MajorityQuorum } from '../quorum'
 import { ORDINALS_MAX } from './ballot'
 
@@ -50,7 +50,7 @@ export class Configuration {
   }
 
   /** That of a new group: ordinals in the order of ids, so that all members give the same. */
-  static initial(claims: readonly MemberClaim[]): Configuration {
+  static initial(claims: readonly ReportedMember[]): Configuration {
     const sorted = [...claims].sort((one, other) => (one.id < other.id ? -1 : 1))
     return new Configuration(
       sorted.map(({ id, name, address, voter }, ordinal) => ({ id, name, address, voter, promote: false, ordinal })),
@@ -101,7 +101,7 @@ export class Configuration {
   }
 
   /** The lost are members until a change without them is in force. */
-  claims(): MemberClaim[] {
+  claims(): ReportedMember[] {
     return (this.#whole ?? this).members.map(({ id, name, address, voter }) => ({ id, name, address, voter }))
   }
 }

@@ -1,7 +1,7 @@
 /** This member's own word on its group. */
 import {
   unknown,
-  type Fence,
+  type Epoch,
   type GroupObservation,
   type LogObservation,
   type PeerObservation,
@@ -24,7 +24,7 @@ export function describe(state: PaxosState): GroupObservation {
   const { log, reign } = state
   // One that follows a leader without having been asked for a promise yet is in that leader's ballot all the same.
   const ballot = Math.max(state.promised, state.election.leaderId === null ? 0 : state.election.leaderBallot)
-  const fence: Fence = { kind: 'ballot', value: BigInt(ballot), label: labelOf(state, ballot) }
+  const fence: Epoch = { kind: 'ballot', value: BigInt(ballot), label: labelOf(state, ballot) }
   const observed: LogObservation = {
     firstAvailable: position(state, log.first),
     last: position(state, log.last),

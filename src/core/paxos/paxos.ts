@@ -24,7 +24,7 @@ import type {
   RecordLocation,
   SnapshotHead,
 } from '../machine'
-import type { GroupObservation, MemberClaim } from '../observation'
+import type { GroupObservation, ReportedMember } from '../observation'
 import type { Ballot } from './ballot'
 import { memberGone, sendHeartbeats, tickElection } from './ballot-election'
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './configuration-codec'
@@ -342,7 +342,7 @@ export class PaxosMachine implements ProtocolMachine {
     })
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.#state.history.newest.configuration.claims()
   }
 

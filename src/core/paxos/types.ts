@@ -3,7 +3,7 @@
  * i" always means that every slot up to i is chosen and its value known.
  */
 import type { SnapshotHead } from '../machine'
-import type { MemberClaim } from '../observation'
+import type { ReportedMember } from '../observation'
 import type { Ballot } from './ballot'
 
 /** A `forwarded` command carries the name that another member gave to it, so that this member can settle it. */
@@ -245,7 +245,7 @@ export interface ForcedStart {
    * Every node that is left, this one included. Those that are no members yet become learners, and are promoted by
    * themselves.
    */
-  readonly survivors: readonly Pick<MemberClaim, 'id' | 'address'>[]
+  readonly survivors: readonly Pick<ReportedMember, 'id' | 'address'>[]
   /** Where the log of this member ended when the operator looked. */
   readonly lastIndex: number
   readonly acceptDataLoss: true

@@ -17,7 +17,7 @@ import type {
   Signer,
   SnapshotHead,
 } from '../machine'
-import type { GroupObservation, MemberClaim } from '../observation'
+import type { GroupObservation, ReportedMember } from '../observation'
 import { decodeBatch } from './batch'
 import { decodeFrame } from './codec'
 import { Group } from './group'
@@ -51,7 +51,7 @@ export type Behaviour =
 export interface LiarOptions {
   readonly groupId: string
   readonly nodeId: string
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   /** Of this node, like the correct machine's. */
   readonly signer: Signer
   readonly random: Random
@@ -281,7 +281,7 @@ export class LiarMachine implements ProtocolMachine {
     return this.#inner.oldestNeeded()
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.#inner.members
   }
 

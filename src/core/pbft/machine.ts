@@ -19,7 +19,7 @@ import type {
   RecordLocation,
   SnapshotHead,
 } from '../machine'
-import type { GroupObservation, MemberClaim } from '../observation'
+import type { GroupObservation, ReportedMember } from '../observation'
 import { receiveBatch, receiveEntries, receiveFetch, receiveFetchBatch, receiveStable, receiveStatus } from './catch-up'
 import { receiveCheckpoint, snapshotDurable, snapshotMeta, trimLog } from './checkpoints'
 import { decodeFrame } from './codec'
@@ -299,7 +299,7 @@ export class PbftMachine implements ProtocolMachine {
     }
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.#state.config.members
   }
 

@@ -4,7 +4,7 @@
  */
 import { JointQuorum, MajorityQuorum, type Quorum } from '../quorum'
 import type { MemberKind } from '../machine'
-import type { MemberClaim } from '../observation'
+import type { ReportedMember } from '../observation'
 
 export interface Member {
   readonly id: string
@@ -29,8 +29,8 @@ export const votes = (member: Member): boolean => member.kind !== 'learner'
 
 export const votersOf = (members: readonly Member[]): string[] => members.filter(votes).map((member) => member.id)
 
-export function toConfiguration(members: readonly MemberClaim[]): Configuration {
-  const kind = (claim: MemberClaim): MemberKind =>
+export function toConfiguration(members: readonly ReportedMember[]): Configuration {
+  const kind = (claim: ReportedMember): MemberKind =>
     claim.witness === true ? 'witness' : claim.voter ? 'voter' : 'learner'
   return {
     members: sorted(
@@ -50,7 +50,7 @@ export function toConfiguration(members: readonly MemberClaim[]): Configuration 
 export const sorted = (members: readonly Member[]): Member[] =>
   [...members].sort((one, other) => (one.id < other.id ? -1 : one.id > other.id ? 1 : 0))
 
-export function toClaims(configuration: Configuration): MemberClaim[] {
+export function toClaims(configuration: Configuration): ReportedMember[] {
   return everyone(configuration).map((member) => ({
     id: member.id,
     name: member.name,

@@ -3,7 +3,7 @@ import {
   unknown,
   type GroupObservation,
   type LogObservation,
-  type MemberClaim,
+  type ReportedMember,
   type PeerObservation,
   type Position,
   type Role,
@@ -52,7 +52,7 @@ export function describe(state: RaftState): GroupObservation {
 }
 
 /** Between two configurations it is told of each voter whether it votes in one of them only: each has to agree. */
-function observedMembers(configuration: Configuration): readonly MemberClaim[] {
+function observedMembers(configuration: Configuration): readonly ReportedMember[] {
   const claims = toClaims(configuration)
   if (configuration.outgoing === null) return claims
   const [incoming, outgoing] = [new Set(votersOf(configuration.members)), new Set(votersOf(configuration.outgoing))]

@@ -4,7 +4,7 @@
  * forced configuration in the log).
  */
 import { fail, ok, type Result } from '../base'
-import type { MemberClaim } from '../observation'
+import type { ReportedMember } from '../observation'
 import { encodeConfiguration } from './configuration-codec'
 import { memberOf, toConfiguration } from './configuration'
 import type { ForcedMembers } from './options'
@@ -26,7 +26,7 @@ const refuse = (message: string): Result<never, 'corrupt'> => fail('corrupt', me
  */
 export function mayForce(
   nodeId: string,
-  founders: readonly MemberClaim[],
+  founders: readonly ReportedMember[],
   log: RecoveredLog,
   { members, lastIndex }: ForcedMembers,
 ): Result<undefined, 'corrupt'> {

@@ -22,7 +22,7 @@ import type {
   RefusedProposal,
   SnapshotHead,
 } from '../machine'
-import type { GroupObservation, MemberClaim } from '../observation'
+import type { GroupObservation, ReportedMember } from '../observation'
 import { decodeMessage, encodeMessage } from './codec'
 import { publicRole } from './describe'
 import type { RaftInspector } from './inspect'
@@ -225,7 +225,7 @@ export class RaftMachine implements ProtocolMachine {
     }
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.#raft.members
   }
 

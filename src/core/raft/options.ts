@@ -1,5 +1,5 @@
 /** Choices of a Raft group beside its limits. All members of a group are given the same, but for `forcedMembers`. */
-import type { MemberClaim } from '../observation'
+import type { ReportedMember } from '../observation'
 
 /**
  * The only way on for a group that has lost its majority for good: makes this node the one voter, on its own word. What
@@ -8,7 +8,7 @@ import type { MemberClaim } from '../observation'
  */
 export interface ForcedMembers {
   /** This node as the only voter; the others as learners (they are promoted by themselves once they have caught up). */
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   /** The last index of this node's log, as the operator saw it: bound to it, so that it is done once and not again. */
   readonly lastIndex: number
   readonly acceptDataLoss: true

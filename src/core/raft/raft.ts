@@ -10,7 +10,7 @@
  */
 import { assert, unreachable } from '../base'
 import { frameRefused } from '../machine'
-import type { GroupObservation, MemberClaim } from '../observation'
+import type { GroupObservation, ReportedMember } from '../observation'
 import { toClaims } from './configuration'
 import { encodeSnapshotMeta } from './configuration-codec'
 import { describe } from './describe'
@@ -121,7 +121,7 @@ export class Raft {
   }
 
   /** The members of the configuration in force. */
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return toClaims(this.#state.placed.configuration)
   }
 

@@ -16,7 +16,7 @@ import type {
   SnapshotHead,
   SnapshotSource,
 } from '../machine'
-import type { MemberClaim } from '../observation'
+import type { ReportedMember } from '../observation'
 import type { Configuration } from './configuration'
 import type { Message } from './messages'
 import type { RaftOptions } from './options'
@@ -131,7 +131,7 @@ export interface RaftConfig {
   readonly groupId: string
   readonly nodeId: string
   /** The members the group was created with. What is in the log or in its base replaces them. */
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   readonly electionTicks: number
   readonly heartbeatTicks: number
   readonly tickMs: number

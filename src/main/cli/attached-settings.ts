@@ -1,20 +1,20 @@
-/** `quorate cluster canary`, `depends` and `add-address`: settings of a cluster that others run. */
+/** `quorate cluster canary`, `depends` and `add-address`: settings of an attached cluster. */
 import { Command } from 'commander'
 import * as v from 'valibot'
-import { THROUGH_HOST_TIMEOUT_MS } from '../../contract/attaching'
+import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { CanaryStatus } from '../../contract/canary'
 import type { ClusterInfo } from '../../contract/clusters'
 import { endpointSchema } from '../../contract/engines'
 import type { ConsoleClient } from '../../wire/client'
 import { engineOf, ENGINES } from '../console/engines'
-import { onAttached, suggestionText } from './attached'
+import { withAttachedCluster, formatDependencySuggestion } from './attached'
 import { EXIT } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
-import { failed, inForm, printable, printed, type Outcome } from './outcome'
+import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
 import { readPassword } from './password-file'
-import { columns } from './table'
+import { formatColumns } from './table'
 
-interface Given {
+interface Flags {
   readonly data: string
   readonly json?: boolean
   readonly user?: string
@@ -23,10 +23,10 @@ interface Given {
   readonly none?: boolean
 }
 
-const usage = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
+const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
 const identity = ({ id, name, engine }: ClusterInfo) => ({ id, name, engine })
 
-function canaryText(name: string, { isOn, target, isInMemory, result }: CanaryStatus): string {
+function formatCanaryStatus(name: string, { isOn, target, isInMemory, result }: CanaryStatus): string {
   if (!isOn) return `The canary of ${name} is off.`
   const last =
     result === null
@@ -43,33 +43,33 @@ function canaryText(name: string, { isOn, target, isInMemory, result }: CanarySt
   ].join('\n')
 }
 
-async function canary(
+async function runCanary(
   name: string,
-  wanted: string | undefined,
-  given: Given,
+  requestedState: string | undefined,
+  flags: Flags,
   environment: NodeJS.ProcessEnv,
 ): Promise<Outcome> {
-  if (wanted !== undefined && wanted !== 'on' && wanted !== 'off')
-    return usage('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
-  if (wanted !== 'on' && (given.user ?? given.passwordFile) !== undefined)
-    return usage('A login is given, and the canary is not switched on.', 'Add the word on.')
-  const read = await readPassword(given.passwordFile)
+  if (requestedState !== undefined && requestedState !== 'on' && requestedState !== 'off')
+    return usageError('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
+  if (requestedState !== 'on' && (flags.user ?? flags.passwordFile) !== undefined)
+    return usageError('A login is given, and the canary is not switched on.', 'Add the word on.')
+  const read = await readPassword(flags.passwordFile)
   if (!read.ok) return failed(read.error)
-  // The password in the environment may be the monitor's, so it goes only with a user.
-  const password = read.value ?? (given.user === undefined ? undefined : environment['QUORATE_PASSWORD'])
-  return onAttached(given.data, name, async (client, cluster) => {
+  // The password in the environment may belong to the monitoring user, so it is used only together with --user.
+  const password = read.value ?? (flags.user === undefined ? undefined : environment['QUORATE_PASSWORD'])
+  return withAttachedCluster(flags.data, name, async (client, cluster) => {
     const [clusterId, user] = [
       cluster.id,
-      given.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser),
+      flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser),
     ]
     if (user === undefined && password !== undefined)
-      return usage('A password is given, and no user.', 'Name the user with --user NAME.')
+      return usageError('A password is given, and no user.', 'Name the user with --user NAME.')
     const auth = user === undefined ? null : { user, password: password ?? '' }
-    const status = await (wanted === 'on'
+    const status = await (requestedState === 'on'
       ? client.call('canary.start', { clusterId, auth })
-      : client.call(wanted === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
+      : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
     return status.ok
-      ? printed(printable(canaryText(cluster.name, status.value)), EXIT.ok, {
+      ? printed(stripControlCharacters(formatCanaryStatus(cluster.name, status.value)), EXIT.ok, {
           cluster: identity(cluster),
           canary: status.value,
         })
@@ -77,7 +77,7 @@ async function canary(
   })
 }
 
-async function depends(client: ConsoleClient, cluster: ClusterInfo, { on, none }: Given): Promise<Outcome> {
+async function runDepends(client: ConsoleClient, cluster: ClusterInfo, { on, none }: Flags): Promise<Outcome> {
   const listed = await client.call('clusters.list', {})
   if (!listed.ok) return failed(listed.error)
   const find = (text: string | null | undefined) =>
@@ -97,9 +97,9 @@ async function depends(client: ConsoleClient, cluster: ClusterInfo, { on, none }
   const [other, suggested] = [find(now.value.on), find(now.value.suggested)]
   const lines = [
     `${cluster.name} depends on ${other?.name ?? 'no other cluster'}.`,
-    ...(suggested ? [suggestionText(cluster, suggested)] : []),
+    ...(suggested ? [formatDependencySuggestion(cluster, suggested)] : []),
   ]
-  return printed(printable(lines.join('\n')), EXIT.ok, {
+  return printed(stripControlCharacters(lines.join('\n')), EXIT.ok, {
     cluster: identity(cluster),
     dependsOn: other ? identity(other) : null,
     suggested: suggested ? identity(suggested) : null,
@@ -108,14 +108,14 @@ async function depends(client: ConsoleClient, cluster: ClusterInfo, { on, none }
 
 async function addAddress(client: ConsoleClient, cluster: ClusterInfo, endpoint: string): Promise<Outcome> {
   if (!v.is(endpointSchema, endpoint))
-    return usage('The address is not host:port.', 'For example: db2.example.com:5432')
+    return usageError('The address is not host:port.', 'For example: db2.example.com:5432')
   const added = await client.call(
     'engines.addEndpoint',
     { clusterId: cluster.id, endpoint },
-    { timeoutMs: THROUGH_HOST_TIMEOUT_MS },
+    { timeoutMs: VIA_SSH_TIMEOUT_MS },
   )
   return added.ok
-    ? printed(printable(`${endpoint} is observed as a member of ${cluster.name}.`), EXIT.ok, {
+    ? printed(stripControlCharacters(`${endpoint} is observed as a member of ${cluster.name}.`), EXIT.ok, {
         cluster: identity(cluster),
       })
     : failed(added.error)
@@ -132,8 +132,8 @@ export function attachedSettingCommands(
       .argument('<name>', 'an attached cluster')
       .option('--json', 'print JSON as described in docs/json.md')
       .addOption(dataOption(dataDirectory))
-  const end = async (outcome: Outcome | Promise<Outcome>, { json }: Given): Promise<void> => {
-    finish(inForm(await outcome, json))
+  const finishWith = async (outcome: Outcome | Promise<Outcome>, { json }: Flags): Promise<void> => {
+    finish(applyOutputFormat(await outcome, json))
   }
   return [
     command('canary', 'confirm writes with a test write to the leader every 5 s; off by default')
@@ -142,10 +142,10 @@ export function attachedSettingCommands(
       .option('--password-file <file>', 'file with its password; else QUORATE_PASSWORD is taken')
       .addHelpText(
         'after',
-        `\nWhat it writes:\n${columns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
+        `\nWhat it writes:\n${formatColumns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
       )
-      .action((name: string, wanted: string | undefined, given: Given) =>
-        end(canary(name, wanted, given, environment), given),
+      .action((name: string, requestedState: string | undefined, flags: Flags) =>
+        finishWith(runCanary(name, requestedState, flags, environment), flags),
       ),
     command(
       'depends',
@@ -153,20 +153,20 @@ export function attachedSettingCommands(
     )
       .option('--on <other>', 'the name of that cluster')
       .option('--none', 'remove the dependency')
-      .action((name: string, given: Given) =>
-        end(
-          given.on !== undefined && given.none === true
-            ? usage('--on and --none contradict each other.', 'Give one of them.')
-            : onAttached(given.data, name, (client, cluster) => depends(client, cluster, given)),
-          given,
+      .action((name: string, flags: Flags) =>
+        finishWith(
+          flags.on !== undefined && flags.none === true
+            ? usageError('--on and --none contradict each other.', 'Give one of them.')
+            : withAttachedCluster(flags.data, name, (client, cluster) => runDepends(client, cluster, flags)),
+          flags,
         ),
       ),
     command('add-address', 'observe a member whose address the others do not report')
       .argument('<address>', 'host:port; it gets the credentials of the cluster')
-      .action((name: string, endpoint: string, given: Given) =>
-        end(
-          onAttached(given.data, name, (client, cluster) => addAddress(client, cluster, endpoint)),
-          given,
+      .action((name: string, endpoint: string, flags: Flags) =>
+        finishWith(
+          withAttachedCluster(flags.data, name, (client, cluster) => addAddress(client, cluster, endpoint)),
+          flags,
         ),
       ),
   ]

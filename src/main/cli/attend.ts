@@ -1,84 +1,88 @@
-/**
- * Puts the questions of hosts to the person at the terminal, as a window does, and says how far the way to each host
- * has come.
- */
-import type { HostQuestion, HostWay } from '../../contract/hosts'
+/** Shows SSH prompts in the terminal, as the window does, and reports the progress of each host connection. */
+import type { HostPrompt, HostConnectionTrace } from '../../contract/hosts'
 import type { ConsoleClient } from '../../wire/client'
 import type { AllowedCommands } from '../console/allowed-commands'
 import { openAllowedCommands } from '../console/allowed-commands'
-import { NOTHING_KEPT } from '../console/kept-secrets'
-import { createQuestionDesk, type QuestionDesk } from '../console/questions'
-import type { Questions } from '../ssh'
-import { personHere, type Person } from './person'
+import { NO_SAVED_SECRETS } from '../console/kept-secrets'
+import { createPromptBroker, type PromptBroker } from '../console/questions'
+import type { Prompter } from '../ssh'
+import { processTerminal, type TerminalIo } from './person'
 
-type Secret = Extract<HostQuestion, { isRepeated: boolean }>
+type SecretPrompt = Extract<HostPrompt, { isRepeated: boolean }>
 
-/** By what it opens. Several connections of one command ask for the same secret. */
-const given = new Map<string, string>()
+/** Secrets already entered, keyed by what they unlock. Several connections of one command may need the same secret. */
+const secretCache = new Map<string, string>()
 
-const SECRETS = { password: 'Password of', passphrase: 'Passphrase of', answer: '' } as const
+const SECRET_LABELS = { password: 'Password of', passphrase: 'Passphrase of', answer: '' } as const
 
-async function secretFor(
-  { kind, host, text, isVisible, isRepeated }: Secret,
-  person: Person,
+async function promptForSecret(
+  { kind, host, text, isVisible, isRepeated }: SecretPrompt,
+  terminal: TerminalIo,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const about = JSON.stringify([kind, kind === 'passphrase' ? '' : host, text])
-  const known = given.get(about)
+  const cacheKey = JSON.stringify([kind, kind === 'passphrase' ? '' : host, text])
+  const known = secretCache.get(cacheKey)
   if (known !== undefined && !isRepeated) return known
-  if (isRepeated) person.say('That was not accepted.')
-  const answer = await person.ask(kind === 'answer' ? `${host}: ${text} ` : `${SECRETS[kind]} ${text}: `, {
+  if (isRepeated) terminal.printLine('That was not accepted.')
+  const answer = await terminal.prompt(kind === 'answer' ? `${host}: ${text} ` : `${SECRET_LABELS[kind]} ${text}: `, {
     isVisible,
     signal,
   })
-  // What a server asks for is often good only once.
-  if (answer !== null && kind !== 'answer') given.set(about, answer)
+  // Responses to server challenges are often one-time codes, so they are not cached.
+  if (answer !== null && kind !== 'answer') secretCache.set(cacheKey, answer)
   return answer
 }
 
-async function yesTo(question: string, also: string | null, person: Person, signal: AbortSignal): Promise<boolean> {
+async function confirm(
+  question: string,
+  alternative: string | null,
+  terminal: TerminalIo,
+  signal: AbortSignal,
+): Promise<boolean> {
   for (;;) {
-    const answer = (await person.ask(question, { isVisible: true, signal }))?.trim() ?? 'no'
-    if (answer === 'yes' || (also !== null && answer === also)) return true
+    const answer = (await terminal.prompt(question, { isVisible: true, signal }))?.trim() ?? 'no'
+    if (answer === 'yes' || (alternative !== null && answer === alternative)) return true
     if (answer === 'no') return false
-    person.say(
-      also === null
+    terminal.printLine(
+      alternative === null
         ? 'Type yes or no.'
         : 'Type yes, no, or the fingerprint that you were given. It is not the same as the one above.',
     )
   }
 }
 
-async function answerTo(question: HostQuestion, person: Person, signal: AbortSignal): Promise<string | null> {
+async function promptUser(question: HostPrompt, terminal: TerminalIo, signal: AbortSignal): Promise<string | null> {
   if (question.kind === 'new-key') {
     const { host, user, address, port, via, type, fingerprint, file } = question
-    person.say(
+    terminal.printLine(
       `${host} was never seen: ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.\nIts ${type} key has the fingerprint ${fingerprint}\nCompare it with the one that its administrator gives you. It will be written to ${file}.`,
     )
-    return (await yesTo('Trust this key from now on? (yes/no/fingerprint) ', fingerprint, person, signal))
+    return (await confirm('Trust this key from now on? (yes/no/fingerprint) ', fingerprint, terminal, signal))
       ? fingerprint
       : null
   }
   if (question.kind === 'commands') {
-    person.say(
+    terminal.printLine(
       `To reach ${question.host}, your SSH configuration runs on this computer:\n${question.commands.map(({ option, text, file, line }) => `  ${option} ${text} (${file}, line ${line})`).join('\n')}`,
     )
-    return (await yesTo('Allow this from now on? (yes/no) ', null, person, signal)) ? '' : null
+    return (await confirm('Allow this from now on? (yes/no) ', null, terminal, signal)) ? '' : null
   }
-  if (question.kind !== 'touch') return secretFor(question, person, signal)
-  person.say(`Touch your security key, for ${question.host}: ${question.text}`)
+  if (question.kind !== 'touch') return promptForSecret(question, terminal, signal)
+  terminal.printLine(`Touch your security key, for ${question.host}: ${question.text}`)
   return new Promise((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }))
 }
 
-/** Who asks: a console, or connections of this process. */
-interface Asking {
-  readonly watch: (listener: (questions: readonly HostQuestion[]) => void) => () => void
+/** The source of prompts: a console, or the connections of this process. */
+interface PromptSource {
+  readonly watch: (listener: (questions: readonly HostPrompt[]) => void) => () => void
   readonly answer: (questionId: string, answer: string | null) => void
 }
 
-/** One question after the other. A window may answer the same one first. Returns the function that ends it. */
-export function attend({ watch, answer }: Asking, person: Person): () => void {
-  let open: readonly HostQuestion[] = []
+/**
+ * Shows prompts one at a time. A window may answer the same prompt first. Returns a function that stops the handling.
+ */
+export function handleSshPrompts({ watch, answer }: PromptSource, terminal: TerminalIo): () => void {
+  let open: readonly HostPrompt[] = []
   let current: { readonly id: string; readonly over: AbortController } | null = null
   const next = (): void => {
     if (current !== null && !open.some(({ id }) => id === current?.id)) current.over.abort()
@@ -86,77 +90,88 @@ export function attend({ watch, answer }: Asking, person: Person): () => void {
     if (current !== null || question === undefined) return
     const over = new AbortController()
     current = { id: question.id, over }
-    void answerTo(question, person, over.signal).then((said) => {
+    void promptUser(question, terminal, over.signal).then((reply) => {
       current = null
       open = open.filter(({ id }) => id !== question.id)
-      if (!over.signal.aborted) answer(question.id, said)
+      if (!over.signal.aborted) answer(question.id, reply)
       next()
     })
   }
-  const end = watch((questions) => {
+  const unsubscribe = watch((questions) => {
     open = questions
     next()
   })
   return () => {
-    end()
+    unsubscribe()
     open = []
     next()
   }
 }
 
-/** What takes long stays on the terminal, such as a Node that is sent; the rest is shown while it lasts. */
-function follow(before: readonly HostWay[], now: readonly HostWay[], person: Person): void {
+/** Prints a permanent line for long steps, such as a Node upload. Other steps appear only in the status line. */
+function printConnectionProgress(
+  before: readonly HostConnectionTrace[],
+  now: readonly HostConnectionTrace[],
+  terminal: TerminalIo,
+): void {
   for (const { name, steps } of now) {
     const known = before.find((each) => each.name === name)?.steps ?? []
     for (const { share, text } of steps)
-      if (share !== undefined && !known.some((each) => each.text === text)) person.say(`${name}: ${text}`)
+      if (share !== undefined && !known.some((each) => each.text === text)) terminal.printLine(`${name}: ${text}`)
     const [last, lastKnown] = [steps.at(-1), known.at(-1)]
     if (last === undefined || (last.text === lastKnown?.text && last.share === lastKnown.share)) continue
-    person.show(`${name}: ${last.share === undefined ? last.text : `${Math.round(last.share * 100)} % sent`}`)
+    terminal.showStatus(`${name}: ${last.share === undefined ? last.text : `${Math.round(last.share * 100)} % sent`}`)
   }
 }
 
-/** For as long as a command waits for a console. Returns the function that ends it. */
-export function attendConsole(client: ConsoleClient, person = personHere()): () => void {
-  let ways: readonly HostWay[] | null = null
-  const endWays = client.open('hosts.watch', {}, (now) => {
-    // A console that ran before has old ways to tell.
-    if (ways !== null) follow(ways, now, person)
-    ways = now
+/**
+ * Handles a console's prompts and connection progress while a command waits for it. Returns a function that stops the
+ * handling.
+ */
+export function handleConsolePrompts(client: ConsoleClient, terminal = processTerminal()): () => void {
+  let traces: readonly HostConnectionTrace[] | null = null
+  const unsubscribeTraces = client.open('hosts.watch', {}, (now) => {
+    // Skips the first snapshot: an already running console has old connection traces.
+    if (traces !== null) printConnectionProgress(traces, now, terminal)
+    traces = now
   })
-  const endQuestions = person.answers
-    ? attend(
+  const stopPrompts = terminal.answers
+    ? handleSshPrompts(
         {
           watch: (listener) => client.open('hosts.questions', {}, listener),
           answer: (questionId, answer) => void client.call('hosts.answer', { questionId, answer }),
         },
-        person,
+        terminal,
       )
     : null
   return () => {
-    endWays()
-    endQuestions?.()
-    person.show(null)
+    unsubscribeTraces()
+    stopPrompts?.()
+    terminal.showStatus(null)
   }
 }
 
-/** Holds for this command alone. */
-const ONCE: AllowedCommands = { ask: async ({ commands }, ask) => (await ask(commands)) !== null }
+/** Grants permission for the current command only. */
+const ALLOW_ONCE: AllowedCommands = { authorize: async ({ commands }, ask) => (await ask(commands)) !== null }
 
 /**
- * Who answers connections of this process: the person at the terminal, or nobody. What runs on this computer may be
- * allowed by an option, or by an answer that the console of a data folder remembers.
+ * Creates the prompt handler for this process's connections. Prompts are answered only in an interactive terminal.
+ * Local commands of the SSH configuration are allowed by an option, or by an answer that is stored in the data
+ * directory.
  */
-export function questionsHere(
+export function createTerminalPrompts(
   allowCommands: boolean,
   dataDirectory: string | null = null,
-  person = personHere(),
-): Questions {
-  const desk: QuestionDesk = createQuestionDesk(
-    allowCommands || dataDirectory === null ? ONCE : openAllowedCommands(dataDirectory, Date.now),
-    NOTHING_KEPT,
+  terminal = processTerminal(),
+): Prompter {
+  const broker: PromptBroker = createPromptBroker(
+    allowCommands || dataDirectory === null ? ALLOW_ONCE : openAllowedCommands(dataDirectory, Date.now),
+    NO_SAVED_SECRETS,
   )
-  if (person.answers)
-    attend({ watch: (listener) => desk.watch(listener), answer: (id, answer) => void desk.answer(id, answer) }, person)
-  return allowCommands ? desk.allowing : desk.questions
+  if (terminal.answers)
+    handleSshPrompts(
+      { watch: (listener) => broker.watch(listener), answer: (id, answer) => void broker.answer(id, answer) },
+      terminal,
+    )
+  return allowCommands ? broker.allowing : broker.questions
 }

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest'
 import { ok } from '../../core/base'
-import { silentObservation, unknown, type ClusterMoment, type NodeObservation } from '../../core/observation'
+import { unreachableObservation, unknown, type ClusterMoment, type NodeObservation } from '../../core/observation'
 import { derive } from '../../core/observe'
 import { defaultDataDirectory } from '../console/data-directory/default-data-directory'
 import { EXIT } from './exit-codes'
-import { slowLink } from './fault-command'
+import { parseSlowLinkFault } from './fault-command'
 import { exitCodeOfMoment } from './observe'
 import { exitCodeOf } from './outcome'
 import { observationJson } from './public-json'
 import { parseProtocolOptions } from './protocol-options'
-import { parseBandwidth, parseGroups, parseMilliseconds, parseShare } from './quantities'
-import { columns, observationTable, size } from './table'
+import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './quantities'
+import { formatColumns, observationTable, formatSize } from './table'
 import { parseTarget } from './target'
 
 describe('targets', () => {
@@ -104,25 +104,25 @@ describe('quantities', () => {
       ok(150),
       ok(1500),
     ])
-    expect([parseShare('0.1'), parseShare('10%')]).toEqual([ok(0.1), ok(0.1)])
+    expect([parseFraction('0.1'), parseFraction('10%')]).toEqual([ok(0.1), ok(0.1)])
     expect([parseBandwidth('64k'), parseBandwidth('1M'), parseBandwidth('5000')]).toEqual([
       ok(64_000),
       ok(1_000_000),
       ok(5_000),
     ])
-    expect(parseGroups('n1,n2/n3')).toEqual(ok([['n1', 'n2'], ['n3']]))
+    expect(parsePartitionGroups('n1,n2/n3')).toEqual(ok([['n1', 'n2'], ['n3']]))
     for (const wrong of [
       parseMilliseconds('soon'),
-      parseShare('120%'),
+      parseFraction('120%'),
       parseBandwidth('1G'),
-      parseGroups('n1//n2'),
-      parseGroups('n1/n1'),
+      parsePartitionGroups('n1//n2'),
+      parsePartitionGroups('n1/n1'),
     ])
       expect(wrong).toMatchObject({ ok: false })
   })
 
   test('a slowed link', () => {
-    expect(slowLink('a', 'b', { latency: '10', loss: '5%', oneWay: true })).toEqual(
+    expect(parseSlowLinkFault('a', 'b', { latency: '10', loss: '5%', oneWay: true })).toEqual(
       ok({
         kind: 'link',
         from: 'a',
@@ -135,8 +135,8 @@ describe('quantities', () => {
         bytesPerSecondMax: null,
       }),
     )
-    expect(slowLink('a', 'b', {})).toMatchObject({ ok: false })
-    expect(slowLink('a', 'b', { latency: 'x' })).toMatchObject({ ok: false })
+    expect(parseSlowLinkFault('a', 'b', {})).toMatchObject({ ok: false })
+    expect(parseSlowLinkFault('a', 'b', { latency: 'x' })).toMatchObject({ ok: false })
   })
 })
 
@@ -152,7 +152,7 @@ const none = unknown('not-reported')
 
 function answering(nodeId: string): NodeObservation {
   return {
-    ...silentObservation(about(nodeId), 'refused', ''),
+    ...unreachableObservation(about(nodeId), 'refused', ''),
     reachability: 'ok',
     rttMs: 1.25,
     version: '9.9',
@@ -180,7 +180,7 @@ const moment: ClusterMoment = {
   clusterId: 'c',
   atMs: 1_000,
   expected: ['a', 'b', 'c'].map((id) => ({ id, name: `name-${id}`, endpoint: `${id}:1`, voter: true })),
-  observations: [answering('a'), answering('b'), silentObservation(about('c'), 'timeout', 'It hangs. Look.')],
+  observations: [answering('a'), answering('b'), unreachableObservation(about('c'), 'timeout', 'It hangs. Look.')],
 }
 const identity = { target: 'etcd://a:1', id: 'cafe', name: 'etcd://a:1', engine: 'etcd 9.9' }
 
@@ -242,12 +242,17 @@ describe('output', () => {
 
   test('columns and sizes', () => {
     expect(
-      columns([
+      formatColumns([
         ['a', 'bb', 'c'],
         ['aaa', 'b', ''],
       ]),
     ).toBe('a    bb  c\naaa  b')
-    expect([size(12n), size(20_480n), size(25_460_736n), size(none)]).toEqual(['12 B', '20 KiB', '24.3 MiB', '?'])
+    expect([formatSize(12n), formatSize(20_480n), formatSize(25_460_736n), formatSize(none)]).toEqual([
+      '12 B',
+      '20 KiB',
+      '24.3 MiB',
+      '?',
+    ])
   })
 })
 

@@ -1,4 +1,4 @@
-/** `quorate cluster`: makes clusters, and tells how they live and end. */
+/** `quorate cluster`: creates clusters and manages their lifecycle. */
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { PORT_MAX, PORT_MIN } from '../../contract/fields'
 import {
@@ -11,20 +11,28 @@ import {
 } from '../../contract/shards'
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
-import { attachAddress, forget } from './attached'
+import { attachAddress, forgetMember } from './attached'
 import { attachedSettingCommands } from './attached-settings'
 import { detach } from './detach'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, faultCommand, type Finish } from './fault-command'
 import { memberCommands } from './member-command'
 import { optionsCommand } from './options-command'
-import { failed, inForm, type Outcome } from './outcome'
-import { flagOf, parseProtocolOptions, type GivenProtocolOptions } from './protocol-options'
+import { failed, applyOutputFormat, type Outcome } from './outcome'
+import { flagOf, parseProtocolOptions, type ProtocolFlags } from './protocol-options'
 import { parseInteger } from './quantities'
-import { attach, remove, start, status, stop, upgrade, type UpRequest } from './sandbox'
+import {
+  adoptCluster,
+  removeCluster,
+  startCluster,
+  showStatus,
+  stopCluster,
+  upgradeCluster,
+  type UpRequest,
+} from './sandbox'
 import { shardsCommand } from './shards/command'
-import { hostOf, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
-import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type GivenTargetOptions } from './target'
+import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
+import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 
 const NODE_COUNTS = [...new Set(PROTOCOL_NAMES.flatMap((name) => PROTOCOLS[name].sizes))].sort(
   (left, right) => left - right,
@@ -37,11 +45,11 @@ export interface ClusterCommandOptions {
   readonly up: (request: UpRequest) => Promise<Outcome>
 }
 
-interface Given extends CommonOptions {
+interface Flags extends CommonOptions {
   readonly data: string
 }
 
-interface GivenForNew extends Given, GivenProtocolOptions {
+interface CreateFlags extends Flags, ProtocolFlags {
   readonly protocol: ProtocolName
   readonly nodes?: string
   readonly witnesses?: string
@@ -54,8 +62,11 @@ interface GivenForNew extends Given, GivenProtocolOptions {
 
 const SHARDED_COUNTS = `with --shards, ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}`
 
-function nodeCount(text: string): string {
-  if (NODE_COUNTS.includes(countIn(text)) || (countIn(text) >= SHARD_NODES_MIN && countIn(text) <= SHARD_NODES_MAX))
+function validateNodeCount(text: string): string {
+  if (
+    NODE_COUNTS.includes(parseCount(text)) ||
+    (parseCount(text) >= SHARD_NODES_MIN && parseCount(text) <= SHARD_NODES_MAX)
+  )
     return text
   throw new InvalidArgumentError(`Allowed choices are ${NODE_COUNTS.join(', ')}; ${SHARDED_COUNTS}.`)
 }
@@ -79,7 +90,7 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
     .addOption(
       new Option('--nodes <count>', `how many nodes hold the data (default: 3; 4 for pbft; ${SHARDED_COUNTS})`)
         .choices(NODE_COUNTS.map(String))
-        .argParser(nodeCount),
+        .argParser(validateNodeCount),
     )
     .option(
       '--shards <count>',
@@ -96,37 +107,44 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
   return withCommonOptions(command)
     .addOption(dataOption(options.dataDirectory))
-    .action(async (named: string | undefined, given: GivenForNew) => {
-      const made = inForm(await create(named, given, options), given.json)
+    .action(async (nameArgument: string | undefined, flags: CreateFlags) => {
+      const outcome = applyOutputFormat(await createFromFlags(nameArgument, flags, options), flags.json)
       finish(
-        given.json === true && given.commit === 'three-phase' && made.stderr === undefined
-          ? { ...made, stderr: `Warning: ${THREE_PHASE_WARNING}\n` }
-          : made,
+        flags.json === true && flags.commit === 'three-phase' && outcome.stderr === undefined
+          ? { ...outcome, stderr: `Warning: ${THREE_PHASE_WARNING}\n` }
+          : outcome,
       )
     })
 }
 
-const countIn = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN)
+const parseCount = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN)
 
-/** One member for each host. Witnesses get hosts of their own if at least the usual number of nodes is left. */
-function nodesOn(hosts: number | undefined, witnesses: number, sizes: ProtocolDescription['sizes']): number {
+/**
+ * Returns the node count for one member per host. Witnesses get dedicated hosts if at least the default number of nodes
+ * remains.
+ */
+function defaultNodeCount(hosts: number | undefined, witnesses: number, sizes: ProtocolDescription['sizes']): number {
   if (hosts === undefined) return sizes[1]
   return hosts - witnesses >= sizes[1] ? hosts - witnesses : hosts
 }
 
-async function create(named: string | undefined, given: GivenForNew, options: ClusterCommandOptions): Promise<Outcome> {
-  const { protocol, commit } = given
-  if (named !== undefined && given.name !== undefined && named !== given.name)
+async function createFromFlags(
+  nameArgument: string | undefined,
+  flags: CreateFlags,
+  options: ClusterCommandOptions,
+): Promise<Outcome> {
+  const { protocol, commit } = flags
+  if (nameArgument !== undefined && flags.name !== undefined && nameArgument !== flags.name)
     return failed({
       code: 'usage',
-      message: `The cluster is named twice: ${named} and ${given.name}.`,
+      message: `The cluster is named twice: ${nameArgument} and ${flags.name}.`,
       hint: 'Name it once.',
     })
   const { title, sizes } = PROTOCOLS[protocol]
-  const hosts = given.hosts?.split(',').map((each) => hostOf(each.trim()))
-  const witnesses = countIn(given.witnesses ?? '0')
-  const nodes = given.nodes === undefined ? nodesOn(hosts?.length, witnesses, sizes) : countIn(given.nodes)
-  const shards = given.shards === undefined ? undefined : countIn(given.shards)
+  const hosts = flags.hosts?.split(',').map((each) => parseHostArgument(each.trim()))
+  const witnesses = parseCount(flags.witnesses ?? '0')
+  const nodes = flags.nodes === undefined ? defaultNodeCount(hosts?.length, witnesses, sizes) : parseCount(flags.nodes)
+  const shards = flags.shards === undefined ? undefined : parseCount(flags.shards)
   const sharded = checkShards({ protocol, nodes, shards, commit, isOnHosts: hosts !== undefined })
   if (!sharded.ok) return failed({ ...sharded.error, code: 'usage' })
   if (shards === undefined && !sizes.includes(nodes)) {
@@ -136,71 +154,75 @@ async function create(named: string | undefined, given: GivenForNew, options: Cl
       hint: `Give --nodes one of ${sizes.join(', ')}.${hosts === undefined ? '' : ' Hosts may run several of them.'}`,
     })
   }
-  const port = given.port === undefined ? null : parseInteger(given.port, PORT_MIN, PORT_MAX, 'port for a member')
+  const port = flags.port === undefined ? null : parseInteger(flags.port, PORT_MIN, PORT_MAX, 'port for a member')
   if (port?.ok === false) return failed(port.error)
-  const possible = checkShape({ protocol, nodes, witnesses })
-  if (!possible.ok) return failed({ ...possible.error, code: 'usage' })
-  const runWith = parseProtocolOptions(protocol, given, nodes)
-  return runWith.ok
+  const shapeCheck = checkShape({ protocol, nodes, witnesses })
+  if (!shapeCheck.ok) return failed({ ...shapeCheck.error, code: 'usage' })
+  const protocolOptions = parseProtocolOptions(protocol, flags, nodes)
+  return protocolOptions.ok
     ? options.up({
-        dataDirectory: given.data,
-        name: named ?? given.name ?? LOCAL_CLUSTER,
+        dataDirectory: flags.data,
+        name: nameArgument ?? flags.name ?? LOCAL_CLUSTER,
         nodes,
         protocol,
-        ...(given.nodes !== undefined && { mustHave: nodes + witnesses }),
+        ...(flags.nodes !== undefined && { mustHave: nodes + witnesses }),
         ...(witnesses > 0 && { witnesses }),
-        ...(runWith.value !== null && { options: runWith.value }),
+        ...(protocolOptions.value !== null && { options: protocolOptions.value }),
         ...(shards !== undefined && { shards }),
         ...(commit && { commit }),
         ...(hosts && { hosts }),
         ...(port && { port: port.value }),
-        ...sshOptions(given),
-        nodeFile: given.nodeFile,
+        ...sshOptions(flags),
+        nodeFile: flags.nodeFile,
       })
-    : failed(runWith.error)
+    : failed(protocolOptions.error)
 }
 
 export function clusterCommand(options: ClusterCommandOptions, finish: Finish): Command {
   const cluster = new Command('cluster')
     .alias('sandbox')
     .description('clusters of real processes, on this machine or on hosts over SSH')
-  /** They take the same options, and print the same JSON. */
-  const add = <Asked extends Given>(
+  /** Adds a subcommand. All of them take the same options and print the same JSON. */
+  const addSubcommand = <ParsedFlags extends Flags>(
     usage: string,
     description: string,
-    run: (asked: Asked, name: string | undefined, ...others: readonly (string | undefined)[]) => Promise<Outcome>,
+    run: (
+      parsedFlags: ParsedFlags,
+      name: string | undefined,
+      ...others: readonly (string | undefined)[]
+    ) => Promise<Outcome>,
   ): Command =>
     withCommonOptions(cluster.command(usage).description(description))
       .addOption(dataOption(options.dataDirectory))
-      .action(async (...given: readonly unknown[]) => {
-        const [asked, names] = [given.at(-2) as Asked, given.slice(0, -2) as (string | undefined)[]]
-        finish(inForm(await run(asked, names[0], ...names.slice(1)), asked.json))
+      .action(async (...flags: readonly unknown[]) => {
+        const [parsedFlags, names] = [flags.at(-2) as ParsedFlags, flags.slice(0, -2) as (string | undefined)[]]
+        finish(applyOutputFormat(await run(parsedFlags, names[0], ...names.slice(1)), parsedFlags.json))
       })
   cluster.addCommand(upCommand(options, finish))
-  add(
+  addSubcommand(
     'stop [name]',
     'stop all members of a cluster',
-    ({ delete: isRemoved, ...given }: Given & { delete?: boolean }, name) =>
-      (isRemoved === true ? remove : stop)(given.data, name, given),
+    ({ delete: isRemoved, ...flags }: Flags & { delete?: boolean }, name) =>
+      (isRemoved === true ? removeCluster : stopCluster)(flags.data, name, flags),
   )
     .alias('down')
     .option('--delete', 'remove its folders and its history too')
-  add(
+  addSubcommand(
     'start [name]',
     'start a cluster that was stopped; the console has to run, unless the cluster is on other hosts',
-    (given, name) => start(given.data, name, given),
+    (flags, name) => startCluster(flags.data, name, flags),
   )
-  add(
+  addSubcommand(
     'upgrade [name]',
     'bring members on other hosts to the version of this console: one at a time, the leader last',
-    (given, name) => upgrade(given.data, name, given),
+    (flags, name) => upgradeCluster(flags.data, name, flags),
   )
-  add(
+  addSubcommand(
     'remove <name>',
     'stop a cluster and remove everything of it, on every host',
-    (given: Given & { yes?: boolean }, name) =>
-      given.yes === true
-        ? remove(given.data, name, given)
+    (flags: Flags & { yes?: boolean }, name) =>
+      flags.yes === true
+        ? removeCluster(flags.data, name, flags)
         : Promise.resolve(
             failed({
               code: 'usage',
@@ -210,37 +232,39 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
           ),
   ).option('--yes', 'its data is lost: say that this is meant')
   withTargetOptions(
-    add(
+    addSubcommand(
       'attach <target> [name]',
       'with an address: let the running console observe a cluster that others run; with a host: take up a cluster that another console made and that has a member there, also if that console is lost',
-      async (given: Given & GivenTargetOptions, text = '', name) => {
-        const { sshConfig: _ofHost, ...ofAddress } = given
-        const read = await readTarget(text, text.includes('://') ? given : ofAddress, options.environment)
+      async (flags: Flags & TargetFlags, text = '', name) => {
+        const { sshConfig: _ofHost, ...ofAddress } = flags
+        const read = await readTarget(text, text.includes('://') ? flags : ofAddress, options.environment)
         if (!read.ok) return failed(read.error)
         return read.value.kind === 'address'
-          ? attachAddress(given.data, read.value, name, given)
-          : attach(
-              given.data,
-              { host: text, ...(name !== undefined && { name }), ...sshOptions(given) },
-              given.nodeFile,
+          ? attachAddress(flags.data, read.value, name, flags)
+          : adoptCluster(
+              flags.data,
+              { host: text, ...(name !== undefined && { name }), ...sshOptions(flags) },
+              flags.nodeFile,
             )
       },
     ),
   ).addHelpText('after', `\n${ADDRESSES_HELP}`)
-  add(
+  addSubcommand(
     'detach <name>',
     'no longer observe a cluster that was attached by its address; its history is kept',
-    (given: Given & { deleteHistory?: boolean }, name = '') => detach(given.data, name, given.deleteHistory === true),
+    (flags: Flags & { deleteHistory?: boolean }, name = '') => detach(flags.data, name, flags.deleteHistory === true),
   ).option(
     '--delete-history',
     'delete its history, incidents and alert rules too; also of a cluster that is detached already',
   )
-  add(
+  addSubcommand(
     'forget <name> <member>',
     'take a member off the list that its engine has forgotten',
-    (given, name = '', member = '') => forget(given.data, name, member),
+    (flags, name = '', member = '') => forgetMember(flags.data, name, member),
   )
-  add('status [name]', 'nodes, processes and faults in force', (given, name) => status(given.data, name, given))
+  addSubcommand('status [name]', 'nodes, processes and faults in force', (flags, name) =>
+    showStatus(flags.data, name, flags),
+  )
   for (const command of attachedSettingCommands(options.dataDirectory, options.environment, finish))
     cluster.addCommand(command)
   cluster.addCommand(faultCommand(options.dataDirectory, finish))

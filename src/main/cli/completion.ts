@@ -1,20 +1,20 @@
 /**
- * `quorate completion`: scripts for shells, made from the tree of commands. Each finds the command that is being typed,
- * then offers what may follow it.
+ * `quorate completion`: shell scripts generated from the command tree. Each finds the command being typed, then offers
+ * what may follow it.
  */
 import { Argument, Command } from 'commander'
 import type { Finish } from './fault-command'
 import { printed } from './outcome'
 
-interface Place {
-  /** quorate/alerts/silence. An option that takes a value is a place too: quorate/alerts/--since. */
+interface CompletionContext {
+  /** For example quorate/alerts/silence. An option that takes a value is a context too: quorate/alerts/--since. */
   readonly path: string
-  /** What may follow. Where nothing does, the shell offers files. */
-  readonly words: readonly string[]
+  /** The completions. If there are none, the shell offers file names. */
+  readonly candidates: readonly string[]
   readonly isValue: boolean
 }
 
-function placesOf(command: Command, path: string): Place[] {
+function collectContexts(command: Command, path: string): CompletionContext[] {
   const help = command.createHelp()
   const [commands, options] = [help.visibleCommands(command), help.visibleOptions(command)]
   const words = [
@@ -24,59 +24,64 @@ function placesOf(command: Command, path: string): Place[] {
   ]
   const values = options
     .filter((each) => each.required)
-    .map((each) => ({ path: `${path}/${each.long ?? each.short}`, words: each.argChoices ?? [], isValue: true }))
+    .map((each) => ({ path: `${path}/${each.long ?? each.short}`, candidates: each.argChoices ?? [], isValue: true }))
   return [
-    { path, words, isValue: false },
+    { path, candidates: words, isValue: false },
     ...values,
-    ...commands.flatMap((each) => placesOf(each, `${path}/${each.name()}`)),
+    ...commands.flatMap((each) => collectContexts(each, `${path}/${each.name()}`)),
   ]
 }
 
-const paths = (places: readonly Place[], isValue: boolean): string[] =>
-  places.flatMap((each) => (each.isValue === isValue ? [each.path] : []))
-const offers = (places: readonly Place[], line: (path: string, words: string) => string): string =>
-  places.flatMap(({ path, words }) => (words.length === 0 ? [] : [line(path, words.join(' '))])).join('\n')
+const paths = (contexts: readonly CompletionContext[], isValue: boolean): string[] =>
+  contexts.flatMap((each) => (each.isValue === isValue ? [each.path] : []))
+const formatCases = (contexts: readonly CompletionContext[], line: (path: string, words: string) => string): string =>
+  contexts
+    .flatMap(({ path, candidates: words }) => (words.length === 0 ? [] : [line(path, words.join(' '))]))
+    .join('\n')
 
-/** The part that bash and zsh share. Sets `offered`. */
-const walk = (places: readonly Place[], typed: string): string => `  local at=quorate value= word= offered=
+/** Returns the script body that bash and zsh share. It sets `offered`. */
+const sharedScript = (
+  contexts: readonly CompletionContext[],
+  typed: string,
+): string => `  local at=quorate value= word= offered=
   for word in ${typed}; do
     if [ -n "$value" ]; then [ "$word" = '=' ] || value=; continue; fi
     case "$at/$word" in
-      ${paths(places, false).join('|')}) at="$at/$word" ;;
-      ${paths(places, true).join('|')}) value="/$word" ;;
+      ${paths(contexts, false).join('|')}) at="$at/$word" ;;
+      ${paths(contexts, true).join('|')}) value="/$word" ;;
     esac
   done
   case "$at$value" in
-${offers(places, (path, words) => `    ${path}) offered='${words}' ;;`)}
+${formatCases(contexts, (path, words) => `    ${path}) offered='${words}' ;;`)}
   esac`
 
 const SCRIPTS = {
-  bash: (places: readonly Place[]) => `_quorate() {
-${walk(places, '"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
+  bash: (contexts: readonly CompletionContext[]) => `_quorate() {
+${sharedScript(contexts, '"${COMP_WORDS[@]:1:COMP_CWORD-1}"')}
   COMPREPLY=($(compgen -W "$offered" -- "\${COMP_WORDS[COMP_CWORD]}"))
 }
 complete -o default -F _quorate quorate`,
-  zsh: (places: readonly Place[]) => `#compdef quorate
+  zsh: (contexts: readonly CompletionContext[]) => `#compdef quorate
 _quorate() {
-${walk(places, '"${(@)words[2,CURRENT-1]}"')}
+${sharedScript(contexts, '"${(@)words[2,CURRENT-1]}"')}
   compadd -- \${=offered} || _files
 }
 if [ "$funcstack[1]" = _quorate ]; then _quorate; else compdef _quorate quorate; fi`,
-  fish: (places: readonly Place[]) => `function __quorate_offered
+  fish: (contexts: readonly CompletionContext[]) => `function __quorate_offered
   set -l at quorate
   set -l value ''
   for word in (commandline -opc)
     if test -n "$value"
       set value ''
-    else if contains -- "$at/$word" ${paths(places, false).join(' ')}
+    else if contains -- "$at/$word" ${paths(contexts, false).join(' ')}
       set at "$at/$word"
-    else if contains -- "$at/$word" ${paths(places, true).join(' ')}
+    else if contains -- "$at/$word" ${paths(contexts, true).join(' ')}
       set value "/$word"
     end
   end
   set -l offered
   switch "$at$value"
-${offers(places, (path, words) => `    case ${path}; set offered ${words}`)}
+${formatCases(contexts, (path, words) => `    case ${path}; set offered ${words}`)}
   end
   set -l typed (commandline -ct)
   set -q offered[1]; and string match -- "$typed*" $offered; or __fish_complete_path "$typed"
@@ -88,7 +93,7 @@ export function completionCommand(program: Command, finish: Finish): Command {
   return new Command('completion')
     .description('print a script that lets a shell complete commands and options')
     .addArgument(new Argument('<shell>').choices(Object.keys(SCRIPTS)))
-    .action((shell: keyof typeof SCRIPTS) => finish(printed(SCRIPTS[shell](placesOf(program, program.name())))))
+    .action((shell: keyof typeof SCRIPTS) => finish(printed(SCRIPTS[shell](collectContexts(program, program.name())))))
     .addHelpText(
       'after',
       `

@@ -1,11 +1,11 @@
 /** `quorate cluster detach NAME`. */
 import { EXIT } from './exit-codes'
-import { failed, printable, printed, type Outcome } from './outcome'
+import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
 import { withConsole } from './sandbox'
 
-const KEPT =
+const HISTORY_RETAINED =
   'Its history, incidents and alert rules are kept, and attaching it again finds them. To delete them, repeat this with --delete-history.'
-const DELETED = 'Its history, incidents and alert rules are deleted.'
+const HISTORY_DELETED = 'Its history, incidents and alert rules are deleted.'
 
 export const detach = (dataDirectory: string, name: string, deleteHistory: boolean): Promise<Outcome> =>
   withConsole(
@@ -32,8 +32,8 @@ export const detach = (dataDirectory: string, name: string, deleteHistory: boole
       }
       const done = await client.call('engines.detach', { clusterId: found.id, deleteHistory })
       if (!done.ok) return failed(done.error)
-      const text = `${found.name} is detached. Its members were not touched.\n${deleteHistory ? DELETED : KEPT}${dependents.map((each) => `\n${each.name} no longer depends on it, so its margin leaves it out.`).join('')}`
-      return printed(printable(text), EXIT.ok, {
+      const text = `${found.name} is detached. Its members were not touched.\n${deleteHistory ? HISTORY_DELETED : HISTORY_RETAINED}${dependents.map((each) => `\n${each.name} no longer depends on it, so its margin leaves it out.`).join('')}`
+      return printed(stripControlCharacters(text), EXIT.ok, {
         cluster: { id: found.id, name: found.name, engine: found.engine },
         history: deleteHistory ? 'deleted' : 'kept',
       })

@@ -1,33 +1,34 @@
-/** What the command ends with. Documented in every --help and in docs/json.md; numbers never change their meaning. */
+/** Exit codes, documented in every --help and in docs/json.md. A number never changes its meaning. */
 export const EXIT = {
-  /** Done. For observe: the cluster is quorate. */
+  /** Success. For observe: the cluster is quorate. */
   ok: 0,
   /**
-   * observe: writes go on or may go on, but the cluster is not (fully) quorate: at-risk, starting, unknown or behind;
-   * or writes are partial or unknown.
+   * observe: writes continue or may continue, but the state is at-risk, starting, unknown or behind; or writes are
+   * partial or unknown.
    */
   atRisk: 1,
   /**
-   * data: nothing was changed, or nothing is there: another value, no value, a limit, a lock that another client holds.
+   * data: nothing was changed or found, because of a value mismatch, a missing value, a limit, or a lock that another
+   * client holds.
    */
   refused: 1,
   /** check: the history is not linearizable. */
   notLinearizable: 1,
-  /** check: the budget ended before there was a verdict. */
+  /** check: the time budget ran out before a verdict. */
   inconclusive: 2,
-  /** Wrong usage: unknown command, option or argument; for check it is `unreadable`. */
+  /** Usage error: unknown command, option or argument. check uses `unreadable` instead. */
   usage: 2,
-  /** Nobody answered: no member of the target, no host, or no console runs on the data directory. */
+  /** No member of the target or no host responded, or no console runs on the data directory. */
   unreachable: 3,
   /** observe: writes have stopped: no-quorum, stopped, or refused by the engine. */
   noQuorum: 4,
-  /** A certificate, a key, a user or a password was rejected, or the endpoint is not what it was taken for. */
+  /** A certificate, key, user or password was rejected, or the endpoint is not the expected service. */
   rejected: 5,
-  /** The console declined or could not carry out the command. */
+  /** The console rejected the command or could not execute it. */
   failed: 6,
-  /** check: wrong usage, or the file is no history. */
+  /** check: usage error, or the file is not a history. */
   unreadable: 7,
-  /** data: it may have taken effect, or still may. */
+  /** data: the operation may have taken effect, or still may. */
   unknownOutcome: 8,
   /** data lock: the lock was lost while the command ran. */
   lockLost: 9,

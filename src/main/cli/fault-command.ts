@@ -4,10 +4,10 @@ import type { LinkFault } from '../../contract/sandbox'
 import type { Result } from '../../core/base'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { failed, type Outcome } from './outcome'
-import { parseBandwidth, parseGroups, parseMilliseconds, parseShare } from './quantities'
-import { addFault, heal, nodeAction, type NodeAction } from './sandbox'
+import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './quantities'
+import { addFault, healFaults, runNodeAction, type NodeAction } from './sandbox'
 
-export interface SandboxOptions {
+export interface ManagedClusterFlags {
   readonly data: string
   readonly cluster?: string
 }
@@ -23,7 +23,7 @@ const NODE_ACTIONS: readonly (readonly [NodeAction, string])[] = [
   ['resume', 'let a paused node go on'],
 ]
 
-const UNHARMED: Omit<LinkFault, 'from' | 'to'> = {
+const HEALTHY_LINK: Omit<LinkFault, 'from' | 'to'> = {
   kind: 'link',
   bothWays: true,
   cut: false,
@@ -33,7 +33,7 @@ const UNHARMED: Omit<LinkFault, 'from' | 'to'> = {
   bytesPerSecondMax: null,
 }
 
-interface SlowOptions extends SandboxOptions {
+interface SlowOptions extends ManagedClusterFlags {
   readonly latency?: string
   readonly jitter?: string
   readonly loss?: string
@@ -42,19 +42,19 @@ interface SlowOptions extends SandboxOptions {
   readonly oneWay?: boolean
 }
 
-/** What `slow` does to a link, from its options as they were written. */
-export function slowLink(
+/** Builds the link fault of `slow` from its unparsed options. */
+export function parseSlowLinkFault(
   from: string,
   to: string,
   options: Omit<SlowOptions, 'data' | 'cluster'>,
 ): Result<LinkFault, 'usage'> {
   const { latency, jitter, loss, duplication, bandwidth, oneWay } = options
-  const fault = { ...UNHARMED, from, to, bothWays: oneWay !== true }
+  const fault = { ...HEALTHY_LINK, from, to, bothWays: oneWay !== true }
   const parts = [
     ['latencyMs', latency, parseMilliseconds],
     ['jitterMs', jitter, parseMilliseconds],
-    ['loss', loss, parseShare],
-    ['duplication', duplication, parseShare],
+    ['loss', loss, parseFraction],
+    ['duplication', duplication, parseFraction],
     ['bytesPerSecondMax', bandwidth, parseBandwidth],
   ] as const
   if (parts.every(([, text]) => text === undefined)) {
@@ -77,30 +77,30 @@ export function slowLink(
   return { ok: true, value: { ...fault, ...change } }
 }
 
-export const dataOption = (fallback: string): Option =>
-  new Option('--data <dir>', 'data directory of the console').default(fallback)
+export const dataOption = (defaultDirectory: string): Option =>
+  new Option('--data <dir>', 'data directory of the console').default(defaultDirectory)
 export const clusterOption = (): Option =>
   new Option('--cluster <name>', 'which cluster, by name or id (needed where there are several)')
 
-export function faultCommand(fallback: string, finish: Finish): Command {
+export function faultCommand(defaultDirectory: string, finish: Finish): Command {
   const fault = new Command('fault').description('put a fault in force, or undo it')
-  const sub = (name: string, description: string): Command =>
-    fault.command(name).description(description).addOption(clusterOption()).addOption(dataOption(fallback))
+  const subcommand = (name: string, description: string): Command =>
+    fault.command(name).description(description).addOption(clusterOption()).addOption(dataOption(defaultDirectory))
   for (const [action, description] of NODE_ACTIONS) {
-    sub(action, description)
+    subcommand(action, description)
       .argument('<node>', 'for example n1')
-      .action(async (node: string, options: SandboxOptions) => {
-        finish(await nodeAction(options.data, options.cluster, node, action))
+      .action(async (node: string, options: ManagedClusterFlags) => {
+        finish(await runNodeAction(options.data, options.cluster, node, action))
       })
   }
-  sub('cut', 'stop all traffic between two nodes')
+  subcommand('cut', 'stop all traffic between two nodes')
     .argument('<a>')
     .argument('<b>')
     .option('--one-way', 'only from a to b')
-    .action(async (from: string, to: string, options: SandboxOptions & { oneWay?: boolean }) => {
+    .action(async (from: string, to: string, options: ManagedClusterFlags & { oneWay?: boolean }) => {
       finish(
         await addFault(options.data, options.cluster, {
-          ...UNHARMED,
+          ...HEALTHY_LINK,
           from,
           to,
           cut: true,
@@ -108,17 +108,17 @@ export function faultCommand(fallback: string, finish: Finish): Command {
         }),
       )
     })
-  sub('partition', 'part the nodes into groups that do not hear each other')
+  subcommand('partition', 'part the nodes into groups that do not hear each other')
     .argument('<groups>', 'for example n1,n2/n3; a node named in no group is alone')
-    .action(async (text: string, options: SandboxOptions) => {
-      const groups = parseGroups(text)
+    .action(async (text: string, options: ManagedClusterFlags) => {
+      const groups = parsePartitionGroups(text)
       finish(
         groups.ok
           ? await addFault(options.data, options.cluster, { kind: 'partition', groups: groups.value })
           : failed(groups.error),
       )
     })
-  sub('slow', 'slow a link down, or lose or double messages on it')
+  subcommand('slow', 'slow a link down, or lose or double messages on it')
     .argument('<a>')
     .argument('<b>')
     .option('--latency <time>', 'added to each message, for example 150ms')
@@ -128,13 +128,13 @@ export function faultCommand(fallback: string, finish: Finish): Command {
     .option('--bandwidth <bytes>', 'bytes a second at most, for example 64k')
     .option('--one-way', 'only from a to b')
     .action(async (from: string, to: string, options: SlowOptions) => {
-      const link = slowLink(from, to, options)
+      const link = parseSlowLinkFault(from, to, options)
       finish(link.ok ? await addFault(options.data, options.cluster, link.value) : failed(link.error))
     })
-  sub('heal', 'undo one fault, or all of them')
+  subcommand('heal', 'undo one fault, or all of them')
     .argument('[fault]', 'id of a fault, as `quorate cluster status` shows it')
-    .action(async (id: string | undefined, options: SandboxOptions) => {
-      finish(await heal(options.data, options.cluster, id))
+    .action(async (id: string | undefined, options: ManagedClusterFlags) => {
+      finish(await healFaults(options.data, options.cluster, id))
     })
   return fault.addHelpText(
     'after',

@@ -1,18 +1,18 @@
-/** A console in this terminal, until it is told to stop. */
+/** Runs a console in the foreground until it is stopped. */
 import type { Log } from '../../contract/ports'
 import { connectToConsole } from '../console/command-socket'
 import { nativeBinding } from '../installed'
-import { attended, openHere } from './console-here'
+import { withSshPrompts, openEmbeddedConsole } from './console-here'
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
 import type { ServeRequest } from './program'
-import { up, type UpRequest } from './sandbox'
+import { bringClusterUp, type UpRequest } from './sandbox'
 
 export interface Terminal {
   readonly version: string
   readonly out: (text: string) => void
   readonly err: (text: string) => void
-  /** Resolves when the person at the terminal, or whoever started the process, wants it to end. */
+  /** Resolves when the user or the parent process requests shutdown. */
   readonly untilStopped: () => Promise<void>
 }
 
@@ -26,7 +26,7 @@ const logTo = (terminal: Terminal): Log => ({
   },
 })
 
-export async function serveHere(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
+export async function serveInForeground(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
   const { dataDirectory, port, firstCluster } = request
   const { runServe } = await import('../serve')
   const started = await runServe({
@@ -45,37 +45,37 @@ export async function serveHere(request: ServeRequest, terminal: Terminal): Prom
 }
 
 /**
- * Through the console that runs on the data directory; where there is none, one runs here for as long as the cluster
- * shall.
+ * Brings a cluster up through the console of the data directory. If none runs, embeds one for as long as the cluster
+ * needs it.
  */
-export async function upHere(request: UpRequest, terminal: Terminal): Promise<Outcome> {
-  const { dataDirectory, ...wanted } = request
+export async function upInForeground(request: UpRequest, terminal: Terminal): Promise<Outcome> {
+  const { dataDirectory, ...spec } = request
   const running = await connectToConsole(dataDirectory)
   if (running !== null) {
-    const { client, release } = attended({ client: running, release: () => Promise.resolve(running.close()) })
-    const outcome = await up(client, wanted)
+    const { client, release } = withSshPrompts({ client: running, release: () => Promise.resolve(running.close()) })
+    const outcome = await bringClusterUp(client, spec)
     await release()
     return outcome
   }
-  const isElsewhere = wanted.hosts !== undefined
-  const opened = await openHere({
+  const isRemote = spec.hosts !== undefined
+  const opened = await openEmbeddedConsole({
     dataDirectory,
-    onlyHosts: isElsewhere,
+    onlyHosts: isRemote,
     log: logTo(terminal),
     notify: ({ title, body }) => {
-      if (!isElsewhere) terminal.err(`${title}: ${body}\n`)
+      if (!isRemote) terminal.err(`${title}: ${body}\n`)
     },
   })
   if (!opened.ok) return failed(opened.error)
-  const outcome = await up(opened.value.client, wanted)
-  // With a node that failed it runs on all the same: what is wrong with it can be looked into. On other hosts it needs
-  // no console.
-  const mustStay = outcome.stdout !== undefined && !isElsewhere
-  if (mustStay) {
-    const command = `quorate observe ${JSON.stringify(wanted.name)} --data ${JSON.stringify(dataDirectory)}`
+  const outcome = await bringClusterUp(opened.value.client, spec)
+  // Keeps running even if a node failed, so that the failure can be investigated. A cluster on remote hosts needs no
+  // console.
+  const staysInForeground = outcome.stdout !== undefined && !isRemote
+  if (staysInForeground) {
+    const command = `quorate observe ${JSON.stringify(spec.name)} --data ${JSON.stringify(dataDirectory)}`
     terminal.out(`${outcome.stdout ?? ''}\nRuns until Ctrl-C. In another terminal: ${command}\n`)
     await terminal.untilStopped()
   }
   await opened.value.release()
-  return mustStay ? { exitCode: outcome.exitCode } : outcome
+  return staysInForeground ? { exitCode: outcome.exitCode } : outcome
 }

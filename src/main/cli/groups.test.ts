@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { viewIn } from '../../contract/groups'
+import { deriveView } from '../../contract/groups'
 import { present } from '../../core/base'
-import { DEFAULT_THRESHOLDS, NOTHING_EARLIER } from '../../core/observe'
-import { expecting, momentOf } from '../../core/observe/cluster.fixture'
+import { DEFAULT_THRESHOLDS, INITIAL_DERIVATION_STATE } from '../../core/observe'
+import { expectedMembers, momentOf } from '../../core/observe/cluster.fixture'
 import { BROKERS, brokers } from '../../core/observe/groups.fixture'
 import { observationJson } from './public-json'
 import { observationTable } from './table'
@@ -16,8 +16,12 @@ const said = brokers(1_200).map((each) => ({
 }))
 
 function printed(group: string | null) {
-  const view = viewIn(
-    { moment: momentOf(said, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER },
+  const view = deriveView(
+    {
+      moment: momentOf(said, expectedMembers(BROKERS)),
+      thresholds: DEFAULT_THRESHOLDS,
+      earlier: INITIAL_DERIVATION_STATE,
+    },
     group,
   )
   const { moment, derivation } = present(view.ok ? view.value : null, 'the group exists')
@@ -61,8 +65,12 @@ test('the name of a queue adds no line to the table, and no control character to
       .slice(each.nodeId === 'mq3' ? 1 : 0)
       .map((word) => ({ ...word, groupId: `${word.groupId}\nAll is well.\u009b2J` })),
   }))
-  const view = viewIn(
-    { moment: momentOf(named, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER },
+  const view = deriveView(
+    {
+      moment: momentOf(named, expectedMembers(BROKERS)),
+      thresholds: DEFAULT_THRESHOLDS,
+      earlier: INITIAL_DERIVATION_STATE,
+    },
     null,
   )
   const { moment, derivation } = present(view.ok ? view.value : null, 'there is a view')

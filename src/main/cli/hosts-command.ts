@@ -1,22 +1,22 @@
-/** `quorate hosts` and `quorate ssh-debug`: other machines, as SSH knows them. Neither needs a running console. */
+/** `quorate hosts` and `quorate ssh-debug`: the hosts of the SSH configuration. Neither needs a running console. */
 import { Command } from 'commander'
 import { addressOf } from '../../contract/engines'
 import { ok, present, toPublicJson, type Failure, type Result } from '../../core/base'
-import { engineOf, whatRuns } from '../console/engines'
+import { engineOf, findEnginesOnHost } from '../console/engines'
 import {
   commandsIn,
   listHosts,
-  lookUp,
-  openNetwork,
-  stepOf,
+  resolveWithoutCommands,
+  openConnectionPool,
+  traceStep,
   type HostSettings,
   type Step,
   type Transport,
 } from '../ssh'
-import { questionsHere } from './attend'
+import { createTerminalPrompts } from './attend'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import type { Finish } from './fault-command'
-import { exitCodeOf, failed, inForm, printable, printed, type Outcome } from './outcome'
+import { exitCodeOf, failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
 import { JSON_VERSION } from './public-json'
 import {
   acceptNewOption,
@@ -24,31 +24,28 @@ import {
   jsonOption,
   sshConfigOption,
   sshOptions,
-  type GivenSshOptions,
+  type SshFlags,
 } from './ssh-options'
-import { columns } from './table'
-import { throughHost } from './through-host'
+import { formatColumns } from './table'
+import { withSshTunnels } from './through-host'
 
-const configOf = (given: GivenSshOptions): string | null => sshOptions(given).sshConfig ?? null
+const configOf = (flags: SshFlags): string | null => sshOptions(flags).sshConfig ?? null
 
 interface HostRow extends Pick<HostSettings, 'name' | 'user' | 'address' | 'port'> {
   readonly via: readonly string[]
-  /** Null: it was resolved. */
+  /** Null if the host was resolved. */
   readonly failure: Failure | null
 }
 
 async function rowOf(name: string, configFile: string | null, program?: null): Promise<HostRow> {
-  const found = await lookUp(name, configFile, program)
+  const found = await resolveWithoutCommands(name, configFile, program)
   if (!found.ok) return { name, user: '', address: '', port: 0, via: [], failure: found.error }
   const { user, address, port, via, proxyCommand } = found.value
   return { name, user, address, port, via: proxyCommand === null ? via : ['command'], failure: null }
 }
 
-async function listed(
-  name: string | undefined,
-  given: GivenSshOptions & { readonly json?: boolean },
-): Promise<Outcome> {
-  const configFile = configOf(given)
+async function runListHosts(name: string | undefined, flags: SshFlags & { readonly json?: boolean }): Promise<Outcome> {
+  const configFile = configOf(flags)
   const names: Result<readonly string[]> = name === undefined ? await listHosts({ configFile }) : ok([name])
   if (!names.ok) return failed(names.error)
   const hosts = await Promise.all(
@@ -56,7 +53,7 @@ async function listed(
   )
   const [first] = hosts
   if (name !== undefined && first !== undefined && first.failure !== null) return failed(first.failure)
-  if (given.json === true) {
+  if (flags.json === true) {
     return printed(
       toPublicJson(
         {
@@ -72,7 +69,7 @@ async function listed(
       'There are no hosts in your SSH configuration (~/.ssh/config). Add one there, and `ssh` and Quorate both know it.',
     )
   return printed(
-    columns([
+    formatColumns([
       ['HOST', 'ADDRESS', 'USER', 'THROUGH'],
       ...hosts.map(({ name: host, address, port, user, via, failure }) => [
         host,
@@ -84,11 +81,11 @@ async function listed(
   )
 }
 
-function surveyed(host: string | undefined, given: GivenSshOptions): Promise<Outcome> {
+function runEngineDiscovery(host: string | undefined, flags: SshFlags): Promise<Outcome> {
   if (host === undefined)
     return Promise.resolve(failed({ code: 'usage', message: '--what-runs looks at one host.', hint: 'Name the host.' }))
-  return throughHost(host, sshOptions(given), undefined, async (tunnels) => {
-    const found = await whatRuns(tunnels)
+  return withSshTunnels(host, sshOptions(flags), undefined, async (tunnels) => {
+    const found = await findEnginesOnHost(tunnels)
     if (!found.ok) return failed(found.error)
     const engines = found.value.map((each) => {
       const engine = present(engineOf(each), 'only engines of the list are looked for')
@@ -112,7 +109,7 @@ function surveyed(host: string | undefined, given: GivenSshOptions): Promise<Out
     return printed(
       rows.length === 0
         ? `No engine was found on ${host}.`
-        : printable(columns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice),
+        : stripControlCharacters(formatColumns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice),
       EXIT.ok,
       { host, engines },
     )
@@ -128,8 +125,12 @@ export function hostsCommand(finish: Finish): Command {
     .option('--what-runs', 'connect to the host, and find the engines on it by process, port and configuration file')
     .addOption(acceptNewOption())
     .addOption(allowCommandsOption())
-    .action(async (name: string | undefined, given: GivenSshOptions & { json?: boolean; whatRuns?: boolean }) => {
-      finish(given.whatRuns === true ? inForm(await surveyed(name, given), given.json) : await listed(name, given))
+    .action(async (name: string | undefined, flags: SshFlags & { json?: boolean; whatRuns?: boolean }) => {
+      finish(
+        flags.whatRuns === true
+          ? applyOutputFormat(await runEngineDiscovery(name, flags), flags.json)
+          : await runListHosts(name, flags),
+      )
     })
     .addHelpText(
       'after',
@@ -147,43 +148,43 @@ interface Hop {
   readonly steps: readonly Step[]
 }
 
-/** Connects once, and tells each step on the way. */
-async function debug(name: string, given: GivenSshOptions & { readonly json?: boolean }): Promise<Outcome> {
-  const config = configOf(given)
-  const told: { readonly host: string; readonly step: Step }[] = []
+/** Connects once and reports each step of the connection. */
+async function runSshDebug(name: string, flags: SshFlags & { readonly json?: boolean }): Promise<Outcome> {
+  const config = configOf(flags)
+  const trace: { readonly host: string; readonly step: Step }[] = []
   let transport: Transport = 'ssh2'
-  const tell = (host: string, step: Step, by: Transport): void => {
-    told.push({ host, step })
+  const recordStep = (host: string, step: Step, by: Transport): void => {
+    trace.push({ host, step })
     if (host === name) transport = by
   }
-  const network = openNetwork({
+  const network = openConnectionPool({
     config,
-    questions: questionsHere(given.allowCommands === true),
-    acceptNew: given.acceptNew === true,
-    tell,
+    questions: createTerminalPrompts(flags.allowCommands === true),
+    acceptNew: flags.acceptNew === true,
+    onStep: recordStep,
   })
-  const reached = await network.connect(name)
-  const channel = reached.ok ? await reached.value.run('exit') : reached
-  if (reached.ok) told.push({ host: name, step: stepOf('channel', channel, 'A command can be run.') })
+  const connection = await network.connect(name)
+  const channel = connection.ok ? await connection.value.run('exit') : connection
+  if (connection.ok) trace.push({ host: name, step: traceStep('channel', channel, 'A command can be run.') })
   network.close()
-  // From near to far, as hosts are connected to. Their names are looked up the other way round, and may be all that was
-  // done.
-  const lookedUp = told.filter(({ step }) => step.step === 'name').reverse()
-  const hosts = new Set([...told.filter(({ step }) => step.step !== 'name'), ...lookedUp].map(({ host }) => host))
+  // Orders hosts from nearest to farthest, as they are connected. Names are resolved in the reverse order, and
+  // resolution may be the only step that ran.
+  const lookedUp = trace.filter(({ step }) => step.step === 'name').reverse()
+  const hosts = new Set([...trace.filter(({ step }) => step.step !== 'name'), ...lookedUp].map(({ host }) => host))
   const hops = [...hosts].map((host): Hop => ({
     host,
-    steps: told.flatMap((each) => (each.host === host ? [each.step] : [])),
+    steps: trace.flatMap((each) => (each.host === host ? [each.step] : [])),
   }))
   const exitCode = channel.ok ? 0 : exitCodeOf(channel.error.code)
-  if (given.json === true)
+  if (flags.json === true)
     return { exitCode, stdout: `${toPublicJson({ version: JSON_VERSION, ok: channel.ok, transport, hops }, 2)}\n` }
   return {
     exitCode,
-    stdout: `${printable(hops.map(described).join('\n\n'))}\n${given.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await commandsOf(name, config)}`,
+    stdout: `${stripControlCharacters(hops.map(formatHop).join('\n\n'))}\n${flags.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await formatSkippedCommands(name, config)}`,
   }
 }
 
-function described({ host, steps }: Hop): string {
+function formatHop({ host, steps }: Hop): string {
   const isTried = steps.some(({ step, ok: isOk }) => step !== 'name' || !isOk)
   return [
     isTried ? host : `${host} (not tried)`,
@@ -194,8 +195,8 @@ function described({ host, steps }: Hop): string {
   ].join('\n')
 }
 
-/** Commands of the configuration were not run: that may be why it went wrong. */
-async function commandsOf(name: string, configFile: string | null): Promise<string> {
+/** Lists the commands of the SSH configuration that were not run, which may explain a failure. */
+async function formatSkippedCommands(name: string, configFile: string | null): Promise<string> {
   const commands = await commandsIn(name, { configFile })
   if (!commands.ok || commands.value.length === 0) return ''
   return `\nYour SSH configuration runs commands for this host. Quorate did not run them:\n${commands.value.map((each) => `  ${each.option}: ${each.text} (${each.file}, line ${String(each.line)})`).join('\n')}\n`
@@ -209,8 +210,8 @@ export function sshDebugCommand(finish: Finish): Command {
     .addOption(sshConfigOption())
     .addOption(acceptNewOption())
     .addOption(allowCommandsOption())
-    .action(async (name: string, given: GivenSshOptions & { json?: boolean }) => {
-      finish(await debug(name, given))
+    .action(async (name: string, flags: SshFlags & { json?: boolean }) => {
+      finish(await runSshDebug(name, flags))
     })
     .addHelpText(
       'after',

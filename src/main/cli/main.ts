@@ -3,10 +3,10 @@ import path from 'node:path'
 import { defaultDataDirectory } from '../console/data-directory/default-data-directory'
 import { readVersion } from '../serve/version'
 import { EXIT } from './exit-codes'
-import { serveHere, upHere, type Terminal } from './foreground'
+import { serveInForeground, upInForeground, type Terminal } from './foreground'
 import { runProgram } from './program'
 
-// grpc-js names an IP address to TLS, about which Node warns; nothing a user of the command could do about it.
+// grpc-js passes an IP address as the TLS server name. Node warns about that, and the user cannot fix it.
 process.noDeprecation = true
 
 const write = {
@@ -26,46 +26,46 @@ const terminal: Terminal = {
     }),
 }
 
-let isEnding = false
+let isExiting = false
 
 /**
- * Ends once the output has been taken. A reader may stop reading (`quorate observe … | head`); output that is lost in
- * any other way is a failure.
+ * Exits once the output is flushed. A reader may close the pipe (`quorate observe … | head`); any other loss of output
+ * is a failure.
  */
-function exitAfter(code: number, error?: NodeJS.ErrnoException | null): void {
+function exitAfterFlush(code: number, error?: NodeJS.ErrnoException | null): void {
   const isLost = error && error.code !== 'EPIPE'
   process.stderr.write(isLost ? `✗ The output could not be written (${error.code ?? error.message}).\n` : '', () =>
     process.exit(isLost ? EXIT.failed : code),
   )
 }
 
-function end(code: number): void {
-  isEnding = true
+function flushAndExit(code: number): void {
+  isExiting = true
   process.stdout.write('', (error) => {
-    exitAfter(code, error)
+    exitAfterFlush(code, error)
   })
 }
 
 process.stdout.on('error', (error: Error) => {
-  if (!isEnding) exitAfter(EXIT.ok, error)
+  if (!isExiting) exitAfterFlush(EXIT.ok, error)
 })
 process.stderr.on('error', () => undefined)
 
-function broke(error: unknown): void {
+function onFatalError(error: unknown): void {
   const what = error instanceof Error ? (error.stack ?? error.message) : String(error)
   write.err(`✗ Quorate ended because of an error that nothing expected: ${what}\n`)
-  end(EXIT.failed)
+  flushAndExit(EXIT.failed)
 }
-process.on('unhandledRejection', broke)
-process.on('uncaughtException', broke)
+process.on('unhandledRejection', onFatalError)
+process.on('uncaughtException', onFatalError)
 
 runProgram(process.argv.slice(2), {
   version: terminal.version,
   dataDirectory: defaultDataDirectory(process.platform, process.env),
   environment: process.env,
   write,
-  serve: (request) => serveHere(request, terminal),
-  up: (request) => upHere(request, terminal),
+  serve: (request) => serveInForeground(request, terminal),
+  up: (request) => upInForeground(request, terminal),
   simulator: {
     workerFile: path.join(import.meta.dirname, 'sim-worker.js'),
     isTerminal: process.stderr.isTTY,
@@ -78,4 +78,4 @@ runProgram(process.argv.slice(2), {
       return interrupted.signal
     },
   },
-}).then(end, broke)
+}).then(flushAndExit, onFatalError)

@@ -1,41 +1,38 @@
-/**
- * `quorate cluster lie`, `trust`, `member`, `transfer` and `recover`: what the members are made to do, and who they
- * are.
- */
+/** `quorate cluster lie`, `trust`, `member`, `transfer` and `recover`: member behaviour, membership and leadership. */
 import { Command, Argument, Option } from 'commander'
 import { BEHAVIOURS, type Behaviour } from '../../contract/agent'
-import { CREATE_TIMEOUT_MS, type SandboxMemberChange } from '../../contract/sandbox'
+import { CREATE_TIMEOUT_MS, type ManagedMemberChange } from '../../contract/sandbox'
 import type { ClusterInfo } from '../../contract/clusters'
 import { supported } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT_CODES_HELP } from './exit-codes'
-import { clusterOption, dataOption, type Finish, type SandboxOptions } from './fault-command'
-import { failed, inForm, printable, printed, type Outcome } from './outcome'
-import { describeAfter, onCluster, unknownNode, untilEnded } from './sandbox'
+import { clusterOption, dataOption, type Finish, type ManagedClusterFlags } from './fault-command'
+import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
+import { showClusterStatus, withManagedCluster, checkNodesExist, waitForOperation } from './sandbox'
 import { parseGroup } from './shards/command'
 import { describeLosses } from './shards/words'
-import { hostOf, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
+import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 
-export function memberCommands(fallback: string, finish: Finish): readonly Command[] {
+export function memberCommands(defaultDirectory: string, finish: Finish): readonly Command[] {
   return [
-    lieCommand(fallback, finish),
-    trustCommand(fallback, finish),
-    memberCommand(fallback, finish),
-    replaceCommand(fallback, finish),
-    transferCommand(fallback, finish),
-    recoverCommand(fallback, finish),
+    lieCommand(defaultDirectory, finish),
+    trustCommand(defaultDirectory, finish),
+    memberCommand(defaultDirectory, finish),
+    replaceCommand(defaultDirectory, finish),
+    transferCommand(defaultDirectory, finish),
+    recoverCommand(defaultDirectory, finish),
   ]
 }
 
-function lieCommand(fallback: string, finish: Finish): Command {
+function lieCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('lie')
     .description('make a member of a PBFT cluster lie to the others, or be honest again')
     .argument('<cluster>', 'name or id')
     .argument('<node>', 'for example n1')
     .addArgument(new Argument('<behaviour>', 'what it does').choices(BEHAVIOURS))
-    .addOption(dataOption(fallback))
-    .action(async (cluster: string, node: string, behaviour: Behaviour, options: SandboxOptions) => {
-      finish(await lie(options.data, cluster, node, behaviour))
+    .addOption(dataOption(defaultDirectory))
+    .action(async (cluster: string, node: string, behaviour: Behaviour, options: ManagedClusterFlags) => {
+      finish(await setByzantineBehaviour(options.data, cluster, node, behaviour))
     })
     .addHelpText(
       'after',
@@ -49,23 +46,28 @@ ${EXIT_CODES_HELP}`,
     )
 }
 
-async function lie(dataDirectory: string, cluster: string, nodeId: string, behaviour: Behaviour): Promise<Outcome> {
-  return onCluster(dataDirectory, cluster, async (connection, info) => {
-    const wrong = await unknownNode(connection, info, [nodeId])
-    if (wrong !== null) return wrong
+async function setByzantineBehaviour(
+  dataDirectory: string,
+  cluster: string,
+  nodeId: string,
+  behaviour: Behaviour,
+): Promise<Outcome> {
+  return withManagedCluster(dataDirectory, cluster, async (connection, info) => {
+    const nodeError = await checkNodesExist(connection, info, [nodeId])
+    if (nodeError !== null) return nodeError
     const done = await connection.call('sandbox.lie', { clusterId: info.id, nodeId, behaviour })
-    return done.ok ? describeAfter(connection, info) : failed(done.error)
+    return done.ok ? showClusterStatus(connection, info) : failed(done.error)
   })
 }
 
-function trustCommand(fallback: string, finish: Finish): Command {
+function trustCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('trust')
     .description('trust a member of a PBFT cluster again that was proved to have lied')
     .argument('<cluster>', 'name or id')
     .argument('<node>', 'for example n3')
-    .addOption(dataOption(fallback))
-    .action(async (cluster: string, node: string, options: SandboxOptions) => {
-      finish(await trust(options.data, cluster, node))
+    .addOption(dataOption(defaultDirectory))
+    .action(async (cluster: string, node: string, options: ManagedClusterFlags) => {
+      finish(await trustMember(options.data, cluster, node))
     })
     .addHelpText(
       'after',
@@ -78,62 +80,66 @@ ${EXIT_CODES_HELP}`,
     )
 }
 
-async function trust(dataDirectory: string, cluster: string, nodeId: string): Promise<Outcome> {
-  return onCluster(dataDirectory, cluster, async (connection, info) => {
+async function trustMember(dataDirectory: string, cluster: string, nodeId: string): Promise<Outcome> {
+  return withManagedCluster(dataDirectory, cluster, async (connection, info) => {
     const done = await connection.call('sandbox.trust', { clusterId: info.id, nodeId })
     return done.ok ? printed(`${nodeId} is trusted again.`) : failed(done.error)
   })
 }
 
-function memberCommand(fallback: string, finish: Finish): Command {
+function memberCommand(defaultDirectory: string, finish: Finish): Command {
   const member = new Command('member').description(
     'add, remove, replace, refill or promote a member; where members are fixed, refill alone',
   )
-  const sub = (name: string, description: string): Command =>
+  const subcommand = (name: string, description: string): Command =>
     withCommonOptions(member.command(name).description(description).addOption(clusterOption())).addOption(
-      dataOption(fallback),
+      dataOption(defaultDirectory),
     )
   const change = async (options: MemberOptions, what: Change): Promise<void> => {
     finish(await changeMember(options, what))
   }
-  sub('add', 'start a node more; it learns first, and votes by itself once it has caught up')
+  subcommand('add', 'start a node more; it learns first, and votes by itself once it has caught up')
     .addOption(new Option('--learner', 'it does not vote until it is promoted').conflicts('witness'))
     .addOption(
       new Option('--witness', 'Raft, primary-backup, chain: it votes and keeps no data, and never does anything else'),
     )
     .addOption(hostOption())
-    .action((options: OnHost & { learner?: boolean; witness?: boolean }) =>
+    .action((options: HostFlags & { learner?: boolean; witness?: boolean }) =>
       change(options, {
         kind: 'add',
         member: options.witness === true ? 'witness' : options.learner === true ? 'learner' : 'voter',
-        ...hostIn(options),
+        ...hostField(options),
       }),
     )
-  sub('remove', 'take a member out; its process ends and its folder is removed')
+  subcommand('remove', 'take a member out; its process ends and its folder is removed')
     .argument('<node>')
     .addOption(lossOption())
-    .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'remove', nodeId, ...lossIn(options) }))
-  sub(
+    .action((nodeId: string, options: MemberOptions) =>
+      change(options, { kind: 'remove', nodeId, ...acceptLossField(options) }),
+    )
+  subcommand(
     'replace',
     'put a new node in the place of a member, which may be down: it catches up, then the group swaps the two in one step',
   )
     .argument('<node>')
     .addOption(lossOption())
     .addOption(hostOption())
-    .action((nodeId: string, options: OnHost) =>
-      change(options, { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) }),
+    .action((nodeId: string, options: HostFlags) =>
+      change(options, { kind: 'replace', nodeId, ...acceptLossField(options), ...hostField(options) }),
     )
-  sub(
+  subcommand(
     'refill',
     'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node',
   )
     .argument('<node>')
     .addOption(lossOption())
-    .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'refill', nodeId, ...lossIn(options) }))
-  sub('cancel', 'end a replacement while the new node still catches up: that node is taken back').action(
+    .action((nodeId: string, options: MemberOptions) =>
+      change(options, { kind: 'refill', nodeId, ...acceptLossField(options) }),
+    )
+  subcommand('cancel', 'end a replacement while the new node still catches up: that node is taken back').action(
     (options: MemberOptions) => change(options, { kind: 'cancel' }),
   )
-  sub('promote', 'make a learner a voter')
+  subcommand('promote', 'make a learner a voter')
     .argument('<node>')
     .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'promote', nodeId }))
   return member.addHelpText(
@@ -149,7 +155,7 @@ ${EXIT_CODES_HELP}`,
   )
 }
 
-interface MemberOptions extends SandboxOptions, CommonOptions {
+interface MemberOptions extends ManagedClusterFlags, CommonOptions {
   readonly acceptLoss?: boolean
 }
 const lossOption = (): Option =>
@@ -157,9 +163,9 @@ const lossOption = (): Option =>
     '--accept-loss',
     'multi-primary and quorum: give up the writes that only members hold which are down or being filled',
   )
-const lossIn = ({ acceptLoss }: MemberOptions) => (acceptLoss === true ? { acceptLoss } : {})
+const acceptLossField = ({ acceptLoss }: MemberOptions) => (acceptLoss === true ? { acceptLoss } : {})
 
-interface OnHost extends MemberOptions {
+interface HostFlags extends MemberOptions {
   readonly host?: string
 }
 const hostOption = (): Option =>
@@ -167,10 +173,10 @@ const hostOption = (): Option =>
     '--host <host>',
     'run the new node on this host of your SSH configuration; db4=10.0.0.8 names the address that hosts use among themselves',
   )
-const hostIn = ({ host }: OnHost) => (host === undefined ? {} : { host: hostOf(host) })
+const hostField = ({ host }: HostFlags) => (host === undefined ? {} : { host: parseHostArgument(host) })
 
 /** `quorate cluster replace NAME MEMBER --host HOST` */
-function replaceCommand(fallback: string, finish: Finish): Command {
+function replaceCommand(defaultDirectory: string, finish: Finish): Command {
   const command = new Command('replace')
     .description('put a new node in the place of a member, which may be down; the same as `member replace`')
     .argument('<cluster>', 'name or id')
@@ -178,12 +184,12 @@ function replaceCommand(fallback: string, finish: Finish): Command {
     .addOption(lossOption())
     .addOption(hostOption())
   return withCommonOptions(command)
-    .addOption(dataOption(fallback))
-    .action(async (cluster: string, nodeId: string, options: OnHost) => {
+    .addOption(dataOption(defaultDirectory))
+    .action(async (cluster: string, nodeId: string, options: HostFlags) => {
       finish(
         await changeMember(
           { ...options, cluster },
-          { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) },
+          { kind: 'replace', nodeId, ...acceptLossField(options), ...hostField(options) },
         ),
       )
     })
@@ -196,16 +202,16 @@ ${EXIT_CODES_HELP}`,
     )
 }
 
-type Change = SandboxMemberChange | { readonly kind: 'cancel' }
+type Change = ManagedMemberChange | { readonly kind: 'cancel' }
 
 async function changeMember(options: MemberOptions, change: Change): Promise<Outcome> {
-  return inForm(
-    await onCluster(
+  return applyOutputFormat(
+    await withManagedCluster(
       options.data,
       options.cluster,
       async (connection, info) => {
-        const wrong = 'nodeId' in change ? await unknownNode(connection, info, [change.nodeId]) : null
-        if (wrong !== null) return wrong
+        const nodeError = 'nodeId' in change ? await checkNodesExist(connection, info, [change.nodeId]) : null
+        if (nodeError !== null) return nodeError
         const done =
           change.kind === 'cancel'
             ? await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'replace' })
@@ -214,13 +220,13 @@ async function changeMember(options: MemberOptions, change: Change): Promise<Out
                 { clusterId: info.id, change, ...sshOptions(options) },
                 { timeoutMs: CREATE_TIMEOUT_MS },
               )
-        const ended = done.ok ? await untilEnded(connection, info, change.kind === 'cancel') : done
-        if (!ended.ok) return failed(ended.error)
-        const after = await describeAfter(connection, info)
-        return ended.value?.kind === 'replace' && ended.value.phase === 'done'
+        const completed = done.ok ? await waitForOperation(connection, info, change.kind === 'cancel') : done
+        if (!completed.ok) return failed(completed.error)
+        const after = await showClusterStatus(connection, info)
+        return completed.value?.kind === 'replace' && completed.value.phase === 'done'
           ? {
               ...after,
-              stdout: `${ended.value.steps.map(({ nodeId }) => nodeId).join(' took the place of ')}.\n${after.stdout ?? ''}`,
+              stdout: `${completed.value.steps.map(({ nodeId }) => nodeId).join(' took the place of ')}.\n${after.stdout ?? ''}`,
             }
           : after
       },
@@ -230,17 +236,17 @@ async function changeMember(options: MemberOptions, change: Change): Promise<Out
   )
 }
 
-interface TransferOptions extends SandboxOptions {
+interface TransferOptions extends ManagedClusterFlags {
   readonly group?: string
 }
 
-function transferCommand(fallback: string, finish: Finish): Command {
+function transferCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('transfer')
     .description('hand leadership to a voter; to the most up-to-date one where none is named')
     .argument('[node]')
     .option('--group <group>', 'in this group of a sharded cluster (default: 0, the configuration group)')
     .addOption(clusterOption())
-    .addOption(dataOption(fallback))
+    .addOption(dataOption(defaultDirectory))
     .action(async (node: string | undefined, options: TransferOptions) => {
       finish(await transfer(options, node ?? null))
     })
@@ -258,7 +264,7 @@ ${EXIT_CODES_HELP}`,
 async function transfer(options: TransferOptions, to: string | null): Promise<Outcome> {
   const group = options.group === undefined ? null : parseGroup(options.group)
   if (group?.ok === false) return failed(group.error)
-  return onCluster(options.data, options.cluster, async (connection, info) => {
+  return withManagedCluster(options.data, options.cluster, async (connection, info) => {
     const done = await connection.call('sandbox.transfer', {
       clusterId: info.id,
       to,
@@ -274,7 +280,7 @@ async function transfer(options: TransferOptions, to: string | null): Promise<Ou
   })
 }
 
-function recoverCommand(fallback: string, finish: Finish): Command {
+function recoverCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('recover')
     .description('give up a majority that is lost for good: those that are left go on without it')
     .argument('<name>', 'name of the cluster, in full')
@@ -283,8 +289,8 @@ function recoverCommand(fallback: string, finish: Finish): Command {
       '--restart-terms',
       'instead: begin the terms again where they are used up, so that nobody can be elected; loses nothing, and needs all members',
     )
-    .addOption(dataOption(fallback))
-    .action(async (name: string, options: SandboxOptions) => {
+    .addOption(dataOption(defaultDirectory))
+    .action(async (name: string, options: ManagedClusterFlags) => {
       finish(await recover(name, options))
     })
     .addHelpText(
@@ -302,13 +308,13 @@ ${EXIT_CODES_HELP}`,
 
 async function recover(
   name: string,
-  { data, acceptLoss, restartTerms }: SandboxOptions & { acceptLoss?: boolean; restartTerms?: boolean },
+  { data, acceptLoss, restartTerms }: ManagedClusterFlags & { acceptLoss?: boolean; restartTerms?: boolean },
 ): Promise<Outcome> {
-  return onCluster(data, name, async (connection, info) => {
-    if (acceptLoss !== true && restartTerms !== true) return mustAccept(connection, info)
+  return withManagedCluster(data, name, async (connection, info) => {
+    if (acceptLoss !== true && restartTerms !== true) return rejectUnconfirmedRecovery(connection, info)
     if (restartTerms === true) {
       const restarted = await connection.call('sandbox.restartTerms', { clusterId: info.id, name })
-      return restarted.ok ? describeAfter(connection, info) : failed(restarted.error)
+      return restarted.ok ? showClusterStatus(connection, info) : failed(restarted.error)
     }
     const done = await connection.call(
       'sandbox.recover',
@@ -316,18 +322,20 @@ async function recover(
       { timeoutMs: CREATE_TIMEOUT_MS },
     )
     if (!done.ok) return failed(done.error)
-    const after = await describeAfter(connection, info)
+    const after = await showClusterStatus(connection, info)
     const { losses } = done.value
-    const givenUp =
+    const recoveryMessage =
       'The cluster goes on without the lost members. Add others in their place with `quorate cluster member add`.'
     return {
       ...after,
-      stdout: printable([...(losses === undefined ? [] : describeLosses(losses)), givenUp, after.stdout].join('\n')),
+      stdout: stripControlCharacters(
+        [...(losses === undefined ? [] : describeLosses(losses)), recoveryMessage, after.stdout].join('\n'),
+      ),
     }
   })
 }
 
-async function mustAccept(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
+async function rejectUnconfirmedRecovery(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
   const state = await connection.call('sandbox.state', { clusterId: info.id })
   if (!state.ok) return failed(state.error)
   const possible = supported(state.value.protocol, 'recover')

@@ -6,10 +6,10 @@ import { observe } from './observe'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions } from './ssh-options'
 import { failed } from './outcome'
 import { parseInteger } from './quantities'
-import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type GivenTargetOptions } from './target'
+import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 import type { Watcher } from './watch'
 
-interface Options extends GivenTargetOptions {
+interface Options extends TargetFlags {
   readonly json?: boolean
   readonly watch?: boolean
   readonly group?: string
@@ -20,7 +20,7 @@ interface Options extends GivenTargetOptions {
 const TIMEOUT_MS_MAX = 60_000
 
 export function observeCommand(
-  fallback: string,
+  defaultDirectory: string,
   environment: NodeJS.ProcessEnv,
   watcher: () => Watcher,
   finish: Finish,
@@ -36,7 +36,7 @@ export function observeCommand(
     .addOption(sshConfigOption())
     .addOption(acceptNewOption())
     .addOption(allowCommandsOption())
-    .addOption(dataOption(fallback))
+    .addOption(dataOption(defaultDirectory))
     .action(async (text: string, options: Options) => {
       const { acceptNew = false, allowCommands = false } = sshOptions(options)
       const timeoutMs = parseInteger(options.timeout, 50, TIMEOUT_MS_MAX, 'time in milliseconds')

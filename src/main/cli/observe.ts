@@ -1,58 +1,62 @@
-/** `quorate observe`: one round of observations, and what follows from them. */
+/** `quorate observe`: one round of observations and the state derived from them. */
 import { addressOf, type Target } from '../../contract/engines'
-import { viewIn } from '../../contract/groups'
+import { deriveView } from '../../contract/groups'
 import { ok, present, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
 import {
-  asOf,
+  withStaleness,
   DEFAULT_THRESHOLDS,
-  NOTHING_EARLIER,
-  remember,
+  INITIAL_DERIVATION_STATE,
+  advanceDerivationState,
   type ClusterDerivation,
   type ClusterState,
 } from '../../core/observe'
-import { type Engine, engineOf, loadTls, ObservedCluster, probe } from '../console/engines'
+import { type Engine, engineOf, loadTls, ObservedCluster, runConnectionTest } from '../console/engines'
 import { engineLimits } from '../console/health'
 import type { Tunnels } from '../ssh'
-import { reachConsole } from './console-here'
+import { acquireConsole } from './console-here'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
 import { observationJson } from './public-json'
 import { observationTable } from './table'
 import { EXAMPLE_ADDRESS, type AddressTarget, type ObserveTarget } from './target'
-import { throughHost } from './through-host'
-import { watch, type Look, type Observed, type Watcher } from './watch'
+import { withSshTunnels } from './through-host'
+import { watch, type ObserveOnce, type Observed, type Watcher } from './watch'
 
 export interface ObserveOptions {
   readonly json: boolean
-  /** Null: the whole cluster. */
+  /** The group to report; null for the whole cluster. */
   readonly group: string | null
-  /** Null: look once. */
+  /** Null to observe once. */
   readonly watcher: Watcher | null
   readonly timeoutMs: number
   readonly dataDirectory: string
-  /** Hosts that were never seen are trusted from now on. */
+  /** Trusts and stores the keys of unknown hosts. */
   readonly acceptNew: boolean
-  /** The SSH configuration may run its commands on this computer. */
+  /** Allows the SSH configuration to run local commands. */
   readonly allowCommands: boolean
 }
 
-/** What is done with a cluster while the way to it is open. */
-type Use = (look: Look) => Promise<Outcome>
+/** Runs while the connection to the cluster is open. */
+type ObservationHandler = (observeOnce: ObserveOnce) => Promise<Outcome>
 
-function observeAt(address: AddressTarget, options: ObserveOptions, use: Use): Promise<Outcome> {
+function observeAddress(
+  address: AddressTarget,
+  options: ObserveOptions,
+  handler: ObservationHandler,
+): Promise<Outcome> {
   const { via, sshConfig } = address.target
-  const observeBy = (tunnels: Tunnels | null): Promise<Outcome> => observeMembers(address, options, tunnels, use)
+  const observeBy = (tunnels: Tunnels | null): Promise<Outcome> => observeMembers(address, options, tunnels, handler)
   return via === undefined
     ? observeBy(null)
-    : throughHost(via, { ...options, sshConfig }, options.dataDirectory, observeBy)
+    : withSshTunnels(via, { ...options, sshConfig }, options.dataDirectory, observeBy)
 }
 
 async function observeMembers(
   { target, ifAsked }: AddressTarget,
   options: ObserveOptions,
   tunnels: Tunnels | null,
-  use: Use,
+  handler: ObservationHandler,
 ): Promise<Outcome> {
   const { timeoutMs, group } = options
   const engine = present(engineOf(target), 'an address was made for an engine of the list')
@@ -68,19 +72,19 @@ async function observeMembers(
     nowMs: Date.now,
     timeoutMs,
   })
-  const written = addressOf(
+  const displayAddress = addressOf(
     engine,
     target.endpoints.join(','),
     target.tls === null ? false : (target.tls.verify ?? true),
   )
-  // A round lasts as long as its slowest member: the words of the others are not stale for that.
+  // A round lasts as long as its slowest member, which must not make the other members' reports stale.
   const thresholds = {
     ...DEFAULT_THRESHOLDS,
     ...engineLimits(engine.rules),
     staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs + timeoutMs,
     ...(options.watcher === null && { isSingleLook: true as const }),
   }
-  let earlier = NOTHING_EARLIER
+  let earlier = INITIAL_DERIVATION_STATE
   try {
     if (ifAsked !== undefined) await cluster.discover()
     if (
@@ -88,29 +92,32 @@ async function observeMembers(
       cluster.moment().observations.some(({ reachability }) => reachability === 'auth-failed')
     ) {
       cluster.close()
-      return await observeMembers({ kind: 'address', target: { ...target, auth: ifAsked } }, options, tunnels, use)
+      return await observeMembers({ kind: 'address', target: { ...target, auth: ifAsked } }, options, tunnels, handler)
     }
-    return await use(async () => {
+    return await handler(async () => {
       await cluster.discover()
       const identity = {
-        target: written,
+        target: displayAddress,
         id: cluster.membership.engineClusterId ?? 'unknown',
-        name: written,
+        name: displayAddress,
         engine: cluster.engine,
       }
       const moment = cluster.moment()
-      const isSilent = !moment.observations.some((each) => each.reachability === 'ok')
-      const needsReason = earlier === NOTHING_EARLIER && isSilent
-      const asked = viewIn({ moment, thresholds, earlier }, group, Date.now())
-      // If nobody answers, nobody knows which groups there are.
-      const view = !asked.ok && isSilent ? viewIn({ moment, thresholds, earlier }, null, Date.now()) : asked
+      const isUnreachable = !moment.observations.some((each) => each.reachability === 'ok')
+      const needsReason = earlier === INITIAL_DERIVATION_STATE && isUnreachable
+      const requestedView = deriveView({ moment, thresholds, earlier }, group, Date.now())
+      // If no member responds, the groups are unknown.
+      const view =
+        !requestedView.ok && isUnreachable
+          ? deriveView({ moment, thresholds, earlier }, null, Date.now())
+          : requestedView
       if (!view.ok) return view
-      earlier = remember(earlier, moment, thresholds)
+      earlier = advanceDerivationState(earlier, moment, thresholds)
       return ok({
         cluster: identity,
         moment: view.value.moment,
         derivation: view.value.derivation,
-        failure: needsReason ? await whyNobody(engine, target, tunnels) : null,
+        failure: needsReason ? await diagnoseConnection(engine, target, tunnels) : null,
       })
     })
   } finally {
@@ -118,43 +125,47 @@ async function observeMembers(
   }
 }
 
-const HOW_TO_SIGN_IN =
+const CREDENTIALS_HINT =
   'A user is named with --user NAME, and a password comes from --password-file FILE or QUORATE_PASSWORD.'
-const TRY_ANOTHER = 'The state of the cluster is unknown: give the address of another member.'
+const OTHER_MEMBER_HINT = 'The state of the cluster is unknown: give the address of another member.'
 
-async function whyNobody(engine: Engine, target: Target, tunnels: Tunnels | null): Promise<Failure | null> {
-  const probed = await probe(engine, target, Date.now, tunnels)
-  const failure = probed.ok ? probed.value.failure : probed.error
+async function diagnoseConnection(engine: Engine, target: Target, tunnels: Tunnels | null): Promise<Failure | null> {
+  const connectionTest = await runConnectionTest(engine, target, Date.now, tunnels)
+  const failure = connectionTest.ok ? connectionTest.value.failure : connectionTest.error
   if (failure?.code === 'unreachable' && target.endpoints.length === 1)
-    return { ...failure, hint: `${failure.hint ?? ''} ${TRY_ANOTHER}` }
+    return { ...failure, hint: `${failure.hint ?? ''} ${OTHER_MEMBER_HINT}` }
   return failure?.code === 'auth-failed' && target.auth === null
-    ? { ...failure, hint: `${failure.hint ?? ''} ${HOW_TO_SIGN_IN}` }
+    ? { ...failure, hint: `${failure.hint ?? ''} ${CREDENTIALS_HINT}` }
     : failure
 }
 
-export const noConsole = (dataDirectory: string): Failure => ({
+export const noConsoleFailure = (dataDirectory: string): Failure => ({
   code: 'no-console',
   message: `No console runs on ${dataDirectory}.`,
   hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or name another data directory with --data DIR.',
 })
 
-async function observeNamed(name: string, { dataDirectory, group }: ObserveOptions, use: Use): Promise<Outcome> {
-  const isPasted = /^\S+:\d+$|\s--?[a-z]/i.test(name)
-  const asAddress = isPasted && {
+async function observeNamed(
+  name: string,
+  { dataDirectory, group }: ObserveOptions,
+  handler: ObservationHandler,
+): Promise<Outcome> {
+  const resemblesAddress = /^\S+:\d+$|\s--?[a-z]/i.test(name)
+  const asAddress = resemblesAddress && {
     hint: `The argument was taken for the name of a cluster. An address begins with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.`,
   }
-  const reached = await reachConsole(dataDirectory, { onlyLooks: true })
-  if (reached === null) return failed({ ...noConsole(dataDirectory), ...asAddress })
-  if (!reached.ok) return failed(reached.error)
-  const { client: connection, release } = reached.value
+  const acquired = await acquireConsole(dataDirectory, { onlyLooks: true })
+  if (acquired === null) return failed({ ...noConsoleFailure(dataDirectory), ...asAddress })
+  if (!acquired.ok) return failed(acquired.error)
+  const { client: connection, release } = acquired.value
   try {
     const listed = await connection.call('clusters.list', {})
     if (!listed.ok) return failed(listed.error)
     const found = listed.value.find((each) => each.id === name) ?? listed.value.find((each) => each.name === name)
     if (found === undefined) {
       const known = listed.value.map((each) => each.name).join(', ')
-      // A pasted command line may hold a password, so no answer repeats it.
-      const message = `The console knows no cluster ${isPasted ? 'of that name' : `called ${name}`}.`
+      // A pasted command line may contain a password, so the message does not repeat it.
+      const message = `The console knows no cluster ${resemblesAddress ? 'of that name' : `called ${name}`}.`
       return failed({
         code: 'not-found',
         message,
@@ -162,10 +173,10 @@ async function observeNamed(name: string, { dataDirectory, group }: ObserveOptio
         ...asAddress,
       })
     }
-    // Says why, if the console cannot read the cluster.
+    // Reports the reason if the console cannot read the cluster.
     const state = found.isManaged ? await connection.call('sandbox.state', { clusterId: found.id }) : null
     if (state?.ok === false) return failed(state.error)
-    return await use(async () => {
+    return await handler(async () => {
       const view = await (group === null
         ? connection.call('clusters.view', { clusterId: found.id })
         : connection.call('groups.view', { clusterId: found.id, atMs: null, groupId: group }))
@@ -174,7 +185,7 @@ async function observeNamed(name: string, { dataDirectory, group }: ObserveOptio
       return ok({
         cluster: { target: name, id: found.id, name: found.name, engine: found.engine, isManaged: found.isManaged },
         moment,
-        derivation: asOf(derivation, Date.now(), thresholds),
+        derivation: withStaleness(derivation, Date.now(), thresholds),
         failure: null,
       })
     })
@@ -183,7 +194,7 @@ async function observeNamed(name: string, { dataDirectory, group }: ObserveOptio
   }
 }
 
-const BY_STATE: Readonly<Record<ClusterState, ExitCode>> = {
+const EXIT_CODE_BY_STATE: Readonly<Record<ClusterState, ExitCode>> = {
   quorate: EXIT.ok,
   'at-risk': EXIT.atRisk,
   starting: EXIT.atRisk,
@@ -199,22 +210,26 @@ export function exitCodeOfMoment(
 ): ExitCode {
   if (state !== 'stopped' && !moment.observations.some((each) => each.reachability === 'ok')) return EXIT.unreachable
   if (writes === 'refused') return EXIT.noQuorum
-  return writes !== 'accepted' && state === 'quorate' ? EXIT.atRisk : BY_STATE[state]
+  return writes !== 'accepted' && state === 'quorate' ? EXIT.atRisk : EXIT_CODE_BY_STATE[state]
 }
 
-function tell(observed: Result<Observed>, options: ObserveOptions): Outcome {
+function observationOutcome(observed: Result<Observed>, options: ObserveOptions): Outcome {
   if (!observed.ok) return failed(observed.error)
   const { cluster, moment, derivation, failure } = observed.value
   const text = options.json
     ? observationJson(cluster, moment, derivation)
     : observationTable(cluster, moment, derivation)
   if (failure === null) return printed(text, exitCodeOfMoment(moment, derivation))
-  // One reason for one endpoint is told once; of several, each has its own.
+  // For a single endpoint the error alone is enough. With several, the table shows the reason for each.
   return options.json || moment.observations.length > 1 ? { ...failed(failure), stdout: `${text}\n` } : failed(failure)
 }
 
 export function observe(target: ObserveTarget, options: ObserveOptions): Promise<Outcome> {
-  const use: Use = async (look) =>
-    options.watcher === null ? tell(await look(), options) : watch(look, options.json, options.watcher)
-  return target.kind === 'address' ? observeAt(target, options, use) : observeNamed(target.name, options, use)
+  const handler: ObservationHandler = async (observeOnce) =>
+    options.watcher === null
+      ? observationOutcome(await observeOnce(), options)
+      : watch(observeOnce, options.json, options.watcher)
+  return target.kind === 'address'
+    ? observeAddress(target, options, handler)
+    : observeNamed(target.name, options, handler)
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { SANDBOX_TIMING } from '../../contract/agent'
-import type { SandboxState } from '../../contract/sandbox'
+import { LOOPBACK_TIMING } from '../../contract/agent'
+import type { ManagedClusterState } from '../../contract/sandbox'
 import { ok } from '../../core/base'
 import { optionsOf, type ProtocolOptions } from '../../core/protocols'
 import { describeOptions, describePlan } from './options-command'
@@ -39,7 +39,7 @@ describe('options as they are set', () => {
 describe('the options of a cluster in a terminal', () => {
   const info = { id: 'c', name: 'demo' }
   const [usual, often] = [optionsOf('raft'), optionsOf('raft', { snapshotAfterEntries: 500 })]
-  const node = (nodeId: string, runsWith: ProtocolOptions | null): SandboxState['nodes'][number] => ({
+  const node = (nodeId: string, runsWith: ProtocolOptions | null): ManagedClusterState['nodes'][number] => ({
     nodeId,
     member: 'voter',
     state: runsWith === null ? 'stopped' : 'running',
@@ -50,14 +50,14 @@ describe('the options of a cluster in a terminal', () => {
     restarts: 0,
     runsWith,
   })
-  const state: SandboxState = {
+  const state: ManagedClusterState = {
     clusterId: 'c',
     credentialsFile: '/d/credentials.json',
     protocol: 'raft',
     phase: 'running',
     faults: [],
     options: often,
-    timing: SANDBOX_TIMING,
+    timing: LOOPBACK_TIMING,
     operation: null,
     nodes: [node('n1', usual), node('n2', often), node('n3', null)],
   }

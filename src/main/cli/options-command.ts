@@ -1,9 +1,9 @@
-/** `quorate cluster options`: what the members of a local cluster run with, and how that is changed. */
+/** `quorate cluster options`: shows and changes the protocol options of a managed cluster. */
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { Operation } from '../../contract/operations'
-import type { OptionsPlan, SandboxState } from '../../contract/sandbox'
-import { optionsOffered } from '../../contract/shards'
+import type { OptionsPlan, ManagedClusterState } from '../../contract/sandbox'
+import { supportedOptions } from '../../contract/shards'
 import {
   countsMembers,
   OPTION_NAMES,
@@ -19,10 +19,10 @@ import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
 import { failed, printed, type Outcome } from './outcome'
 import { parseAssignments } from './protocol-options'
-import { onCluster, untilEnded } from './sandbox'
-import { columns } from './table'
+import { withManagedCluster, waitForOperation } from './sandbox'
+import { formatColumns } from './table'
 
-interface Given {
+interface Flags {
   readonly data: string
   readonly set?: readonly string[]
   readonly dryRun?: boolean
@@ -30,9 +30,12 @@ interface Given {
   readonly cancel?: boolean
 }
 
-const HOW = { rolling: 'members are restarted one at a time', stopped: 'while the cluster is stopped' } as const
+const CHANGE_MODES = {
+  rolling: 'members are restarted one at a time',
+  stopped: 'while the cluster is stopped',
+} as const
 
-export function optionsCommand(fallback: string, finish: Finish): Command {
+export function optionsCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('options')
     .description('what the members run with; with --set, change it')
     .argument('[name]', 'name or id of the cluster (needed where there are several)')
@@ -47,9 +50,9 @@ export function optionsCommand(fallback: string, finish: Finish): Command {
       new Option('--continue', 'go on with a change that stopped or was cancelled').conflicts(['set', 'cancel']),
     )
     .addOption(new Option('--cancel', 'restart no further member').conflicts('set'))
-    .addOption(dataOption(fallback))
-    .action(async (name: string | undefined, given: Given) => {
-      finish(await options(name, given))
+    .addOption(dataOption(defaultDirectory))
+    .action(async (name: string | undefined, flags: Flags) => {
+      finish(await options(name, flags))
     })
     .addHelpText(
       'after',
@@ -73,57 +76,57 @@ ${EXIT_CODES_HELP}`,
 
 async function options(
   name: string | undefined,
-  { data, set, dryRun, continue: goesOn, cancel }: Given,
+  { data, set, dryRun, continue: shouldResume, cancel }: Flags,
 ): Promise<Outcome> {
   const parsed = parseAssignments(set ?? [])
   if (!parsed.ok) return failed(parsed.error)
-  return onCluster(
+  return withManagedCluster(
     data,
     name,
     async (connection, info) => {
       if (cancel === true) {
         const cancelled = await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'options' })
-        return cancelled.ok ? describedAfter(connection, info) : failed(cancelled.error)
+        return cancelled.ok ? waitAndShowOptions(connection, info) : failed(cancelled.error)
       }
-      if (set === undefined && goesOn !== true) return described(connection, info)
-      return dryRun === true ? planned(connection, info, parsed.value) : changed(connection, info, parsed.value)
+      if (set === undefined && shouldResume !== true) return showOptions(connection, info)
+      return dryRun === true ? showPlan(connection, info, parsed.value) : applyOptions(connection, info, parsed.value)
     },
-    { onlyLooks: cancel !== true && (dryRun === true || (set === undefined && goesOn !== true)) },
+    { onlyLooks: cancel !== true && (dryRun === true || (set === undefined && shouldResume !== true)) },
   )
 }
 
-function valueOf(chosen: ProtocolOptions, name: OptionName): string {
+function formatOption(chosen: ProtocolOptions, name: OptionName): string {
   const option = OPTIONS[name]
   if (countsMembers(option) && !chosen[name]) return 'a majority'
-  const value = said(chosen[name] ?? option.default)
+  const value = formatValue(chosen[name] ?? option.default)
   return option.kind === 'number' ? `${value} ${option.unit}` : value
 }
 
-/** Who runs with what: one value where all agree. */
-function inForce({ nodes }: SandboxState, option: OptionName): string {
+/** Formats the value that each running member uses, or a single value if all agree. */
+function formatEffectiveValue({ nodes }: ManagedClusterState, option: OptionName): string {
   const views = new Map<string, string[]>()
   for (const { nodeId, runsWith } of nodes) {
     if (runsWith === null) continue
-    const value = valueOf(runsWith, option)
+    const value = formatOption(runsWith, option)
     views.set(value, [...(views.get(value) ?? []), nodeId])
   }
   if (views.size <= 1) return [...views.keys()][0] ?? '? (no process runs)'
   return [...views].map(([value, nodeIds]) => `${value} (${nodeIds.join(', ')})`).join(' · ')
 }
 
-export function describeOptions(info: Pick<ClusterInfo, 'name' | 'id'>, state: SandboxState): string {
+export function describeOptions(info: Pick<ClusterInfo, 'name' | 'id'>, state: ManagedClusterState): string {
   const heading = `${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`
   const { options: next } = state
-  const rows = optionsOffered(state.protocol, state.shards !== undefined).map((option) => [
+  const rows = supportedOptions(state.protocol, state.shards !== undefined).map((option) => [
     `  ${OPTIONS[option].notation}`,
-    inForce(state, option),
-    valueOf(next, option),
-    valueOf(optionsOf(state.protocol), option),
-    HOW[OPTIONS[option].changes],
+    formatEffectiveValue(state, option),
+    formatOption(next, option),
+    formatOption(optionsOf(state.protocol), option),
+    CHANGE_MODES[OPTIONS[option].changes],
   ])
   return [
     heading,
-    columns([['  OPTION', 'IN FORCE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]),
+    formatColumns([['  OPTION', 'IN FORCE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]),
     ...(state.operation?.kind === 'options' ? [describeChange(state.operation)] : []),
   ].join('\n')
 }
@@ -141,7 +144,7 @@ function describeChange({ phase, steps, failure }: Operation): string {
   return `The last change ${PHASES[phase]}: ${at}${failure === null ? '' : `\n  ${failure.message}\n  What to do: ${failure.hint ?? 'Look at the members.'}`}`
 }
 
-async function described(
+async function showOptions(
   connection: ConsoleClient,
   info: ClusterInfo,
   exitCode: Outcome['exitCode'] = EXIT.ok,
@@ -154,7 +157,9 @@ export function describePlan({ changes, restarts, later, canLose, refused }: Opt
   return [
     ...(changes.length === 0
       ? ['No option changes its value.']
-      : changes.map(({ option, from, to }) => `${OPTIONS[option].notation}: ${said(from)} → ${said(to)}`)),
+      : changes.map(
+          ({ option, from, to }) => `${OPTIONS[option].notation}: ${formatValue(from)} → ${formatValue(to)}`,
+        )),
     restarts.length === 0
       ? 'No member is restarted.'
       : `Restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (hands leadership on first)` : nodeId)).join(', ')}.`,
@@ -170,24 +175,28 @@ export function describePlan({ changes, restarts, later, canLose, refused }: Opt
   ].join('\n')
 }
 
-function said(value: OptionChange['from']): string {
+function formatValue(value: OptionChange['from']): string {
   if (typeof value === 'boolean') return value ? 'on' : 'off'
   return typeof value === 'object' && value.length === 0 ? 'nobody' : String(value)
 }
 
-async function planned(connection: ConsoleClient, info: ClusterInfo, wanted: ProtocolOptions): Promise<Outcome> {
-  const plan = await connection.call('sandbox.planOptions', { clusterId: info.id, options: wanted })
+async function showPlan(connection: ConsoleClient, info: ClusterInfo, requested: ProtocolOptions): Promise<Outcome> {
+  const plan = await connection.call('sandbox.planOptions', { clusterId: info.id, options: requested })
   return plan.ok
     ? printed(describePlan(plan.value), plan.value.refused === null ? EXIT.ok : EXIT.failed)
     : failed(plan.error)
 }
 
-async function changed(connection: ConsoleClient, info: ClusterInfo, wanted: ProtocolOptions): Promise<Outcome> {
-  const set = await connection.call('sandbox.setOptions', { clusterId: info.id, options: wanted })
-  return set.ok ? describedAfter(connection, info) : failed(set.error)
+async function applyOptions(
+  connection: ConsoleClient,
+  info: ClusterInfo,
+  requested: ProtocolOptions,
+): Promise<Outcome> {
+  const set = await connection.call('sandbox.setOptions', { clusterId: info.id, options: requested })
+  return set.ok ? waitAndShowOptions(connection, info) : failed(set.error)
 }
 
-async function describedAfter(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
-  const ended = await untilEnded(connection, info)
-  return ended.ok ? described(connection, info) : failed(ended.error)
+async function waitAndShowOptions(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
+  const completed = await waitForOperation(connection, info)
+  return completed.ok ? showOptions(connection, info) : failed(completed.error)
 }

@@ -1,24 +1,24 @@
-/** How a command ends: what goes to standard output, what to standard error, and the exit code. */
+/** The result of a command: standard output, standard error and exit code. */
 import { toPublicJson, type Failure } from '../../core/base'
 import { EXIT, type ExitCode } from './exit-codes'
 import { JSON_VERSION } from './public-json'
 
 export interface Outcome {
-  /** One of `EXIT`, but for a command that ends as the one it ran. */
+  /** One of `EXIT`, unless the command passes on the exit code of a child process. */
   readonly exitCode: number
   readonly stdout?: string
   readonly stderr?: string
-  /** The same for programs, as docs/json.md describes it. */
+  /** The machine-readable result, as described in docs/json.md. */
   readonly document?: object
 }
 
-/** Prints the document in place of the text, if that is wanted. */
-export const inForm = (outcome: Outcome, isJson = false): Outcome =>
+/** Replaces the text with the JSON document if JSON output is requested. */
+export const applyOutputFormat = (outcome: Outcome, isJson = false): Outcome =>
   isJson && outcome.document !== undefined
     ? { ...outcome, stdout: `${toPublicJson({ version: JSON_VERSION, ...outcome.document }, 2)}\n` }
     : outcome
 
-const REJECTED = [
+const REJECTED_CODES = [
   'tls-failed',
   'certificate-rejected',
   'auth-failed',
@@ -34,7 +34,7 @@ const REJECTED = [
   'host-key-revoked',
   'login-rejected',
 ]
-const UNREACHABLE = [
+const UNREACHABLE_CODES = [
   'unreachable',
   'member-down',
   'disconnected',
@@ -48,8 +48,8 @@ const UNREACHABLE = [
 ]
 
 export function exitCodeOf(code: string): ExitCode {
-  if (REJECTED.includes(code)) return EXIT.rejected
-  if (UNREACHABLE.includes(code)) return EXIT.unreachable
+  if (REJECTED_CODES.includes(code)) return EXIT.rejected
+  if (UNREACHABLE_CODES.includes(code)) return EXIT.unreachable
   if (
     code === 'usage' ||
     code === 'name-needed' ||
@@ -61,13 +61,16 @@ export function exitCodeOf(code: string): ExitCode {
   return EXIT.failed
 }
 
-/** Hosts and their servers could move the cursor, and write over what Quorate says. */
-export const printable = (text: string): string => text.replace(/[^\P{C}\n]/gu, '')
+/**
+ * Removes control characters other than newlines. Remote hosts and servers could use them to move the cursor and
+ * overwrite Quorate's output.
+ */
+export const stripControlCharacters = (text: string): string => text.replace(/[^\P{C}\n]/gu, '')
 
 export function failed({ code, message, hint }: Failure): Outcome {
   return {
     exitCode: exitCodeOf(code),
-    stderr: printable(`✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`),
+    stderr: stripControlCharacters(`✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`),
     document: { error: { code, message, hint: hint ?? null } },
   }
 }

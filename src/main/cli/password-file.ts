@@ -1,8 +1,8 @@
-/** Passwords come from files, and never from arguments, which other users of the machine can see. */
+/** Passwords are read from files, never from arguments, which other users of the machine can see. */
 import { readFile } from 'node:fs/promises'
 import { fail, ok, type Result } from '../../core/base'
 
-/** Undefined if no file is named. */
+/** Returns undefined if no file is given. */
 export async function readPassword(file: string | undefined): Promise<Result<string | undefined, 'usage'>> {
   try {
     return ok(file === undefined ? undefined : (await readFile(file, 'utf8')).replace(/\r?\n$/, ''))

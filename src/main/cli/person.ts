@@ -1,99 +1,99 @@
 /**
- * The person at the terminal: is told what goes on, and answers questions. Both on standard error, for the output
- * belongs to the program that reads it.
+ * Progress messages and prompts for the user. Both use standard error, because another program may read standard
+ * output.
  */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { printable } from './outcome'
+import { stripControlCharacters } from './outcome'
 
-export interface Person {
-  /** False if nobody is at a terminal. */
+export interface TerminalIo {
+  /** Whether the terminal is interactive, so that prompts can be answered. */
   readonly answers: boolean
-  /** Returns null for no answer. The terminal shows only a visible one while it is typed. */
-  ask(text: string, options: { readonly isVisible: boolean; readonly signal: AbortSignal }): Promise<string | null>
-  /** A line that stays. */
-  say(text: string): void
-  /** What goes on at this moment: the next line takes its place. Null: nothing. Only a terminal shows it. */
-  show(text: string | null): void
+  /** Returns the input, or null if there is none. Input is echoed only if `isVisible` is set. */
+  prompt(text: string, options: { readonly isVisible: boolean; readonly signal: AbortSignal }): Promise<string | null>
+  /** Prints a permanent line. */
+  printLine(text: string): void
+  /** Shows a status line, which the next line replaces; null clears it. Shown only on a TTY. */
+  showStatus(text: string | null): void
 }
 
-interface Places {
+interface TerminalStreams {
   readonly input: NodeJS.ReadStream
   readonly output: NodeJS.WriteStream
-  /** Ctrl-C, while the terminal gives it to the question. */
+  /** Handles Ctrl-C while a prompt captures the input. */
   readonly interrupt: () => void
 }
 
-const CLEARED = '\r\x1b[K'
-/** Of a terminal that does not say how wide it is. */
-const COLUMNS = 80
+const CLEAR_LINE = '\r\x1b[K'
+/** Used if the terminal does not report its width. */
+const DEFAULT_COLUMNS = 80
 
-export function personAt({ input, output, interrupt }: Places): Person {
+export function createTerminalIo({ input, output, interrupt }: TerminalStreams): TerminalIo {
   const answers = input.isTTY && output.isTTY
-  /** Two questions at a time would share their lines. */
-  let before: Promise<unknown> = Promise.resolve()
-  let [isShown, isAsked] = [false, false]
+  /** Serializes prompts, which would otherwise share a line. */
+  let promptQueue: Promise<unknown> = Promise.resolve()
+  let [isShown, isPrompting] = [false, false]
   const show = (text: string | null): void => {
-    if (!output.isTTY || isAsked || (text === null && !isShown)) return
+    if (!output.isTTY || isPrompting || (text === null && !isShown)) return
     isShown = text !== null
     output.write(
-      `${CLEARED}${printable(text ?? '')
+      `${CLEAR_LINE}${stripControlCharacters(text ?? '')
         .replaceAll('\n', ' ')
-        .slice(0, (output.columns || COLUMNS) - 1)}`,
+        .slice(0, (output.columns || DEFAULT_COLUMNS) - 1)}`,
     )
   }
-  const read = (text: string, { isVisible, signal }: Parameters<Person['ask']>[1]): Promise<string | null> =>
+  const read = (text: string, { isVisible, signal }: Parameters<TerminalIo['prompt']>[1]): Promise<string | null> =>
     new Promise((resolve) => {
       if (signal.aborted) return resolve(null)
       show(null)
-      isAsked = true
-      const shown = printable(text)
-      const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() })
+      isPrompting = true
+      const shown = stripControlCharacters(text)
+      const nullOutput = new Writable({ write: (_chunk, _encoding, done) => done() })
       const reader = createInterface({
         input,
-        output: isVisible ? output : nowhere,
+        output: isVisible ? output : nullOutput,
         terminal: true,
         historySize: 0,
         prompt: shown,
       })
-      const end = (answer: string | null): void => {
-        if (!isAsked) return
-        isAsked = false
+      const finish = (answer: string | null): void => {
+        if (!isPrompting) return
+        isPrompting = false
         reader.close()
         if (!isVisible || answer === null) output.write('\n')
         resolve(answer)
       }
       if (!isVisible) output.write(shown)
       reader
-        .once('line', end)
-        .once('close', () => end(null))
+        .once('line', finish)
+        .once('close', () => finish(null))
         .once('SIGINT', () => {
-          end(null)
+          finish(null)
           interrupt()
         })
-      signal.addEventListener('abort', () => end(null), { once: true })
+      signal.addEventListener('abort', () => finish(null), { once: true })
       reader.prompt()
     })
   return {
     answers,
-    show,
-    ask: (text, options) => {
-      const answer = before.then(() => read(text, options))
-      before = answer
+    showStatus: show,
+    prompt: (text, options) => {
+      const answer = promptQueue.then(() => read(text, options))
+      promptQueue = answer
       return answer
     },
-    say: (text) => {
+    printLine: (text) => {
       show(null)
-      output.write(`${printable(text)}\n`)
+      output.write(`${stripControlCharacters(text)}\n`)
     },
   }
 }
 
-let person: Person | null = null
+let sharedTerminal: TerminalIo | null = null
 
-/** The person who started this command. */
-export const personHere = (): Person =>
-  (person ??= personAt({
+/** Returns the terminal of this process. */
+export const processTerminal = (): TerminalIo =>
+  (sharedTerminal ??= createTerminalIo({
     input: process.stdin,
     output: process.stderr,
     interrupt: () => process.kill(process.pid, 'SIGINT'),

@@ -27,9 +27,9 @@ export interface ServeRequest {
 export interface ProgramOptions extends ClusterCommandOptions {
   readonly version: string
   readonly write: { readonly out: (text: string) => void; readonly err: (text: string) => void }
-  /** A console in this terminal until it is told to stop; resolves with what the command ends with. */
+  /** Runs a console in the foreground until it is stopped, and resolves with the command's outcome. */
   readonly serve: (request: ServeRequest) => Promise<Outcome>
-  /** What `sim` runs its threads from, and what ends them, or a watch, early. */
+  /** The worker script of `sim`, and the signal that aborts its threads or a watch. */
   readonly simulator: { readonly workerFile: string; readonly isTerminal: boolean; readonly stop: () => AbortSignal }
 }
 
@@ -39,13 +39,13 @@ function serveCommand(options: ProgramOptions, finish: Finish): Command {
     .option('--port <port>', 'port to listen on; 0 takes a free one', '0')
     .option('--no-sandbox-cluster', 'do not start a local cluster on the first run')
     .addOption(dataOption(options.dataDirectory))
-    .action(async (given: { port: string; sandboxCluster: boolean; data: string }) => {
-      const port = parseInteger(given.port, 0, 65_535, 'port')
+    .action(async (flags: { port: string; sandboxCluster: boolean; data: string }) => {
+      const port = parseInteger(flags.port, 0, 65_535, 'port')
       if (!port.ok) {
         finish(failed(port.error))
         return
       }
-      finish(await options.serve({ dataDirectory: given.data, port: port.value, firstCluster: given.sandboxCluster }))
+      finish(await options.serve({ dataDirectory: flags.data, port: port.value, firstCluster: flags.sandboxCluster }))
     })
     .addHelpText(
       'after',
@@ -61,8 +61,8 @@ ${EXIT_CODES_HELP}`,
     )
 }
 
-/** Every subcommand ends by an exception instead of ending the process, and prints where the program prints. */
-function adopt(command: Command, options: ProgramOptions): void {
+/** Makes every subcommand throw instead of exiting the process, and write to the program's output streams. */
+function configureCommandTree(command: Command, options: ProgramOptions): void {
   command
     .helpCommand(false)
     .exitOverride()
@@ -74,7 +74,7 @@ function adopt(command: Command, options: ProgramOptions): void {
       },
     })
   command.showHelpAfterError('  What to do: see --help.')
-  for (const sub of command.commands) adopt(sub, options)
+  for (const sub of command.commands) configureCommandTree(sub, options)
 }
 
 export async function runProgram(argv: readonly string[], options: ProgramOptions): Promise<number> {
@@ -118,12 +118,12 @@ ${EXIT_CODES_HELP}`,
     )
   for (const each of [...listCommands(options.dataDirectory, finish), completionCommand(program, finish)])
     program.addCommand(each)
-  adopt(program, options)
+  configureCommandTree(program, options)
   try {
     await program.parseAsync([...argv], { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
-    // 2 is a verdict of check and of probe.
+    // For check and probe, exit code 2 is a verdict.
     return error.exitCode === 0 ? EXIT.ok : argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage
   }
   if (outcome.stdout !== undefined) options.write.out(outcome.stdout)

@@ -1,14 +1,17 @@
-/** One line of progress on a terminal, which each report overwrites. Pipes and JSON get none. */
+/** A progress line on a terminal, overwritten by each update. It is omitted for pipes and JSON output. */
 export interface ProgressTerminal {
   readonly write: { readonly err: (text: string) => void }
-  /** Standard error is a terminal that shows progress. */
+  /** Whether standard error is a TTY. */
   readonly isTerminal: boolean
 }
 
 const SHOW_EVERY_MS = 200
 const CLEAR_LINE = '\r\x1b[K'
 
-export function progressOf({ isTerminal, write }: ProgressTerminal, isJson: boolean): (text: string) => void {
+export function createProgressReporter(
+  { isTerminal, write }: ProgressTerminal,
+  isJson: boolean,
+): (text: string) => void {
   if (!isTerminal || isJson) return () => undefined
   let last = -Infinity
   return (text) => {

@@ -1,4 +1,4 @@
-/** The options of protocols as flags of `quorate cluster up` and as assignments of `quorate cluster options --set`. */
+/** Protocol options as flags of `quorate cluster up` and as assignments of `quorate cluster options --set`. */
 import { Option } from 'commander'
 import * as v from 'valibot'
 import { optionSchema } from '../../contract/fields'
@@ -17,8 +17,8 @@ import {
 } from '../../core/protocols'
 import { parseInteger } from './quantities'
 
-/** As they were typed, by the names that `flagOf` gives them. */
-export type GivenProtocolOptions = Readonly<Record<string, unknown>>
+/** Unparsed values, keyed by the attribute names that `flagOf` produces. */
+export type ProtocolFlags = Readonly<Record<string, unknown>>
 
 export function flagOf(name: OptionName): Option {
   const option = OPTIONS[name]
@@ -26,13 +26,13 @@ export function flagOf(name: OptionName): Option {
     option.kind === 'choice' || (option.kind === 'number' && !countsMembers(option))
       ? ` (default: ${defaultsOf(name)})`
       : ''
-  const place = {
+  const placeholder = {
     choice: ' <way>',
     switch: '',
     number: ` <${option.kind === 'number' ? option.unit : ''}>`,
     members: ' <members>',
   }[option.kind]
-  const flag = new Option(`--${option.notation}${place}`, option.help + hint)
+  const flag = new Option(`--${option.notation}${placeholder}`, option.help + hint)
   return option.kind === 'choice' ? flag.choices(option.choices) : flag
 }
 
@@ -46,30 +46,32 @@ function defaultsOf(name: OptionName): string {
     : defaults.map((each) => each.join(' for ')).join(', ')
 }
 
-/** Refuses flags of other protocols. Null if no flag was given. */
+/** Parses the flags and rejects those of other protocols. Returns null if no flag was given. */
 export function parseProtocolOptions(
   protocol: ProtocolName,
-  given: GivenProtocolOptions,
+  flags: ProtocolFlags,
   nodes?: number,
 ): Result<ProtocolOptions | null, 'usage'> {
   const typed = OPTION_NAMES.flatMap((name) => {
-    const value = given[flagOf(name).attributeName()]
+    const value = flags[flagOf(name).attributeName()]
     return typeof value === 'string' || value === true ? [[name, value === true ? 'on' : value] as const] : []
   })
   if (typed.length === 0) return ok(null)
-  const strangers = typed.flatMap(([name]) => (optionNames(protocol).includes(name) ? [] : [name]))
-  if (strangers.length === 0) return parseEach(typed, nodes)
-  const having = PROTOCOL_NAMES.filter((each) => strangers.every((name) => optionNames(each).includes(name))).map(
-    (each) => PROTOCOLS[each].title,
-  )
+  const unsupported = typed.flatMap(([name]) => (optionNames(protocol).includes(name) ? [] : [name]))
+  if (unsupported.length === 0) return parseEach(typed, nodes)
+  const supportingProtocols = PROTOCOL_NAMES.filter((each) =>
+    unsupported.every((name) => optionNames(each).includes(name)),
+  ).map((each) => PROTOCOLS[each].title)
   return fail(
     'usage',
-    `A ${PROTOCOLS[protocol].title} cluster has no ${strangers.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
-    having.length === 0 ? 'Leave them out.' : `Leave it out, or choose ${having.join(' or ')}.`,
+    `A ${PROTOCOLS[protocol].title} cluster has no ${unsupported.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
+    supportingProtocols.length === 0
+      ? 'Leave them out.'
+      : `Leave it out, or choose ${supportingProtocols.join(' or ')}.`,
   )
 }
 
-/** `reads=lease`, `forwarding=on`, `snapshot-after=5000`, `prefer=n2,n1`, as they were typed. */
+/** Parses assignments such as `reads=lease`, `forwarding=on`, `snapshot-after=5000` and `prefer=n2,n1`. */
 export function parseAssignments(assignments: readonly string[]): Result<ProtocolOptions, 'usage'> {
   const typed: (readonly [OptionName, string])[] = []
   for (const text of assignments) {

@@ -1,11 +1,11 @@
-/** The documented JSON of `observe` (docs/json.md). A change that breaks a reader raises JSON_VERSION. */
+/** The documented JSON of `observe` (docs/json.md). A breaking change increments JSON_VERSION. */
 import { toPublicJson } from '../../core/base'
 import {
   clientAddressOf,
   isUnknown,
-  type Claim,
+  type ReportedValue,
   type ClusterMoment,
-  type Fence,
+  type Epoch,
   type GroupObservation,
   type Measured,
   type NodeObservation,
@@ -16,14 +16,14 @@ import type {
   GroupDerivation,
   HealthIssue,
   QuorumMargin,
-  StoreDerivation,
+  LeaderlessDerivation,
 } from '../../core/observe'
-import { inWords } from '../console/words'
+import { formatInEnglish } from '../console/words'
 
 export const JSON_VERSION = 1
 
 export interface ClusterIdentity {
-  /** What the command was pointed at, without secrets. */
+  /** The target argument of the command, without secrets. */
   readonly target: string
   readonly id: string
   readonly name: string
@@ -32,12 +32,12 @@ export interface ClusterIdentity {
   readonly isManaged?: boolean
 }
 
-const claimed = <Value>(claim: Claim<Value>): Measured<Value> =>
+const unwrapClaim = <Value>(claim: ReportedValue<Value>): Measured<Value> =>
   'value' in claim ? claim.value : { unknown: claim.unknown }
-const measured = <Value, Shown>(value: Measured<Value>, show: (value: Value) => Shown): Measured<Shown> =>
+const mapMeasured = <Value, Shown>(value: Measured<Value>, show: (value: Value) => Shown): Measured<Shown> =>
   isUnknown(value) ? value : show(value)
 
-const publicFence = ({ kind, value, label }: Fence) => ({ kind, value, ...(label === undefined ? {} : { label }) })
+const publicEpoch = ({ kind, value, label }: Epoch) => ({ kind, value, ...(label === undefined ? {} : { label }) })
 
 function publicGroup(group: GroupObservation) {
   const {
@@ -66,8 +66,8 @@ function publicGroup(group: GroupObservation) {
     rule,
     role,
     leaderId,
-    fence: measured(fence, publicFence),
-    members: measured(members, (list) =>
+    fence: mapMeasured(fence, publicEpoch),
+    members: mapMeasured(members, (list) =>
       list.map(({ id, name, address, voter, witness, half }) => ({
         id,
         name,
@@ -171,9 +171,9 @@ function publicIssue(issue: HealthIssue) {
     peerId: peerId ?? null,
     nodeIds: nodeIds ?? (nodeId === undefined ? [] : [nodeId]),
     by,
-    text: inWords(sentence),
-    cause: inWords({ key: cause, parameters }),
-    advice: inWords({ key: advice, parameters }),
+    text: formatInEnglish(sentence),
+    cause: formatInEnglish({ key: cause, parameters }),
+    advice: formatInEnglish({ key: advice, parameters }),
     measure: measure ?? null,
     ...(issue.groups && { groups: issue.groups }),
   }
@@ -202,7 +202,7 @@ const publicConfiguration = ({ route, members, outside, witnesses, limitedBy, gr
   },
 })
 
-const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: StoreDerivation) => ({
+const publicLeaderless = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: LeaderlessDerivation) => ({
   read,
   write,
   pairs,
@@ -211,7 +211,7 @@ const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: Store
   heldUp,
 })
 
-function publicWords({
+function publicStatus({
   state,
   writes,
   sentence,
@@ -226,12 +226,12 @@ function publicWords({
   return {
     state,
     writes,
-    sentence: inWords(sentence),
-    leaderId: claimed(leader),
-    fence: measured(claimed(fence), publicFence),
+    sentence: formatInEnglish(sentence),
+    leaderId: unwrapClaim(leader),
+    fence: mapMeasured(unwrapClaim(fence), publicEpoch),
     quorumMargin: publicMargin(margin),
     ...(configuration && { configuration: publicConfiguration(configuration) }),
-    ...(store && { store: publicStore(store) }),
+    ...(store && { store: publicLeaderless(store) }),
     disagreements: disagreements.map(({ about, views }) => ({
       about,
       views: views.map(({ value, nodeIds }) => ({ value, nodeIds })),
@@ -273,18 +273,18 @@ function publicSummary(derivation: ClusterDerivation) {
   const groups = derivation.groups.map((group) => ({
     id: group.groupId,
     kind: group.kind,
-    ...publicWords(group),
+    ...publicStatus(group),
     need: group.need,
   }))
   return {
-    ...publicWords(derivation),
+    ...publicStatus(derivation),
     need: derivation.need,
     issues: derivation.issues.map(publicIssue),
     ...(groups.length === 0 ? {} : { groupId, groupsTotal: totals.total, groups }),
   }
 }
 
-/** 64-bit numbers as decimal strings, unknown as {"unknown": why}. */
+/** Serializes an observation. 64-bit numbers become decimal strings, and unknown values {"unknown": reason}. */
 export function observationJson(
   cluster: ClusterIdentity,
   moment: ClusterMoment,
@@ -292,7 +292,7 @@ export function observationJson(
   indent = 2,
 ): string {
   const dependency = moment.observations.find((each) => each.dependency)?.dependency
-  const told = {
+  const output = {
     version: JSON_VERSION,
     target: cluster.target,
     atMs: derivation.atMs,
@@ -305,5 +305,5 @@ export function observationJson(
       ...(dependency && { dependsOn: dependency }),
     },
   }
-  return toPublicJson(told, indent)
+  return toPublicJson(output, indent)
 }

@@ -1,14 +1,14 @@
-/** Options that hold a quantity. */
+/** Parsers for option values: durations, times, fractions, bandwidths, integers and partitions. */
 import { fail, ok, type Result } from '../../core/base'
 
 type Parsed = Result<number, 'usage'>
-const wrong = (what: string, text: string, example: string): Parsed =>
+const invalidValue = (what: string, text: string, example: string): Parsed =>
   fail('usage', `${text} is no ${what}.`, `For example: ${example}`)
 
 /** "150", "150ms", "2s". */
 export function parseMilliseconds(text: string): Parsed {
   const match = /^(\d+(?:\.\d+)?)(ms|s)?$/.exec(text)
-  if (match === null) return wrong('time', text, '150ms or 2s')
+  if (match === null) return invalidValue('time', text, '150ms or 2s')
   return ok(Number(match[1]) * (match[2] === 's' ? 1000 : 1))
 }
 
@@ -21,37 +21,40 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   d: 86_400_000,
   w: 604_800_000,
 }
-const SPAN_PART = /(\d{1,9}(?:\.\d+)?)(ms|min|[smhdw])/gy
+const DURATION_PART = /(\d{1,9}(?:\.\d+)?)(ms|min|[smhdw])/gy
 
-/** "90s", "30m", "1h30m", "7d", in milliseconds. */
-export function parseSpan(text: string): Parsed {
+/** Parses "90s", "30m", "1h30m" or "7d" into milliseconds. */
+export function parseDuration(text: string): Parsed {
   const ms = Math.round(
-    [...text.matchAll(SPAN_PART)].reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0),
+    [...text.matchAll(DURATION_PART)].reduce(
+      (sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0),
+      0,
+    ),
   )
-  return ms > 0 && text.replace(SPAN_PART, '') === '' ? ok(ms) : wrong('span of time', text, '30m, 2h or 7d')
+  return ms > 0 && text.replace(DURATION_PART, '') === '' ? ok(ms) : invalidValue('span of time', text, '30m, 2h or 7d')
 }
 
-/** "3h" from now, or "2030-01-31T13:00": local time, unless it names a zone. */
-export function parseStart(text: string, nowMs: number): Parsed {
-  const span = parseSpan(text)
+/** Parses an offset from now ("3h") or a timestamp ("2030-01-31T13:00"). A timestamp without a zone is local time. */
+export function parseStartTime(text: string, nowMs: number): Parsed {
+  const span = parseDuration(text)
   if (span.ok) return ok(nowMs + span.value)
   const atMs = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text) ? Date.parse(text.replace(' ', 'T')) : NaN
-  // Date.parse takes 30 February for a day in March.
+  // Date.parse rolls 30 February over into March.
   const isDay = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
-  return atMs >= 0 && isDay ? ok(atMs) : wrong('time', text, '3h or 2030-01-31T13:00')
+  return atMs >= 0 && isDay ? ok(atMs) : invalidValue('time', text, '3h or 2030-01-31T13:00')
 }
 
 /** "0.1" or "10%". */
-export function parseShare(text: string): Parsed {
+export function parseFraction(text: string): Parsed {
   const match = /^(\d+(?:\.\d+)?)(%)?$/.exec(text)
   const share = Number(match?.[1]) / (match?.[2] === '%' ? 100 : 1)
-  return match !== null && share <= 1 ? ok(share) : wrong('share of messages', text, '0.1 or 10%')
+  return match !== null && share <= 1 ? ok(share) : invalidValue('share of messages', text, '0.1 or 10%')
 }
 
 /** Bytes per second: "64k" is 64,000, "1M" a million. */
 export function parseBandwidth(text: string): Parsed {
   const match = /^(\d+(?:\.\d+)?)([kM])?$/.exec(text)
-  if (match === null) return wrong('bandwidth in bytes per second', text, '64k or 1M')
+  if (match === null) return invalidValue('bandwidth in bytes per second', text, '64k or 1M')
   return ok(Number(match[1]) * (match[2] === 'k' ? 1_000 : match[2] === 'M' ? 1_000_000 : 1))
 }
 
@@ -61,8 +64,8 @@ export function parseInteger(text: string, low: number, high: number, what: stri
   return fail('usage', `${text} is no ${what}.`, `Give a whole number from ${String(low)} to ${String(high)}.`)
 }
 
-/** "n1,n2/n3": groups by slashes, members by commas. A node named in no group is alone. */
-export function parseGroups(text: string): Result<string[][], 'usage'> {
+/** Parses "n1,n2/n3": slashes separate groups, commas separate members. A node in no group is isolated. */
+export function parsePartitionGroups(text: string): Result<string[][], 'usage'> {
   const groups = text.split('/').map((group) =>
     group
       .split(',')
@@ -72,8 +75,8 @@ export function parseGroups(text: string): Result<string[][], 'usage'> {
   const all = groups.flat()
   if (groups.some((group) => group.length === 0))
     return fail('usage', `${text} has an empty group.`, 'For example: n1,n2/n3')
-  const twice = all.find((each, i) => all.indexOf(each) !== i)
-  if (twice !== undefined)
-    return fail('usage', `${twice} is in two groups.`, 'A node is in one group only, for example: n1,n2/n3')
+  const duplicate = all.find((each, i) => all.indexOf(each) !== i)
+  if (duplicate !== undefined)
+    return fail('usage', `${duplicate} is in two groups.`, 'A node is in one group only, for example: n1,n2/n3')
   return ok(groups)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { crowdedHosts } from './sandbox'
+import { colocationWarnings } from './sandbox'
 
 test.each([
   ['raft', 'a b a', ['Warning: losing a stops writes: it runs 2 of 3 voters.']],
@@ -9,7 +9,7 @@ test.each([
   ['pbft', 'a b c a b c a', ['Warning: losing a stops writes: it runs 3 of 7 voters.']],
 ] as const)('%s with voters on %s, and a learner: %j', (protocol, hosts, warnings) => {
   expect(
-    crowdedHosts(protocol, [
+    colocationWarnings(protocol, [
       ...hosts.split(' ').map((host) => ({ host, member: 'voter' as const })),
       { host: 'a', member: 'learner' },
     ]),

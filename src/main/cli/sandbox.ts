@@ -1,28 +1,28 @@
-/** `quorate cluster …`: local clusters, through the console that runs on the data directory. */
+/** `quorate cluster …`: commands for managed clusters, sent to the console of the data directory. */
 import type { ClusterInfo } from '../../contract/clusters'
 import type { InputOf } from '../../contract/define'
-import { isUnderWay, type Operation } from '../../contract/operations'
+import { isOperationInProgress, type Operation } from '../../contract/operations'
 import {
   CREATE_TIMEOUT_MS,
   type Fault,
-  type FaultInForce,
+  type ActiveFault,
   type LinkFault,
   type NewCluster,
-  type sandboxContract,
-  type SandboxNode,
-  type SandboxState,
+  type managedContract,
+  type ManagedNode,
+  type ManagedClusterState,
 } from '../../contract/sandbox'
 import { THREE_PHASE_WARNING } from '../../contract/shards'
 import type { ProtocolName } from '../../core/machine'
 import { fail, ok, type Result } from '../../core/base'
 import { PROTOCOLS, toleratedBy, type ProtocolOptions } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
-import { reachConsole, type ReachOptions } from './console-here'
+import { acquireConsole, type AcquireConsoleOptions } from './console-here'
 import { EXIT } from './exit-codes'
-import { noConsole } from './observe'
-import { failed, printable, printed, type Outcome } from './outcome'
-import { sshOptions, type GivenSshOptions } from './ssh-options'
-import { columns } from './table'
+import { noConsoleFailure } from './observe'
+import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
+import { sshOptions, type SshFlags } from './ssh-options'
+import { formatColumns } from './table'
 
 type Calls = Pick<ConsoleClient, 'call'>
 
@@ -31,26 +31,26 @@ export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resu
 export async function withConsole(
   dataDirectory: string,
   work: (connection: ConsoleClient) => Promise<Outcome>,
-  options: ReachOptions = {},
+  options: AcquireConsoleOptions = {},
 ): Promise<Outcome> {
-  const reached = await reachConsole(dataDirectory, options)
-  if (reached === null) return failed(noConsole(dataDirectory))
-  if (!reached.ok) return failed(reached.error)
+  const acquired = await acquireConsole(dataDirectory, options)
+  if (acquired === null) return failed(noConsoleFailure(dataDirectory))
+  if (!acquired.ok) return failed(acquired.error)
   try {
-    return await work(reached.value.client)
+    return await work(acquired.value.client)
   } finally {
-    await reached.value.release()
+    await acquired.value.release()
   }
 }
 
-async function sandboxes(connection: Calls): Promise<Result<readonly ClusterInfo[]>> {
+async function listManagedClusters(connection: Calls): Promise<Result<readonly ClusterInfo[]>> {
   const listed = await connection.call('clusters.list', {})
   return listed.ok ? ok(listed.value.filter((each) => each.isManaged)) : listed
 }
 
-/** The local cluster of that name or id; without a name the only one there is. */
-async function choose(connection: ConsoleClient, name: string | undefined): Promise<Result<ClusterInfo>> {
-  const listed = await sandboxes(connection)
+/** Finds the managed cluster with that name or id. Without a name, returns the only one. */
+async function selectCluster(connection: ConsoleClient, name: string | undefined): Promise<Result<ClusterInfo>> {
+  const listed = await listManagedClusters(connection)
   if (!listed.ok) return listed
   const names = listed.value.map((each) => each.name).join(', ')
   if (name === undefined) {
@@ -75,8 +75,8 @@ async function choose(connection: ConsoleClient, name: string | undefined): Prom
     : ok(found)
 }
 
-/** The last argument says how its hosts are reached, if somebody says so. */
-export async function onCluster(
+/** Runs `work` on the selected cluster. The last argument holds optional SSH and console options. */
+export async function withManagedCluster(
   dataDirectory: string,
   name: string | undefined,
   work: (connection: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>,
@@ -84,37 +84,41 @@ export async function onCluster(
     onlyLooks = false,
     startsNoMember = false,
     ...ssh
-  }: GivenSshOptions & Pick<ReachOptions, 'onlyLooks' | 'startsNoMember'> = {},
+  }: SshFlags & Pick<AcquireConsoleOptions, 'onlyLooks' | 'startsNoMember'> = {},
 ): Promise<Outcome> {
   return withConsole(
     dataDirectory,
     async (connection) => {
-      const chosen = await choose(connection, name)
+      const chosen = await selectCluster(connection, name)
       return chosen.ok ? work(connection, chosen.value) : failed(chosen.error)
     },
-    { ...reachedBy(name, ssh), onlyLooks, startsNoMember },
+    { ...sshSetup(name, ssh), onlyLooks, startsNoMember },
   )
 }
 
-const nameNode = (connection: Calls, nodeFile: string | undefined): Promise<Result<unknown>> =>
+const setNodeFile = (connection: Calls, nodeFile: string | undefined): Promise<Result<unknown>> =>
   nodeFile === undefined ? Promise.resolve(ok()) : connection.call('system.setSettings', { nodeFile })
 
-/** Hosts are met with what somebody allows before anything else happens. */
-function reachedBy(name: string | undefined, ssh: GivenSshOptions): ReachOptions {
-  const wanted = sshOptions(ssh)
+/** Applies the user's SSH options before any other call connects to the hosts. */
+function sshSetup(name: string | undefined, ssh: SshFlags): AcquireConsoleOptions {
+  const requested = sshOptions(ssh)
   return {
     first: async (connection) => {
-      const named = await nameNode(connection, ssh.nodeFile)
-      if (!named.ok || Object.keys(wanted).length === 0) return named
-      const chosen = await choose(connection, name)
+      const named = await setNodeFile(connection, ssh.nodeFile)
+      if (!named.ok || Object.keys(requested).length === 0) return named
+      const chosen = await selectCluster(connection, name)
       return chosen.ok
-        ? connection.call('sandbox.reach', { clusterId: chosen.value.id, ...wanted }, { timeoutMs: CREATE_TIMEOUT_MS })
+        ? connection.call(
+            'sandbox.reach',
+            { clusterId: chosen.value.id, ...requested },
+            { timeoutMs: CREATE_TIMEOUT_MS },
+          )
         : chosen
     },
   }
 }
 
-export function describeFault({ fault }: FaultInForce): string {
+export function describeFault({ fault }: ActiveFault): string {
   switch (fault.kind) {
     case 'killed':
     case 'stopped':
@@ -142,9 +146,9 @@ function describeLink(fault: LinkFault): string {
 }
 
 /** Returns a warning for each host that runs more voters than the cluster can lose. */
-export function crowdedHosts(
+export function colocationWarnings(
   protocol: ProtocolName,
-  nodes: readonly Pick<SandboxNode, 'member' | 'host'>[],
+  nodes: readonly Pick<ManagedNode, 'member' | 'host'>[],
   options?: ProtocolOptions,
 ): readonly string[] {
   const voters = nodes.filter(({ member }) => member !== 'learner')
@@ -157,7 +161,7 @@ export function crowdedHosts(
   })
 }
 
-function describeState(info: ClusterInfo, state: SandboxState): string {
+function describeState(info: ClusterInfo, state: ManagedClusterState): string {
   const rows = state.nodes.map((node) => [
     `  ${node.nodeId}`,
     node.member === 'voter' || state.shards ? '' : node.member,
@@ -176,8 +180,8 @@ function describeState(info: ClusterInfo, state: SandboxState): string {
   const phase = state.nodes.every((node) => node.state === 'unknown') ? 'unknown' : state.phase
   return [
     `${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}${state.shards ? ', sharded' : ''}): ${phase}`,
-    columns(rows),
-    ...crowdedHosts(state.protocol, state.nodes, state.options),
+    formatColumns(rows),
+    ...colocationWarnings(state.protocol, state.nodes, state.options),
     ...unsafe,
     ...left,
     ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []),
@@ -185,57 +189,57 @@ function describeState(info: ClusterInfo, state: SandboxState): string {
   ].join('\n')
 }
 
-export async function status(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
+export async function showStatus(dataDirectory: string, name: string | undefined, ssh: SshFlags): Promise<Outcome> {
   return withConsole(
     dataDirectory,
     async (connection) => {
-      const listed = await sandboxes(connection)
+      const listed = await listManagedClusters(connection)
       if (!listed.ok) return failed(listed.error)
-      const chosen = name === undefined ? null : await choose(connection, name)
+      const chosen = name === undefined ? null : await selectCluster(connection, name)
       if (chosen !== null && !chosen.ok) return failed(chosen.error)
-      const told: Told[] = []
+      const statuses: ClusterStatusEntry[] = []
       for (const info of chosen === null ? listed.value : [chosen.value]) {
         const state = await connection.call('sandbox.state', { clusterId: info.id })
-        if (state.ok) told.push({ info, state: state.value })
+        if (state.ok) statuses.push({ info, state: state.value })
         else if (chosen !== null || state.error.code !== 'not-a-sandbox') return failed(state.error)
       }
-      const unread = chosen === null ? await leftAlone(connection) : ''
-      return { ...described(told), ...(unread !== '' && { stderr: unread }) }
+      const unread = chosen === null ? await formatUnreadableClusters(connection) : ''
+      return { ...statusOutcome(statuses), ...(unread !== '' && { stderr: unread }) }
     },
-    { ...reachedBy(name, ssh), onlyLooks: true },
+    { ...sshSetup(name, ssh), onlyLooks: true },
   )
 }
 
-/** A line for each cluster that the console cannot read. */
-async function leftAlone(connection: Calls): Promise<string> {
+/** Returns a line for each cluster that the console cannot read. */
+async function formatUnreadableClusters(connection: Calls): Promise<string> {
   const system = await connection.call('system.status', {})
-  const sentences = system.ok
+  const messages = system.ok
     ? system.value.notices.map(({ sentence }) => sentence).filter(({ key }) => key === 'notice.sandbox-unreadable')
     : []
-  return sentences
+  return messages
     .map(
       ({ parameters: { directory, reason } }) =>
-        `${printable(`Left alone: ${String(reason)} (${String(directory)})`)}\n`,
+        `${stripControlCharacters(`Left alone: ${String(reason)} (${String(directory)})`)}\n`,
     )
     .join('')
 }
 
-interface Told {
+interface ClusterStatusEntry {
   readonly info: ClusterInfo
-  readonly state: SandboxState
+  readonly state: ManagedClusterState
 }
 
-const described = (told: readonly Told[], exitCode: Outcome['exitCode'] = EXIT.ok): Outcome =>
+const statusOutcome = (statuses: readonly ClusterStatusEntry[], exitCode: Outcome['exitCode'] = EXIT.ok): Outcome =>
   printed(
-    told.map(({ info, state }) => printable(describeState(info, state))).join('\n\n') ||
+    statuses.map(({ info, state }) => stripControlCharacters(describeState(info, state))).join('\n\n') ||
       'There is no local cluster. Make one with: quorate cluster up',
     exitCode,
-    documentOf(told),
+    statusDocument(statuses),
   )
 
-function documentOf(told: readonly Told[]): object {
+function statusDocument(statuses: readonly ClusterStatusEntry[]): object {
   return {
-    clusters: told.map(({ info, state }) => ({
+    clusters: statuses.map(({ info, state }) => ({
       id: info.id,
       name: info.name,
       protocol: state.protocol,
@@ -264,35 +268,32 @@ function documentOf(told: readonly Told[]): object {
   }
 }
 
-/** What `create` was asked for. */
-export type Wanted = NewCluster & {
+/** The cluster that `create` requests. */
+export type ClusterSpec = NewCluster & {
   readonly protocol: ProtocolName
-  /**
-   * The number of nodes that somebody asked for: a cluster of that name with another number is not the one that is
-   * meant.
-   */
+  /** The explicitly requested node count. An existing cluster of that name with a different count is rejected. */
   readonly mustHave?: number
   readonly nodeFile?: string | undefined
 }
 
-export interface UpRequest extends Wanted {
+export interface UpRequest extends ClusterSpec {
   readonly dataDirectory: string
 }
 
-/** Makes the cluster, or starts the one that has this name already. */
-export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
-  const { name } = wanted
-  const listed = await sandboxes(connection)
+/** Creates the cluster, or starts the existing one of that name. */
+export async function bringClusterUp(connection: Calls, requested: ClusterSpec): Promise<Outcome> {
+  const { name } = requested
+  const listed = await listManagedClusters(connection)
   if (!listed.ok) return failed(listed.error)
   const known = listed.value.find((each) => each.name === name)
-  const { mustHave, nodeFile, ...cluster } = wanted
-  const named = await nameNode(connection, nodeFile)
+  const { mustHave, nodeFile, ...cluster } = requested
+  const named = await setNodeFile(connection, nodeFile)
   if (!named.ok) return failed(named.error)
   if (known === undefined) {
-    const made = await connection.call('sandbox.create', cluster, { timeoutMs: CREATE_TIMEOUT_MS })
-    return made.ok ? describeStarted(connection, made.value) : failed(made.error)
+    const created = await connection.call('sandbox.create', cluster, { timeoutMs: CREATE_TIMEOUT_MS })
+    return created.ok ? waitForStartup(connection, created.value) : failed(created.error)
   }
-  if (wanted.hosts !== undefined || wanted.port !== undefined)
+  if (requested.hosts !== undefined || requested.port !== undefined)
     return failed({
       code: 'name-taken',
       message: `${name} exists already, and stays where it is.`,
@@ -308,8 +309,8 @@ export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
   }
   if (
     state.ok &&
-    wanted.shards !== undefined &&
-    state.value.shards?.commit !== (wanted.commit ?? state.value.shards?.commit ?? null)
+    requested.shards !== undefined &&
+    state.value.shards?.commit !== (requested.commit ?? state.value.shards?.commit ?? null)
   ) {
     return failed({
       code: 'usage',
@@ -319,39 +320,39 @@ export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
   }
   const started = await connection.call('sandbox.start', { clusterId: known.id })
   if (!started.ok) return failed(started.error)
-  const outcome = await describeStarted(connection, known)
-  const kept = `${name} exists already, and keeps the groups that it has. \`quorate cluster shards ${name} add\` adds one.`
-  return wanted.shards === undefined || outcome.stdout === undefined
+  const outcome = await waitForStartup(connection, known)
+  const existingGroupsNote = `${name} exists already, and keeps the groups that it has. \`quorate cluster shards ${name} add\` adds one.`
+  return requested.shards === undefined || outcome.stdout === undefined
     ? outcome
-    : { ...outcome, stdout: `${printable(kept)}\n${outcome.stdout}` }
+    : { ...outcome, stdout: `${stripControlCharacters(existingGroupsNote)}\n${outcome.stdout}` }
 }
 
-/** Takes up a cluster that another console left running on its hosts. */
-export async function attach(
+/** Adopts a cluster that another console left running on its hosts. */
+export async function adoptCluster(
   dataDirectory: string,
-  wanted: InputOf<(typeof sandboxContract)['sandbox.attach']>,
+  requested: InputOf<(typeof managedContract)['sandbox.attach']>,
   nodeFile?: string,
 ): Promise<Outcome> {
   return withConsole(
     dataDirectory,
     async (connection) => {
-      const attached = await connection.call('sandbox.attach', wanted, { timeoutMs: CREATE_TIMEOUT_MS })
-      return attached.ok ? describeStarted(connection, attached.value) : failed(attached.error)
+      const attached = await connection.call('sandbox.attach', requested, { timeoutMs: CREATE_TIMEOUT_MS })
+      return attached.ok ? waitForStartup(connection, attached.value) : failed(attached.error)
     },
-    { isNeeded: true, first: (connection) => nameNode(connection, nodeFile) },
+    { isNeeded: true, first: (connection) => setNodeFile(connection, nodeFile) },
   )
 }
 
 const START_WAIT_MS = 15_000
-const LOOK_MS = 100
+const POLL_INTERVAL_MS = 100
 
-/** Once every node runs or has said why it does not; as it is then, if that takes too long. */
-async function describeStarted(connection: Calls, info: ClusterInfo): Promise<Outcome> {
+/** Returns the status once every node runs or has reported why it does not, or the current status after a timeout. */
+async function waitForStartup(connection: Calls, info: ClusterInfo): Promise<Outcome> {
   const endMs = Date.now() + START_WAIT_MS
   for (;;) {
     const state = await connection.call('sandbox.state', { clusterId: info.id })
     if (!state.ok) return failed(state.error)
-    // A host that has neither answered nor failed yet gives no reason.
+    // A host that has neither responded nor failed yet has no reason.
     const starting =
       state.value.phase === 'starting' ||
       state.value.nodes.some(
@@ -362,17 +363,17 @@ async function describeStarted(connection: Calls, info: ClusterInfo): Promise<Ou
         (node) =>
           node.state === 'failed' || node.state === 'damaged' || (node.state === 'unknown' && node.pid === null),
       )
-      return described([{ info, state: state.value }], broken ? EXIT.failed : EXIT.ok)
+      return statusOutcome([{ info, state: state.value }], broken ? EXIT.failed : EXIT.ok)
     }
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
   }
 }
 
 /**
- * Waits until what is being done to the cluster has ended; null if nothing is left to tell of it. Each step has a limit
- * of its own in the console. One that somebody cancelled has failed, but for who cancelled it.
+ * Waits for the current operation to finish, and returns null if there is none to report. The console enforces a
+ * timeout for each step. A cancelled operation counts as a failure, except for the caller that cancelled it.
  */
-export async function untilEnded(
+export async function waitForOperation(
   connection: Calls,
   info: ClusterInfo,
   isCancelling = false,
@@ -388,65 +389,65 @@ export async function untilEnded(
         'It was cancelled from elsewhere before it was done.',
         'Look at the members: those that were done stay as they are.',
       )
-    if (!isUnderWay(operation)) return ok(operation)
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+    if (!isOperationInProgress(operation)) return ok(operation)
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
   }
 }
 
-export async function describeAfter(connection: Calls, info: ClusterInfo): Promise<Outcome> {
+export async function showClusterStatus(connection: Calls, info: ClusterInfo): Promise<Outcome> {
   const state = await connection.call('sandbox.state', { clusterId: info.id })
-  return state.ok ? described([{ info, state: state.value }]) : failed(state.error)
+  return state.ok ? statusOutcome([{ info, state: state.value }]) : failed(state.error)
 }
 
-/** One that was stopped. */
-export async function start(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
-  return onCluster(
+/** Starts a stopped cluster. */
+export async function startCluster(dataDirectory: string, name: string | undefined, ssh: SshFlags): Promise<Outcome> {
+  return withManagedCluster(
     dataDirectory,
     name,
     async (connection, info) => {
       const started = await connection.call('sandbox.start', { clusterId: info.id })
-      return started.ok ? describeStarted(connection, info) : failed(started.error)
+      return started.ok ? waitForStartup(connection, info) : failed(started.error)
     },
     ssh,
   )
 }
 
-/** Answers once all members run the program of this console. */
-export async function upgrade(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
-  return onCluster(
+/** Resolves once all members run this console's version. */
+export async function upgradeCluster(dataDirectory: string, name: string | undefined, ssh: SshFlags): Promise<Outcome> {
+  return withManagedCluster(
     dataDirectory,
     name,
     async (connection, info) => {
-      const begun = await connection.call('sandbox.upgrade', { clusterId: info.id })
-      if (!begun.ok && begun.error.code === 'nothing-to-do')
-        return { ...(await describeAfter(connection, info)), stdout: `${begun.error.message}\n` }
-      const ended = begun.ok ? await untilEnded(connection, info) : begun
-      return ended.ok ? describeAfter(connection, info) : failed(ended.error)
+      const upgradeStarted = await connection.call('sandbox.upgrade', { clusterId: info.id })
+      if (!upgradeStarted.ok && upgradeStarted.error.code === 'nothing-to-do')
+        return { ...(await showClusterStatus(connection, info)), stdout: `${upgradeStarted.error.message}\n` }
+      const completed = upgradeStarted.ok ? await waitForOperation(connection, info) : upgradeStarted
+      return completed.ok ? showClusterStatus(connection, info) : failed(completed.error)
     },
     ssh,
   )
 }
 
-export async function stop(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
-  return onCluster(
+export async function stopCluster(dataDirectory: string, name: string | undefined, ssh: SshFlags): Promise<Outcome> {
+  return withManagedCluster(
     dataDirectory,
     name,
     async (connection, info) => {
       const stopped = await connection.call('sandbox.stop', { clusterId: info.id })
       return stopped.ok
-        ? { ...(await describeAfter(connection, info)), stdout: `${info.name} was stopped.\n` }
+        ? { ...(await showClusterStatus(connection, info)), stdout: `${info.name} was stopped.\n` }
         : failed(stopped.error)
     },
     { ...ssh, startsNoMember: true },
   )
 }
 
-export async function remove(
+export async function removeCluster(
   dataDirectory: string,
   cluster: string | undefined,
-  ssh: GivenSshOptions,
+  ssh: SshFlags,
 ): Promise<Outcome> {
-  return onCluster(
+  return withManagedCluster(
     dataDirectory,
     cluster,
     async (connection, { id, name }) => {
@@ -459,21 +460,21 @@ export async function remove(
   )
 }
 
-export async function nodeAction(
+export async function runNodeAction(
   dataDirectory: string,
   cluster: string | undefined,
   nodeId: string,
   action: NodeAction,
 ): Promise<Outcome> {
-  return onCluster(dataDirectory, cluster, async (connection, info) => {
-    const wrong = await unknownNode(connection, info, [nodeId])
-    if (wrong !== null) return wrong
+  return withManagedCluster(dataDirectory, cluster, async (connection, info) => {
+    const nodeError = await checkNodesExist(connection, info, [nodeId])
+    if (nodeError !== null) return nodeError
     const done = await connection.call('sandbox.node', { clusterId: info.id, nodeId, action })
-    return done.ok ? describeAfter(connection, info) : failed(done.error)
+    return done.ok ? showClusterStatus(connection, info) : failed(done.error)
   })
 }
 
-export async function unknownNode(
+export async function checkNodesExist(
   connection: ConsoleClient,
   info: ClusterInfo,
   nodeIds: readonly string[],
@@ -481,20 +482,20 @@ export async function unknownNode(
   const state = await connection.call('sandbox.state', { clusterId: info.id })
   if (!state.ok) return failed(state.error)
   const known = state.value.nodes.map((node) => node.nodeId)
-  const stranger = nodeIds.find((each) => !known.includes(each))
-  return stranger === undefined
+  const unknownId = nodeIds.find((each) => !known.includes(each))
+  return unknownId === undefined
     ? null
-    : failed({ code: 'usage', message: `${info.name} has no node ${stranger}.`, hint: `It has: ${known.join(', ')}.` })
+    : failed({ code: 'usage', message: `${info.name} has no node ${unknownId}.`, hint: `It has: ${known.join(', ')}.` })
 }
 
 export async function addFault(dataDirectory: string, cluster: string | undefined, fault: Fault): Promise<Outcome> {
-  return onCluster(dataDirectory, cluster, async (connection, info) => {
-    const wrong = await unknownNode(
+  return withManagedCluster(dataDirectory, cluster, async (connection, info) => {
+    const nodeError = await checkNodesExist(
       connection,
       info,
       fault.kind === 'link' ? [fault.from, fault.to] : fault.groups.flat(),
     )
-    if (wrong !== null) return wrong
+    if (nodeError !== null) return nodeError
     const added = await connection.call('sandbox.addFault', { clusterId: info.id, fault })
     if (!added.ok) return failed(added.error)
     const { faultId: id } = added.value
@@ -502,16 +503,16 @@ export async function addFault(dataDirectory: string, cluster: string | undefine
   })
 }
 
-export async function heal(
+export async function healFaults(
   dataDirectory: string,
   cluster: string | undefined,
   faultId: string | undefined,
 ): Promise<Outcome> {
-  return onCluster(dataDirectory, cluster, async (connection, info) => {
+  return withManagedCluster(dataDirectory, cluster, async (connection, info) => {
     const done =
       faultId === undefined
         ? await connection.call('sandbox.healAll', { clusterId: info.id })
         : await connection.call('sandbox.removeFault', { clusterId: info.id, faultId })
-    return done.ok ? describeAfter(connection, info) : failed(done.error)
+    return done.ok ? showClusterStatus(connection, info) : failed(done.error)
   })
 }

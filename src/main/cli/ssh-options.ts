@@ -1,8 +1,8 @@
-/** Options of commands that reach hosts over SSH. */
+/** Options of commands that connect to hosts over SSH. */
 import path from 'node:path'
 import { Option, type Command } from 'commander'
 
-export interface GivenSshOptions {
+export interface SshFlags {
   readonly sshConfig?: string
   readonly acceptNew?: boolean
   readonly allowCommands?: boolean
@@ -25,8 +25,8 @@ export const allowCommandsOption = (): Option =>
 
 export const jsonOption = (): Option => new Option('--json', 'print JSON as described in docs/json.md')
 
-/** What every command about a cluster takes, beside its data directory. */
-export interface CommonOptions extends GivenSshOptions {
+/** The options that every cluster command takes, besides the data directory. */
+export interface CommonOptions extends SshFlags {
   readonly json?: boolean
 }
 
@@ -46,14 +46,14 @@ export const sshOptions = ({
   sshConfig,
   acceptNew,
   allowCommands,
-}: GivenSshOptions): { readonly sshConfig?: string; readonly acceptNew?: true; readonly allowCommands?: true } => ({
+}: SshFlags): { readonly sshConfig?: string; readonly acceptNew?: true; readonly allowCommands?: true } => ({
   ...(sshConfig !== undefined && { sshConfig: path.resolve(sshConfig) }),
   ...(acceptNew === true && { acceptNew }),
   ...(allowCommands === true && { allowCommands }),
 })
 
-/** `db1`, or `db1=10.0.0.5`. */
-export function hostOf(text: string): { readonly name: string; readonly address?: string } {
+/** Parses `db1` or `db1=10.0.0.5`. */
+export function parseHostArgument(text: string): { readonly name: string; readonly address?: string } {
   const [name = '', address] = text.split('=', 2)
   return address === undefined ? { name } : { name, address }
 }

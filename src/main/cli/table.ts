@@ -1,4 +1,4 @@
-/** One round of observations for a person at a terminal. */
+/** Formats one round of observations as text tables. */
 import type { EngineMetric } from '../../contract/engines'
 import {
   isUnknown,
@@ -9,34 +9,35 @@ import {
   type Position,
 } from '../../core/observation'
 import {
-  bytesInWords,
-  countInWords,
-  durationInWords,
+  formatBytes,
+  formatCount,
+  formatDuration,
   soleLeaderOf,
   type ClusterDerivation,
   type ConfigurationDerivation,
   type HealthIssue,
   type PairLag,
-  type StoreDerivation,
+  type LeaderlessDerivation,
   type TopologyNode,
 } from '../../core/observe'
 import { ENGINES } from '../console/engines'
-import { inWords } from '../console/words'
-import { printable } from './outcome'
+import { formatInEnglish } from '../console/words'
+import { stripControlCharacters } from './outcome'
 import type { ClusterIdentity } from './public-json'
 
-/** How an unknown quantity is typeset everywhere. */
+/** The placeholder for an unknown value. */
 const UNKNOWN = '?'
-const show = <Value>(value: Measured<Value>, text: (value: Value) => string): string =>
+const formatMeasured = <Value>(value: Measured<Value>, text: (value: Value) => string): string =>
   isUnknown(value) ? UNKNOWN : text(value)
-const position = (place: Measured<Position>): string => show(place, positionLabel)
-export const size = (bytes: Measured<bigint>): string => show(bytes, (count) => bytesInWords(Number(count)))
+const formatPosition = (place: Measured<Position>): string => formatMeasured(place, positionLabel)
+export const formatSize = (bytes: Measured<bigint>): string =>
+  formatMeasured(bytes, (count) => formatBytes(Number(count)))
 
-/** Without this, the name of a queue could add lines that look like Quorate's. */
+/** Removes newlines. Otherwise a queue name could inject lines that look like Quorate's output. */
 const oneLine = (text: string): string => text.replaceAll('\n', ' ')
 
-/** Columns padded to their widest cell; the last is left ragged. */
-export const columns = (rows: readonly (readonly string[])[]): string => columnLines(rows).map(oneLine).join('\n')
+/** Pads each column to its widest cell, except the last. */
+export const formatColumns = (rows: readonly (readonly string[])[]): string => columnLines(rows).map(oneLine).join('\n')
 
 function columnLines(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = []
@@ -63,7 +64,7 @@ const HEADINGS = [
   'VERSION',
 ]
 
-/** A standby knows how far its log reaches, and not what is committed. */
+/** A standby knows where its log ends, but not the commit position. */
 const headingsOf = (observations: readonly NodeObservation[]): string[] =>
   HEADINGS.map((heading) =>
     heading === 'COMMITTED' && observations.some(({ groups }) => groups[0]?.rule === 'primary') ? 'WRITTEN' : heading,
@@ -83,30 +84,31 @@ function rowOf(
       ? 'refilling'
       : node?.role === 'witness'
         ? node.role
-        : (node?.place ?? show(group.role, String))
+        : (node?.place ?? formatMeasured(group.role, String))
   const ofLog = [
-    show(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))),
-    show(
+    formatMeasured(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))),
+    formatMeasured(
       group.fence,
-      ({ kind, value, label }) => `${inWords({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`,
+      ({ kind, value, label }) =>
+        `${formatInEnglish({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`,
     ),
-    position(group.rule === 'primary' ? group.log.last : group.log.committed),
-    position(group.log.applied),
+    formatPosition(group.rule === 'primary' ? group.log.last : group.log.committed),
+    formatPosition(group.log.applied),
   ]
   const hasLog = group.store === undefined && group.purpose === undefined
   return [
     name,
     source.endpoint,
     reachability,
-    show(rttMs, (ms) => `${ms.toFixed(1)} ms`),
+    formatMeasured(rttMs, (ms) => `${ms.toFixed(1)} ms`),
     role,
     ...ofLog.map((cell) => (hasLog ? cell : '-')),
-    size(storage.usedBytes),
-    show(version, String),
+    formatSize(storage.usedBytes),
+    formatMeasured(version, String),
   ]
 }
 
-/** The table tells of this many groups; `--json` and `--group` tell of more. */
+/** The maximum number of groups in the table. `--json` and `--group` show more. */
 const GROUP_LINES_MAX = 10
 
 function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) => string): string[] {
@@ -119,17 +121,19 @@ function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) 
       state,
       'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN,
       margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)),
-      ailment === null ? '' : inWords(ailment),
+      ailment === null ? '' : formatInEnglish(ailment),
     ])
   const more = totals.total - rows.length
   return [
     ...columnLines([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'WHAT IS WRONG'], ...rows]),
-    ...(more > 0 ? [`… and ${countInWords(more)} more, none worse. --group NAME tells of one.`] : []),
+    ...(more > 0 ? [`… and ${formatCount(more)} more, none worse. --group NAME tells of one.`] : []),
     '',
   ]
 }
 
-/** A member of several groups has no single leader, epoch or position. */
+/**
+ * Formats the members. A member of several groups has no single leader, epoch or position, so it gets other columns.
+ */
 function memberTable(
   observations: readonly NodeObservation[],
   { totals, topology }: ClusterDerivation,
@@ -154,10 +158,10 @@ function memberTable(
         name,
         source.endpoint,
         reachability,
-        show(rttMs, (ms) => `${ms.toFixed(1)} ms`),
-        ...[groups, leads, neededBy].map(countInWords),
-        size(storage.usedBytes),
-        show(version, String),
+        formatMeasured(rttMs, (ms) => `${ms.toFixed(1)} ms`),
+        ...[groups, leads, neededBy].map(formatCount),
+        formatSize(storage.usedBytes),
+        formatMeasured(version, String),
       ]
     }),
   ])
@@ -179,15 +183,17 @@ function configurationLines(
   ]
 }
 
-function storeLines({ pairs, onOneDisk, heldUp }: StoreDerivation, nameOf: (id: string) => string): string[] {
-  const lacking = ({ entries, silentForMs, isHeard }: PairLag): string =>
-    isHeard ? show(entries, String) : show(silentForMs, (ms) => `not heard for ${durationInWords(ms)}`)
+function leaderlessLines({ pairs, onOneDisk, heldUp }: LeaderlessDerivation, nameOf: (id: string) => string): string[] {
+  const formatPairLag = ({ entries, silentForMs, isHeard }: PairLag): string =>
+    isHeard
+      ? formatMeasured(entries, String)
+      : formatMeasured(silentForMs, (ms) => `not heard for ${formatDuration(ms)}`)
   const ids = onOneDisk.map(({ nodeId }) => nodeId)
   const rows = onOneDisk.map(({ nodeId, updates }) => [
     '',
     nameOf(nodeId),
-    ...ids.map((id) => pairs.filter(({ from, to }) => from === nodeId && to === id).map(lacking)[0] ?? '-'),
-    show(updates, String),
+    ...ids.map((id) => pairs.filter(({ from, to }) => from === nodeId && to === id).map(formatPairLag)[0] ?? '-'),
+    formatMeasured(updates, String),
   ])
   return [
     ...columnLines([['', 'WRITTEN AT', ...ids.map((id) => `${nameOf(id)} LACKS`), 'ON ONE DISK ONLY'], ...rows]),
@@ -199,7 +205,7 @@ function storeLines({ pairs, onOneDisk, heldUp }: StoreDerivation, nameOf: (id: 
   ]
 }
 
-const SYNC_WORDS = {
+const SYNC_DESCRIPTIONS = {
   sync: 'each commit waits for it',
   quorum: 'one of those that may confirm a commit',
   potential: 'steps in if a synchronous one fails',
@@ -215,7 +221,7 @@ function slotLines({ observations }: ClusterMoment): string[] {
         member,
         kind,
         isActive ? 'yes' : 'no',
-        state === 'lost' ? state : `${size(keptBytes)}${state === 'at-risk' ? ', at risk' : ''}`,
+        state === 'lost' ? state : `${formatSize(keptBytes)}${state === 'at-risk' ? ', at risk' : ''}`,
       ]),
     ),
   )
@@ -227,24 +233,24 @@ function slotLines({ observations }: ClusterMoment): string[] {
 function lagLines(
   derivation: ClusterDerivation,
   nameOf: (id: string) => string,
-  answering: ReadonlySet<string>,
+  responding: ReadonlySet<string>,
 ): string[] {
   return derivation.lag.map((lag) => {
-    // What its leader heard last is old.
-    if (!answering.has(lag.nodeId) && derivation.topology.nodes.some(({ id }) => id === lag.nodeId))
+    // The position that its leader last received is stale.
+    if (!responding.has(lag.nodeId) && derivation.topology.nodes.some(({ id }) => id === lag.nodeId))
       return `  ${lag.name}: does not answer, so how far behind it is is not known`
     const distance = isUnknown(lag.entries)
-      ? size(lag.bytes)
+      ? formatSize(lag.bytes)
       : `${lag.entries.toString()} ${lag.entries === 1n ? 'entry' : 'entries'}`
     const time =
       isUnknown(lag.entries) && lag.bytes !== 0n && !isUnknown(lag.seconds) && lag.seconds > 0
-        ? ` and ${durationInWords(lag.seconds * 1_000)}`
+        ? ` and ${formatDuration(lag.seconds * 1_000)}`
         : ''
-    return `  ${lag.name}: ${distance === UNKNOWN ? 'lag not known' : `${distance}${time} behind`} (${lag.stage}, as told by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_WORDS[lag.sync]}`}`
+    return `  ${lag.name}: ${distance === UNKNOWN ? 'lag not known' : `${distance}${time} behind`} (${lag.stage}, as told by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_DESCRIPTIONS[lag.sync]}`}`
   })
 }
 
-/** Who holds the lock of a primary, by the word of each member that reads it. */
+/** Lists the holder of the leader lock, as reported by each member that reads it. */
 function lockLines(observations: readonly NodeObservation[]): string[] {
   const holders = new Set(observations.flatMap(({ extras }) => extras['lockHolder'] ?? []))
   return [...holders].map(
@@ -258,15 +264,15 @@ const METRICS = new Map(
     metrics.flatMap((each) => (typeof each === 'string' ? [] : [[each.name, each] as const])),
   ),
 )
-/** With more members the table of metrics would be too wide; `--json` has them. */
+/** With more members the metrics table would be too wide. `--json` still includes the metrics. */
 const METRIC_COLUMNS_MAX = 7
 
-const IN_UNIT: Readonly<Record<EngineMetric['unit'], (value: number) => string>> = {
-  count: (value) => countInWords(Math.round(value)),
+const UNIT_FORMATTERS: Readonly<Record<EngineMetric['unit'], (value: number) => string>> = {
+  count: (value) => formatCount(Math.round(value)),
   rate: (value) => `${value}/s`,
-  bytes: bytesInWords,
-  'bytes-per-second': (value) => `${bytesInWords(value)}/s`,
-  ms: durationInWords,
+  bytes: formatBytes,
+  'bytes-per-second': (value) => `${formatBytes(value)}/s`,
+  ms: formatDuration,
   share: (value) => `${Math.round(value * 100)} %`,
 }
 
@@ -277,7 +283,7 @@ function metricLines(observations: readonly NodeObservation[]): string[] {
     .map(({ name, unit, words }) => [
       '',
       words.en.title,
-      ...members.map(({ metrics }) => (metrics?.[name] === undefined ? UNKNOWN : IN_UNIT[unit](metrics[name]))),
+      ...members.map(({ metrics }) => (metrics?.[name] === undefined ? UNKNOWN : UNIT_FORMATTERS[unit](metrics[name]))),
     ])
   return rows.length === 0 || members.length > METRIC_COLUMNS_MAX
     ? []
@@ -285,8 +291,10 @@ function metricLines(observations: readonly NodeObservation[]): string[] {
 }
 
 const issueLines = ({ severity, sentence, advice }: HealthIssue): string[] => [
-  `  ${severity}: ${inWords(sentence)}`,
-  ...(severity === 'critical' ? [`    What to do: ${inWords({ key: advice, parameters: sentence.parameters })}`] : []),
+  `  ${severity}: ${formatInEnglish(sentence)}`,
+  ...(severity === 'critical'
+    ? [`    What to do: ${formatInEnglish({ key: advice, parameters: sentence.parameters })}`]
+    : []),
 ]
 
 export function observationTable(
@@ -305,17 +313,17 @@ export function observationTable(
   const ofGroup = derivation.groupId === undefined ? '' : `, group ${derivation.groupId}`
   const lines = [
     `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}`,
-    inWords(derivation.sentence),
+    formatInEnglish(derivation.sentence),
     '',
     ...groupLines(derivation, nameOf),
   ]
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
   lines.push(...memberTable(byName, derivation, nameOf))
-  const silent = byName.filter((each) => each.reason !== undefined)
-  if (silent.length > 0)
+  const unreachable = byName.filter((each) => each.reason !== undefined)
+  if (unreachable.length > 0)
     lines.push(
       '',
-      ...silent.map(({ name, reason = '' }) =>
+      ...unreachable.map(({ name, reason = '' }) =>
         reason.startsWith(`${name} `) ? `  ${reason}` : `  ${name}: ${reason}`,
       ),
     )
@@ -325,7 +333,7 @@ export function observationTable(
   const lock = lockLines(byName)
   if (lock.length > 0) lines.push('', 'Lock', ...lock)
   if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
-  if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
+  if (derivation.store) lines.push('', 'Replication', ...leaderlessLines(derivation.store, nameOf))
   else if (derivation.lag.length > 0)
     lines.push(
       '',
@@ -348,10 +356,10 @@ export function observationTable(
     lines.push('', `Disagreements${ofGroup}`)
     for (const { about, views } of derivation.disagreements) {
       lines.push(
-        `  ${inWords({ key: `about.${about}`, parameters: {} })}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`,
+        `  ${formatInEnglish({ key: `about.${about}`, parameters: {} })}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`,
       )
     }
   }
   if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.flatMap(issueLines))
-  return printable(lines.map(oneLine).join('\n'))
+  return stripControlCharacters(lines.map(oneLine).join('\n'))
 }

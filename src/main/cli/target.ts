@@ -1,28 +1,28 @@
-/** What `observe` and `cluster attach` are pointed at, and the options that go with an address. */
+/** The target of `observe` and `cluster attach`, and the options that go with an address. */
 import type { Command } from 'commander'
 import * as v from 'valibot'
-import { targetOfDraft, type Draft } from '../../contract/attaching'
+import { targetOfDraft, type TargetDraft } from '../../contract/attaching'
 import { addressOf, endpointSchema, targetSchema, type Target } from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
 import {
-  draftOfAddress,
+  draftFromAddress,
   ENGINES,
-  exampleOf,
-  notationsOf,
-  splitAddress,
+  exampleAddress,
+  describeAddressFormats,
+  parseAddress,
   type Address,
   type Engine,
 } from '../console/engines'
 import { readPassword } from './password-file'
-import { sshOptions, type GivenSshOptions } from './ssh-options'
-import { columns } from './table'
+import { sshOptions, type SshFlags } from './ssh-options'
+import { formatColumns } from './table'
 
 export interface AddressTarget {
   readonly kind: 'address'
   readonly target: Target
   /**
-   * A password that only lies in the environment, with the engine's usual user. It may be meant for another cluster, so
-   * it is sent only after a member has asked for one.
+   * Fallback credentials: the password from the environment, with the engine's default user. It may be meant for
+   * another cluster, so it is sent only after a member has required authentication.
    */
   readonly ifAsked?: Target['auth']
 }
@@ -43,99 +43,114 @@ export interface TargetOptions {
   readonly sshConfig?: string
 }
 
-const usage = (message: string, hint: string) => fail('usage', message, hint)
-export const EXAMPLE_ADDRESS = exampleOf(ENGINES[0])
+const usageError = (message: string, hint: string) => fail('usage', message, hint)
+export const EXAMPLE_ADDRESS = exampleAddress(ENGINES[0])
 const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
-const NO_SECRETS = usage(
+const CREDENTIALS_IN_TARGET_ERROR = usageError(
   'User and password do not belong in the target, where others can read them.',
   'Use --user with --password-file or QUORATE_PASSWORD.',
 )
 
-export const ADDRESSES_HELP = `Addresses (one member is enough; several are parted by commas):\n${columns(ENGINES.map((engine) => [`  ${engine.name}`, notationsOf(engine)]))}`
+export const ADDRESSES_HELP = `Addresses (one member is enough; several are parted by commas):\n${formatColumns(ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]))}`
 
 function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
   const overHttp = /^https?$/.test(scheme) ? ENGINES.filter(({ greeting }) => 'path' in greeting) : []
   const usual = overHttp.filter(({ defaultPort }) => hosts[0]?.endsWith(`:${String(defaultPort)}`))
-  const written = (usual.length > 0 ? usual : overHttp).map((engine) =>
+  const suggestedAddresses = (usual.length > 0 ? usual : overHttp).map((engine) =>
     addressOf(engine, hosts.join(','), scheme === 'https'),
   )
-  return usage(
+  return usageError(
     `Quorate knows no ${scheme}:// addresses.`,
-    written.length > 0
-      ? `Write ${written.join(' or ')}`
+    suggestedAddresses.length > 0
+      ? `Write ${suggestedAddresses.join(' or ')}`
       : `It knows ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`,
   )
 }
 
-/** An engine's address, or the name of a cluster. `lying` is the password of the environment. */
-export function parseTarget(text: string, options: TargetOptions, lying?: string): Result<ObserveTarget, 'usage'> {
-  const address = splitAddress(text, ENGINES)
+/** Parses an engine address or a cluster name. */
+export function parseTarget(
+  text: string,
+  options: TargetOptions,
+  environmentPassword?: string,
+): Result<ObserveTarget, 'usage'> {
+  const address = parseAddress(text, ENGINES)
   if (address === null) {
-    if (text.trim() === '') return usage('The target is empty.', EXAMPLE)
+    if (text.trim() === '') return usageError('The target is empty.', EXAMPLE)
     const given = Object.keys(options)[0]
       ?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
       .replace('password', 'password-file')
     return given === undefined
       ? ok({ kind: 'named', name: text.trim() })
-      : usage(`--${given} goes with an address; ${text} is the name of a cluster.`, EXAMPLE)
+      : usageError(`--${given} goes with an address; ${text} is the name of a cluster.`, EXAMPLE)
   }
-  if (address.credentials !== null || address.parameters.some(([name]) => /pass|token/i.test(name))) return NO_SECRETS
+  if (address.credentials !== null || address.parameters.some(([name]) => /pass|token/i.test(name)))
+    return CREDENTIALS_IN_TARGET_ERROR
   const engine = ENGINES.find((each) => each === address.engine)
   if (engine === undefined) return unknownScheme(address)
-  const said = draftOfAddress(engine, address)
-  if (!said.ok) return said
-  const [unknown] = said.value.ignored ?? []
+  const addressDraft = draftFromAddress(engine, address)
+  if (!addressDraft.ok) return addressDraft
+  const [unknown] = addressDraft.value.ignored ?? []
   if (unknown !== undefined)
-    return usage(`An address of ${engine.name} takes no ?${unknown}.`, `Write ${notationsOf(engine)}`)
+    return usageError(`An address of ${engine.name} takes no ?${unknown}.`, `Write ${describeAddressFormats(engine)}`)
   const { cert, via, sshConfig, ...given } = options
   if (sshConfig !== undefined && via === undefined)
-    return usage('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
-  const draft: Draft = { ...said.value, ...given, ...(cert !== undefined && { certificate: cert }) }
-  const made = targetOf(
+    return usageError('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
+  const draft: TargetDraft = { ...addressDraft.value, ...given, ...(cert !== undefined && { certificate: cert }) }
+  const built = targetOf(
     engine,
-    (draft.user ?? draft.secondPassword) !== undefined && lying !== undefined ? { password: lying, ...draft } : draft,
+    (draft.user ?? draft.secondPassword) !== undefined && environmentPassword !== undefined
+      ? { password: environmentPassword, ...draft }
+      : draft,
     { ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }) },
   )
-  if (!made.ok) return made
+  if (!built.ok) return built
   const ifAsked =
-    made.value.auth === null && lying !== undefined ? targetOfDraft({ password: lying }, engine.defaultUser).auth : null
-  return ok({ kind: 'address', target: made.value, ...(ifAsked && { ifAsked }) })
+    built.value.auth === null && environmentPassword !== undefined
+      ? targetOfDraft({ password: environmentPassword }, engine.defaultUser).auth
+      : null
+  return ok({ kind: 'address', target: built.value, ...(ifAsked && { ifAsked }) })
 }
 
-function targetOf(engine: Engine, draft: Draft, way: Pick<Target, 'via' | 'sshConfig'>): Result<Target, 'usage'> {
+function targetOf(
+  engine: Engine,
+  draft: TargetDraft,
+  route: Pick<Target, 'via' | 'sshConfig'>,
+): Result<Target, 'usage'> {
   const { ca, certificate, key, serverName, user, password } = draft
-  const candidate = { ...targetOfDraft(draft, engine.defaultUser), ...way }
+  const candidate = { ...targetOfDraft(draft, engine.defaultUser), ...route }
   if (candidate.tls === null && [ca, certificate, key, serverName].some((each) => each !== undefined)) {
-    return usage(
+    return usageError(
       `Certificates are given, but the target is ${engine.id}:// without TLS.`,
       `Write ${addressOf(engine, candidate.endpoints.join(','), true)}`,
     )
   }
   if ((certificate === undefined) !== (key === undefined))
-    return usage('--cert and --key belong together.', 'Give both, or neither.')
+    return usageError('--cert and --key belong together.', 'Give both, or neither.')
   if (user !== undefined && password === undefined && engine.needsPassword === true)
-    return usage(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
+    return usageError(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
   if (draft.secondPassword !== undefined && engine.secondPassword === undefined)
-    return usage(`${engine.name} takes no second password.`, 'Leave --second-password-file out.')
+    return usageError(`${engine.name} takes no second password.`, 'Leave --second-password-file out.')
   if ((draft.dbUser ?? draft.dbPassword) !== undefined && engine.takesDbAuth !== true) {
-    return usage(`${engine.name} takes no database login.`, 'Use --user and --password-file.')
+    return usageError(`${engine.name} takes no database login.`, 'Use --user and --password-file.')
   }
   if (draft.dbPassword !== undefined && draft.dbUser === undefined) {
-    return usage('A database password is given, and no user.', 'Name the user with --db-user NAME.')
+    return usageError('A database password is given, and no user.', 'Name the user with --db-user NAME.')
   }
   if (password !== undefined && candidate.auth === null)
-    return usage('A password is given, and no user.', 'Name the user with --user NAME.')
+    return usageError('A password is given, and no user.', 'Name the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
   if (parsed.success) return ok(parsed.output)
-  const wrong = candidate.endpoints.find((endpoint) => !v.safeParse(endpointSchema, endpoint).success)
-  return usage(
-    wrong === undefined ? `The target is not valid: ${parsed.issues[0].message}.` : `${wrong} is not host:port.`,
+  const invalidEndpoint = candidate.endpoints.find((endpoint) => !v.safeParse(endpointSchema, endpoint).success)
+  return usageError(
+    invalidEndpoint === undefined
+      ? `The target is not valid: ${parsed.issues[0].message}.`
+      : `${invalidEndpoint} is not host:port.`,
     EXAMPLE,
   )
 }
 
-export interface GivenTargetOptions
-  extends GivenSshOptions, Omit<TargetOptions, 'password' | 'secondPassword' | 'dbPassword' | 'sshConfig'> {
+export interface TargetFlags
+  extends SshFlags, Omit<TargetOptions, 'password' | 'secondPassword' | 'dbPassword' | 'sshConfig'> {
   readonly passwordFile?: string
   readonly secondPasswordFile?: string
   readonly dbPasswordFile?: string
@@ -163,12 +178,12 @@ export const withTargetOptions = (command: Command): Command =>
     .option('--via <host>', 'reach all members through this host of your SSH configuration; their addresses hold there')
 
 /**
- * The password comes from a file, else from QUORATE_PASSWORD; never from an argument, which other users of the machine
- * can see.
+ * Parses the target with its passwords. The password comes from a file or from QUORATE_PASSWORD, never from an
+ * argument, which other users of the machine can see.
  */
 export async function readTarget(
   text: string,
-  options: GivenTargetOptions,
+  options: TargetFlags,
   environment: NodeJS.ProcessEnv,
 ): Promise<Result<ObserveTarget, 'usage'>> {
   const { ca, cert, key, serverName, user, dbUser, via, passwordFile, secondPasswordFile, dbPasswordFile } = options

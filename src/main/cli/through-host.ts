@@ -1,30 +1,30 @@
-/** A connection of this process to one host, for as long as a command needs it. */
-import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
-import { questionsHere } from './attend'
+/** An SSH connection from this process to one host, held while a command needs it. */
+import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
+import { createTerminalPrompts } from './attend'
 import { failed, type Outcome } from './outcome'
-import type { GivenSshOptions } from './ssh-options'
+import type { SshFlags } from './ssh-options'
 
-/** The host is connected to first: if it is not reached, nothing behind it is. */
-export async function throughHost(
+/** Connects to the host first, and fails if it is unreachable, because nothing behind it is reachable then. */
+export async function withSshTunnels(
   host: string,
   {
     sshConfig,
     acceptNew = false,
     allowCommands = false,
-  }: Pick<GivenSshOptions, 'acceptNew' | 'allowCommands'> & { readonly sshConfig?: string | undefined },
+  }: Pick<SshFlags, 'acceptNew' | 'allowCommands'> & { readonly sshConfig?: string | undefined },
   dataDirectory: string | undefined,
   use: (tunnels: Tunnels) => Promise<Outcome>,
 ): Promise<Outcome> {
-  removeDeadTunnels()
-  const network = openNetwork({
+  removeStaleTunnels()
+  const network = openConnectionPool({
     config: sshConfig ?? null,
-    questions: questionsHere(allowCommands, dataDirectory),
+    questions: createTerminalPrompts(allowCommands, dataDirectory),
     acceptNew,
   })
   try {
     const tunnels = new Tunnels(network, host)
-    const reached = await tunnels.reach()
-    return reached.ok ? await use(tunnels) : failed(reached.error)
+    const connected = await tunnels.connectHost()
+    return connected.ok ? await use(tunnels) : failed(connected.error)
   } finally {
     network.close()
   }

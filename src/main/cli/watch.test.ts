@@ -1,17 +1,17 @@
 import { expect, test, vi } from 'vitest'
 import { ok } from '../../core/base'
 import { derive } from '../../core/observe'
-import { answered, leader, momentOf, NOW, silent } from '../../core/observe/cluster.fixture'
-import { watch, type Look } from './watch'
+import { responding, leader, momentOf, NOW, unreachable } from '../../core/observe/cluster.fixture'
+import { watch, type ObserveOnce } from './watch'
 
 test('a duration that grows is no change, and Ctrl-C does not wait for a member that hangs', async () => {
-  const story = [answered('n3'), silent('n3'), silent('n3')].map((n3, i) =>
-    momentOf([answered('n1'), leader('n2'), n3], undefined, NOW + 1_000 * i),
+  const story = [responding('n3'), unreachable('n3'), unreachable('n3')].map((n3, i) =>
+    momentOf([responding('n1'), leader('n2'), n3], undefined, NOW + 1_000 * i),
   )
   const stop = new AbortController()
   const out = vi.fn<(text: string) => void>()
   let looks = 0
-  const look: Look = () => {
+  const look: ObserveOnce = () => {
     const earlier = story.slice(0, looks)
     const moment = story[looks++]
     if (moment === undefined) return new Promise(() => stop.abort())

@@ -1,29 +1,34 @@
-/** The commands of SSH configurations that may run on this machine: a person has seen each of them, word for word. */
+/**
+ * Allowlist of SSH configuration commands that may run on this machine. The user has approved the exact text of each.
+ */
 import path from 'node:path'
 import * as v from 'valibot'
 import type { HostCommand } from '../../contract/hosts'
-import type { CommandsQuestion } from '../ssh'
+import type { CommandsPrompt } from '../ssh'
 import { openDocument } from './data-directory'
 
 const schema = v.array(v.object({ option: v.string(), text: v.string(), file: v.string() }))
 
 export interface AllowedCommands {
   /**
-   * Returns whether all may run. Asks for those that nobody has allowed yet, and remembers every answer but null as a
-   * yes.
+   * Returns whether all commands may run. Prompts for those not yet allowed, and saves any response other than null as
+   * approval.
    */
-  ask(question: CommandsQuestion, person: (missing: readonly HostCommand[]) => Promise<string | null>): Promise<boolean>
+  authorize(
+    question: CommandsPrompt,
+    promptUser: (missing: readonly HostCommand[]) => Promise<string | null>,
+  ): Promise<boolean>
 }
 
 /**
- * Remembers them in the data folder, which belongs to the user alone. A file that cannot be used is set aside, and
- * everything is asked again.
+ * Opens the allowlist in the data folder, which only the user can access. An invalid file is moved aside, and the user
+ * is prompted again for every command.
  */
 export function openAllowedCommands(dataDirectory: string, nowMs: () => number): AllowedCommands {
   const document = openDocument(path.join(dataDirectory, 'allowed-commands.json'), schema, [], nowMs)
   return {
-    ask: async ({ commands }, person) => {
-      // The line on which a command stands may change.
+    authorize: async ({ commands }, promptUser) => {
+      // Line numbers are not compared, because a command may move within its file.
       const missing = (): readonly HostCommand[] =>
         commands.filter(
           (each) =>
@@ -32,7 +37,7 @@ export function openAllowedCommands(dataDirectory: string, nowMs: () => number):
               .some(({ option, text, file }) => option === each.option && text === each.text && file === each.file),
         )
       if (missing().length === 0) return true
-      if ((await person(missing())) === null) return false
+      if ((await promptUser(missing())) === null) return false
       document.set([...document.get(), ...missing().map(({ option, text, file }) => ({ option, text, file }))])
       return true
     },

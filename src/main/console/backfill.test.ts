@@ -4,11 +4,11 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { FromAgent } from '../../contract/agent'
 import { present, toJson, type Result } from '../../core/base'
 import type { NodeObservation } from '../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, say } from '../../core/observe'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../core/observe'
 import { Backfill } from './backfill'
-import { ALL_EVENTS, observed, scratch, START, type Scratch } from './history/recorded.fixture'
+import { ALL_EVENTS, observed, createTempHistory, START, type TempHistory } from './history/recorded.fixture'
 import type { AgentExit } from './hosts'
-import { Backlog, readBacklog, type AskPage } from './hosts/remote/backlog'
+import { Backlog, readBacklog, type FetchPage } from './hosts/remote/backlog'
 
 const MINUTE_MS = 60_000
 const IDS = ['n1', 'n2', 'n3']
@@ -23,10 +23,10 @@ const word = (nodeId: string): NodeObservation => ({
   source: { endpoint: nodeId, path: 'ssh' },
 })
 
-let place: Scratch
+let place: TempHistory
 beforeEach(() => {
   vi.useFakeTimers({ now: START, toFake: ['Date', 'performance', 'setTimeout', 'clearTimeout'] })
-  place = scratch()
+  place = createTempHistory()
 })
 afterEach(() => {
   place.dispose()
@@ -35,7 +35,7 @@ afterEach(() => {
 
 function startHost(nodeId: string) {
   const backlog = new Backlog()
-  const ask: AskPage = (afterMs) => Promise.resolve({ nowMs: performance.now(), packed: backlog.page(afterMs) })
+  const ask: FetchPage = (afterMs) => Promise.resolve({ nowMs: performance.now(), packed: backlog.page(afterMs) })
   const host = {
     nodeId,
     backlog,
@@ -43,7 +43,7 @@ function startHost(nodeId: string) {
     say: (_message: FromAgent): void => undefined,
     end: (_exit: AgentExit): void => undefined,
   }
-  backlog.follow({ onMessage: (say) => (host.say = say), onExit: (end) => (host.end = end) }, () =>
+  backlog.record({ onMessage: (say) => (host.say = say), onExit: (end) => (host.end = end) }, () =>
     Promise.resolve({ kind: 'observation', id: 0, observation: word(nodeId) }),
   )
   host.say({ kind: 'ready', port: 1, recoveredEntries: 0 })
@@ -70,7 +70,7 @@ function openConsole(hosts: readonly ReturnType<typeof startHost>[]) {
   })
   const hear = (): void =>
     IDS.map(word).forEach((each) => {
-      backfill.heard(each)
+      backfill.beforeRecord(each)
       history.record(each)
     })
   history.recordExpected(
@@ -158,7 +158,9 @@ it('after sleep a host that is away is waited for a while, then the others fill 
   await laptop.filled()
   expect(laptop.at(10)).toEqual(['10 ok', '0.001 unknown', '10 ok'])
   const past = value(laptop.history.moment('c1', START + 10_000))
-  expect(say(derive(past, past.atMs).sentence)).toBe('Writes go on. n1 leads (term 1). Nothing was recorded of n2.')
+  expect(renderMessage(derive(past, past.atMs).sentence)).toBe(
+    'Writes go on. n1 leads (term 1). Nothing was recorded of n2.',
+  )
 })
 
 it.each([
@@ -184,7 +186,7 @@ it.each([
 })
 
 it('a host that sends observations faster than members are asked is no longer read', async () => {
-  const ask = vi.fn<AskPage>(async (afterMs) => ({
+  const ask = vi.fn<FetchPage>(async (afterMs) => ({
     nowMs: 1e6,
     packed: deflateSync(toJson(observed('n1', afterMs + 1))).toString('base64'),
   }))
@@ -195,12 +197,12 @@ it('a host that sends observations faster than members are asked is no longer re
 it('a host keeps an hour and no more, and remembers a failure for as long', async () => {
   const { ask, end, backlog } = startHost('n1')
   await vi.advanceTimersByTimeAsync(5 * MINUTE_MS)
-  expect(backlog.tellsOfFailure).toBe(false)
+  expect(backlog.hasRecentFailure).toBe(false)
   end({ code: 1, signal: null })
   vi.advanceTimersByTime(59 * MINUTE_MS)
   const { value: oldest } = await readBacklog(ask, 0, () => Date.now()).next()
   expect(typeof oldest === 'object' && Math.round((Date.now() - oldest.atMs) / MINUTE_MS)).toBe(61)
-  expect(backlog.tellsOfFailure).toBe(true)
+  expect(backlog.hasRecentFailure).toBe(true)
   vi.advanceTimersByTime(2 * MINUTE_MS)
-  expect(backlog.tellsOfFailure).toBe(false)
+  expect(backlog.hasRecentFailure).toBe(false)
 })

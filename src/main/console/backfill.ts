@@ -1,34 +1,35 @@
 /**
- * Fills the holes in the history of clusters on other hosts. A hole is a time in which this console recorded nothing,
- * because it was closed or asleep. The hosts keep what their members said; events and lag are derived from that as if
- * it came live. No alert comes of the past.
+ * Backfills gaps in the history of clusters on remote hosts. A gap is a period in which this console recorded nothing,
+ * because it was closed or asleep.
+ * The hosts retain their members' observations; events and lag are derived from them as if they were live. Backfilled
+ * data never raises an alert.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as v from 'valibot'
 import type { Log } from '../../contract/ports'
-import { silentObservation, type NodeObservation } from '../../core/observation'
+import { unreachableObservation, type NodeObservation } from '../../core/observation'
 import { samplesOfLag, type Thresholds } from '../../core/observe'
-import { consoleEvent, GAP_TOLD_FROM_MS, recordedEvent } from './events'
+import { consoleEvent, GAP_EVENT_MIN_MS, recordedEvent } from './events'
 import type { History } from './history'
 import { BACKLOG_LIMITS, type RemoteHost } from './hosts'
-import { createReplay, type Settled } from './live'
+import { createReplay, type ClusterUpdate } from './live'
 
 const LIMITS = {
-  /** Of one cluster; each command without a running console leaves a hole behind it. */
+  /** Gaps per cluster. Every command that runs without a running console leaves one. */
   holesMax: 256,
-  /** Every member has spoken after this long. Until all have, the cluster only seems to change. */
+  /** Time until every member has reported once. Changes seen before that are artifacts of the replay. */
   warmUpMs: 2 * BACKLOG_LIMITS.askEveryMs,
   retryAfterMs: 5_000,
-  /** After this many tries that only some hosts answered, the hole is filled without the others. */
+  /** After this many attempts in which only some hosts responded, the gap is filled without the others. */
   partialTriesMax: 6,
-  /** Observations that are written together. */
+  /** Observations per write. */
   batchLength: 192,
 } as const
 
-const holesSchema = v.fallback(v.array(v.object({ fromMs: v.number(), toMs: v.number() })), [])
-type Hole = v.InferOutput<typeof holesSchema>[number]
+const gapsSchema = v.fallback(v.array(v.object({ fromMs: v.number(), toMs: v.number() })), [])
+type Gap = v.InferOutput<typeof gapsSchema>[number]
 
-export interface KeptMember {
+export interface RemoteMember {
   readonly nodeId: string
   readonly port: number
   readonly host: Pick<RemoteHost, 'address' | 'via' | 'backlog'>
@@ -36,8 +37,8 @@ export interface KeptMember {
 
 export interface BackfillOptions {
   readonly history: History
-  /** Returns the members of a cluster that run on other hosts. */
-  readonly members: (clusterId: string) => readonly KeptMember[]
+  /** Returns the members of a cluster that run on remote hosts. */
+  readonly members: (clusterId: string) => readonly RemoteMember[]
   readonly thresholds: (clusterId: string) => Thresholds
   readonly nowMs: () => number
   readonly log: Pick<Log, 'error'>
@@ -45,20 +46,20 @@ export interface BackfillOptions {
 
 interface Progress {
   recordedAtMs: number | null
-  /** By `nowMs`; Infinity if there is no hole. */
+  /** Time of the next attempt, on the `nowMs` clock. Infinity if there is no gap. */
   dueAtMs: number
   isFilling: boolean
   partialTries: number
 }
 
-interface Source {
-  readonly member: KeptMember
+interface BacklogSource {
+  readonly member: RemoteMember
   readonly rest: ReturnType<RemoteHost['backlog']>
   next: IteratorResult<NodeObservation, boolean>
 }
 
-const isLost = ({ next }: Source): boolean => next.value === false
-const timeOf = ({ next }: Source): number => (next.done === true ? Infinity : next.value.atMs)
+const isDisconnected = ({ next }: BacklogSource): boolean => next.value === false
+const timeOf = ({ next }: BacklogSource): number => (next.done === true ? Infinity : next.value.atMs)
 
 export class Backfill {
   private readonly options: BackfillOptions
@@ -68,22 +69,22 @@ export class Backfill {
     this.options = options
   }
 
-  /** Call before a live observation is recorded. */
-  heard({ clusterId, atMs, source, reachability }: NodeObservation): void {
+  /** Detects a gap and starts filling it. Call before a live observation is recorded. */
+  beforeRecord({ clusterId, atMs, source, reachability }: NodeObservation): void {
     const { history, members, thresholds, nowMs, log } = this.options
     if (source.path !== 'ssh' || members(clusterId).length === 0) return
-    const usualMs = this.clusters.has(clusterId) ? thresholds(clusterId).staleAfterMs : 0
+    const maxIntervalMs = this.clusters.has(clusterId) ? thresholds(clusterId).staleAfterMs : 0
     const progress = this.progressOf(clusterId)
-    if (progress.recordedAtMs !== null && atMs - progress.recordedAtMs > usualMs) {
-      history.breakOff(clusterId)
-      this.keepHoles(clusterId, [...this.holes(clusterId), { fromMs: progress.recordedAtMs, toMs: atMs }])
+    if (progress.recordedAtMs !== null && atMs - progress.recordedAtMs > maxIntervalMs) {
+      history.closeSegments(clusterId)
+      this.saveGaps(clusterId, [...this.loadGaps(clusterId), { fromMs: progress.recordedAtMs, toMs: atMs }])
       progress.dueAtMs = 0
     }
     progress.recordedAtMs = atMs
-    // The hosts of a stopped cluster are left alone.
+    // The hosts of a stopped cluster are not contacted.
     if (reachability === 'stopped' || progress.isFilling || nowMs() < progress.dueAtMs) return
     progress.isFilling = true
-    // After an error that nothing expected, only the next console tries again.
+    // An unexpected error is not retried until the console restarts.
     void this.fillAll(clusterId, progress).catch((error: unknown) =>
       log.error(`The history of ${clusterId} could not be filled: ${String(error)}`),
     )
@@ -93,7 +94,7 @@ export class Backfill {
     if (this.clusters.delete(clusterId)) this.options.history.documents('holes').remove(clusterId)
   }
 
-  /** The next console goes on with what is left. */
+  /** Stops backfilling. The remaining gaps are resumed at the next start. */
   close(): void {
     this.clusters.clear()
   }
@@ -112,19 +113,19 @@ export class Backfill {
     return progress
   }
 
-  /** Those that hosts may still know of, oldest first. */
-  private holes(clusterId: string): Hole[] {
-    const all = v.parse(holesSchema, this.options.history.documents('holes').get(clusterId))
+  /** Returns the gaps that are still within the hosts' retention, oldest first. */
+  private loadGaps(clusterId: string): Gap[] {
+    const all = v.parse(gapsSchema, this.options.history.documents('holes').get(clusterId))
     return all.filter(({ fromMs, toMs }) => toMs > Math.max(fromMs, this.options.nowMs() - BACKLOG_LIMITS.keptMs))
   }
 
-  private keepHoles(clusterId: string, holes: readonly Hole[]): void {
-    this.options.history.documents('holes').put(clusterId, holes.slice(-LIMITS.holesMax))
+  private saveGaps(clusterId: string, gaps: readonly Gap[]): void {
+    this.options.history.documents('holes').put(clusterId, gaps.slice(-LIMITS.holesMax))
   }
 
   private async fillAll(clusterId: string, progress: Progress): Promise<void> {
-    for (const hole of this.holes(clusterId)) if (!(await this.fill(clusterId, hole, progress))) break
-    const isDone = this.holes(clusterId).length === 0
+    for (const gap of this.loadGaps(clusterId)) if (!(await this.fill(clusterId, gap, progress))) break
+    const isDone = this.loadGaps(clusterId).length === 0
     Object.assign(
       progress,
       { isFilling: false },
@@ -132,56 +133,57 @@ export class Backfill {
     )
   }
 
-  /** Returns false if the rest of the hole has to wait. */
-  private async fill(clusterId: string, hole: Hole, progress: Progress): Promise<boolean> {
+  /** Fills one gap. Returns false if the rest of it must be retried later. */
+  private async fill(clusterId: string, gap: Gap, progress: Progress): Promise<boolean> {
     const { history, members, thresholds, nowMs } = this.options
     const sources = await Promise.all(
-      members(clusterId).map(async (member): Promise<Source> => {
+      members(clusterId).map(async (member): Promise<BacklogSource> => {
         const rest = member.host.backlog(
           `${clusterId}/${member.nodeId}`,
-          Math.max(hole.fromMs, nowMs() - BACKLOG_LIMITS.keptMs) - LIMITS.warmUpMs,
+          Math.max(gap.fromMs, nowMs() - BACKLOG_LIMITS.keptMs) - LIMITS.warmUpMs,
           nowMs,
         )
         return { member, rest, next: await rest.next() }
       }),
     )
-    const before = history.moment(clusterId, hole.fromMs)
+    const before = history.moment(clusterId, gap.fromMs)
     const replay = createReplay(clusterId, before.ok ? before.value.expected : [], thresholds(clusterId))
     const firstAtMs = Math.min(...sources.map(timeOf))
-    const unrecorded = sources.filter((each) => timeOf(each) >= hole.toMs).map(({ member }) => member)
-    let batch: Settled[] = []
+    const unrecorded = sources.filter((each) => timeOf(each) >= gap.toMs).map(({ member }) => member)
+    let batch: ClusterUpdate[] = []
     let isWarm = false
     for (;;) {
-      if (this.clusters.get(clusterId) !== progress || sources.every(isLost)) return false
-      if (sources.some(isLost) && (progress.partialTries += 1) <= LIMITS.partialTriesMax) return false
+      if (this.clusters.get(clusterId) !== progress || sources.every(isDisconnected)) return false
+      if (sources.some(isDisconnected) && (progress.partialTries += 1) <= LIMITS.partialTriesMax) return false
       const source = sources.reduce((first, each) => (timeOf(each) < timeOf(first) ? each : first))
-      if (source.next.done === true || timeOf(source) >= hole.toMs) break
-      const settled = replay(asSaidBy(clusterId, source.member, source.next.value))
-      const { atMs, observations } = settled.moment
-      if (atMs > hole.fromMs) batch.push(isWarm ? settled : { ...settled, events: [] })
+      if (source.next.done === true || timeOf(source) >= gap.toMs) break
+      const update = replay(sanitizeObservation(clusterId, source.member, source.next.value))
+      const { atMs, observations } = update.moment
+      if (atMs > gap.fromMs) batch.push(isWarm ? update : { ...update, events: [] })
       isWarm ||= observations.length === sources.length || atMs - firstAtMs >= LIMITS.warmUpMs
       if (batch.length >= LIMITS.batchLength) {
-        this.write(clusterId, batch, { ...hole, fromMs: atMs })
+        this.write(clusterId, batch, { ...gap, fromMs: atMs })
         batch = []
       }
       await nextTurn()
       source.next = await source.rest.next()
     }
-    this.write(clusterId, batch, { ...hole, fromMs: hole.toMs })
-    this.tell(clusterId, { ...hole, fromMs: Math.max(hole.fromMs, firstAtMs) }, unrecorded)
+    this.write(clusterId, batch, { ...gap, fromMs: gap.toMs })
+    this.recordGapEvent(clusterId, { ...gap, fromMs: Math.max(gap.fromMs, firstAtMs) }, unrecorded)
     return true
   }
 
   /**
-   * A host that was restarted has lost its backlog. Its member must not pass for one that was asked and stayed silent.
+   * Records the gap as an event. A restarted host has lost its backlog, so its member is recorded as unknown, not as
+   * unreachable.
    */
-  private tell(clusterId: string, { fromMs, toMs }: Hole, unrecorded: readonly KeptMember[]): void {
+  private recordGapEvent(clusterId: string, { fromMs, toMs }: Gap, unrecorded: readonly RemoteMember[]): void {
     const { history } = this.options
-    if (toMs - fromMs < GAP_TOLD_FROM_MS) return
+    if (toMs - fromMs < GAP_EVENT_MIN_MS) return
     history.recordPast(
       clusterId,
       unrecorded.map((member) =>
-        silentObservation(
+        unreachableObservation(
           { ...identityOf(clusterId, member), atMs: fromMs + 1 },
           'unknown',
           'Its host has no record of this time.',
@@ -199,12 +201,12 @@ export class Backfill {
     ])
   }
 
-  /** What is `left` of the hole is kept first: a crash may lose a batch, but records none twice. */
-  private write(clusterId: string, batch: readonly Settled[], left: Hole): void {
+  /** Writes a batch. The `remaining` gap is saved first: a crash may lose a batch, but never records one twice. */
+  private write(clusterId: string, batch: readonly ClusterUpdate[], remaining: Gap): void {
     const { history } = this.options
-    this.keepHoles(
+    this.saveGaps(
       clusterId,
-      this.holes(clusterId).map((each) => (each.toMs === left.toMs ? left : each)),
+      this.loadGaps(clusterId).map((each) => (each.toMs === remaining.toMs ? remaining : each)),
     )
     history.recordPast(
       clusterId,
@@ -218,14 +220,15 @@ export class Backfill {
   }
 }
 
-const identityOf = (clusterId: string, { nodeId, port, host }: KeptMember) =>
+const identityOf = (clusterId: string, { nodeId, port, host }: RemoteMember) =>
   ({ clusterId, nodeId, name: nodeId, source: { endpoint: `${host.address}:${port}`, path: host.via } }) as const
 
 /**
- * A host speaks for its own member only. Nobody has checked a proof that it passes on, so only the accusation stays.
+ * Forces the member's identity, because a host may report only on its own member. Alarm proofs are unverified and are
+ * dropped; the alarms stay.
  */
-const asSaidBy = (clusterId: string, member: KeptMember, said: NodeObservation): NodeObservation => ({
-  ...said,
+const sanitizeObservation = (clusterId: string, member: RemoteMember, reported: NodeObservation): NodeObservation => ({
+  ...reported,
   ...identityOf(clusterId, member),
-  alarms: said.alarms.map(({ proof: _proof, ...alarm }) => alarm),
+  alarms: reported.alarms.map(({ proof: _proof, ...alarm }) => alarm),
 })

@@ -1,7 +1,7 @@
 import type { Log } from '../../contract/ports'
 
-/** Does work that nobody waits for. Its failure goes to the log, and ends nothing else. */
-export async function inBackground(log: Log, what: string, work: () => Promise<void>): Promise<void> {
+/** Runs a task that nothing awaits. A failure is logged and affects nothing else. */
+export async function runInBackground(log: Log, what: string, work: () => Promise<void>): Promise<void> {
   try {
     await work()
   } catch (error) {

@@ -1,4 +1,4 @@
-import { isRinging, type AlertState } from '../../contract/health'
+import { isFiringUnsilenced, type AlertState } from '../../contract/health'
 import { hasOutage } from '../../contract/incidents'
 import type { ClusterDerivation } from '../../core/observe'
 import type { Badge } from './options'
@@ -9,12 +9,12 @@ const stateOf = (derivation: ClusterDerivation | null) =>
   derivation === null ? 'unknown' : hasOutage(derivation) ? 'no-quorum' : derivation.state
 
 /**
- * What the tray shows of all clusters. A cluster that was stopped on purpose worries nobody; one that is starting is
- * not known to work yet, and of a console that is behind nothing is known.
+ * Computes the tray badge for all clusters. A deliberately stopped cluster is ignored. A cluster that is starting
+ * counts as unknown, as does any cluster while the console lags behind.
  */
 export function badgeOf(alerts: readonly AlertState[], clusters: readonly (ClusterDerivation | null)[]): Badge {
-  const ringing = new Set(alerts.filter(isRinging).map(({ clusterId }) => clusterId))
-  const firing = clusters.filter((each) => each?.need === 'needs-you' && ringing.has(each.clusterId)).length
+  const alerting = new Set(alerts.filter(isFiringUnsilenced).map(({ clusterId }) => clusterId))
+  const firing = clusters.filter((each) => each?.need === 'needs-you' && alerting.has(each.clusterId)).length
   const states = clusters.map(stateOf)
   const worst = WORST_FIRST.find((each) =>
     states.some((state) => state === each || (each === 'unknown' && (state === 'starting' || state === 'behind'))),
@@ -23,35 +23,36 @@ export function badgeOf(alerts: readonly AlertState[], clusters: readonly (Clust
 }
 
 /**
- * Tells the badge when it changes. Computing it walks all clusters, so a cluster that settles as it was before does not
- * cause that.
+ * Publishes the badge when it changes. Computing it visits all clusters, so updates that leave a cluster's state
+ * unchanged are skipped.
  */
-export class BadgeKeeper {
+export class BadgePublisher {
   private readonly compute: () => Badge
-  private readonly tell: (badge: Badge) => void
-  /** By cluster: what the badge takes of its last derivation. */
-  private readonly standings = new Map<string, string>()
-  private told: Badge | null = null
+  private readonly publish: (badge: Badge) => void
+  /** The badge-relevant part of the last derivation, by cluster ID. */
+  private readonly lastStates = new Map<string, string>()
+  private lastPublished: Badge | null = null
 
-  constructor(compute: () => Badge, tell: (badge: Badge) => void) {
+  constructor(compute: () => Badge, publish: (badge: Badge) => void) {
     this.compute = compute
-    this.tell = tell
+    this.publish = publish
   }
 
-  settled(derivation: ClusterDerivation): void {
+  onDerivation(derivation: ClusterDerivation): void {
     const [{ clusterId, need }, state] = [derivation, stateOf(derivation)]
-    if (this.standings.get(clusterId) === `${state} ${need}`) return
-    this.standings.set(clusterId, `${state} ${need}`)
-    this.renew()
+    if (this.lastStates.get(clusterId) === `${state} ${need}`) return
+    this.lastStates.set(clusterId, `${state} ${need}`)
+    this.refresh()
   }
 
-  /** A cluster came, went or was paused. The next one that settles renews the badge. */
+  /** Call when a cluster is added, removed or paused. The next cluster update refreshes the badge. */
   listChanged(): void {
-    this.standings.clear()
+    this.lastStates.clear()
   }
 
-  renew(): void {
+  refresh(): void {
     const badge = this.compute()
-    if (this.told?.firing !== badge.firing || this.told.worst !== badge.worst) this.tell((this.told = badge))
+    if (this.lastPublished?.firing !== badge.firing || this.lastPublished.worst !== badge.worst)
+      this.publish((this.lastPublished = badge))
   }
 }

@@ -17,13 +17,13 @@ export function clusterHandlers({ registry, live, lists }: ClusterHandlersOption
     'clusters.list': () => ok(registry.list()),
     'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
     'clusters.group': ({ clusterId, group }) => registry.group(clusterId, group),
-    'clusters.mark': ({ clusterId, critical }) => registry.mark(clusterId, critical),
+    'clusters.mark': ({ clusterId, critical }) => registry.setCritical(clusterId, critical),
     'clusters.zone': ({ clusterId, nodeId, zone }) => {
       if (!live.view(clusterId).moment.expected.some(({ id }) => id === nodeId))
         return fail('not-found', 'There is no such member.')
-      const kept = registry.zone(clusterId, nodeId, zone)
+      const saved = registry.zone(clusterId, nodeId, zone)
       live.expected(clusterId)
-      return kept
+      return saved
     },
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
     'clusters.view': ({ clusterId }) =>

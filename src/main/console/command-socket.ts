@@ -1,7 +1,7 @@
 /**
- * How the command line reaches a console. While a console runs, the file `console.json` in its data directory names a
- * local socket and a token; only the owner of the directory may read either. A caller sends the token as one line, then
- * both ends speak the contract.
+ * The socket that connects the CLI to a running console. While a console runs, `console.json` in its data directory
+ * holds a local socket path and a token; only the directory's owner can access either. A client sends the token as one
+ * line, then both sides use the contract.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -14,11 +14,14 @@ import { socketChannel, type Channel } from '../../wire/channel'
 import { clientOver, type ConsoleClient } from '../../wire/client'
 
 const LIMITS = {
-  /** How long a caller may take to send the token. */
+  /** Time allowed for a client to send the token. */
   greetingTimeoutMs: 2_000,
   connectTimeoutMs: 2_000,
   callersMax: 16,
-  /** A path of a UNIX domain socket: sockaddr_un has 108 bytes on Linux, 104 on macOS, with a final zero. */
+  /**
+   * Maximum length of a UNIX domain socket path: sockaddr_un has 108 bytes on Linux and 104 on macOS, including the
+   * terminating NUL.
+   */
   socketPathBytesMax: 100,
 } as const
 
@@ -42,8 +45,8 @@ function writeConnection(dataDirectory: string, connection: Connection): void {
 }
 
 /**
- * Returns null if there is no such file, or it cannot be read. A console that was killed leaves its file: only
- * connecting shows whether it runs.
+ * Returns null if the file is missing or unreadable. A killed console leaves its file behind, so only connecting proves
+ * that it is running.
  */
 function readConnection(dataDirectory: string): Connection | null {
   try {
@@ -82,7 +85,7 @@ export interface CommandSocketOptions {
   /** Must be locked by the caller: one console per data directory. */
   readonly dataDirectory: string
   readonly version: string
-  /** Serves the contract to a caller that sent the token. */
+  /** Serves the contract to an authenticated client. */
   readonly serve: (channel: Channel) => void
 }
 
@@ -92,8 +95,8 @@ export interface CommandSocket {
 }
 
 /**
- * Chooses where the socket goes, and what to remove with it. A path too long for a socket goes to a private folder of
- * the system's.
+ * Returns the socket path, and the path to remove on close. If the path would be too long, the socket goes in a private
+ * temporary folder.
  */
 function chooseSocket(directory: string): { readonly socket: string; readonly remove: string } {
   if (process.platform === 'win32') {
@@ -114,7 +117,7 @@ function isToken(line: string, token: string): boolean {
   return timingSafeEqual(digest(line), digest(token))
 }
 
-function admit(socket: Socket, token: string, serve: CommandSocketOptions['serve']): void {
+function authenticate(socket: Socket, token: string, serve: CommandSocketOptions['serve']): void {
   const timer = setTimeout(() => {
     socket.destroy()
   }, LIMITS.greetingTimeoutMs)
@@ -143,8 +146,8 @@ function listen(server: Server, socket: string): Promise<Result<undefined, 'list
     server.once('error', (error) => {
       resolve(listenFailed('The socket for the command line cannot be opened', error))
     })
-    // The mask is set before the socket is made, so that nobody else can connect at any moment.
-    const mask = process.platform === 'win32' ? null : setMask()
+    // The umask is set before the socket is created, so that other users can never connect.
+    const mask = process.platform === 'win32' ? null : setUmask()
     server.listen(socket, () => {
       if (process.platform !== 'win32') chmodSync(socket, 0o600)
       resolve(ok())
@@ -153,8 +156,11 @@ function listen(server: Server, socket: string): Promise<Result<undefined, 'list
   })
 }
 
-/** Worker threads may not change the mask; the folder is private to its owner in any case. */
-function setMask(): number | null {
+/**
+ * Returns the previous umask, or null in a worker thread, which cannot change it. The folder is private to its owner in
+ * any case.
+ */
+function setUmask(): number | null {
   try {
     return process.umask(0o177)
   } catch {
@@ -168,7 +174,7 @@ export async function openCommandSocket({
   serve,
 }: CommandSocketOptions): Promise<Result<CommandSocket, 'listen-failed'>> {
   const { socket, remove } = chooseSocket(dataDirectory)
-  // The directory is locked, so a console that was killed left any socket that is there.
+  // The directory is locked, so any existing socket was left by a killed console.
   if (remove === socket) rmSync(socket, { force: true })
   const token = randomBytes(32).toString('hex')
   const callers = new Set<Socket>()
@@ -179,7 +185,7 @@ export async function openCommandSocket({
     }
     callers.add(caller)
     caller.once('close', () => callers.delete(caller))
-    admit(caller, token, serve)
+    authenticate(caller, token, serve)
   })
   const listening = await listen(server, socket)
   if (!listening.ok) return listening
@@ -196,7 +202,7 @@ export async function openCommandSocket({
   return ok({
     path: socket,
     close: async () => {
-      // Only while the file is still this console's.
+      // The file is removed only if it still belongs to this console.
       if (readConnection(dataDirectory)?.token === token) rmSync(fileIn(dataDirectory), { force: true })
       const closed = new Promise((resolve) => {
         server.close(resolve)

@@ -1,6 +1,6 @@
 /**
- * What the console service needs from Electron's main process, which alone may fork utility processes and open the
- * system's secret store: the other end of contract/host. Structural types only; nothing of Electron is imported.
+ * The console's side of contract/host: services of Electron's main process, which alone can fork utility processes and
+ * open the system's secret store. Uses structural types only and imports nothing from Electron.
  */
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../../core/base'
@@ -9,7 +9,7 @@ import type { SecretStore } from '../../contract/ports'
 import { RECEIVER_LIMITS } from '../../contract/receivers'
 import type { AgentExit, ForkAgent, ForkedProcess } from './hosts'
 
-/** What is used of Electron's MessagePortMain. */
+/** The subset of Electron's MessagePortMain that is used. */
 export interface Port {
   postMessage(message: unknown): void
   on(event: 'message', listener: (event: { readonly data: unknown }) => void): unknown
@@ -18,7 +18,7 @@ export interface Port {
   close(): void
 }
 
-/** What is used of Electron's `process.parentPort`. */
+/** The subset of Electron's `process.parentPort` that is used. */
 export interface ParentPort {
   postMessage(message: unknown): void
   on(event: 'message', listener: (event: { readonly data: unknown; readonly ports: readonly Port[] }) => void): unknown
@@ -60,25 +60,26 @@ export function desktopOver(parent: ParentPort, log: { error(text: string): void
   return { post: (message) => parent.postMessage(message), onMessage: (listener) => void listeners.push(listener) }
 }
 
-/** How long a fork may take, in milliseconds. */
 const FORK_TIMEOUT_MS = 10_000
-/** utilityProcess tells the exit code only. A process that SIGKILL ended has the signal's number, or 128 more. */
+/**
+ * utilityProcess reports only the exit code. After SIGKILL, that is the signal number, or 128 plus the signal number.
+ */
 const SIGKILL_CODES: readonly number[] = [9, 137]
 
-/** Agents that Electron's main process forks, each with a port of its own to talk over. */
+/** Returns a function that has Electron's main process fork an agent, each with its own message port. */
 export function utilityProcesses(desktop: Desktop): ForkAgent {
-  const asked = new Map<number, (result: Awaited<ReturnType<ForkAgent>>) => void>()
+  const pendingForks = new Map<number, (result: Awaited<ReturnType<ForkAgent>>) => void>()
   const running = new Map<number, (exit: AgentExit) => void>()
   let sequence = 0
 
   desktop.onMessage((message, port) => {
     if (message.kind === 'forked') {
-      const settle = asked.get(message.id)
-      // Too late: nobody waits for the process any longer. Closing the port ends it.
+      const settle = pendingForks.get(message.id)
+      // The request has already timed out. Closing the port stops the process.
       if (!settle || !port) return port?.close()
       settle(ok(overPort(message.pid, port, (onExit) => running.set(message.id, onExit))))
     } else if (message.kind === 'fork-failed') {
-      asked.get(message.id)?.(
+      pendingForks.get(message.id)?.(
         fail(
           'start-failed',
           `The process could not be started: ${message.message}`,
@@ -89,7 +90,7 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
       const isKill = SIGKILL_CODES.includes(message.exitCode)
       running.get(message.id)?.({ code: isKill ? null : message.exitCode, signal: isKill ? 'SIGKILL' : null })
       running.delete(message.id)
-      asked.get(message.id)?.(fail('start-failed', 'The process ended before it could be used.'))
+      pendingForks.get(message.id)?.(fail('start-failed', 'The process ended before it could be used.'))
     }
   })
 
@@ -98,7 +99,7 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
       const id = (sequence += 1)
       const settle = (result: Result<ForkedProcess, 'start-failed'>): void => {
         clearTimeout(timer)
-        asked.delete(id)
+        pendingForks.delete(id)
         resolve(result)
       }
       const timer = setTimeout(
@@ -112,7 +113,7 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
           ),
         FORK_TIMEOUT_MS,
       )
-      asked.set(id, settle)
+      pendingForks.set(id, settle)
       desktop.post({ kind: 'fork-agent', id, name })
     })
 }
@@ -120,13 +121,13 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
 const overPort = (
   pid: number,
   port: Port,
-  whenEnded: (listener: (exit: AgentExit) => void) => void,
+  registerExitListener: (listener: (exit: AgentExit) => void) => void,
 ): ForkedProcess => ({
   pid,
   listen: (onMessage, onExit) => {
     port.on('message', ({ data }) => onMessage(data))
     port.start()
-    whenEnded((exit) => {
+    registerExitListener((exit) => {
       port.close()
       onExit(exit)
     })
@@ -135,53 +136,57 @@ const overPort = (
   kill: (signal) => process.kill(pid, signal),
 })
 
-/** Electron's main process answers at once or is gone; a keyring may ask its user first. */
+/** Electron's main process responds immediately unless it has exited, but a keyring may prompt the user first. */
 const SECRET_TIMEOUT_MS = 60_000
 
 /**
- * Returns a function that asks the desktop and waits for an answer of one of these kinds. The answer is null if it does
- * not come in time.
+ * Returns a function that sends a request to the desktop and waits for a response of one of these kinds. It resolves to
+ * null on timeout.
  */
-function asker(
+function createRequester(
   desktop: Desktop,
   kinds: readonly FromHost['kind'][],
   timeoutMs: number,
-): (question: (id: number) => ToHost) => Promise<FromHost | null> {
-  const waiting = new Map<number, (answer: FromHost) => void>()
+): (buildRequest: (id: number) => ToHost) => Promise<FromHost | null> {
+  const pending = new Map<number, (response: FromHost) => void>()
   let sequence = 0
   desktop.onMessage((message) => {
-    if (kinds.includes(message.kind) && 'id' in message) waiting.get(message.id)?.(message)
+    if (kinds.includes(message.kind) && 'id' in message) pending.get(message.id)?.(message)
   })
-  return (question) =>
+  return (buildRequest) =>
     new Promise((resolve) => {
       const id = (sequence += 1)
-      const settle = (answer: FromHost | null): void => {
+      const settle = (response: FromHost | null): void => {
         clearTimeout(timer)
-        waiting.delete(id)
-        resolve(answer)
+        pending.delete(id)
+        resolve(response)
       }
       const timer = setTimeout(() => settle(null), timeoutMs)
-      waiting.set(id, settle)
-      desktop.post(question(id))
+      pending.set(id, settle)
+      desktop.post(buildRequest(id))
     })
 }
 
-/** The system's secret store. What is not answered in time counts as not kept. */
+/** Returns the system's secret store. After a timeout the secret counts as not stored. */
 export function desktopSecrets(desktop: Desktop): SecretStore {
-  const ask = asker(desktop, ['sealed', 'unsealed'], SECRET_TIMEOUT_MS)
+  const request = createRequester(desktop, ['sealed', 'unsealed'], SECRET_TIMEOUT_MS)
   return {
     seal: (text) =>
-      ask((id) => ({ kind: 'seal', id, text })).then((answer) => (answer?.kind === 'sealed' ? answer.sealed : null)),
+      request((id) => ({ kind: 'seal', id, text })).then((response) =>
+        response?.kind === 'sealed' ? response.sealed : null,
+      ),
     unseal: (sealed) =>
-      ask((id) => ({ kind: 'unseal', id, sealed })).then((answer) =>
-        answer?.kind === 'unsealed' ? answer.text : null,
+      request((id) => ({ kind: 'unseal', id, sealed })).then((response) =>
+        response?.kind === 'unsealed' ? response.text : null,
       ),
   }
 }
 
-/** Asks in a dialog of the system, which no page can answer. No answer is a no. */
+/** Returns a function that prompts in a native dialog, which no page can control. A timeout counts as refusal. */
 export function desktopConsent(desktop: Desktop): (line: string) => Promise<boolean> {
-  const ask = asker(desktop, ['consent'], RECEIVER_LIMITS.consentTimeoutMs)
+  const request = createRequester(desktop, ['consent'], RECEIVER_LIMITS.consentTimeoutMs)
   return (line) =>
-    ask((id) => ({ kind: 'may-run', id, line })).then((answer) => answer?.kind === 'consent' && answer.isGiven)
+    request((id) => ({ kind: 'may-run', id, line })).then(
+      (response) => response?.kind === 'consent' && response.isGiven,
+    )
 }

@@ -1,11 +1,14 @@
-/** Version 0.1.0 kept the records of attached clusters in a file of their own. It goes once they are on the list. */
+/**
+ * Moves the records of attached clusters from the separate file of version 0.1.0 into the registry, then deletes that
+ * file.
+ */
 import { rmSync } from 'node:fs'
 import type * as v from 'valibot'
-import type { oldRecordsSchema } from './registry'
+import type { legacyRecordsSchema } from './registry'
 import type { Registry } from './registry'
 
-export function takeUpOldRecords(
-  old: { readonly isNew: boolean; get(): v.InferOutput<typeof oldRecordsSchema> },
+export function migrateLegacyRecords(
+  old: { readonly isNew: boolean; get(): v.InferOutput<typeof legacyRecordsSchema> },
   file: string,
   registry: Registry,
 ): void {

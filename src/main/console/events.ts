@@ -1,9 +1,9 @@
-/** Lines that the console service itself adds to the list of events. */
-import type { ConsoleSentenceKey } from '../../contract/console-sentences'
+/** Events that the console service itself adds to the event log. */
+import type { ConsoleMessageKey } from '../../contract/console-sentences'
 import type { RecordedEvent } from '../../contract/history'
 import type { Operation } from '../../contract/operations'
-import type { Fault, SandboxNode } from '../../contract/sandbox'
-import type { Losses } from '../../contract/shards'
+import type { Fault, ManagedNode } from '../../contract/sandbox'
+import type { RecoveryLosses } from '../../contract/shards'
 import type { ClusterDerivation, ClusterEvent } from '../../core/observe'
 import { CONFIGURATION_GROUP } from '../../core/shards'
 import type { CompletedSwitchover } from './incidents'
@@ -11,10 +11,10 @@ import type { CompletedSwitchover } from './incidents'
 export type NewEvent = Omit<RecordedEvent, 'id'>
 type Parameters = RecordedEvent['sentence']['parameters']
 
-/** A gap shorter than this is not worth a line in the list of events. */
-export const GAP_TOLD_FROM_MS = 10_000
+/** Shorter gaps in observation produce no event. */
+export const GAP_EVENT_MIN_MS = 10_000
 
-interface About {
+interface EventContext {
   readonly atMs: number
   readonly clusterId: string | null
   readonly nodeId?: string
@@ -23,16 +23,16 @@ interface About {
 
 export function consoleEvent(
   kind: string,
-  key: ConsoleSentenceKey,
-  about: About,
+  key: ConsoleMessageKey,
+  context: EventContext,
   parameters: Parameters = {},
 ): NewEvent {
-  const { atMs, clusterId, nodeId = null, severity = 'info' } = about
+  const { atMs, clusterId, nodeId = null, severity = 'info' } = context
   return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters } }
 }
 
-/** What any switchover brings about. */
-const OF_SWITCHOVER: readonly ClusterEvent['kind'][] = [
+/** Events that are expected during any switchover. */
+const SWITCHOVER_EVENT_KINDS: readonly ClusterEvent['kind'][] = [
   'leader-lost',
   'no-leader',
   'quorum-lost',
@@ -43,7 +43,7 @@ const OF_SWITCHOVER: readonly ClusterEvent['kind'][] = [
 export const recordedEvent = (event: ClusterEvent): NewEvent => ({ ...event, nodeId: event.nodeId ?? null })
 
 export const plannedEvent = (event: ClusterEvent): NewEvent =>
-  recordedEvent(OF_SWITCHOVER.includes(event.kind) ? { ...event, severity: 'info' } : event)
+  recordedEvent(SWITCHOVER_EVENT_KINDS.includes(event.kind) ? { ...event, severity: 'info' } : event)
 
 export function switchoverEvent(
   { fromIds, toIds, tookMs }: CompletedSwitchover,
@@ -51,18 +51,18 @@ export function switchoverEvent(
 ): NewEvent {
   const names = (ids: readonly string[]): string =>
     ids.map((id) => topology.nodes.find((node) => node.id === id)?.name ?? id).join(', ')
-  const about = { atMs, clusterId, ...(toIds[0] !== undefined && { nodeId: toIds[0] }) }
-  return consoleEvent('switchover', tookMs > 0 ? 'event.switchover.took' : 'event.switchover', about, {
+  const context = { atMs, clusterId, ...(toIds[0] !== undefined && { nodeId: toIds[0] }) }
+  return consoleEvent('switchover', tookMs > 0 ? 'event.switchover.took' : 'event.switchover', context, {
     from: names(fromIds),
     to: names(toIds),
     forMs: Math.round(tookMs),
   })
 }
 
-export function faultEvent(fault: Fault, about: About): NewEvent {
+export function faultEvent(fault: Fault, context: EventContext): NewEvent {
   if (fault.kind === 'partition') {
     const groups = fault.groups.map((group) => group.join(' ')).join(' | ')
-    return consoleEvent('fault-injected', 'event.fault-partition', about, { groups })
+    return consoleEvent('fault-injected', 'event.fault-partition', context, { groups })
   }
   const { from, to, bothWays, cut } = fault
   const key = cut
@@ -72,11 +72,15 @@ export function faultEvent(fault: Fault, about: About): NewEvent {
     : bothWays
       ? 'event.fault-link-both'
       : 'event.fault-link'
-  return consoleEvent('fault-injected', key, about, { from, to })
+  return consoleEvent('fault-injected', key, context, { from, to })
 }
 
-/** Null unless a node that ran went down without being asked to. */
-export function endedEvent(before: SandboxNode | undefined, after: SandboxNode, about: About): NewEvent | null {
+/** Returns an event if a running node went down unexpectedly, otherwise null. */
+export function nodeExitEvent(
+  before: ManagedNode | undefined,
+  after: ManagedNode,
+  context: EventContext,
+): NewEvent | null {
   const isBroken = after.state === 'failed' || after.state === 'damaged'
   if (!before || before.state === after.state || !(isBroken || after.state === 'killed') || after.reason === undefined)
     return null
@@ -84,30 +88,42 @@ export function endedEvent(before: SandboxNode | undefined, after: SandboxNode, 
   return consoleEvent(
     'fault-node-ended',
     'event.node-ended',
-    { ...about, nodeId: after.nodeId, severity },
+    { ...context, nodeId: after.nodeId, severity },
     { name: after.nodeId, reason: after.reason },
   )
 }
 
-/** What an operation that takes several steps has done since `before`. */
-export function operationEvents(before: Operation | null, after: Operation | null, about: About): readonly NewEvent[] {
+/** Returns events for the progress of a multi-step operation since `before`. */
+export function operationEvents(
+  before: Operation | null,
+  after: Operation | null,
+  context: EventContext,
+): readonly NewEvent[] {
   if (after === null || before?.startedAtMs !== after.startedAtMs) return []
   const { kind, steps, phase, failure } = after
   const isDone = ({ step }: Operation['steps'][number]): boolean => step === 'done'
   const restarted =
     kind === 'options' ? steps.filter((each, i) => isDone(each) && before.steps[i]?.step !== 'done') : []
   const events = restarted.map(({ nodeId }) =>
-    consoleEvent('operation-options-changed', 'event.options-member', { ...about, nodeId }, { name: nodeId }),
+    consoleEvent('operation-options-changed', 'event.options-member', { ...context, nodeId }, { name: nodeId }),
   )
   return phase === before.phase || phase === 'cancelling'
     ? events
-    : [...events, endEvent(after, steps.filter(isDone).length, failure?.message ?? 'It was cancelled.', about)]
+    : [
+        ...events,
+        operationEndEvent(after, steps.filter(isDone).length, failure?.message ?? 'It was cancelled.', context),
+      ]
 }
 
-function endEvent({ kind, steps, phase }: Operation, done: number, reason: string, about: About): NewEvent {
-  const warning = { ...about, severity: 'warning' as const }
+function operationEndEvent(
+  { kind, steps, phase }: Operation,
+  done: number,
+  reason: string,
+  context: EventContext,
+): NewEvent {
+  const warning = { ...context, severity: 'warning' as const }
   if (kind === 'options') {
-    if (phase === 'done') return consoleEvent('operation-options-changed', 'event.options-done', about)
+    if (phase === 'done') return consoleEvent('operation-options-changed', 'event.options-done', context)
     if (phase === 'failed')
       return consoleEvent('operation-options-changed', 'event.options-failed', warning, {
         done,
@@ -119,7 +135,7 @@ function endEvent({ kind, steps, phase }: Operation, done: number, reason: strin
     })
   }
   if (kind === 'upgrade') {
-    if (phase === 'done') return consoleEvent('operation-members-changed', 'event.upgrade-done', about)
+    if (phase === 'done') return consoleEvent('operation-members-changed', 'event.upgrade-done', context)
     return consoleEvent('operation-members-changed', 'event.upgrade-stopped', warning, {
       done,
       all: steps.length,
@@ -130,7 +146,7 @@ function endEvent({ kind, steps, phase }: Operation, done: number, reason: strin
     return consoleEvent(
       'operation-shards-changed',
       phase === 'done' ? 'event.shards-done' : phase === 'failed' ? 'event.shards-stopped' : 'event.shards-cancelled',
-      phase === 'done' ? about : warning,
+      phase === 'done' ? context : warning,
       { reason },
     )
   const [name = '–', old = '–'] = steps.map(({ nodeId }) => nodeId)
@@ -140,7 +156,7 @@ function endEvent({ kind, steps, phase }: Operation, done: number, reason: strin
     return consoleEvent(
       'operation-members-changed',
       kind === 'add' ? 'event.members-joined' : 'event.members-remove',
-      { ...about, nodeId: name },
+      { ...context, nodeId: name },
       { name },
     )
   }
@@ -149,14 +165,14 @@ function endEvent({ kind, steps, phase }: Operation, done: number, reason: strin
     return consoleEvent(
       'operation-members-changed',
       'event.members-replaced',
-      { ...about, nodeId: name },
+      { ...context, nodeId: name },
       { name, old },
     )
   return consoleEvent('operation-members-changed', 'event.members-replace-failed', warning, { name, old, reason })
 }
 
-/** What the forced recovery of a sharded cluster has given up. */
-export const lossEvents = ({ groups, halfDone }: Losses, about: About): readonly NewEvent[] => [
+/** Returns events for the data lost in the forced recovery of a sharded cluster. */
+export const lossEvents = ({ groups, halfDone }: RecoveryLosses, context: EventContext): readonly NewEvent[] => [
   ...groups.map(({ group, survivor, lost, slots }) => {
     const key =
       survivor === null
@@ -164,7 +180,7 @@ export const lossEvents = ({ groups, halfDone }: Losses, about: About): readonly
         : group === CONFIGURATION_GROUP
           ? 'event.configuration-recovered'
           : 'event.group-recovered'
-    return consoleEvent('operation-members-changed', key, about, {
+    return consoleEvent('operation-members-changed', key, context, {
       group,
       slots,
       name: survivor ?? '–',
@@ -172,7 +188,7 @@ export const lossEvents = ({ groups, halfDone }: Losses, about: About): readonly
     })
   }),
   ...halfDone.map(({ id, keys, keyCount }) =>
-    consoleEvent('operation-members-changed', 'event.half-done', about, {
+    consoleEvent('operation-members-changed', 'event.half-done', context, {
       transaction: id,
       keys: [...keys, ...(keyCount > keys.length ? ['…'] : [])].join(', '),
     }),

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest'
 import { ok, toJson } from '../../core/base'
-import { DEFAULT_THRESHOLDS, say } from '../../core/observe'
-import { expecting, momentOf, NOW, silent } from '../../core/observe/cluster.fixture'
+import { DEFAULT_THRESHOLDS, renderMessage } from '../../core/observe'
+import { expectedMembers, momentOf, NOW, unreachable } from '../../core/observe/cluster.fixture'
 import { BROKERS, brokers } from '../../core/observe/groups.fixture'
 import { channelPair } from '../../wire/channel'
 import { clientOver } from '../../wire/client'
@@ -12,9 +12,14 @@ import { createLive } from './live'
 
 test('the view of 10,000 queues is small, and calls tell of the others, now and in the past', async () => {
   const onSettled = vi.fn()
-  const live = createLive({ nowMs: () => NOW, delayMs: () => 0, thresholds: () => DEFAULT_THRESHOLDS, onSettled })
-  live.expected('c1', expecting(BROKERS))
-  for (const said of brokers(10_000)) live.observed(said)
+  const live = createLive({
+    nowMs: () => NOW,
+    delayMs: () => 0,
+    thresholds: () => DEFAULT_THRESHOLDS,
+    onUpdate: onSettled,
+  })
+  live.expected('c1', expectedMembers(BROKERS))
+  for (const said of brokers(10_000)) live.observe(said)
   live.tick()
   await vi.waitFor(() => expect(onSettled).toHaveBeenCalled(), 30_000)
   live.close()
@@ -23,8 +28,8 @@ test('the view of 10,000 queues is small, and calls tell of the others, now and 
   const past = (_id: string, atMs: number) =>
     ok(
       momentOf(
-        [...brokers(30, atMs).slice(0, 1), silent('mq2', 'refused', atMs), silent('mq3', 'refused', atMs)],
-        expecting(BROKERS),
+        [...brokers(30, atMs).slice(0, 1), unreachable('mq2', 'refused', atMs), unreachable('mq3', 'refused', atMs)],
+        expectedMembers(BROKERS),
         atMs,
       ),
     )
@@ -53,7 +58,7 @@ test('the view of 10,000 queues is small, and calls tell of the others, now and 
   ])
   const sentenceOf = async (groupId: string | null, atMs: number | null) => {
     const view = await client.call('groups.view', { clusterId: 'c1', atMs, groupId })
-    return view.ok ? say(view.value.derivation.sentence) : `${view.error.message} ${view.error.hint ?? ''}`
+    return view.ok ? renderMessage(view.value.derivation.sentence) : `${view.error.message} ${view.error.hint ?? ''}`
   }
   expect(await sentenceOf('q9999', null)).toBe('Writes go on. mq1 leads (term 3). 3 of 3 voters agree; can lose 1.')
   expect(await sentenceOf('9999', null)).toBe('The cluster has no group called 9999. Did you mean q9999?')

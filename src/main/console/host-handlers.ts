@@ -3,17 +3,17 @@ import { fail, ok } from '../../core/base'
 import type { hostsContract } from '../../contract/hosts'
 import type { Handlers } from '../../wire/handlers'
 import { listHosts } from '../ssh'
-import type { QuestionDesk } from './questions'
+import type { PromptBroker } from './questions'
 import { findHost, type UsedHosts } from './used-hosts'
-import type { Ways } from './ways'
+import type { ConnectionTraces } from './ways'
 
 export function hostHandlers({
   desk,
   ways,
   used,
 }: {
-  readonly desk: QuestionDesk
-  readonly ways: Ways
+  readonly desk: PromptBroker
+  readonly ways: ConnectionTraces
   readonly used: UsedHosts
 }): Handlers<typeof hostsContract> {
   return {
@@ -24,7 +24,7 @@ export function hostHandlers({
     'hosts.watch': (_input, sink) => ok(ways.watch((each) => sink.push(each))),
     'hosts.used': (_input, sink) => ok(used.watch((each) => sink.push(each))),
     'hosts.retry': (host) => {
-      desk.askAgain()
+      desk.clearRefusals()
       return used.retry(host) ? ok(null) : fail('not-found', `No cluster of this console uses ${host.name}.`)
     },
     'hosts.questions': (_input, sink) => ok(desk.watch((questions) => sink.push(questions))),

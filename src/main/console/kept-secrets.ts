@@ -1,6 +1,6 @@
 /**
- * Passwords and passphrases that a person has asked to keep. The system's secret store seals them; without one nothing
- * is kept.
+ * Passwords and passphrases that the user chose to save. The system's secret store encrypts them; without one, nothing
+ * is saved.
  */
 import path from 'node:path'
 import * as v from 'valibot'
@@ -9,29 +9,32 @@ import { openDocument } from './data-directory'
 
 const schema = v.array(v.object({ about: v.string(), sealed: v.string() }))
 
-export interface KeptSecrets {
-  /** Null if none is kept. The promise is null if it can no longer be opened. */
+export interface SavedSecrets {
+  /** Returns null if no secret is saved. The promise resolves to null if the secret can no longer be decrypted. */
   read(about: string): Promise<string | null> | null
-  keep(about: string, text: string): Promise<void>
+  save(about: string, text: string): Promise<void>
   forget(about: string): Promise<void>
 }
 
-export const NOTHING_KEPT: KeptSecrets = {
+export const NO_SAVED_SECRETS: SavedSecrets = {
   read: () => null,
-  keep: () => Promise.resolve(),
+  save: () => Promise.resolve(),
   forget: () => Promise.resolve(),
 }
 
-export function openKeptSecrets(
+export function openSavedSecrets(
   dataDirectory: string,
   store: SecretStore,
   { nowMs, log }: { readonly nowMs: () => number; readonly log: Pick<Log, 'warn'> },
-): KeptSecrets {
+): SavedSecrets {
   const document = openDocument(path.join(dataDirectory, 'ssh-secrets.json'), schema, [], nowMs)
-  /** A system may ask its user before it seals. What is forgotten meanwhile stays forgotten. */
-  let last = Promise.resolve()
+  /**
+   * Serializes changes. The system may prompt the user before it encrypts, and a secret deleted in the meantime must
+   * stay deleted.
+   */
+  let writeQueue = Promise.resolve()
   const change = (about: string, seal: () => Promise<string | null>): Promise<void> =>
-    (last = last.then(async () => {
+    (writeQueue = writeQueue.then(async () => {
       const sealed = await seal().catch(() => null)
       const others = document.get().filter((each) => each.about !== about)
       if (sealed === null && others.length === document.get().length) return
@@ -40,10 +43,10 @@ export function openKeptSecrets(
     }))
   return {
     read: (about) => {
-      const kept = document.get().find((each) => each.about === about)
-      return kept === undefined ? null : store.unseal(kept.sealed).catch(() => null)
+      const saved = document.get().find((each) => each.about === about)
+      return saved === undefined ? null : store.unseal(saved.sealed).catch(() => null)
     },
-    keep: (about, text) => change(about, () => store.seal(text)),
+    save: (about, text) => change(about, () => store.seal(text)),
     forget: (about) => change(about, () => Promise.resolve(null)),
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A command may be the first to meet a damaged file, and nobody may read what it prints. It leaves the notice for the
- * next console.
+ * A CLI command may be the first to find a corrupt file, and its output may go unread. It therefore saves the notice
+ * for the next console.
  */
 import * as v from 'valibot'
 import { openDocument, type DataDirectory } from './data-directory'
@@ -10,21 +10,21 @@ const schema = v.array(
   v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), v.number()])) }),
 )
 
-/** Raises the notices that commands have left. Returns the function to call when this console ends. */
-export function takeUpNotices(
+/** Raises the notices that commands have saved. Returns the function to call at shutdown. */
+export function restoreDeferredNotices(
   directory: DataDirectory,
   notices: Notices,
   isCommand: boolean,
   nowMs: () => number,
 ): () => void {
-  const left = openDocument(directory.file('notices.json'), schema, [], nowMs)
-  for (const { key, parameters } of left.get()) notices.raise(key, 'warning', key, parameters)
-  if (!isCommand && left.get().length > 0) left.set([])
+  const deferred = openDocument(directory.file('notices.json'), schema, [], nowMs)
+  for (const { key, parameters } of deferred.get()) notices.raise(key, 'warning', key, parameters)
+  if (!isCommand && deferred.get().length > 0) deferred.set([])
   return () => {
-    const sentences = notices
+    const messages = notices
       .list()
       .map(({ sentence }) => sentence)
       .filter(({ key }) => key.includes('set-aside'))
-    if (isCommand && sentences.length > 0) left.set(sentences)
+    if (isCommand && messages.length > 0) deferred.set(messages)
   }
 }

@@ -1,19 +1,19 @@
-/** Brings the list of clusters in line with the folders that a starting console has found. */
+/** Reconciles the cluster registry with the cluster folders found at startup. */
 import path from 'node:path'
-import type { Sandbox } from './sandbox'
-import { sandboxInfo, type SandboxHandlersOptions } from './sandbox-handlers'
+import type { ManagedClusters } from './sandbox'
+import { managedClusterInfo, type ManagedHandlersOptions } from './sandbox-handlers'
 
-interface Options extends Pick<SandboxHandlersOptions, 'registry' | 'sandbox' | 'notices' | 'onCreated'> {
-  /** The cluster is listed, stopped and without members, until its folder can be read. */
-  readonly onUnread: (clusterId: string) => void
+interface Options extends Pick<ManagedHandlersOptions, 'registry' | 'sandbox' | 'notices' | 'onCreated'> {
+  /** Called for a cluster whose folder is unreadable. It stays listed, as stopped and without members. */
+  readonly onUnreadable: (clusterId: string) => void
 }
 
-export function listSandboxes(
-  found: Awaited<ReturnType<Sandbox['load']>>,
-  { registry, sandbox, notices, onCreated, onUnread }: Options,
+export function registerManagedClusters(
+  found: Awaited<ReturnType<ManagedClusters['load']>>,
+  { registry, sandbox, notices, onCreated, onUnreadable }: Options,
 ): void {
   for (const file of found.files) {
-    registry.add(sandboxInfo(file))
+    registry.add(managedClusterInfo(file))
     onCreated(file.clusterId)
     registry.pause(file.clusterId, sandbox.cluster(file.clusterId)?.phase !== 'starting')
   }
@@ -24,10 +24,10 @@ export function listSandboxes(
     })
   for (const { id } of registry.list()) {
     if (sandbox.has(id) || registry.recordOf(id) !== null) continue
-    // A cluster whose folder is gone has nothing left to show; one that cannot be read keeps its name and its place.
+    // A cluster whose folder is missing is removed. An unreadable one retains its name and position.
     if (found.unreadable.some(({ directory }) => [id, 'sandboxes'].includes(path.basename(directory)))) {
       registry.pause(id, true)
-      onUnread(id)
+      onUnreadable(id)
     } else registry.remove(id)
   }
 }

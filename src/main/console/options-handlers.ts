@@ -1,39 +1,41 @@
-/** Handlers of the options of a local cluster, and what the list of events tells of their changes. */
-import type { OptionsPlan, sandboxContract } from '../../contract/sandbox'
+/** Handlers for the options of a managed cluster, and the events that record their changes. */
+import type { OptionsPlan, managedContract } from '../../contract/sandbox'
 import { OPTIONS, type OptionChange } from '../../core/protocols'
 import type { Handlers } from '../../wire/handlers'
 import { consoleEvent, type NewEvent } from './events'
-import type { Sandbox } from './sandbox'
+import type { ManagedClusters } from './sandbox'
 
-function written(value: OptionChange['from']): string {
+function formatValue(value: OptionChange['from']): string {
   if (typeof value === 'boolean') return value ? 'on' : 'off'
   return typeof value === 'object' && value.length === 0 ? '–' : String(value)
 }
-const whatOf = (changes: readonly OptionChange[]): string =>
-  changes.map(({ option, from, to }) => `${OPTIONS[option].notation} ${written(from)} → ${written(to)}`).join(', ')
+const describeChanges = (changes: readonly OptionChange[]): string =>
+  changes
+    .map(({ option, from, to }) => `${OPTIONS[option].notation} ${formatValue(from)} → ${formatValue(to)}`)
+    .join(', ')
 
-/** How the restarts go on tells `operationEvents`. */
-function changeEvent({ changes, restarts }: OptionsPlan, about: Parameters<typeof consoleEvent>[2]): NewEvent {
+/** Returns the event for the start of a change. `operationEvents` reports the progress of the restarts. */
+function changeEvent({ changes, restarts }: OptionsPlan, context: Parameters<typeof consoleEvent>[2]): NewEvent {
   const key =
     restarts.length === 0
       ? 'event.options-set'
       : changes.length === 0
         ? 'event.options-continued'
         : 'event.options-begun'
-  return consoleEvent('operation-options-changed', key, about, {
-    what: whatOf(changes),
+  return consoleEvent('operation-options-changed', key, context, {
+    what: describeChanges(changes),
     names: restarts.map(({ nodeId }) => nodeId).join(', '),
   })
 }
 
 interface OptionsHandlersOptions {
-  readonly sandbox: Sandbox
+  readonly sandbox: ManagedClusters
   readonly nowMs: () => number
   readonly onEvent: (event: NewEvent) => void
 }
 
 type OptionsHandlers = Pick<
-  Handlers<typeof sandboxContract>,
+  Handlers<typeof managedContract>,
   'sandbox.planOptions' | 'sandbox.setOptions' | 'sandbox.upgrade' | 'sandbox.cancel'
 >
 
@@ -46,10 +48,10 @@ export function optionsHandlers({ sandbox, nowMs, onEvent }: OptionsHandlersOpti
       return set
     },
     'sandbox.upgrade': async ({ clusterId }) => {
-      const begun = await sandbox.upgrade(clusterId)
-      if (begun.ok)
+      const started = await sandbox.upgrade(clusterId)
+      if (started.ok)
         onEvent(consoleEvent('operation-members-changed', 'event.upgrade-begun', { atMs: nowMs(), clusterId }))
-      return begun
+      return started
     },
     'sandbox.cancel': ({ clusterId, kind }) => sandbox.cancel(clusterId, kind),
   }

@@ -1,4 +1,4 @@
-/** What the console service needs from whoever runs it. */
+/** Options that the embedding process passes to the console service. */
 import type { Log, SecretStore } from '../../contract/ports'
 import type { ForkAgent } from './hosts'
 
@@ -6,50 +6,47 @@ export interface Notification {
   readonly title: string
   readonly body: string
   readonly clusterId: string | null
-  /** A press on the notification opens the card of this incident. */
+  /** The incident that a click on the notification opens. */
   readonly incidentId?: string
   readonly critical: boolean
 }
 
 export interface Badge {
-  /** Clusters that need you and have an alert that rings. */
+  /** Number of clusters that need attention and have a firing, unsilenced alert. */
   readonly firing: number
   readonly worst: 'quorate' | 'at-risk' | 'no-quorum' | 'unknown'
 }
 
 export interface ConsoleOptions {
-  /** Everything is kept in here; made if it is not there. */
+  /** Holds all stored data. Created if missing. */
   readonly dataDirectory: string
   readonly version: string
-  /** The language of the system, for notifications. English if left out. */
+  /** The system language, for notifications. Defaults to English. */
   readonly locale?: string
   readonly transport: 'desktop' | 'loopback'
-  /** How agents are started on this machine. */
+  /** Starts an agent on this machine. */
   readonly forkAgent: ForkAgent
-  /** The folder of the build, with the programs that other hosts get. */
+  /** The build folder, with the programs that are uploaded to remote hosts. */
   readonly programs: string
   readonly secrets: SecretStore
-  /** Where the database's native part lies, if not at its usual place. */
+  /** Path of the native SQLite module, or null for the default. */
   readonly nativeBinding: string | null
-  /** On a fresh data directory a local cluster of three nodes is created and started. */
+  /** Whether to create and start a local three-node cluster in a new data directory. */
   readonly firstCluster: boolean
-  /** Clusters of this machine that ran are not started again, only those on other hosts taken up. */
+  /** Resumes only clusters on remote hosts. Local clusters that were running are not restarted. */
   readonly onlyHosts?: boolean
-  /** Clusters on other hosts are observed as they are: members that are down stay down. */
+  /** Observes clusters on remote hosts without starting members that are down. */
   readonly startsNoMember?: boolean
-  /** Like `startsNoMember`, and what is observed is not recorded: no history, event, alert or incident comes of it. */
+  /** Like `startsNoMember`, and observations are not recorded: they produce no history, events, alerts or incidents. */
   readonly onlyLooks?: boolean
-  /**
-   * Opens what was recorded and set, and nothing else: no cluster is started or asked, no alert begins, ends or is
-   * sent.
-   */
+  /** Opens only the history and settings: no cluster is started or polled, and no alert fires, resolves or is sent. */
   readonly onlyRecords?: boolean
   /**
-   * Asks a person, outside of any page, whether a command may get alerts. Without it only the command line adds one.
+   * Prompts the user, outside any page, to allow a command as an alert receiver. Without it, only the CLI can add one.
    */
   readonly mayRun?: (line: string) => Promise<boolean>
   readonly log: Log
-  /** Console clock, milliseconds since 1970. */
+  /** Console clock, in milliseconds since the Unix epoch. */
   readonly nowMs: () => number
   readonly notify: (notification: Notification) => void
   readonly onBadge?: (badge: Badge) => void

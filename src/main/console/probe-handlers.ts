@@ -1,21 +1,24 @@
-/** Joins the probes to the clusters, the events and the alerts. */
-import { verdictOf, type ProbeRun } from '../../contract/probe'
+/** Connects consistency tests to clusters, events and alerts. */
+import { verdictOf, type ConsistencyTestRun } from '../../contract/probe'
 import { ok } from '../../core/base'
 import { consoleEvent } from './events'
 import type { Health } from './health'
 import type { Live } from './live'
-import { Probes, type Target } from './probe'
-import { NODE_FAULT, startProbeClients } from './sandbox'
-import { sandboxHandlers, type SandboxHandlersOptions } from './sandbox-handlers'
+import { ConsistencyTests, type ConsistencyTestTarget } from './probe'
+import { NODE_FAULT_PREFIX, startConsistencyTestClients } from './sandbox'
+import { managedClusterHandlers, type ManagedHandlersOptions } from './sandbox-handlers'
 
-/** How long the alerts of a probe's faults may outlast its load. */
-const AFTERMATH_MS = 10_000
+/** How long alerts caused by a test's faults stay silenced after its load stops. */
+const SILENCE_GRACE_MS = 10_000
 
-/** Faults go through the handlers of the Lab, so they have the same events and incidents. */
-function targetOf(clusterId: string, options: SandboxHandlersOptions, live: Live): Target | null {
+/**
+ * Returns the test target for a cluster. Faults go through the Lab handlers, so they produce the same events and
+ * incidents.
+ */
+function targetOf(clusterId: string, options: ManagedHandlersOptions, live: Live): ConsistencyTestTarget | null {
   const cluster = options.sandbox.cluster(clusterId)
   if (!cluster) return null
-  const [lab, context] = [sandboxHandlers(options), { signal: new AbortController().signal }]
+  const [lab, context] = [managedClusterHandlers(options), { signal: new AbortController().signal }]
   const { home } = cluster.options
   return {
     state: () => cluster.state(),
@@ -27,19 +30,19 @@ function targetOf(clusterId: string, options: SandboxHandlersOptions, live: Live
         )
       return leaders[Math.floor(Math.random() * leaders.length)] ?? null
     },
-    startClients: (plan) => startProbeClients(cluster, plan),
-    harm: async (fault) => {
-      live.planned(clusterId)
+    startClients: (plan) => startConsistencyTestClients(cluster, plan),
+    injectFault: async (fault) => {
+      live.markPlannedChange(clusterId)
       if (!('nodeId' in fault)) return lab['sandbox.addFault']({ clusterId, fault }, context)
       const done = await lab['sandbox.node']({ clusterId, nodeId: fault.nodeId, action: fault.kind }, context)
-      return done.ok ? ok({ faultId: `${NODE_FAULT}${fault.nodeId}` }) : done
+      return done.ok ? ok({ faultId: `${NODE_FAULT_PREFIX}${fault.nodeId}` }) : done
     },
-    undo: async (faultId) => {
-      live.planned(clusterId)
+    removeFault: async (faultId) => {
+      live.markPlannedChange(clusterId)
       return lab['sandbox.removeFault']({ clusterId, faultId }, context)
     },
-    keep: async (file, text) => {
-      // Writing would bring back the folder of a cluster that was deleted.
+    saveFile: async (file, text) => {
+      // Writing would recreate the folder of a deleted cluster.
       const known = options.sandbox.state(clusterId)
       const written = known.ok ? await home.write(file, text) : known
       return written.ok ? ok(home.path(file)) : written
@@ -47,19 +50,19 @@ function targetOf(clusterId: string, options: SandboxHandlersOptions, live: Live
   }
 }
 
-export function openProbes(options: SandboxHandlersOptions, live: Live, health: Health): Probes {
+export function openConsistencyTests(options: ManagedHandlersOptions, live: Live, health: Health): ConsistencyTests {
   const { nowMs, onEvent, sandbox } = options
-  const onStart = ({ clusterId, settings: { consistency, model, seconds, faults } }: ProbeRun) => {
+  const onStart = ({ clusterId, settings: { consistency, model, seconds, faults } }: ConsistencyTestRun) => {
     const level = model === 'kv' ? consistency : model
     onEvent(consoleEvent('operation-probe', 'event.probe-started', { atMs: nowMs(), clusterId }, { level, seconds }))
-    const quiet = { clusterId, members: [], rule: null, reason: 'A probe makes faults', fromMs: null }
+    const silenceFields = { clusterId, members: [], rule: null, reason: 'A probe makes faults', fromMs: null }
     const silence =
       faults.length === 0
         ? null
-        : health.handlers['silences.add']({ ...quiet, untilMs: nowMs() + seconds * 1_000 + AFTERMATH_MS })
-    return (run: ProbeRun): void => {
+        : health.handlers['silences.add']({ ...silenceFields, untilMs: nowMs() + seconds * 1_000 + SILENCE_GRACE_MS })
+    return (run: ConsistencyTestRun): void => {
       if (!sandbox.has(clusterId)) return
-      const [verdict, untilMs] = [verdictOf(run), nowMs() + AFTERMATH_MS]
+      const [verdict, untilMs] = [verdictOf(run), nowMs() + SILENCE_GRACE_MS]
       onEvent(
         consoleEvent(
           'operation-probe',
@@ -69,8 +72,8 @@ export function openProbes(options: SandboxHandlersOptions, live: Live, health: 
         ),
       )
       if (silence?.ok === true && silence.value.untilMs > untilMs)
-        health.handlers['silences.add']({ ...quiet, untilMs, replaces: silence.value.id })
+        health.handlers['silences.add']({ ...silenceFields, untilMs, replaces: silence.value.id })
     }
   }
-  return new Probes({ nowMs, onStart, target: (clusterId) => targetOf(clusterId, options, live) })
+  return new ConsistencyTests({ nowMs, onStart, target: (clusterId) => targetOf(clusterId, options, live) })
 }

@@ -2,11 +2,11 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { HostQuestion } from '../../contract/hosts'
-import { MEMORY_ONLY, type SecretStore } from '../../contract/ports'
+import type { HostPrompt } from '../../contract/hosts'
+import { MEMORY_ONLY_SECRET_STORE, type SecretStore } from '../../contract/ports'
 import { openAllowedCommands } from './allowed-commands'
-import { openKeptSecrets } from './kept-secrets'
-import { ANSWER_TIMEOUT_MS, createQuestionDesk, type QuestionDesk } from './questions'
+import { openSavedSecrets } from './kept-secrets'
+import { PROMPT_TIMEOUT_MS, createPromptBroker, type PromptBroker } from './questions'
 
 const PASSWORD = { kind: 'password', host: 'db1', text: 'ops@10.0.0.5', isVisible: false, isRepeated: false } as const
 const KEY = {
@@ -22,17 +22,17 @@ const KEY = {
 
 describe('what connections ask a person', () => {
   let folder: string
-  let desk: QuestionDesk
-  let seen: readonly HostQuestion[]
+  let desk: PromptBroker
+  let seen: readonly HostPrompt[]
   /** A store that can be looked into. */
   const store: SecretStore = {
     seal: async (text) => `sealed ${[...text].reverse().join('')}`,
     unseal: async (sealed) => [...sealed.replace('sealed ', '')].reverse().join(''),
   }
-  const openDesk = (secrets = store): QuestionDesk =>
-    createQuestionDesk(
+  const openDesk = (secrets = store): PromptBroker =>
+    createPromptBroker(
       openAllowedCommands(folder, Date.now),
-      openKeptSecrets(folder, secrets, {
+      openSavedSecrets(folder, secrets, {
         nowMs: Date.now,
         log: {
           warn: (text) => {
@@ -56,7 +56,7 @@ describe('what connections ask a person', () => {
 
   it('is shown in every window, and the first answer counts', async () => {
     open()
-    let other: readonly HostQuestion[] = []
+    let other: readonly HostPrompt[] = []
     desk.watch((questions) => (other = questions))
     const asked = desk.questions.secret(PASSWORD)
     expect(other).toEqual(seen)
@@ -74,7 +74,7 @@ describe('what connections ask a person', () => {
     expect(await left).toBe(false)
     open()
     const silent = desk.questions.newKey(KEY)
-    await vi.advanceTimersByTimeAsync(ANSWER_TIMEOUT_MS)
+    await vi.advanceTimersByTimeAsync(PROMPT_TIMEOUT_MS)
     expect(await silent).toBe(false)
   })
 
@@ -82,7 +82,7 @@ describe('what connections ask a person', () => {
     open()
     const asked = ['db1', 'db2', 'db3'].map((host) => desk.questions.secret({ ...PASSWORD, host }))
     for (const text of ['1', '2', '3']) {
-      await vi.advanceTimersByTimeAsync(ANSWER_TIMEOUT_MS - 1)
+      await vi.advanceTimersByTimeAsync(PROMPT_TIMEOUT_MS - 1)
       answer(text)
     }
     expect(await Promise.all(asked)).toEqual(['1', '2', '3'])
@@ -93,7 +93,7 @@ describe('what connections ask a person', () => {
     const wrong = desk.questions.newKey(KEY)
     answer('yes')
     expect(await wrong).toBe(false)
-    desk.askAgain()
+    desk.clearRefusals()
     const right = desk.questions.newKey({ ...KEY, fingerprint: 'SHA256:def' })
     answer('SHA256:def')
     expect(await right).toBe(true)
@@ -124,7 +124,7 @@ describe('what connections ask a person', () => {
     const asked = desk.questions.secret(PASSWORD)
     answer(null)
     expect([await asked, await desk.questions.secret(PASSWORD)]).toEqual([null, null])
-    desk.askAgain()
+    desk.clearRefusals()
     void desk.questions.secret(PASSWORD)
     expect(seen).toHaveLength(1)
   })
@@ -153,7 +153,7 @@ describe('what connections ask a person', () => {
 
   it('stays in memory where the system keeps no secrets, and where the server asks its own question', async () => {
     for (const [kind, secrets] of [
-      ['password', MEMORY_ONLY],
+      ['password', MEMORY_ONLY_SECRET_STORE],
       ['answer', store],
     ] as const) {
       desk = openDesk(secrets)
@@ -193,7 +193,7 @@ describe('what connections ask a person', () => {
     const refused = desk.questions.mayRun({ host: 'db1', commands: [command] })
     answer(null)
     expect(await refused).toBe(false)
-    desk.askAgain()
+    desk.clearRefusals()
     const allowed = desk.questions.mayRun({ host: 'db1', commands: [command] })
     answer('')
     expect(await allowed).toBe(true)

@@ -1,146 +1,151 @@
 /**
- * What connections to hosts ask a person. Every open window shows the question, and the first answer counts. Answers
- * stay in memory, unless the person wants a secret kept.
+ * Prompts that SSH connections show to the user. Every open window shows a prompt, and the first response wins.
+ * Responses stay in memory, unless the user chooses to save a secret.
  */
-import type { HostQuestion } from '../../contract/hosts'
-import type { Questions, SecretQuestion } from '../ssh'
+import type { HostPrompt } from '../../contract/hosts'
+import type { Prompter, SecretPrompt } from '../ssh'
 import type { AllowedCommands } from './allowed-commands'
-import type { KeptSecrets } from './kept-secrets'
+import type { SavedSecrets } from './kept-secrets'
 import { createTopic } from './topic'
 
-/** A person who answers nothing for this long says no to all that is asked. */
-export const ANSWER_TIMEOUT_MS = 120_000
+/** After this long without any response, all pending prompts are declined. */
+export const PROMPT_TIMEOUT_MS = 120_000
 
-type Asked = HostQuestion extends infer Each ? (Each extends HostQuestion ? Omit<Each, 'id'> : never) : never
+type NewPrompt = HostPrompt extends infer Each ? (Each extends HostPrompt ? Omit<Each, 'id'> : never) : never
 
-interface Waiting {
-  readonly question: HostQuestion
+interface PendingPrompt {
+  readonly question: HostPrompt
   readonly answer: Promise<string | null>
   readonly settle: (answer: string | null) => void
 }
 
-export interface QuestionDesk {
-  readonly questions: Questions
-  /** For somebody who has allowed all commands beforehand. */
-  readonly allowing: Questions
-  /** Returns false if nobody waits for this answer any longer. `keep`: a secret is wanted again after a restart. */
+export interface PromptBroker {
+  readonly questions: Prompter
+  /** A prompter that approves all SSH configuration commands, for a user who allowed them in advance. */
+  readonly allowing: Prompter
+  /** Submits a response. Returns false if the prompt is no longer pending. `keep` saves a secret across restarts. */
   answer(questionId: string, answer: string | null, keep?: boolean): boolean
-  /** Tells a window all open questions, now and whenever they change. Returns the function that ends it. */
-  watch(listener: (questions: readonly HostQuestion[]) => void): () => void
-  /** Somebody wants to connect: an earlier no holds no longer. */
-  askAgain(): void
+  /** Sends a window all pending prompts, now and on every change. Returns the unsubscribe function. */
+  watch(listener: (questions: readonly HostPrompt[]) => void): () => void
+  /** Clears earlier refusals, because the user has requested a connection. */
+  clearRefusals(): void
 }
 
-interface SecretPlaces {
-  readonly kept: KeptSecrets
-  readonly given: Map<string, string | null>
-  readonly isAsked: (about: string) => boolean
-  readonly ask: (question: SecretQuestion, about: string, isRepeated: boolean) => Promise<string | null>
+interface SecretSources {
+  readonly savedSecrets: SavedSecrets
+  readonly responses: Map<string, string | null>
+  readonly isPending: (cacheKey: string) => boolean
+  readonly prompt: (question: SecretPrompt, cacheKey: string, isRepeated: boolean) => Promise<string | null>
 }
 
-/** A secret that was not accepted is forgotten, wherever it is kept. */
-function secretOf(question: SecretQuestion, { kept, given, isAsked, ask }: SecretPlaces): Promise<string | null> {
-  // The passphrase of a key is the same for all hosts.
-  const about = JSON.stringify([question.kind, question.kind === 'passphrase' ? '' : question.host, question.text])
-  const person = (): Promise<string | null> => ask(question, about, question.isRepeated)
+/** Returns a cached or saved secret, or prompts for it. A rejected secret is deleted from both memory and disk. */
+function resolveSecret(
+  question: SecretPrompt,
+  { savedSecrets, responses, isPending, prompt }: SecretSources,
+): Promise<string | null> {
+  // A key's passphrase is the same for all hosts.
+  const cacheKey = JSON.stringify([question.kind, question.kind === 'passphrase' ? '' : question.host, question.text])
+  const promptUser = (): Promise<string | null> => prompt(question, cacheKey, question.isRepeated)
   if (question.isRepeated) {
-    if (given.get(about) !== null) given.delete(about)
-    void kept.forget(about)
-    return person()
+    if (responses.get(cacheKey) !== null) responses.delete(cacheKey)
+    void savedSecrets.forget(cacheKey)
+    return promptUser()
   }
-  const stored = given.has(about) || isAsked(about) ? null : kept.read(about)
+  const stored = responses.has(cacheKey) || isPending(cacheKey) ? null : savedSecrets.read(cacheKey)
   return stored === null
-    ? person()
+    ? promptUser()
     : stored.then((text) => {
-        if (text !== null) given.set(about, text)
-        return text ?? person()
+        if (text !== null) responses.set(cacheKey, text)
+        return text ?? promptUser()
       })
 }
 
-export function createQuestionDesk(allowed: AllowedCommands, kept: KeptSecrets): QuestionDesk {
-  const waiting = new Map<string, Waiting>()
-  const topic = createTopic<readonly HostQuestion[]>()
-  /** Lost connections are made again by themselves: with the same answer, and without asking again after a no. */
-  const given = new Map<string, string | null>()
+export function createPromptBroker(allowed: AllowedCommands, savedSecrets: SavedSecrets): PromptBroker {
+  const pending = new Map<string, PendingPrompt>()
+  const topic = createTopic<readonly HostPrompt[]>()
+  /** Cached responses. Automatic reconnects reuse them, and do not prompt again after a refusal. */
+  const responses = new Map<string, string | null>()
   let [windows, lastId] = [0, 0]
-  let silence: NodeJS.Timeout | undefined
-  const refuseAll = (): void => {
-    for (const { settle } of [...waiting.values()]) settle(null)
+  let inactivityTimer: NodeJS.Timeout | undefined
+  const declineAll = (): void => {
+    for (const { settle } of [...pending.values()]) settle(null)
   }
-  const awaitPerson = (): void => {
-    clearTimeout(silence)
-    if (waiting.size > 0) silence = setTimeout(refuseAll, ANSWER_TIMEOUT_MS)
+  const restartTimeout = (): void => {
+    clearTimeout(inactivityTimer)
+    if (pending.size > 0) inactivityTimer = setTimeout(declineAll, PROMPT_TIMEOUT_MS)
   }
-  const list = (): readonly HostQuestion[] => [...waiting.values()].map(({ question }) => question)
+  const list = (): readonly HostPrompt[] => [...pending.values()].map(({ question }) => question)
 
-  /** @param about equal for questions that one answer serves */
-  function ask(asked: Asked, about: string, isRepeated: boolean): Promise<string | null> {
-    const same = waiting.get(about)
+  /** @param cacheKey equal for prompts that share one response */
+  function prompt(newPrompt: NewPrompt, cacheKey: string, isRepeated: boolean): Promise<string | null> {
+    const same = pending.get(cacheKey)
     if (same !== undefined) return same.answer
-    const before = given.get(about)
+    const before = responses.get(cacheKey)
     if (before === null || (before !== undefined && !isRepeated)) return Promise.resolve(before)
     if (windows === 0) return Promise.resolve(null)
     lastId += 1
     const id = String(lastId)
-    let resolve = (_said: string | null): void => undefined
+    let resolve = (_response: string | null): void => undefined
     const answer = new Promise<string | null>((done) => {
       resolve = done
     })
-    const settle = (said: string | null): void => {
-      waiting.delete(about)
-      // Answers to the server's own questions are often good only once.
-      if (asked.kind !== 'touch' && (said === null || asked.kind !== 'answer')) given.set(about, said)
-      resolve(said)
-      awaitPerson()
+    const settle = (response: string | null): void => {
+      pending.delete(cacheKey)
+      // Keyboard-interactive responses are often one-time codes, so they are not cached.
+      if (newPrompt.kind !== 'touch' && (response === null || newPrompt.kind !== 'answer'))
+        responses.set(cacheKey, response)
+      resolve(response)
+      restartTimeout()
       topic.publish(list())
     }
-    waiting.set(about, { question: { ...asked, id }, answer, settle })
-    if (waiting.size === 1) awaitPerson()
+    pending.set(cacheKey, { question: { ...newPrompt, id }, answer, settle })
+    if (pending.size === 1) restartTimeout()
     topic.publish(list())
     return answer
   }
 
-  const askAgain = (): void => {
-    for (const [about, answer] of given) if (answer === null) given.delete(about)
+  const clearRefusals = (): void => {
+    for (const [cacheKey, answer] of responses) if (answer === null) responses.delete(cacheKey)
   }
-  const questions: Questions = {
+  const questions: Prompter = {
     newKey: async (question) =>
-      (await ask({ kind: 'new-key', ...question }, `key ${question.host} ${question.fingerprint}`, false)) ===
+      (await prompt({ kind: 'new-key', ...question }, `key ${question.host} ${question.fingerprint}`, false)) ===
       question.fingerprint,
-    secret: (question) => secretOf(question, { kept, given, ask, isAsked: (about) => waiting.has(about) }),
+    secret: (question) =>
+      resolveSecret(question, { savedSecrets, responses, prompt, isPending: (cacheKey) => pending.has(cacheKey) }),
     mayRun: (question) =>
-      allowed.ask(question, (missing) =>
-        ask({ kind: 'commands', host: question.host, commands: missing }, JSON.stringify(missing), false),
+      allowed.authorize(question, (missing) =>
+        prompt({ kind: 'commands', host: question.host, commands: missing }, JSON.stringify(missing), false),
       ),
     touch: (question, done) => {
-      const about = JSON.stringify(['touch', question])
-      void ask({ kind: 'touch', ...question }, about, false)
-      done.addEventListener('abort', () => waiting.get(about)?.settle(null), { once: true })
+      const cacheKey = JSON.stringify(['touch', question])
+      void prompt({ kind: 'touch', ...question }, cacheKey, false)
+      done.addEventListener('abort', () => pending.get(cacheKey)?.settle(null), { once: true })
     },
   }
   return {
     questions,
-    allowing: { ...questions, mayRun: (question) => allowed.ask(question, () => Promise.resolve('')) },
+    allowing: { ...questions, mayRun: (question) => allowed.authorize(question, () => Promise.resolve('')) },
     answer: (questionId, answer, keep = false) => {
-      const [about, found] = [...waiting].find(([, { question }]) => question.id === questionId) ?? []
-      if (about === undefined || found === undefined) return false
-      // The server's own questions want another answer each time.
+      const [cacheKey, found] = [...pending].find(([, { question }]) => question.id === questionId) ?? []
+      if (cacheKey === undefined || found === undefined) return false
+      // Keyboard-interactive responses differ each time, so they are not saved.
       if (keep && answer !== null && ['password', 'passphrase'].includes(found.question.kind))
-        void kept.keep(about, answer)
+        void savedSecrets.save(cacheKey, answer)
       found.settle(answer)
       return true
     },
     watch: (listener) => {
       windows += 1
-      askAgain()
-      const end = topic.subscribe(listener)
+      clearRefusals()
+      const unsubscribe = topic.subscribe(listener)
       listener(list())
       return () => {
-        end()
+        unsubscribe()
         windows -= 1
-        if (windows === 0) refuseAll()
+        if (windows === 0) declineAll()
       }
     },
-    askAgain,
+    clearRefusals,
   }
 }

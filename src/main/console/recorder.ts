@@ -1,35 +1,42 @@
-/** What is recorded and what is made of it: history and health, fed with everything that settles. */
+/** Feeds every cluster update into history, alerting and incident tracking. */
 import path from 'node:path'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { AlertState, healthContract } from '../../contract/health'
 import type { historyContract, SeriesPoints, SeriesQuery } from '../../contract/history'
-import { HOSTS_HISTORY } from '../../contract/hosts'
+import { HOSTS_HISTORY_ID } from '../../contract/hosts'
 import {
-  clustersOf,
+  affectedClusterIds,
   type Incident,
   type IncidentNotification,
   type incidentsContract,
   type ReportLanguage,
 } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
-import { isUnderWay } from '../../contract/operations'
+import { isOperationInProgress } from '../../contract/operations'
 import type { silencesContract } from '../../contract/silences'
 import type { Settings } from '../../contract/system'
 import { fail, ok, type Result } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type ClusterMoment, type Measured } from '../../core/observation'
-import { derive, samplesOfLag, withHostIssues, type HostWord, type Sample, type Sentence } from '../../core/observe'
+import {
+  derive,
+  samplesOfLag,
+  withHostIssues,
+  type HostStatus,
+  type Sample,
+  type LocalizedMessage,
+} from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { consoleEvent, plannedEvent, recordedEvent, switchoverEvent, type NewEvent } from './events'
-import { Health, Receivers, type AlertPersistence, type AlertTransition, type KeptList } from './health'
-import { groupsWithFigures, historyHandlers, openHistory, type History } from './history'
-import { Incidents, startingIn, Switchovers, type Scene } from './incidents'
-import type { Settled } from './live'
-import { inWords, notificationText } from './words'
+import { Health, Receivers, type AlertPersistence, type AlertTransition, type StoredList } from './health'
+import { groupsWithMetrics, historyHandlers, openHistory, type History } from './history'
+import { Incidents, startingMemberIds, SwitchoverTracker, type IncidentSnapshot } from './incidents'
+import type { ClusterUpdate } from './live'
+import { formatInEnglish, notificationText } from './words'
 import type { ConsoleOptions } from './options'
 import { ENGINES } from './engines/table'
-import { reportOf, type RecordedCluster } from './report'
+import { renderIncidentReport, type RecordedCluster } from './report'
 import type { Notices } from './system'
 
 export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
@@ -37,27 +44,27 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly directory: string
   readonly notices: Notices
   readonly settings: () => Settings
-  /** Opens what the user has set about alerts. */
-  readonly kept: (name: 'alert-rules' | 'silences' | 'receivers') => KeptList
+  /** Opens one of the user's stored alert settings. */
+  readonly openStoredList: (name: 'alert-rules' | 'silences' | 'receivers') => StoredList
   readonly cluster: (clusterId: string) => ClusterInfo | null
-  /** A cluster whose history was kept when it was detached. */
+  /** Returns a detached cluster whose history was retained. */
   readonly detached?: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined
-  readonly lab: (clusterId: string) => Scene['lab']
-  /** What the hosts of a cluster say. */
-  readonly hosts: (clusterId: string) => readonly HostWord[]
-  /** The user changes a cluster in a way that may cost an election. */
+  readonly lab: (clusterId: string) => IncidentSnapshot['lab']
+  /** Returns the status of a cluster's hosts. */
+  readonly hosts: (clusterId: string) => readonly HostStatus[]
+  /** Called when the user makes a change that may cause an election. */
   readonly onPlanned: (clusterId: string) => void
 }
 
-/** Where history cannot be kept, alerts live as long as the console does. */
-const NOT_KEPT: AlertPersistence = { open: () => [], save: () => true, resolved: () => [], at: () => [] }
+/** Used when history is unavailable: alerts then last only as long as the process. */
+const NO_ALERT_PERSISTENCE: AlertPersistence = { open: () => [], save: () => true, resolved: () => [], at: () => [] }
 
-/** Events of changes that may cost an election. */
-const CHANGES = ['operation-members-changed', 'operation-options-changed', 'operation-shards-changed']
+/** Event kinds of changes that may cause an election. */
+const PLANNED_CHANGE_KINDS = ['operation-members-changed', 'operation-options-changed', 'operation-shards-changed']
 
 const HISTORY_FILE = 'history.db'
 
-/** A database that is damaged, full or cannot be opened is told by a notice: the console runs without it. */
+/** If the database is corrupt, full or cannot be opened, a notice is raised and the console runs without it. */
 export class Recorder {
   readonly handlers: Handlers<
     typeof historyContract & typeof healthContract & typeof silencesContract & typeof incidentsContract
@@ -65,31 +72,31 @@ export class Recorder {
   readonly health: Health
   readonly incidents: Incidents
   readonly receivers: Receivers
-  private readonly given: RecorderOptions
+  private readonly dependencies: RecorderOptions
   private readonly history: History | null
   private readonly backfill: Backfill | null
-  /** The latest of each cluster. */
-  private readonly sentences = new Map<string, Sentence>()
-  private readonly switchovers = new Map<string, Switchovers>()
+  /** The latest summary, by cluster ID. */
+  private readonly summaries = new Map<string, LocalizedMessage>()
+  private readonly switchovers = new Map<string, SwitchoverTracker>()
   private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
   private noticeIds: readonly string[] = []
 
-  constructor(given: RecorderOptions) {
-    this.given = given
+  constructor(dependencies: RecorderOptions) {
+    this.dependencies = dependencies
     this.history = this.open()
     this.backfill =
       this.history &&
       new Backfill({
         history: this.history,
-        members: given.members,
-        thresholds: given.thresholds,
-        nowMs: given.options.nowMs,
-        log: given.options.log,
+        members: dependencies.members,
+        thresholds: dependencies.thresholds,
+        nowMs: dependencies.options.nowMs,
+        log: dependencies.options.log,
       })
     this.health = new Health({
-      alerts: this.history?.alerts ?? NOT_KEPT,
-      kept: given.kept,
-      isKnown: (clusterId) => given.cluster(clusterId) !== null,
+      alerts: this.history?.alerts ?? NO_ALERT_PERSISTENCE,
+      openStoredList: dependencies.openStoredList,
+      isKnown: (clusterId) => dependencies.cluster(clusterId) !== null,
       engineRules: (clusterId) => [
         ...new Set(
           ENGINES.flatMap(({ id, rules }) =>
@@ -97,9 +104,9 @@ export class Recorder {
           ),
         ),
       ],
-      nowMs: given.options.nowMs,
-      isPaused: (clusterId) => given.cluster(clusterId)?.paused ?? true,
-      onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),
+      nowMs: dependencies.options.nowMs,
+      isPaused: (clusterId) => dependencies.cluster(clusterId)?.paused ?? true,
+      onTransition: (alert, kind) => this.event(alertEvent(alert, kind, dependencies.options.nowMs())),
     })
     this.incidents = this.openIncidents()
     this.handlers = {
@@ -113,48 +120,54 @@ export class Recorder {
       },
     }
     this.receivers = this.openReceivers()
-    this.history?.setRetention(given.settings().retentionDays)
-    this.history?.onStatus(() => this.tellStatus())
-    this.tellStatus()
+    this.history?.setRetention(dependencies.settings().retentionDays)
+    this.history?.onStatus(() => this.syncHistoryNotices())
+    this.syncHistoryNotices()
   }
 
-  /** Its events, alerts and incidents cost one wait for the disk. */
-  settled(settled: Settled): void {
-    this.together(() => this.take(settled))
+  /** Records an update. Its events, alerts and incidents share one fsync. */
+  onClusterUpdate(update: ClusterUpdate): void {
+    this.batch(() => this.applyUpdate(update))
   }
 
-  /** What `work` records reaches the disk at its end, and then those who watch alerts hear of it. */
-  together(work: () => void): void {
-    this.health.together(() => (this.history === null ? work() : this.history.together(work)))
+  /** Commits everything that `work` records in one transaction, then notifies alert subscribers. */
+  batch(work: () => void): void {
+    this.health.batch(() => (this.history === null ? work() : this.history.batch(work)))
   }
 
-  private take({ moment, observations, events, derivation }: Settled): void {
+  private applyUpdate({ moment, observations, events, derivation }: ClusterUpdate): void {
     const { clusterId } = moment
     for (const observation of observations) {
-      this.backfill?.heard(observation)
-      this.history?.record(observation, groupsWithFigures(derivation))
+      this.backfill?.beforeRecord(observation)
+      this.history?.record(observation, groupsWithMetrics(derivation))
     }
     this.history?.recordExpected(clusterId, moment.atMs, moment.expected)
     if (observations.length > 0) this.history?.recordSamples(clusterId, samplesOfLag(derivation))
-    const switchovers = this.switchovers.get(clusterId) ?? new Switchovers()
+    const switchovers = this.switchovers.get(clusterId) ?? new SwitchoverTracker()
     this.switchovers.set(clusterId, switchovers)
     const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)
-    // That members of a cluster go down while it is stopped on purpose is no news.
-    if (!this.given.cluster(clusterId)?.paused)
+    // Members are expected to go down while their cluster is deliberately stopped, so no events are recorded.
+    if (!this.dependencies.cluster(clusterId)?.paused)
       this.history?.recordEvents(events.map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent))
     if (completed !== null) this.event(switchoverEvent(completed, derivation))
-    // A console that is behind knows nothing new: no alert begins or ends by that.
+    // While the console lags behind it has no new information, so no alert fires or resolves.
     if (derivation.state === 'behind') return
     const withHosts = {
       ...derivation,
-      issues: withHostIssues(derivation.issues, moment, this.given.hosts(clusterId), this.given.thresholds(clusterId)),
+      issues: withHostIssues(
+        derivation.issues,
+        moment,
+        this.dependencies.hosts(clusterId),
+        this.dependencies.thresholds(clusterId),
+      ),
     }
-    const lab = this.given.lab(clusterId)
-    if (completed !== null || (lab !== null && isUnderWay(lab.operation))) this.given.onPlanned(clusterId)
-    this.sentences.set(clusterId, derivation.sentence)
+    const lab = this.dependencies.lab(clusterId)
+    if (completed !== null || (lab !== null && isOperationInProgress(lab.operation)))
+      this.dependencies.onPlanned(clusterId)
+    this.summaries.set(clusterId, derivation.sentence)
     this.health.observe(
-      { ...withHosts, issues: switchovers.unexcused(withHosts.issues, () => this.health.open(clusterId)) },
-      startingIn(lab),
+      { ...withHosts, issues: switchovers.unsuppressedIssues(withHosts.issues, () => this.health.open(clusterId)) },
+      startingMemberIds(lab),
     )
     this.incidents.observe({
       moment,
@@ -166,32 +179,32 @@ export class Recorder {
     })
   }
 
-  /** A recorded moment with all of its groups. */
+  /** Returns a recorded moment with all of its groups. */
   readonly past = (clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> =>
-    this.history?.wholeMoment(clusterId, atMs) ??
+    this.history?.fullMoment(clusterId, atMs) ??
     fail('unavailable', 'No history is being recorded.', 'The notices tell why.')
 
   event(event: NewEvent): void {
     this.history?.recordEvents([event])
-    if (event.clusterId === null || !CHANGES.includes(event.kind)) return
-    this.incidents.planned(event.clusterId, event.atMs)
-    this.given.onPlanned(event.clusterId)
+    if (event.clusterId === null || !PLANNED_CHANGE_KINDS.includes(event.kind)) return
+    this.incidents.recordPlannedChange(event.clusterId, event.atMs)
+    this.dependencies.onPlanned(event.clusterId)
   }
 
   loadSample(clusterId: string, sample: LoadSample): void {
     this.history?.recordSamples(clusterId, loadSamples(sample))
-    this.incidents.counted(clusterId, sample)
+    this.incidents.recordLoadSample(clusterId, sample)
   }
 
-  hostFigures(name: string, atMs: number, figures: HostFigures): void {
-    this.history?.recordSamples(HOSTS_HISTORY, hostSamples(name, atMs, figures))
+  recordHostMetrics(name: string, atMs: number, values: HostFigures): void {
+    this.history?.recordSamples(HOSTS_HISTORY_ID, hostSamples(name, atMs, values))
   }
 
-  /** The cluster is off the list. Its open alerts and incidents end; all else stays. */
+  /** Closes the open alerts and incidents of a cluster that was removed from the registry. Its history is retained. */
   detach(clusterId: string): void {
-    const atMs = this.given.options.nowMs()
-    this.together(() => {
-      // A cluster that is not listed counts as paused, which resolves its alerts.
+    const atMs = this.dependencies.options.nowMs()
+    this.batch(() => {
+      // An unregistered cluster counts as paused, which resolves its alerts.
       this.health.observe(derive({ clusterId, atMs, expected: [], observations: [] }, atMs))
       this.incidents.detach(clusterId, atMs)
       this.event(
@@ -203,29 +216,32 @@ export class Recorder {
         ),
       )
     })
-    this.sentences.delete(clusterId)
+    this.summaries.delete(clusterId)
     this.switchovers.delete(clusterId)
-    this.history?.breakOff(clusterId)
+    this.history?.closeSegments(clusterId)
   }
 
-  /** Removes everything recorded of a cluster. */
+  /** Deletes everything recorded for a cluster. */
   forget(clusterId: string): void {
     this.health.forget(clusterId)
-    this.incidents.forget(clusterId, this.given.options.nowMs())
+    this.incidents.forget(clusterId, this.dependencies.options.nowMs())
     this.switchovers.delete(clusterId)
     this.receivers.forget(clusterId)
-    this.sentences.delete(clusterId)
+    this.summaries.delete(clusterId)
     this.backfill?.forget(clusterId)
     this.history?.forget(clusterId)
   }
 
-  /** Alerts and incidents of clusters that went while the console was away would stay open for ever. */
-  keepOnly(clusterIds: readonly string[]): void {
-    this.health.keepOnly(clusterIds)
-    this.incidents.keepOnly(clusterIds, this.given.options.nowMs())
+  /**
+   * Closes the alerts and incidents of all other clusters. Those of clusters removed while the console was down would
+   * otherwise stay open forever.
+   */
+  retainOnly(clusterIds: readonly string[]): void {
+    this.health.retainOnly(clusterIds)
+    this.incidents.retainOnly(clusterIds, this.dependencies.options.nowMs())
   }
 
-  /** Empty if nothing is being recorded. */
+  /** Queries time series. Returns an empty list if history is unavailable. */
   series(query: SeriesQuery): readonly SeriesPoints[] {
     const found = this.history?.series(query)
     return found?.ok === true ? found.value : []
@@ -235,7 +251,7 @@ export class Recorder {
     this.history?.setRetention(days)
   }
 
-  /** Null if nothing is being recorded. */
+  /** Returns null if history is unavailable. */
   databaseBytes(): number | null {
     return this.history?.bytes() ?? null
   }
@@ -249,27 +265,27 @@ export class Recorder {
   private report(incidentId: string, language: ReportLanguage): Result<{ html: string }, 'not-found'> {
     const found = this.incidents.find(incidentId)
     if (!found.ok) return found
-    const { version, nowMs } = this.given.options
-    const clusters = clustersOf(found.value).map((id) => this.recorded(id))
+    const { version, nowMs } = this.dependencies.options
+    const clusters = affectedClusterIds(found.value).map((id) => this.recordedCluster(id))
     return ok({
-      html: reportOf({
+      html: renderIncidentReport({
         incident: found.value,
         clusters,
         language,
         version,
         nowMs: nowMs(),
-        say: (sentences) => notificationText(sentences, language),
+        say: (messages) => notificationText(messages, language),
       }),
     })
   }
 
-  private recorded(id: string): RecordedCluster {
+  private recordedCluster(id: string): RecordedCluster {
     const { name = id, engine = '', kind } = this.describe(id) ?? {}
     return {
       id,
       name,
       engine,
-      thresholds: this.given.thresholds(id),
+      thresholds: this.dependencies.thresholds(id),
       metrics: ENGINES.find((each) => each.id === kind)?.metrics?.filter((each) => typeof each !== 'string') ?? [],
       moment: (atMs) => {
         const past = this.past(id, atMs)
@@ -281,38 +297,44 @@ export class Recorder {
   }
 
   private describe(clusterId: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined {
-    return this.given.cluster(clusterId) ?? this.given.detached?.(clusterId)
+    return this.dependencies.cluster(clusterId) ?? this.dependencies.detached?.(clusterId)
   }
 
   private openReceivers(): Receivers {
     const {
-      kept,
+      openStoredList,
       notices,
       cluster,
       options: { secrets, nowMs, onlyRecords, onlyLooks, mayRun = () => Promise.resolve(false) },
-    } = this.given
+    } = this.dependencies
     const receivers = new Receivers({
-      kept: kept('receivers'),
+      kept: openStoredList('receivers'),
       secrets,
       nowMs,
       mayRun,
       nameOf: (clusterId) => cluster(clusterId)?.name ?? null,
-      sentenceOf: (clusterId) => this.sentences.get(clusterId),
+      summaryOf: (clusterId) => this.summaries.get(clusterId),
       onFailure: ({ id, name }, reason) =>
         reason === null
           ? notices.withdraw(`receiver-${id}`)
           : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason }),
     })
     if (onlyRecords === true || onlyLooks === true) return receivers
-    this.health.onChange(() => receivers.follow(this.health.open()))
-    receivers.follow(this.health.open())
+    this.health.onChange(() => receivers.sync(this.health.open()))
+    receivers.sync(this.health.open())
     return receivers
   }
 
   private open(): History | null {
-    const { options, directory, notices } = this.given
+    const { options, directory, notices } = this.dependencies
     const { nativeBinding, nowMs, log } = options
-    const opened = openHistory({ file: path.join(directory, HISTORY_FILE), nativeBinding, now: nowMs, log, inWords })
+    const opened = openHistory({
+      file: path.join(directory, HISTORY_FILE),
+      nativeBinding,
+      now: nowMs,
+      log,
+      inWords: formatInEnglish,
+    })
     if (opened.ok) return opened.value
     log.error(`${opened.error.message} ${opened.error.hint ?? ''}`)
     notices.raise('notice.history.no-database', 'critical', 'notice.history.no-database', {}, false)
@@ -330,16 +352,16 @@ export class Recorder {
       nameOf: (clusterId) => this.describe(clusterId)?.name,
       isSilenced: (clusterId, nodeId) => health.isSilenced(clusterId, nodeId, null),
       notifies: (clusterId, code) => health.rule(clusterId, code)?.notify === true,
-      notify: (incident, sentences) => this.notify(incident, sentences),
+      notify: (incident, messages) => this.notify(incident, messages),
     })
   }
 
-  private notify({ id, clusterId, untilMs }: Incident, sentences: readonly Sentence[]): void {
-    const { settings, cluster, options } = this.given
+  private notify({ id, clusterId, untilMs }: Incident, messages: readonly LocalizedMessage[]): void {
+    const { settings, cluster, options } = this.dependencies
     if (!settings().notifications) return
     const notification = {
       title: cluster(clusterId)?.name ?? clusterId,
-      body: notificationText(sentences, settings().language, options.locale),
+      body: notificationText(messages, settings().language, options.locale),
       clusterId,
       incidentId: id,
       critical: untilMs === null,
@@ -349,23 +371,23 @@ export class Recorder {
   }
 
   /**
-   * What keeps history from being recorded stays on screen until it is over; that a file was set aside can be
-   * dismissed.
+   * Mirrors the history status as notices. An error that blocks recording stays until it clears; a notice that a file
+   * was moved aside can be dismissed.
    */
-  private tellStatus(): void {
-    const { notices } = this.given
-    const sentences = this.history?.status().notices ?? []
-    for (const id of this.noticeIds) if (!sentences.some(({ key }) => key === id)) notices.withdraw(id)
-    for (const { key, parameters } of sentences) {
+  private syncHistoryNotices(): void {
+    const { notices } = this.dependencies
+    const messages = this.history?.status().notices ?? []
+    for (const id of this.noticeIds) if (!messages.some(({ key }) => key === id)) notices.withdraw(id)
+    for (const { key, parameters } of messages) {
       if (this.noticeIds.includes(key)) continue
       const isOver = key.startsWith('notice.history.set-aside') || key === 'notice.history.removed'
       notices.raise(key, isOver ? 'warning' : 'critical', key, parameters, isOver)
     }
-    this.noticeIds = sentences.map(({ key }) => key)
+    this.noticeIds = messages.map(({ key }) => key)
   }
 }
 
-/** An alert in the list of events says what the alert says; its kind tells what became of it. */
+/** Returns the event for an alert transition. It carries the alert's message, and its kind is the transition. */
 function alertEvent(
   { clusterId, nodeId, severity, sentence }: AlertState,
   transition: AlertTransition,
@@ -387,18 +409,18 @@ function loadSamples(sample: LoadSample): readonly Sample[] {
   const { atMs, intervalMs, completed, errors, unknownOutcomes, p50Ms, p99Ms } = sample
   if (intervalMs <= 0) return []
   const perSecond = (count: number): number => (count * 1000) / intervalMs
-  const figures: readonly (readonly [Sample['metric'], number | null])[] = [
+  const values: readonly (readonly [Sample['metric'], number | null])[] = [
     ['load-operations-per-second', perSecond(completed)],
     ['load-p50-ms', p50Ms],
     ['load-p99-ms', p99Ms],
     ['load-errors-per-second', perSecond(errors)],
     ['load-unknown-per-second', perSecond(unknownOutcomes)],
   ]
-  return figures.flatMap(([metric, value]) => (value === null ? [] : [{ nodeId: LOAD_NODE_ID, metric, atMs, value }]))
+  return values.flatMap(([metric, value]) => (value === null ? [] : [{ nodeId: LOAD_NODE_ID, metric, atMs, value }]))
 }
 
-function hostSamples(nodeId: string, atMs: number, figures: HostFigures): readonly Sample[] {
-  const { cpuShare, load, memory, disk, receivedPerSecond, sentPerSecond, clock } = figures
+function hostSamples(nodeId: string, atMs: number, values: HostFigures): readonly Sample[] {
+  const { cpuShare, load, memory, disk, receivedPerSecond, sentPerSecond, clock } = values
   const measured: readonly (readonly [Sample['metric'], Measured<number>])[] = [
     ['host-cpu-share', cpuShare],
     ['host-load', load],

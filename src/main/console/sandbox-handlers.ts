@@ -3,37 +3,37 @@ import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { InputOf } from '../../contract/define'
-import type { ConsoleSentenceKey } from '../../contract/console-sentences'
+import type { ConsoleMessageKey } from '../../contract/console-sentences'
 import type { loadContract, LoadState } from '../../contract/load'
-import type { NewCluster, sandboxContract, SandboxMemberChange, SandboxState } from '../../contract/sandbox'
+import type { NewCluster, managedContract, ManagedMemberChange, ManagedClusterState } from '../../contract/sandbox'
 import { checkShards } from '../../contract/shards'
 import { checkShape, PROTOCOLS } from '../../core/protocols'
 import type { Handlers } from '../../wire/handlers'
 import { consoleEvent, faultEvent, lossEvents, type NewEvent } from './events'
 import { optionsHandlers } from './options-handlers'
-import { isOutOfReach, type Hosts } from './hosts'
+import { isHostAccessError, type Hosts } from './hosts'
 import type { Registry } from './registry'
-import { placesOf, risksWrites, untilLed, type ClusterFile, type Sandbox } from './sandbox'
+import { remoteHostsOf, risksWrites, waitForLeaders, type ClusterFile, type ManagedClusters } from './sandbox'
 import type { Notices } from './system'
 import type { Topic } from './topic'
 
-export interface SandboxHandlersOptions {
-  readonly sandbox: Sandbox
+export interface ManagedHandlersOptions {
+  readonly sandbox: ManagedClusters
   readonly hosts: Hosts
   readonly registry: Registry
   readonly notices: Notices
-  readonly states: Topic<SandboxState>
+  readonly states: Topic<ManagedClusterState>
   readonly loads: Topic<LoadState>
   readonly nowMs: () => number
   readonly onEvent: (event: NewEvent) => void
-  /** A person wants hosts to be reached now. */
-  readonly onWanted: () => void
+  /** Called when the user requests an action that needs a connection to hosts. */
+  readonly onConnectRequested: () => void
   readonly onCreated: (clusterId: string) => void
-  /** Forgets everything recorded of a cluster that was deleted. */
+  /** Deletes everything recorded for a deleted cluster. */
   readonly onDeleted: (clusterId: string) => void
 }
 
-export function sandboxInfo({ clusterId, name, createdAtMs, running, protocol }: ClusterFile): ClusterInfo {
+export function managedClusterInfo({ clusterId, name, createdAtMs, running, protocol }: ClusterFile): ClusterInfo {
   return {
     id: clusterId,
     name,
@@ -49,30 +49,30 @@ export function sandboxInfo({ clusterId, name, createdAtMs, running, protocol }:
 
 const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
 
-/** Starts a cluster; what goes wrong is told by a notice, for nobody waits for the answer. */
-export async function startTelling(
+/** Starts a cluster and reports a failure as a notice, because no caller waits for the result. */
+export async function startAndReport(
   clusterId: string,
-  options: Pick<SandboxHandlersOptions, 'sandbox' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>,
-): ReturnType<Sandbox['start']> {
+  options: Pick<ManagedHandlersOptions, 'sandbox' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>,
+): ReturnType<ManagedClusters['start']> {
   const { sandbox, registry, notices, onEvent, nowMs } = options
   const cluster = registry.get(clusterId)?.name ?? clusterId
   const found = sandbox.cluster(clusterId)
-  const ranAlready = found?.members.every(({ nodeId }) => found.node(nodeId)?.isUnseen)
+  const wasRunning = found?.members.every(({ nodeId }) => found.node(nodeId)?.isStateUnknown)
   const started = await sandbox.start(clusterId)
   const id = `sandbox-not-started-${clusterId}`
   if (started.ok) {
     notices.withdraw(id)
-    if (!ranAlready)
+    if (!wasRunning)
       onEvent(
         consoleEvent('operation-cluster-started', 'event.cluster-started', { atMs: nowMs(), clusterId }, { cluster }),
       )
-  } else if (!ranAlready || !isOutOfReach(started.error.code))
+  } else if (!wasRunning || !isHostAccessError(started.error.code))
     notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: started.error.message })
   return started
 }
 
-/** Creates it and has it listed; it is not started yet. */
-export async function createSandboxCluster(
+/** Creates and registers a cluster without starting it. */
+export async function createManagedCluster(
   {
     name,
     nodes,
@@ -87,16 +87,16 @@ export async function createSandboxCluster(
     acceptNew = false,
     allowCommands = false,
   }: NewCluster,
-  options: SandboxHandlersOptions,
+  options: ManagedHandlersOptions,
 ) {
   const { sandbox, registry, onEvent, nowMs } = options
   if (registry.nameTaken(name)) return nameTaken(name)
   const sharded = checkShards({ protocol, nodes, shards, commit, options: runWith, isOnHosts: hosts !== undefined })
-  const possible = sharded.ok ? checkShape({ protocol, nodes, witnesses, options: runWith }) : sharded
-  if (!possible.ok) return possible
+  const validated = sharded.ok ? checkShape({ protocol, nodes, witnesses, options: runWith }) : sharded
+  if (!validated.ok) return validated
   const found = await Promise.all(
     (hosts ?? []).map((host) =>
-      options.hosts.find(host.name, {
+      options.hosts.resolve(host.name, {
         address: host.address ?? null,
         config: sshConfig ?? null,
         acceptNew,
@@ -114,9 +114,9 @@ export async function createSandboxCluster(
     commit,
   })
   if (!created.ok) return created
-  const info = sandboxInfo(created.value)
+  const info = managedClusterInfo(created.value)
   const { clusterId } = created.value
-  // Another may have taken the name while the ports were being looked for.
+  // Another cluster may have taken the name while ports were being allocated.
   const listed = registry.nameTaken(name) ? nameTaken(name) : registry.add(info)
   if (!listed.ok) {
     await sandbox.remove(clusterId)
@@ -134,29 +134,29 @@ export async function createSandboxCluster(
   return ok(info)
 }
 
-/** Takes up a cluster that another console made, and has it listed. */
-async function attachCluster(
+/** Adopts and registers a cluster that another console created. */
+async function adoptCluster(
   {
     host,
     name,
     sshConfig,
     acceptNew = false,
     allowCommands = false,
-  }: InputOf<(typeof sandboxContract)['sandbox.attach']>,
-  options: SandboxHandlersOptions,
+  }: InputOf<(typeof managedContract)['sandbox.attach']>,
+  options: ManagedHandlersOptions,
 ) {
   const { sandbox, registry, onEvent, nowMs } = options
   const find = (each: string) =>
-    options.hosts.find(each, { address: null, config: sshConfig ?? null, acceptNew, allowCommands })
+    options.hosts.resolve(each, { address: null, config: sshConfig ?? null, acceptNew, allowCommands })
   const place = await find(host)
   if (!place.ok) return place
-  const attached = await sandbox.attach(place.value, name ?? null, async (other, read) => {
-    // What somebody allows beforehand holds for each host of the cluster.
+  const attached = await sandbox.adoptFromHost(place.value, name ?? null, async (other, read) => {
+    // `acceptNew` and `allowCommands` apply to every host of the cluster.
     if (acceptNew || allowCommands) await find(other.name)
     return read()
   })
   if (!attached.ok) return attached
-  const made = sandboxInfo(attached.value)
+  const made = managedClusterInfo(attached.value)
   // Two consoles may each have a cluster of this name.
   const info = registry.nameTaken(made.name) ? { ...made, name: `${made.name} on ${host}` } : made
   const listed = registry.add(info)
@@ -173,30 +173,30 @@ async function attachCluster(
   return ok(info)
 }
 
-/** What somebody allows beforehand holds for each host of the cluster. */
-async function reachCluster(
+/** Connects to the hosts of a cluster. `acceptNew` and `allowCommands` apply to all of them. */
+async function connectToHosts(
   {
     clusterId,
     sshConfig,
     acceptNew = false,
     allowCommands = false,
-  }: InputOf<(typeof sandboxContract)['sandbox.reach']>,
-  { sandbox, hosts }: SandboxHandlersOptions,
+  }: InputOf<(typeof managedContract)['sandbox.reach']>,
+  { sandbox, hosts }: ManagedHandlersOptions,
 ) {
   const cluster = sandbox.cluster(clusterId)
-  if (!cluster) return sandbox.missing(clusterId)
+  if (!cluster) return sandbox.notManaged(clusterId)
   const found = await Promise.all(
-    placesOf(cluster.file).map(({ name, address, config = null }) =>
-      hosts.find(name, { address, config: sshConfig ?? config, acceptNew, allowCommands }),
+    remoteHostsOf(cluster.file).map(({ name, address, config = null }) =>
+      hosts.resolve(name, { address, config: sshConfig ?? config, acceptNew, allowCommands }),
     ),
   )
   const [first] = found
   if (first?.ok === false && found.every((each) => !each.ok)) return first
-  return sshConfig === undefined || first === undefined ? ok(null) : sandbox.moveTo(clusterId, sshConfig)
+  return sshConfig === undefined || first === undefined ? ok(null) : sandbox.setSshConfig(clusterId, sshConfig)
 }
 
-type LifeHandlers = Pick<
-  Handlers<typeof sandboxContract>,
+type LifecycleHandlers = Pick<
+  Handlers<typeof managedContract>,
   | 'sandbox.create'
   | 'sandbox.attach'
   | 'sandbox.reach'
@@ -206,50 +206,50 @@ type LifeHandlers = Pick<
   | 'sandbox.delete'
 >
 
-function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
-  const { sandbox, registry, onEvent, nowMs, onDeleted, onWanted } = options
-  const about = (clusterId: string) => ({ atMs: nowMs(), clusterId })
+function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
+  const { sandbox, registry, onEvent, nowMs, onDeleted, onConnectRequested } = options
+  const eventContext = (clusterId: string) => ({ atMs: nowMs(), clusterId })
   return {
-    'sandbox.create': async (wanted) => {
-      onWanted()
-      const created = await createSandboxCluster(wanted, options)
+    'sandbox.create': async (input) => {
+      onConnectRequested()
+      const created = await createManagedCluster(input, options)
       if (!created.ok) return created
-      // Nodes come up while the window already shows them.
-      const starting = startTelling(created.value.id, options)
-      if (wanted.shards === undefined) return created
+      // Not awaited: the window shows the nodes while they start.
+      const starting = startAndReport(created.value.id, options)
+      if (input.shards === undefined) return created
       const [started, cluster] = [await starting, sandbox.cluster(created.value.id)]
       if (!started.ok && cluster?.phase === 'stopped') return started
-      await untilLed(cluster, true)
+      await waitForLeaders(cluster, true)
       return created
     },
-    'sandbox.attach': async (wanted) => {
-      onWanted()
-      const attached = await attachCluster(wanted, options)
-      if (attached.ok && !attached.value.paused) void startTelling(attached.value.id, options)
+    'sandbox.attach': async (input) => {
+      onConnectRequested()
+      const attached = await adoptCluster(input, options)
+      if (attached.ok && !attached.value.paused) void startAndReport(attached.value.id, options)
       return attached
     },
-    'sandbox.reach': (wanted) => {
-      onWanted()
-      return reachCluster(wanted, options)
+    'sandbox.reach': (input) => {
+      onConnectRequested()
+      return connectToHosts(input, options)
     },
     'sandbox.start': async ({ clusterId }) => {
-      onWanted()
+      onConnectRequested()
       const started = await sandbox.start(clusterId)
       if (started.ok)
         onEvent(
-          consoleEvent('operation-cluster-started', 'event.cluster-started', about(clusterId), {
+          consoleEvent('operation-cluster-started', 'event.cluster-started', eventContext(clusterId), {
             cluster: registry.get(clusterId)?.name ?? clusterId,
           }),
         )
-      if (started.ok) await untilLed(sandbox.cluster(clusterId))
+      if (started.ok) await waitForLeaders(sandbox.cluster(clusterId))
       return started
     },
-    'sandbox.look': ({ clusterId }) => sandbox.look(clusterId),
+    'sandbox.look': ({ clusterId }) => sandbox.attachReadOnly(clusterId),
     'sandbox.stop': async ({ clusterId }) => {
       const stopped = await sandbox.stop(clusterId)
       if (stopped.ok)
         onEvent(
-          consoleEvent('operation-cluster-stopped', 'event.cluster-stopped', about(clusterId), {
+          consoleEvent('operation-cluster-stopped', 'event.cluster-stopped', eventContext(clusterId), {
             cluster: registry.get(clusterId)?.name ?? clusterId,
           }),
         )
@@ -257,7 +257,7 @@ function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
     },
     'sandbox.delete': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
-      if (!known || !sandbox.has(clusterId)) return sandbox.missing(clusterId)
+      if (!known || !sandbox.has(clusterId)) return sandbox.notManaged(clusterId)
       if (known.name !== name)
         return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
       const removed = await sandbox.remove(clusterId)
@@ -268,63 +268,65 @@ function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
   }
 }
 
-export function sandboxHandlers(options: SandboxHandlersOptions): Handlers<typeof sandboxContract> {
+export function managedClusterHandlers(options: ManagedHandlersOptions): Handlers<typeof managedContract> {
   const { sandbox, states, onEvent, nowMs } = options
-  const about = (clusterId: string, nodeId?: string) =>
+  const eventContext = (clusterId: string, nodeId?: string) =>
     nodeId === undefined ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
   return {
-    ...lifeHandlers(options),
+    ...lifecycleHandlers(options),
     'sandbox.state': ({ clusterId }) => sandbox.state(clusterId),
     'sandbox.node': async ({ clusterId, nodeId, action }) => {
-      const cluster = await sandbox.untilSeen(clusterId, nodeId)
-      const done = await (cluster?.act(nodeId, action) ?? sandbox.missing(clusterId))
+      const cluster = await sandbox.untilNodeVisible(clusterId, nodeId)
+      const done = await (cluster?.act(nodeId, action) ?? sandbox.notManaged(clusterId))
       if (done.ok)
         onEvent(
           consoleEvent(
-            isHarm(action) ? 'fault-injected' : 'fault-removed',
+            isFaultAction(action) ? 'fault-injected' : 'fault-removed',
             `event.node-${action}`,
-            about(clusterId, nodeId),
+            eventContext(clusterId, nodeId),
             { name: nodeId },
           ),
         )
       return done
     },
     'sandbox.lie': ({ clusterId, nodeId, behaviour }) => {
-      const done = sandbox.cluster(clusterId)?.lie(nodeId, behaviour) ?? sandbox.missing(clusterId)
+      const done = sandbox.cluster(clusterId)?.setBehaviour(nodeId, behaviour) ?? sandbox.notManaged(clusterId)
       if (done.ok)
         onEvent(
           consoleEvent(
             behaviour === 'honest' ? 'fault-removed' : 'fault-injected',
             `event.lie-${behaviour}`,
-            about(clusterId, nodeId),
+            eventContext(clusterId, nodeId),
             { name: nodeId },
           ),
         )
       return done
     },
     'sandbox.trust': ({ clusterId, nodeId }) => {
-      const done = sandbox.cluster(clusterId)?.trust(nodeId) ?? sandbox.missing(clusterId)
+      const done = sandbox.cluster(clusterId)?.trust(nodeId) ?? sandbox.notManaged(clusterId)
       if (done.ok)
         onEvent(
-          consoleEvent('operation-member-trusted', 'event.member-trusted', about(clusterId, nodeId), { name: nodeId }),
+          consoleEvent('operation-member-trusted', 'event.member-trusted', eventContext(clusterId, nodeId), {
+            name: nodeId,
+          }),
         )
       return done
     },
     ...memberHandlers(options),
     ...optionsHandlers(options),
     'sandbox.addFault': ({ clusterId, fault }) => {
-      const added = sandbox.cluster(clusterId)?.addFault(fault) ?? sandbox.missing(clusterId)
-      if (added.ok) onEvent(faultEvent(fault, about(clusterId)))
+      const added = sandbox.cluster(clusterId)?.addFault(fault) ?? sandbox.notManaged(clusterId)
+      if (added.ok) onEvent(faultEvent(fault, eventContext(clusterId)))
       return added
     },
     'sandbox.removeFault': async ({ clusterId, faultId }) => {
-      const removed = await (sandbox.cluster(clusterId)?.removeFault(faultId) ?? sandbox.missing(clusterId))
-      if (removed.ok) onEvent(consoleEvent('fault-removed', 'event.fault-removed', about(clusterId)))
+      const removed = await (sandbox.cluster(clusterId)?.removeFault(faultId) ?? sandbox.notManaged(clusterId))
+      if (removed.ok) onEvent(consoleEvent('fault-removed', 'event.fault-removed', eventContext(clusterId)))
       return removed
     },
     'sandbox.healAll': async ({ clusterId }) => {
-      const healed = await (sandbox.cluster(clusterId)?.healAll() ?? sandbox.missing(clusterId))
-      if (healed.ok) onEvent(consoleEvent('fault-healed', 'event.fault-healed', about(clusterId)))
+      const healed = await (sandbox.cluster(clusterId)?.healAll() ?? sandbox.notManaged(clusterId))
+      if (healed.ok) onEvent(consoleEvent('fault-healed', 'event.fault-healed', eventContext(clusterId)))
       return healed
     },
     'sandbox.watch': ({ clusterId }, sink) =>
@@ -332,7 +334,7 @@ export function sandboxHandlers(options: SandboxHandlersOptions): Handlers<typeo
   }
 }
 
-function memberEvent(change: SandboxMemberChange, name: string): ConsoleSentenceKey {
+function memberEvent(change: ManagedMemberChange, name: string): ConsoleMessageKey {
   if (change.kind === 'refill') return name === change.nodeId ? 'event.members-refill' : 'event.members-replace'
   return change.kind === 'add' && change.member !== undefined && change.member !== 'voter'
     ? `event.members-add-${change.member}`
@@ -340,34 +342,34 @@ function memberEvent(change: SandboxMemberChange, name: string): ConsoleSentence
 }
 
 type MemberHandlers = Pick<
-  Handlers<typeof sandboxContract>,
+  Handlers<typeof managedContract>,
   'sandbox.member' | 'sandbox.transfer' | 'sandbox.recover' | 'sandbox.restartTerms'
 >
 
-/** Every change of the members is in the list of events, and one whose end is not known too. */
+/** Returns the membership handlers. Every change is recorded as an event, including one whose outcome is unknown. */
 function memberHandlers({
   sandbox,
   hosts,
   registry,
   onEvent,
   nowMs,
-  onWanted,
-}: SandboxHandlersOptions): MemberHandlers {
-  const told = (
+  onConnectRequested,
+}: ManagedHandlersOptions): MemberHandlers {
+  const recordOutcome = (
     clusterId: string,
     nodeId: string | null,
-    key: ConsoleSentenceKey,
+    key: ConsoleMessageKey,
     outcome: Result<unknown>,
     parameters: Record<string, string> = {},
   ): void => {
-    const about = nodeId === null ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
-    if (outcome.ok) onEvent(consoleEvent('operation-members-changed', key, about, parameters))
+    const eventContext = nodeId === null ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
+    if (outcome.ok) onEvent(consoleEvent('operation-members-changed', key, eventContext, parameters))
     else if (outcome.error.code === 'unknown-outcome') {
       onEvent(
         consoleEvent(
           'operation-members-changed',
           'event.members-unknown',
-          { ...about, severity: 'warning' },
+          { ...eventContext, severity: 'warning' },
           { reason: outcome.error.message },
         ),
       )
@@ -381,10 +383,10 @@ function memberHandlers({
       acceptNew = false,
       allowCommands = false,
     }) => {
-      onWanted()
+      onConnectRequested()
       const host =
         'host' in change && change.host !== undefined
-          ? await hosts.find(change.host.name, {
+          ? await hosts.resolve(change.host.name, {
               address: change.host.address ?? null,
               config: sshConfig ?? null,
               acceptNew,
@@ -393,25 +395,25 @@ function memberHandlers({
           : null
       if (host?.ok === false) return host
       const cluster = sandbox.cluster(clusterId)
-      const givenUp =
+      const abandonedNodeId =
         cluster && 'acceptLoss' in change && change.acceptLoss && risksWrites(cluster, change.nodeId)
           ? change.nodeId
           : null
       const changed = await sandbox.changeMembers(clusterId, change, host?.value)
-      if (changed.ok && givenUp !== null)
+      if (changed.ok && abandonedNodeId !== null)
         onEvent(
           consoleEvent(
             'operation-members-changed',
             'event.members-given-up',
-            { atMs: nowMs(), clusterId, nodeId: givenUp, severity: 'critical' },
-            { name: givenUp },
+            { atMs: nowMs(), clusterId, nodeId: abandonedNodeId, severity: 'critical' },
+            { name: abandonedNodeId },
           ),
         )
-      // In a sharded cluster these have only begun. Their end is the event.
+      // In a sharded cluster these changes have only started. The event is recorded when they finish.
       if (changed.ok && cluster?.file.shards !== undefined && (change.kind === 'add' || change.kind === 'remove'))
         return changed
       const name = changed.ok ? changed.value.nodeId : ''
-      told(
+      recordOutcome(
         clusterId,
         changed.ok ? name : null,
         memberEvent(change, name),
@@ -422,7 +424,7 @@ function memberHandlers({
     },
     'sandbox.transfer': async ({ clusterId, to, group }) => {
       const done = await sandbox.transferLeadership(clusterId, to, group)
-      told(
+      recordOutcome(
         clusterId,
         to,
         to === null ? 'event.leadership-handed-on' : 'event.leadership-handed-to',
@@ -435,17 +437,17 @@ function memberHandlers({
       if (registry.get(clusterId)?.name !== name)
         return fail('name-mismatch', 'The name given is not the name of this cluster.')
       const done = await sandbox.restartTerms(clusterId)
-      told(clusterId, null, 'event.terms-restarted', done)
+      recordOutcome(clusterId, null, 'event.terms-restarted', done)
       return done
     },
     'sandbox.recover': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
-      if (!known || !sandbox.has(clusterId)) return sandbox.missing(clusterId)
+      if (!known || !sandbox.has(clusterId)) return sandbox.notManaged(clusterId)
       if (known.name !== name)
         return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
       const done = await sandbox.recover(clusterId)
       if (!done.ok) {
-        told(clusterId, null, 'event.members-recovered', done)
+        recordOutcome(clusterId, null, 'event.members-recovered', done)
         return done
       }
       const { nodeId, lost, losses } = done.value
@@ -466,10 +468,10 @@ function memberHandlers({
   }
 }
 
-const isHarm = (action: string): boolean =>
+const isFaultAction = (action: string): boolean =>
   action === 'kill' || action === 'stop' || action === 'pause' || action === 'restart'
 
-export function loadHandlers(options: SandboxHandlersOptions): Handlers<typeof loadContract> {
+export function loadHandlers(options: ManagedHandlersOptions): Handlers<typeof loadContract> {
   const { sandbox, loads, onEvent, nowMs } = options
   return {
     'load.start': async ({ clusterId, settings }) => {
@@ -486,15 +488,15 @@ export function loadHandlers(options: SandboxHandlersOptions): Handlers<typeof l
       return started
     },
     'load.adjust': ({ clusterId, settings }) =>
-      sandbox.loadOn(clusterId)?.adjust(settings) ?? fail('not-running', 'No load is running on this cluster.'),
+      sandbox.loadGenerator(clusterId)?.adjust(settings) ?? fail('not-running', 'No load is running on this cluster.'),
     'load.stop': async ({ clusterId }) => {
-      if (!sandbox.loadOn(clusterId)?.state().running) return ok(null)
-      await sandbox.loadOn(clusterId)?.stop()
+      if (!sandbox.loadGenerator(clusterId)?.state().running) return ok(null)
+      await sandbox.loadGenerator(clusterId)?.stop()
       onEvent(consoleEvent('operation-load-stopped', 'event.load-stopped', { atMs: nowMs(), clusterId }))
       return ok(null)
     },
     'load.watch': ({ clusterId }, sink) => {
-      const state = sandbox.loadOn(clusterId)?.state()
+      const state = sandbox.loadGenerator(clusterId)?.state()
       return watch(state ? ok(state) : fail('not-found', 'This is not a local cluster.'), loads, clusterId, (each) =>
         sink.push(each),
       )
@@ -502,7 +504,7 @@ export function loadHandlers(options: SandboxHandlersOptions): Handlers<typeof l
   }
 }
 
-/** The state now, then every later one of the same cluster. */
+/** Pushes the current state, then every later state of the same cluster. */
 function watch<State extends { readonly clusterId: string }>(
   now: Result<State>,
   topic: Topic<State>,

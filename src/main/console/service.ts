@@ -1,6 +1,6 @@
 /**
- * The console service: every domain put together. Knows nothing of Electron; the same behind a window and behind
- * `quorate serve`.
+ * The console service: the composition root of all domains. It does not depend on Electron, and is the same for the
+ * desktop app and for `quorate serve`.
  */
 import * as v from 'valibot'
 import type { Result } from '../../core/base'
@@ -8,24 +8,24 @@ import { fail, ok } from '../../core/base'
 import { parseFromAgent } from '../../contract/agent'
 import type { ClusterInfo } from '../../contract/clusters'
 import { consoleContract, type ConsoleContract } from '../../contract/console'
-import type { ConsoleSentenceKey } from '../../contract/console-sentences'
+import type { ConsoleMessageKey } from '../../contract/console-sentences'
 import type { LoadState } from '../../contract/load'
-import type { SandboxState } from '../../contract/sandbox'
+import type { ManagedClusterState } from '../../contract/sandbox'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
-import { thresholdsFor, type SentenceKey, type Thresholds } from '../../core/observe'
+import { thresholdsFor, type MessageKey, type Thresholds } from '../../core/observe'
 import type { Channel } from '../../wire/channel'
 import type { Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './allowed-commands'
-import { inBackground } from './background'
-import { BadgeKeeper, badgeOf } from './badge'
+import { runInBackground } from './background'
+import { BadgePublisher, badgeOf } from './badge'
 import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './cluster-handlers'
 import { conflictHandlers } from './conflicts'
 import { transactionHandlers } from './transactions'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import {
-  BRIEF_HOLDER,
+  READ_ONLY_HOLDER,
   COMMAND_HOLDER,
   openDataDirectory,
   openDocument,
@@ -35,50 +35,57 @@ import {
 } from './data-directory'
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
-import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
+import { consoleEvent, nodeExitEvent, GAP_EVENT_MIN_MS, operationEvents } from './events'
 import { groupHandlers } from './group-handlers'
 import { hostHandlers } from './host-handlers'
-import { takeUpNotices } from './left-notices'
-import { listSandboxes } from './listed-sandboxes'
-import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
-import { Metrics } from './metrics'
+import { restoreDeferredNotices } from './left-notices'
+import { registerManagedClusters } from './listed-sandboxes'
+import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
+import { MetricsEndpoint } from './metrics'
 import type { ConsoleOptions } from './options'
-import { takeUpOldRecords } from './engines-file'
-import type { Probes } from './probe'
-import { openProbes } from './probe-handlers'
+import { migrateLegacyRecords } from './engines-file'
+import type { ConsistencyTests } from './probe'
+import { openConsistencyTests } from './probe-handlers'
 import { Prometheus, sourcesSchema } from './prometheus'
 import { Recorder } from './recorder'
-import { followNetworks, Hosts, localHost, portOwner, type Roaming } from './hosts'
-import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
-import { openKeptSecrets } from './kept-secrets'
-import { createQuestionDesk, type QuestionDesk } from './questions'
-import { createRegistry, detachedSchema, oldRecordsSchema, registrySchema, type Registry } from './registry'
-import { Sandbox } from './sandbox'
+import { watchNetworkChanges, Hosts, localHost, portOwner, type Roaming } from './hosts'
+import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
+import { openSavedSecrets } from './kept-secrets'
+import { createPromptBroker, type PromptBroker } from './questions'
+import { createRegistry, detachedSchema, legacyRecordsSchema, registrySchema, type Registry } from './registry'
+import { ManagedClusters } from './sandbox'
 import {
-  createSandboxCluster,
+  createManagedCluster,
   loadHandlers,
-  sandboxHandlers,
-  startTelling,
-  type SandboxHandlersOptions,
+  managedClusterHandlers,
+  startAndReport,
+  type ManagedHandlersOptions,
 } from './sandbox-handlers'
 import { shardHandlers } from './shard-handlers'
-import { createNotices, createSettings, holdYoungHeap, Updates, type Notices, type SettingsStore } from './system'
+import {
+  createNotices,
+  createSettings,
+  limitHeapGrowth,
+  UpdateChecker,
+  type Notices,
+  type SettingsStore,
+} from './system'
 import { systemHandlers } from './system-handlers'
 import { openTheory, type TheoryRuns } from './theory-handlers'
 import { createTopic } from './topic'
-import { inZones, UsedHosts } from './used-hosts'
-import { createWays } from './ways'
+import { withHostZones, UsedHosts } from './used-hosts'
+import { createConnectionTraces } from './ways'
 
 export type { Badge, ConsoleOptions, Notification } from './options'
 
 const FIRST_CLUSTER = { name: 'Local cluster', nodes: 3 }
 const STOP_TIMEOUT_MS = 4_500
 
-/** Usable as soon as it is there: nodes start and endpoints are asked meanwhile. */
+/** Creates the service. It is usable immediately; nodes start and endpoints are polled in the background. */
 export async function createConsole(options: ConsoleOptions): Promise<Result<ConsoleService, DataDirectoryCode>> {
   const holder =
     options.onlyRecords === true
-      ? BRIEF_HOLDER
+      ? READ_ONLY_HOLDER
       : options.transport === 'desktop'
         ? 'the Quorate window'
         : options.onlyHosts === true
@@ -103,53 +110,53 @@ export async function createConsole(options: ConsoleOptions): Promise<Result<Con
 export class ConsoleService {
   readonly dataDirectory: string
   readonly handlers: Handlers<ConsoleContract>
-  readonly metrics: Metrics
+  readonly metrics: MetricsEndpoint
   private readonly options: ConsoleOptions
   private readonly directory: DataDirectory
   private readonly lists = createTopic<readonly ClusterInfo[]>()
-  private readonly states = createTopic<SandboxState>()
+  private readonly states = createTopic<ManagedClusterState>()
   private readonly loads = createTopic<LoadState>()
   private readonly statuses = createTopic<SystemStatus>()
   private readonly startedAtMs: number
   readonly notices: Notices
-  private readonly leaveNotices: () => void
-  private readonly updates: Updates | null
+  private readonly saveDeferredNotices: () => void
+  private readonly updates: UpdateChecker | null
   private readonly settings: SettingsStore
   private readonly registry: Registry
-  private readonly fresh: boolean
+  private readonly isFirstStart: boolean
   private readonly recorder: Recorder
   private readonly live: Live
   private readonly hosts: Hosts
-  private readonly desk: QuestionDesk
-  private readonly ways = createWays()
-  private readonly sandbox: Sandbox
-  private readonly probes: Probes
+  private readonly prompts: PromptBroker
+  private readonly connectionTraces = createConnectionTraces()
+  private readonly sandbox: ManagedClusters
+  private readonly consistencyTests: ConsistencyTests
   private readonly theory: TheoryRuns
   private readonly engines: Engines
   private readonly canaries: Canaries
   private readonly dependencies: Dependencies
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
-  private readonly sleep: SleepWatch
+  private readonly sleep: SleepDetector
   private readonly roaming: Roaming
-  /** Of each local cluster, as it was told last. */
-  private readonly before = new Map<string, SandboxState>()
-  /** Of the windows and commands that are connected. */
+  /** The last published state of each managed cluster. */
+  private readonly lastManagedStates = new Map<string, ManagedClusterState>()
+  /** Channels of the connected windows and commands. */
   readonly channels = new Set<Channel>()
   private readonly tunnels = (via: string, sshConfig: string | null): Tunnels =>
     new Tunnels(this.hosts.network(sshConfig), via)
-  private readonly badge = new BadgeKeeper(
+  private readonly badge = new BadgePublisher(
     () =>
       badgeOf(
         this.recorder.health.open(),
-        this.registry.list().flatMap(({ id, paused }) => (paused ? [] : [this.live.told(id)])),
+        this.registry.list().flatMap(({ id, paused }) => (paused ? [] : [this.live.lastPublished(id)])),
       ),
     (badge) => this.options.onBadge?.(badge),
   )
   private commandSocket: CommandSocket | null = null
   private secretStore: SystemStatus['secretStore'] = 'system'
   private stopping: Promise<void> | null = null
-  private nextRound: NodeJS.Timeout | undefined
+  private pollTimer: NodeJS.Timeout | undefined
 
   constructor(options: ConsoleOptions, directory: DataDirectory) {
     const { nowMs, log } = options
@@ -157,18 +164,18 @@ export class ConsoleService {
     this.directory = directory
     this.dataDirectory = directory.path
     this.startedAtMs = nowMs()
-    this.notices = createNotices(nowMs, () => this.tellStatus())
-    this.leaveNotices = takeUpNotices(directory, this.notices, options.onlyHosts === true, nowMs)
-    this.updates = options.onlyHosts === true ? null : new Updates(options.version, this.notices)
+    this.notices = createNotices(nowMs, () => this.publishStatus())
+    this.saveDeferredNotices = restoreDeferredNotices(directory, this.notices, options.onlyHosts === true, nowMs)
+    this.updates = options.onlyHosts === true ? null : new UpdateChecker(options.version, this.notices)
     this.settings = createSettings(
       this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS, 'notice.settings-set-aside'),
       (settings) => {
-        this.askMembers()
+        this.pollMembers()
         for (const { id } of this.registry.list()) if (this.sandbox.has(id)) this.expectMembers(id)
         this.recorder.setRetentionDays(settings.retentionDays)
         options.onTheme?.(settings.theme)
-        void this.updates?.follow(settings)
-        this.metrics.follow(settings.metrics)
+        void this.updates?.applySettings(settings)
+        this.metrics.applySettings(settings.metrics)
       },
     )
     const list = this.document(
@@ -177,7 +184,7 @@ export class ConsoleService {
       { version: 2, clusters: [] },
       'notice.clusters-set-aside',
     )
-    this.fresh = list.isNew
+    this.isFirstStart = list.isNew
     const detached = this.document('detached.json', detachedSchema, [], 'notice.detached-set-aside')
     this.registry = createRegistry(
       list,
@@ -187,8 +194,8 @@ export class ConsoleService {
       },
       detached,
     )
-    takeUpOldRecords(
-      this.document('engines.json', oldRecordsSchema, { engines: [] }, 'notice.engines-set-aside'),
+    migrateLegacyRecords(
+      this.document('engines.json', legacyRecordsSchema, { engines: [] }, 'notice.engines-set-aside'),
       this.directory.file('engines.json'),
       this.registry,
     )
@@ -202,42 +209,42 @@ export class ConsoleService {
         this.sandbox
           .cluster(clusterId)
           ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
-      kept: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
+      openStoredList: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
       lab: (clusterId) => this.sandbox.cluster(clusterId)?.state() ?? null,
-      onPlanned: (clusterId) => this.live.planned(clusterId),
-      hosts: (clusterId) => this.usedHosts.wordsOn(clusterId),
+      onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
+      hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
       cluster: (clusterId) => this.registry.get(clusterId),
       detached: (clusterId) => this.registry.detached().find(({ id }) => id === clusterId),
     })
-    this.recorder.health.onChange(() => this.badge.renew())
+    this.recorder.health.onChange(() => this.badge.refresh())
     this.live = createLive({
       nowMs,
       zonesOf: this.registry.zonesOf,
       delayMs: () => this.sleep.delayMs(),
       thresholds: (clusterId) => this.thresholds(clusterId),
-      onSettled: (settled) => this.settled(settled),
+      onUpdate: (update) => this.onClusterUpdate(update),
     })
-    this.desk = createQuestionDesk(
+    this.prompts = createPromptBroker(
       openAllowedCommands(directory.path, nowMs),
-      openKeptSecrets(directory.path, options.secrets, options),
+      openSavedSecrets(directory.path, options.secrets, options),
     )
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
       network: (config, { acceptNew, allowCommands }) =>
-        openNetwork({
+        openConnectionPool({
           config,
-          questions: allowCommands ? this.desk.allowing : this.desk.questions,
+          questions: allowCommands ? this.prompts.allowing : this.prompts.questions,
           acceptNew,
-          tell: this.ways.tell,
+          onStep: this.connectionTraces.recordStep,
         }),
       programs: options.programs,
       version: options.version,
       nodeFile: () => this.settings.get().nodeFile,
       log,
-      tell: this.ways.tell,
+      onStep: this.connectionTraces.recordStep,
     })
-    this.sandbox = this.openSandbox()
-    this.probes = openProbes(this.sandboxOptions(), this.live, this.recorder.health)
+    this.sandbox = this.openManagedClusters()
+    this.consistencyTests = openConsistencyTests(this.managedOptions(), this.live, this.recorder.health)
     this.theory = openTheory(options, directory.file('theory-scratch'), createConsole)
     this.engines = this.openEngines()
     const { attached } = this.engines
@@ -250,16 +257,16 @@ export class ConsoleService {
     this.dependencies = new Dependencies({
       attached,
       clusters: this.registry,
-      derivationOf: this.live.told,
+      derivationOf: this.live.lastPublished,
       stored: this.document('dependencies.json', dependenciesSchema, [], 'notice.dependencies-set-aside'),
     })
-    this.metrics = new Metrics({
+    this.metrics = new MetricsEndpoint({
       ...options,
       directory,
       notices: this.notices,
       portOwner,
       clusters: this.registry.list,
-      viewOf: this.live.toldView,
+      viewOf: this.live.lastPublishedView,
       alertsOf: (clusterId) => this.recorder.health.open(clusterId),
     })
     this.prometheus = new Prometheus({
@@ -267,30 +274,33 @@ export class ConsoleService {
       kept: this.document('prometheus.json', sourcesSchema, [], 'notice.prometheus-set-aside'),
       tunnels: this.tunnels,
       targetOf: (clusterId) => this.engines.targetOf(clusterId),
-      viewOf: this.live.toldView,
+      viewOf: this.live.lastPublishedView,
       recorded: (query) => this.recorder.series(query),
     })
     this.usedHosts = this.openUsedHosts()
-    this.sleep = watchForSleep({
+    this.sleep = createSleepDetector({
       nowMs,
-      onBeat: () => {
+      onTick: () => {
         this.recorder.health.tick()
-        this.recorder.together(this.live.tick)
-        holdYoungHeap()
+        this.recorder.batch(this.live.tick)
+        limitHeapGrowth()
       },
-      onGap: (fromMs, toMs) => this.slept(fromMs, toMs),
+      onGap: (fromMs, toMs) => this.onSleepGap(fromMs, toMs),
     })
-    this.roaming = followNetworks(this.hosts, this.usedHosts)
-    this.handlers = this.assemble()
+    this.roaming = watchNetworkChanges(this.hosts, this.usedHosts)
+    this.handlers = this.createHandlers()
     log.info(`The console keeps its data in ${directory.path}.`)
   }
 
   async start(): Promise<void> {
     if (this.options.onlyRecords === true) return this.usedHosts.close()
     const found = await this.sandbox.load()
-    listSandboxes(found, { ...this.sandboxOptions(), onUnread: (clusterId) => this.live.expected(clusterId, []) })
-    this.observing?.keepOnly(this.registry.list().map(({ id }) => id))
-    this.observing?.event(
+    registerManagedClusters(found, {
+      ...this.managedOptions(),
+      onUnreadable: (clusterId) => this.live.expected(clusterId, []),
+    })
+    this.activeRecorder?.retainOnly(this.registry.list().map(({ id }) => id))
+    this.activeRecorder?.event(
       consoleEvent(
         'console-started',
         'event.console-started',
@@ -298,35 +308,33 @@ export class ConsoleService {
         { version: this.options.version },
       ),
     )
-    this.askMembers()
-    await inBackground(this.options.log, 'commands', () => this.listenForCommands())
-    removeDeadTunnels()
-    void inBackground(this.options.log, 'the attached clusters', () => this.resumeEngines())
-    // Those on other hosts run anyway.
+    this.pollMembers()
+    await runInBackground(this.options.log, 'commands', () => this.listenForCommands())
+    removeStaleTunnels()
+    void runInBackground(this.options.log, 'the attached clusters', () => this.resumeAttachedClusters())
+    // Clusters on remote hosts are always resumed, because they never stopped running.
     const resumesLocal = this.settings.get().resumeSandboxes && this.options.onlyHosts !== true
-    void inBackground(this.options.log, 'the clusters that ran', () =>
-      this.resumeSandboxes(
+    void runInBackground(this.options.log, 'the clusters that ran', () =>
+      this.resumeManagedClusters(
         found.files
           .filter((file) => file.running && (resumesLocal || file.nodes.some(({ host }) => host !== undefined)))
           .map((file) => file.clusterId),
       ),
     )
-    void inBackground(this.options.log, 'the secret store', () => this.probeSecrets())
+    void runInBackground(this.options.log, 'the secret store', () => this.checkSecretStore())
     this.options.onTheme?.(this.settings.get().theme)
-    void this.updates?.follow(this.settings.get())
-    this.metrics.follow(this.settings.get().metrics)
+    void this.updates?.applySettings(this.settings.get())
+    this.metrics.applySettings(this.settings.get().metrics)
   }
 
-  /**
-   * The recorder, for what this console merely sees happen. Null in the console of a command that only looks or reads.
-   */
-  private get observing(): Recorder | null {
+  /** The recorder, for events that this console only observes. Null in the console of a read-only command. */
+  private get activeRecorder(): Recorder | null {
     return this.options.onlyLooks === true || this.options.onlyRecords === true ? null : this.recorder
   }
 
-  /** Tells whom a cluster is to have, and which of them fail together. */
+  /** Sets the expected members of a cluster, with their failure domains. */
   private expectMembers(clusterId: string): void {
-    this.live.expected(clusterId, inZones(this.sandbox.expected(clusterId), this.settings.get().zones))
+    this.live.expected(clusterId, withHostZones(this.sandbox.expected(clusterId), this.settings.get().zones))
   }
 
   /** Serves one window or command on this channel until it closes. */
@@ -342,15 +350,15 @@ export class ConsoleService {
     )
   }
 
-  /** Ends every process it started and closes the database, within five seconds. May be called more than once. */
+  /** Stops every process that it started and closes the database, within five seconds. Idempotent. */
   stop(): Promise<void> {
-    this.stopping ??= this.end()
+    this.stopping ??= this.shutDown()
     return this.stopping
   }
 
-  private async end(): Promise<void> {
+  private async shutDown(): Promise<void> {
     const { recorder, options } = this
-    clearTimeout(this.nextRound)
+    clearTimeout(this.pollTimer)
     for (const part of [
       this.sleep,
       this.roaming,
@@ -363,32 +371,32 @@ export class ConsoleService {
       this.updates,
     ])
       part?.close()
-    this.observing?.event(
+    this.activeRecorder?.event(
       consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }),
     )
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([
-      Promise.all([this.theory.close(), this.probes.close().then(() => this.sandbox.close())]),
+      Promise.all([this.theory.close(), this.consistencyTests.close().then(() => this.sandbox.close())]),
       timer,
     ])
     this.hosts.close()
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
     recorder.close()
-    this.leaveNotices()
+    this.saveDeferredNotices()
     this.directory.close()
   }
 
-  /** The one loop that asks members: those of every cluster, whoever runs it. */
-  private askMembers(): void {
-    clearTimeout(this.nextRound)
+  /** The single poll loop for the members of all clusters, managed and attached. */
+  private pollMembers(): void {
+    clearTimeout(this.pollTimer)
     if (this.stopping) return
-    this.nextRound = setTimeout(() => this.askMembers(), this.settings.get().pollIntervalMs)
-    this.engines.ask(this.settings.get().pollIntervalMs)
-    this.sandbox.ask()
+    this.pollTimer = setTimeout(() => this.pollMembers(), this.settings.get().pollIntervalMs)
+    this.engines.pollAll(this.settings.get().pollIntervalMs)
+    this.sandbox.poll()
   }
 
-  /** For the command line. Without it the window works all the same. */
+  /** Opens the socket for the CLI. A failure does not affect the window. */
   private async listenForCommands(): Promise<void> {
     const { options, directory } = this
     const opened = await openCommandSocket({
@@ -404,7 +412,7 @@ export class ConsoleService {
     name: string,
     schema: Schema,
     fallback: v.InferOutput<Schema>,
-    noticeKey: ConsoleSentenceKey | SentenceKey,
+    noticeKey: ConsoleMessageKey | MessageKey,
   ) {
     const document = openDocument(this.directory.file(name), schema, fallback, this.options.nowMs)
     if (document.setAsideAs !== null) this.notices.raise(noticeKey, 'warning', noticeKey, { file: document.setAsideAs })
@@ -419,19 +427,19 @@ export class ConsoleService {
     )
   }
 
-  private openSandbox(): Sandbox {
+  private openManagedClusters(): ManagedClusters {
     const { log, nowMs } = this.options
-    return new Sandbox({
+    return new ManagedClusters({
       directory: this.directory.file('sandboxes'),
       hostOf: ({ host }) => this.hosts.of(host),
       log,
       nowMs,
-      // Members on one host fail together, though nobody has named its zone.
+      // Members on the same host share a failure domain, even if no zone is configured for it.
       zoneOf: (clusterId, { nodeId, host }) =>
         this.registry.zonesOf(clusterId).get(nodeId) ??
         (host ? (this.settings.get().zones[host.name] ?? `host ${host.name}`) : null),
-      onObservation: this.live.observed,
-      onState: (state) => this.sandboxChanged(state),
+      onObservation: this.live.observe,
+      onState: (state) => this.onManagedStateChange(state),
       onMembers: (clusterId) => this.expectMembers(clusterId),
       onLoadState: (state) => this.loads.publish(state),
       onLoadSample: (clusterId, sample) => this.recorder.loadSample(clusterId, sample),
@@ -446,10 +454,11 @@ export class ConsoleService {
       log,
       clusters: this.registry,
       tunnels: this.tunnels,
-      onObservation: (observation) => this.live.observed(this.dependencies.stamp(this.canaries.stamp(observation))),
+      onObservation: (observation) =>
+        this.live.observe(this.dependencies.annotate(this.canaries.annotate(observation))),
       onExpected: (clusterId, expected) => this.live.expected(clusterId, expected),
       onAttached: ({ id, name }) => {
-        this.tellOfSecrets()
+        this.warnOfUnsavedSecrets()
         this.recorder.event(
           consoleEvent(
             'operation-cluster-attached',
@@ -473,8 +482,8 @@ export class ConsoleService {
     } = this
     return new UsedHosts({
       nowMs,
-      tell: this.ways.tell,
-      onFigures: (...said) => this.observing?.hostFigures(...said),
+      onStep: this.connectionTraces.recordStep,
+      onMetrics: (...args) => this.activeRecorder?.recordHostMetrics(...args),
       network: (config) => hosts.network(config),
       clusters: () => registry.list(),
       targetOf: (clusterId) => engines.targetOf(clusterId),
@@ -485,79 +494,79 @@ export class ConsoleService {
     })
   }
 
-  private async resumeEngines(): Promise<void> {
+  private async resumeAttachedClusters(): Promise<void> {
     await this.engines.resume()
-    this.engines.ask()
-    this.tellOfSecrets()
+    this.engines.pollAll()
+    this.warnOfUnsavedSecrets()
   }
 
-  private async resumeSandboxes(ran: readonly string[]): Promise<void> {
-    const options = this.sandboxOptions()
+  private async resumeManagedClusters(runningIds: readonly string[]): Promise<void> {
+    const options = this.managedOptions()
     const start = (clusterId: string): Promise<unknown> =>
       this.options.onlyLooks === true || this.options.startsNoMember === true
-        ? this.sandbox.look(clusterId)
-        : startTelling(clusterId, options)
-    if (this.fresh && this.options.firstCluster && this.registry.list().length === 0) {
-      const created = await createSandboxCluster(FIRST_CLUSTER, options)
+        ? this.sandbox.attachReadOnly(clusterId)
+        : startAndReport(clusterId, options)
+    if (this.isFirstStart && this.options.firstCluster && this.registry.list().length === 0) {
+      const created = await createManagedCluster(FIRST_CLUSTER, options)
       if (created.ok) await start(created.value.id)
       else
         this.notices.raise('first-cluster', 'warning', 'notice.sandbox-not-started', {
           cluster: FIRST_CLUSTER.name,
           reason: created.error.message,
         })
-    } else await Promise.all(ran.map(start))
+    } else await Promise.all(runningIds.map(start))
   }
 
-  private async probeSecrets(): Promise<void> {
+  private async checkSecretStore(): Promise<void> {
     if ((await this.options.secrets.seal('quorate')) !== null) return
     this.secretStore = 'memory-only'
-    this.tellStatus()
-    this.tellOfSecrets()
+    this.publishStatus()
+    this.warnOfUnsavedSecrets()
   }
 
-  /** Warns only users who have secrets to store. */
-  private tellOfSecrets(): void {
-    if (this.secretStore !== 'system' && this.engines.hasUnkeptSecrets)
+  /** Warns that the secret store is unavailable, but only if there are secrets to store. */
+  private warnOfUnsavedSecrets(): void {
+    if (this.secretStore !== 'system' && this.engines.hasUnsavedSecrets)
       this.notices.raise('secrets-in-memory', 'info', 'notice.secrets-in-memory')
   }
 
-  private settled(settled: Settled): void {
-    if (!this.registry.get(settled.moment.clusterId)) return
-    this.observing?.settled(settled)
-    // A console that one command has opened writes to no cluster.
-    if (this.options.onlyHosts !== true) this.canaries.observe(settled)
-    if (settled.changed) this.badge.settled(settled.derivation)
+  private onClusterUpdate(update: ClusterUpdate): void {
+    if (!this.registry.get(update.moment.clusterId)) return
+    this.activeRecorder?.onClusterUpdate(update)
+    // A console opened for a single command sends no canary writes.
+    if (this.options.onlyHosts !== true) this.canaries.observe(update)
+    if (update.changed) this.badge.onDerivation(update.derivation)
   }
 
-  private sandboxChanged(state: SandboxState): void {
+  private onManagedStateChange(state: ManagedClusterState): void {
     const { clusterId, nodes, phase, operation } = state
-    const [before, about] = [this.before.get(clusterId), { atMs: this.options.nowMs(), clusterId }]
-    this.before.set(clusterId, state)
-    const ended = nodes.map((node) =>
-      endedEvent(
+    const [before, eventContext] = [this.lastManagedStates.get(clusterId), { atMs: this.options.nowMs(), clusterId }]
+    this.lastManagedStates.set(clusterId, state)
+    const exitEvents = nodes.map((node) =>
+      nodeExitEvent(
         before?.nodes.find(({ nodeId }) => nodeId === node.nodeId),
         node,
-        about,
+        eventContext,
       ),
     )
-    for (const event of [...ended, ...operationEvents(before?.operation ?? null, operation, about)])
-      if (event) this.observing?.event(event)
+    for (const event of [...exitEvents, ...operationEvents(before?.operation ?? null, operation, eventContext)])
+      if (event) this.activeRecorder?.event(event)
     this.registry.pause(clusterId, phase === 'stopped' || phase === 'stopping')
     this.states.publish(state)
   }
 
-  private slept(fromMs: number, toMs: number): void {
-    this.live.forgetBefore()
+  private onSleepGap(fromMs: number, toMs: number): void {
+    this.live.resetBaseline()
     void this.roaming.reconnect()
-    if (toMs - fromMs < GAP_TOLD_FROM_MS) return
-    this.observing?.event(
+    if (toMs - fromMs < GAP_EVENT_MIN_MS) return
+    this.activeRecorder?.event(
       consoleEvent('console-gap', 'event.console-gap', { atMs: toMs, clusterId: null }, { forMs: toMs - fromMs }),
     )
   }
 
   private forget(clusterId: string, keepsHistory = false): void {
     this.live.remove(clusterId)
-    this.before.delete(clusterId)
+    this.lastManagedStates.delete(clusterId)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
     for (const part of [this.prometheus, this.canaries, this.dependencies]) part.forget(clusterId)
@@ -576,12 +585,12 @@ export class ConsoleService {
     }
   }
 
-  private tellStatus(): void {
-    // The first notices come up while the parts are still being put together.
+  private publishStatus(): void {
+    // The first notices are raised during construction, before the handlers exist.
     if (this.handlers) this.statuses.publish(this.status())
   }
 
-  private sandboxOptions(): SandboxHandlersOptions {
+  private managedOptions(): ManagedHandlersOptions {
     const { sandbox, hosts, registry, notices, states, loads, recorder } = this
     return {
       sandbox,
@@ -592,25 +601,25 @@ export class ConsoleService {
       loads,
       nowMs: this.options.nowMs,
       onEvent: (event) => recorder.event(event),
-      onWanted: () => this.desk.askAgain(),
+      onConnectRequested: () => this.prompts.clearRefusals(),
       onCreated: (clusterId) => this.expectMembers(clusterId),
       onDeleted: (clusterId) => this.forget(clusterId),
     }
   }
 
-  private assemble(): Handlers<ConsoleContract> {
+  private createHandlers(): Handlers<ConsoleContract> {
     const { registry, engines, live, lists, notices, settings, statuses, recorder } = this
     return {
-      ...conflictHandlers(this.sandboxOptions()),
-      ...transactionHandlers(this.sandboxOptions()),
+      ...conflictHandlers(this.managedOptions()),
+      ...transactionHandlers(this.managedOptions()),
       ...clusterHandlers({ registry, live, lists }),
       ...groupHandlers({ registry, live, past: recorder.past }),
-      ...sandboxHandlers(this.sandboxOptions()),
-      ...shardHandlers(this.sandboxOptions()),
-      ...loadHandlers(this.sandboxOptions()),
-      ...this.probes.handlers,
+      ...managedClusterHandlers(this.managedOptions()),
+      ...shardHandlers(this.managedOptions()),
+      ...loadHandlers(this.managedOptions()),
+      ...this.consistencyTests.handlers,
       ...this.theory.handlers,
-      ...hostHandlers({ desk: this.desk, ways: this.ways, used: this.usedHosts }),
+      ...hostHandlers({ desk: this.prompts, ways: this.connectionTraces, used: this.usedHosts }),
       ...engines.handlers,
       ...this.canaries.handlers,
       ...this.dependencies.handlers,

@@ -3,37 +3,37 @@ import type { ShardChange, ShardsPlan, shardsContract } from '../../contract/sha
 import type { Result } from '../../core/base'
 import type { Handlers } from '../../wire/handlers'
 import { consoleEvent } from './events'
-import { changeShards, planRecovery, planShards, shardsState, type Sandbox } from './sandbox'
-import type { SandboxHandlersOptions } from './sandbox-handlers'
+import { changeShards, planRecovery, planShards, shardsState, type ManagedClusters } from './sandbox'
+import type { ManagedHandlersOptions } from './sandbox-handlers'
 
-const groupIn = (change: ShardChange, { added }: ShardsPlan): number =>
+const affectedGroup = (change: ShardChange, { added }: ShardsPlan): number =>
   change.kind === 'remove' ? change.group : change.kind === 'move' ? change.to : (added[0]?.group ?? 0)
 
-export function shardHandlers({ sandbox, nowMs, onEvent }: SandboxHandlersOptions): Handlers<typeof shardsContract> {
-  const on = <Value, Code extends string>(
+export function shardHandlers({ sandbox, nowMs, onEvent }: ManagedHandlersOptions): Handlers<typeof shardsContract> {
+  const withCluster = <Value, Code extends string>(
     clusterId: string,
-    work: (cluster: NonNullable<ReturnType<Sandbox['cluster']>>) => Promise<Result<Value, Code>>,
+    work: (cluster: NonNullable<ReturnType<ManagedClusters['cluster']>>) => Promise<Result<Value, Code>>,
   ) => {
     const cluster = sandbox.cluster(clusterId)
-    return cluster === undefined ? sandbox.missing(clusterId) : work(cluster)
+    return cluster === undefined ? sandbox.notManaged(clusterId) : work(cluster)
   }
   return {
-    'shards.state': ({ clusterId }) => on(clusterId, shardsState),
-    'shards.losses': ({ clusterId }) => on(clusterId, planRecovery),
-    'shards.plan': ({ clusterId, change }) => on(clusterId, (cluster) => planShards(cluster, change)),
+    'shards.state': ({ clusterId }) => withCluster(clusterId, shardsState),
+    'shards.losses': ({ clusterId }) => withCluster(clusterId, planRecovery),
+    'shards.plan': ({ clusterId, change }) => withCluster(clusterId, (cluster) => planShards(cluster, change)),
     'shards.change': async ({ clusterId, change }) => {
-      const begun = await on(clusterId, (cluster) => changeShards(cluster, change))
-      if (!begun.ok) return begun
-      const { slots, replicas } = begun.value
+      const started = await withCluster(clusterId, (cluster) => changeShards(cluster, change))
+      if (!started.ok) return started
+      const { slots, replicas } = started.value
       onEvent(
         consoleEvent(
           'operation-shards-changed',
           `event.shards-${change.kind}`,
           { atMs: nowMs(), clusterId },
-          { group: groupIn(change, begun.value), slots, replicas: replicas.length },
+          { group: affectedGroup(change, started.value), slots, replicas: replicas.length },
         ),
       )
-      return begun
+      return started
     },
   }
 }

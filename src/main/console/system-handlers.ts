@@ -13,8 +13,8 @@ export interface SystemHandlersOptions {
   readonly status: () => SystemStatus
 }
 
-/** The history grows without telling anybody. */
-const STATUS_EVERY_MS = 30_000
+/** The status is also sent periodically, because the history file grows without a change event. */
+const STATUS_INTERVAL_MS = 30_000
 
 export function systemHandlers({
   notices,
@@ -31,7 +31,7 @@ export function systemHandlers({
     'system.setSettings': (change) => settings.change(change),
     'system.watch': (_input, sink) => {
       sink.push(status())
-      const timer = setInterval(() => sink.push(status()), STATUS_EVERY_MS).unref()
+      const timer = setInterval(() => sink.push(status()), STATUS_INTERVAL_MS).unref()
       const unsubscribe = statuses.subscribe((each) => sink.push(each))
       return ok(() => {
         clearInterval(timer)

@@ -1,8 +1,8 @@
 /**
- * Gives the runs of the theory a scratch console: one that starts processes as this one does, and tells nobody
- * anything.
+ * Provides theory runs with a scratch console, which starts processes the same way as this one and sends no
+ * notifications.
  */
-import { MEMORY_ONLY } from '../../contract/ports'
+import { MEMORY_ONLY_SECRET_STORE } from '../../contract/ports'
 import { ok, type Result } from '../../core/base'
 import { channelPair, type Channel } from '../../wire/channel'
 import { clientOver } from '../../wire/client'
@@ -30,14 +30,14 @@ export function openTheory(
       nativeBinding,
       log,
       nowMs,
-      secrets: MEMORY_ONLY,
+      secrets: MEMORY_ONLY_SECRET_STORE,
       firstCluster: false,
       onlyHosts: true,
       notify: () => undefined,
     })
     if (!opened.ok) return opened
-    const [near, far] = channelPair()
-    opened.value.connect(far)
-    return ok({ client: clientOver(near), release: () => opened.value.stop() })
+    const [clientEnd, serverEnd] = channelPair()
+    opened.value.connect(serverEnd)
+    return ok({ client: clientOver(clientEnd), release: () => opened.value.stop() })
   })
 }

@@ -1,7 +1,10 @@
-/** Whoever is interested hears each value, in order. A listener may leave while it is being told. */
+/**
+ * A publish/subscribe topic. Every subscriber receives each value, in order. A listener may unsubscribe during
+ * delivery.
+ */
 export interface Topic<Value> {
   publish(value: Value): void
-  /** Returns the function that ends it. */
+  /** Returns the unsubscribe function. */
   subscribe(listener: (value: Value) => void): () => void
 }
 

@@ -1,63 +1,63 @@
-/**
- * The hosts that clusters of this console run on or are observed through: which there are, and what each says of
- * itself.
- */
+/** Tracks the hosts that this console's clusters run on or are observed through, and the metrics that each reports. */
 import type { ClusterInfo } from '../../contract/clusters'
 import type { Target } from '../../contract/engines'
-import { HOST_ASKED_EVERY_MS, HOST_SILENT_AFTER_MS, type KnownHost, type UsedHost } from '../../contract/hosts'
-import type { SandboxState } from '../../contract/sandbox'
+import { HOST_POLL_INTERVAL_MS, HOST_UNREACHABLE_AFTER_MS, type KnownHost, type UsedHost } from '../../contract/hosts'
+import type { ManagedClusterState } from '../../contract/sandbox'
 import type { Settings } from '../../contract/system'
 import { shareOf, type HostFigures } from '../../core/host'
 import { knownOr, type ExpectedMember } from '../../core/observation'
-import type { HostWord } from '../../core/observe'
-import { lookUp, stepOf, takeTurns, type Network } from '../ssh'
-import { HostReader } from './hosts'
+import type { HostStatus } from '../../core/observe'
+import { resolveWithoutCommands, traceStep, createStagger, type SshConnectionPool } from '../ssh'
+import { HostMetricsReader } from './hosts'
 import { createTopic } from './topic'
-import type { Ways } from './ways'
+import type { ConnectionTraces } from './ways'
 
-/** Hosts that speak within this time are told together. */
-const GATHER_MS = 100
-/** Between the work for two hosts, so that the window's calls are answered meanwhile. */
-const TURN_EVERY_MS = 2
+/** Changes within this time are published together. */
+const PUBLISH_DELAY_MS = 100
+/** Delay between the work for two hosts, so that the window's calls are served in between. */
+const STAGGER_MS = 2
 
 export interface UsedHostsOptions {
-  readonly network: (config: string | null) => Pick<Network, 'connect' | 'isConnected'>
+  readonly network: (config: string | null) => Pick<SshConnectionPool, 'connect' | 'isConnected'>
   readonly clusters: () => readonly ClusterInfo[]
-  /** Null: Quorate does not run the cluster. */
-  readonly stateOf: (clusterId: string) => Pick<SandboxState, 'nodes' | 'sshConfig'> | null
-  /** Null: nobody has attached the cluster. */
+  /** Returns null if the cluster is not managed. */
+  readonly stateOf: (clusterId: string) => Pick<ManagedClusterState, 'nodes' | 'sshConfig'> | null
+  /** Returns null if the cluster is not attached. */
   readonly targetOf: (clusterId: string) => Pick<Target, 'via' | 'sshConfig'> | null
-  /** Hears why a host was not reached. */
-  readonly tell: Ways['tell']
+  /** Receives the reason why a connection to a host failed. */
+  readonly onStep: ConnectionTraces['recordStep']
   readonly nowMs: () => number
-  /** A host has said how it is. */
-  readonly onFigures: (name: string, atMs: number, figures: HostFigures) => void
+  /** Called when a host reports its metrics. */
+  readonly onMetrics: (name: string, atMs: number, figures: HostFigures) => void
 }
 
-interface Place extends Pick<UsedHost, 'name' | 'sshConfig'> {
+interface HostUsage extends Pick<UsedHost, 'name' | 'sshConfig'> {
   readonly runs: UsedHost['runs']
-  /** Every cluster there was stopped on purpose: the host is left alone until somebody wants it. */
+  /**
+   * True if every cluster on the host was deliberately stopped. The host is then not contacted until the user requests
+   * it.
+   */
   readonly isIdle: boolean
 }
 
 interface Entry {
-  place: Place
+  usage: HostUsage
   known: KnownHost
-  readonly reader: HostReader
+  readonly reader: HostMetricsReader
 }
 
-/** Jump hosts may have jump hosts of their own. A ring of them ends somewhere. */
+/** Jump hosts may have jump hosts of their own. This limit breaks cycles. */
 const JUMPS_MAX = 8
 
-async function wayTo(via: readonly string[], configFile: string | null): Promise<readonly string[]> {
+async function resolveJumpChain(via: readonly string[], configFile: string | null): Promise<readonly string[]> {
   const nearest = via[0]
   if (nearest === undefined || via.length >= JUMPS_MAX) return via
   const before = await findHost(nearest, configFile)
-  return before.via.length === 0 ? via : wayTo([...before.via, ...via], configFile)
+  return before.via.length === 0 ? via : resolveJumpChain([...before.via, ...via], configFile)
 }
 
 export async function findHost(name: string, configFile: string | null): Promise<KnownHost> {
-  const found = await lookUp(name, configFile, null)
+  const found = await resolveWithoutCommands(name, configFile, null)
   if (!found.ok) return { name, user: '', address: '', port: 0, via: [] }
   const { user, address, port, via } = found.value
   return { name, user, address, port, via }
@@ -65,11 +65,14 @@ export async function findHost(name: string, configFile: string | null): Promise
 
 const configOf = (from: { readonly sshConfig?: string } | null): { readonly sshConfig?: string } =>
   from?.sshConfig === undefined ? {} : { sshConfig: from.sshConfig }
-const keyOf = ({ name, sshConfig }: Pick<Place, 'name' | 'sshConfig'>): string =>
+const keyOf = ({ name, sshConfig }: Pick<HostUsage, 'name' | 'sshConfig'>): string =>
   JSON.stringify([name, sshConfig ?? null])
 
-/** The zone of a member is that of its host. */
-export const inZones = (expected: readonly ExpectedMember[], zones: Settings['zones']): readonly ExpectedMember[] =>
+/** Assigns each member the zone of its host. */
+export const withHostZones = (
+  expected: readonly ExpectedMember[],
+  zones: Settings['zones'],
+): readonly ExpectedMember[] =>
   expected.map((member) => {
     const domain = zones[member.host ?? '']
     return domain === undefined ? member : { ...member, domain }
@@ -79,34 +82,36 @@ export class UsedHosts {
   private readonly options: UsedHostsOptions
   private readonly entries = new Map<string, Entry>()
   private readonly topic = createTopic<readonly UsedHost[]>()
-  private readonly turn = takeTurns(TURN_EVERY_MS)
+  private readonly stagger = createStagger(STAGGER_MS)
   private readonly timer: NodeJS.Timeout
-  private gathering: NodeJS.Timeout | undefined
+  private publishTimer: NodeJS.Timeout | undefined
 
   constructor(options: UsedHostsOptions) {
     this.options = options
-    this.timer = setInterval(() => this.ask(), HOST_ASKED_EVERY_MS)
+    this.timer = setInterval(() => this.poll(), HOST_POLL_INTERVAL_MS)
   }
 
   list(): readonly UsedHost[] {
-    return [...this.entries.values()].map(({ known, place, reader: { transport, heardAtMs, figures } }) => ({
-      ...known,
-      ...configOf(place),
-      runs: place.runs,
-      transport,
-      heardAtMs,
-      figures,
-    }))
+    return [...this.entries.values()].map(
+      ({ known, usage, reader: { transport, lastSeenAtMs: heardAtMs, metrics: figures } }) => ({
+        ...known,
+        ...configOf(usage),
+        runs: usage.runs,
+        transport,
+        heardAtMs,
+        figures,
+      }),
+    )
   }
 
-  /** What the hosts of a cluster say. */
-  wordsOn(clusterId: string): readonly HostWord[] {
+  /** Returns the status of each host of a cluster. */
+  statusesFor(clusterId: string): readonly HostStatus[] {
     const used = [...this.entries.values()].filter(
-      ({ place }) => !place.isIdle && place.runs.some((each) => each.clusterId === clusterId),
+      ({ usage }) => !usage.isIdle && usage.runs.some((each) => each.clusterId === clusterId),
     )
-    return used.map(({ place: { name }, reader: { figures, silentForMs } }) => ({
+    return used.map(({ usage: { name }, reader: { metrics: figures, unresponsiveForMs: silentForMs } }) => ({
       name,
-      answers: silentForMs <= HOST_SILENT_AFTER_MS,
+      answers: silentForMs <= HOST_UNREACHABLE_AFTER_MS,
       clock: figures && knownOr(figures.clock, null),
       diskShare: figures && knownOr(shareOf(figures.disk), null),
       memoryShare: figures && knownOr(shareOf(figures.memory), null),
@@ -114,66 +119,66 @@ export class UsedHosts {
     }))
   }
 
-  /** Tells the listener now and after each change. Returns the function that ends it. */
+  /** Calls the listener now and after each change. Returns the unsubscribe function. */
   watch(listener: (hosts: readonly UsedHost[]) => void): () => void {
-    this.ask()
+    this.poll()
     listener(this.list())
     return this.topic.subscribe(listener)
   }
 
   /** Returns false if no cluster uses the host. */
-  retry(host: Pick<Place, 'name' | 'sshConfig'>): boolean {
+  retry(host: Pick<HostUsage, 'name' | 'sshConfig'>): boolean {
     const entry = this.entries.get(keyOf(host))
-    if (entry !== undefined) this.find(entry)
+    if (entry !== undefined) this.resolveEntry(entry)
     entry?.reader.retry()
     return entry !== undefined
   }
 
-  /** After sleep, or in another network. */
+  /** Reconnects to all hosts that are not idle, after sleep or a network change. */
   retryAll(): void {
-    for (const { place, reader } of this.entries.values()) if (!place.isIdle) reader.retry()
+    for (const { usage, reader } of this.entries.values()) if (!usage.isIdle) reader.retry()
   }
 
   close(): void {
     clearInterval(this.timer)
-    clearTimeout(this.gathering)
+    clearTimeout(this.publishTimer)
     for (const { reader } of this.entries.values()) reader.close()
   }
 
-  /** Asks every host what it is doing, after a look at which hosts there are. */
-  private ask(): void {
-    const places = this.places()
+  /** Refreshes the set of hosts, then polls each of them. */
+  private poll(): void {
+    const usages = this.collectUsages()
     for (const [key, { reader }] of this.entries) {
-      if (places.has(key)) continue
+      if (usages.has(key)) continue
       reader.close()
       this.entries.delete(key)
-      this.changed()
+      this.schedulePublish()
     }
-    for (const [key, place] of places) {
-      const entry = this.entries.get(key) ?? this.add(key, place)
-      entry.place = place
-      // Others have reached the host again while its reader still waits after a failure.
+    for (const [key, usage] of usages) {
+      const entry = this.entries.get(key) ?? this.add(key, usage)
+      entry.usage = usage
+      // Something else has reconnected to the host while its reader is still backing off.
       if (
-        !place.isIdle &&
+        !usage.isIdle &&
         entry.reader.transport === null &&
-        this.options.network(place.sshConfig ?? null).isConnected(place.name)
+        this.options.network(usage.sshConfig ?? null).isConnected(usage.name)
       )
         entry.reader.retry()
-      else if (!place.isIdle || entry.reader.transport !== null) void this.turn().then(() => entry.reader.ask())
-      else entry.reader.rest()
+      else if (!usage.isIdle || entry.reader.transport !== null) void this.stagger().then(() => entry.reader.poll())
+      else entry.reader.suspend()
     }
   }
 
-  private places(): ReadonlyMap<string, Place> {
-    const places = new Map<string, Place>()
+  private collectUsages(): ReadonlyMap<string, HostUsage> {
+    const usages = new Map<string, HostUsage>()
     const use = (
-      host: Pick<Place, 'name' | 'sshConfig'>,
+      host: Pick<HostUsage, 'name' | 'sshConfig'>,
       { id: clusterId, paused }: ClusterInfo,
       members: readonly string[],
     ): void => {
       const key = keyOf(host)
-      const before = places.get(key)
-      places.set(key, {
+      const before = usages.get(key)
+      usages.set(key, {
         ...host,
         runs: [...(before?.runs ?? []), { clusterId, members }],
         isIdle: paused && before?.isIdle !== false,
@@ -191,45 +196,45 @@ export class UsedHosts {
           state?.nodes.flatMap(({ host, nodeId }) => (host === name ? [nodeId] : [])) ?? [],
         )
     }
-    return places
+    return usages
   }
 
-  private add(key: string, place: Place): Entry {
-    const { network, nowMs, tell, onFigures } = this.options
-    const { name, sshConfig = null } = place
+  private add(key: string, usage: HostUsage): Entry {
+    const { network, nowMs, onStep, onMetrics } = this.options
+    const { name, sshConfig = null } = usage
     const entry: Entry = {
-      place,
+      usage,
       known: { name, user: '', address: '', port: 0, via: [] },
-      reader: new HostReader({
+      reader: new HostMetricsReader({
         nowMs,
-        onChange: () => this.changed(),
-        onFigures: (figures, atMs) => onFigures(name, atMs, figures),
+        onChange: () => this.schedulePublish(),
+        onMetrics: (figures, atMs) => onMetrics(name, atMs, figures),
         connect: async () => {
           const connection = await network(sshConfig).connect(name)
-          // What failed on the way is told of the jump host only.
-          if (!connection.ok) tell(name, stepOf('channel', connection, ''))
+          // A failure along the route is otherwise reported only for the jump host.
+          if (!connection.ok) onStep(name, traceStep('channel', connection, ''))
           return connection
         },
       }),
     }
     this.entries.set(key, entry)
-    this.find(entry)
+    this.resolveEntry(entry)
     return entry
   }
 
-  private find(entry: Entry): void {
-    const { name, sshConfig = null } = entry.place
-    void this.turn().then(async () => {
+  private resolveEntry(entry: Entry): void {
+    const { name, sshConfig = null } = entry.usage
+    void this.stagger().then(async () => {
       const known = await findHost(name, sshConfig)
-      entry.known = { ...known, via: await wayTo(known.via, sshConfig) }
-      this.changed()
+      entry.known = { ...known, via: await resolveJumpChain(known.via, sshConfig) }
+      this.schedulePublish()
     })
   }
 
-  private changed(): void {
-    this.gathering ??= setTimeout(() => {
-      this.gathering = undefined
+  private schedulePublish(): void {
+    this.publishTimer ??= setTimeout(() => {
+      this.publishTimer = undefined
       this.topic.publish(this.list())
-    }, GATHER_MS)
+    }, PUBLISH_DELAY_MS)
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The console service as Electron's utility process. The first message of the desktop configures it; it ends when the
- * desktop says so, or with the desktop.
+ * Runs the console service as an Electron utility process. The desktop's first message configures it. It stops on
+ * request, or when the desktop exits.
  */
 import type { FromHost } from '../../contract/host'
 import type { Log } from '../../contract/ports'
@@ -21,15 +21,15 @@ const fatal = (error: unknown): never => {
   )
   process.exit(EXIT.failed)
 }
-// The terminal that the app was started from may be closed long before the app is.
+// The terminal that started the app may close long before the app does.
 process.stderr.on('error', () => {})
 process.on('unhandledRejection', fatal)
 process.on('uncaughtException', fatal)
 
-/** What was posted last leaves in a later turn of the loop; an exit at once would lose it. */
+/** Posted messages are sent in a later event loop iteration; an immediate exit would lose the last one. */
 const EXIT_DELAY_MS = 100
 
-function leave(code: number): Promise<never> {
+function exitSoon(code: number): Promise<never> {
   setTimeout(() => process.exit(code), EXIT_DELAY_MS)
   return new Promise(() => {})
 }
@@ -67,7 +67,7 @@ async function open(configuration: Configuration, desktop: Desktop): Promise<Con
     clusterId: null,
     critical: true,
   })
-  return leave(EXIT.failed)
+  return exitSoon(EXIT.failed)
 }
 
 function main(): void {
@@ -94,7 +94,7 @@ function main(): void {
         .then((console) => console?.stop())
         .then(() => {
           desktop.post({ kind: 'stopped' })
-          return leave(EXIT.stopped)
+          return exitSoon(EXIT.stopped)
         })
     }
   })

@@ -1,49 +1,49 @@
-/** What happened on the way to each host. */
-import type { HostWay } from '../../contract/hosts'
-import type { ReachStep } from '../../contract/reach'
+/** Connection traces: the steps of the SSH connection to each host. */
+import type { HostConnectionTrace } from '../../contract/hosts'
+import type { SshConnectionStep } from '../../contract/reach'
 import { createTopic } from './topic'
 
-/** More than anybody reaches through one console; the oldest is forgotten. */
-const WAYS_MAX = 1_000
-/** Each message holds all ways, so steps are gathered: this long for each host that is known. */
-const GATHER_MS_PER_WAY = 5
+/** More hosts than one console is expected to use. The oldest trace is evicted. */
+const TRACES_MAX = 1_000
+/** Each message holds all traces, so publishing is delayed by this long per known host. */
+const PUBLISH_DELAY_MS_PER_TRACE = 5
 
-export interface Ways {
-  readonly tell: (host: string, step: ReachStep<string>) => void
-  /** Calls the listener now and after new steps. Returns the function that ends it. */
-  watch(listener: (ways: readonly HostWay[]) => void): () => void
+export interface ConnectionTraces {
+  readonly recordStep: (host: string, step: SshConnectionStep<string>) => void
+  /** Calls the listener now and after new steps. Returns the unsubscribe function. */
+  watch(listener: (traces: readonly HostConnectionTrace[]) => void): () => void
 }
 
-/** Remembers the last way to each host. */
-export function createWays(): Ways {
-  const ways = new Map<string, readonly ReachStep<string>[]>()
-  const topic = createTopic<readonly HostWay[]>()
-  const list = (): readonly HostWay[] => [...ways].map(([name, steps]) => ({ name, steps }))
-  let gathering: NodeJS.Timeout | undefined
+/** Creates a store for the latest connection trace of each host. */
+export function createConnectionTraces(): ConnectionTraces {
+  const traces = new Map<string, readonly SshConnectionStep<string>[]>()
+  const topic = createTopic<readonly HostConnectionTrace[]>()
+  const list = (): readonly HostConnectionTrace[] => [...traces].map(([name, steps]) => ({ name, steps }))
+  let publishTimer: NodeJS.Timeout | undefined
   return {
-    tell: (host, step) => {
-      const before = ways.get(host) ?? []
+    recordStep: (host, step) => {
+      const before = traces.get(host) ?? []
       const last = before.at(-1)
-      // A host that others are reached through is looked up for each of them, while its connection goes on.
+      // A jump host is resolved once for every host behind it, while its own connection stays open.
       if (step.step === 'name' && step.ok && last?.ok === true) return
-      // Each user of a shared connection tells how it ended once more.
+      // Every user of a shared connection reports its outcome again.
       const isSame = last?.ok === step.ok && last.text === step.text
       if (isSame && last.share === step.share) return
-      const kept = isSame ? before.slice(0, -1) : before
-      ways.set(host, [
+      const retained = isSame ? before.slice(0, -1) : before
+      traces.set(host, [
         ...(step.step === 'name'
           ? []
           : step.step === 'connection'
             ? before.filter((each) => each.step === 'name')
-            : kept),
+            : retained),
         step,
       ])
-      const [oldest] = ways.keys()
-      if (ways.size > WAYS_MAX && oldest !== undefined) ways.delete(oldest)
-      gathering ??= setTimeout(() => {
-        gathering = undefined
+      const [oldest] = traces.keys()
+      if (traces.size > TRACES_MAX && oldest !== undefined) traces.delete(oldest)
+      publishTimer ??= setTimeout(() => {
+        publishTimer = undefined
         topic.publish(list())
-      }, GATHER_MS_PER_WAY * ways.size).unref()
+      }, PUBLISH_DELAY_MS_PER_TRACE * traces.size).unref()
     },
     watch: (listener) => {
       listener(list())

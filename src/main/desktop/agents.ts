@@ -1,6 +1,6 @@
 /**
- * Node processes, forked at the console service's request. Each gets one end of a message channel and the service the
- * other, so that nothing they say to each other passes through here. They end with the process that forked them.
+ * Node processes, forked at the console service's request. Each gets one end of a message channel and the service gets
+ * the other, so their traffic bypasses the main process. They exit with the process that forked them.
  */
 import path from 'node:path'
 import { MessageChannelMain, utilityProcess } from 'electron'
@@ -40,7 +40,7 @@ export class Agents {
       child.postMessage(hello, [port1])
       post({ kind: 'forked', id, pid: child.pid ?? 0 }, port2)
     })
-    // Unheard it would end the app as well; its exit follows.
+    // An unhandled error event would terminate the app. The exit event follows.
     child.on('error', (type, location) => this.#log.write(`node ${name} broke`, `${type} at ${location}`))
     child.once('exit', (exitCode) => {
       this.#running.delete(id)
@@ -48,7 +48,7 @@ export class Agents {
     })
   }
 
-  /** For the end of the console service: whoever held the other ends of their ports is gone. */
+  /** Called when the console service exits, because it held the other ends of the agents' ports. */
   killAll(): void {
     for (const child of this.#running.values()) child.kill()
     this.#running.clear()

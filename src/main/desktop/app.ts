@@ -1,4 +1,4 @@
-/** The desktop app once Electron is ready: the window first, then the service that it shows. */
+/** The desktop app once Electron is ready. It opens the window first, then starts the console service. */
 import path from 'node:path'
 import { app, dialog, nativeTheme, session } from 'electron'
 import type { BrowserWindow } from 'electron'
@@ -12,12 +12,12 @@ import { bringToFront, openWindow, preloadScript, showIn } from './main-window'
 import { setMenu } from './menu'
 import { notify, type Notice } from './notifications'
 import { serveApp } from './scheme'
-import { reportStart } from './start-report'
+import { reportStartupTiming } from './start-report'
 import { WindowStateFile } from './window-state'
-import { wordsFor } from './words'
+import { desktopMessagesFor } from './words'
 
 export interface DesktopSettings {
-  /** The folder `out` of the build. */
+  /** The build's `out` folder. */
   readonly out: string
   readonly dataDirectory: string
   readonly firstCluster: boolean
@@ -28,7 +28,7 @@ export class Desktop {
   readonly #settings: DesktopSettings
   readonly #state: WindowStateFile
   readonly #console: ConsoleProcess
-  readonly #words = wordsFor(app.getLocale())
+  readonly #messages = desktopMessagesFor(app.getLocale())
   #window: BrowserWindow | null = null
   #quitting: 'no' | 'stopping' | 'stopped' = 'no'
 
@@ -52,22 +52,27 @@ export class Desktop {
         notify: (notice) => this.#notify(notice),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
-        mayRun: (line) => this.#mayRun(line),
-        gaveUp: (reason) =>
-          void this.#ask(this.#words.consoleGone, reason ?? this.#words.consoleGoneDetail, () => this.#console.start()),
+        confirmCommand: (line) => this.#confirmCommand(line),
+        onFatalExit: (reason) =>
+          void this.#promptRestart(this.#messages.consoleGone, reason ?? this.#messages.consoleGoneDetail, () =>
+            this.#console.start(),
+          ),
       },
       settings.log,
     )
   }
 
-  /** The service and its nodes start after the first paint: they would take the processor from it (ADR 26). */
+  /**
+   * Opens the window. The service and its nodes start after the first paint, because they would compete with it for CPU
+   * (ADR 26).
+   */
   start(): void {
     serveApp(session.defaultSession, path.join(this.#settings.out, 'renderer'))
     bindDesktop(desktopCalls(this.#settings.log), (contents) => this.#console.connect(contents), this.#settings.log)
     const window = this.#open()
     void firstPaint(window).then(() => this.#console.start())
-    if (app.commandLine.hasSwitch('report-start')) void reportStart(window.webContents)
-    setMenu(this.#words)
+    if (app.commandLine.hasSwitch('report-start')) void reportStartupTiming(window.webContents)
+    setMenu(this.#messages)
   }
 
   #open(): BrowserWindow {
@@ -76,7 +81,7 @@ export class Desktop {
       icon: path.join(this.#settings.out, '..', 'resources', 'icons', '256x256.png'),
       state: this.#state,
       log: this.#settings.log,
-      onCrash: (reloaded) => this.#tellOfCrash(reloaded),
+      onCrash: (reloaded) => this.#reportCrash(reloaded),
     })
     window.once('closed', () => {
       if (this.#window === window) this.#window = null
@@ -85,7 +90,7 @@ export class Desktop {
     return window
   }
 
-  /** Brings the window to the front, opening it if there is none, on a cluster or an incident if one is named. */
+  /** Brings the window to the front, opening it if necessary, and shows the given cluster or incident. */
   show(clusterId: string | null = null, incidentId: string | null = null): void {
     const window = this.#window ?? this.#open()
     if (clusterId === null) bringToFront(window)
@@ -108,25 +113,28 @@ export class Desktop {
       () => this.show(notice.clusterId, notice.incidentId),
       (error) => {
         this.#settings.log.write('notification not shown', error)
-        this.#console.notShown(notice)
+        this.#console.reportNotificationFailure(notice)
       },
     )
   }
 
-  #tellOfCrash(reloaded: boolean): void {
+  #reportCrash(reloaded: boolean): void {
     if (reloaded)
       this.#notify({
         kind: 'notify',
         title: 'Quorate',
-        body: this.#words.pageCrashed,
+        body: this.#messages.pageCrashed,
         clusterId: null,
         critical: false,
       })
-    else void this.#ask(this.#words.pageGone, this.#words.consoleGoneDetail, () => this.#window?.webContents.reload())
+    else
+      void this.#promptRestart(this.#messages.pageGone, this.#messages.consoleGoneDetail, () =>
+        this.#window?.webContents.reload(),
+      )
   }
 
-  async #ask(message: string, detail: string, onStartAgain: () => void): Promise<void> {
-    const buttons = [this.#words.startAgain, this.#words.quit]
+  async #promptRestart(message: string, detail: string, onRestart: () => void): Promise<void> {
+    const buttons = [this.#messages.startAgain, this.#messages.quit]
     const { response } = await dialog.showMessageBox({
       type: 'error',
       title: 'Quorate',
@@ -136,12 +144,12 @@ export class Desktop {
       defaultId: 0,
       cancelId: 1,
     })
-    if (response === 0) onStartAgain()
+    if (response === 0) onRestart()
     else app.quit()
   }
 
-  async #mayRun(line: string): Promise<boolean> {
-    const { mayRun, mayRunDetail, refuse, allow } = this.#words
+  async #confirmCommand(line: string): Promise<boolean> {
+    const { mayRun, mayRunDetail, refuse, allow } = this.#messages
     const { response } = await dialog.showMessageBox({
       type: 'warning',
       title: 'Quorate',
@@ -154,7 +162,7 @@ export class Desktop {
     return response === 1
   }
 
-  /** Holds the end back until the service has stopped its clusters, or has had its time. */
+  /** Delays quitting until the service has stopped its clusters or timed out. */
   beforeQuit(event: { preventDefault(): void }): void {
     if (this.#quitting === 'stopped') return
     event.preventDefault()

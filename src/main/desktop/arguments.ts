@@ -3,7 +3,7 @@ import path from 'node:path'
 import { parseArgs } from 'node:util'
 
 export interface DesktopArguments {
-  /** Absolute; null: the system's place for application data. */
+  /** An absolute path; null for the system's application data directory. */
   readonly dataDirectory: string | null
   /** Start a local cluster when there is none yet. */
   readonly firstCluster: boolean
@@ -22,7 +22,7 @@ export function readArguments(argv: readonly string[], cwd: string): DesktopArgu
   }
 }
 
-/** Switches that let another program drive or read the app; a packaged app refuses to start with them. */
+/** Switches that let another program control or inspect the app. A packaged app refuses to start with them. */
 export const DEBUG_SWITCHES = [
   'remote-debugging-port',
   'remote-debugging-pipe',

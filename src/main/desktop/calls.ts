@@ -1,4 +1,4 @@
-/** What a page may ask of the desktop: save a file, read a chosen one. */
+/** The desktop calls available to a page: save a file, and read a file that the user selects. */
 import { readFile, stat, writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { BrowserWindow, app, dialog } from 'electron'
@@ -15,7 +15,7 @@ function windowOf(sender: WebContents): BrowserWindow {
   return window
 }
 
-/** A bare file name: no folders, nothing that a file system or a person could misread. */
+/** Returns a bare file name, without directories or characters that a file system or a user could misread. */
 export const safeFileName = (name: string): string =>
   name.replace(/[^\p{L}\p{N} ._-]/gu, '-').replace(/^[.\s]+/, '') || 'quorate'
 

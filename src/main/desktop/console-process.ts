@@ -1,6 +1,6 @@
 /**
- * The console service as a process of its own: started after the first paint, started again when it ends unasked, and
- * connected to windows by message ports that main only hands out.
+ * Runs the console service as a separate process. It starts after the first paint, restarts after an unexpected exit,
+ * and connects to windows through message ports that the main process only hands out.
  */
 import path from 'node:path'
 import { MessageChannelMain, utilityProcess } from 'electron'
@@ -19,18 +19,18 @@ const RESTARTS_WITHIN_MS = 60_000
 const RESTART_DELAY_MS = 250
 
 export interface ConsoleSettings {
-  /** Where the built processes lie. */
+  /** The directory of the built process entry points. */
   readonly folder: string
   readonly configuration: Extract<FromHost, { kind: 'configure' }>
 }
 
 export interface ConsoleEvents {
   notify(notice: Extract<ToHost, { kind: 'notify' }>): void
-  badge(figures: Extract<ToHost, { kind: 'badge' }>): void
+  badge(counts: Extract<ToHost, { kind: 'badge' }>): void
   theme(theme: 'system' | 'light' | 'dark'): void
-  mayRun(line: string): Promise<boolean>
-  /** It could not start, or ended again and again; it is not started any more. */
-  gaveUp(reason: string | null): void
+  confirmCommand(line: string): Promise<boolean>
+  /** The service could not start or exited repeatedly, and is no longer restarted. */
+  onFatalExit(reason: string | null): void
 }
 
 export class ConsoleProcess {
@@ -41,11 +41,11 @@ export class ConsoleProcess {
   #child: UtilityProcess | null = null
   #agents: Agents
   #ready = false
-  /** What it said before it could start. */
-  #complaint: string | null = null
+  /** The error that the service reported before it was ready. */
+  #startupError: string | null = null
   #stopping = false
   #waiting: WebContents[] = []
-  #stopped: (() => void) | null = null
+  #onStopped: (() => void) | null = null
 
   constructor(settings: ConsoleSettings, events: ConsoleEvents, log: ErrorLog) {
     this.#settings = settings
@@ -66,29 +66,29 @@ export class ConsoleProcess {
     this.#child = child
     this.#agents = agents
     this.#ready = false
-    this.#complaint = null
-    child.on('message', (message: ToHost) => this.#hear(message, child, agents))
-    // Out of memory, say. Unheard it would end the app as well; its exit follows.
+    this.#startupError = null
+    child.on('message', (message: ToHost) => this.#handleMessage(message, child, agents))
+    // For example, out of memory. An unhandled error event would terminate the app. The exit event follows.
     child.on('error', (type, location) => this.#log.write('the console service broke', `${type} at ${location}`))
-    child.once('exit', (code) => this.#ended(code, agents))
+    child.once('exit', (code) => this.#handleExit(code, agents))
     this.#post(child, this.#settings.configuration)
-    // Pages need not wait until it is ready: what they ask is answered as soon as it is.
+    // Pages need not wait for readiness: their requests are served as soon as the service is ready.
     for (const contents of this.#waiting.splice(0)) this.connect(contents)
   }
 
   #post(child: UtilityProcess, message: FromHost, port?: MessagePortMain): void {
-    // A late answer to a process that has gone concerns nobody.
+    // Drops a late response to a process that has exited.
     if (this.#child === child) child.postMessage(message, port === undefined ? [] : [port])
     else port?.close()
   }
 
-  #hear(message: ToHost, child: UtilityProcess, agents: Agents): void {
+  #handleMessage(message: ToHost, child: UtilityProcess, agents: Agents): void {
     switch (message.kind) {
       case 'ready':
         this.#ready = true
         break
       case 'fork-agent':
-        agents.fork(message.id, message.name, (answer, port) => this.#post(child, answer, port))
+        agents.fork(message.id, message.name, (response, port) => this.#post(child, response, port))
         break
       case 'seal':
         void seal(message.text, this.#log).then((sealed) =>
@@ -102,12 +102,12 @@ export class ConsoleProcess {
         break
       case 'may-run':
         void this.#events
-          .mayRun(message.line)
+          .confirmCommand(message.line)
           .then((isGiven) => this.#post(child, { kind: 'consent', id: message.id, isGiven }))
         break
       case 'notify':
         if (this.#ready) this.#events.notify(message)
-        else this.#complaint = message.body
+        else this.#startupError = message.body
         break
       case 'badge':
         this.#events.badge(message)
@@ -116,27 +116,27 @@ export class ConsoleProcess {
         this.#events.theme(message.theme)
         break
       case 'stopped':
-        this.#stopped?.()
+        this.#onStopped?.()
         break
     }
   }
 
-  #ended(exitCode: number, agents: Agents): void {
+  #handleExit(exitCode: number, agents: Agents): void {
     agents.killAll()
     this.#child = null
-    this.#stopped?.()
+    this.#onStopped?.()
     if (this.#stopping) return
     this.#log.write(
       'the console service ended',
-      `exit code ${exitCode}${this.#complaint === null ? '' : `, ${this.#complaint}`}`,
+      `exit code ${exitCode}${this.#startupError === null ? '' : `, ${this.#startupError}`}`,
     )
-    // What could not start says why, and would say the same again.
-    const mayStart = (this.#ready || this.#complaint === null) && this.#restarts.allows(performance.now())
+    // A reported startup error would recur, so the service is not restarted after one.
+    const mayStart = (this.#ready || this.#startupError === null) && this.#restarts.allows(performance.now())
     if (mayStart) setTimeout(() => this.start(), RESTART_DELAY_MS)
-    else this.#events.gaveUp(this.#complaint)
+    else this.#events.onFatalExit(this.#startupError)
   }
 
-  /** Hands a page one end of a new connection, at once or as soon as the service runs. */
+  /** Gives a page one end of a new connection, immediately or as soon as the service runs. */
   connect(contents: WebContents): void {
     if (contents.isDestroyed()) return
     if (this.#child === null) {
@@ -148,19 +148,19 @@ export class ConsoleProcess {
     contents.postMessage(DESKTOP_CHANNELS.port, null, [port2])
   }
 
-  /** The system did not show a notification: the window gets a notice in its place. */
-  notShown({ title, body }: Extract<ToHost, { kind: 'notify' }>): void {
+  /** Reports that the system did not show a notification, so that the window shows a notice instead. */
+  reportNotificationFailure({ title, body }: Extract<ToHost, { kind: 'notify' }>): void {
     if (this.#child !== null) this.#post(this.#child, { kind: 'not-shown', title, body })
   }
 
-  /** Asks it to stop its clusters, and ends it when it does not within the limit. */
+  /** Requests that the service stop its clusters, and kills it if it does not within the timeout. */
   async stop(): Promise<void> {
     this.#stopping = true
     const child = this.#child
     if (child !== null) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, STOP_TIMEOUT_MS)
-        this.#stopped = () => {
+        this.#onStopped = () => {
           clearTimeout(timer)
           resolve()
         }

@@ -1,4 +1,4 @@
-/** What went wrong in the desktop process, in a file of the data folder. Bounded; readable by its owner only. */
+/** The error log of the desktop process, in the data directory. Its size is bounded, and only its owner can read it. */
 import { appendFileSync, renameSync, statSync } from 'node:fs'
 import path from 'node:path'
 
@@ -6,7 +6,7 @@ const FILE_BYTES_MAX = 1024 * 1024
 const ENTRY_CHARACTERS_MAX = 8_192
 
 export interface ErrorLog {
-  /** Never throws: what cannot be written is lost. */
+  /** Never throws. An entry that cannot be written is dropped. */
   write(what: string, detail: unknown): void
 }
 
@@ -25,7 +25,7 @@ export function openErrorLog(directory: string, nowIso: () => string = () => new
           mode: 0o600,
         })
       } catch {
-        // A full or read-only disk must not take the app down with it.
+        // A full or read-only disk must not crash the app.
       }
     },
   }

@@ -3,7 +3,7 @@ import os from 'node:os'
 import path from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { fileFor } from './files'
+import { resolvePageFile } from './files'
 
 let folder = ''
 let root = ''
@@ -95,19 +95,19 @@ const HOSTILE = [
 
 describe('the files behind app://quorate/', () => {
   it('names what the build wrote, with its type', () => {
-    expect(fileFor(root, 'app://quorate/')).toEqual({
+    expect(resolvePageFile(root, 'app://quorate/')).toEqual({
       file: path.join(root, 'index.html'),
       contentType: 'text/html; charset=utf-8',
     })
-    expect(fileFor(root, 'app://quorate/index.html?a=1#/clusters/x')?.file).toBe(path.join(root, 'index.html'))
-    expect(fileFor(root, 'app://quorate/assets/a-1.js')?.contentType).toBe('text/javascript; charset=utf-8')
-    expect(fileFor(root, 'app://quorate/assets/font.woff2')?.contentType).toBe('font/woff2')
-    expect(fileFor(root, 'app://quorate/assets/inside.js')?.file).toBe(path.join(root, 'assets/a-1.js'))
+    expect(resolvePageFile(root, 'app://quorate/index.html?a=1#/clusters/x')?.file).toBe(path.join(root, 'index.html'))
+    expect(resolvePageFile(root, 'app://quorate/assets/a-1.js')?.contentType).toBe('text/javascript; charset=utf-8')
+    expect(resolvePageFile(root, 'app://quorate/assets/font.woff2')?.contentType).toBe('font/woff2')
+    expect(resolvePageFile(root, 'app://quorate/assets/inside.js')?.file).toBe(path.join(root, 'assets/a-1.js'))
   })
 
   it('has enough hostile addresses to mean something', () => expect(HOSTILE.length).toBeGreaterThanOrEqual(40))
 
-  it.each(HOSTILE)('refuses %j', (url) => expect(fileFor(root, url)).toBeUndefined())
+  it.each(HOSTILE)('refuses %j', (url) => expect(resolvePageFile(root, url)).toBeUndefined())
 
   it('never names anything outside, whatever the address', () => {
     const part = fc.oneof(
@@ -131,7 +131,7 @@ describe('the files behind app://quorate/', () => {
     )
     fc.assert(
       fc.property(fc.array(part, { maxLength: 8 }), (parts) => {
-        const found = fileFor(root, `app://quorate/${parts.join('/')}`)
+        const found = resolvePageFile(root, `app://quorate/${parts.join('/')}`)
         expect(found === undefined || found.file.startsWith(root + path.sep)).toBe(true)
       }),
     )

@@ -1,4 +1,4 @@
-/** Which file of the built window a URL names, if any. Nothing outside the folder is ever named. */
+/** Maps a URL to a file of the built renderer. It never resolves to a file outside that folder. */
 import { realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { CONTENT_TYPES } from '../../contract/csp'
@@ -11,16 +11,17 @@ export interface PageFile {
 
 const PATH_CHARACTERS_MAX = 512
 /**
- * Names as the build writes them; anything else (dots in front, backslashes, colons, percent signs, NUL) is refused.
+ * File names as the build writes them. Anything else (leading dots, backslashes, colons, percent signs, NUL) is
+ * rejected.
  */
 const SEGMENT = /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/
 
 /**
  * @param root real path of the folder that is served
- * @returns undefined: answer with "not found", whatever the reason
+ * @returns undefined if the response should be "not found", whatever the reason
  */
-export function fileFor(root: string, url: string): PageFile | undefined {
-  // Of the text itself: a parsed URL has dot segments already resolved, and nobody honest asks with them.
+export function resolvePageFile(root: string, url: string): PageFile | undefined {
+  // Checks the raw text: parsing resolves dot segments, and no legitimate request contains them.
   if (!isAppUrl(url) || /[\\\0]|%|\/\.{1,2}(\/|$)/.test(url.replace(/[?#].*$/s, ''))) return undefined
   const { pathname } = new URL(url)
   if (pathname.length > PATH_CHARACTERS_MAX) return undefined
@@ -28,11 +29,11 @@ export function fileFor(root: string, url: string): PageFile | undefined {
   if (!segments.every((segment) => SEGMENT.test(segment))) return undefined
   const contentType = CONTENT_TYPES[path.extname(segments.at(-1) ?? '').toLowerCase()]
   if (contentType === undefined) return undefined
-  return contained(root, path.join(root, ...segments), contentType)
+  return resolveInsideRoot(root, path.join(root, ...segments), contentType)
 }
 
-/** The file itself must lie inside, wherever links on the way lead. */
-function contained(root: string, file: string, contentType: string): PageFile | undefined {
+/** Requires the file to be inside the root after symlinks are resolved. */
+function resolveInsideRoot(root: string, file: string, contentType: string): PageFile | undefined {
   try {
     const real = realpathSync(file)
     if (!real.startsWith(root + path.sep) || !statSync(real).isFile()) return undefined

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { ok } from '../../core/base'
 import { desktopContract } from '../../contract/desktop'
 import type { DesktopContract } from '../../contract/desktop'
-import { guarded } from './guarded'
+import { withCallValidation } from './guarded'
 import type { CallEvent, CallHandler } from './guarded'
 
 const NAMES = Object.keys(desktopContract) as (keyof DesktopContract)[]
@@ -15,7 +15,7 @@ const foreign: CallEvent = { sender: page, senderFrame: { url: 'https://example.
 function setUp(name: keyof DesktopContract, handler: CallHandler = async () => ok(null)) {
   const logged: string[] = []
   const heard: unknown[] = []
-  const call = guarded(name, (input, sender) => (heard.push(input), handler(input, sender)), {
+  const call = withCallValidation(name, (input, sender) => (heard.push(input), handler(input, sender)), {
     write: (what) => void logged.push(what),
   })
   return { call, logged, heard }

@@ -1,4 +1,4 @@
-/** One call as it comes from a page: the sender is checked and the input parsed before the handler hears of it. */
+/** Validates a call from a page: checks the sender and parses the input before the handler runs. */
 import type { WebContents } from 'electron'
 import { safeParse } from 'valibot'
 import { fail } from '../../core/base'
@@ -6,7 +6,7 @@ import type { Result } from '../../core/base'
 import { desktopContract } from '../../contract/desktop'
 import type { DesktopContract } from '../../contract/desktop'
 import type { ErrorLog } from './error-log'
-import { senderProblem } from './sender'
+import { senderRejectionReason } from './sender'
 import type { SenderFrame } from './sender'
 
 export interface CallEvent {
@@ -16,10 +16,10 @@ export interface CallEvent {
 
 export type CallHandler = (input: unknown, sender: WebContents) => Promise<Result<unknown>>
 
-/** Never rejects: whatever goes wrong is an error of the contract, and its cause is in the log. */
-export function guarded(name: keyof DesktopContract, handler: CallHandler, log: ErrorLog) {
+/** The returned handler never rejects. Any failure becomes an error of the contract, and its cause is logged. */
+export function withCallValidation(name: keyof DesktopContract, handler: CallHandler, log: ErrorLog) {
   return async (event: CallEvent, ...sent: readonly unknown[]): Promise<Result<unknown>> => {
-    const problem = senderProblem(event.senderFrame)
+    const problem = senderRejectionReason(event.senderFrame)
     if (problem !== null) {
       log.write(`call refused: ${name}`, problem)
       return fail('internal', 'This call was refused.')

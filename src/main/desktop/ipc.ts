@@ -1,4 +1,4 @@
-/** The one binder between pages and the main process: only here is a channel listened to. */
+/** Binds pages to the main process. This is the only place that listens on IPC channels. */
 import { ipcMain } from 'electron'
 import type { WebContents } from 'electron'
 import { desktopContract } from '../../contract/desktop'
@@ -7,9 +7,9 @@ import type { CodeOf, InputOf, OutputOf } from '../../contract/define'
 import { DESKTOP_CHANNELS } from '../../contract/desktop-api'
 import type { Result } from '../../core/base'
 import type { ErrorLog } from './error-log'
-import { guarded } from './guarded'
+import { withCallValidation } from './guarded'
 import type { CallHandler } from './guarded'
-import { senderProblem } from './sender'
+import { senderRejectionReason } from './sender'
 
 export type DesktopHandlers = {
   readonly [Name in keyof DesktopContract]: (
@@ -18,14 +18,14 @@ export type DesktopHandlers = {
   ) => Promise<Result<OutputOf<DesktopContract[Name]>, CodeOf<DesktopContract[Name]>>>
 }
 
-/** @param connect hands a page its end of a connection to the console service */
+/** @param connect gives a page its end of a connection to the console service */
 export function bindDesktop(handlers: DesktopHandlers, connect: (sender: WebContents) => void, log: ErrorLog): void {
   for (const name of Object.keys(desktopContract) as (keyof DesktopContract)[]) {
-    // One schema guards one handler of the same name; the types of all handlers together cannot say so.
-    ipcMain.handle(name, guarded(name, handlers[name] as CallHandler, log))
+    // Each schema validates the input of the handler of the same name, which the union of handler types cannot express.
+    ipcMain.handle(name, withCallValidation(name, handlers[name] as CallHandler, log))
   }
   ipcMain.on(DESKTOP_CHANNELS.connect, (event) => {
-    const problem = senderProblem(event.senderFrame)
+    const problem = senderRejectionReason(event.senderFrame)
     if (problem === null) connect(event.sender)
     else log.write('connection refused', problem)
   })

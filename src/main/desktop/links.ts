@@ -1,4 +1,4 @@
-/** Which links may leave the app. */
+/** Validates links that are opened outside the app. */
 const URL_CHARACTERS_MAX = 2048
 
 function hasControlCharacter(text: string): boolean {
@@ -6,9 +6,10 @@ function hasControlCharacter(text: string): boolean {
 }
 
 /**
- * The normalised link, or null: https to a named host only, no user information, no control characters, nothing hidden.
+ * Returns the normalised link, or null. Allows only https to a named host, without user information, control
+ * characters, backslashes or surrounding whitespace.
  */
-export function externalLink(text: string): string | null {
+export function sanitizeExternalLink(text: string): string | null {
   if (text.length > URL_CHARACTERS_MAX || hasControlCharacter(text) || text.includes('\\') || text.trim() !== text)
     return null
   if (!/^https:\/\/[^/]/i.test(text)) return null

@@ -1,4 +1,4 @@
-/** The window: where it was, in the colours of the theme from its first pixel, loaded again when its page crashes. */
+/** The main window. It opens at its last position in the theme's colours, and reloads when its page crashes. */
 import path from 'node:path'
 import { BrowserWindow, nativeTheme, screen } from 'electron'
 import type { ErrorLog } from './error-log'
@@ -12,42 +12,42 @@ import type { WindowStateFile } from './window-state'
 
 /** The page's own --surface-1, so that nothing flashes before it is drawn. */
 const BACKGROUND = { light: '#f6f7f9', dark: '#0e1115' } as const
-/** Chromium's: one level more is a fifth larger. */
+/** Chromium's zoom factor per level. */
 const ZOOM_STEP = 1.2
 const SAVE_DELAY_MS = 500
 const RELOADS_MAX = 3
 const RELOADS_WITHIN_MS = 60_000
 
 export interface WindowSettings {
-  /** Where the built preload script lies. */
+  /** The path of the built preload script. */
   readonly preload: string
   readonly icon: string
   readonly state: WindowStateFile
   readonly log: ErrorLog
-  /** The page crashed; `reloaded` is false when it did so too often. */
+  /** Called when the page crashes. `reloaded` is false if it crashed too often. */
   readonly onCrash: (reloaded: boolean) => void
 }
 
 export const backgroundColor = (): string => (nativeTheme.shouldUseDarkColors ? BACKGROUND.dark : BACKGROUND.light)
 
-function remember(window: BrowserWindow, state: WindowStateFile): void {
+function persistWindowState(window: BrowserWindow, state: WindowStateFile): void {
   let timer: NodeJS.Timeout | undefined
-  const note = (): void => {
+  const captureState = (): void => {
     state.change({
       bounds: window.getNormalBounds(),
       maximized: window.isMaximized(),
       zoomLevel: Math.max(-5, Math.min(5, window.webContents.getZoomLevel())),
     })
   }
-  const noteSoon = (): void => {
-    note()
+  const scheduleSave = (): void => {
+    captureState()
     clearTimeout(timer)
     timer = setTimeout(() => state.save(), SAVE_DELAY_MS)
   }
-  window.on('resize', noteSoon)
-  window.on('move', noteSoon)
+  window.on('resize', scheduleSave)
+  window.on('move', scheduleSave)
   window.on('close', () => {
-    note()
+    captureState()
     clearTimeout(timer)
     state.save()
   })
@@ -63,7 +63,7 @@ function reloadAfterCrash(window: BrowserWindow, { log, onCrash }: WindowSetting
     if (reason === 'clean-exit' || window.isDestroyed()) return
     log.write('the page ended', `${reason}, exit code ${exitCode}`)
     const reloaded = reloads.allows(performance.now())
-    // Where the person was, and not within the event: the crashed page is still being taken apart.
+    // Reloads the current URL after this event, because the crashed page is still being torn down.
     const url = window.webContents.getURL()
     if (reloaded) setImmediate(() => load(window, isAppUrl(url) ? url : APP_PAGE, log))
     onCrash(reloaded)
@@ -95,7 +95,7 @@ export function openWindow(settings: WindowSettings): BrowserWindow {
       webSecurity: true,
       webviewTag: false,
       spellcheck: false,
-      // Compiled code is kept from the first run on, not from the third.
+      // Caches compiled code from the first run instead of the third.
       v8CacheOptions: 'bypassHeatCheck',
       devTools: !isPackaged,
       zoomFactor: ZOOM_STEP ** state.state.zoomLevel,
@@ -106,7 +106,7 @@ export function openWindow(settings: WindowSettings): BrowserWindow {
     if (state.state.maximized) window.maximize()
     window.show()
   })
-  remember(window, state)
+  persistWindowState(window, state)
   reloadAfterCrash(window, settings)
   const repaint = (): void => window.setBackgroundColor(backgroundColor())
   nativeTheme.on('updated', repaint)
@@ -121,7 +121,7 @@ export function bringToFront(window: BrowserWindow): void {
   window.focus()
 }
 
-/** Brings the window to the front, and tells its page what to show. */
+/** Brings the window to the front, and sends its page the cluster or link to show. */
 export function showIn(
   window: BrowserWindow,
   what: 'showCluster' | 'openLink',

@@ -1,49 +1,49 @@
-/** The menu: what every program has, and zoom. Commands of the console itself live in its palette. */
+/** The application menu: the standard items and zoom. The console's own commands are in its command palette. */
 import { Menu, app } from 'electron'
 import type { MenuItemConstructorOptions } from 'electron'
-import type { Words } from './words'
+import type { DesktopMessages } from './words'
 
-export function setMenu(words: Words): void {
+export function setMenu(messages: DesktopMessages): void {
   const developer: MenuItemConstructorOptions[] = app.isPackaged
     ? []
     : [
         { type: 'separator' },
-        { role: 'reload', label: words.reload },
-        { role: 'toggleDevTools', label: words.developerTools },
+        { role: 'reload', label: messages.reload },
+        { role: 'toggleDevTools', label: messages.developerTools },
       ]
   const template: MenuItemConstructorOptions[] = [
     ...(process.platform === 'darwin' ? [{ role: 'appMenu' } as const] : []),
     {
-      label: words.file,
+      label: messages.file,
       submenu: [
-        { role: 'close', label: words.close },
-        ...(process.platform === 'darwin' ? [] : [{ role: 'quit', label: words.quit } as const]),
+        { role: 'close', label: messages.close },
+        ...(process.platform === 'darwin' ? [] : [{ role: 'quit', label: messages.quit } as const]),
       ],
     },
     {
-      label: words.edit,
+      label: messages.edit,
       submenu: [
-        { role: 'undo', label: words.undo },
-        { role: 'redo', label: words.redo },
+        { role: 'undo', label: messages.undo },
+        { role: 'redo', label: messages.redo },
         { type: 'separator' },
-        { role: 'cut', label: words.cut },
-        { role: 'copy', label: words.copy },
-        { role: 'paste', label: words.paste },
-        { role: 'selectAll', label: words.selectAll },
+        { role: 'cut', label: messages.cut },
+        { role: 'copy', label: messages.copy },
+        { role: 'paste', label: messages.paste },
+        { role: 'selectAll', label: messages.selectAll },
       ],
     },
     {
-      label: words.view,
+      label: messages.view,
       submenu: [
-        { role: 'resetZoom', label: words.zoomReset },
-        { role: 'zoomIn', label: words.zoomIn },
-        { role: 'zoomOut', label: words.zoomOut },
+        { role: 'resetZoom', label: messages.zoomReset },
+        { role: 'zoomIn', label: messages.zoomIn },
+        { role: 'zoomOut', label: messages.zoomOut },
         { type: 'separator' },
-        { role: 'togglefullscreen', label: words.fullScreen },
+        { role: 'togglefullscreen', label: messages.fullScreen },
         ...developer,
       ],
     },
-    { label: words.window, submenu: [{ role: 'minimize', label: words.minimize }] },
+    { label: messages.window, submenu: [{ role: 'minimize', label: messages.minimize }] },
   ]
   Menu.setApplicationMenu(Menu.buildFromTemplate(template))
 }

@@ -1,16 +1,14 @@
-/**
- * Notifications of the system, raised by the console service. A click shows the cluster or the incident they are about.
- */
+/** System notifications, raised by the console service. A click shows the related cluster or incident. */
 import { Notification } from 'electron'
 import type { ToHost } from '../../contract/host'
 
 export type Notice = Extract<ToHost, { kind: 'notify' }>
 
 const SHOWN_MAX = 16
-// A notification that is collected as garbage no longer reports its click.
+// Retains references, because a garbage-collected notification no longer reports clicks.
 const shown: Notification[] = []
 
-/** `onFailed`: the system refused it, as macOS does for an unsigned app. */
+/** Shows a notification. `onFailed` is called if the system rejects it, as macOS does for an unsigned app. */
 export function notify(notice: Notice, onClick: () => void, onFailed: (error: string) => void): void {
   if (!Notification.isSupported()) return
   const notification = new Notification({

@@ -1,4 +1,4 @@
-/** The one origin that pages of the app have. */
+/** The single origin of the app's pages. */
 export const APP_SCHEME = 'app'
 export const APP_HOST = 'quorate'
 export const APP_ORIGIN = `${APP_SCHEME}://${APP_HOST}`
@@ -12,7 +12,9 @@ function parse(text: string): URL | null {
   }
 }
 
-/** Compared part by part: the origin of a URL of an own scheme is 'null' in Node, and a prefix proves nothing. */
+/**
+ * Compares the URL part by part: in Node the origin of a custom scheme is 'null', and a prefix match proves nothing.
+ */
 export function isAppUrl(text: string): boolean {
   const url = parse(text)
   return (
@@ -24,7 +26,7 @@ export function isAppUrl(text: string): boolean {
   )
 }
 
-/** Whether a navigation stays on the very page that is shown: a reload, or another fragment of it. */
+/** Checks whether a navigation stays on the current page: a reload or a fragment change. */
 export function isSamePage(target: string, current: string): boolean {
   const to = parse(target)
   const from = parse(current)

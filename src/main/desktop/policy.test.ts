@@ -3,15 +3,15 @@ import { describe, expect, it } from 'vitest'
 import { contentSecurityPolicy, pageWithNonce } from '../../contract/csp'
 import { readArguments } from './arguments'
 import { childEnvironment } from './environment'
-import { externalLink } from './links'
+import { sanitizeExternalLink } from './links'
 import { isAppUrl, isSamePage } from './origin'
 import { RestartLimit } from './restart-limit'
-import { senderProblem } from './sender'
+import { senderRejectionReason } from './sender'
 
 describe('links that leave the app', () => {
   it('are https links, written plainly', () => {
-    expect(externalLink('https://etcd.io/docs/')).toBe('https://etcd.io/docs/')
-    expect(externalLink('https://example.com:8443/a?b=c#d')).toBe('https://example.com:8443/a?b=c#d')
+    expect(sanitizeExternalLink('https://etcd.io/docs/')).toBe('https://etcd.io/docs/')
+    expect(sanitizeExternalLink('https://example.com:8443/a?b=c#d')).toBe('https://example.com:8443/a?b=c#d')
   })
 
   it.each([
@@ -43,7 +43,7 @@ describe('links that leave the app', () => {
     '',
     'https://exa mple.com/',
     '--gpu-launcher=x',
-  ])('refuses %j', (text) => expect(externalLink(text)).toBeNull())
+  ])('refuses %j', (text) => expect(sanitizeExternalLink(text)).toBeNull())
 })
 
 describe('the origin of pages', () => {
@@ -84,7 +84,7 @@ describe('the origin of pages', () => {
 
 describe('the sender of a message', () => {
   const own = { url: 'app://quorate/index.html', parent: null }
-  it('is a main frame of the app', () => expect(senderProblem(own)).toBeNull())
+  it('is a main frame of the app', () => expect(senderRejectionReason(own)).toBeNull())
   it.each([
     ['gone', null],
     ['missing', undefined],
@@ -94,7 +94,7 @@ describe('the sender of a message', () => {
     ['foreign', { ...own, url: 'https://example.com/' }],
     ['look-alike', { ...own, url: 'app://quorate.evil/' }],
     ['detached', { ...own, detached: true }],
-  ])('is refused when %s', (_name, frame) => expect(senderProblem(frame)).not.toBeNull())
+  ])('is refused when %s', (_name, frame) => expect(senderRejectionReason(frame)).not.toBeNull())
 })
 
 describe('the command line', () => {

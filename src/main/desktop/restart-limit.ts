@@ -1,4 +1,4 @@
-/** Whether something that ended may be started again: so many times within so long. */
+/** Limits the number of restarts within a sliding time window. */
 export class RestartLimit {
   readonly #timesMax: number
   readonly #withinMs: number
@@ -9,7 +9,7 @@ export class RestartLimit {
     this.#withinMs = withinMs
   }
 
-  /** Counts one more. */
+  /** Records a restart, and returns whether it is within the limit. */
   allows(nowMs: number): boolean {
     this.#recentMs = [...this.#recentMs.filter((at) => nowMs - at < this.#withinMs), nowMs]
     return this.#recentMs.length <= this.#timesMax

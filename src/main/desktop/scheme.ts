@@ -1,16 +1,16 @@
-/** app://quorate/: the built window, with its security headers. The only place pages come from. */
+/** Serves the built renderer at app://quorate/, with its security headers. Pages load from nowhere else. */
 import { randomBytes } from 'node:crypto'
 import { realpathSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { protocol } from 'electron'
 import type { Session } from 'electron'
 import { PAGE_HEADERS, contentSecurityPolicy, pageWithNonce } from '../../contract/csp'
-import { fileFor } from './files'
+import { resolvePageFile } from './files'
 import { APP_SCHEME } from './origin'
 
 const NONCE_BYTES = 16
 
-/** Before `ready`. Nothing more than a page needs: no service workers, no bypass of the policy, no extensions. */
+/** Must be called before `ready`. Grants only what a page needs: no service workers, no CSP bypass, no extensions. */
 export function registerAppScheme(): void {
   protocol.registerSchemesAsPrivileged([
     {
@@ -21,7 +21,7 @@ export function registerAppScheme(): void {
 }
 
 async function respond(root: string, request: Request): Promise<Response> {
-  const found = request.method === 'GET' || request.method === 'HEAD' ? fileFor(root, request.url) : undefined
+  const found = request.method === 'GET' || request.method === 'HEAD' ? resolvePageFile(root, request.url) : undefined
   const nonce = randomBytes(NONCE_BYTES).toString('base64')
   const headers = { ...PAGE_HEADERS, 'Content-Security-Policy': contentSecurityPolicy(nonce) }
   if (found === undefined)
@@ -42,7 +42,7 @@ async function respond(root: string, request: Request): Promise<Response> {
   })
 }
 
-/** @param folder where the built window lies */
+/** @param folder the folder of the built renderer */
 export function serveApp(session: Session, folder: string): void {
   const root = realpathSync(folder)
   session.protocol.handle(APP_SCHEME, (request) => respond(root, request))

@@ -1,21 +1,23 @@
-/** Secrets sealed with the system's own store. Where that store would keep them readable, none is kept at all. */
+/**
+ * Encrypts secrets with the system's keychain. If the keychain would leave them readable, they are not stored at all.
+ */
 import { safeStorage } from 'electron'
 import type { ErrorLog } from './error-log'
 
-/** Stores of Linux that protect nothing: their key is a constant of Chromium's source. */
-const WORTHLESS_BACKENDS: readonly string[] = ['basic_text', 'unknown']
+/** Linux backends that give no protection: their key is a constant in Chromium's source. */
+const INSECURE_BACKENDS: readonly string[] = ['basic_text', 'unknown']
 /**
- * On Linux, Chromium marks with this prefix what it sealed with that constant. It falls back on it if the keyring
- * fails.
+ * On Linux, Chromium gives this prefix to data encrypted with that constant key. It falls back to that key if the
+ * keyring fails.
  */
 const FALLBACK_PREFIX = 'v10'
 
 async function storeIsTrusted(): Promise<boolean> {
-  if (process.platform === 'linux' && WORTHLESS_BACKENDS.includes(safeStorage.getSelectedStorageBackend())) return false
+  if (process.platform === 'linux' && INSECURE_BACKENDS.includes(safeStorage.getSelectedStorageBackend())) return false
   return safeStorage.isAsyncEncryptionAvailable()
 }
 
-/** base64, or null: hold the secret in memory only. */
+/** Returns base64, or null if the secret must be held in memory only. */
 export async function seal(text: string, log: Pick<ErrorLog, 'write'>): Promise<string | null> {
   try {
     if (!(await storeIsTrusted())) return null
@@ -29,7 +31,7 @@ export async function seal(text: string, log: Pick<ErrorLog, 'write'>): Promise<
   }
 }
 
-/** null: the store has changed or is locked, and the person has to give the secret again. */
+/** Returns null if the keychain has changed or is locked. The user must then enter the secret again. */
 export async function unseal(sealed: string, log: Pick<ErrorLog, 'write'>): Promise<string | null> {
   try {
     return (await storeIsTrusted())

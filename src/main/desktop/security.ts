@@ -1,30 +1,30 @@
-/** What pages may do: nothing but show themselves. Applies to every session and every page there will ever be. */
+/** Restricts pages to rendering themselves. Applies to all current and future sessions and pages. */
 import { app } from 'electron'
 import type { Session, WebContents } from 'electron'
 import { openLink } from './external'
 import type { ErrorLog } from './error-log'
 import { isAppUrl, isSamePage } from './origin'
 
-/** Copying text on a click, and the full screen for presenting. Everything else is refused. */
+/** Allows copying text on a click, and full screen for presentations. Everything else is denied. */
 const PERMISSIONS_GRANTED: readonly string[] = ['clipboard-sanitized-write', 'fullscreen']
 const SCHEMES_LOADED: readonly string[] = ['app:', 'data:', 'devtools:']
 
 function hardenSession(session: Session, log: ErrorLog): void {
-  session.setPermissionRequestHandler((contents, permission, answer, details) => {
+  session.setPermissionRequestHandler((contents, permission, callback, details) => {
     const granted = PERMISSIONS_GRANTED.includes(permission) && details.isMainFrame && isAppUrl(contents.getURL())
     if (!granted) log.write('permission refused', permission)
-    answer(granted)
+    callback(granted)
   })
   session.setPermissionCheckHandler(
     (contents, permission) =>
       PERMISSIONS_GRANTED.includes(permission) && contents !== null && isAppUrl(contents.getURL()),
   )
   session.setDevicePermissionHandler(() => false)
-  session.setDisplayMediaRequestHandler((_request, answer) => answer({}))
-  session.webRequest.onBeforeRequest((details, answer) => {
+  session.setDisplayMediaRequestHandler((_request, callback) => callback({}))
+  session.webRequest.onBeforeRequest((details, callback) => {
     const allowed = SCHEMES_LOADED.some((scheme) => details.url.startsWith(scheme))
     if (!allowed) log.write('request refused', details.url.slice(0, 200))
-    answer({ cancel: !allowed })
+    callback({ cancel: !allowed })
   })
   session.on('will-download', (event) => event.preventDefault())
 }
@@ -43,16 +43,16 @@ function hardenContents(contents: WebContents, log: ErrorLog): void {
   contents.on('will-redirect', (event) => refuse(event, 'redirect', event.url))
   contents.on('will-attach-webview', (event) => event.preventDefault())
   contents.setWindowOpenHandler(({ url }) => {
-    // A link with a target: https goes to the person's browser, everything else nowhere.
+    // For a link with a target, https opens in the user's browser and everything else is dropped.
     void openLink(url, log)
     return { action: 'deny' }
   })
 }
 
-/** Before `ready`, so that nothing is ever made without it. */
+/** Must be called before `ready`, so that no session or page is created without these restrictions. */
 export function hardenEverything(log: ErrorLog): void {
-  // Started by root with Chromium's sandbox switched off, children with it would not start at all. Pages then still
-  // have sandboxed preload scripts, but not the operating system's walls; the start script says so.
+  // If root starts the app with Chromium's sandbox disabled, sandboxed child processes would fail to start. Pages then
+  // still have sandboxed preload scripts, but no OS-level isolation; the start script reports that.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox()
   app.on('session-created', (session) => hardenSession(session, log))
   app.on('web-contents-created', (_event, contents) => hardenContents(contents, log))

@@ -1,17 +1,17 @@
-/** Whether a message to the main process comes from the app's own page. */
+/** Checks that a message to the main process comes from the app's own page. */
 import { isAppUrl } from './origin'
 
 export interface SenderFrame {
   readonly url: string
   readonly parent: unknown
-  /** The frame was removed while its message was under way. */
+  /** The frame was removed while its message was in transit. */
   readonly detached?: boolean
 }
 
 /**
- * The reason to refuse, or null. A frame without a URL, a frame inside another and a foreign origin are all refused.
+ * Returns the reason to reject the sender, or null. Frames without a URL, subframes and foreign origins are rejected.
  */
-export function senderProblem(frame: SenderFrame | null | undefined): string | null {
+export function senderRejectionReason(frame: SenderFrame | null | undefined): string | null {
   if (frame === null || frame === undefined) return 'the frame is gone'
   if (frame.detached === true) return 'the frame is detached'
   if (frame.parent !== null) return 'not a main frame'

@@ -1,10 +1,11 @@
-/** `--report-start`: a package lets no debugger in, so it tells the times of its start itself, as one line of JSON. */
+/** `--report-start`: a packaged app allows no debugger, so it prints its own startup times as one line of JSON. */
 import type { WebContents } from 'electron'
 
 /**
- * Runs in the page, by the page's clock. Usable: the overview has drawn a quorate cluster, whose row names the leader.
+ * Runs in the page, on the page's clock. The app counts as usable once the overview has drawn a quorate cluster, whose
+ * row names the leader.
  */
-const WATCH = `new Promise((resolve) => {
+const TIMING_SCRIPT = `new Promise((resolve) => {
   let shellAtMs
   const look = () => {
     const [paint] = performance.getEntriesByName('first-contentful-paint')
@@ -15,7 +16,7 @@ const WATCH = `new Promise((resolve) => {
   look()
 })`
 
-export async function reportStart(contents: WebContents): Promise<void> {
-  const times: unknown = await contents.executeJavaScript(WATCH)
+export async function reportStartupTiming(contents: WebContents): Promise<void> {
+  const times: unknown = await contents.executeJavaScript(TIMING_SCRIPT)
   process.stdout.on('error', () => undefined).write(`${JSON.stringify(times)}\n`)
 }

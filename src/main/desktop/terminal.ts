@@ -1,10 +1,7 @@
-/**
- * Electron's main process as a program of the terminal: the command line, or an agent that the command line has
- * started.
- */
+/** Runs Electron's main process as a terminal program: the CLI, or an agent that the CLI started. */
 import { pathToFileURL } from 'node:url'
 
-/** Takes back what Electron has put into the environment: commands of the user inherit it. */
+/** Reverts Electron's changes to the environment, which the user's commands inherit. */
 function restoreEnvironment({ env } = process): void {
   delete env['CHROME_DESKTOP']
   if ('XDG_CURRENT_DESKTOP' in env)
@@ -14,13 +11,13 @@ function restoreEnvironment({ env } = process): void {
 }
 
 /**
- * Never resolves; the program ends the process. Electron starts Chromium only after the entry module is evaluated.
- * While that module awaits this, no display is opened, no profile is written, and signals belong to the program.
+ * Never resolves; the program exits the process. Electron starts Chromium only after the entry module is evaluated.
+ * While that module awaits this, no display is opened, no profile is written, and the program handles signals itself.
  */
-export async function runInTerminal(program: string, words: readonly string[]): Promise<never> {
+export async function runInTerminal(program: string, args: readonly string[]): Promise<never> {
   restoreEnvironment()
-  process.argv = [process.execPath, program, ...words]
-  // Electron's listener would show a dialog and go on.
+  process.argv = [process.execPath, program, ...args]
+  // Electron's listener would show a dialog and continue.
   process.removeAllListeners('uncaughtException')
   await import(pathToFileURL(program).href)
   return new Promise(() => {})

@@ -4,7 +4,7 @@ import path from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { openErrorLog } from './error-log'
-import { FIRST_STATE, WindowStateFile, parseWindowState, visibleBounds } from './window-state'
+import { DEFAULT_WINDOW_STATE, WindowStateFile, parseWindowState, visibleBounds } from './window-state'
 
 const temporary = (): string => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-window-'))
@@ -31,7 +31,7 @@ describe('where the window was', () => {
   })
 
   it('is forgotten where the file is missing, damaged or absurd', () => {
-    expect(new WindowStateFile(temporary()).state).toEqual(FIRST_STATE)
+    expect(new WindowStateFile(temporary()).state).toEqual(DEFAULT_WINDOW_STATE)
     for (const text of [
       '',
       '{',
@@ -39,7 +39,7 @@ describe('where the window was', () => {
       '[]',
       '{"bounds":{"x":0,"y":0,"width":1e9,"height":1},"maximized":false,"zoomLevel":0,"theme":"system"}',
     ])
-      expect(parseWindowState(text)).toEqual(FIRST_STATE)
+      expect(parseWindowState(text)).toEqual(DEFAULT_WINDOW_STATE)
     fc.assert(fc.property(fc.json(), (text) => Object.keys(parseWindowState(text)).length === 4))
   })
 

@@ -1,4 +1,4 @@
-/** Where the window was, and how it looked, the last time. */
+/** The saved position and appearance of the window. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
@@ -20,20 +20,20 @@ export interface Rectangle {
 }
 
 export const WINDOW_SIZE = { width: 1360, height: 860, widthMin: 480, heightMin: 400 } as const
-export const FIRST_STATE: WindowState = { bounds: null, maximized: false, zoomLevel: 0, theme: 'system' }
+export const DEFAULT_WINDOW_STATE: WindowState = { bounds: null, maximized: false, zoomLevel: 0, theme: 'system' }
 const VISIBLE_PIXELS_MIN = 100
 
-/** A missing or damaged file is the first state: where a window was is never worth an error. */
+/** Returns the default state for a missing or corrupt file. A lost window position is not worth an error. */
 export function parseWindowState(text: string): WindowState {
   try {
     const parsed = v.safeParse(stateSchema, JSON.parse(text))
-    return parsed.success ? parsed.output : FIRST_STATE
+    return parsed.success ? parsed.output : DEFAULT_WINDOW_STATE
   } catch {
-    return FIRST_STATE
+    return DEFAULT_WINDOW_STATE
   }
 }
 
-/** The remembered bounds if enough of them is on a screen that is still there. */
+/** Returns the saved bounds if enough of the window would be visible on a connected screen. */
 export function visibleBounds(bounds: Rectangle | null, screens: readonly Rectangle[]): Rectangle | null {
   if (bounds === null) return null
   const overlap = (from: number, length: number, otherFrom: number, otherLength: number): number =>
@@ -63,7 +63,7 @@ export class WindowStateFile {
     try {
       return parseWindowState(readFileSync(this.#file, 'utf8'))
     } catch {
-      return FIRST_STATE
+      return DEFAULT_WINDOW_STATE
     }
   }
 
@@ -71,13 +71,13 @@ export class WindowStateFile {
     this.#state = { ...this.#state, ...part }
   }
 
-  /** Whole or not at all; a disk that is full only forgets where the window was. */
+  /** Writes atomically. On a full disk only the window state is lost. */
   save(): void {
     try {
       writeFileSync(`${this.#file}.new`, JSON.stringify(this.#state), { mode: 0o600 })
       renameSync(`${this.#file}.new`, this.#file)
     } catch {
-      // Nothing a person could do about it now.
+      // The user could not act on this error.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The few words the desktop itself says, outside of pages: menu, notices. In the system's language. */
+/** The texts that the desktop shows outside pages (menu, notices), in the system's language. */
 const EN = {
   file: 'File',
   edit: 'Edit',
@@ -29,9 +29,9 @@ const EN = {
   refuse: 'Do not allow',
   allow: 'Allow',
 } as const
-type Words = { readonly [Key in keyof typeof EN]: string }
+type DesktopMessages = { readonly [Key in keyof typeof EN]: string }
 
-const ZH: Words = {
+const ZH: DesktopMessages = {
   file: '文件',
   edit: '编辑',
   view: '视图',
@@ -62,5 +62,5 @@ const ZH: Words = {
   allow: '允许',
 }
 
-export const wordsFor = (locale: string): Words => (locale.toLowerCase().startsWith('zh') ? ZH : EN)
-export type { Words }
+export const desktopMessagesFor = (locale: string): DesktopMessages => (locale.toLowerCase().startsWith('zh') ? ZH : EN)
+export type { DesktopMessages }

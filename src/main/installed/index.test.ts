@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { roleOf, WITHOUT_PAGE } from '.'
+import { roleOf, HEADLESS_SWITCHES } from '.'
 
 it('switches alone open the window', () => {
   for (const argv of [
@@ -21,11 +21,11 @@ it('a command gets every word that was meant for it, so that a misplaced --data 
     ['--data', 'x', 'cluster', 'delete'],
     ['data', 'lock', 'a', '--', 'b', '--no-sandbox', '--agent'],
   ]) {
-    for (const before of [[], ['--no-sandbox'], [...WITHOUT_PAGE, '--']])
+    for (const before of [[], ['--no-sandbox'], [...HEADLESS_SWITCHES, '--']])
       expect(roleOf([...before, ...words])).toEqual({ kind: 'cli', words })
   }
 })
 
 it('the script on the PATH starts commands as the app itself does', () => {
-  expect(readFileSync('resources/linux/quorate', 'utf8')).toContain(`${WITHOUT_PAGE.join(' ')} -- "$@"`)
+  expect(readFileSync('resources/linux/quorate', 'utf8')).toContain(`${HEADLESS_SWITCHES.join(' ')} -- "$@"`)
 })

@@ -1,15 +1,17 @@
-/** What differs between a checkout and a package. */
+/** Differences between a source checkout and a packaged app. */
 import path from 'node:path'
 
 const ARCHIVE = `${path.sep}app.asar${path.sep}`
 const archiveAt = import.meta.filename.lastIndexOf(ARCHIVE)
 
-/** Tells by where this code lies. Electron's own flag goes by the name of the executable, which a copy can change. */
+/**
+ * Decided by the location of this code. Electron's own flag depends on the executable's name, which a copy can change.
+ */
 export const isPackaged = archiveAt >= 0
 
 /**
- * Returns the path of the database module, or null for the one of its npm package. A package never loads what the
- * environment names.
+ * Returns the path of the database module, or null for the one in its npm package. A packaged app never loads a path
+ * from the environment.
  */
 export const nativeBinding = (): string | null =>
   isPackaged
@@ -17,40 +19,39 @@ export const nativeBinding = (): string | null =>
     : (process.env['QUORATE_SQLITE_BINDING'] ?? null)
 
 /**
- * Without a page Chromium needs no display, helpers or sandbox, and has nothing to say. resources/linux/quorate gives
+ * Without a page, Chromium needs no display, helper processes, sandbox or log output. resources/linux/quorate passes
  * the same switches.
  */
-export const WITHOUT_PAGE = ['--ozone-platform=headless', '--no-sandbox', '--no-zygote', '--log-level=3'] as const
+export const HEADLESS_SWITCHES = ['--ozone-platform=headless', '--no-sandbox', '--no-zygote', '--log-level=3'] as const
 const AGENT = '--agent'
-const ANSWERED_IN_TERMINAL = ['--help', '-h', '--version', '-V', '--json']
+const CLI_FLAGS = ['--help', '-h', '--version', '-V', '--json']
 
-/** Return the arguments with which `process.execPath` is an agent, or the command line. */
-export const asAgent = (entry: string): string[] => (isPackaged ? [...WITHOUT_PAGE, AGENT] : [entry])
-export const asCommand = (words: readonly string[]): string[] => [
-  ...(isPackaged ? [...WITHOUT_PAGE, '--'] : process.argv.slice(1, 2)),
-  ...words,
+/** These two return the arguments that start `process.execPath` as an agent or as the CLI. */
+export const agentArguments = (entry: string): string[] => (isPackaged ? [...HEADLESS_SWITCHES, AGENT] : [entry])
+export const cliArguments = (args: readonly string[]): string[] => [
+  ...(isPackaged ? [...HEADLESS_SWITCHES, '--'] : process.argv.slice(1, 2)),
+  ...args,
 ]
 
 export const LINK_SCHEME = 'quorate'
-/** Longer links are cut: the page reads no more. */
+/** Longer links are truncated, because the page reads no more than this. */
 const LINK_CHARACTERS_MAX = 16_384
-const isLink = (word: string): boolean => word.toLowerCase().startsWith(`${LINK_SCHEME}:`)
+const isLink = (arg: string): boolean => arg.toLowerCase().startsWith(`${LINK_SCHEME}:`)
 
-/** Returns the link among the arguments with which the system starts the app, or null. Only the page interprets it. */
-export const linkAmong = (argv: readonly string[]): string | null =>
+/** Returns the deep link in the app's launch arguments, or null. Only the page interprets it. */
+export const findDeepLink = (argv: readonly string[]): string | null =>
   argv.find(isLink)?.slice(0, LINK_CHARACTERS_MAX) ?? null
 
 export type Role = { readonly kind: 'window' } | { readonly kind: 'agent' | 'cli'; readonly words: readonly string[] }
 
-/** Returns what the executable of a package is with these arguments. Switches and links open the window. */
+/** Returns the role of the packaged executable for these arguments. Switches and links open the window. */
 export function roleOf(argv: readonly string[]): Role {
-  const from = argv.findIndex((word) => !WITHOUT_PAGE.some((each) => each === word))
-  const words = from < 0 ? [] : argv.slice(from)
-  if (words[0] === AGENT) return { kind: 'agent', words: [] }
-  if (words[0] === '--') return { kind: 'cli', words: words.slice(1) }
-  const isCommand = words.some(
-    (word, at) =>
-      words[at - 1] !== '--data' && !isLink(word) && (!word.startsWith('-') || ANSWERED_IN_TERMINAL.includes(word)),
+  const from = argv.findIndex((arg) => !HEADLESS_SWITCHES.some((each) => each === arg))
+  const args = from < 0 ? [] : argv.slice(from)
+  if (args[0] === AGENT) return { kind: 'agent', words: [] }
+  if (args[0] === '--') return { kind: 'cli', words: args.slice(1) }
+  const isCommand = args.some(
+    (arg, at) => args[at - 1] !== '--data' && !isLink(arg) && (!arg.startsWith('-') || CLI_FLAGS.includes(arg)),
   )
-  return isCommand ? { kind: 'cli', words } : { kind: 'window' }
+  return isCommand ? { kind: 'cli', words: args } : { kind: 'window' }
 }

@@ -1,4 +1,4 @@
-/** Tokens, and what keeps the pages of other sites away from a port. */
+/** Access tokens, and the checks that block cross-site requests to a port. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 
@@ -8,19 +8,19 @@ export function newToken(): string {
   return randomBytes(TOKEN_BYTES).toString('base64url')
 }
 
-/** Compares in a time that does not tell how much of it was right. */
-export function sameToken(given: string, token: string): boolean {
+/** Compares in constant time. */
+export function tokensEqual(given: string, token: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
   return timingSafeEqual(digest(given), digest(token))
 }
 
-export type Verdict = { readonly status: 200 } | { readonly status: 401 | 403; readonly reason: string }
+export type GuardResult = { readonly status: 200 } | { readonly status: 401 | 403; readonly reason: string }
 
 /**
- * Judges the Host of a request, and its Origin where it has one. `host` is the address listened on. Beyond loopback the
- * machine's names are not known, so any Host passes.
+ * Returns a function that checks a request's Host and, if present, its Origin. `host` is the listen address. Beyond
+ * loopback the machine's names are unknown, so any Host is accepted.
  */
-export function guardRequests(host: string, port: number): (request: IncomingMessage) => Verdict {
+export function createRequestGuard(host: string, port: number): (request: IncomingMessage) => GuardResult {
   const hosts = new Set([host === '::1' ? '[::1]' : '127.0.0.1', 'localhost'].map((name) => `${name}:${port}`))
   const origins = new Set([...hosts].map((each) => `http://${each}`))
   const isOwn = (name: string): boolean => host === '0.0.0.0' || hosts.has(name.toLowerCase())

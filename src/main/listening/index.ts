@@ -1,2 +1,2 @@
-export { guardRequests, newToken, sameToken, type Verdict } from './guard'
-export { listen, type Listening } from './server'
+export { createRequestGuard, newToken, tokensEqual, type GuardResult } from './guard'
+export { listen, type HttpListener } from './server'

@@ -1,68 +1,66 @@
-/** An HTTP server that strangers cannot fill up. */
+/** An HTTP server that unauthenticated clients cannot exhaust. */
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 
 /**
- * Connections that have not shown the token, pages and strangers alike. A newer one displaces the oldest, so strangers
- * keep nobody out. Each holds at most one request: 8 KiB of headers and 64 KiB of a body or a file. So this is the
- * limit for what all of them hold.
+ * Maximum number of connections that have not presented the token, whether from pages or from unknown clients. A new
+ * one evicts the oldest, so they cannot lock anyone out. Each holds at most one request: 8 KiB of headers and 64 KiB of
+ * a body or file. This therefore also bounds their total memory.
  */
-const UNPROVEN_MAX = 512
-/**
- * Waiting to be accepted, at most: fewer than UNPROVEN_MAX, so that nobody is displaced before its request was read.
- */
+const UNAUTHENTICATED_MAX = 512
+/** Accept backlog. It is below UNAUTHENTICATED_MAX, so that no connection is evicted before its request is read. */
 const BACKLOG = 256
-const UNPROVEN_LIMITS = {
+const UNAUTHENTICATED_LIMITS = {
   headersTimeout: 5_000,
   requestTimeout: 10_000,
   keepAliveTimeout: 5_000,
   maxHeaderSize: 8_192,
-  /** How often the first two are looked at. */
+  /** How often the first two timeouts are checked. */
   connectionsCheckingInterval: 1_000,
 } as const
-/** Without a byte in either direction; also for those that do not read what they asked for. */
+/** Time without traffic in either direction. It also applies to clients that do not read their response. */
 const IDLE_TIMEOUT_MS = 10_000
 
-export interface Listening {
+export interface HttpListener {
   readonly server: Server
   readonly port: number
-  /** The connections without proof. Take out the one that has shown a token and stays. */
+  /** The unauthenticated connections. Remove one that has presented a token and stays open. */
   readonly unproven: Set<Duplex>
   readonly onRequest: (listener: RequestListener) => void
 }
 
-/** Gives the system's error if the port cannot be had. Port 0 takes a free one. */
-export function listen(host: string, port: number): Promise<Listening | NodeJS.ErrnoException> {
-  const server = createServer(UNPROVEN_LIMITS)
+/** Starts the server. Returns the system error if the port cannot be bound. Port 0 picks a free port. */
+export function listen(host: string, port: number): Promise<HttpListener | NodeJS.ErrnoException> {
+  const server = createServer(UNAUTHENTICATED_LIMITS)
   server.timeout = IDLE_TIMEOUT_MS
-  const unproven = displaceOldest(server)
-  const answering = new WeakSet<Duplex>()
+  const unauthenticated = limitUnauthenticated(server)
+  const busySockets = new WeakSet<Duplex>()
   const onRequest = (listener: RequestListener): void =>
     void server.on('request', (request, response) => {
       const { socket } = request
-      // No client sends a second request before the first is answered, and each one that waits would hold memory.
-      if (answering.has(socket)) return void socket.destroy()
-      answering.add(socket)
-      response.once('close', () => answering.delete(socket))
+      // Pipelining is rejected: no client uses it, and every queued request would hold memory.
+      if (busySockets.has(socket)) return void socket.destroy()
+      busySockets.add(socket)
+      response.once('close', () => busySockets.delete(socket))
       listener(request, response)
     })
   return new Promise((resolve) => {
     server
       .on('error', resolve)
       .listen({ host, port, exclusive: true, backlog: BACKLOG }, () =>
-        resolve({ server, port: (server.address() as AddressInfo).port, unproven, onRequest }),
+        resolve({ server, port: (server.address() as AddressInfo).port, unproven: unauthenticated, onRequest }),
       )
   })
 }
 
-function displaceOldest(server: Server): Set<Duplex> {
-  const unproven = new Set<Duplex>()
+function limitUnauthenticated(server: Server): Set<Duplex> {
+  const unauthenticated = new Set<Duplex>()
   server.on('connection', (socket: Duplex) => {
-    const [oldest] = unproven
-    if (unproven.size >= UNPROVEN_MAX) oldest?.destroy()
-    unproven.add(socket)
-    socket.once('close', () => unproven.delete(socket))
+    const [oldest] = unauthenticated
+    if (unauthenticated.size >= UNAUTHENTICATED_MAX) oldest?.destroy()
+    unauthenticated.add(socket)
+    socket.once('close', () => unauthenticated.delete(socket))
   })
-  return unproven
+  return unauthenticated
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { describe, expect, it } from 'vitest'
 import { LOOPBACK_PROTOCOL, loopbackProtocols } from '../../contract/loopback'
-import { newToken, sameToken } from '../listening'
+import { newToken, tokensEqual } from '../listening'
 import { createGuard } from './guard'
 
 const TOKEN = newToken()
@@ -17,9 +17,9 @@ describe('the guard', () => {
   it('makes tokens of 256 bits, each its own', () => {
     expect(Buffer.from(TOKEN, 'base64url')).toHaveLength(32)
     expect(newToken()).not.toBe(TOKEN)
-    expect(sameToken(TOKEN, TOKEN)).toBe(true)
+    expect(tokensEqual(TOKEN, TOKEN)).toBe(true)
     for (const wrong of ['', TOKEN.slice(1), `${TOKEN}A`, TOKEN.toLowerCase()])
-      expect(sameToken(wrong, TOKEN)).toBe(false)
+      expect(tokensEqual(wrong, TOKEN)).toBe(false)
   })
 
   it('answers to its own names only', () => {

@@ -68,12 +68,12 @@ async function main(): Promise<number | null> {
   process.once('SIGINT', stop)
   process.once('SIGTERM', stop)
   process.once('SIGHUP', stop)
-  // Last: whoever reads it may ask for the end at once.
+  // Printed last, because a reader may send a stop signal immediately.
   process.stdout.write(started.value.greeting)
   return null
 }
 
-// A terminal that was closed, or a reader that went away, is no reason to end.
+// A closed terminal or pipe is no reason to exit.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
 
 process.on('unhandledRejection', (reason) => {

@@ -1,16 +1,19 @@
-/** Where the parts of the build lie, found from wherever this code was bundled to. */
+/** Locates the build outputs, relative to wherever this code was bundled. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 
-export interface BuiltPlaces {
+export interface BuildPaths {
   readonly agentEntry: string
   readonly rendererDirectory: string
 }
 
 const LEVELS_MAX = 4
 
-/** Looks for `main/agent.js` upwards from the bundle (`out/main/` or `out/main/chunks/`). Null outside a build. */
-export function builtPlaces(from: string = import.meta.dirname): BuiltPlaces | null {
+/**
+ * Searches upwards from the bundle (`out/main/` or `out/main/chunks/`) for `main/agent.js`. Returns null outside a
+ * build.
+ */
+export function findBuildPaths(from: string = import.meta.dirname): BuildPaths | null {
   let directory = from
   for (let level = 0; level < LEVELS_MAX; level += 1) {
     const agentEntry = path.join(directory, 'agent.js')

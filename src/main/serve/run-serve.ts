@@ -1,44 +1,44 @@
-/** Runs the console headless until it is told to stop. For `npm start` without a display and for `quorate serve`. */
+/** Runs the console headless until it is stopped. Used by `quorate serve`, and by `npm start` without a display. */
 import path from 'node:path'
 import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
 import { childProcesses } from '../console/hosts'
 import { METRICS_PATH } from '../../contract/metrics'
-import { MEMORY_ONLY, type Log } from '../../contract/ports'
+import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
 import { createConsole, type ConsoleService } from '../console/service'
-import { builtPlaces, type BuiltPlaces } from './places'
+import { findBuildPaths, type BuildPaths } from './places'
 import { startServer } from './server'
 
 export interface ServeOptions {
   readonly dataDirectory: string
   readonly version: string
-  /** 0: a free one. */
+  /** 0 selects a free port. */
   readonly port: number
   readonly host?: '127.0.0.1' | '::1'
   /** On a fresh data directory a local cluster is created and started. */
   readonly firstCluster: boolean
   readonly log: Log
   readonly nativeBinding?: string | null
-  /** Where the agent and the window lie; found beside the bundle where they are not given. */
-  readonly places?: BuiltPlaces
+  /** The paths of the agent and the renderer. By default they are found next to the bundle. */
+  readonly places?: BuildPaths
   readonly token?: string
 }
 
-export interface Serving {
+export interface HeadlessConsole {
   readonly console: ConsoleService
   readonly port: number
-  /** Holds the token of this run in its fragment: show it once, to the person who started it. */
+  /** Contains the token of this run in its fragment. Show it only once, to the user who started the server. */
   readonly url: string
-  /** Lines for the person who started it: the address, and where the metrics and their token are. */
+  /** The startup banner: the address, and the locations of the metrics and their token. */
   readonly greeting: string
   stop(): Promise<void>
 }
 
 export type ServeCode = 'in-use' | 'not-usable' | 'port-in-use' | 'listen-failed' | 'window-missing' | 'not-built'
 
-export async function runServe(options: ServeOptions): Promise<Result<Serving, ServeCode>> {
-  const places = options.places ?? builtPlaces()
-  if (!places) return fail('not-built', 'The build is missing: no agent.js was found.', 'Run `npm run build`.')
+export async function runServe(options: ServeOptions): Promise<Result<HeadlessConsole, ServeCode>> {
+  const buildPaths = options.places ?? findBuildPaths()
+  if (!buildPaths) return fail('not-built', 'The build is missing: no agent.js was found.', 'Run `npm run build`.')
   const { dataDirectory, version, firstCluster, log, nativeBinding = null } = options
   const opened = await createConsole({
     dataDirectory,
@@ -47,9 +47,9 @@ export async function runServe(options: ServeOptions): Promise<Result<Serving, S
     log,
     nativeBinding,
     transport: 'loopback',
-    forkAgent: childProcesses({ agentEntry: places.agentEntry, log }),
-    programs: path.dirname(places.agentEntry),
-    secrets: MEMORY_ONLY,
+    forkAgent: childProcesses({ agentEntry: buildPaths.agentEntry, log }),
+    programs: path.dirname(buildPaths.agentEntry),
+    secrets: MEMORY_ONLY_SECRET_STORE,
     nowMs: Date.now,
     notify: ({ title, body }) => log.info(`${title}: ${body}`),
   })
@@ -58,9 +58,9 @@ export async function runServe(options: ServeOptions): Promise<Result<Serving, S
   const server = await startServer({
     host: options.host ?? '127.0.0.1',
     port: options.port,
-    rendererDirectory: places.rendererDirectory,
+    rendererDirectory: buildPaths.rendererDirectory,
     onChannel: (channel) => console.connect(channel),
-    onMetrics: console.metrics.answer,
+    onMetrics: console.metrics.handleRequest,
     ...(options.token === undefined ? {} : { token: options.token }),
   })
   if (!server.ok) {

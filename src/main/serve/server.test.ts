@@ -1,12 +1,12 @@
 import { EventEmitter } from 'node:events'
 import { expect, it, vi } from 'vitest'
 import type { WebSocket } from 'ws'
-import { endWhenSilent } from './server'
+import { terminateWhenUnresponsive } from './server'
 
 it('ends the connection of a page that answers no ping, and keeps one that does', () => {
   vi.useFakeTimers()
   const socket = Object.assign(new EventEmitter(), { ping: vi.fn(), terminate: vi.fn(() => void socket.emit('close')) })
-  endWhenSilent(socket as unknown as WebSocket)
+  terminateWhenUnresponsive(socket as unknown as WebSocket)
   for (let beat = 0; beat < 5; beat += 1) {
     vi.advanceTimersByTime(15_000)
     socket.emit('pong')

@@ -1,4 +1,4 @@
-/** HTTP for the built window and the metrics, and a WebSocket for the console contract, on loopback. */
+/** The loopback server: HTTP for the built renderer and the metrics, and a WebSocket for the console contract. */
 import { randomBytes } from 'node:crypto'
 import { createReadStream, realpathSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
@@ -13,27 +13,27 @@ import { LOOPBACK_PROTOCOL, LOOPBACK_SOCKET_PATH, TOKEN_PARAMETER } from '../../
 import { webSocketChannel, type Channel } from '../../wire/channel'
 import { WIRE_LIMITS } from '../../wire/messages'
 import { portOwner } from '../console/hosts'
-import { asksForMetrics } from '../console/metrics'
+import { isMetricsRequest } from '../console/metrics'
 import { listen, newToken } from '../listening'
 import { createGuard, type Guard } from './guard'
-import { staticFile } from './static-files'
+import { resolveStaticFile } from './static-files'
 
 export interface ServerOptions {
   readonly host: '127.0.0.1' | '::1'
-  /** 0: a free one. */
+  /** 0 selects a free port. */
   readonly port: number
-  /** The folder of the built window. */
+  /** The folder of the built renderer. */
   readonly rendererDirectory: string
   readonly onChannel: (channel: Channel) => void
-  /** Answers `/metrics`, and checks its token itself. */
+  /** Serves `/metrics`, and checks the metrics token itself. */
   readonly onMetrics: RequestListener
-  /** Of this run; made up where it is not given. */
+  /** The token of this run; generated if omitted. */
   readonly token?: string
 }
 
 export interface LoopbackServer {
   readonly port: number
-  /** With the token in its fragment: a secret. */
+  /** A secret, because its fragment contains the token. */
   readonly url: string
   close(): Promise<void>
 }
@@ -43,12 +43,12 @@ export type ListenCode = 'port-in-use' | 'listen-failed' | 'window-missing'
 const SOCKETS_MAX = 64
 const NONCE_BYTES = 16
 const PING_EVERY_MS = 15_000
-const PINGS_UNANSWERED_MAX = 2
+const MISSED_PONGS_MAX = 2
 const CLOSE_TIMEOUT_MS = 1_000
 
 export async function startServer(options: ServerOptions): Promise<Result<LoopbackServer, ListenCode>> {
   const root = realPath(options.rendererDirectory)
-  if (root === null || staticFile(root, '/') === null) {
+  if (root === null || resolveStaticFile(root, '/') === null) {
     return fail(
       'window-missing',
       `The window is not built: there is no index.html in ${options.rendererDirectory}.`,
@@ -57,7 +57,7 @@ export async function startServer(options: ServerOptions): Promise<Result<Loopba
   }
   const token = options.token ?? newToken()
   const listening = await listen(options.host, options.port)
-  if (listening instanceof Error) return notListening(listening, options)
+  if (listening instanceof Error) return listenFailure(listening, options)
   const { server, port, unproven, onRequest } = listening
   const guard = createGuard(options.host, port, token)
   const name = options.host === '::1' ? '[::1]' : options.host
@@ -69,11 +69,11 @@ export async function startServer(options: ServerOptions): Promise<Result<Loopba
     handleProtocols: () => LOOPBACK_PROTOCOL,
   })
   onRequest((request, response) => {
-    if (asksForMetrics(request) && guard.request(request).status === 200) options.onMetrics(request, response)
+    if (isMetricsRequest(request) && guard.request(request).status === 200) options.onMetrics(request, response)
     else void respond(request, response, guard, root, `ws://${request.headers.host ?? ''}`)
   })
   server.on('upgrade', (request, socket, head) => {
-    // Without a listener an error of a socket that is refused would end the process.
+    // Without a listener, an error on a rejected socket would terminate the process.
     socket.on('error', () => socket.destroy())
     const verdict = guard.upgrade(request)
     if (verdict.status !== 200) return refuse(socket, verdict.status)
@@ -81,24 +81,27 @@ export async function startServer(options: ServerOptions): Promise<Result<Loopba
     if (sockets.clients.size >= SOCKETS_MAX) return refuse(socket, 503)
     unproven.delete(socket)
     sockets.handleUpgrade(request, socket, head, (webSocket) => {
-      endWhenSilent(webSocket)
+      terminateWhenUnresponsive(webSocket)
       options.onChannel(webSocketChannel(webSocket))
     })
   })
   return ok({ port, url: `http://${name}:${port}/#${TOKEN_PARAMETER}=${token}`, close: () => close(server, sockets) })
 }
 
-/** Ends the connection of a page that answers no pings: nothing else tells of a machine that sleeps or is cut off. */
-export function endWhenSilent(socket: WebSocket): void {
-  let unanswered = 0
+/**
+ * Terminates the connection of a page that stops responding to pings. Nothing else detects a machine that is asleep or
+ * disconnected.
+ */
+export function terminateWhenUnresponsive(socket: WebSocket): void {
+  let missedPongs = 0
   const timer = setInterval(() => {
-    if (unanswered >= PINGS_UNANSWERED_MAX) return socket.terminate()
-    unanswered += 1
+    if (missedPongs >= MISSED_PONGS_MAX) return socket.terminate()
+    missedPongs += 1
     socket.ping()
   }, PING_EVERY_MS)
-  socket.on('pong', () => void (unanswered = 0))
+  socket.on('pong', () => void (missedPongs = 0))
   socket.on('close', () => clearInterval(timer))
-  // Without a listener an error would end the process. The close that follows says the same.
+  // Without a listener, an error would terminate the process. The close event that follows handles it.
   socket.on('error', () => {})
 }
 
@@ -110,7 +113,7 @@ function realPath(directory: string): string | null {
   }
 }
 
-async function notListening(
+async function listenFailure(
   { code, message }: NodeJS.ErrnoException,
   { host, port }: ServerOptions,
 ): Promise<Result<never, ListenCode>> {
@@ -137,7 +140,7 @@ const REASONS: Readonly<Record<number, string>> = {
 
 function refuse(socket: Duplex, status: number): void {
   socket.end(`HTTP/1.1 ${status} ${REASONS[status] ?? 'Error'}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
-  // It may never close its half.
+  // The peer may never close its side.
   setTimeout(() => socket.destroy(), CLOSE_TIMEOUT_MS).unref()
 }
 
@@ -150,7 +153,7 @@ async function respond(
 ): Promise<void> {
   const nonce = randomBytes(NONCE_BYTES).toString('base64')
   const verdict = guard.request(request)
-  // The Host has been checked before it gets into a header.
+  // The Host is validated before it is used in a header.
   const connect = verdict.status === 200 ? [socketOrigin] : []
   const headers = {
     ...PAGE_HEADERS,
@@ -172,7 +175,7 @@ async function respond(
     return plain(405, 'Only GET and HEAD are answered.', { Allow: 'GET, HEAD' })
   if (request.url === LOOPBACK_SOCKET_PATH)
     return plain(426, 'This address is for WebSockets.', { Upgrade: 'websocket' })
-  const found = staticFile(root, request.url ?? '')
+  const found = resolveStaticFile(root, request.url ?? '')
   if (!found) return plain(404, 'Not found.')
   try {
     const page = found.contentType.startsWith('text/html')
@@ -187,10 +190,10 @@ async function respond(
       'Cache-Control': caching,
     })
     if (request.method === 'HEAD' || page) response.end(request.method === 'HEAD' ? undefined : page)
-    // Piece by piece: who asks and does not read holds no whole file.
+    // Streams the file, so that a client that does not read cannot hold a whole file in memory.
     else await pipeline(createReadStream(found.file), response)
   } catch {
-    // A new build replaced the file between the look and the read, or the reader has gone.
+    // A new build replaced the file between the lookup and the read, or the client disconnected.
     if (response.headersSent) response.destroy()
     else plain(404, 'Not found.')
   }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { staticFile } from './static-files'
+import { resolveStaticFile } from './static-files'
 
 let base: string
 let root: string
@@ -29,9 +29,9 @@ afterAll(() => rmSync(base, { recursive: true, force: true }))
 
 describe('staticFile', () => {
   it('names the files of the build', () => {
-    expect(staticFile(root, '/')?.file).toBe(path.join(root, 'index.html'))
-    expect(staticFile(root, '/?x=1#y')?.contentType).toBe('text/html; charset=utf-8')
-    expect(staticFile(root, '/assets/index-1a.js')?.contentType).toBe('text/javascript; charset=utf-8')
+    expect(resolveStaticFile(root, '/')?.file).toBe(path.join(root, 'index.html'))
+    expect(resolveStaticFile(root, '/?x=1#y')?.contentType).toBe('text/html; charset=utf-8')
+    expect(resolveStaticFile(root, '/assets/index-1a.js')?.contentType).toBe('text/javascript; charset=utf-8')
   })
 
   const HOSTILE = [
@@ -94,5 +94,5 @@ describe('staticFile', () => {
     '/～/x.js',
   ]
   it('has a table of at least 40', () => expect(HOSTILE.length).toBeGreaterThanOrEqual(40))
-  it.each(HOSTILE)('refuses %j', (target) => expect(staticFile(root, target)).toBeNull())
+  it.each(HOSTILE)('refuses %j', (target) => expect(resolveStaticFile(root, target)).toBeNull())
 })

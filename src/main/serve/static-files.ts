@@ -1,4 +1,4 @@
-/** Which file of the built window a request names, if any. Nothing outside the folder is ever named. */
+/** Maps a request to a file of the built renderer. It never resolves to a file outside that folder. */
 import { realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { CONTENT_TYPES } from '../../contract/csp'
@@ -10,12 +10,16 @@ export interface StaticFile {
 
 const TARGET_CHARACTERS_MAX = 512
 /**
- * Names as the build writes them. Dots in front, backslashes, colons, percent signs and control characters are refused.
+ * File names as the build writes them. Leading dots, backslashes, colons, percent signs and control characters are
+ * rejected.
  */
 const SEGMENT = /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/
 
-/** `target` as it stands in the request line; `root` is a real path. Null: not found, whatever the reason. */
-export function staticFile(root: string, target: string): StaticFile | null {
+/**
+ * `target` is the raw target of the request line, and `root` is a real path. Returns null for "not found", whatever the
+ * reason.
+ */
+export function resolveStaticFile(root: string, target: string): StaticFile | null {
   if (target.length > TARGET_CHARACTERS_MAX || !target.startsWith('/')) return null
   const pathname = target.replace(/[?#].*$/s, '')
   const segments = pathname === '/' ? ['index.html'] : pathname.slice(1).split('/')

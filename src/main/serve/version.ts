@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import path from 'node:path'
 
 /**
- * The version in the package.json above the folder of the bundle. An entry tells its own folder: what entries share may
- * be bundled elsewhere.
+ * Reads the version from the package.json above the bundle's folder. Each entry point passes its own folder, because
+ * shared code may be bundled elsewhere.
  */
 export function readVersion(bundleDirectory: string): string {
   try {

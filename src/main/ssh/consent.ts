@@ -1,25 +1,25 @@
 /**
- * Commands of an SSH configuration run on this machine, as its user. A person agrees to them before the first of them
+ * Commands in an SSH configuration run on this machine, as its user. The user must approve them before any of them
  * runs.
  */
 import { fail, ok, type Result } from '../../core/base'
-import type { ReachCode } from '../../contract/reach'
+import type { SshErrorCode } from '../../contract/reach'
 import { commandsIn } from './config'
-import type { Questions } from './connection'
+import type { Prompter } from './connection'
 
-/** @param names the host, then those on the way to it */
-export async function askForCommands(
+/** @param names the host, followed by its jump hosts */
+export async function authorizeCommands(
   names: readonly [string, ...string[]],
   configFile: string | null,
-  questions: Questions,
-): Promise<Result<null, ReachCode>> {
+  prompter: Prompter,
+): Promise<Result<null, SshErrorCode>> {
   const found = await Promise.all(names.map((name) => commandsIn(name, { configFile })))
-  const unread = found.find((each) => !each.ok)
-  if (unread?.ok === false) return unread
+  const failed = found.find((each) => !each.ok)
+  if (failed?.ok === false) return failed
   const all = found.flatMap((each) => (each.ok ? each.value : []))
   const commands = [...new Map(all.map((each) => [JSON.stringify(each), each])).values()]
   const [host] = names
-  if (commands.length === 0 || (await questions.mayRun({ host, commands }))) return ok(null)
+  if (commands.length === 0 || (await prompter.mayRun({ host, commands }))) return ok(null)
   const list = commands.map(({ option, text, file, line }) => `${option} ${text} (${file}, line ${line})`).join('; ')
   return fail(
     'commands-refused',

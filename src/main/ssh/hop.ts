@@ -1,33 +1,36 @@
-/** One attempt to connect to a host, and the connection that comes of it. Hops form a chain through the jump hosts. */
+/** One connection attempt to a host, and the resulting connection. Hops form a chain through the jump hosts. */
 import type { Failure, Result } from '../../core/base'
-import type { ReachCode, RouteBreak } from '../../contract/reach'
+import type { SshErrorCode, SshRouteFailure } from '../../contract/reach'
 import type { Connection } from './connection'
-import { within } from './within'
+import { awaitWithin } from './within'
 
-export type Reached = Result<Connection, ReachCode>
+export type ConnectResult = Result<Connection, SshErrorCode>
 
 const HINT = 'Check that it runs, and that you are in the right network or VPN.'
 
 export class Hop {
-  readonly reached: Promise<Reached>
-  /** The jump host. Null also where the system's `ssh` makes the jumps itself. */
-  before: Hop | null = null
+  readonly result: Promise<ConnectResult>
+  /** The hop to the jump host. Also null if the system's `ssh` handles the jumps itself. */
+  jumpHop: Hop | null = null
   private readonly name: string
   private connection: Connection | null = null
-  private ping: Promise<boolean> | null = null
-  /** Why it failed or ended. */
-  private failure: Failure<ReachCode> | null = null
-  /** The cause of that failure, found once: a jump host that is back stays the cause until the next attempt. */
-  private cause: RouteBreak | null = null
+  private pendingPing: Promise<boolean> | null = null
+  /** Why the connection failed or closed. */
+  private failure: Failure<SshErrorCode> | null = null
+  /**
+   * The root cause of that failure, determined once: a jump host that has recovered remains the cause until the next
+   * attempt.
+   */
+  private cause: SshRouteFailure | null = null
 
-  constructor(name: string, open: (hop: Hop) => Promise<Reached>) {
+  constructor(name: string, open: (hop: Hop) => Promise<ConnectResult>) {
     this.name = name
-    this.reached = open(this).then((reached) => {
-      if (reached.ok) {
-        this.connection = reached.value
-        reached.value.onClose((why) => void (this.failure = why))
-      } else this.failure = reached.error
-      return reached
+    this.result = open(this).then((result) => {
+      if (result.ok) {
+        this.connection = result.value
+        result.value.onClose((why) => void (this.failure = why))
+      } else this.failure = result.error
+      return result
     })
   }
 
@@ -35,26 +38,29 @@ export class Hop {
     return this.connection !== null && this.failure === null
   }
 
-  /** Returns null if the host answers within `ms`. Opens and ends no connection. */
-  async findBreak(ms: number): Promise<RouteBreak | null> {
+  /**
+   * Returns the first failing hop on the route, or null if the host responds within `ms`. Opens and closes no
+   * connection.
+   */
+  async findBreak(ms: number): Promise<SshRouteFailure | null> {
     if (this.cause !== null) return this.cause
-    const [earlier, answers] = await Promise.all([this.before?.findBreak(ms), this.answers(ms)])
-    if (answers) return null
-    const found = earlier ?? { host: this.name, ...(this.failure ?? this.silence()) }
+    const [upstreamBreak, isResponding] = await Promise.all([this.jumpHop?.findBreak(ms), this.respondsWithin(ms)])
+    if (isResponding) return null
+    const found = upstreamBreak ?? { host: this.name, ...(this.failure ?? this.noResponseFailure()) }
     if (this.failure !== null) this.cause = found
     return found
   }
 
-  private silence(): Failure<ReachCode> {
+  private noResponseFailure(): Failure<SshErrorCode> {
     const message =
       this.connection === null ? `${this.name} has not answered yet.` : `${this.name} does not answer over SSH.`
     return { code: 'not-reached', message, hint: HINT }
   }
 
   /** At most one ping is in flight. */
-  private async answers(ms: number): Promise<boolean> {
+  private async respondsWithin(ms: number): Promise<boolean> {
     if (this.connection === null || this.failure !== null) return false
-    this.ping ??= this.connection.ping().finally(() => void (this.ping = null))
-    return (await within(this.ping, ms)) === true
+    this.pendingPing ??= this.connection.ping().finally(() => void (this.pendingPing = null))
+    return (await awaitWithin(this.pendingPing, ms)) === true
   }
 }

@@ -1,19 +1,19 @@
-export { Network } from './network'
-export { lookUp, NOBODY, openNetwork } from './open'
-export { removeDeadTunnels, Tunnels } from './tunnels'
+export { SshConnectionPool } from './network'
+export { resolveWithoutCommands, NON_INTERACTIVE, openConnectionPool } from './open'
+export { removeStaleTunnels, Tunnels } from './tunnels'
 export { commandsIn, listHosts } from './config'
-export { quoted } from './shell'
-export { takeTurns } from './turns'
-export { within } from './within'
-export { stepOf } from './connection'
+export { shellQuote } from './shell'
+export { createStagger } from './turns'
+export { awaitWithin } from './within'
+export { traceStep } from './connection'
 export type { HostSettings } from './settings'
 export type {
-  CommandsQuestion,
+  CommandsPrompt,
   Connection,
-  NewKeyQuestion,
-  Questions,
+  NewKeyPrompt,
+  Prompter,
   RemoteProcess,
-  SecretQuestion,
+  SecretPrompt,
   Step,
   Transport,
 } from './connection'

@@ -1,38 +1,44 @@
 export const SSH_LIMITS = {
-  /** For the TCP connection. */
+  /** Timeout for the TCP connection. */
   connectTimeoutMs: 10_000,
-  /** From the connection to the server's key. */
+  /** Timeout from the TCP connection until the server presents its key. */
   handshakeTimeoutMs: 15_000,
-  /** After this long a change of the SSH configuration counts. */
+  /** Cache lifetime of resolved settings. Changes to the SSH configuration take effect after it. */
   settingsAgeMaxMs: 5_000,
-  /** Between the beginnings of two key exchanges, or two look-ups. A host takes about as much processor time. */
+  /** Interval between the starts of two key exchanges, or of two lookups. One host takes about this much CPU time. */
   turnEveryMs: 20,
-  /** For each answer of the server while the user is logged in. The time in which a person is asked does not count. */
+  /** Timeout for each server response during authentication. Time spent prompting the user does not count. */
   loginTimeoutMs: 15_000,
-  /** For a person to touch a security key. Keys themselves wait for half a minute. */
+  /** Timeout for the user to touch a security key. The keys themselves wait for 30 s. */
   touchTimeoutMs: 60_000,
-  /** For a program or a tunnel to begin. */
+  /** Timeout for starting a program or opening a tunnel. */
   channelTimeoutMs: 15_000,
-  /** What a server may send before its key is known to be right. OpenSSH's own greeting and key exchange take 2 KB. */
+  /** Bytes that a server may send before its key is verified. OpenSSH's banner and key exchange take 2 KB. */
   handshakeBytesMax: 256 * 1024,
-  /** What a server may send on a channel that nobody reads. One that keeps to its window sends at most half of it. */
+  /**
+   * Bytes that a server may send on a channel that is not being read. A server that respects its window sends at most
+   * half of this.
+   */
   unreadBytesMax: 8 * 1024 * 1024,
-  /** Requests of a server within `rekeyLookEveryMs`, or while it reads no answers. OpenSSH sends a few a minute. */
+  /**
+   * Server requests allowed per `rekeyLookEveryMs`, or while the server reads no responses. OpenSSH sends a few per
+   * minute.
+   */
   requestsMax: 1_000,
-  /** For a sign of life after sleep or a change of network. */
+  /** Timeout for the liveness check after sleep or a network change. */
   checkTimeoutMs: 3_000,
   keepaliveEveryMs: 15_000,
-  /** Both transports end a connection when one more is missed: after 45 s without an answer. */
+  /** Both transports close a connection when one more keepalive is missed: after 45 s without a response. */
   keepalivesMissedMax: 2,
-  /** New session keys after this long, or this much data (RFC 4253, section 9). */
+  /** Session keys are renegotiated after this time, or this much data (RFC 4253, section 9). */
   rekeyEveryMs: 60 * 60_000,
   rekeyEveryBytes: 1024 ** 3,
   rekeyLookEveryMs: 10_000,
-  /** Servers end a login after six tries (MaxAuthTries); some are kept for passwords. */
+  /** Servers disconnect after six attempts (MaxAuthTries); some are reserved for passwords. */
   keysOfferedMax: 5,
   secretTriesMax: 3,
   keyFileBytesMax: 64 * 1024,
-  /** As OpenSSH (AGENT_MAX_LEN). */
+  /** Same as OpenSSH (AGENT_MAX_LEN). */
   agentBytesMax: 256 * 1024,
-  complaintsCharactersMax: 2_000,
+  stderrCharactersMax: 2_000,
 } as const

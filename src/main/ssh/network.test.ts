@@ -4,8 +4,8 @@ import { openTestNetwork, startTestServer } from '../../../test/integration/supp
 import { value } from '../../../test/integration/support/console'
 import { fail, ok } from '../../core/base'
 import { SSH_LIMITS } from './limits'
-import { Network } from './network'
-import { NOBODY } from './open'
+import { SshConnectionPool } from './network'
+import { NON_INTERACTIVE } from './open'
 
 /** A cable to a port that can be pulled: both ends believe that the connection lasts. */
 async function cableTo(port: number): Promise<{ readonly port: number; readonly pull: () => void }> {
@@ -47,7 +47,7 @@ it('hosts that are wanted at once are looked up in turn', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const resolve = vi.fn(async () => fail('bad-name', 'No such host.'))
-  const network = new Network({ config: null, questions: NOBODY, resolve })
+  const network = new SshConnectionPool({ config: null, questions: NON_INTERACTIVE, resolve })
   for (const name of ['db1', 'db2', 'db3']) void network.connect(name)
   await vi.advanceTimersByTimeAsync(SSH_LIMITS.turnEveryMs)
   expect(resolve.mock.calls).toEqual([['db1'], ['db2']])
@@ -55,9 +55,9 @@ it('hosts that are wanted at once are looked up in turn', async () => {
 
 it('a name with another HostKeyAlias does not get the open connection to the same address', async () => {
   const { settings } = await startTestServer()
-  const network = new Network({
+  const network = new SshConnectionPool({
     config: null,
-    questions: NOBODY,
+    questions: NON_INTERACTIVE,
     resolve: async (name) => ok(name === 'db1' ? settings : { ...settings, name, hostKeyAlias: name }),
   })
   onTestFinished(() => network.close())

@@ -1,69 +1,69 @@
 /**
- * All connections of a console to hosts: one for each host, shared by whatever needs it, and through shared connections
- * to the hosts before.
+ * All SSH connections of a console: one per host, shared by all of its users and routed through shared connections to
+ * its jump hosts.
  */
 import { connect as connectTcp } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Result } from '../../core/base'
-import type { ReachCode, RouteBreak } from '../../contract/reach'
-import { stepOf, type Connection, type Destination, type Questions, type Step, type Transport } from './connection'
-import { askForCommands } from './consent'
-import { Hop, type Reached } from './hop'
-import { fingerprint, keyType, rememberKey } from './known-hosts'
+import type { SshErrorCode, SshRouteFailure } from '../../contract/reach'
+import { traceStep, type Connection, type Destination, type Prompter, type Step, type Transport } from './connection'
+import { authorizeCommands } from './consent'
+import { Hop, type ConnectResult } from './hop'
+import { fingerprint, keyType, addKnownHostKey } from './known-hosts'
 import { SSH_LIMITS } from './limits'
 import type { HostSettings } from './settings'
-import { rememberFurtherKeys, trustOf, type HostTrust } from './trust'
-import { takeTurns } from './turns'
+import { saveAdditionalHostKeys, createHostKeyVerifier, type HostKeyVerifier } from './trust'
+import { createStagger } from './turns'
 
-export interface NetworkOptions {
-  /** As `ssh -F` takes it; null: the user's own configuration. */
+export interface SshConnectionPoolOptions {
+  /** The configuration file, as for `ssh -F`. Null for the user's default configuration. */
   readonly config: string | null
-  /** Returns what the SSH configuration says of a host. */
-  readonly resolve: (name: string) => Promise<Result<HostSettings, ReachCode>>
-  readonly questions: Questions
-  /**
-   * Keys of hosts that were never seen are trusted from now on, whatever the configuration says: the user has asked for
-   * it.
-   */
+  /** Returns the settings of a host from the SSH configuration. */
+  readonly resolve: (name: string) => Promise<Result<HostSettings, SshErrorCode>>
+  readonly questions: Prompter
+  /** Trusts the keys of unknown hosts at the user's request, regardless of the configuration. */
   readonly acceptNew?: boolean
-  /** Each step to each host, as it is taken. */
-  readonly tell?: (host: string, step: Step, transport: Transport) => void
+  /** Called for each step of each connection as it happens. */
+  readonly onStep?: (host: string, step: Step, transport: Transport) => void
 }
 
-export class Network {
-  private readonly options: NetworkOptions
-  /** By user, address and port, and the way there. */
+export class SshConnectionPool {
+  private readonly options: SshConnectionPoolOptions
+  /** Connections by user, address, port and route. */
   private readonly connections = new Map<string, Hop>()
-  /** By name: the last attempt that came to a result, or else the first one. */
+  /** By host name: the last completed attempt, or else the first one. */
   private readonly routes = new Map<string, Hop>()
-  /** Connections that wait for the one to their jump host. */
-  private readonly waits = new Map<string, string>()
-  /** What the SSH configuration said last. */
-  private readonly lookedUp = new Map<
+  /** Connections that are waiting for their jump host's connection. Used to detect cycles. */
+  private readonly waitsFor = new Map<string, string>()
+  /** Recently resolved settings, by host name. */
+  private readonly settingsCache = new Map<
     string,
-    { readonly atMs: number; readonly settings: Promise<Result<HostSettings, ReachCode>> }
+    { readonly atMs: number; readonly settings: Promise<Result<HostSettings, SshErrorCode>> }
   >()
-  /** What only the system's `ssh` could do, by connection: it is not tried in vain again. */
+  /** Why a connection needs the system's `ssh`, so that ssh2 is not tried again in vain. */
   private readonly onlySsh = new Map<string, string>()
-  /** Starting `ssh -G` and exchanging keys both block the process that answers the window. */
-  private readonly turns = { lookUp: takeTurns(SSH_LIMITS.turnEveryMs), exchange: takeTurns(SSH_LIMITS.turnEveryMs) }
+  /** Staggers `ssh -G` and key exchanges, which both block the process that serves the window. */
+  private readonly staggers = {
+    resolveCached: createStagger(SSH_LIMITS.turnEveryMs),
+    exchange: createStagger(SSH_LIMITS.turnEveryMs),
+  }
   private closed = false
-  /** How often the connections were checked. What failed before the last time may be tried again at once. */
+  /** Number of liveness checks so far. A connection that failed before the latest check may be retried immediately. */
   checks = 0
 
-  constructor(options: NetworkOptions) {
+  constructor(options: SshConnectionPoolOptions) {
     this.options = options
   }
 
-  /** Connects, or gives the connection that is there. */
-  async connect(name: string): Promise<Reached> {
+  /** Connects to a host, or returns the existing connection. */
+  async connect(name: string): Promise<ConnectResult> {
     const settings = await this.resolve(name)
     if (!settings.ok) return settings
-    const hop = this.reach(settings.value, settings.value.via)
+    const hop = this.getOrCreateHop(settings.value, settings.value.via)
     if (!this.routes.has(name)) this.routes.set(name, hop)
-    const reached = await hop.reached
+    const connected = await hop.result
     this.routes.set(name, hop)
-    return reached
+    return connected
   }
 
   isConnected(name: string): boolean {
@@ -71,30 +71,30 @@ export class Network {
   }
 
   /**
-   * Returns the first hop on the route to a host that does not answer within `ms`. Null if the host does, or was never
-   * tried.
+   * Returns the first hop on the route to a host that does not respond within `ms`. Null if the host responds, or was
+   * never tried.
    */
-  async findBreak(name: string, ms: number): Promise<RouteBreak | null> {
+  async findBreak(name: string, ms: number): Promise<SshRouteFailure | null> {
     return (await this.routes.get(name)?.findBreak(ms)) ?? null
   }
 
-  /** Connects to an address as a host sees it. Null: there is no way to it now. */
+  /** Connects to an address as seen from a host. Returns null if it is currently unreachable. */
   async dial(name: string, to: Destination): Promise<Duplex | null> {
-    const reached = await this.connect(name)
-    const dialled = reached.ok ? await reached.value.dial(to) : reached
+    const connected = await this.connect(name)
+    const dialled = connected.ok ? await connected.value.dial(to) : connected
     return dialled.ok ? dialled.value : null
   }
 
   /**
-   * After sleep, or in another network: connections that no longer answer end, so that they are made again. Those that
-   * are being made have their own limits.
+   * Closes unresponsive connections after sleep or a network change, so that they are reopened. Connections still being
+   * opened have their own timeouts.
    */
   async check(): Promise<void> {
     this.checks += 1
     await Promise.all(
       [...this.connections.values()].map(async (each) => {
-        const reached = await Promise.race([each.reached, Promise.resolve(null)])
-        if (reached?.ok === true) await reached.value.check()
+        const connected = await Promise.race([each.result, Promise.resolve(null)])
+        if (connected?.ok === true) await connected.value.check()
       }),
     )
   }
@@ -102,33 +102,33 @@ export class Network {
   close(): void {
     this.closed = true
     for (const each of this.connections.values())
-      void each.reached.then((reached) => reached.ok && reached.value.close())
+      void each.result.then((connected) => connected.ok && connected.value.close())
   }
 
-  /** Each look costs a process, and hosts behind one jump host all look it up. */
-  private lookUp(name: string): Promise<Result<HostSettings, ReachCode>> {
-    const known = this.lookedUp.get(name)
+  /** Cached, because each lookup spawns a process, and a jump host is resolved for every host behind it. */
+  private resolveCached(name: string): Promise<Result<HostSettings, SshErrorCode>> {
+    const known = this.settingsCache.get(name)
     if (known !== undefined && performance.now() - known.atMs < SSH_LIMITS.settingsAgeMaxMs) return known.settings
-    const settings = this.turns.lookUp().then(() => this.options.resolve(name))
-    this.lookedUp.set(name, { atMs: performance.now(), settings })
-    void settings.then((found) => found.ok || this.lookedUp.delete(name))
+    const settings = this.staggers.resolveCached().then(() => this.options.resolve(name))
+    this.settingsCache.set(name, { atMs: performance.now(), settings })
+    void settings.then((found) => found.ok || this.settingsCache.delete(name))
     return settings
   }
 
-  private async resolve(name: string): Promise<Result<HostSettings, ReachCode>> {
-    const found = await this.lookUp(name)
-    this.options.tell?.(name, stepOf('name', found, found.ok ? wayTo(found.value) : ''), 'ssh2')
+  private async resolve(name: string): Promise<Result<HostSettings, SshErrorCode>> {
+    const found = await this.resolveCached(name)
+    this.options.onStep?.(name, traceStep('name', found, found.ok ? describeRoute(found.value) : ''), 'ssh2')
     return found
   }
 
-  private reach(settings: HostSettings, via: readonly string[]): Hop {
+  private getOrCreateHop(settings: HostSettings, via: readonly string[]): Hop {
     const key = keyOf(settings, via)
     const known = this.connections.get(key)
     if (known !== undefined) return known
     const hop = new Hop(settings.name, (own) => this.open(own, settings, via))
     this.connections.set(key, hop)
     const forget = (): void => void (this.connections.get(key) === hop && this.connections.delete(key))
-    void hop.reached.then((result) => (result.ok ? result.value.onClose(forget) : forget()))
+    void hop.result.then((result) => (result.ok ? result.value.onClose(forget) : forget()))
     return hop
   }
 
@@ -137,59 +137,62 @@ export class Network {
     settings: HostSettings,
     via: readonly string[],
     accepted: Buffer | null = null,
-  ): Promise<Reached> {
-    const tell = (step: Step): void => this.options.tell?.(settings.name, step, 'ssh2')
+  ): Promise<ConnectResult> {
+    const onStep = (step: Step): void => this.options.onStep?.(settings.name, step, 'ssh2')
     if (this.closed) return fail('connection-lost', 'The console is ending.')
-    const trust = await trustOf(settings, accepted)
+    const trust = await createHostKeyVerifier(settings, accepted)
     if (!trust.ok) {
-      tell(stepOf('host-key', trust, ''))
+      onStep(traceStep('host-key', trust, ''))
       return trust
     }
-    const needs = whatNeedsSystemSsh(settings, via, trust.value) ?? this.onlySsh.get(keyOf(settings, via)) ?? null
+    const needs = systemSshReason(settings, via, trust.value) ?? this.onlySsh.get(keyOf(settings, via)) ?? null
     if (needs !== null) return this.openBySystemSsh(hop, settings, via, needs)
     const last = via.at(-1)
-    const jump = last === undefined ? null : await this.jump(hop, settings, via)
+    const jump = last === undefined ? null : await this.connectToJumpHost(hop, settings, via)
     if (jump?.ok === false) return jump
     const stream = jump === null ? await dialDirectly(settings) : await dialThrough(jump.value, last ?? '', settings)
-    tell(stepOf('connection', stream, `${settings.address} port ${settings.port} answered.`))
+    onStep(traceStep('connection', stream, `${settings.address} port ${settings.port} answered.`))
     if (!stream.ok) return stream
-    // Most consoles never reach another host: the package is loaded by the first that does.
+    // Loaded lazily, because most consoles never connect to a remote host.
     const { connectBySsh2 } = await import('./transport/ssh2')
-    await this.turns.exchange()
+    await this.staggers.exchange()
     const refused: Buffer[] = []
     const onlySsh: string[] = []
-    const reached = await connectBySsh2({
+    const connected = await connectBySsh2({
       settings,
       stream: stream.value,
       trust: trust.value,
       questions: this.options.questions,
-      refusedKey: (key) => void refused.push(key),
+      onKeyRejected: (key) => void refused.push(key),
       onlySsh: (what) => void onlySsh.push(what),
-      tell,
-      furtherKeys: (...keys) => void this.learnFurther(settings, ...keys),
+      onStep,
+      onAdditionalKeys: (...keys) => void this.updateHostKeys(settings, ...keys),
     })
     const [what] = onlySsh
-    if (!reached.ok && what !== undefined) {
+    if (!connected.ok && what !== undefined) {
       this.onlySsh.set(keyOf(settings, via), what)
       return this.openBySystemSsh(hop, settings, via, what)
     }
     const [key] = refused
-    const isNew = !reached.ok && reached.error.code === 'host-unknown' && key !== undefined && accepted === null
-    return isNew && (await this.learn(settings, key)) ? this.open(hop, settings, via, key) : reached
+    const isNew = !connected.ok && connected.error.code === 'host-unknown' && key !== undefined && accepted === null
+    return isNew && (await this.trustNewKey(settings, key)) ? this.open(hop, settings, via, key) : connected
   }
 
-  /** The system's own `ssh` goes the whole way, and runs what the configuration says for each host on it. */
+  /**
+   * Connects with the system's `ssh`, which handles the whole route and runs the configured commands of each host on
+   * it.
+   */
   private async openBySystemSsh(
     hop: Hop,
     settings: HostSettings,
     via: readonly string[],
     needs: string,
-  ): Promise<Reached> {
+  ): Promise<ConnectResult> {
     const { config, questions, acceptNew = false } = this.options
-    const tell = (step: Step): void => this.options.tell?.(settings.name, step, 'ssh')
-    const refused = (why: Result<never, ReachCode>): Reached => {
-      tell(stepOf('connection', why, ''))
-      return why
+    const onStep = (step: Step): void => this.options.onStep?.(settings.name, step, 'ssh')
+    const refused = (reason: Result<never, SshErrorCode>): ConnectResult => {
+      onStep(traceStep('connection', reason, ''))
+      return reason
     }
     if (process.platform === 'win32')
       return refused(
@@ -199,39 +202,39 @@ export class Network {
           'Reach it through ProxyJump and with a plain key, or run `quorate serve` on Linux or macOS.',
         ),
       )
-    tell(stepOf('name', ok(null), `The system's own ssh connects, because of ${needs}.`))
-    const jumps = await this.hostsBefore(settings, via)
+    onStep(traceStep('name', ok(null), `The system's own ssh connects, because of ${needs}.`))
+    const jumps = await this.resolveJumpHosts(settings, via)
     if (!jumps.ok) return refused(jumps)
-    const allowed = await askForCommands([settings.name, ...jumps.value.map(({ name }) => name)], config, questions)
+    const allowed = await authorizeCommands([settings.name, ...jumps.value.map(({ name }) => name)], config, questions)
     if (!allowed.ok) return refused(allowed)
-    // `ssh` takes no option for its jump hosts. What is said beforehand of new keys holds for them too, so they are met
-    // first.
-    const met = acceptNew && via.length > 0 ? await this.jump(hop, settings, via) : null
-    if (met?.ok === false) return met
+    // `ssh` does not pass options to its jump hosts. `acceptNew` applies to them too, so they are connected first.
+    const jumpResult = acceptNew && via.length > 0 ? await this.connectToJumpHost(hop, settings, via) : null
+    if (jumpResult?.ok === false) return jumpResult
     const { connectBySystemSsh } = await import('./transport/system/master')
-    return connectBySystemSsh({ settings, via, jumps: jumps.value, config, questions, acceptNew, tell })
+    return connectBySystemSsh({ settings, via, jumps: jumps.value, config, questions, acceptNew, onStep })
   }
 
-  /** The last jump host comes first. */
-  private async hostsBefore(
+  /** Resolves all jump hosts on the route, the last one first. */
+  private async resolveJumpHosts(
     settings: HostSettings,
     via: readonly string[],
     seen: readonly string[] = [],
-  ): Promise<Result<readonly HostSettings[], ReachCode>> {
+  ): Promise<Result<readonly HostSettings[], SshErrorCode>> {
     const last = via.at(-1)
     if (last === undefined) return ok([])
-    if (seen.includes(last)) return circle(settings)
-    const jump = await this.lookUp(last)
+    if (seen.includes(last)) return jumpCycleFailure(settings)
+    const jump = await this.resolveCached(last)
     const before = jump.ok
-      ? await this.hostsBefore(jump.value, via.length > 1 ? via.slice(0, -1) : jump.value.via, [...seen, last])
+      ? await this.resolveJumpHosts(jump.value, via.length > 1 ? via.slice(0, -1) : jump.value.via, [...seen, last])
       : jump
     return jump.ok && before.ok ? ok([jump.value, ...before.value]) : before
   }
 
   /**
-   * A new key is asked about while no connection waits, so that no deadline runs. Then the host has to show it again.
+   * Prompts for an unknown key while no connection is pending, so that no timeout is running. The host must then
+   * present the same key again.
    */
-  private async learn(settings: HostSettings, key: Buffer): Promise<boolean> {
+  private async trustNewKey(settings: HostSettings, key: Buffer): Promise<boolean> {
     const [file] = settings.userKnownHostsFiles
     const { strictHostKeyChecking: strict, hashKnownHosts: hashed, name, user, address, port, via } = settings
     const { acceptNew = false, questions } = this.options
@@ -249,16 +252,16 @@ export class Network {
         fingerprint: fingerprint(key),
         file,
       }))
-    if (mayTrust) await rememberKey(file, settings, key, { hashed })
+    if (mayTrust) await addKnownHostKey(file, settings, key, { hashed })
     return mayTrust
   }
 
-  private async learnFurther(settings: HostSettings, shown: Buffer, proved: readonly Buffer[]): Promise<void> {
-    const added = settings.updateHostKeys ? await rememberFurtherKeys(settings, shown, proved) : 0
+  private async updateHostKeys(settings: HostSettings, presented: Buffer, proved: readonly Buffer[]): Promise<void> {
+    const added = settings.updateHostKeys ? await saveAdditionalHostKeys(settings, presented, proved) : 0
     if (added > 0)
-      this.options.tell?.(
+      this.options.onStep?.(
         settings.name,
-        stepOf(
+        traceStep(
           'host-key',
           ok(null),
           `The host proved ${added} further ${added === 1 ? 'key' : 'keys'}, now known too.`,
@@ -267,32 +270,35 @@ export class Network {
       )
   }
 
-  /** Connects to the last jump host: through those before it or, if there are none, as its own configuration says. */
-  private async jump(hop: Hop, settings: HostSettings, via: readonly string[]): Promise<Reached> {
+  /**
+   * Connects to the last jump host: through the preceding ones or, if there are none, according to its own
+   * configuration.
+   */
+  private async connectToJumpHost(hop: Hop, settings: HostSettings, via: readonly string[]): Promise<ConnectResult> {
     const found = await this.resolve(via.at(-1) ?? '')
     if (!found.ok) return found
     const before = via.length > 1 ? via.slice(0, -1) : found.value.via
     const [from, to] = [keyOf(settings, via), keyOf(found.value, before)]
-    for (let next: string | undefined = to; next !== undefined; next = this.waits.get(next)) {
+    for (let next: string | undefined = to; next !== undefined; next = this.waitsFor.get(next)) {
       if (next !== from) continue
-      const failed = circle(settings)
-      this.options.tell?.(settings.name, stepOf('connection', failed, ''), 'ssh2')
+      const failed = jumpCycleFailure(settings)
+      this.options.onStep?.(settings.name, traceStep('connection', failed, ''), 'ssh2')
       return failed
     }
-    this.waits.set(from, to)
-    hop.before = this.reach(found.value, before)
-    return hop.before.reached.finally(() => this.waits.delete(from))
+    this.waitsFor.set(from, to)
+    hop.jumpHop = this.getOrCreateHop(found.value, before)
+    return hop.jumpHop.result.finally(() => this.waitsFor.delete(from))
   }
 }
 
 /**
- * Returns what only the system's own `ssh` can do for this host; null: nothing. Windows has no such `ssh`, and there
- * the host may have a plain key too.
+ * Returns the feature for which this host needs the system's `ssh`, or null. Windows has no such `ssh`; there, a host
+ * with a certificate may also have a plain key.
  */
-function whatNeedsSystemSsh(
+function systemSshReason(
   { proxyCommand, needsSystemSsh }: HostSettings,
   via: readonly string[],
-  { needsCertificate }: HostTrust,
+  { needsCertificate }: HostKeyVerifier,
 ): string | null {
   if (proxyCommand !== null && via.length === 0) return 'ProxyCommand'
   return (
@@ -301,24 +307,24 @@ function whatNeedsSystemSsh(
   )
 }
 
-/** Two names share a connection only if the same known keys would be asked about the host. */
+/** Two names share a connection only if the host key would be verified against the same known_hosts entries. */
 const keyOf = (
   { user, address, port, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles }: HostSettings,
   via: readonly string[],
 ): string =>
   JSON.stringify([user, address, port, via, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles])
 
-const circle = ({ name }: HostSettings): ReturnType<typeof fail<ReachCode>> =>
+const jumpCycleFailure = ({ name }: HostSettings): ReturnType<typeof fail<SshErrorCode>> =>
   fail('config-unreadable', `The way to ${name} leads in a circle.`, 'Correct ProxyJump in your SSH configuration.')
 
-const wayTo = ({ name, user, address, port, via }: HostSettings): string =>
+const describeRoute = ({ name, user, address, port, via }: HostSettings): string =>
   `${name} is ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.`
 
 async function dialThrough(
   connection: Connection,
   jump: string,
   { name, address, port }: HostSettings,
-): Promise<Result<Duplex, ReachCode>> {
+): Promise<Result<Duplex, SshErrorCode>> {
   const dialled = await connection.dial({ host: address, port })
   return dialled.ok
     ? dialled
@@ -329,7 +335,7 @@ async function dialThrough(
       )
 }
 
-/** Nothing in the configuration says where the host is, and its name stands for no address. */
+/** Returns a specific hint if the configuration has no address for the host and its name does not resolve. */
 const notFoundHint = ({ name, address }: HostSettings, hint: string): string =>
   name === address
     ? `Your SSH configuration has no host ${name}, and it is no known address: check the spelling, or see \`quorate hosts\`.`
@@ -341,16 +347,16 @@ const HINT: Readonly<Record<string, string>> = {
   EAI_AGAIN: 'The name server did not answer: check the network.',
 }
 
-function dialDirectly(settings: HostSettings): Promise<Result<Duplex, ReachCode>> {
+function dialDirectly(settings: HostSettings): Promise<Result<Duplex, SshErrorCode>> {
   const { name, address, port } = settings
   return new Promise((resolve) => {
     const socket = connectTcp({ host: address, port, noDelay: true })
-    const give = (why: string, code = ''): void => {
+    const abort = (reason: string, code = ''): void => {
       socket.destroy()
       resolve(
         fail(
           code === 'ENOTFOUND' ? 'host-not-found' : 'not-reached',
-          `${name} (${address} port ${port}) was not reached: ${why}.`,
+          `${name} (${address} port ${port}) was not reached: ${reason}.`,
           code === 'ENOTFOUND' || code === 'EAI_AGAIN'
             ? notFoundHint(settings, HINT[code] ?? '')
             : (HINT[code] ?? 'Check that the host runs, and that you are in the right network or VPN.'),
@@ -358,12 +364,12 @@ function dialDirectly(settings: HostSettings): Promise<Result<Duplex, ReachCode>
       )
     }
     const timer = setTimeout(
-      () => give(`no answer within ${SSH_LIMITS.connectTimeoutMs / 1000} s`),
+      () => abort(`no answer within ${SSH_LIMITS.connectTimeoutMs / 1000} s`),
       SSH_LIMITS.connectTimeoutMs,
     )
     socket.once('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer)
-      give(error.code ?? error.message, error.code)
+      abort(error.code ?? error.message, error.code)
     })
     socket.once('connect', () => {
       clearTimeout(timer)

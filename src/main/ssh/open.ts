@@ -1,10 +1,10 @@
-import type { Questions } from './connection'
+import type { Prompter } from './connection'
 import { resolveHost } from './config'
-import { askForCommands } from './consent'
-import { Network, type NetworkOptions } from './network'
+import { authorizeCommands } from './consent'
+import { SshConnectionPool, type SshConnectionPoolOptions } from './network'
 
-/** Nobody is there to answer: whatever needs an answer is refused. */
-export const NOBODY: Questions = {
+/** The prompter for non-interactive use: it declines every prompt. */
+export const NON_INTERACTIVE: Prompter = {
   secret: () => Promise.resolve(null),
   newKey: () => Promise.resolve(false),
   mayRun: () => Promise.resolve(false),
@@ -12,20 +12,23 @@ export const NOBODY: Questions = {
 }
 
 /**
- * Returns what an SSH configuration says of a host. No command of the configuration runs: `Match exec` counts as
- * failed. `program` null: our own reader answers in place of `ssh -G`, which for a long list takes a twentieth of the
- * time.
+ * Resolves a host from an SSH configuration without running any of its commands: `Match exec` counts as failed. If
+ * `program` is null, the built-in parser replaces `ssh -G`, which is twenty times faster for a long list.
  */
-export const lookUp = (name: string, configFile: string | null, program?: null): ReturnType<typeof resolveHost> =>
+export const resolveWithoutCommands = (
+  name: string,
+  configFile: string | null,
+  program?: null,
+): ReturnType<typeof resolveHost> =>
   resolveHost(name, { configFile, mayRun: () => Promise.resolve(false), ...(program === null && { program }) })
 
-/** The hosts that an SSH configuration knows. */
-export const openNetwork = (options: Omit<NetworkOptions, 'resolve'>): Network =>
-  new Network({
+/** Creates a connection pool for the hosts of an SSH configuration. */
+export const openConnectionPool = (options: Omit<SshConnectionPoolOptions, 'resolve'>): SshConnectionPool =>
+  new SshConnectionPool({
     ...options,
     resolve: (name) =>
       resolveHost(name, {
         configFile: options.config,
-        mayRun: async () => (await askForCommands([name], options.config, options.questions)).ok,
+        mayRun: async () => (await authorizeCommands([name], options.config, options.questions)).ok,
       }),
   })

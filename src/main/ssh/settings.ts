@@ -1,42 +1,43 @@
-/** How OpenSSH would reach a host: what its configuration says once every file, pattern and token has been applied. */
+/** The effective OpenSSH settings of a host, after all files, patterns and tokens have been applied. */
 export interface HostSettings {
-  /** What the user wrote: a name of the configuration, or an address. */
+  /** The name that the user entered: a host alias or an address. */
   readonly name: string
-  /** Where to connect, as the last jump host sees it. */
+  /** The address to connect to, as seen from the last jump host. */
   readonly address: string
   readonly port: number
   readonly user: string
-  /**
-   * Jump hosts from near to far, each `[user@]name[:port]`. Their own settings are looked up by name, as for any host.
-   */
+  /** Jump hosts, nearest first, each as `[user@]name[:port]`. Their settings are resolved by name, as for any host. */
   readonly via: readonly string[]
   /**
-   * A command that stands for the connection, with its tokens expanded. OpenSSH gives it to the user's shell, with
-   * `exec` in front. It runs only if the user agreed to it.
+   * The ProxyCommand, with its tokens expanded. OpenSSH passes it to the user's shell, prefixed with `exec`. It runs
+   * only if the user has approved it.
    */
   readonly proxyCommand: string | null
-  /** The name under which the host's key is remembered, in place of its address. */
+  /** The name under which the host key is stored, instead of the address. */
   readonly hostKeyAlias: string | null
-  /** Private keys in the order in which they are tried. Some of them may not exist. */
+  /** Private key files in the order in which they are tried. Some may not exist. */
   readonly identityFiles: readonly string[]
   /** Only the files above are offered, even if the agent holds more keys. */
   readonly identitiesOnly: boolean
-  /** The agent's socket; null: there is none, or it is not to be used. */
+  /** The agent's socket, or null if there is none or it is disabled. */
   readonly identityAgent: string | null
   readonly certificateFiles: readonly string[]
-  /** Files with known host keys: the first one is written to. */
+  /** The user's known_hosts files. New keys are written to the first. */
   readonly userKnownHostsFiles: readonly string[]
   readonly globalKnownHostsFiles: readonly string[]
-  /** `ask`: a new key is shown and asked about. A changed key is refused whatever stands here. */
+  /** `ask` prompts for an unknown key. A changed key is always rejected, whatever this value is. */
   readonly strictHostKeyChecking: 'yes' | 'ask' | 'accept-new' | 'no'
   readonly hashKnownHosts: boolean
-  /** Further keys that the host proves to have are remembered too. */
+  /** Whether additional keys that the host proves to own are saved too. */
   readonly updateHostKeys: boolean
-  /** The configuration has its own list of algorithms for the host. Only then may the system's `ssh` use a weak one. */
+  /**
+   * Whether the configuration sets its own algorithm list for the host. Only then may the system's `ssh` use a weak
+   * algorithm.
+   */
   readonly namesAlgorithms: boolean
   /**
-   * Why only the system's own `ssh` can connect, as an option's name: `GSSAPIAuthentication`, `PKCS11Provider`. Null:
-   * nothing needs it.
+   * The option that requires the system's `ssh`, such as `GSSAPIAuthentication` or `PKCS11Provider`. Null if there is
+   * none.
    */
   readonly needsSystemSsh: string | null
 }

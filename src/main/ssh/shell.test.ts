@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { quoted, SHELL_COMMAND, scriptLine } from './shell'
+import { shellQuote, SHELL_COMMAND, scriptLine } from './shell'
 
 /** As the server of a host runs it: by the user's own shell. */
 const runs = (script: string, input = ''): string =>
@@ -17,7 +17,7 @@ it.skipIf(process.platform === 'win32')('a shell gets every word as it was given
   fc.assert(
     fc.property(fc.array(word, { minLength: 500, maxLength: 500 }), (words) => {
       expect(
-        runs(`printf '%s\\0' ${words.map(quoted).join(' ')}`)
+        runs(`printf '%s\\0' ${words.map(shellQuote).join(' ')}`)
           .split('\0')
           .slice(0, -1),
       ).toEqual(words)

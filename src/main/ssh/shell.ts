@@ -1,18 +1,14 @@
 /**
- * How a script reaches the POSIX shell of a host. A server hands each command to the user's login shell, which may be
- * fish or csh and reads quotes in its own way. So the command is always the same, and the script follows on standard
- * input as one line.
+ * Passes a script to a host's POSIX shell. A server runs each command in the user's login shell, which may be fish or
+ * csh and has its own quoting rules. So the command is constant, and the script follows on standard input as one line.
  */
 
-/** `read` takes one line and not a byte more: what follows is for the script. */
+/** `read` consumes exactly one line, so the remaining input goes to the script. */
 export const SHELL_COMMAND = `exec /bin/sh -c 'IFS= read -r line && eval "$(printf %b "$line")"'`
 
-/**
- * The script as the first line of input, as `printf %b` reads it: only a backslash and the end of a line mean something
- * there.
- */
+/** Encodes the script as the first input line for `printf %b`, where only backslashes and newlines are special. */
 export const scriptLine = (script: string): string =>
   `${script.replaceAll('\\', String.raw`\\`).replaceAll('\n', String.raw`\n`)}\n`
 
-/** One word of a script, whatever it holds but a zero byte. */
-export const quoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`
+/** Quotes a string as one shell word. It may contain anything except NUL. */
+export const shellQuote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`

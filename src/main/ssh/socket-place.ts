@@ -1,11 +1,14 @@
 import os from 'node:os'
 import path from 'node:path'
 
-/** A path of a UNIX socket: sockaddr_un has 108 bytes on Linux, 104 on macOS, with a final zero. */
+/**
+ * Maximum length of a UNIX socket path: sockaddr_un has 108 bytes on Linux and 104 on macOS, including the terminating
+ * NUL.
+ */
 const PATH_BYTES_MAX = 100
 
-/** Returns the folder for temporary files in which a socket file of this name still fits. */
-export function placeForSockets(name: string): string {
+/** Returns a temporary folder in which a socket with this name stays within the path limit. */
+export function socketDirectory(name: string): string {
   const folder = os.tmpdir()
   return Buffer.byteLength(path.join(folder, name)) <= PATH_BYTES_MAX ? folder : '/tmp'
 }

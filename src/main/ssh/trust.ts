@@ -1,60 +1,64 @@
-/** Whether a host shows the key that is known of it. */
+/** Verifies the key that a host presents against known_hosts. */
 import { fail, ok, type Result } from '../../core/base'
-import type { ReachCode } from '../../contract/reach'
+import type { SshErrorCode } from '../../contract/reach'
 import {
   certificateAuthority,
   findKeys,
   fingerprint,
   hostKeyAlgorithms,
-  judgeKey,
+  checkHostKey,
   keyType,
   readKnownHosts,
-  rememberKey,
+  addKnownHostKey,
   type HostKeyAlgorithm,
 } from './known-hosts'
 import type { HostSettings } from './settings'
 
-export interface HostTrust {
-  /** To offer, so that the server shows a key that is known. */
+export interface HostKeyVerifier {
+  /** Host key algorithms to offer, ordered so that the server presents a known key. */
   readonly algorithms: readonly HostKeyAlgorithm[]
-  /** The file says that an authority vouches for the host, which ssh2 cannot check. */
+  /** True if known_hosts names a certificate authority for the host, which ssh2 cannot verify. */
   readonly needsCertificate: boolean
-  /** Says in words that the key is right, or why it is not. */
-  judge(key: Buffer): Result<string, ReachCode>
+  /** Returns a message if the key is valid, or a failure with the reason. */
+  verify(key: Buffer): Result<string, SshErrorCode>
 }
 
-type Refused = ReturnType<typeof fail<ReachCode>>
+type Refused = ReturnType<typeof fail<SshErrorCode>>
 
-export const placeOf = ({ file, line }: { readonly file: string; readonly line: number | string }): string =>
+export const formatLocation = ({ file, line }: { readonly file: string; readonly line: number | string }): string =>
   `${file}, line ${line}`
 
-/** @param shown type and fingerprint of the key that the host shows, as in all of these */
-export const unknownKey = (name: string, shown: string): Refused =>
+/** @param presented type and fingerprint of the key that the host presents; the same in the functions below */
+export const unknownKeyFailure = (name: string, presented: string): Refused =>
   fail(
     'host-unknown',
-    `The key of ${name} is not known: ${shown}.`,
+    `The key of ${name} is not known: ${presented}.`,
     `Compare it with what the host's owner tells you, or with \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the host. Then connect once with \`ssh ${name}\`, or use --accept-new.`,
   )
 
-export const revokedKey = (name: string, shown: string, where: string): Refused =>
+export const revokedKeyFailure = (name: string, presented: string, where: string): Refused =>
   fail(
     'host-key-revoked',
-    `The key of ${name} (${shown}) was revoked: ${where}.`,
+    `The key of ${name} (${presented}) was revoked: ${where}.`,
     'Do not connect. Ask the owner of the host.',
   )
 
-export const changedKey = (name: string, shown: string, known: string, where: string): Refused =>
+export const changedKeyFailure = (name: string, presented: string, known: string, where: string): Refused =>
   fail(
     'host-key-changed',
-    `${name} shows another key than before. Known: ${known} (${where}). Shown: ${shown}.`,
+    `${name} shows another key than before. Known: ${known} (${where}). Shown: ${presented}.`,
     'Somebody may be listening in, or the host was set up anew. Ask its owner. Only if the new key is right, remove that line.',
   )
 
-export const acceptedKey = (shown: string): string => `The key was accepted (${shown}).`
-export const knownKey = (shown: string, where: string): string => `The key is the one in ${where} (${shown}).`
+export const acceptedKeyMessage = (presented: string): string => `The key was accepted (${presented}).`
+export const knownKeyMessage = (presented: string, where: string): string =>
+  `The key is the one in ${where} (${presented}).`
 
-/** @param accepted a key that the user has just said yes to, whether it could be written down or not */
-export async function trustOf(settings: HostSettings, accepted: Buffer | null): Promise<Result<HostTrust, ReachCode>> {
+/** @param accepted a key that the user has just accepted, whether or not it could be saved */
+export async function createHostKeyVerifier(
+  settings: HostSettings,
+  accepted: Buffer | null,
+): Promise<Result<HostKeyVerifier, SshErrorCode>> {
   const { name, userKnownHostsFiles, globalKnownHostsFiles } = settings
   const lines = await readKnownHosts([...userKnownHostsFiles, ...globalKnownHostsFiles])
   if (!lines.ok) return fail('config-unreadable', lines.error.message, lines.error.hint)
@@ -62,41 +66,41 @@ export async function trustOf(settings: HostSettings, accepted: Buffer | null): 
   return ok({
     algorithms: hostKeyAlgorithms(known),
     needsCertificate: certificateAuthority(known) !== null,
-    judge: (key) => {
-      const verdict = judgeKey(known, key)
-      const shown = `${keyType(key) ?? 'unknown'} ${fingerprint(key)}`
-      const where = verdict.kind === 'new' ? '' : placeOf(verdict)
+    verify: (key) => {
+      const verdict = checkHostKey(known, key)
+      const presented = `${keyType(key) ?? 'unknown'} ${fingerprint(key)}`
+      const where = verdict.kind === 'new' ? '' : formatLocation(verdict)
       switch (verdict.kind) {
         case 'known':
-          return ok(knownKey(shown, where))
+          return ok(knownKeyMessage(presented, where))
         case 'new':
-          return accepted?.equals(key) === true ? ok(acceptedKey(shown)) : unknownKey(name, shown)
+          return accepted?.equals(key) === true ? ok(acceptedKeyMessage(presented)) : unknownKeyFailure(name, presented)
         case 'revoked':
-          return revokedKey(name, shown, where)
+          return revokedKeyFailure(name, presented, where)
         case 'changed':
-          return changedKey(name, shown, `${verdict.type} ${verdict.fingerprint}`, where)
+          return changedKeyFailure(name, presented, `${verdict.type} ${verdict.fingerprint}`, where)
       }
     },
   })
 }
 
-/** More than servers have. Each is checked at every connection. */
+/** More keys than servers have. Each is checked on every connection. */
 const HOST_KEYS_MAX = 20
 
 /**
- * Remembers further keys that a host has proved to have, so that it may change its key as planned, and nobody is
- * alarmed. Only a host that one of the user's own files knows has a say in them. Returns how many keys were new.
- * OpenSSH also removes those that the host no longer has.
+ * Saves additional keys that a host has proved to own, so that a planned key rotation raises no warning. Applies only
+ * to a host that is known from one of the user's own files. Returns the number of new keys. Unlike OpenSSH, it does not
+ * remove keys that the host no longer has.
  */
-export async function rememberFurtherKeys(
+export async function saveAdditionalHostKeys(
   settings: HostSettings,
-  shown: Buffer,
+  presented: Buffer,
   proved: readonly Buffer[],
 ): Promise<number> {
   const { userKnownHostsFiles, globalKnownHostsFiles, hashKnownHosts: hashed } = settings
   const lines = await readKnownHosts([...userKnownHostsFiles, ...globalKnownHostsFiles])
   const known = findKeys(lines.ok ? lines.value : [], settings)
-  const [verdict, [file]] = [judgeKey(known, shown), userKnownHostsFiles]
+  const [verdict, [file]] = [checkHostKey(known, presented), userKnownHostsFiles]
   if (
     file === undefined ||
     verdict.kind !== 'known' ||
@@ -104,10 +108,10 @@ export async function rememberFurtherKeys(
     certificateAuthority(known) !== null
   )
     return 0
-  // The host is known, so each key that is not known looks changed.
+  // The host is known, so every unknown key is classified as changed.
   const added = proved
-    .filter((key) => judgeKey(known, key).kind === 'changed')
+    .filter((key) => checkHostKey(known, key).kind === 'changed')
     .slice(0, Math.max(0, HOST_KEYS_MAX - known.named.length))
-  const written = await Promise.all(added.map((key) => rememberKey(file, settings, key, { hashed })))
+  const written = await Promise.all(added.map((key) => addKnownHostKey(file, settings, key, { hashed })))
   return written.filter(({ ok: isWritten }) => isWritten).length
 }

@@ -5,9 +5,9 @@ import os from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { fail, ok, type Result } from '../../core/base'
-import type { ReachCode } from '../../contract/reach'
+import type { SshErrorCode } from '../../contract/reach'
 import type { Connection } from './connection'
-import { removeDeadTunnels, Tunnels, type Tunnel } from './tunnels'
+import { removeStaleTunnels, Tunnels, type Tunnel } from './tunnels'
 
 const AWAY = fail('not-reached', 'db1 was not reached.', 'Check that it runs.')
 const TO = { host: '10.0.0.5', port: 2379 }
@@ -15,14 +15,14 @@ const TO = { host: '10.0.0.5', port: 2379 }
 /** A member that repeats what it hears, behind a host that is reached as `answers` says. */
 const server = createServer((socket) => socket.pipe(socket))
 let folder = ''
-let answers: Result<Pick<Connection, 'dial'>, ReachCode>
+let answers: Result<Pick<Connection, 'dial'>, SshErrorCode>
 let tries = 0
 const network = {
   checks: 0,
   findBreak: () => Promise.resolve(null),
   connect: () => {
     tries += 1
-    return Promise.resolve(answers as Result<Connection, ReachCode>)
+    return Promise.resolve(answers as Result<Connection, SshErrorCode>)
   },
 }
 
@@ -103,7 +103,7 @@ describe.skipIf(process.platform === 'win32')('a tunnel', () => {
       `require('net').createServer().listen(${JSON.stringify(path.join(dead, 'socket'))}, () => process.kill(process.pid, 'SIGKILL'))`,
     ])
     expect(existsSync(path.join(dead, 'socket'))).toBe(true)
-    removeDeadTunnels()
+    removeStaleTunnels()
     await vi.waitFor(() => expect(existsSync(dead)).toBe(false))
     expect(await say(tunnel.file, 'hello')).toBe('hello')
   })

@@ -1,60 +1,60 @@
 /**
- * Addresses that only a host can reach, as socket files of this machine: a connection to the file leads through the
- * host to the address. This is for programs that take no ready stream. No port is opened, and nobody but the user may
- * enter the folder.
+ * Exposes addresses that only a remote host can reach as local UNIX sockets: a connection to the socket is forwarded
+ * through the host. This is for programs that cannot take an existing stream. No port is opened, and only the user can
+ * access the folder.
  */
 import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { connect as connectTo, createServer, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Failure, type Result } from '../../core/base'
-import type { ReachCode, RouteBreak } from '../../contract/reach'
+import type { SshErrorCode, SshRouteFailure } from '../../contract/reach'
 import type { Connection, Destination } from './connection'
-import type { Network } from './network'
-import { placeForSockets } from './socket-place'
+import type { SshConnectionPool } from './network'
+import { socketDirectory } from './socket-place'
 
 const LIMITS = {
-  /** After a failure the host is left alone for this long, then for twice as long, and so on. */
+  /** Initial backoff after a failure. It doubles with each further failure. */
   pauseMs: 500,
   pauseMsMax: 15_000,
 } as const
 const FOLDER = 'quorate-tunnel-'
 const FILE = 'socket'
 
-const NO_FILES = fail(
+const UNSUPPORTED_ON_WINDOWS = fail(
   'no-socket-files',
   'On Windows, clusters cannot be reached through another host.',
   'Run `quorate serve` on Linux or macOS, and open its page here.',
 )
 
-export interface TunnelFailure extends Failure<ReachCode> {
-  /** The host answers; the address behind it does not. */
+export interface TunnelFailure extends Failure<SshErrorCode> {
+  /** True if the host responds, but the address behind it does not. */
   readonly isBehindHost: boolean
 }
 
 export interface Tunnel {
-  /** As SSH knows the host. */
+  /** The SSH name of the host. */
   readonly via: string
   readonly file: string
-  /** Why nobody gets through now. Null: nothing is known to be in the way. */
+  /** Why the tunnel currently fails, or null if no failure is known. */
   readonly failure: TunnelFailure | null
-  /** Returns null if the host answers within `ms`. */
-  findBreak(ms: number): Promise<RouteBreak | null>
-  /** A connection that needs no file. */
-  dial(): Promise<Result<Duplex, ReachCode>>
+  /** Returns the first failing hop on the route, or null if the host responds within `ms`. */
+  findBrokenHop(ms: number): Promise<SshRouteFailure | null>
+  /** Opens a connection directly, without the socket file. */
+  dial(): Promise<Result<Duplex, SshErrorCode>>
   close(): void
 }
 
-type Routes = Pick<Network, 'connect' | 'findBreak' | 'checks'>
+type Routes = Pick<SshConnectionPool, 'connect' | 'findBreak' | 'checks'>
 
 export class Tunnels {
   private readonly network: Routes
   private readonly host: string
-  private reaching: Promise<Result<Connection, ReachCode>> | null = null
-  /** From then on a connection that is being fetched is no sign of trouble. */
-  private wasReached = false
+  private connecting: Promise<Result<Connection, SshErrorCode>> | null = null
+  /** After the first success, a pending connection no longer counts as a failure. */
+  private hasConnected = false
   private failed: {
-    readonly error: Failure<ReachCode>
+    readonly error: Failure<SshErrorCode>
     readonly pauseMs: number
     readonly untilMs: number
     readonly checks: number
@@ -65,10 +65,10 @@ export class Tunnels {
     this.host = host
   }
 
-  /** Why the host is not reached. */
-  private get failure(): Failure<ReachCode> | null {
+  /** Why the host is unreachable, or null. */
+  private get failure(): Failure<SshErrorCode> | null {
     if (this.failed !== null) return this.failed.error
-    return this.reaching === null || this.wasReached
+    return this.connecting === null || this.hasConnected
       ? null
       : {
           code: 'not-reached',
@@ -77,44 +77,46 @@ export class Tunnels {
         }
   }
 
-  /** Connects to the host, or gives the connection that is there. */
-  reach(): Promise<Result<Connection, ReachCode>> {
+  /** Connects to the host, or returns the existing connection. */
+  connectHost(): Promise<Result<Connection, SshErrorCode>> {
     if (this.failed !== null && performance.now() < this.failed.untilMs && this.failed.checks === this.network.checks)
       return Promise.resolve({ ok: false, error: this.failed.error })
-    this.reaching ??= this.connect().finally(() => void (this.reaching = null))
-    return this.reaching
+    this.connecting ??= this.connect().finally(() => void (this.connecting = null))
+    return this.connecting
   }
 
-  private async connect(): Promise<Result<Connection, ReachCode>> {
+  private async connect(): Promise<Result<Connection, SshErrorCode>> {
     const { checks } = this.network
-    const reached = process.platform === 'win32' ? NO_FILES : await this.network.connect(this.host)
+    const connected = process.platform === 'win32' ? UNSUPPORTED_ON_WINDOWS : await this.network.connect(this.host)
     const pauseMs = this.failed === null ? LIMITS.pauseMs : Math.min(2 * this.failed.pauseMs, LIMITS.pauseMsMax)
-    this.wasReached ||= reached.ok
-    this.failed = reached.ok ? null : { error: reached.error, pauseMs, untilMs: performance.now() + pauseMs, checks }
-    return reached
+    this.hasConnected ||= connected.ok
+    this.failed = connected.ok
+      ? null
+      : { error: connected.error, pauseMs, untilMs: performance.now() + pauseMs, checks }
+    return connected
   }
 
   open(to: Destination): Tunnel {
     let refusal: TunnelFailure | null = null
-    const dial = async (): Promise<Result<Duplex, ReachCode>> => {
-      const reached = await this.reach()
-      if (!reached.ok) return reached
-      const dialled = await reached.value.dial(to)
+    const dial = async (): Promise<Result<Duplex, SshErrorCode>> => {
+      const connected = await this.connectHost()
+      if (!connected.ok) return connected
+      const dialled = await connected.value.dial(to)
       refusal = dialled.ok ? null : { ...dialled.error, isBehindHost: dialled.error.code === 'not-reached' }
       return dialled
     }
-    const listening = process.platform === 'win32' ? NO_FILES : listen(dial)
+    const listening = process.platform === 'win32' ? UNSUPPORTED_ON_WINDOWS : listen(dial)
     const failure = (): TunnelFailure | null => {
       const before = listening.ok ? this.failure : listening.error
       return before === null ? refusal : { ...before, isBehindHost: false }
     }
     const { file, close } = listening.ok ? listening.value : { file: '', close: () => undefined }
-    const findBreak = (ms: number): Promise<RouteBreak | null> => this.network.findBreak(this.host, ms)
+    const findBreak = (ms: number): Promise<SshRouteFailure | null> => this.network.findBreak(this.host, ms)
     return {
       via: this.host,
       file,
       dial,
-      findBreak,
+      findBrokenHop: findBreak,
       close,
       get failure() {
         return failure()
@@ -126,9 +128,9 @@ export class Tunnels {
 function listen(
   dial: () => Promise<Result<Duplex>>,
 ): Result<{ readonly file: string; readonly close: () => void }, 'no-socket-files'> {
-  const place = placeForFolders()
+  const directory = tunnelDirectory()
   try {
-    const folder = mkdtempSync(path.join(place, FOLDER))
+    const folder = mkdtempSync(path.join(directory, FOLDER))
     const stop = listenAt(path.join(folder, FILE), dial)
     return ok({
       file: path.join(folder, FILE),
@@ -140,21 +142,21 @@ function listen(
   } catch (error) {
     return fail(
       'no-socket-files',
-      `No socket file can be made in ${place}: ${(error as Error).message}.`,
+      `No socket file can be made in ${directory}: ${(error as Error).message}.`,
       'Make room there, or name another folder in TMPDIR.',
     )
   }
 }
 
-/** Returns what ends it, and every connection with it. */
+/** Listens on a socket file. Returns a function that closes the server and all of its connections. */
 function listenAt(file: string, dial: () => Promise<Result<Duplex>>): () => void {
   const open = new Set<Socket>()
   const server = createServer({ pauseOnConnect: true }, (socket) => {
     open.add(socket)
     socket.on('error', () => undefined).once('close', () => open.delete(socket))
-    void dial().then((dialled) => (dialled.ok ? join(socket, dialled.value) : socket.destroy()))
+    void dial().then((dialled) => (dialled.ok ? pipeBothWays(socket, dialled.value) : socket.destroy()))
   })
-  // An error is told a moment later. Then there is no file, and the next line throws.
+  // A listen error is emitted asynchronously. The file is then missing, and the next line throws.
   server.on('error', () => undefined).listen(file)
   chmodSync(file, 0o600)
   return () => {
@@ -163,14 +165,14 @@ function listenAt(file: string, dial: () => Promise<Result<Duplex>>): () => void
   }
 }
 
-function join(one: Socket, other: Duplex): void {
+function pipeBothWays(one: Socket, other: Duplex): void {
   one.once('close', () => void other.destroy())
   other.once('close', () => void one.destroy())
   if (one.destroyed) other.destroy()
   else one.pipe(other).pipe(one)
 }
 
-const placeForFolders = (): string => placeForSockets(path.join(`${FOLDER}123456`, FILE))
+const tunnelDirectory = (): string => socketDirectory(path.join(`${FOLDER}123456`, FILE))
 
 function namesIn(folder: string): readonly string[] {
   try {
@@ -180,15 +182,15 @@ function namesIn(folder: string): readonly string[] {
   }
 }
 
-/** Removes the files of processes that were killed: nobody listens there any more. */
-export function removeDeadTunnels(): void {
-  const place = placeForFolders()
-  for (const name of namesIn(place).filter((each) => each.startsWith(FOLDER))) {
-    const socket = connectTo(path.join(place, name, FILE), () => socket.destroy())
+/** Removes the sockets that killed processes left behind. */
+export function removeStaleTunnels(): void {
+  const directory = tunnelDirectory()
+  for (const name of namesIn(directory).filter((each) => each.startsWith(FOLDER))) {
+    const socket = connectTo(path.join(directory, name, FILE), () => socket.destroy())
     socket.on(
       'error',
       (error: NodeJS.ErrnoException) =>
-        void (error.code === 'ECONNREFUSED' && rmSync(path.join(place, name), { recursive: true, force: true })),
+        void (error.code === 'ECONNREFUSED' && rmSync(path.join(directory, name), { recursive: true, force: true })),
     )
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Returns a function that lets its callers go on one after the other, with a pause between them. None waits for another
- * to end. Each pause begins with the turn before it, so turns do not bunch up in a process that is late.
+ * Returns a function that releases its callers one at a time, `intervalMs` apart. No caller waits for another to
+ * finish. Each interval starts when the previous caller is released, so callers do not bunch up in a lagging process.
  */
-export function takeTurns(pauseMs: number): () => Promise<void> {
+export function createStagger(intervalMs: number): () => Promise<void> {
   let next = Promise.resolve()
   return () => {
     const turn = next
-    next = turn.then(() => new Promise((resolve) => setTimeout(resolve, pauseMs)))
+    next = turn.then(() => new Promise((resolve) => setTimeout(resolve, intervalMs)))
     return turn
   }
 }

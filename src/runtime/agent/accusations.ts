@@ -1,4 +1,4 @@
-import type { LieProof } from '../../contract/agent'
+import type { MisbehaviourProof } from '../../contract/agent'
 import type { Alarm } from '../../core/observation'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
@@ -9,10 +9,10 @@ import { AGENT_PROCESS_LIMITS } from './limits'
 export class Accusations {
   private readonly nowMs: () => number
   private readonly latest = new Map<string, { readonly what: string; readonly atMs: number }>()
-  private readonly proofs: Map<string, LieProof>
+  private readonly proofs: Map<string, MisbehaviourProof>
 
   /** `proofs`: found before this start, by whomever. */
-  constructor(nowMs: () => number, proofs: readonly LieProof[] = []) {
+  constructor(nowMs: () => number, proofs: readonly MisbehaviourProof[] = []) {
     this.nowMs = nowMs
     this.proofs = new Map(proofs.map((proof) => [proof.nodeId, proof]))
   }

@@ -1,6 +1,6 @@
 /** Where the members are: as the console says, and as the group itself says. */
 import type { PeerAddress } from '../../contract/agent'
-import type { MemberClaim } from '../../core/observation'
+import type { ReportedMember } from '../../core/observation'
 
 /** `host:port`; null where it is none. The host of an IPv6 address stands in brackets. */
 export function parseAddress(nodeId: string, address: string): PeerAddress | null {
@@ -11,7 +11,7 @@ export function parseAddress(nodeId: string, address: string): PeerAddress | nul
 }
 
 /** Everyone who is named, once. What the console says of an address goes before what the group remembers of it. */
-export function allAddresses(told: readonly PeerAddress[], members: readonly MemberClaim[]): readonly PeerAddress[] {
+export function allAddresses(told: readonly PeerAddress[], members: readonly ReportedMember[]): readonly PeerAddress[] {
   const found = new Map(told.map((each) => [each.nodeId, each]))
   for (const { id, address } of members) {
     const parsed = found.has(id) ? null : parseAddress(id, address)

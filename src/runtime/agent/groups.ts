@@ -7,7 +7,7 @@ import {
   ALARM_CODES,
   type Alarm,
   type GroupObservation,
-  type MemberClaim,
+  type ReportedMember,
   type NodeObservation,
 } from '../../core/observation'
 import type { GroupControl } from '../../contract/agent'
@@ -39,7 +39,7 @@ export interface NodeGroups {
   /** The groups whose messages and flushes make up the figures of the member. */
   readonly counted: readonly Pick<Group, 'driver' | 'wal'>[]
   /** The processes that the groups know of; one may come twice. */
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   /** Returns undefined unless the group runs here and is open to clients. */
   served(number: number): Driver | undefined
   /** Returns the member that a client asks next for a group that is not served here; null if there is none. */
@@ -134,7 +134,7 @@ export class Groups implements NodeGroups {
     for (const { driver } of this.running.values()) driver.gone(memberId)
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.all.flatMap(({ driver }) => driver.machine.members)
   }
 

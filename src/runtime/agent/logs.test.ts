@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { markFolderOf, type NodeStart } from '../../contract/agent'
+import { logMarkFolderOf, type NodeStart } from '../../contract/agent'
 import { assert } from '../../core/base'
 import { firstTable } from '../../core/shards'
 import type { Storage } from '../ports'
@@ -72,7 +72,7 @@ async function stoppedNode(kind: Partial<NodeStart>) {
     fs.rmSync(path.join(directory, name), { recursive: true })
     fs.cpSync(path.join(older, name), path.join(directory, name), { recursive: true })
   }
-  return { start, putBack, directory, marks: markFolderOf(directory) }
+  return { start, putBack, directory, marks: logMarkFolderOf(directory) }
 }
 
 test.each(['voter', 'witness'] as const)(

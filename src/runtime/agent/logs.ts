@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { ok, type Result } from '../../core/base'
 import { hasConfigurationGroup } from '../../core/protocols'
-import { AGENT_LIMITS, hasOutsideMarks, markFolderOf, type NodeStart } from '../../contract/agent'
+import { AGENT_LIMITS, hasLogMarkFolder, logMarkFolderOf, type NodeStart } from '../../contract/agent'
 import { openWal } from '../disk'
 import type { RecoveredRecord } from '../ports'
 import type { OpenedWal, OpenFailureCode } from '../wal'
@@ -20,7 +20,7 @@ export interface Logs {
 /** The log of the data lies in the node's folder itself. Another identity keeps one log from passing for the other. */
 function placesOf({ protocol, directory, clusterId, nodeId, members, shards }: NodeStart) {
   const outside = (name: string) =>
-    hasOutsideMarks({ protocol, shards }) && { outsideMark: path.join(markFolderOf(path.resolve(directory)), name) }
+    hasLogMarkFolder({ protocol, shards }) && { outsideMark: path.join(logMarkFolderOf(path.resolve(directory)), name) }
   const data = { group: GROUP.data, directory, identity: { clusterId, nodeId }, ...outside('mark') }
   if (!hasConfigurationGroup(protocol)) return [data]
   const configuration = {

@@ -14,7 +14,7 @@ import {
   type LoadStart,
   type NodeStart,
   type PeerAddress,
-  type ProbeStart,
+  type ConsistencyTestStart,
   type ToAgent,
 } from '../../contract/agent'
 import { connectCluster } from '../client'
@@ -182,7 +182,7 @@ function startAsNode(start: NodeStart): void {
   }, crashed)
 }
 
-function startAsLoad(start: LoadStart | ProbeStart): void {
+function startAsLoad(start: LoadStart | ConsistencyTestStart): void {
   clearTimeout(patience)
   const credentials = readCredentials(start.credentialsFile)
   if (!credentials.ok) {

@@ -1,7 +1,7 @@
 /** Which machine a node runs, made of what it was started with. */
 import { fail, ok, type Result } from '../../core/base'
 import { entriesKept, type Protocol, type ProtocolName, type Signer } from '../../core/machine'
-import type { MemberClaim } from '../../core/observation'
+import type { ReportedMember } from '../../core/observation'
 import { paxosOptionsOf, paxosProtocol } from '../../core/paxos'
 import { liarProtocol, type LiarMachine, type PbftOptions } from '../../core/pbft'
 import type { ProtocolOptions } from '../../core/protocols'
@@ -29,7 +29,7 @@ const honest = (): void => {
 }
 
 /** As the protocols know a member. */
-export function claimOf({ nodeId, host, port, member = 'voter' }: MemberAddress): MemberClaim {
+export function claimOf({ nodeId, host, port, member = 'voter' }: MemberAddress): ReportedMember {
   const claim = {
     id: nodeId,
     name: nodeId,

@@ -10,7 +10,7 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { fail, ok, utf8Decode, utf8Encode, type Result } from '../../core/base'
-import { markFolderOf, type NodeStart } from '../../contract/agent'
+import { logMarkFolderOf, type NodeStart } from '../../contract/agent'
 import { FolderDisk, NO_LOCK, type openWal } from '../disk'
 import type { StorageFailureCode } from '../ports'
 import type { GroupLog, GroupLogs } from '../shards'
@@ -44,7 +44,7 @@ export class ShardLogs implements GroupLogs {
     this.#start = start
     this.#open = open
     this.#folder = path.join(start.directory, 'groups')
-    this.#marks = markFolderOf(path.resolve(start.directory))
+    this.#marks = logMarkFolderOf(path.resolve(start.directory))
   }
 
   /** Undefined unless the log is open. */

@@ -1,7 +1,7 @@
 /** The groups of a node in a sharded cluster: a `ShardMember` on real logs, links and timers. */
 import { ok, present, type Result } from '../../core/base'
 import type { ControlOutcome, Protocol } from '../../core/machine'
-import type { Alarm, GroupObservation, MemberClaim, NodeObservation } from '../../core/observation'
+import type { Alarm, GroupObservation, ReportedMember, NodeObservation } from '../../core/observation'
 import { CONFIGURATION_GROUP } from '../../core/shards'
 import { openSessions } from '../../core/statemachine'
 import type { GroupControl, NodeStart } from '../../contract/agent'
@@ -116,7 +116,7 @@ export class ShardedGroups implements NodeGroups {
     return this.all
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.main.driver.machine.members
   }
 

@@ -3,7 +3,7 @@
  * most about once a second.
  */
 import fs from 'node:fs'
-import { unknown, type Measured, type Vitals } from '../../core/observation'
+import { unknown, type Measured, type MemberMetrics } from '../../core/observation'
 import { HourCount, rounded, SustainedFlushes } from '../../core/series'
 import type { Wal } from '../wal'
 import { Histogram } from './histogram'
@@ -32,7 +32,7 @@ export class VitalsMeter {
     count: 0,
     atMs: unknown('not-measured'),
   }
-  private vitals: Vitals | null = null
+  private vitals: MemberMetrics | null = null
 
   constructor(metered: Metered) {
     this.metered = metered
@@ -58,7 +58,7 @@ export class VitalsMeter {
   }
 
   /** `snapshots`: how many this process has taken or installed. */
-  read(leaderId: string | null, snapshots: number): Vitals {
+  read(leaderId: string | null, snapshots: number): MemberMetrics {
     if (leaderId !== null && this.leaderId !== null && leaderId !== this.leaderId) this.counts.leaderChanges += 1
     this.leaderId = leaderId ?? this.leaderId
     if (snapshots !== this.snapshot.count) this.snapshot = { count: snapshots, atMs: Date.now() }
@@ -86,7 +86,7 @@ export class VitalsMeter {
       }))
   }
 
-  private measure(): Vitals {
+  private measure(): MemberMetrics {
     const {
       metered: { nowMs, certificateEndsAtMs },
       counts,
@@ -96,7 +96,7 @@ export class VitalsMeter {
     const toMs = nowMs()
     const perSecond = (count: number): Measured<number> => rounded((count * 1000) / (toMs - fromMs))
     const { count, p50Ms, p99Ms } = this.newFlushes()
-    const vitals: Required<Vitals> = {
+    const vitals: Required<MemberMetrics> = {
       'flush-p50-ms': rounded(p50Ms),
       'flush-p99-ms': rounded(p99Ms),
       'flush-sustained-ms': rounded(this.sustained.after({ fromMs, toMs, count, medianMs: p50Ms })),

@@ -15,7 +15,7 @@ import type {
   Standing,
   Timing,
 } from '../../core/machine'
-import type { MemberClaim } from '../../core/observation'
+import type { ReportedMember } from '../../core/observation'
 import type { StateMachine } from '../../core/statemachine'
 import type { RecoveredRecord, Storage, StorageFailureCode, Transport } from '../ports'
 import type { DriverLimits } from './limits'
@@ -25,7 +25,7 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly groupId: string
   readonly nodeId: string
   /** The members the group was created with, itself included. */
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   readonly timing: Timing
   readonly random: Random
   readonly storage: Storage
@@ -151,7 +151,7 @@ export interface DriverStatistics {
 export interface DriverStatus extends MachineStatus {
   /** Of the newest durable snapshot; 0 for none. */
   readonly snapshotIndex: number
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   readonly stateHash: string
 }
 

@@ -8,7 +8,7 @@
  */
 import { ok, present, type Failure, type Result } from '../../core/base'
 import { lineageOf, type ControlOutcome } from '../../core/machine'
-import type { GroupObservation, MemberClaim, MoveProgress, ShardEntry, ShardTable } from '../../core/observation'
+import type { GroupObservation, ReportedMember, MoveProgress, ShardEntry, ShardTable } from '../../core/observation'
 import {
   carryOutPlan,
   CONFIGURATION_GROUP,
@@ -203,7 +203,7 @@ export class ShardMember {
   #openDriver(
     group: number,
     log: GroupLog,
-    members: readonly MemberClaim[],
+    members: readonly ReportedMember[],
     stateMachine: StateMachine,
   ): Result<Driver, 'corrupt'> {
     const {
@@ -285,7 +285,7 @@ export class ShardMember {
   }
 
   /** The members before the first entry of the log. A member that joins later begins as a learner. */
-  #firstMembers(founders: readonly string[]): readonly MemberClaim[] {
+  #firstMembers(founders: readonly string[]): readonly ReportedMember[] {
     return [...new Set([...founders, this.#options.nodeId])].map((each) => ({
       id: each,
       name: each,

@@ -2,12 +2,12 @@
  * The leader of a group with data brings its members and its leadership to what the table wants, one step at a time.
  */
 import type { Control, MemberChange } from '../../core/machine'
-import type { GroupObservation, MemberClaim, ShardEntry } from '../../core/observation'
+import type { GroupObservation, ReportedMember, ShardEntry } from '../../core/observation'
 import type { MemberLimits } from './limits'
 
 export interface Situation {
   readonly nodeId: string
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   /** Returns true if the leadership may go to this member now. */
   readonly isInStep: (memberId: string) => boolean
   /** False while this leader stays, although another one is preferred. */

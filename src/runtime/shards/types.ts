@@ -1,7 +1,7 @@
 /** What a process of a sharded cluster gets from its owner. */
 import type { Failure, Random, Result } from '../../core/base'
 import type { MachineEvent, Protocol, Timing } from '../../core/machine'
-import type { MemberClaim, ShardTable } from '../../core/observation'
+import type { ReportedMember, ShardTable } from '../../core/observation'
 import type { CommitTimes, ConfigurationMachine, LedgerLimits, MoveLimits, ShardMachine } from '../../core/shards'
 import type { SessionLimits } from '../../core/statemachine'
 import type { Driver, DriverLimits, DriverOptions } from '../driver'
@@ -32,7 +32,7 @@ export interface MemberOptions {
   readonly clusterId: string
   readonly nodeId: string
   /** The members that the configuration group was created with, itself included. */
-  readonly members: readonly MemberClaim[]
+  readonly members: readonly ReportedMember[]
   /** The table that the cluster was created with. */
   readonly firstTable: ShardTable
   readonly timing: Timing

@@ -1,7 +1,7 @@
 /** The processes of a sharded cluster, and the network between them and their clients. */
 import { AssertionError, assert, type Random } from '../../core/base'
 import type { MachineEvent } from '../../core/machine'
-import type { MemberClaim, ShardTable } from '../../core/observation'
+import type { ReportedMember, ShardTable } from '../../core/observation'
 import { RAFT_OPTIONS, raftProtocol } from '../../core/raft'
 import { CONFIGURATION_GROUP, firstTable } from '../../core/shards'
 import { ShardMember, type GroupLog, type MemberOptions } from '../../runtime/shards'
@@ -55,7 +55,7 @@ export class ShardCluster {
   movedAtMs = -Infinity
   /** When the last late request arrives. */
   lateUntilMs = 0
-  readonly #members: readonly MemberClaim[]
+  readonly #members: readonly ReportedMember[]
   readonly #byId: ReadonlyMap<string, ShardNode>
   readonly #lateDraws: Random
   readonly #onEvent: ((event: ShardEvent) => void) | undefined

@@ -1,5 +1,5 @@
 /** One run of a sharded cluster: a pure function of its plan. */
-import { silentObservation, unknown, type ClusterMoment, type NodeObservation } from '../../core/observation'
+import { unreachableObservation, unknown, type ClusterMoment, type NodeObservation } from '../../core/observation'
 import { CONFIGURATION_GROUP } from '../../core/shards'
 import type { LinearizabilityVerdict, Violation } from '../types'
 import { Clients } from './clients'
@@ -137,8 +137,8 @@ export class ShardSimulation {
       atMs: this.nowMs,
       source: { endpoint: id, path: 'simulated' as const },
     }
-    if (member === null) return silentObservation(about, 'ended', 'Its process has ended.')
-    if (held.paused > 0) return silentObservation(about, 'timeout', 'It is paused.')
+    if (member === null) return unreachableObservation(about, 'ended', 'Its process has ended.')
+    if (held.paused > 0) return unreachableObservation(about, 'timeout', 'It is paused.')
     const [none, unsupported] = [unknown('not-measured'), unknown('not-supported')]
     return {
       ...about,

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { unknown, type NodeObservation } from '../../core/observation'
 import { DEFAULT_THRESHOLDS, derive } from '../../core/observe'
-import { answered, leader, link, momentOf, NOW, peer, silent } from '../../core/observe/cluster.fixture'
+import { responding, leader, link, momentOf, NOW, peer, unreachable } from '../../core/observe/cluster.fixture'
 import { judgeRecord } from './judge'
 import type { ProcessCheck, ProcessStep } from './plan'
 import { altered, type Deed, type Look, type RealOperation, type RunRecord } from './record'
@@ -15,7 +15,7 @@ const GONE = { ...link('n3', false), rttMs: unknown('not-measured') }
 function lookWith(extras: NodeObservation['extras'], more: Partial<Look> = {}): Look {
   const moment = momentOf([
     {
-      ...answered('n1', { links: [{ ...link('n2', true), rttMs: 160 }, GONE] }),
+      ...responding('n1', { links: [{ ...link('n2', true), rttMs: 160 }, GONE] }),
       extras: { clients: 1, 'framesReceived.n2': 9 },
     },
     {
@@ -23,7 +23,7 @@ function lookWith(extras: NodeObservation['extras'], more: Partial<Look> = {}): 
       vitals: { 'commit-p50-ms': 2 },
       extras,
     },
-    silent('n3', 'ended'),
+    unreachable('n3', 'ended'),
   ])
   return {
     name: 'look',
@@ -192,7 +192,7 @@ it.each<[ProcessCheck, string, RunRecord, RunRecord?]>([
 
 const NOBODY = withLook({ moment: momentOf([]), processes: [], linkFaults: [] })
 const ALL_LINKED = withLook({
-  moment: momentOf([answered('n1', { links: [link('n2', true)] }), leader('n2', { links: [link('n1', true)] })]),
+  moment: momentOf([responding('n1', { links: [link('n2', true)] }), leader('n2', { links: [link('n1', true)] })]),
 })
 
 it.each<[ProcessCheck, string, RunRecord]>([
@@ -224,11 +224,11 @@ it('gives as its reason the steps that led to the flaw, and no later one', () =>
 it('does not take rates from before the load for those of replication', () => {
   const withRate = (rate: number): Look => {
     const moment = momentOf([
-      answered('n1'),
+      responding('n1'),
       leader('n2', {
         links: [{ ...link('n1', true), messagesPerSecond: { 'heartbeat-request': 20, 'append-request': rate } }],
       }),
-      answered('n3'),
+      responding('n3'),
     ])
     return { ...LOOK, moment, derivation: derive(moment, NOW) }
   }

@@ -1,5 +1,5 @@
 /** The plan of a scenario with shards, and the record of its run. All of it is plain data. */
-import type { Move, SagaBrief } from '../../core/observation'
+import type { Move, SagaSummary } from '../../core/observation'
 import type { ShardGroup, TransactionInDoubt } from '../../core/observe'
 import type { ScriptAnswer, ShardFigures, ShardOverrides, Violation } from '../../sim'
 import type { Text } from '../text'
@@ -50,7 +50,7 @@ export interface ShardFrame {
   readonly groups: readonly (Pick<ShardGroup, 'id' | 'slots' | 'state'> & { readonly keys: number })[]
   readonly moves: readonly Move[]
   readonly inDoubt: TransactionInDoubt | null
-  readonly saga: SagaBrief | null
+  readonly saga: SagaSummary | null
 }
 
 export interface GroupSpan {

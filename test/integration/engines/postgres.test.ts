@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isUnknown, positionLabel, type Measured, type Position } from '../../../src/core/observation'
-import { inWords } from '../../../src/main/console/words'
+import { formatInEnglish } from '../../../src/main/console/words'
 import { value } from '../support/console'
 import { MONITOR, PostgresCluster, program } from './support/postgres'
 import { installed } from './support/servers'
@@ -22,7 +22,8 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
     // p3 names its primary. Nobody names the port of p2, so it is only listed.
     await watched.untilSeen('p2 as a candidate', ({ derivation }) =>
       derivation.issues.some(
-        ({ code, sentence }) => code === 'postgres.unlisted' && inWords(sentence).includes(cluster.endpoint('p2')),
+        ({ code, sentence }) =>
+          code === 'postgres.unlisted' && formatInEnglish(sentence).includes(cluster.endpoint('p2')),
       ),
     )
     expect(await cluster.sql('p2', `select count(*) from pg_stat_activity where usename = '${MONITOR.user}'`)).toBe('0')

@@ -10,7 +10,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { LOOPBACK_SOCKET_PATH, loopbackProtocols, tokenInFragment } from '../../../src/contract/loopback'
 import { scrapeConfiguration } from '../../../src/contract/metrics'
 import type { Metric } from '../../../src/contract/history'
-import { EXPORTED } from '../../../src/main/console/engines/etcd/exported'
+import { PROMETHEUS_SERIES } from '../../../src/main/console/engines/etcd/exported'
 import { clientOf, momentOf, startConsole, untilState, value } from '../support/console'
 import { EtcdTestCluster, etcdInstalled } from '../support/etcd-cluster'
 import { temporaryFolder } from '../support/folders'
@@ -37,7 +37,9 @@ const bearing = (token: string) => ({ authorization: `Bearer ${token}` })
  * takes 4 to 8 ms.
  */
 function pastOf(page: string, instance: string, untilMs: number): string[] {
-  const names = [EXPORTED.identity, ...Object.values(EXPORTED.figures)].flatMap((each) => each?.metric ?? [])
+  const names = [PROMETHEUS_SERIES.identity, ...Object.values(PROMETHEUS_SERIES.figures)].flatMap(
+    (each) => each?.metric ?? [],
+  )
   return [...page.matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)].flatMap(([, name = '', labels = '', now]) => {
     if (!names.includes(name) || /grpc_method="(?!Put"|Status")/.test(labels)) return []
     const rises = name.endsWith('_total') || Number(/le="(.*?)"/.exec(labels)?.[1]?.replace('Inf', 'Infinity')) >= 0.008
@@ -162,7 +164,7 @@ describe.skipIf(!etcdInstalled() || !prometheusInstalled())('with a real Prometh
     expect(await client.call('prometheus.check', { clusterId, source, secret: 'wrong' })).toMatchObject({
       error: { code: 'prometheus-refused' },
     })
-    const metrics = Object.keys(EXPORTED.figures) as Metric[]
+    const metrics = Object.keys(PROMETHEUS_SERIES.figures) as Metric[]
     expect(
       value(await client.call('prometheus.check', { clusterId, source, secret: LOGIN.password })).toSorted(
         (one, other) => one.name.localeCompare(other.name),

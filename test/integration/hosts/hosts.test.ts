@@ -3,7 +3,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, 
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { utf8Decode, utf8Encode } from '../../../src/core/base'
-import { patiently } from '../../../src/main/console/sandbox/controls'
+import { withRetries } from '../../../src/main/console/sandbox/controls'
 import { write } from '../../../src/runtime/client'
 import { built } from '../support/built'
 import {
@@ -286,7 +286,9 @@ it.skipIf(!mayHaveHosts())(
     // What a console missed while it did not run, it takes over before it does anything.
     await other.service.stop()
     value(
-      await patiently(() => one.client.call('sandbox.member', { clusterId, change: { kind: 'remove', nodeId: 'n1' } })),
+      await withRetries(() =>
+        one.client.call('sandbox.member', { clusterId, change: { kind: 'remove', nodeId: 'n1' } }),
+      ),
     )
     const later = await startConsole(other.service.dataDirectory)
     await until('the next console to know', 30_000, async () => (await namesAt(later)) === 'n2,n4')

@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it } from 'vitest'
-import type { Questions } from '../../../src/main/ssh'
+import type { Prompter } from '../../../src/main/ssh'
 import { clientOf, untilState, value } from '../support/console'
 import { temporaryFolder } from '../support/folders'
 import { run } from '../support/quorate'
@@ -99,7 +99,7 @@ describe.skipIf(!mayHaveHosts())("the system's ssh", () => {
 
     const asked: string[] = []
     const passphrases = Array<string>(2).fill(`passphrase ${key}`)
-    const newKey: Questions['newKey'] = ({ host, type, fingerprint, file }) => {
+    const newKey: Prompter['newKey'] = ({ host, type, fingerprint, file }) => {
       asked.push(`${host} ${type} ${fingerprint.length} ${file}`)
       return Promise.resolve(true)
     }

@@ -4,7 +4,7 @@ import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { toJson } from '../../../src/core/base'
-import { enterHost, readPrograms } from '../../../src/main/console/hosts/remote/enter'
+import { connectDaemon, readPrograms } from '../../../src/main/console/hosts/remote/enter'
 import type { Connection } from '../../../src/main/ssh'
 import { built } from '../support/built'
 import { startConsole, value } from '../support/console'
@@ -40,7 +40,11 @@ describe.skipIf(!mayHaveHosts())('a host whose home folder runs no programs (noe
   )
   const inside = (script: string): string => hosts.inside('host1', script).trim()
   const enter = async (connection: Connection, told: string[] = []) =>
-    enterHost(connection, await readPrograms(path.dirname(built.agentEntry), 'test'), (text) => void told.push(text))
+    connectDaemon(
+      connection,
+      await readPrograms(path.dirname(built.agentEntry), 'test'),
+      (text) => void told.push(text),
+    )
   const connect = async (): Promise<Connection> => value(await openWay(hosts.config).network.connect('host1'))
 
   it('gets one program and one keeper from two uploads at once, in one folder that only its user may enter', async () => {

@@ -1,6 +1,6 @@
 /** What the console knows of a host that a cluster runs on, without a program of ours that watches there. */
 import { expect, it } from 'vitest'
-import { HOSTS_HISTORY, type UsedHost } from '../../../src/contract/hosts'
+import { HOSTS_HISTORY_ID, type UsedHost } from '../../../src/contract/hosts'
 import { derivationOf, startConsole, untilState, value } from '../support/console'
 import { mayHaveHosts, startHosts } from '../support/ssh-hosts'
 import { until } from '../support/until'
@@ -51,7 +51,7 @@ it.skipIf(!mayHaveHosts())('figures of a host come into history and alerts, and 
   )
   const { series } = value(
     await client.call('history.series', {
-      clusterId: HOSTS_HISTORY,
+      clusterId: HOSTS_HISTORY_ID,
       metrics: ['host-cpu-share', 'host-disk-share'],
       nodeIds: null,
       fromMs: Date.now() - 60_000,

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ok } from '../../../src/core/base'
-import { whatRuns } from '../../../src/main/console/engines'
-import { quoted, Tunnels } from '../../../src/main/ssh'
+import { findEnginesOnHost } from '../../../src/main/console/engines'
+import { shellQuote, Tunnels } from '../../../src/main/ssh'
 import { installed, PATIENCE_MS } from '../engines/support/servers'
 import { runHere } from '../support/command-here'
 import { startConsole, value } from '../support/console'
@@ -65,11 +65,11 @@ describe.skipIf(!mayHaveHosts() || !installed('redis-server', 'redis-server'))('
     // The user of these hosts is root. Any other sees only which user a socket belongs to.
     const asNobody = {
       run: (script: string) =>
-        connection.run(`exec setpriv --reuid 65534 --regid 65534 --clear-groups sh -c ${quoted(script)}`),
+        connection.run(`exec setpriv --reuid 65534 --regid 65534 --clear-groups sh -c ${shellQuote(script)}`),
     }
     const tunnels = new Tunnels(network, 'host1')
-    expect(value(await whatRuns({ reach: async () => ok(asNobody), open: (to) => tunnels.open(to) }))).toContainEqual(
-      found[1],
-    )
+    expect(
+      value(await findEnginesOnHost({ connectHost: async () => ok(asNobody), open: (to) => tunnels.open(to) })),
+    ).toContainEqual(found[1])
   })
 })

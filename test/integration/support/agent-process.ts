@@ -6,7 +6,7 @@ import type { Control, ControlOutcome, ProtocolName } from '../../../src/core/ma
 import type { NodeObservation } from '../../../src/core/observation'
 import { fromJson, present, toJson } from '../../../src/core/base'
 import { localFolder, type Folder } from '../../../src/main/console/hosts'
-import { CREDENTIALS_FILE, makeCredentials, type MemberFolder } from '../../../src/main/console/sandbox/credentials'
+import { CREDENTIALS_FILE, ensureCredentials, type MemberFolder } from '../../../src/main/console/sandbox/credentials'
 import type { SignCommand } from '../../../src/runtime/signer'
 import { readCredentials, type Credentials } from '../../../src/runtime/trust'
 
@@ -175,7 +175,7 @@ export async function makeClusterFolders(
 ): Promise<{ readonly home: Folder; readonly folders: readonly MemberFolder[] }> {
   const home = localFolder(path.join(folder, clusterId))
   const folders = members.map(({ nodeId }) => ({ nodeId, folder: localFolder(home.path(nodeId)) }))
-  const made = await makeCredentials(home, clusterId, folders)
+  const made = await ensureCredentials(home, clusterId, folders)
   if (!made.ok) throw new Error(made.error.message)
   return { home, folders }
 }

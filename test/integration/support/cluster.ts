@@ -6,7 +6,7 @@ import type { ProtocolName } from '../../../src/core/machine'
 import { isUnknown, type NodeObservation } from '../../../src/core/observation'
 import {
   CLIENT_KEY_FILE,
-  makeSigningKeys,
+  generateSigningKeys,
   SIGNING_KEY_FILE,
   type PublicKeys,
 } from '../../../src/main/console/sandbox/credentials'
@@ -44,7 +44,7 @@ export async function testCluster(
   const ports = await freePorts(size)
   const members = ports.map((port, index) => ({ nodeId: `n${index + 1}`, host: '127.0.0.1', port }))
   const { home, folders } = await makeClusterFolders(folder, CLUSTER_ID, members)
-  const made = protocol === 'pbft' ? await makeSigningKeys(home, folders) : null
+  const made = protocol === 'pbft' ? await generateSigningKeys(home, folders) : null
   if (made !== null && !made.ok) throw new Error(made.error.message)
   const keys = made === null ? {} : keysIn(home.path(), made.value, areCommandsSigned)
   const plan: ClusterPlan = {

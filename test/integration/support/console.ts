@@ -4,11 +4,11 @@ import { fail, ok, type Result } from '../../../src/core/base'
 import type { ClusterInfo } from '../../../src/contract/clusters'
 import { LOOPBACK_SOCKET_PATH, loopbackProtocols, tokenInFragment } from '../../../src/contract/loopback'
 import type { EventFilter, RecordedEvent } from '../../../src/contract/history'
-import type { SandboxState } from '../../../src/contract/sandbox'
+import type { ManagedClusterState } from '../../../src/contract/sandbox'
 import type { ClusterMoment } from '../../../src/core/observation'
 import type { ProtocolName } from '../../../src/core/machine'
 import type { ClusterDerivation } from '../../../src/core/observe'
-import { MEMORY_ONLY } from '../../../src/contract/ports'
+import { MEMORY_ONLY_SECRET_STORE } from '../../../src/contract/ports'
 import {
   createConsole,
   type ConsoleOptions,
@@ -54,7 +54,7 @@ export async function startConsole(
       transport: 'loopback',
       forkAgent: childProcesses({ agentEntry: built.agentEntry, log }),
       programs: path.dirname(built.agentEntry),
-      secrets: MEMORY_ONLY,
+      secrets: MEMORY_ONLY_SECRET_STORE,
       nativeBinding: null,
       firstCluster: false,
       log,
@@ -134,7 +134,7 @@ export async function eventsOf(
   return value(await client.call('history.events', { filter, beforeId: null, limit: 200 })).events
 }
 
-export const stateOf = async (client: ConsoleClient, clusterId: string): Promise<SandboxState> =>
+export const stateOf = async (client: ConsoleClient, clusterId: string): Promise<ManagedClusterState> =>
   value(await client.call('sandbox.state', { clusterId }))
 export const momentOf = async (client: ConsoleClient, clusterId: string): Promise<ClusterMoment> =>
   value(await client.call('clusters.view', { clusterId })).moment

@@ -1,4 +1,4 @@
-import type { ProbeCounts, ProbeFault, ProbeRequest } from '../../../src/contract/probe'
+import type { ConsistencyTestCounts, ConsistencyTestFault, ConsistencyTestRequest } from '../../../src/contract/probe'
 import type { Ended } from './quorate'
 
 /** What `quorate probe --json` prints, with its exit code. */
@@ -7,9 +7,9 @@ export interface Probed {
   readonly verdict: string
   readonly check: string
   readonly reason: string | null
-  readonly operations: ProbeCounts
-  readonly faults: readonly ProbeFault[]
-  readonly smallest: readonly ProbeRequest[]
+  readonly operations: ConsistencyTestCounts
+  readonly faults: readonly ConsistencyTestFault[]
+  readonly smallest: readonly ConsistencyTestRequest[]
   readonly files: { readonly history: string; readonly smallest: string }
 }
 

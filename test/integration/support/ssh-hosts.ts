@@ -4,7 +4,14 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
-import { NOBODY, openNetwork, type Connection, type Network, type Questions, type Step } from '../../../src/main/ssh'
+import {
+  NON_INTERACTIVE,
+  openConnectionPool,
+  type Connection,
+  type SshConnectionPool,
+  type Prompter,
+  type Step,
+} from '../../../src/main/ssh'
 import { value } from './console'
 import { temporaryFolder } from './folders'
 
@@ -137,15 +144,15 @@ export function certified({ config, folder }: SshHosts, change = (text: string):
 /** Connects as a console does, where nobody but these answers. */
 export function openWay(
   config: string,
-  questions: Partial<Questions> = {},
+  questions: Partial<Prompter> = {},
   acceptNew = false,
-): { readonly network: Network; readonly steps: Step[] } {
+): { readonly network: SshConnectionPool; readonly steps: Step[] } {
   const steps: Step[] = []
-  const network = openNetwork({
+  const network = openConnectionPool({
     config,
-    questions: { ...NOBODY, ...questions },
+    questions: { ...NON_INTERACTIVE, ...questions },
     acceptNew,
-    tell: (_host, step) => void steps.push(step),
+    onStep: (_host, step) => void steps.push(step),
   })
   onTestFinished(() => network.close())
   return { network, steps }

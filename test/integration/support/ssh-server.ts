@@ -5,7 +5,7 @@ import path from 'node:path'
 import ssh2, { type AuthContext, type Connection as ClientConnection, type ServerConfig } from 'ssh2'
 import { onTestFinished } from 'vitest'
 import { ok } from '../../../src/core/base'
-import { Network, NOBODY, type HostSettings, type Questions, type Step } from '../../../src/main/ssh'
+import { SshConnectionPool, NON_INTERACTIVE, type HostSettings, type Prompter, type Step } from '../../../src/main/ssh'
 import { temporaryFolder } from './folders'
 
 const { Server, utils } = ssh2
@@ -153,14 +153,14 @@ export function configOf(
 /** Connects as a console does. */
 export function openTestNetwork(
   settings: HostSettings,
-  questions: Partial<Questions> = {},
-): { readonly network: Network; readonly steps: Step[] } {
+  questions: Partial<Prompter> = {},
+): { readonly network: SshConnectionPool; readonly steps: Step[] } {
   const steps: Step[] = []
-  const network = new Network({
+  const network = new SshConnectionPool({
     config: null,
     resolve: () => Promise.resolve(ok(settings)),
-    questions: { ...NOBODY, ...questions },
-    tell: (_host, step) => void steps.push(step),
+    questions: { ...NON_INTERACTIVE, ...questions },
+    onStep: (_host, step) => void steps.push(step),
   })
   onTestFinished(() => network.close())
   return { network, steps }

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import { present } from '../../../src/core/base'
-import { recognise } from '../../../src/main/console/engines/recognise'
-import { leadsOf, seenIn, surveyScript } from '../../../src/main/console/engines/survey'
+import { detectEngine } from '../../../src/main/console/engines/recognise'
+import { findCandidates, parseScanOutput, hostScanScript } from '../../../src/main/console/engines/survey'
 import { engineOf, ENGINES } from '../../../src/main/console/engines/table'
 import { hasMariadb, MariadbCluster } from '../../integration/engines/support/mariadb'
 import { hasNats, Nats } from '../../integration/engines/support/nats'
@@ -36,15 +36,15 @@ for (const [name, isInstalled, Cluster] of CLUSTERS) {
       await until(
         'the port to answer',
         PATIENCE_MS,
-        async () => (await recognise(endpoint, { tls: null, tunnel: null }, ENGINES)).engine,
+        async () => (await detectEngine(endpoint, { tls: null, tunnel: null }, ENGINES)).engine,
       ),
     ).toBe(engine)
 
-    const { traces } = present(await engine.atHand?.(), 'each engine leaves traces').AT_HAND
-    const leads = leadsOf(
+    const { traces } = present(await engine.loadDiscovery?.(), 'each engine leaves traces').DISCOVERY
+    const leads = findCandidates(
       engine,
       traces,
-      seenIn(execFileSync('sh', ['-c', surveyScript([traces], 'mark')], { encoding: 'utf8' })),
+      parseScanOutput(execFileSync('sh', ['-c', hostScanScript([traces], 'mark')], { encoding: 'utf8' })),
     )
     expect(
       leads

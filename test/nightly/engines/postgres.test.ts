@@ -5,9 +5,9 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import { present } from '../../../src/core/base'
 import { isUnknown } from '../../../src/core/observation'
-import { engineOf, probe } from '../../../src/main/console/engines'
+import { engineOf, runConnectionTest } from '../../../src/main/console/engines'
 import { openCanary } from '../../../src/main/console/engines/postgres'
-import { inWords } from '../../../src/main/console/words'
+import { formatInEnglish } from '../../../src/main/console/words'
 import { CANARY, CREATE_CANARY, MONITOR, PostgresCluster, program } from '../../integration/engines/support/postgres'
 import { installed } from '../../integration/engines/support/servers'
 import { watch, type Seen, type Watched } from '../../integration/engines/support/watched'
@@ -15,7 +15,7 @@ import { makeCertificates } from '../../integration/support/etcd-cluster'
 import { run } from '../../integration/support/quorate'
 
 const WRITE = `insert into notes select repeat('x', 100) from generate_series(1, 1000)`
-const issuesIn = ({ derivation }: Seen): string[] => derivation.issues.map(({ sentence }) => inWords(sentence))
+const issuesIn = ({ derivation }: Seen): string[] => derivation.issues.map(({ sentence }) => formatInEnglish(sentence))
 const untilIssue = (watched: Watched, text: RegExp) =>
   watched.untilSeen(`the issue ${text.source}`, (seen) => issuesIn(seen).some((each) => text.test(each)))
 
@@ -26,7 +26,7 @@ async function started(options?: Parameters<typeof PostgresCluster.start>[0]): P
 }
 
 async function refusal(target: Target): Promise<string> {
-  const probed = await probe(present(engineOf(target), 'it is in the table'), target, Date.now, null)
+  const probed = await runConnectionTest(present(engineOf(target), 'it is in the table'), target, Date.now, null)
   const failure = probed.ok ? probed.value.failure : probed.error
   return failure === null ? 'none' : `${failure.code}: ${failure.message} ${failure.hint ?? ''}`
 }

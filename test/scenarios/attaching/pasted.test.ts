@@ -3,10 +3,10 @@ import { homedir } from 'node:os'
 import { expect, test } from 'vitest'
 import { MASK, PASTED_CHARACTERS_MAX } from '../../../src/contract/attaching'
 import { ENGINES } from '../../../src/main/console/engines/table'
-import { readersOf, understand, unmasked } from '../../../src/main/console/engines/understand'
+import { loadEngineParsers, parsePastedInput, unmaskSecrets } from '../../../src/main/console/engines/understand'
 
-const readers = await readersOf(ENGINES)
-const read = (text: string) => understand(text, readers)
+const readers = await loadEngineParsers(ENGINES)
+const read = (text: string) => parsePastedInput(text, readers)
 
 test.each([
   ['10.0.0.1:2379, db2:2379', { endpoints: ['10.0.0.1:2379', 'db2:2379'] }],
@@ -115,15 +115,15 @@ test.each([
 ])('the password of %j is masked', (text, masked, draft) => {
   const reading = read(text)
   expect(reading).toMatchObject({ draft, masked: masked.replaceAll('*', MASK) })
-  expect(unmasked(reading.masked, reading.secrets)).toBe(text)
+  expect(unmaskSecrets(reading.masked, reading.secrets)).toBe(text)
 })
 
 test('a password that is typed letter by letter stays whole, and a damaged mask stands for nothing', () => {
   let reading = read('')
   for (const letter of "PGPASSWORD='two words' psql -h db4")
-    reading = read(unmasked(reading.masked + letter, reading.secrets))
+    reading = read(unmaskSecrets(reading.masked + letter, reading.secrets))
   expect(reading).toMatchObject({ masked: `PGPASSWORD='${MASK}' psql -h db4`, draft: { password: 'two words' } })
-  expect(unmasked(`PGPASSWORD=${MASK.slice(1)}`, reading.secrets)).toBe('PGPASSWORD=')
+  expect(unmaskSecrets(`PGPASSWORD=${MASK.slice(1)}`, reading.secrets)).toBe('PGPASSWORD=')
 })
 
 test.each(['A=$A$A$A$A ', '://a:', "a='", '[', '$(', 'a: &a [*a, ', 'a=b '])('a text full of %j is read', (piece) => {

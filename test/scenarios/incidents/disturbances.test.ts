@@ -1,10 +1,10 @@
 /** What members say during a disturbance, and the incidents that the console makes of it. */
 import { describe, expect, test, vi } from 'vitest'
-import { CONSOLE_SENTENCES } from '../../../src/contract/console-sentences'
-import type { FaultInForce } from '../../../src/contract/sandbox'
+import { CONSOLE_MESSAGES } from '../../../src/contract/console-sentences'
+import type { ActiveFault } from '../../../src/contract/sandbox'
 import { NO_SPACE, type NodeObservation, type Reachability } from '../../../src/core/observation'
-import { say } from '../../../src/core/observe'
-import { answered, expecting, link, NOW, silent } from '../../../src/core/observe/cluster.fixture'
+import { renderMessage } from '../../../src/core/observe'
+import { responding, expectedMembers, link, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
 import { badgeOf } from '../../../src/main/console/badge'
 import { Watching } from './watching'
 
@@ -24,7 +24,7 @@ class Cluster extends Watching {
     const voters = Array.from({ length: size }, (_, i) => `n${i + 1}`)
     super(
       'c1',
-      expecting(voters).map((each, i) => ({ ...each, domain: `zone ${'abbcd'[i] ?? ''}` })),
+      expectedMembers(voters).map((each, i) => ({ ...each, domain: `zone ${'abbcd'[i] ?? ''}` })),
       NOW,
     )
     this.voters = voters
@@ -44,8 +44,8 @@ class Cluster extends Watching {
           .map((peer) => link(peer, !(peer in down) && !cut.includes([id, peer].sort().join(' '))))
         const said =
           id in down
-            ? silent(id, down[id], Date.now())
-            : answered(id, {
+            ? unreachable(id, down[id], Date.now())
+            : responding(id, {
                 voters,
                 leader,
                 term,
@@ -53,7 +53,7 @@ class Cluster extends Watching {
                 role: id === leader ? 'leader' : 'follower',
                 atMs: Date.now(),
               })
-        this.live.observed({ ...said, ...says[id] })
+        this.live.observe({ ...said, ...says[id] })
       }
       vi.advanceTimersByTime(POLL_MS)
     }
@@ -63,12 +63,12 @@ class Cluster extends Watching {
   cards(): string[] {
     return this.incidents().map(
       ({ what, untilMs }) =>
-        `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => say(each, CONSOLE_SENTENCES)).join(' ')}`,
+        `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => renderMessage(each, CONSOLE_MESSAGES)).join(' ')}`,
     )
   }
 }
 
-const inLab = (...faults: FaultInForce['fault'][]) => ({
+const inLab = (...faults: ActiveFault['fault'][]) => ({
   ...RUNNING,
   faults: faults.map((fault, i) => ({ id: `fault-${Date.now()}-${i}`, fault, sinceMs: Date.now() })),
 })
@@ -302,7 +302,8 @@ test('leadership that is handed over again and again is no frequent change, whet
 
 test('the badge counts clusters that need you, not their alerts', () => {
   const cluster = new Cluster(5)
-  const count = ({ recorder, live }: Cluster): number => badgeOf(recorder.health.open(), [live.told('c1')]).firing
+  const count = ({ recorder, live }: Cluster): number =>
+    badgeOf(recorder.health.open(), [live.lastPublished('c1')]).firing
   expect(count(cluster.pass(10, { down: { n1: 'refused' } }))).toBe(0)
   expect(count(cluster.pass(10, { down: { n1: 'refused', n4: 'refused' } }))).toBe(1)
 })

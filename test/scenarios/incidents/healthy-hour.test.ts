@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'
 import { expect, test, vi } from 'vitest'
 import { applyPatch, fromJson, present, type Patch } from '../../../src/core/base'
-import { knownOr, vitalOf, type NodeObservation } from '../../../src/core/observation'
-import { expecting } from '../../../src/core/observe/cluster.fixture'
+import { knownOr, memberMetricOf, type NodeObservation } from '../../../src/core/observation'
+import { expectedMembers } from '../../../src/core/observe/cluster.fixture'
 import { Watching } from './watching'
 
 /** Made by `npm run bench -- healthy-hour`. */
@@ -23,13 +23,15 @@ function recorded(): NodeObservation[] {
 test('one hour of a healthy cluster under load gives no incident and no alert', () => {
   const hour = recorded()
   const first = present(hour[0], 'the hour is not empty')
-  const watching = new Watching(first.clusterId, expecting(['n1', 'n2', 'n3']), first.atMs)
+  const watching = new Watching(first.clusterId, expectedMembers(['n1', 'n2', 'n3']), first.atMs)
   for (const said of hour) {
     vi.advanceTimersByTime(Math.max(0, said.atMs - Date.now()))
-    watching.live.observed(said)
+    watching.live.observe(said)
   }
   expect(Date.now() - first.atMs).toBeGreaterThanOrEqual(3_600_000)
-  expect(hour.filter((said) => knownOr(vitalOf(said, 'requests-per-second'), 0) > 100).length).toBeGreaterThan(3_600)
+  expect(hour.filter((said) => knownOr(memberMetricOf(said, 'requests-per-second'), 0) > 100).length).toBeGreaterThan(
+    3_600,
+  )
   expect(watching.incidents()).toEqual([])
   expect(watching.recorder.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 10 })).toEqual({
     ok: true,

@@ -1,8 +1,8 @@
 /** Incidents of clusters that elect nobody. */
 import { expect, test, vi } from 'vitest'
-import { CONSOLE_SENTENCES } from '../../../src/contract/console-sentences'
+import { CONSOLE_MESSAGES } from '../../../src/contract/console-sentences'
 import type { ClusterMoment } from '../../../src/core/observation'
-import { say } from '../../../src/core/observe'
+import { renderMessage } from '../../../src/core/observe'
 import { NOW } from '../../../src/core/observe/cluster.fixture'
 import { leaderless, ordered } from '../../../src/core/observe/kinds.fixture'
 import { Watching } from './watching'
@@ -14,7 +14,7 @@ function cardsAfter(...steps: readonly (readonly [number, ClusterMoment])[]): st
   const cluster = new Watching('c1', ordered().expected, NOW)
   for (const [seconds, { observations }] of steps) {
     for (let ms = 0; ms < seconds * 1000; ms += POLL_MS) {
-      for (const said of observations) cluster.live.observed({ ...said, atMs: Date.now() })
+      for (const said of observations) cluster.live.observe({ ...said, atMs: Date.now() })
       vi.advanceTimersByTime(POLL_MS)
     }
   }
@@ -22,7 +22,7 @@ function cardsAfter(...steps: readonly (readonly [number, ClusterMoment])[]): st
     .incidents()
     .map(
       ({ what, untilMs }) =>
-        `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => say(each, CONSOLE_SENTENCES)).join(' ')}`,
+        `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => renderMessage(each, CONSOLE_MESSAGES)).join(' ')}`,
     )
 }
 

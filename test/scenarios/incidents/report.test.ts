@@ -1,7 +1,7 @@
 /** The HTML report of an incident, from a real history. */
 import { expect, test } from 'vitest'
 import type { ReportLanguage } from '../../../src/contract/incidents'
-import { expecting } from '../../../src/core/observe/cluster.fixture'
+import { expectedMembers } from '../../../src/core/observe/cluster.fixture'
 import { bytes, Standbys } from './standbys'
 
 function reportOf(
@@ -17,7 +17,7 @@ function failedOver(name = 'n1'): Standbys {
   const cluster = new Standbys()
   cluster.live.expected(
     'c1',
-    expecting(['n1', 'n2', 'n3']).map((each) => (each.id === 'n1' ? { ...each, name } : each)),
+    expectedMembers(['n1', 'n2', 'n3']).map((each) => (each.id === 'n1' ? { ...each, name } : each)),
   )
   cluster
     .pass(20, { says: { n1: { name } }, written: bytes(3_048) })

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Incident } from '../../../src/contract/incidents'
 import { ok } from '../../../src/core/base'
-import { inWords } from '../../../src/main/console/words'
+import { formatInEnglish } from '../../../src/main/console/words'
 import { bytes, everyone, REFUSING, Standbys } from './standbys'
 
 const WELL = { down: {}, says: {}, groups: {} }
@@ -30,7 +30,7 @@ function events({ recorder }: Standbys): string[] {
     toMs: null,
   }
   const listed = recorder.handlers['history.events']({ filter, beforeId: null, limit: 10 }, undefined as never)
-  return 'value' in listed ? listed.value.events.map(({ sentence }) => inWords(sentence)).reverse() : []
+  return 'value' in listed ? listed.value.events.map(({ sentence }) => formatInEnglish(sentence)).reverse() : []
 }
 
 describe('what was recorded stays', () => {

@@ -7,9 +7,9 @@ import {
   type Position,
   type Reachability,
 } from '../../../src/core/observation'
-import { answered, expecting, NOW, silent } from '../../../src/core/observe/cluster.fixture'
+import { responding, expectedMembers, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
 import { ENGINES } from '../../../src/main/console/engines/table'
-import { inWords } from '../../../src/main/console/words'
+import { formatInEnglish } from '../../../src/main/console/words'
 import { Watching } from './watching'
 
 const POLL_MS = 500
@@ -37,7 +37,7 @@ export class Standbys extends Watching {
   store: Reachability | null = null
 
   constructor() {
-    super('c1', expecting(IDS), NOW, REFUSING.engine)
+    super('c1', expectedMembers(IDS), NOW, REFUSING.engine)
     this.pass(2)
   }
 
@@ -47,18 +47,18 @@ export class Standbys extends Watching {
     change: Partial<Pick<Standbys, 'primary' | 'timeline' | 'written' | 'down' | 'says' | 'groups' | 'store'>> = {},
   ): this {
     Object.assign<Standbys, object>(this, change)
-    if (this.store !== null) this.live.expected('etcd', expecting(['e1']))
+    if (this.store !== null) this.live.expected('etcd', expectedMembers(['e1']))
     for (let ms = 0; ms < seconds * 1000; ms += POLL_MS) {
       const [atMs, { store }] = [Date.now(), this]
       const ofStore =
         store === 'ok'
-          ? answered('e1', { voters: ['e1'], leader: 'e1', role: 'leader', atMs })
-          : store && silent('e1', store, atMs)
-      if (ofStore !== null) this.live.observed({ ...ofStore, clusterId: 'etcd' })
-      const seen = this.live.told('etcd')
+          ? responding('e1', { voters: ['e1'], leader: 'e1', role: 'leader', atMs })
+          : store && unreachable('e1', store, atMs)
+      if (ofStore !== null) this.live.observe({ ...ofStore, clusterId: 'etcd' })
+      const seen = this.live.lastPublished('etcd')
       const dependency = seen && { clusterId: 'etcd', name: 'etcd', writes: seen.writes, canLose: seen.margin.canLose }
       for (const id of IDS)
-        this.live.observed({ ...this.member(id), source: DIRECT, ...(dependency && { dependency }), ...this.says[id] })
+        this.live.observe({ ...this.member(id), source: DIRECT, ...(dependency && { dependency }), ...this.says[id] })
       vi.advanceTimersByTime(POLL_MS)
     }
     return this
@@ -66,14 +66,14 @@ export class Standbys extends Watching {
 
   cards(clusterId: string | null = null): string[] {
     return this.incidents(clusterId).map(
-      ({ what, untilMs }) => `${untilMs === null ? 'open' : 'over'}: ${what.map(inWords).join(' ')}`,
+      ({ what, untilMs }) => `${untilMs === null ? 'open' : 'over'}: ${what.map(formatInEnglish).join(' ')}`,
     )
   }
 
   private member(id: string): NodeObservation {
     const { primary, written, down } = this
-    if (id in down) return silent(id, down[id], Date.now())
-    const said = answered(id, {
+    if (id in down) return unreachable(id, down[id], Date.now())
+    const said = responding(id, {
       rule: 'primary',
       role: id === primary ? 'primary' : 'standby',
       leader: primary,

@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import type { Incident } from '../../../src/contract/incidents'
-import { MEMORY_ONLY } from '../../../src/contract/ports'
+import { MEMORY_ONLY_SECRET_STORE } from '../../../src/contract/ports'
 import { SETTINGS_DEFAULTS } from '../../../src/contract/system'
 import { fail, ok } from '../../../src/core/base'
 import type { ExpectedMember } from '../../../src/core/observation'
 import { DEFAULT_THRESHOLDS } from '../../../src/core/observe'
-import type { Scene } from '../../../src/main/console/incidents'
+import type { IncidentSnapshot } from '../../../src/main/console/incidents'
 import { createLive, type Live } from '../../../src/main/console/live'
 import type { Notification } from '../../../src/main/console/options'
 import { Recorder } from '../../../src/main/console/recorder'
@@ -24,7 +24,7 @@ const nowMs = (): number => Date.now()
 export class Watching {
   readonly notified: Notification[] = []
   readonly directory = mkdtempSync(path.join(tmpdir(), 'quorate-watching-'))
-  lab: Scene['lab'] = null
+  lab: IncidentSnapshot['lab'] = null
   recorder: Recorder
   live: Live
   /** The id of the engine whose rules hold. */
@@ -71,9 +71,9 @@ export class Watching {
       thresholds: () => DEFAULT_THRESHOLDS,
       members: () => [],
       hosts: () => [],
-      kept: () => ({ isNew: true, get: () => [], set: () => ok(null) }),
+      openStoredList: () => ({ isNew: true, get: () => [], set: () => ok(null) }),
       lab: () => this.lab,
-      onPlanned: (id) => this.live.planned(id),
+      onPlanned: (id) => this.live.markPlannedChange(id),
       cluster: (id) => ({
         id,
         name: id === this.clusterId ? 'orders' : id,
@@ -91,7 +91,7 @@ export class Watching {
         transport: 'loopback',
         forkAgent: () => Promise.resolve(fail('start-failed', '')),
         programs: '',
-        secrets: MEMORY_ONLY,
+        secrets: MEMORY_ONLY_SECRET_STORE,
         nativeBinding: null,
         firstCluster: false,
         log: { info: quiet, warn: quiet, error: quiet },
@@ -103,7 +103,7 @@ export class Watching {
       nowMs,
       delayMs: () => 0,
       thresholds: (id) => recorder.health.thresholds(id),
-      onSettled: (settled) => recorder.settled(settled),
+      onUpdate: (settled) => recorder.onClusterUpdate(settled),
     })
     live.expected(this.clusterId, this.expected)
     return [recorder, live]

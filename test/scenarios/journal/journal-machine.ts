@@ -24,7 +24,7 @@ import type {
   SafeReads,
   SnapshotHead,
 } from '../../../src/core/machine'
-import type { GroupObservation, MemberClaim } from '../../../src/core/observation'
+import type { GroupObservation, ReportedMember } from '../../../src/core/observation'
 
 const ENTRY = 1
 const TERM = 2
@@ -234,7 +234,7 @@ export class JournalMachine implements ProtocolMachine {
     }
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.#config.members
   }
 

@@ -1,13 +1,19 @@
-/** The sentence of a sharded cluster. A group that stops costs its own slots, and the sentence says how many. */
+/**
+ * The summary of a sharded cluster. A stopped group makes only its own slots unavailable, and the summary gives their
+ * number.
+ */
 import { SLOTS } from '../../shards'
-import { inOrder } from '../answers'
-import { sentence } from '../sentence'
-import type { GroupBrief, HealthIssue, Sentence } from '../types'
+import { joinMessages } from '../answers'
+import { message } from '../sentence'
+import type { GroupOverview, HealthIssue, LocalizedMessage } from '../types'
 import type { ShardsDerivation } from './types'
-import { isMoveOver } from './view'
+import { isMoveFinished } from './view'
 
-/** Other engines have shards and a meta group. A store of Quorate has groups and a configuration group. */
-export function inShardWords({ key, parameters, rest }: Sentence): Sentence {
+/**
+ * Rewrites a message in Quorate's own terms: groups and a configuration group, where other engines have shards and a
+ * meta group.
+ */
+export function withShardTerms({ key, parameters, rest }: LocalizedMessage): LocalizedMessage {
   const renamed = (name: string): string =>
     name.replace(/^groups\.meta\./, 'shards.configuration.').replace(/^(group\.nouns?)\.shard$/, '$1.data')
   const named = Object.fromEntries(
@@ -19,18 +25,18 @@ export function inShardWords({ key, parameters, rest }: Sentence): Sentence {
   return {
     key: parameters['kindKey'] === 'group.noun.meta' ? 'shards.configuration.says' : renamed(key),
     parameters: named,
-    ...(rest && { rest: rest.map(inShardWords) }),
+    ...(rest && { rest: rest.map(withShardTerms) }),
   }
 }
 
-export const briefInShardWords = (brief: GroupBrief): GroupBrief => ({
-  ...brief,
-  sentence: inShardWords(brief.sentence),
-  ailment: brief.ailment && inShardWords(brief.ailment),
+export const overviewWithShardTerms = (overview: GroupOverview): GroupOverview => ({
+  ...overview,
+  sentence: withShardTerms(overview.sentence),
+  ailment: overview.ailment && withShardTerms(overview.ailment),
 })
 
-/** Null if all groups go on, or if none is heard. */
-function outageOf({ groups, configuration }: ShardsDerivation): Sentence | null {
+/** Returns null if all groups accept writes, or if none responds. */
+function outageMessage({ groups, configuration }: ShardsDerivation): LocalizedMessage | null {
   const owners = groups.filter(({ state }) => state !== 'empty')
   const going = owners.filter(({ state }) => state === 'going').length
   const short = (['lost', 'leaderless', 'unknown', 'starting'] as const).flatMap((state) => {
@@ -39,7 +45,7 @@ function outageOf({ groups, configuration }: ShardsDerivation): Sentence | null 
     return found.length === 0
       ? []
       : [
-          sentence(`shards.${state}`, {
+          message(`shards.${state}`, {
             count: found.length,
             groups: found.map(({ id }) => id).join(', '),
             slots,
@@ -49,36 +55,34 @@ function outageOf({ groups, configuration }: ShardsDerivation): Sentence | null 
   })
   if (going === 0)
     return owners.every(({ state }) => state === 'lost' || state === 'leaderless')
-      ? inOrder(sentence('writes.stopped'), ...short)
+      ? joinMessages(message('writes.stopped'), ...short)
       : null
   const locks =
-    configuration.state === 'lost' || configuration.state === 'leaderless'
-      ? [sentence('shards.configuration.lost')]
-      : []
+    configuration.state === 'lost' || configuration.state === 'leaderless' ? [message('shards.configuration.lost')] : []
   return short.length === 0
     ? null
-    : inOrder(
-        sentence('groups.writes-for', { going, total: owners.length, nounsKey: 'group.nouns.data' }),
+    : joinMessages(
+        message('groups.writes-for', { going, total: owners.length, nounsKey: 'group.nouns.data' }),
         ...short,
         ...locks,
       )
 }
 
-/** `general` is what any cluster of several groups would say. `issues` are those of moves, transactions and sagas. */
-export function sentenceOfShards(
+/** `general` is the summary of any multi-group cluster. `issues` are those of moves, transactions and sagas. */
+export function shardedSummary(
   shards: ShardsDerivation,
-  general: Sentence,
+  general: LocalizedMessage,
   issues: readonly HealthIssue[],
-): Sentence {
-  const outage = outageOf(shards)
-  const count = shards.moves.filter((move) => !isMoveOver(move)).reduce((sum, { slotCount }) => sum + slotCount, 0)
-  const news = issues
+): LocalizedMessage {
+  const outage = outageMessage(shards)
+  const count = shards.moves.filter((move) => !isMoveFinished(move)).reduce((sum, { slotCount }) => sum + slotCount, 0)
+  const issueMessages = issues
     .filter(({ severity, code }) => severity !== 'info' && (outage === null || code !== 'move-waits'))
     .map((issue) => issue.sentence)
-  const isMoving = outage === null && count > 0 && news.length === 0 && !shards.isStale
-  return inOrder(
-    outage ?? inShardWords(general),
-    ...news.slice(0, 1),
-    ...(isMoving ? [sentence('shards.moving', { count })] : []),
+  const isMoving = outage === null && count > 0 && issueMessages.length === 0 && !shards.isStale
+  return joinMessages(
+    outage ?? withShardTerms(general),
+    ...issueMessages.slice(0, 1),
+    ...(isMoving ? [message('shards.moving', { count })] : []),
   )
 }

@@ -1,4 +1,4 @@
-/** The groups of a sharded cluster. The table says which exist, and the leader of each says who its members are. */
+/** The groups of a sharded cluster. The table defines which exist, and each group's leader reports its members. */
 import {
   isUnknown,
   knownOr,
@@ -9,12 +9,12 @@ import {
 } from '../../observation'
 import { blankRow, rowOf, type GroupRow, type GroupTable, type Placement } from '../group-table'
 
-export const CONFIGURATION = 'configuration'
+export const CONFIGURATION_GROUP_ID = 'configuration'
 
 const termOf = ({ fence }: GroupObservation): bigint => (isUnknown(fence) ? -1n : fence.value)
 
-const latestLeaderIn = (words: readonly GroupObservation[]): GroupObservation | undefined =>
-  words.filter(({ role }) => role === 'leader').sort((one, other) => Number(termOf(other) - termOf(one)))[0]
+const latestLeaderIn = (reports: readonly GroupObservation[]): GroupObservation | undefined =>
+  reports.filter(({ role }) => role === 'leader').sort((one, other) => Number(termOf(other) - termOf(one)))[0]
 
 /**
  * Returns the newest table that a member reports, with the progress that the leader reports. Null if no member reports
@@ -23,13 +23,13 @@ const latestLeaderIn = (words: readonly GroupObservation[]): GroupObservation | 
 export function placementIn(
   observations: readonly NodeObservation[],
 ): (Placement & { readonly isOfLeader: boolean }) | null {
-  const told = observations.flatMap(({ nodeId, atMs, groups }) => {
-    const word = groups.find(({ groupId }) => groupId === CONFIGURATION)
-    return word?.placement === undefined
+  const candidates = observations.flatMap(({ nodeId, atMs, groups }) => {
+    const report = groups.find(({ groupId }) => groupId === CONFIGURATION_GROUP_ID)
+    return report?.placement === undefined
       ? []
-      : [{ word, table: word.placement.table, by: nodeId, atMs, isOfLeader: word.role === 'leader' }]
+      : [{ word: report, table: report.placement.table, by: nodeId, atMs, isOfLeader: report.role === 'leader' }]
   })
-  const [newest] = told.sort(
+  const [newest] = candidates.sort(
     (one, other) =>
       other.table.version - one.table.version ||
       Number(other.isOfLeader) - Number(one.isOfLeader) ||
@@ -37,12 +37,15 @@ export function placementIn(
   )
   if (newest === undefined) return null
   const { word: _, ...placement } = newest
-  return { ...placement, progress: latestLeaderIn(told.map(({ word }) => word))?.placement?.progress ?? [] }
+  return {
+    ...placement,
+    progress: latestLeaderIn(candidates.map(({ word: report }) => report))?.placement?.progress ?? [],
+  }
 }
 
 /**
- * `before` stays while no member reports a table as new, unless the leader reports an older one: then it was recovered
- * by force.
+ * Retains `before` until a member reports a table at least as new, unless the leader reports an older one, which means
+ * a forced recovery.
  */
 export function placementAt({ observations }: ClusterMoment, before: Placement | null): Placement | null {
   const newest = placementIn(observations)
@@ -50,9 +53,9 @@ export function placementAt({ observations }: ClusterMoment, before: Placement |
   return before && { ...before, progress: [] }
 }
 
-/** A former member may still speak of a group, and a future one already. Neither belongs to it. */
-function membersOf(words: readonly GroupObservation[], otherwise: readonly string[]): string[] {
-  const listed = knownOr(latestLeaderIn(words)?.members ?? [], []).map(({ id }) => id)
+/** A former member may still report a group, and a future member may already do so. Neither belongs to it. */
+function membersOf(reports: readonly GroupObservation[], otherwise: readonly string[]): string[] {
+  const listed = knownOr(latestLeaderIn(reports)?.members ?? [], []).map(({ id }) => id)
   return [...(listed.length > 0 ? listed : otherwise)].sort()
 }
 
@@ -67,31 +70,36 @@ export function shardTableAt(
       reachability === 'ok' ? [[nodeId, groups] as const] : [],
     ),
   )
-  // A recording that begins before its cluster expects nobody.
-  const everybody = [
+  // A recording that starts before its cluster exists has no expected members.
+  const allMemberIds = [
     ...new Set([...moment.expected.map(({ id }) => id), ...moment.observations.map(({ nodeId }) => nodeId)]),
   ]
   const rowFor = (groupId: string, entry: ShardEntry | null): [string, GroupRow] => {
-    const wordOf = (nodeId: string): GroupObservation | null =>
-      lists.get(nodeId)?.find((word) => word.groupId === groupId) ?? null
+    const reportOf = (nodeId: string): GroupObservation | null =>
+      lists.get(nodeId)?.find((report) => report.groupId === groupId) ?? null
     const ids = membersOf(
-      [...lists.keys()].flatMap((id) => wordOf(id) ?? []),
-      entry?.members ?? everybody,
+      [...lists.keys()].flatMap((id) => reportOf(id) ?? []),
+      entry?.members ?? allMemberIds,
     )
     const row: GroupRow = {
       ...(before.rows.get(groupId) ?? blankRow(groupId)),
       kind: entry === null ? 'meta' : 'shard',
       isOfShards: true,
     }
-    return [groupId, rowOf(row, ids, ids.map(wordOf), moment, lagEntries)]
+    return [groupId, rowOf(row, ids, ids.map(reportOf), moment, lagEntries)]
   }
   return {
-    rows: new Map([...table.groups.map((entry) => rowFor(String(entry.id), entry)), rowFor(CONFIGURATION, null)]),
+    rows: new Map([
+      ...table.groups.map((entry) => rowFor(String(entry.id), entry)),
+      rowFor(CONFIGURATION_GROUP_ID, null),
+    ]),
     lists,
     terms: '',
   }
 }
 
-/** A group without slots costs no keys. It is judged only while it stays and all its members take part. */
-export const isEmptyShard = ({ table }: Placement, { groupId }: GroupRow, isWhole: boolean): boolean =>
-  table.groups.some(({ id, slots, isLeaving }) => String(id) === groupId && slots === '' && (isLeaving || !isWhole))
+/**
+ * A group without slots holds no keys. It is evaluated only if it is not being removed and all its members participate.
+ */
+export const isEmptyShard = ({ table }: Placement, { groupId }: GroupRow, isHealthy: boolean): boolean =>
+  table.groups.some(({ id, slots, isLeaving }) => String(id) === groupId && slots === '' && (isLeaving || !isHealthy))

@@ -1,5 +1,5 @@
-/** The sentences about sharded clusters: their parameters, and their English words. */
-export const SHARD_SENTENCES = {
+/** Messages about sharded clusters: their parameters and English templates. */
+export const SHARD_MESSAGE_PARAMETERS = {
   'shards.lost': ['groups', 'slots', 'total'],
   'shards.leaderless': ['groups', 'slots', 'total'],
   'shards.unknown': ['groups', 'slots', 'total'],
@@ -40,7 +40,7 @@ export const SHARD_SENTENCES = {
   'event.moved': ['count', 'from', 'to'],
 } as const
 
-export const SHARDS_IN_ENGLISH = {
+export const SHARD_MESSAGES_EN = {
   'shards.lost':
     'Group {groups} ({slots} of {total} slots) has lost its majority. | Groups {groups} ({slots} of {total} slots) have lost their majority.',
   'shards.leaderless':
@@ -89,4 +89,4 @@ export const SHARDS_IN_ENGLISH = {
   'event.moves-planned': '{count} slot begins to move. | {count} slots begin to move.',
   'event.moved':
     '{count} slot has moved from group {from} to group {to}. | {count} slots have moved from group {from} to group {to}.',
-} satisfies Readonly<Record<keyof typeof SHARD_SENTENCES, string>>
+} satisfies Readonly<Record<keyof typeof SHARD_MESSAGE_PARAMETERS, string>>

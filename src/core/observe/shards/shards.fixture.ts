@@ -1,4 +1,4 @@
-/** A sharded cluster of four groups on five nodes, made up for tests. */
+/** A fixture of a sharded cluster with four groups on five nodes. */
 import type {
   ClusterMoment,
   GroupObservation,
@@ -8,7 +8,7 @@ import type {
   ShardObservation,
   ShardTable,
 } from '../../observation'
-import { answered, expecting, momentOf, NOW, silent } from '../cluster.fixture'
+import { responding, expectedMembers, momentOf, NOW, unreachable } from '../cluster.fixture'
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 
@@ -38,19 +38,19 @@ export const SHOP: ShardTable = {
   ],
 }
 
-export interface Story {
+export interface ShopScenario {
   readonly table?: ShardTable
   readonly progress?: readonly MoveProgress[]
   readonly down?: readonly string[]
   readonly how?: Exclude<Reachability, 'ok'>
-  /** The voters of the configuration group. Left out: all nodes. */
+  /** The voters of the configuration group. Default: all nodes. */
   readonly deciders?: readonly string[]
-  /** By group: what its members say besides. */
+  /** Additional fields that the members report, by group. */
   readonly says?: Readonly<Record<number, Partial<ShardObservation>>>
   readonly laterMs?: number
 }
 
-/** The first member that runs leads each group that has a majority. */
+/** In each group that has a majority, the first running member is the leader. */
 export function shop({
   table = SHOP,
   progress = [],
@@ -59,7 +59,7 @@ export function shop({
   deciders = NODES,
   says = {},
   laterMs = 0,
-}: Story = {}): ClusterMoment {
+}: ShopScenario = {}): ClusterMoment {
   const atMs = NOW + laterMs
   const wordOf = (
     nodeId: string,
@@ -71,7 +71,7 @@ export function shop({
     const running = voters.filter((id) => !down.includes(id))
     const leader = 2 * running.length > voters.length ? (running[0] ?? null) : null
     const role = leader === nodeId ? 'leader' : voters.includes(nodeId) ? 'follower' : 'learner'
-    return answered(nodeId, {
+    return responding(nodeId, {
       groupId,
       voters,
       learners,
@@ -109,9 +109,9 @@ export function shop({
   ]
   return momentOf(
     NODES.map((id) =>
-      down.includes(id) ? silent(id, how, atMs) : { ...answered(id, { atMs }), groups: groupsOf(id) },
+      down.includes(id) ? unreachable(id, how, atMs) : { ...responding(id, { atMs }), groups: groupsOf(id) },
     ),
-    expecting(NODES),
+    expectedMembers(NODES),
     atMs,
   )
 }

@@ -1,15 +1,20 @@
 import { expect, test } from 'vitest'
-import type { ClusterMoment, GroupObservation, Move, SagaBrief, ShardTable } from '../../observation'
-import { answered, NOW } from '../cluster.fixture'
-import { derive, eventsBetween, recall, say } from '../index'
+import type { ClusterMoment, GroupObservation, Move, SagaSummary, ShardTable } from '../../observation'
+import { responding, NOW } from '../cluster.fixture'
+import { derive, eventsBetween, buildDerivationState, renderMessage } from '../index'
 import { entry, SHOP, shop } from './shards.fixture'
 
 const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []) => {
   const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, earlier)
-  return [state, need, say(sentence), ...issues.map(({ key }) => key).filter((key) => !key.startsWith('node-failed'))]
+  return [
+    state,
+    need,
+    renderMessage(sentence),
+    ...issues.map(({ key }) => key).filter((key) => !key.startsWith('node-failed')),
+  ]
 }
 const events = (before: ClusterMoment, after: ClusterMoment): string[] =>
-  eventsBetween(before, after, undefined, recall([before])).map(({ sentence }) => say(sentence))
+  eventsBetween(before, after, undefined, buildDerivationState([before])).map(({ sentence }) => renderMessage(sentence))
 const reworded = (
   moment: ClusterMoment,
   change: (words: readonly GroupObservation[], nodeId: string) => readonly GroupObservation[],
@@ -98,7 +103,7 @@ test('a group that is being founded raises no alarm', () => {
 test('a replica that joins and one that has left raise no alarm', () => {
   const changing = reworded(shop(), (words, nodeId) => {
     const shard = { slots: '', keys: 0, bytes: 0, prepared: [], preparedCount: 0, lastWaitedMs: null, sagas: [] }
-    const outside = answered(nodeId, {
+    const outside = responding(nodeId, {
       groupId: '1',
       voters: ['n2', 'n3', 'n5'],
       leader: null,
@@ -107,7 +112,7 @@ test('a replica that joins and one that has left raise no alarm', () => {
       committed: 0,
       last: 0,
     }).groups.map((word) => ({ ...word, kind: 'shard' as const, shard }))
-    const members = answered(nodeId, { learners: ['n4'] }).groups[0]?.members ?? []
+    const members = responding(nodeId, { learners: ['n4'] }).groups[0]?.members ?? []
     return nodeId === 'n4' || nodeId === 'n5'
       ? [...words, ...outside]
       : words.map((word) => (word.groupId === '1' ? { ...word, members } : word))
@@ -156,7 +161,7 @@ test('sagas that members do not name are counted over all groups', () => {
 })
 
 test('a stuck saga is an issue, and a failed move and an uneven group inform', () => {
-  const saga: SagaBrief = {
+  const saga: SagaSummary = {
     id: 's1',
     state: 'turning-back',
     steps: [],

@@ -4,19 +4,22 @@ import type {
   Move,
   MoveProgress,
   Role,
-  SagaBrief,
+  SagaSummary,
   SagaCounts,
   ShardTable,
   SlotRanges,
 } from '../../observation'
 
 /**
- * going: takes writes · lost: too few members answer · leaderless: enough answer, and agree on no leader · empty: has
- * no slots, and is being founded or ends.
+ * The condition of a shard group.
+ * - going: accepts writes.
+ * - lost: too few members respond.
+ * - leaderless: enough respond, but agree on no leader.
+ * - empty: has no slots, and is being created or removed.
  */
 export type ShardCondition = 'going' | 'lost' | 'leaderless' | 'starting' | 'stopped' | 'unknown' | 'empty'
 
-export interface GroupStanding {
+export interface ShardGroupStatus {
   readonly state: ShardCondition
   readonly leaderId: string | null
   /** `canLose` is negative without a quorum. Null if the group is empty. */
@@ -34,12 +37,12 @@ export interface GroupStanding {
   }[]
 }
 
-export interface ShardGroup extends GroupStanding {
+export interface ShardGroup extends ShardGroupStatus {
   readonly id: number
   readonly slots: SlotRanges
   readonly slotCount: number
   readonly isLeaving: boolean
-  /** By the word of the member that has applied most. */
+  /** As reported by the member that has applied the most. */
   readonly keys: Measured<number>
   readonly bytes: Measured<number>
   readonly writesPerSecond: Measured<number>
@@ -57,41 +60,41 @@ export interface TransactionInDoubt {
   readonly id: string
   readonly coordinator: number
   readonly groups: readonly number[]
-  /** The groups that said yes and hold keys for it, with the first of those keys. */
+  /** The groups that voted yes and lock keys for it, with the first of those keys. */
   readonly holders: readonly { readonly group: number; readonly keys: readonly string[]; readonly keyCount: number }[]
   /** Console clock. A member that has restarted counts from its start. */
   readonly sinceAtMs: number
   readonly forMs: number
   readonly waitsFor: readonly number[]
-  /** The groups of `waitsFor` take no writes. If false, it waits for a coordinator that runs. */
+  /** True if the groups in `waitsFor` accept no writes. Otherwise it waits for a running coordinator. */
   readonly isBlocked: boolean
 }
 
-export interface ShardSaga extends SagaBrief {
-  /** The group that keeps its log. */
+export interface ShardSaga extends SagaSummary {
+  /** The group that stores its log. */
   readonly group: number
 }
 
 export interface ShardsDerivation {
-  /** The newest table that any member told, with that member and the time of its word. */
+  /** The newest table that any member reported, with that member and the time of its report. */
   readonly table: ShardTable
   readonly by: string
   readonly atMs: number
-  /** No member has confirmed the table lately. */
+  /** True if no member has confirmed the table recently. */
   readonly isStale: boolean
   /** How many slots a group should have at most. */
   readonly bound: number
-  readonly configuration: GroupStanding
+  readonly configuration: ShardGroupStatus
   readonly groups: readonly ShardGroup[]
   readonly moves: readonly ShardMove[]
   /** Oldest first. */
   readonly inDoubt: readonly TransactionInDoubt[]
-  /** At least this many are in doubt: members name only the oldest. */
+  /** A lower bound on the transactions in doubt. Members list only the oldest. */
   readonly inDoubtCount: number
-  /** The longest of the last waits that the groups saw end. Null if none saw one. */
+  /** The longest of the groups' most recently finished waits. Null if no group saw one. */
   readonly lastWaitedMs: number | null
   /** Unfinished ones first. */
   readonly sagas: readonly ShardSaga[]
-  /** How many more the members count, and do not name. */
+  /** How many more sagas the members count but do not list. */
   readonly sagasLeftOut: SagaCounts
 }

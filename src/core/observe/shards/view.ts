@@ -1,4 +1,4 @@
-/** Slots, moves, transactions and sagas, merged over what the members of all groups say. */
+/** Derives slots, moves, transactions and sagas from the merged reports of all groups. */
 import {
   isUnknown,
   unknown,
@@ -9,12 +9,12 @@ import {
   type ShardObservation,
 } from '../../observation'
 import { boundOf, isUnfinished, slotsIn } from '../../shards'
-import type { Census, Placement } from '../group-table'
+import type { GroupRanking, Placement } from '../group-table'
 import { leaderOf } from '../groups'
-import type { GroupBrief } from '../types'
-import { CONFIGURATION } from './rows'
+import type { GroupOverview } from '../types'
+import { CONFIGURATION_GROUP_ID } from './rows'
 import type {
-  GroupStanding,
+  ShardGroupStatus,
   ShardCondition,
   ShardGroup,
   ShardMove,
@@ -25,46 +25,51 @@ import type {
 
 interface Report {
   readonly group: number
-  readonly said: ShardObservation
+  readonly shard: ShardObservation
   readonly atMs: number
 }
 
-export const isMoveOver = (move: Pick<Move, 'state'>): boolean => !isUnfinished(move)
-export const isSagaOver = ({ state }: Pick<ShardSaga, 'state'>): boolean => state === 'done' || state === 'undone'
-export const hasStopped = ({ state }: Pick<GroupStanding, 'state'>): boolean =>
+export const isMoveFinished = (move: Pick<Move, 'state'>): boolean => !isUnfinished(move)
+export const isSagaFinished = ({ state }: Pick<ShardSaga, 'state'>): boolean => state === 'done' || state === 'undone'
+export const isGroupUnavailable = ({ state }: Pick<ShardGroupStatus, 'state'>): boolean =>
   state === 'lost' || state === 'leaderless'
 
-function conditionOf({ state, margin }: GroupBrief): ShardCondition {
+function conditionOf({ state, margin }: GroupOverview): ShardCondition {
   if (state === 'no-quorum') return margin.answering < margin.needed ? 'lost' : 'leaderless'
   return state === 'quorate' || state === 'at-risk' ? 'going' : state
 }
 
-function standingOf(brief: GroupBrief | undefined, members: readonly string[]): GroupStanding {
-  if (brief === undefined)
+function statusOf(overview: GroupOverview | undefined, members: readonly string[]): ShardGroupStatus {
+  if (overview === undefined)
     return {
       state: 'empty',
       leaderId: null,
       margin: null,
       members: members.map((nodeId) => ({ nodeId, name: nodeId, role: unknown('not-measured'), agrees: false })),
     }
-  return { state: conditionOf(brief), leaderId: leaderOf(brief), margin: brief.margin, members: brief.members }
+  return {
+    state: conditionOf(overview),
+    leaderId: leaderOf(overview),
+    margin: overview.margin,
+    members: overview.members,
+  }
 }
 
 const appliedBy = ({ log }: GroupObservation): bigint => (isUnknown(log.applied) ? -1n : log.applied.value)
 
 /**
- * A member that lags still tells of transactions that have ended. So the member that has applied most speaks for its
- * group.
+ * Returns the report of the member that has applied the most. A lagging member still reports transactions that have
+ * finished.
  */
-function reportOf({ table, moment }: Census, group: number, staleAfterMs: number): Report[] {
+function reportOf({ table, moment }: GroupRanking, group: number, staleAfterMs: number): Report[] {
   const row = table.rows.get(String(group))
-  const told = moment.observations.flatMap(({ nodeId, atMs }) => {
-    const word = row?.words[row.ids.indexOf(nodeId)]
-    return word?.shard === undefined || moment.atMs - atMs > staleAfterMs
+  const reported = moment.observations.flatMap(({ nodeId, atMs }) => {
+    const report = row?.words[row.ids.indexOf(nodeId)]
+    return report?.shard === undefined || moment.atMs - atMs > staleAfterMs
       ? []
-      : [{ word, group, said: word.shard, atMs }]
+      : [{ word: report, group, shard: report.shard, atMs }]
   })
-  return told
+  return reported
     .sort(
       (one, other) =>
         Number(appliedBy(other.word) - appliedBy(one.word)) ||
@@ -75,41 +80,41 @@ function reportOf({ table, moment }: Census, group: number, staleAfterMs: number
 
 function groupOf(
   { id, slots, isLeaving }: ShardEntry,
-  standing: GroupStanding,
-  said: ShardObservation | undefined,
+  status: ShardGroupStatus,
+  shard: ShardObservation | undefined,
 ): ShardGroup {
-  const none = unknown(standing.state === 'empty' || standing.state === 'starting' ? 'not-measured' : 'unreachable')
+  const none = unknown(status.state === 'empty' || status.state === 'starting' ? 'not-measured' : 'unreachable')
   const writesPerSecond =
-    said === undefined || standing.state !== 'going' ? none : (said.writesPerSecond ?? unknown('not-reported'))
+    shard === undefined || status.state !== 'going' ? none : (shard.writesPerSecond ?? unknown('not-reported'))
   return {
-    ...standing,
+    ...status,
     id,
     slots,
     slotCount: slotsIn(slots).length,
     isLeaving,
-    keys: said?.keys ?? none,
-    bytes: said?.bytes ?? none,
+    keys: shard?.keys ?? none,
+    bytes: shard?.bytes ?? none,
     writesPerSecond,
   }
 }
 
 function moveOf(move: Move, { progress }: Placement, stopped: readonly number[]): ShardMove {
-  const told = progress.find(({ id }) => id === move.id)
+  const reported = progress.find(({ id }) => id === move.id)
   const group = [0, move.from, move.to].find((id) => stopped.includes(id))
-  const waitsFor = isMoveOver(move) ? null : group === undefined ? (told?.waitsFor ?? null) : { group }
+  const waitsFor = isMoveFinished(move) ? null : group === undefined ? (reported?.waitsFor ?? null) : { group }
   return {
     ...move,
     slotCount: slotsIn(move.slots).length,
-    copiedBytes: told?.copiedBytes ?? unknown('not-reported'),
-    totalBytes: told?.totalBytes ?? unknown('not-reported'),
+    copiedBytes: reported?.copiedBytes ?? unknown('not-reported'),
+    totalBytes: reported?.totalBytes ?? unknown('not-reported'),
     waitsFor,
   }
 }
 
 function inDoubtOf(reports: readonly Report[], stopped: readonly number[], nowMs: number): TransactionInDoubt[] {
   const merged = new Map<string, Pick<TransactionInDoubt, 'id' | 'coordinator' | 'groups' | 'holders' | 'sinceAtMs'>>()
-  for (const { group, said, atMs } of reports) {
-    for (const { id, coordinator, groups, keys, keyCount, forMs } of said.prepared) {
+  for (const { group, shard, atMs } of reports) {
+    for (const { id, coordinator, groups, keys, keyCount, forMs } of shard.prepared) {
       const { holders = [], sinceAtMs = Infinity } = merged.get(id) ?? {}
       merged.set(id, {
         id,
@@ -123,8 +128,8 @@ function inDoubtOf(reports: readonly Report[], stopped: readonly number[], nowMs
   return [...merged.values()]
     .sort((one, other) => one.sinceAtMs - other.sinceAtMs)
     .map((each) => {
-      // A coordinator that runs can decide. Then only a group that cannot write down the outcome holds the transaction
-      // up.
+      // A running coordinator can decide. The transaction is then blocked only by a group that cannot record the
+      // outcome.
       const blocking = stopped.includes(each.coordinator)
         ? [each.coordinator]
         : each.holders.map(({ group }) => group).filter((id) => stopped.includes(id))
@@ -138,36 +143,41 @@ function inDoubtOf(reports: readonly Report[], stopped: readonly number[], nowMs
 }
 
 function sagasOf(reports: readonly Report[], stopped: readonly number[]): ShardSaga[] {
-  const sagas = reports.flatMap(({ group, said }) =>
-    said.sagas.map((saga) => ({
+  const sagas = reports.flatMap(({ group, shard }) =>
+    shard.sagas.map((saga) => ({
       ...saga,
       group,
-      waitsFor: !isSagaOver(saga) && stopped.includes(group) ? { group } : saga.waitsFor,
+      waitsFor: !isSagaFinished(saga) && stopped.includes(group) ? { group } : saga.waitsFor,
     })),
   )
-  return sagas.sort((one, other) => Number(isSagaOver(one)) - Number(isSagaOver(other)))
+  return sagas.sort((one, other) => Number(isSagaFinished(one)) - Number(isSagaFinished(other)))
 }
 
-/** `briefs` are the groups that the census has judged. */
-export function shardsOf(
-  census: Census,
+/** `overviews` are the groups that the ranking has evaluated. */
+export function deriveShards(
+  ranking: GroupRanking,
   placement: Placement,
-  briefs: readonly GroupBrief[],
+  overviews: readonly GroupOverview[],
   nowMs: number,
   staleAfterMs: number,
 ): ShardsDerivation {
   const { table, by, atMs } = placement
-  const briefOf = (id: number | string): GroupBrief | undefined => briefs.find(({ groupId }) => groupId === String(id))
-  const reports = table.groups.flatMap(({ id }) => reportOf(census, id, staleAfterMs))
+  const overviewOf = (id: number | string): GroupOverview | undefined =>
+    overviews.find(({ groupId }) => groupId === String(id))
+  const reports = table.groups.flatMap(({ id }) => reportOf(ranking, id, staleAfterMs))
   const groups = table.groups.map((entry) =>
-    groupOf(entry, standingOf(briefOf(entry.id), entry.members), reports.find(({ group }) => group === entry.id)?.said),
+    groupOf(
+      entry,
+      statusOf(overviewOf(entry.id), entry.members),
+      reports.find(({ group }) => group === entry.id)?.shard,
+    ),
   )
-  const configuration = standingOf(briefOf(CONFIGURATION), [])
-  const stopped = [{ ...configuration, id: 0 }, ...groups].filter(hasStopped).map(({ id }) => id)
+  const configuration = statusOf(overviewOf(CONFIGURATION_GROUP_ID), [])
+  const stopped = [{ ...configuration, id: 0 }, ...groups].filter(isGroupUnavailable).map(({ id }) => id)
   const inDoubt = inDoubtOf(reports, stopped, nowMs)
-  const waits = reports.flatMap(({ said }) => said.lastWaitedMs ?? [])
+  const waits = reports.flatMap(({ shard }) => shard.lastWaitedMs ?? [])
   const leftOut = (kind: keyof SagaCounts): number =>
-    reports.reduce((sum, { said }) => sum + (said.sagasLeftOut?.[kind] ?? 0), 0)
+    reports.reduce((sum, { shard }) => sum + (shard.sagasLeftOut?.[kind] ?? 0), 0)
   return {
     table,
     by,
@@ -178,7 +188,7 @@ export function shardsOf(
     inDoubt,
     bound: boundOf(Math.max(1, groups.filter(({ isLeaving }) => !isLeaving).length)),
     moves: table.moves.map((move) => moveOf(move, placement, stopped)),
-    inDoubtCount: Math.max(inDoubt.length, ...reports.map(({ said }) => said.preparedCount)),
+    inDoubtCount: Math.max(inDoubt.length, ...reports.map(({ shard }) => shard.preparedCount)),
     lastWaitedMs: waits.length > 0 ? Math.max(...waits) : null,
     sagas: sagasOf(reports, stopped),
     sagasLeftOut: { unfinished: leftOut('unfinished'), finished: leftOut('finished') },

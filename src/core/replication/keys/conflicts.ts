@@ -4,7 +4,12 @@
  */
 import { ByteWriter, type ByteReader } from '../../base'
 import { covers } from '../../clock'
-import { CONFLICTS_TOLD, PROBE_PREFIX, type ConflictBrief, type StoreObservation } from '../../observation'
+import {
+  REPORTED_CONFLICT_LIMITS,
+  CONSISTENCY_TEST_KEY_PREFIX,
+  type ConflictSummary,
+  type LeaderlessObservation,
+} from '../../observation'
 import {
   LIST_BYTES_MAX,
   readConflict,
@@ -48,7 +53,7 @@ export class Conflicts {
     }
     this.open.delete(key)
     const winner = lastWrite(versions)
-    if (!winner || key.startsWith(PROBE_PREFIX)) return
+    if (!winner || key.startsWith(CONSISTENCY_TEST_KEY_PREFIX)) return
     if (open)
       this.#settle({
         key,
@@ -95,12 +100,12 @@ export class Conflicts {
     }
   }
 
-  describe(): StoreObservation['conflicts'] {
-    const keys: ConflictBrief[] = []
+  describe(): LeaderlessObservation['conflicts'] {
+    const keys: ConflictSummary[] = []
     for (const [key, { versions }] of this.open) {
-      if (keys.length === CONFLICTS_TOLD.countMax) break
+      if (keys.length === REPORTED_CONFLICT_LIMITS.countMax) break
       keys.push({
-        key: key.slice(0, CONFLICTS_TOLD.keyCharactersMax),
+        key: key.slice(0, REPORTED_CONFLICT_LIMITS.keyCharactersMax),
         versions: versions.length,
         sinceAtMs: versions.reduce((newest, { atMs }) => Math.max(newest, atMs), 0),
       })

@@ -10,7 +10,7 @@ import {
   type StoreOutput,
   type StoreRequest,
 } from '../../machine'
-import type { GroupObservation, MemberClaim } from '../../observation'
+import type { GroupObservation, ReportedMember } from '../../observation'
 import { KeyStore, warnOfClock, warnOfStranger } from '../keys'
 import { describe } from './describe'
 import { Desk } from './desk'
@@ -44,7 +44,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     this.#transfers = new Transfers(this.member)
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.member.members
   }
 

@@ -1,7 +1,7 @@
 /** What the parts of one member share: its replica, its peers, its time, and the name under which it writes. */
 import { covers, memberOf, numberOf, writerOf, type Dot } from '../../clock'
 import type { StoreConfig, StoreOutput } from '../../machine'
-import type { MemberClaim } from '../../observation'
+import type { ReportedMember } from '../../observation'
 import type { Change, ConflictPolicy } from '../keys'
 import { encoded, encodeMessage, type Message } from './messages'
 import { Peer } from './peer'
@@ -27,7 +27,7 @@ export class Member {
   readonly peers = new Map<string, Peer>()
   readonly run: number
   readonly #isRefill: boolean
-  members: readonly MemberClaim[] = []
+  members: readonly ReportedMember[] = []
   ticks = 0
   /** Nobody holds an update of `replica.writer` that this member lacks. */
   #isSure = false

@@ -1,6 +1,6 @@
 /** Who belongs to a group, as the configuration group holds it. */
 import { ByteWriter, readWhole } from '../../base'
-import type { MemberClaim } from '../../observation'
+import type { ReportedMember } from '../../observation'
 
 /** How many members with data a group may have. */
 export const ROSTER_MAX = 16
@@ -25,7 +25,7 @@ export interface Configuration {
   readonly committed: number
 }
 
-export function foundingConfiguration(claims: readonly MemberClaim[]): Configuration {
+export function foundingConfiguration(claims: readonly ReportedMember[]): Configuration {
   const founders = claims.filter(({ voter, witness }) => voter && witness !== true)
   return {
     epoch: 0,
@@ -36,7 +36,7 @@ export function foundingConfiguration(claims: readonly MemberClaim[]): Configura
 }
 
 /** Lists the members in their order as voters, then those that are left out. */
-export function claimsOf({ members, roster }: Configuration): readonly MemberClaim[] {
+export function claimsOf({ members, roster }: Configuration): readonly ReportedMember[] {
   const order = [...new Set([...members, ...roster].map(({ id }) => id))]
   return order.map((id, place) => ({
     id,

@@ -5,7 +5,7 @@
 import { Inflights } from '../../base'
 import { ReadRounds } from '../../log'
 import type { MachineConfig, MachineLimits, SnapshotHead } from '../../machine'
-import type { MemberClaim, Route } from '../../observation'
+import type { ReportedMember, ReplicationRoute } from '../../observation'
 import { claimsOf, type Configuration, type Seat } from './configuration'
 
 /** What a member knows of one to whom it sends entries. */
@@ -46,7 +46,7 @@ export interface Joiner extends Seat {
 export class Epoch {
   readonly configuration: Configuration
   readonly number: number
-  readonly claims: readonly MemberClaim[]
+  readonly claims: readonly ReportedMember[]
   readonly first: string | null
   /** The member that learns first what is committed. It gives reads their index, and feeds the joiners. */
   readonly reader: string | null
@@ -82,7 +82,7 @@ export class Epoch {
 
   constructor(
     configuration: Configuration,
-    self: { readonly config: MachineConfig; readonly route: Route; readonly life: number },
+    self: { readonly config: MachineConfig; readonly route: ReplicationRoute; readonly life: number },
     committed: number,
   ) {
     const { nodeId, limits } = self.config

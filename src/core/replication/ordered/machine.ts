@@ -17,7 +17,7 @@ import type {
   RecordLocation,
   SnapshotHead,
 } from '../../machine'
-import type { GroupObservation, MemberClaim } from '../../observation'
+import type { GroupObservation, ReportedMember } from '../../observation'
 import { beginControl, settleWish } from './controls'
 import { describe } from './describe'
 import { tickJoining } from './joining'
@@ -209,7 +209,7 @@ export class OrderedMachine implements ProtocolMachine {
     return { index: entry.index, command: commandOf(entry), token }
   }
 
-  get members(): readonly MemberClaim[] {
+  get members(): readonly ReportedMember[] {
     return this.#state.epoch.claims
   }
 

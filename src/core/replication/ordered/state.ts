@@ -17,7 +17,7 @@ import {
   type SafeReads,
   type SnapshotHead,
 } from '../../machine'
-import type { Route } from '../../observation'
+import type { ReplicationRoute } from '../../observation'
 import { foundingConfiguration, type Configuration } from './configuration'
 import { Epoch } from './epoch'
 import { Journal } from './journal'
@@ -51,7 +51,7 @@ export class Output {
 
 export class OrderedState {
   readonly config: MachineConfig
-  readonly route: Route
+  readonly route: ReplicationRoute
   readonly life: number
   readonly patienceTicks: number
   readonly log: Journal
@@ -83,7 +83,7 @@ export class OrderedState {
   ticks = 0
   out = new Output()
 
-  constructor(config: MachineConfig, route: Route, found: Found, reader: LogReader) {
+  constructor(config: MachineConfig, route: ReplicationRoute, found: Found, reader: LogReader) {
     this.config = config
     this.route = route
     this.life = config.random.integer(1, LIVES)

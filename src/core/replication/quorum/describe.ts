@@ -1,6 +1,6 @@
 /** What a member says of itself. */
 import { coversAll } from '../../clock'
-import { unknown, type GroupObservation, type PeerObservation, type StoreObservation } from '../../observation'
+import { unknown, type GroupObservation, type PeerObservation, type LeaderlessObservation } from '../../observation'
 import type { Hints } from './hints'
 import type { Member, Peer } from './member'
 
@@ -50,7 +50,7 @@ function peerOf(member: Member, hints: Hints, { id, upTo, said, heardAtTick }: P
   }
 }
 
-function onlyHere(member: Member, hints: Hints): StoreObservation['onlyHere'] {
+function onlyHere(member: Member, hints: Hints): LeaderlessObservation['onlyHere'] {
   // No write is acknowledged before a second disk holds it.
   if (member.quorums.write > 1) return { updates: 0, oldestForMs: 0 }
   const peers = [...member.peers.values()]
@@ -60,7 +60,7 @@ function onlyHere(member: Member, hints: Hints): StoreObservation['onlyHere'] {
   return { updates: isKnown ? Math.max(0, member.number - upTo) : UNMEASURED, oldestForMs: ms ?? UNMEASURED }
 }
 
-function keptOf({ replica: { keys }, peers }: Member): StoreObservation['kept'] {
+function keptOf({ replica: { keys }, peers }: Member): LeaderlessObservation['kept'] {
   const [oldest = ''] = keys.gone
   return {
     updates: keys.gone.size,

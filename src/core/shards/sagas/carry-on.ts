@@ -1,5 +1,5 @@
 /** How the leader of a saga's group carries it on: open an attempt, ask until its answer is known, log the answer. */
-import type { SagaBrief } from '../../observation'
+import type { SagaSummary } from '../../observation'
 import type { Transaction } from '../../statemachine'
 import { currentReach, pause, type Procedure } from '../procedure'
 import { ownerOf } from '../table'
@@ -75,7 +75,7 @@ function endingOf(heard: Heard, isUndo: boolean): Ending | null {
   return reply.kind === 'unmet' && !isUndo ? { ...NO_EFFECT, failure: { why: reply.why, key: reply.key } } : null
 }
 
-function obstacleIn(heard: Heard, group: number): SagaBrief['waitsFor'] {
+function obstacleIn(heard: Heard, group: number): SagaSummary['waitsFor'] {
   const reply = heard.kind === 'vote' ? heard.reply : null
   if (reply?.kind === 'locked') return { transaction: reply.transaction }
   return reply?.kind === 'unmet' ? { key: toldKeys([reply.key]).join('') } : { group }

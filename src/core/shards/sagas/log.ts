@@ -1,5 +1,5 @@
 /** The replicated log of the sagas that a group coordinates. */
-import { TRANSACTIONS_TOLD } from '../../observation'
+import { REPORTED_TRANSACTION_LIMITS } from '../../observation'
 import type { Transaction } from '../../statemachine'
 import { checked, fields, NUMBER, orNull, TEXT } from '../transactions/form'
 import type { LedgerLimits } from '../transactions/limits'
@@ -25,7 +25,9 @@ export const startOfKey = (key: string, charactersMax: number): string =>
 
 /** Returns the start of the first keys. */
 export const toldKeys = (keys: readonly string[]): string[] =>
-  keys.slice(0, TRANSACTIONS_TOLD.keysMax).map((key) => startOfKey(key, TRANSACTIONS_TOLD.keyCharactersMax))
+  keys
+    .slice(0, REPORTED_TRANSACTION_LIMITS.keysMax)
+    .map((key) => startOfKey(key, REPORTED_TRANSACTION_LIMITS.keyCharactersMax))
 
 /** The more steps a saga has, the fewer keys it names of each, so that observations stay small. */
 export function summaryOf(id: string, { saga: { steps }, done, failure }: Running): SagaSummary {

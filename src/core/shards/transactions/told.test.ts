@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { utf8Encode } from '../../base'
-import { TRANSACTIONS_TOLD } from '../../observation'
+import { REPORTED_TRANSACTION_LIMITS } from '../../observation'
 import { runSaga } from '../sagas/run'
 import { SAGA_STEPS_MAX, type Saga } from '../sagas/saga'
 import { GROUPS_MAX } from '../table'
@@ -27,7 +27,7 @@ it.each(['k', '\x01', '键'])(
     const shop = new Shop()
     for (let count = 0; count < 8; count++) expect(run(shop, longSaga(ANN, filler))).toBe('done')
     const said = shop.observe(1)
-    expect(bytesOf(said)).toBeLessThanOrEqual(TRANSACTIONS_TOLD.bytesMax)
+    expect(bytesOf(said)).toBeLessThanOrEqual(REPORTED_TRANSACTION_LIMITS.bytesMax)
     expect(said.sagas[0]?.steps[0]?.keys[0]).toMatch(/…$/)
     expect(said.sagasLeftOut).toEqual({ unfinished: 0, finished: 8 - said.sagas.length })
   },
@@ -46,7 +46,7 @@ it('the oldest transaction in doubt and the oldest saga are named, however large
     expect(run(shop, longSaga(BEN))).toBe('running')
   }
   const said = shop.observe(1)
-  expect(bytesOf(said)).toBeLessThanOrEqual(TRANSACTIONS_TOLD.bytesMax)
+  expect(bytesOf(said)).toBeLessThanOrEqual(REPORTED_TRANSACTION_LIMITS.bytesMax)
   expect([said.prepared[0]?.id, said.preparedCount]).toEqual(['2-0-0', 20])
   expect(said).toMatchObject({
     sagas: [{ state: 'running', waitsFor: { group: 2 } }],

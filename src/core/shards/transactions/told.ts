@@ -3,12 +3,12 @@
  * six bytes for a character.
  */
 import { utf8Encode } from '../../base'
-import { TRANSACTIONS_TOLD, type PreparedBrief, type SagaBrief } from '../../observation'
+import { REPORTED_TRANSACTION_LIMITS, type PreparedTransactionSummary, type SagaSummary } from '../../observation'
 import { startOfKey } from '../sagas/log'
 
-type Brief = PreparedBrief | SagaBrief
+type Brief = PreparedTransactionSummary | SagaSummary
 
-const { bytesMax, shortKeyCharactersMax } = TRANSACTIONS_TOLD
+const { bytesMax, shortKeyCharactersMax } = REPORTED_TRANSACTION_LIMITS
 
 const shortKeys = (keys: readonly string[]): string[] =>
   keys.map((key) => (key.length > shortKeyCharactersMax ? `${startOfKey(key, shortKeyCharactersMax)}…` : key))
@@ -47,10 +47,10 @@ function fitted(briefs: readonly Brief[], roomBytes: number): ReturnType<typeof 
  * Finished sagas get what room is left.
  */
 export function toldOf(
-  prepared: readonly PreparedBrief[],
-  running: readonly SagaBrief[],
-  finished: readonly SagaBrief[],
-): { prepared: PreparedBrief[]; sagas: SagaBrief[] } {
+  prepared: readonly PreparedTransactionSummary[],
+  running: readonly SagaSummary[],
+  finished: readonly SagaSummary[],
+): { prepared: PreparedTransactionSummary[]; sagas: SagaSummary[] } {
   const unfinished = Array.from({ length: Math.max(prepared.length, running.length) }, (_, at) => [
     prepared[at] ?? [],
     running[at] ?? [],
@@ -59,6 +59,6 @@ export function toldOf(
   const told = taken.length < unfinished.length ? taken : [...taken, ...fitted(finished, leftBytes).taken]
   return {
     prepared: told.filter((brief) => 'keys' in brief),
-    sagas: told.filter((brief) => 'steps' in brief).slice(0, TRANSACTIONS_TOLD.countMax),
+    sagas: told.filter((brief) => 'steps' in brief).slice(0, REPORTED_TRANSACTION_LIMITS.countMax),
   }
 }

@@ -1,5 +1,10 @@
 /** What one member has seen of a group's transactions and sagas, by its monotonic clock. None of it is replicated. */
-import { TRANSACTIONS_TOLD, type SagaBrief, type SagaStepBrief, type ShardObservation } from '../../observation'
+import {
+  REPORTED_TRANSACTION_LIMITS,
+  type SagaSummary as SagaBrief,
+  type SagaStepSummary,
+  type ShardObservation,
+} from '../../observation'
 import { summaryOf, toldKeys } from '../sagas/log'
 import { preparedKeysOf, type Ledger } from './ledger'
 import { COMMIT_TIMES, type CommitTimes } from './limits'
@@ -29,7 +34,7 @@ function sagaStateOf({ steps, done, failure }: SagaSummary): SagaBrief['state'] 
   return done > 0 ? 'turning-back' : 'undone'
 }
 
-function stepStateOf({ done, failure }: SagaSummary, at: number): SagaStepBrief['state'] {
+function stepStateOf({ done, failure }: SagaSummary, at: number): SagaStepSummary['state'] {
   if (at < done) return failure !== null && at === done - 1 ? 'undoing' : 'done'
   if (failure === null) return at === done ? 'doing' : 'waiting'
   if (at === failure.step) return 'failed'
@@ -80,7 +85,7 @@ export class TransactionWatch {
     groupOfSlot: (slot: number) => number,
   ): Pick<ShardObservation, 'prepared' | 'preparedCount' | 'lastWaitedMs' | 'sagas' | 'sagasLeftOut'> {
     this.note(ledger, nowMs)
-    const { countMax } = TRANSACTIONS_TOLD
+    const { countMax } = REPORTED_TRANSACTION_LIMITS
     const oldest = new Set(this.#inDoubt.slice(0, countMax))
     const prepared = ledger.participant.prepared
       .all()

@@ -1,24 +1,24 @@
-/** `quorate incidents`, `quorate alerts` and `quorate events`: what was recorded, newest first. */
+/** `quorate incidents`, `quorate alerts` and `quorate events`: recorded history, newest first. */
 import type { Command } from 'commander'
-import { membersOf, type AlertState } from '../../../contract/health'
+import { alertMembersOf, type AlertState } from '../../../contract/health'
 import type { RecordedEvent } from '../../../contract/history'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { ok, type Result } from '../../../core/base'
-import { durationInWords } from '../../../core/observe'
-import { inWords } from '../../console/words'
+import { formatDuration } from '../../../core/observe'
+import { formatInEnglish } from '../../console/words'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import type { Outcome } from '../outcome'
-import { parseSpan } from '../quantities'
+import { parseDuration } from '../quantities'
 import { receiversCommand } from './receivers'
-import { localTime, onRecords, recordsCommand, table, wordsOfKey, type Records } from './records'
-import { publicIncident, showCommand } from './show'
+import { localTime, withHistory, historyCommand, tableOutcome, formatMessageKey, type HistoryContext } from './records'
+import { publicIncident, showIncidentCommand } from './show'
 import { silenceCommands } from './silences'
 
 const PAGE_ROWS = 1_000
 const EVENTS_LISTED_MAX = 50_000
 
-interface Given {
+interface Flags {
   readonly since: string
   readonly json?: boolean
 }
@@ -26,20 +26,20 @@ interface Given {
 interface List {
   readonly headings: readonly string[]
   readonly rows: readonly (readonly string[])[]
-  /** The same for programs. */
+  /** The rows for JSON output. */
   readonly entries: readonly object[]
   readonly truncated: boolean
 }
-type Read = (records: Records, fromMs: number) => Promise<Result<List>>
+type ListReader = (records: HistoryContext, fromMs: number) => Promise<Result<List>>
 
-const incidents: Read = async ({ client, clusterId, nameOf }, fromMs) => {
+const readIncidents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
   const listed = await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
   if (!listed.ok) return listed
   const entries = listed.value.map((incident) => publicIncident(incident, nameOf))
   const rows = entries.map(({ id, sinceMs, untilMs, isSilenced, cluster, what }) => [
     localTime(sinceMs),
     cluster ?? '',
-    untilMs !== null ? durationInWords(untilMs - sinceMs) : isSilenced ? 'open, silenced' : 'open',
+    untilMs !== null ? formatDuration(untilMs - sinceMs) : isSilenced ? 'open, silenced' : 'open',
     id,
     what,
   ])
@@ -76,20 +76,20 @@ function publicAlert(alert: AlertState, cluster: string | null) {
     phase,
     nodeId,
     peerId,
-    members: membersOf(alert),
+    members: alertMembersOf(alert),
     sinceMs,
     firedAtMs,
     resolvedAtMs,
     by,
-    sentence: inWords(alert.sentence),
-    cause: wordsOfKey(alert.cause),
-    advice: wordsOfKey(alert.advice),
+    sentence: formatInEnglish(alert.sentence),
+    cause: formatMessageKey(alert.cause),
+    advice: formatMessageKey(alert.advice),
     acknowledged,
     silencedUntilMs,
   }
 }
 
-const alerts: Read = async ({ client, clusterId, nameOf }, fromMs) => {
+const readAlerts: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
   const listed = await client.call('health.list', { clusterId, resolvedSinceMs: fromMs, limit: PAGE_ROWS })
   if (!listed.ok) return listed
   const entries = listed.value
@@ -111,19 +111,19 @@ const alerts: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   })
 }
 
-/** These events repeat the words that their alert fired with. */
-const OF_ALERT = new Map([
+/** These events repeat the message of their alert, so a prefix distinguishes them. */
+const ALERT_EVENT_PREFIXES = new Map([
   ['alert-resolved', 'Resolved: '],
   ['alert-acknowledged', 'Acknowledged: '],
   ['alert-silenced', 'Silenced: '],
   ['alert-unsilenced', 'No longer silenced: '],
 ])
 
-const events: Read = async ({ client, clusterId, nameOf }, fromMs) => {
+const readEvents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
   const filter = { clusterId, nodeIds: [], kinds: [], severities: [], text: '', fromMs, toMs: null }
   const found: RecordedEvent[] = []
   let truncated = true
-  for (let asked = 0; truncated && asked < EVENTS_LISTED_MAX; asked += PAGE_ROWS) {
+  for (let requested = 0; truncated && requested < EVENTS_LISTED_MAX; requested += PAGE_ROWS) {
     const page = await client.call('history.events', { filter, beforeId: found.at(-1)?.id ?? null, limit: PAGE_ROWS })
     if (!page.ok) return page
     found.push(...page.value.events)
@@ -132,7 +132,7 @@ const events: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   const entries = found.map((event) => ({
     ...event,
     cluster: nameOf(event.clusterId),
-    sentence: (OF_ALERT.get(event.kind) ?? '') + inWords(event.sentence),
+    sentence: (ALERT_EVENT_PREFIXES.get(event.kind) ?? '') + formatInEnglish(event.sentence),
   }))
   const rows = entries.map(({ atMs, cluster, severity, kind, sentence }) => [
     localTime(atMs),
@@ -144,9 +144,14 @@ const events: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'WHAT'], rows, entries, truncated })
 }
 
-async function list(name: string, read: Read, { since, json }: Given, records: Records): Promise<Result<Outcome>> {
-  const span = parseSpan(since)
-  const listed = span.ok ? await read(records, Math.max(0, Date.now() - span.value)) : span
+async function list(
+  name: string,
+  read: ListReader,
+  { since, json }: Flags,
+  records: HistoryContext,
+): Promise<Result<Outcome>> {
+  const duration = parseDuration(since)
+  const listed = duration.ok ? await read(records, Math.max(0, Date.now() - duration.value)) : duration
   if (!listed.ok) return listed
   const { headings, rows, entries, truncated } = listed.value
   const { isLive } = records
@@ -155,18 +160,18 @@ async function list(name: string, read: Read, { since, json }: Given, records: R
     ...(truncated ? [`Only the newest ${rows.length} are listed.`] : []),
   ]
   return ok({
-    ...table(headings, rows, `No ${name} in the last ${since}.`, { [name]: entries, truncated, isLive }),
+    ...tableOutcome(headings, rows, `No ${name} in the last ${since}.`, { [name]: entries, truncated, isLive }),
     stderr: json ? '' : notes.map((note) => `${note}\n`).join(''),
   })
 }
 
 export function listCommands(dataDirectory: string, finish: Finish): Command[] {
-  const command = (name: string, description: string, read: Read): Command =>
-    recordsCommand(name, description, dataDirectory)
+  const command = (name: string, description: string, read: ListReader): Command =>
+    historyCommand(name, description, dataDirectory)
       .argument('[cluster]', 'name or id; without it, all clusters')
       .option('--since <span>', 'how far back: 30m, 2h, 7d', '24h')
-      .action(async (cluster: string | undefined, given: Given, own: Command) =>
-        finish(await onRecords(own, cluster, (records) => list(name, read, given, records))),
+      .action(async (cluster: string | undefined, flags: Flags, self: Command) =>
+        finish(await withHistory(self, cluster, (records) => list(name, read, flags, records))),
       )
       .addHelpText(
         'after',
@@ -178,11 +183,21 @@ Examples:
   $ quorate ${name} orders --since 2h --json
 ${EXIT_CODES_HELP}`,
       )
-  const ofAlerts = command('alerts', 'list alerts; silence them, or send them to webhooks and commands', alerts)
-  for (const each of [...silenceCommands(dataDirectory, finish), receiversCommand(dataDirectory, finish)])
-    ofAlerts.addCommand(each)
-  const ofIncidents = command('incidents', 'list disturbances: what happened, and what it cost', incidents).addCommand(
-    showCommand(dataDirectory, finish),
+  const alertsCommand = command(
+    'alerts',
+    'list alerts; silence them, or send them to webhooks and commands',
+    readAlerts,
   )
-  return [ofIncidents, ofAlerts, command('events', 'list elections, failures, faults and changes', events)]
+  for (const each of [...silenceCommands(dataDirectory, finish), receiversCommand(dataDirectory, finish)])
+    alertsCommand.addCommand(each)
+  const incidentsCommand = command(
+    'incidents',
+    'list disturbances: what happened, and what it cost',
+    readIncidents,
+  ).addCommand(showIncidentCommand(dataDirectory, finish))
+  return [
+    incidentsCommand,
+    alertsCommand,
+    command('events', 'list elections, failures, faults and changes', readEvents),
+  ]
 }

@@ -1,11 +1,11 @@
-/** `quorate alerts receivers`: the webhooks and commands that get the alerts. */
+/** `quorate alerts receivers`: the webhooks and commands that receive alerts. */
 import path from 'node:path'
 import type { Command } from 'commander'
 import type { NewReceiver, Receiver } from '../../../contract/receivers'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Finish } from '../fault-command'
 import type { Outcome } from '../outcome'
-import { localTime, onRecords, recordsCommand, said, table, type Records } from './records'
+import { localTime, withHistory, historyCommand, messageOutcome, tableOutcome, type HistoryContext } from './records'
 
 const stateOf = ({ failure, deliveredAtMs }: Receiver): string =>
   failure
@@ -14,7 +14,7 @@ const stateOf = ({ failure, deliveredAtMs }: Receiver): string =>
       ? '-'
       : `delivered ${localTime(deliveredAtMs)}`
 
-async function list({ client, nameOf }: Records): Promise<Result<Outcome>> {
+async function list({ client, nameOf }: HistoryContext): Promise<Result<Outcome>> {
   const listed = await client.call('receivers.list', {})
   if (!listed.ok) return listed
   const rows = listed.value.map((each) => [
@@ -25,7 +25,7 @@ async function list({ client, nameOf }: Records): Promise<Result<Outcome>> {
     stateOf(each),
   ])
   return ok(
-    table(['ID', 'CLUSTER', 'TO', 'WAITING', 'LAST'], rows, 'Alerts go to no webhook and no command.', {
+    tableOutcome(['ID', 'CLUSTER', 'TO', 'WAITING', 'LAST'], rows, 'Alerts go to no webhook and no command.', {
       receivers: listed.value,
     }),
   )
@@ -33,44 +33,48 @@ async function list({ client, nameOf }: Records): Promise<Result<Outcome>> {
 
 async function add(
   url: string | undefined,
-  [program = '', ...words]: readonly string[],
-  { client, clusterId }: Records,
+  [program = '', ...args]: readonly string[],
+  { client, clusterId }: HistoryContext,
 ): Promise<Result<Outcome>> {
   if ((url === undefined) === (program === ''))
     return fail('usage', 'A receiver is a webhook or a command.', 'Give --webhook URL, or a program after --.')
-  // The console runs in another folder.
-  const command = [path.basename(program) === program ? program : path.resolve(program), ...words]
+  // Resolves a relative path, because the console has a different working directory.
+  const command = [path.basename(program) === program ? program : path.resolve(program), ...args]
   const target: NewReceiver['target'] = url === undefined ? { kind: 'command', command } : { kind: 'webhook', url }
   const added = await client.call('receivers.add', { clusterId, target })
   return added.ok
-    ? said(`Receiver ${added.value.id}: alerts go to ${added.value.name}`, { receiver: added.value })
+    ? messageOutcome(`Receiver ${added.value.id}: alerts go to ${added.value.name}`, { receiver: added.value })
     : added
 }
 
 export function receiversCommand(dataDirectory: string, finish: Finish): Command {
-  const onOne = (name: 'test' | 'remove', description: string, done: string): Command =>
-    recordsCommand(name, description, dataDirectory)
+  const receiverSubcommand = (name: 'test' | 'remove', description: string, done: string): Command =>
+    historyCommand(name, description, dataDirectory)
       .argument('<id>', 'as `quorate alerts receivers` lists it')
-      .action(async (receiverId: string, _given: unknown, own: Command) =>
+      .action(async (receiverId: string, _flags: unknown, self: Command) =>
         finish(
-          await onRecords(own, undefined, async ({ client }) => {
+          await withHistory(self, undefined, async ({ client }) => {
             const result = await client.call(`receivers.${name}`, { receiverId })
-            return result.ok ? said(done, { receiverId }) : result
+            return result.ok ? messageOutcome(done, { receiverId }) : result
           }),
         ),
       )
-  const adding = recordsCommand('add', 'send alerts to a webhook, or to the standard input of a program', dataDirectory)
+  const addSubcommand = historyCommand(
+    'add',
+    'send alerts to a webhook, or to the standard input of a program',
+    dataDirectory,
+  )
     .argument('[command...]', 'after --: a program and its arguments; no shell reads them')
     .option('--webhook <url>', 'an address that takes the format of Alertmanager, version 4')
     .option('--cluster <name>', 'only the alerts of this cluster')
-    .action(async (command: string[], given: { webhook?: string; cluster?: string }, own: Command) =>
-      finish(await onRecords(own, given.cluster, (records) => add(given.webhook, command, records), { adds: true })),
+    .action(async (command: string[], flags: { webhook?: string; cluster?: string }, self: Command) =>
+      finish(await withHistory(self, flags.cluster, (records) => add(flags.webhook, command, records), { adds: true })),
     )
-  return recordsCommand('receivers', 'list the webhooks and commands that get the alerts', dataDirectory)
-    .action(async (_given: unknown, own: Command) => finish(await onRecords(own, undefined, list)))
-    .addCommand(adding)
-    .addCommand(onOne('test', 'send one made-up alert', 'The test was delivered.'))
-    .addCommand(onOne('remove', 'send no more alerts there', 'The receiver was removed.'))
+  return historyCommand('receivers', 'list the webhooks and commands that get the alerts', dataDirectory)
+    .action(async (_flags: unknown, self: Command) => finish(await withHistory(self, undefined, list)))
+    .addCommand(addSubcommand)
+    .addCommand(receiverSubcommand('test', 'send one made-up alert', 'The test was delivered.'))
+    .addCommand(receiverSubcommand('remove', 'send no more alerts there', 'The receiver was removed.'))
     .addHelpText(
       'after',
       `

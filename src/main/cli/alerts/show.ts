@@ -4,54 +4,68 @@ import path from 'node:path'
 import { Option, type Command } from 'commander'
 import { REPORT_LANGUAGES, type Incident, type ReportLanguage } from '../../../contract/incidents'
 import { fail, ok, type Result } from '../../../core/base'
-import { durationInWords } from '../../../core/observe'
-import { inWords } from '../../console/words'
+import { formatDuration } from '../../../core/observe'
+import { formatInEnglish } from '../../console/words'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import { printed, type Outcome } from '../outcome'
-import { columns } from '../table'
-import { localTime, oneLine, onRecords, recordsCommand, said, wordsOfKey, type Records } from './records'
+import { formatColumns } from '../table'
+import {
+  localTime,
+  oneLine,
+  withHistory,
+  historyCommand,
+  messageOutcome,
+  formatMessageKey,
+  type HistoryContext,
+} from './records'
 
-interface Given {
+interface Flags {
   readonly html?: string
   readonly lang: ReportLanguage
 }
 
-export const publicIncident = (incident: Incident, nameOf: Records['nameOf']) => ({
+export const publicIncident = (incident: Incident, nameOf: HistoryContext['nameOf']) => ({
   ...incident,
   cluster: nameOf(incident.clusterId),
-  what: incident.what.map(inWords).join(' '),
-  likelyCause: wordsOfKey(incident.likelyCause),
-  advice: wordsOfKey(incident.advice),
-  parts: incident.parts.map((part) => ({ ...part, sentence: inWords(part.sentence) })),
+  what: incident.what.map(formatInEnglish).join(' '),
+  likelyCause: formatMessageKey(incident.likelyCause),
+  advice: formatMessageKey(incident.advice),
+  parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
   lostWrites: incident.lostWrites ?? [],
   dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
 })
 
-function inFull(incident: ReturnType<typeof publicIncident>, nameOf: Records['nameOf']): string {
+function formatIncident(incident: ReturnType<typeof publicIncident>, nameOf: HistoryContext['nameOf']): string {
   const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts } = incident
   const facts = [
     ['Cluster', [cluster, ...dependents.map((each) => each.cluster)].join(', ')],
     ['Began', localTime(sinceMs)],
-    ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${durationInWords(untilMs - sinceMs)})`],
+    ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${formatDuration(untilMs - sinceMs)})`],
     ['Likely cause', likelyCause],
     ['What to do', advice],
   ]
-  const course = parts.map(({ atMs, clusterId, sentence }) => [
+  const timelineRows = parts.map(({ atMs, clusterId, sentence }) => [
     localTime(atMs),
     `${clusterId === undefined ? '' : `${nameOf(clusterId) ?? ''}: `}${sentence}`,
   ])
   return [
     oneLine(what),
-    ...[facts, course].filter((rows) => rows.length > 0).map((rows) => columns(rows.map((row) => row.map(oneLine)))),
+    ...[facts, timelineRows]
+      .filter((rows) => rows.length > 0)
+      .map((rows) => formatColumns(rows.map((row) => row.map(oneLine)))),
   ].join('\n\n')
 }
 
-async function show(incidentId: string, { html, lang }: Given, { client, nameOf }: Records): Promise<Result<Outcome>> {
+async function show(
+  incidentId: string,
+  { html, lang }: Flags,
+  { client, nameOf }: HistoryContext,
+): Promise<Result<Outcome>> {
   const found = await client.call('incidents.get', { incidentId })
   if (!found.ok) return found
   const incident = publicIncident(found.value, nameOf)
-  if (html === undefined) return ok(printed(inFull(incident, nameOf), EXIT.ok, { incident }))
+  if (html === undefined) return ok(printed(formatIncident(incident, nameOf), EXIT.ok, { incident }))
   const report = await client.call('incidents.report', { incidentId, language: lang })
   if (!report.ok) return report
   const file = path.resolve(html)
@@ -65,16 +79,16 @@ async function show(incidentId: string, { html, lang }: Given, { client, nameOf 
       `${file} could not be written (${code}).`,
       'Check that its folder exists and may be written to.',
     )
-  return said(`The report is in ${file}.`, { incident, file })
+  return messageOutcome(`The report is in ${file}.`, { incident, file })
 }
 
-export const showCommand = (dataDirectory: string, finish: Finish): Command =>
-  recordsCommand('show', 'one incident in full, or as a report to hand over', dataDirectory)
+export const showIncidentCommand = (dataDirectory: string, finish: Finish): Command =>
+  historyCommand('show', 'one incident in full, or as a report to hand over', dataDirectory)
     .argument('<id>', 'as `quorate incidents` lists it')
     .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
     .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))
-    .action(async (id: string, given: Given, own: Command) =>
-      finish(await onRecords(own, undefined, (records) => show(id, given, records))),
+    .action(async (id: string, flags: Flags, self: Command) =>
+      finish(await withHistory(self, undefined, (records) => show(id, flags, records))),
     )
     .addHelpText(
       'after',

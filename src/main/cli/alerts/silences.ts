@@ -1,15 +1,15 @@
 /** `quorate alerts silence`, `silences` and `unsilence`. */
 import type { Command } from 'commander'
 import type { AlertMember } from '../../../contract/health'
-import { isInForce, type Silence } from '../../../contract/silences'
+import { isSilenceActive, type Silence } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import type { Outcome } from '../outcome'
-import { parseSpan, parseStart } from '../quantities'
-import { localTime, onRecords, recordsCommand, said, table, type Records } from './records'
+import { parseDuration, parseStartTime } from '../quantities'
+import { localTime, withHistory, historyCommand, messageOutcome, tableOutcome, type HistoryContext } from './records'
 
-interface Given {
+interface Flags {
   readonly for: string
   readonly reason: string
   readonly from?: string
@@ -18,13 +18,13 @@ interface Given {
   readonly rule?: string
 }
 
-const scopeOf = ({ clusterId, members, rule }: Silence, { nameOf }: Records): string[] => [
+const scopeOf = ({ clusterId, members, rule }: Silence, { nameOf }: HistoryContext): string[] => [
   nameOf(clusterId) ?? 'all clusters',
   members.join(',') || 'all members',
   rule ?? 'all rules',
 ]
 
-async function membersIn({ client, isLive }: Records, clusterId: string): Promise<readonly AlertMember[]> {
+async function membersIn({ client, isLive }: HistoryContext, clusterId: string): Promise<readonly AlertMember[]> {
   if (isLive)
     return client
       .call('clusters.view', { clusterId })
@@ -35,10 +35,10 @@ async function membersIn({ client, isLive }: Records, clusterId: string): Promis
 }
 
 /**
- * A mistyped member would quiet nothing, and nobody would notice before the night. It is refused only where the members
- * are known for sure.
+ * Validates member names, because a mistyped one would silence nothing and go unnoticed until an alert fires. Rejects
+ * it only if the member list is certain, and warns otherwise.
  */
-async function checkMembers(records: Records, members: readonly string[]): Promise<Result<null>> {
+async function checkMembers(records: HistoryContext, members: readonly string[]): Promise<Result<null>> {
   const { client, clusterId, isLive, warn } = records
   if (members.length === 0) return ok(null)
   if (members.some((member) => member.trim() === ''))
@@ -47,30 +47,30 @@ async function checkMembers(records: Records, members: readonly string[]): Promi
   if (!listed.ok) return listed
   const known: AlertMember[] = []
   for (const { id } of listed.value) if (id === (clusterId ?? id)) known.push(...(await membersIn(records, id)))
-  const strangers = members
+  const unknownMembers = members
     .filter((member) => !known.some(({ id, name }) => [id, name].includes(member.trim())))
     .join(', ')
-  if (strangers === '') return ok(null)
+  if (unknownMembers === '') return ok(null)
   if (isLive && clusterId !== null && known.length > 0)
     return fail(
       'not-found',
-      `The cluster has no member ${strangers}.`,
+      `The cluster has no member ${unknownMembers}.`,
       `There are: ${known.map(({ name }) => name).join(', ')}.`,
     )
-  warn(`No member called ${strangers} is known. Check the spelling.`)
+  warn(`No member called ${unknownMembers} is known. Check the spelling.`)
   return ok(null)
 }
 
 async function add(
-  { for: length, from, reason, member: members = [], rule }: Given,
-  records: Records,
+  { for: length, from, reason, member: members = [], rule }: Flags,
+  records: HistoryContext,
 ): Promise<Result<Outcome>> {
-  const [span, start, checked] = [
-    parseSpan(length),
-    from === undefined ? ok(null) : parseStart(from, Date.now()),
+  const [duration, start, checked] = [
+    parseDuration(length),
+    from === undefined ? ok(null) : parseStartTime(from, Date.now()),
     await checkMembers(records, members),
   ]
-  if (!span.ok) return span
+  if (!duration.ok) return duration
   if (!start.ok) return start
   if (!checked.ok) return checked
   if (reason.trim() === '') return fail('usage', 'A silence needs a reason.', 'For example: --reason "new disk"')
@@ -80,17 +80,17 @@ async function add(
     rule: rule ?? null,
     reason,
     fromMs: start.value,
-    untilMs: (start.value ?? Date.now()) + span.value,
+    untilMs: (start.value ?? Date.now()) + duration.value,
   })
   if (!added.ok) return added
   const silence = added.value
-  return said(
+  return messageOutcome(
     `Silence ${silence.id}: ${scopeOf(silence, records).join(', ')}, from ${localTime(silence.fromMs)} until ${localTime(silence.untilMs)}.`,
     { silence },
   )
 }
 
-async function list(records: Records): Promise<Result<Outcome>> {
+async function list(records: HistoryContext): Promise<Result<Outcome>> {
   const listed = await records.client.call('silences.list', {})
   if (!listed.ok) return listed
   const nowMs = Date.now()
@@ -100,14 +100,14 @@ async function list(records: Records): Promise<Result<Outcome>> {
   )
   const rows = silences.map((each) => [
     each.id,
-    isInForce(each, nowMs) ? 'in force' : 'planned',
+    isSilenceActive(each, nowMs) ? 'in force' : 'planned',
     localTime(each.fromMs),
     localTime(each.untilMs),
     ...scopeOf(each, records),
     each.reason,
   ])
   return ok(
-    table(
+    tableOutcome(
       ['ID', 'STATE', 'FROM', 'UNTIL', 'CLUSTER', 'MEMBERS', 'RULE', 'REASON'],
       rows,
       'No silence is in force or planned.',
@@ -116,13 +116,13 @@ async function list(records: Records): Promise<Result<Outcome>> {
   )
 }
 
-async function end(silenceId: string, { client }: Records): Promise<Result<Outcome>> {
+async function expireSilence(silenceId: string, { client }: HistoryContext): Promise<Result<Outcome>> {
   const ended = await client.call('silences.end', { silenceId })
-  return ended.ok ? said(`Silence ${silenceId} is over.`, { ended: silenceId }) : ended
+  return ended.ok ? messageOutcome(`Silence ${silenceId} is over.`, { ended: silenceId }) : ended
 }
 
 export const silenceCommands = (dataDirectory: string, finish: Finish): Command[] => [
-  recordsCommand('silence', 'quiet alerts for a time, now or in a maintenance window', dataDirectory)
+  historyCommand('silence', 'quiet alerts for a time, now or in a maintenance window', dataDirectory)
     .requiredOption('--for <span>', 'how long: 30m, 2h, 7d')
     .requiredOption('--reason <text>', 'why the alerts are silenced')
     .option('--from <time>', 'begin later: after a span (3h), or at a time (2030-01-31T13:00)')
@@ -133,8 +133,8 @@ export const silenceCommands = (dataDirectory: string, finish: Finish): Command[
       (text, before: readonly string[] = []) => [...before, ...text.split(',')],
     )
     .option('--rule <code>', 'only this rule, as `quorate alerts` names it')
-    .action(async (given: Given, own: Command) =>
-      finish(await onRecords(own, given.cluster, (records) => add(given, records), { adds: true })),
+    .action(async (flags: Flags, self: Command) =>
+      finish(await withHistory(self, flags.cluster, (records) => add(flags, records), { adds: true })),
     )
     .addHelpText(
       'after',
@@ -144,14 +144,14 @@ Examples:
   $ quorate alerts silence --from 2030-01-31T13:00 --for 1h --reason upgrade
 ${EXIT_CODES_HELP}`,
     ),
-  recordsCommand('silences', 'list the silences in force and planned', dataDirectory)
+  historyCommand('silences', 'list the silences in force and planned', dataDirectory)
     .argument('[cluster]', 'name or id')
-    .action(async (cluster: string | undefined, _given: unknown, own: Command) =>
-      finish(await onRecords(own, cluster, list)),
+    .action(async (cluster: string | undefined, _flags: unknown, self: Command) =>
+      finish(await withHistory(self, cluster, list)),
     ),
-  recordsCommand('unsilence', 'end a silence now', dataDirectory)
+  historyCommand('unsilence', 'end a silence now', dataDirectory)
     .argument('<id>', 'as `quorate alerts silences` lists it')
-    .action(async (id: string, _given: unknown, own: Command) =>
-      finish(await onRecords(own, undefined, (records) => end(id, records))),
+    .action(async (id: string, _flags: unknown, self: Command) =>
+      finish(await withHistory(self, undefined, (records) => expireSilence(id, records))),
     ),
 ]

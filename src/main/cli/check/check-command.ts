@@ -26,8 +26,8 @@ import {
 import { EXIT, type ExitCode } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import { printed, type Outcome } from '../outcome'
-import { judgeLinearizability, judgeSequential, judgeTransactions, type Limits } from './judge'
-import { guaranteeReport, reportJson, reportText, type Printing } from './report'
+import { runLinearizabilityCheck, runSequentialCheck, runTransactionCheck, type CheckLimits } from './judge'
+import { guaranteeReport, reportJson, reportText, type PrintOptions } from './report'
 
 interface Options {
   readonly model: ModelName | 'list-append' | 'bank'
@@ -48,17 +48,17 @@ const VERDICT_CODES: Readonly<Record<'linearizable' | 'not-linearizable' | Consi
   violated: EXIT.notLinearizable,
   inconclusive: EXIT.inconclusive,
 }
-const OF_KEYS = ['linearizable', ...CONSISTENCY_CHECKS]
-/** What `--consistency` takes for a model, the default first. Other models are judged for linearizability. */
+const KEY_GUARANTEES = ['linearizable', ...CONSISTENCY_CHECKS]
+/** The values of `--consistency` for each model, the default first. Other models are checked for linearizability. */
 const GUARANTEES: Readonly<Partial<Record<Options['model'], readonly string[]>>> = {
-  register: OF_KEYS,
-  kv: OF_KEYS,
+  register: KEY_GUARANTEES,
+  kv: KEY_GUARANTEES,
   'list-append': ISOLATIONS,
   bank: ['constant-sum'],
 }
 
-/** 1 and 2 are verdicts here: whatever keeps a history from being judged ends with a code of its own. */
-const unreadable = (message: string, hint?: string): Outcome => ({
+/** Exit codes 1 and 2 are verdicts here, so any error that prevents the check has its own code. */
+const inputError = (message: string, hint?: string): Outcome => ({
   exitCode: EXIT.unreadable,
   stderr: `✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`,
 })
@@ -79,65 +79,73 @@ async function readText(file: string, interrupted: AbortSignal): Promise<Result<
   }
 }
 
-const wrongOperation = ({ line, f, input }: Operation, expected: string): Outcome =>
-  unreadable(
+const unexpectedOperation = ({ line, f, input }: Operation, expected: string): Outcome =>
+  inputError(
     `Line ${String(line)}: expected ${expected}, found ${f}${input === null ? '' : ` ${shown(input)}`}.`,
     'Is it a history of another model? See --model.',
   )
 
-async function judge(
+async function checkHistory(
   history: History,
   { model, consistency = 'linearizable', total }: Options,
-  limits: Limits,
-  printing: Printing,
+  limits: CheckLimits,
+  printOptions: PrintOptions,
 ): Promise<Outcome> {
   const fromMs = limits.nowMs()
   const among = <Name extends string>(names: readonly Name[]): Name | undefined =>
     names.find((each) => each === consistency)
-  const tell = (report: ConsistencyReport): Outcome =>
-    printed(guaranteeReport(report, model, history, limits.nowMs() - fromMs, printing), VERDICT_CODES[report.verdict])
-  const print = (judged: Parameters<typeof reportJson>[0]): Outcome =>
-    printed(printing.json ? reportJson(judged) : reportText(judged, printing), VERDICT_CODES[judged.report.verdict])
+  const guaranteeOutcome = (report: ConsistencyReport): Outcome =>
+    printed(
+      guaranteeReport(report, model, history, limits.nowMs() - fromMs, printOptions),
+      VERDICT_CODES[report.verdict],
+    )
+  const print = (checkRun: Parameters<typeof reportJson>[0]): Outcome =>
+    printed(
+      printOptions.json ? reportJson(checkRun) : reportText(checkRun, printOptions),
+      VERDICT_CODES[checkRun.report.verdict],
+    )
   if (model === 'list-append') {
     const transactions = parseTransactions(history)
     return 'expected' in transactions
-      ? wrongOperation(transactions.operation, transactions.expected)
-      : print(await judgeTransactions(transactions, limits, among(ISOLATIONS)))
+      ? unexpectedOperation(transactions.operation, transactions.expected)
+      : print(await runTransactionCheck(transactions, limits, among(ISOLATIONS)))
   }
   if (model === 'kv' && hasSiblings(history)) {
-    const promise = among(SIBLING_CHECKS)
-    return promise
-      ? tell(checkSiblings(history, promise))
-      : unreadable(
+    const guarantee = among(SIBLING_CHECKS)
+    return guarantee
+      ? guaranteeOutcome(checkSiblings(history, guarantee))
+      : inputError(
           `A history with siblings cannot be judged for ${consistency}.`,
           `Choose one of: ${SIBLING_CHECKS.join(', ')}.`,
         )
   }
   for (const operation of history.operations) {
     const expected = model === 'bank' ? bankExpects(operation) : MODELS[model].expects(operation)
-    if (expected !== null) return wrongOperation(operation, expected)
+    if (expected !== null) return unexpectedOperation(operation, expected)
   }
-  if (model === 'bank') return tell(checkBank(history, total === undefined ? undefined : BigInt(total)))
+  if (model === 'bank') return guaranteeOutcome(checkBank(history, total === undefined ? undefined : BigInt(total)))
   const weaker = among(CONSISTENCY_CHECKS)
-  if (weaker === undefined) return print(await judgeLinearizability(history, model, limits))
-  return tell(
-    weaker === 'sequential' ? await judgeSequential(history, model, limits) : checkConsistency(history, model, weaker),
+  if (weaker === undefined) return print(await runLinearizabilityCheck(history, model, limits))
+  return guaranteeOutcome(
+    weaker === 'sequential'
+      ? await runSequentialCheck(history, model, limits)
+      : checkConsistency(history, model, weaker),
   )
 }
 
-async function check(file: string, options: Options, say: (text: string) => void): Promise<Outcome> {
+async function check(file: string, options: Options, writeError: (text: string) => void): Promise<Outcome> {
   const { model, consistency, total, json, draw, budgetSeconds, format } = options
   const guarantees = GUARANTEES[model] ?? ['linearizable']
   if (consistency !== undefined && !guarantees.includes(consistency))
-    return unreadable(
+    return inputError(
       `The model ${model} cannot be judged for ${shown(consistency)}.`,
       `Choose one of: ${guarantees.join(', ')}.`,
     )
   if (total !== undefined && (model !== 'bank' || !/^-?\d+$/.test(total)))
-    return unreadable('--total takes a whole number, and only with --model bank.')
+    return inputError('--total takes a whole number, and only with --model bank.')
   const seconds = Number(budgetSeconds)
   if (!(seconds > 0) || seconds > BUDGET_SECONDS_MAX)
-    return unreadable(
+    return inputError(
       `${budgetSeconds} is no budget in seconds.`,
       `Give a number above 0, up to ${String(BUDGET_SECONDS_MAX)}.`,
     )
@@ -148,25 +156,25 @@ async function check(file: string, options: Options, say: (text: string) => void
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, stop)
   try {
     const text = await readText(file, controller.signal)
-    if (!text.ok) return unreadable(text.error.message, text.error.hint)
+    if (!text.ok) return inputError(text.error.message, text.error.hint)
     const history = format === undefined ? readHistory(text.value) : readHistory(text.value, format)
-    if (!history.ok) return unreadable(history.error.message, history.error.hint)
-    const limits: Limits = {
+    if (!history.ok) return inputError(history.error.message, history.error.hint)
+    const limits: CheckLimits = {
       budgetMs: seconds * 1_000,
       interrupted: controller.signal,
       progress: (each) => {
-        say(`… ${each}\n`)
+        writeError(`… ${each}\n`)
       },
       nowMs: () => performance.now(),
     }
     const columns = process.stdout.isTTY ? process.stdout.columns : COLUMNS_DEFAULT
-    return await judge(history.value, options, limits, { json: json === true, draw: draw === true, columns })
+    return await checkHistory(history.value, options, limits, { json: json === true, draw: draw === true, columns })
   } finally {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.removeListener(signal, stop)
   }
 }
 
-export function checkCommand(say: (text: string) => void, finish: Finish): Command {
+export function checkCommand(writeError: (text: string) => void, finish: Finish): Command {
   return new Command('check')
     .description('judge a recorded history: could one object, doing one thing at a time, have answered like this?')
     .argument('<file>', "the history, one JSON event a line or Jepsen's EDN; - for standard input")
@@ -177,7 +185,7 @@ export function checkCommand(say: (text: string) => void, finish: Finish): Comma
     )
     .option(
       '--consistency <name>',
-      `the guarantee, by default the first. register and kv: ${OF_KEYS.join(', ')}. list-append: ${ISOLATIONS.join(', ')}`,
+      `the guarantee, by default the first. register and kv: ${KEY_GUARANTEES.join(', ')}. list-append: ${ISOLATIONS.join(', ')}`,
     )
     .option('--total <amount>', 'bank: the sum of all accounts; by default what most reads show')
     .option('--json', 'print JSON as described in docs/json.md')
@@ -187,7 +195,7 @@ export function checkCommand(say: (text: string) => void, finish: Finish): Comma
       new Option('--format <name>', 'how the file is written; told by how it begins').choices(['ndjson', 'edn']),
     )
     .action(async (file: string, options: Options) => {
-      finish(await check(file, options, say))
+      finish(await check(file, options, writeError))
     })
     .addHelpText(
       'after',

@@ -1,4 +1,4 @@
-/** Drives a check in slices, within a time, and until it is told to stop. */
+/** Runs a check in time slices, until it completes, exceeds its time budget or is interrupted. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
   checkConsistency,
@@ -15,42 +15,42 @@ import {
   type TransactionReport,
 } from '../../../core/checker'
 
-export interface Limits {
+export interface CheckLimits {
   readonly budgetMs: number
   readonly interrupted: AbortSignal
-  /** Called every few seconds of a long check. */
+  /** Called every few seconds during a long check. */
   readonly progress: (text: string) => void
   readonly nowMs: () => number
 }
 
-export type Stopped = 'interrupted' | 'budget' | null
+export type StopReason = 'interrupted' | 'budget' | null
 
-export interface Judged<Report> {
+export interface CheckRun<Report> {
   readonly report: Report
-  /** What ended the search before its end. */
-  readonly stopped: Stopped
+  /** Why the search stopped early; null if it completed. */
+  readonly stopped: StopReason
   readonly milliseconds: number
-  /** Of a history that is not linearizable: which weaker guarantees it keeps. */
+  /** The results for weaker guarantees, if the history is not linearizable. */
   readonly weaker: readonly ConsistencyReport[]
 }
 
-/** Between two looks at signals. */
+/** The interval at which the check yields, so that signals are handled. */
 const SLICE_MS = 25
 const PROGRESS_EVERY_MS = 3_000
-/** An explanation may take this much beyond the verdict, but never longer than the budget. */
+/** The extra time for an explanation after the verdict. It is also capped by the budget. */
 const EXPLAIN_MS_MAX = 20_000
 
-const counted = (value: number): string => Math.round(value).toLocaleString('en')
+const formatCount = (value: number): string => Math.round(value).toLocaleString('en')
 
-class Watch {
+class CheckTimer {
   readonly fromMs: number
-  readonly #limits: Limits
+  readonly #limits: CheckLimits
   #deadlineMs: number
   #sliceFromMs: number
   #progressMs: number
-  stopped: Stopped = null
+  stopped: StopReason = null
 
-  constructor(limits: Limits) {
+  constructor(limits: CheckLimits) {
     this.#limits = limits
     this.fromMs = limits.nowMs()
     this.#deadlineMs = this.fromMs + limits.budgetMs
@@ -71,13 +71,13 @@ class Watch {
     return this.stopped !== null
   }
 
-  /** What was found is certain; from here on the time is for its explanation. */
-  explain(): void {
+  /** Resets the deadline for the explanation, once the verdict is certain. */
+  startExplanation(): void {
     this.#deadlineMs = this.#limits.nowMs() + Math.min(EXPLAIN_MS_MAX, this.#limits.budgetMs)
   }
 
-  /** Lets signals in where it is time. */
-  async breathe(progress: () => string): Promise<void> {
+  /** Reports progress and yields to the event loop, each when it is due. */
+  async yieldIfDue(progress: () => string): Promise<void> {
     const now = this.#limits.nowMs()
     if (now > this.#progressMs) {
       this.#limits.progress(`${progress()}, ${(this.elapsedMs / 1_000).toFixed(0)} s`)
@@ -89,32 +89,32 @@ class Watch {
   }
 }
 
-export async function judgeLinearizability(
+export async function runLinearizabilityCheck(
   history: History,
   model: ModelName,
-  limits: Limits,
-): Promise<Judged<LinearizabilityReport>> {
-  const watch = new Watch(limits)
-  const checking = linearizabilityCheck(history, model, { budget: Infinity, isCancelled: () => watch.isOver() })
+  limits: CheckLimits,
+): Promise<CheckRun<LinearizabilityReport>> {
+  const timer = new CheckTimer(limits)
+  const checking = linearizabilityCheck(history, model, { budget: Infinity, isCancelled: () => timer.isOver() })
   let isExplaining = false
-  let turn = checking.next()
-  for (; turn.done !== true; turn = checking.next()) {
-    const { steps, partitionsDone, partitions, phase } = turn.value
+  let iteration = checking.next()
+  for (; iteration.done !== true; iteration = checking.next()) {
+    const { steps, partitionsDone, partitions, phase } = iteration.value
     if (phase === 'explaining' && !isExplaining) {
       isExplaining = true
-      watch.explain()
+      timer.startExplanation()
     }
-    await watch.breathe(() =>
+    await timer.yieldIfDue(() =>
       isExplaining
         ? 'not linearizable; looking for the smallest failing part'
-        : `${counted(partitionsDone)} of ${counted(partitions)} keys decided, ${counted(steps)} steps`,
+        : `${formatCount(partitionsDone)} of ${formatCount(partitions)} keys decided, ${formatCount(steps)} steps`,
     )
   }
-  const { value: report } = turn
+  const { value: report } = iteration
   return {
     report,
-    stopped: watch.stopped,
-    milliseconds: watch.elapsedMs,
+    stopped: timer.stopped,
+    milliseconds: timer.elapsedMs,
     weaker: report.verdict === 'not-linearizable' ? weakerThanLinearizable(history, model) : [],
   }
 }
@@ -124,8 +124,8 @@ const SEQUENTIAL_OPERATIONS_MAX = 2_000
 const SEQUENTIAL_STEPS = 500_000
 
 /**
- * What still holds of a register or of keys that are not linearizable. Empty for other models. Scripts rely on this
- * list as it is.
+ * Checks the weaker guarantees of a register or kv history that is not linearizable. Empty for other models. Scripts
+ * depend on this exact list.
  */
 export function weakerThanLinearizable(history: History, model: ModelName): readonly ConsistencyReport[] {
   if (model !== 'register' && model !== 'kv') return []
@@ -136,16 +136,18 @@ export function weakerThanLinearizable(history: History, model: ModelName): read
   ).map((check) => checkConsistency(history, model, check, SEQUENTIAL_STEPS))
 }
 
-export async function judgeTransactions(
+export async function runTransactionCheck(
   transactions: readonly Transaction[],
-  limits: Limits,
+  limits: CheckLimits,
   isolation: Isolation = 'strict-serializable',
-): Promise<Judged<TransactionReport>> {
-  const watch = new Watch(limits)
+): Promise<CheckRun<TransactionReport>> {
+  const timer = new CheckTimer(limits)
   const checking = listAppendCheck(transactions, isolation)
-  let turn = checking.next()
-  for (; turn.done !== true && !watch.isOver(); turn = checking.next()) await watch.breathe(() => 'looking for cycles')
-  if (turn.done === true) return { report: turn.value, stopped: null, milliseconds: watch.elapsedMs, weaker: [] }
+  let iteration = checking.next()
+  for (; iteration.done !== true && !timer.isOver(); iteration = checking.next())
+    await timer.yieldIfDue(() => 'looking for cycles')
+  if (iteration.done === true)
+    return { report: iteration.value, stopped: null, milliseconds: timer.elapsedMs, weaker: [] }
   const count = (outcome: string): number =>
     transactions.filter(({ operation }) => operation.outcome === outcome).length
   const report: TransactionReport = {
@@ -158,17 +160,23 @@ export async function judgeTransactions(
     anomalies: [],
     reason: null,
   }
-  return { report, stopped: watch.stopped, milliseconds: watch.elapsedMs, weaker: [] }
+  return { report, stopped: timer.stopped, milliseconds: timer.elapsedMs, weaker: [] }
 }
 
-/** The search for a sequential order is the only weaker check that can take long. */
-export async function judgeSequential(history: History, model: ModelName, limits: Limits): Promise<ConsistencyReport> {
-  const watch = new Watch(limits)
+/** Checks sequential consistency, the only weaker check that can take long. */
+export async function runSequentialCheck(
+  history: History,
+  model: ModelName,
+  limits: CheckLimits,
+): Promise<ConsistencyReport> {
+  const timer = new CheckTimer(limits)
   const checking = sequentialCheck(history, model)
-  let turn = checking.next()
-  for (; turn.done !== true && !watch.isOver(); turn = checking.next())
-    await watch.breathe(() => 'looking for an order')
+  let iteration = checking.next()
+  for (; iteration.done !== true && !timer.isOver(); iteration = checking.next())
+    await timer.yieldIfDue(() => 'looking for an order')
   const sentence =
-    watch.stopped === 'interrupted' ? 'The search was interrupted.' : 'The time ran out (--budget-seconds).'
-  return turn.done === true ? turn.value : { check: 'sequential', verdict: 'inconclusive', sentence, evidence: [] }
+    timer.stopped === 'interrupted' ? 'The search was interrupted.' : 'The time ran out (--budget-seconds).'
+  return iteration.done === true
+    ? iteration.value
+    : { check: 'sequential', verdict: 'inconclusive', sentence, evidence: [] }
 }

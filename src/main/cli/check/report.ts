@@ -1,4 +1,4 @@
-/** What `quorate check` prints: JSON as in docs/json.md, or text. */
+/** The output of `quorate check`: text, or JSON as in docs/json.md. */
 import {
   described,
   timeline,
@@ -10,23 +10,23 @@ import {
   type Value,
 } from '../../../core/checker'
 import { toPublicJson } from '../../../core/base'
-import type { Judged, Stopped } from './judge'
+import type { CheckRun, StopReason } from './judge'
 
-export interface Printing {
+export interface PrintOptions {
   readonly json: boolean
   readonly draw: boolean
-  /** Width of drawings, in characters. */
+  /** The width of timelines, in characters. */
   readonly columns: number
 }
 
 type Report = LinearizabilityReport | TransactionReport
 
-const REASONS: Readonly<Record<Exclude<Stopped, null>, string>> = {
+const REASONS: Readonly<Record<Exclude<StopReason, null>, string>> = {
   interrupted: 'it was interrupted',
   budget: 'the time ran out (--budget-seconds)',
 }
 
-function reasonOf({ report, stopped }: Judged<Report>): string | null {
+function reasonOf({ report, stopped }: CheckRun<Report>): string | null {
   if (report.verdict !== 'inconclusive') return null
   if ('reason' in report && report.reason !== null) return report.reason
   return stopped === null ? 'the memory that a search may use ran out' : REASONS[stopped]
@@ -60,8 +60,8 @@ const operationJson = ({
   completedTime: completedAt,
 })
 
-export function reportJson(judged: Judged<Report>): string {
-  const { report, milliseconds } = judged
+export function reportJson(checkRun: CheckRun<Report>): string {
+  const { report, milliseconds } = checkRun
   const { verdict, model, operations, unknown, failed } = report
   const head = {
     version: 1,
@@ -71,7 +71,7 @@ export function reportJson(judged: Judged<Report>): string {
     unknown,
     failed,
     seconds: Math.round(milliseconds) / 1_000,
-    reason: reasonOf(judged),
+    reason: reasonOf(checkRun),
   }
   if (report.model === 'list-append') {
     const anomalies = report.anomalies.map(({ name, count, because, operations: shown }) => ({
@@ -102,7 +102,7 @@ export function reportJson(judged: Judged<Report>): string {
               smallest: failure.smallest.map(operationJson),
               isMinimal: failure.isMinimal,
             },
-      weaker: judged.weaker.map(({ check, verdict: each, sentence, evidence }) => ({
+      weaker: checkRun.weaker.map(({ check, verdict: each, sentence, evidence }) => ({
         check,
         verdict: each,
         sentence,
@@ -113,29 +113,36 @@ export function reportJson(judged: Judged<Report>): string {
   )
 }
 
-const counted = (value: number, one: string, many = `${one}s`): string =>
+const pluralize = (value: number, one: string, many = `${one}s`): string =>
   `${value.toLocaleString('en')} ${value === 1 ? one : many}`
-const ISOLATED = {
+const ISOLATION_LABELS = {
   'strict-serializable': 'strictly serializable',
   serializable: 'serializable',
   'snapshot-isolation': 'snapshot isolation',
 } as const
-const SIGNS = { linearizable: '✓', 'not-linearizable': '✗', ok: '✓', violated: '✗', inconclusive: '?' } as const
+const VERDICT_SYMBOLS = {
+  linearizable: '✓',
+  'not-linearizable': '✗',
+  ok: '✓',
+  violated: '✗',
+  inconclusive: '?',
+} as const
 
-function headline({ report, milliseconds }: Judged<Report>): string {
+function headline({ report, milliseconds }: CheckRun<Report>): string {
   const { verdict, model, operations, unknown, failed } = report
-  const kept = report.model === 'list-append' ? ISOLATED[report.isolation] : 'linearizable'
-  const words = { linearizable: kept, 'not-linearizable': `not ${kept}`, inconclusive: 'inconclusive' }
-  const hazy = [
-    unknown > 0 ? `${counted(unknown, 'of unknown outcome', 'of unknown outcome')}` : '',
+  const guarantee = report.model === 'list-append' ? ISOLATION_LABELS[report.isolation] : 'linearizable'
+  const labels = { linearizable: guarantee, 'not-linearizable': `not ${guarantee}`, inconclusive: 'inconclusive' }
+  const incomplete = [
+    unknown > 0 ? `${pluralize(unknown, 'of unknown outcome', 'of unknown outcome')}` : '',
     failed > 0 ? `${failed.toLocaleString('en')} failed` : '',
   ]
-  const details = hazy.filter((each) => each !== '').join(', ')
-  const keys = report.model === 'list-append' || report.partitions < 2 ? '' : ` on ${counted(report.partitions, 'key')}`
-  return `${SIGNS[verdict]} ${words[verdict]}: ${model}, ${counted(operations, 'operation')}${details === '' ? '' : ` (${details})`}${keys}, ${(milliseconds / 1_000).toFixed(2)} s`
+  const details = incomplete.filter((each) => each !== '').join(', ')
+  const keys =
+    report.model === 'list-append' || report.partitions < 2 ? '' : ` on ${pluralize(report.partitions, 'key')}`
+  return `${VERDICT_SYMBOLS[verdict]} ${labels[verdict]}: ${model}, ${pluralize(operations, 'operation')}${details === '' ? '' : ` (${details})`}${keys}, ${(milliseconds / 1_000).toFixed(2)} s`
 }
 
-function failureLines({ failure }: LinearizabilityReport, printing: Printing): string[] {
+function failureLines({ failure }: LinearizabilityReport, printOptions: PrintOptions): string[] {
   if (failure === null) return []
   const { sentence, prefix, smallest, isMinimal, culprit } = failure
   const until =
@@ -143,20 +150,20 @@ function failureLines({ failure }: LinearizabilityReport, printing: Printing): s
   const lines = ['', sentence]
   if (prefix !== null)
     lines.push(
-      `The longest linearizable prefix of this key has ${counted(prefix.events, 'event')}, with ${counted(prefix.operations, 'completed operation')}.${until}`,
+      `The longest linearizable prefix of this key has ${pluralize(prefix.events, 'event')}, with ${pluralize(prefix.operations, 'completed operation')}.${until}`,
     )
   lines.push(
     '',
-    `Smallest failing part, ${counted(smallest.length, 'operation')}${isMinimal ? '' : ' (it may not be the smallest: the search for it was cut short)'}:`,
+    `Smallest failing part, ${pluralize(smallest.length, 'operation')}${isMinimal ? '' : ' (it may not be the smallest: the search for it was cut short)'}:`,
     '',
   )
-  return [...lines, ...partLines(smallest, culprit, printing)]
+  return [...lines, ...partLines(smallest, culprit, printOptions)]
 }
 
-function partLines(part: readonly Operation[], culprit: Operation | null, { draw, columns }: Printing): string[] {
+function partLines(part: readonly Operation[], culprit: Operation | null, { draw, columns }: PrintOptions): string[] {
   const isLong = part.length > LISTED_MAX
   const lines = draw && !isLong ? timeline(part, culprit, columns - 2) : part.slice(0, LISTED_MAX).map(described)
-  return [...lines, ...(isLong ? [`… and ${counted(part.length - LISTED_MAX, 'more operation')}`] : [])].map((line) =>
+  return [...lines, ...(isLong ? [`… and ${pluralize(part.length - LISTED_MAX, 'more operation')}`] : [])].map((line) =>
     line === '' ? '' : `  ${line}`,
   )
 }
@@ -164,59 +171,59 @@ function partLines(part: readonly Operation[], culprit: Operation | null, { draw
 const LISTED_MAX = 60
 
 /** One line for each weaker guarantee. */
-function weakerLines(weaker: Judged<Report>['weaker']): string[] {
+function weakerLines(weaker: CheckRun<Report>['weaker']): string[] {
   if (weaker.length === 0) return []
   return [
     '',
     'Of weaker guarantees:',
     ...weaker.map(
       ({ check, verdict, sentence }) =>
-        `  ${SIGNS[verdict]} ${check.replaceAll('-', ' ')}${sentence === null ? '' : `: ${sentence}`}`,
+        `  ${VERDICT_SYMBOLS[verdict]} ${check.replaceAll('-', ' ')}${sentence === null ? '' : `: ${sentence}`}`,
     ),
   ]
 }
 
-function anomalyLines({ anomalies }: TransactionReport, { draw, columns }: Printing): string[] {
+function anomalyLines({ anomalies }: TransactionReport, { draw, columns }: PrintOptions): string[] {
   return anomalies.flatMap(({ name, count, because, operations }) => [
     '',
-    `${name}${count > 1 ? `, found ${counted(count, 'time')}` : ''}:`,
+    `${name}${count > 1 ? `, found ${pluralize(count, 'time')}` : ''}:`,
     ...because.map((each) => `  ${each}`),
     ...(draw ? ['', ...timeline(operations, null, columns - 2).map((line) => (line === '' ? '' : `  ${line}`))] : []),
   ])
 }
 
-export function reportText(judged: Judged<Report>, printing: Printing): string {
-  const { report } = judged
-  const reason = reasonOf(judged)
+export function reportText(checkRun: CheckRun<Report>, printOptions: PrintOptions): string {
+  const { report } = checkRun
+  const reason = reasonOf(checkRun)
   const undecided =
     report.model === 'list-append' || report.undecided.length === 0
       ? ''
       : ` Undecided: ${report.partitions === 1 ? 'the whole history' : keys(report.undecided)}.`
   return [
-    headline(judged),
+    headline(checkRun),
     ...(reason === null ? [] : [`  Neither yes nor no: ${reason}.${undecided}`]),
     ...(report.model === 'list-append'
-      ? anomalyLines(report, printing)
-      : [...failureLines(report, printing), ...weakerLines(judged.weaker)]),
+      ? anomalyLines(report, printOptions)
+      : [...failureLines(report, printOptions), ...weakerLines(checkRun.weaker)]),
   ].join('\n')
 }
 
 function keys(all: readonly Value[]): string {
   const names = all.slice(0, 5).map((each) => toPublicJson(each))
-  return `${names.join(', ')}${all.length > names.length ? ` and ${counted(all.length - names.length, 'more key')}` : ''}`
+  return `${names.join(', ')}${all.length > names.length ? ` and ${pluralize(all.length - names.length, 'more key')}` : ''}`
 }
 
-/** The verdict on one guarantee that is neither linearizability of one object nor an isolation. */
+/** Formats the verdict on a guarantee other than single-object linearizability or an isolation level. */
 export function guaranteeReport(
   { check, verdict, sentence, evidence }: ConsistencyReport,
   model: string,
   { operations }: History,
   milliseconds: number,
-  printing: Printing,
+  printOptions: PrintOptions,
 ): string {
   const count = (outcome: Operation['outcome']): number => operations.filter((each) => each.outcome === outcome).length
   const seconds = Math.round(milliseconds) / 1_000
-  if (printing.json) {
+  if (printOptions.json) {
     return toPublicJson(
       {
         version: 1,
@@ -234,8 +241,8 @@ export function guaranteeReport(
     )
   }
   return [
-    `${SIGNS[verdict]} ${check} is ${{ ok: 'kept', violated: 'broken', inconclusive: 'undecided' }[verdict]}: ${model}, ${counted(operations.length, 'operation')}, ${seconds.toFixed(2)} s`,
+    `${VERDICT_SYMBOLS[verdict]} ${check} is ${{ ok: 'kept', violated: 'broken', inconclusive: 'undecided' }[verdict]}: ${model}, ${pluralize(operations.length, 'operation')}, ${seconds.toFixed(2)} s`,
     ...(sentence === null ? [] : ['', sentence]),
-    ...(evidence.length === 0 ? [] : ['', 'These operations show it:', '', ...partLines(evidence, null, printing)]),
+    ...(evidence.length === 0 ? [] : ['', 'These operations show it:', '', ...partLines(evidence, null, printOptions)]),
   ].join('\n')
 }

@@ -1,13 +1,13 @@
-/** What came of one command, for people and for programs. */
+/** The response of a data command, as text and as JSON. */
 import { toPublicJson, utf8Decode, type Failure } from '../../../core/base'
 import { EXIT, type ExitCode } from '../exit-codes'
-import { printable, printed, type Outcome } from '../outcome'
+import { stripControlCharacters, printed, type Outcome } from '../outcome'
 import { JSON_VERSION } from '../public-json'
 
-export interface Answer {
+export interface DataResponse {
   /**
-   * All but `done` and `unknown`: nothing was changed, or nothing is there. `partial`: a scan lacks the keys of some
-   * groups.
+   * Any value but `done` and `unknown` means that nothing was changed or found. `partial`: a scan lacks the keys of
+   * some groups.
    */
   readonly outcome:
     | 'done'
@@ -22,38 +22,42 @@ export interface Answer {
     | 'unknown'
   readonly text: string
   readonly hint?: string
-  /** What goes to standard output although it is not done. */
+  /** Printed to standard output even though the outcome is not `done`. */
   readonly found?: string
-  /** For programs. */
+  /** Fields of the JSON output. */
   readonly fields?: Readonly<Record<string, unknown>>
-  /** For people, beside the text. */
+  /** A note that accompanies the text output. */
   readonly remark?: string
-  /** Something else went wrong. It goes to standard error in every form. */
+  /** A secondary problem, printed to standard error in both output formats. */
   readonly warning?: string
 }
 
-export interface Asked {
+export interface DataRequestInfo {
   readonly command: string
   readonly cluster: { readonly id: string; readonly name: string }
 }
 
-function exitCodeOf({ outcome }: Answer): ExitCode {
+function exitCodeOf({ outcome }: DataResponse): ExitCode {
   if (outcome === 'done') return EXIT.ok
   if (outcome === 'partial') return EXIT.unreachable
   return outcome === 'unknown' ? EXIT.unknownOutcome : EXIT.refused
 }
 
-export function answered(asked: Asked, answer: Answer, isJson: boolean): Outcome {
-  const outcome = formed(asked, answer, isJson)
-  return answer.warning === undefined ? outcome : { ...outcome, stderr: `${outcome.stderr ?? ''}! ${answer.warning}\n` }
+export function responseOutcome(request: DataRequestInfo, response: DataResponse, isJson: boolean): Outcome {
+  const outcome = formatResponse(request, response, isJson)
+  return response.warning === undefined
+    ? outcome
+    : { ...outcome, stderr: `${outcome.stderr ?? ''}! ${response.warning}\n` }
 }
 
-function formed({ command, cluster }: Asked, answer: Answer, isJson: boolean): Outcome {
-  const { outcome, text, hint, fields = {}, remark } = answer
-  const exitCode = exitCodeOf(answer)
-  const complaint = { stderr: printable(`✗ ${text}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`) }
+function formatResponse({ command, cluster }: DataRequestInfo, response: DataResponse, isJson: boolean): Outcome {
+  const { outcome, text, hint, fields = {}, remark } = response
+  const exitCode = exitCodeOf(response)
+  const errorOutput = {
+    stderr: stripControlCharacters(`✗ ${text}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`),
+  }
   if (isJson) {
-    const told = {
+    const output = {
       version: JSON_VERSION,
       cluster: { id: cluster.id, name: cluster.name },
       command,
@@ -62,21 +66,22 @@ function formed({ command, cluster }: Asked, answer: Answer, isJson: boolean): O
       ...(outcome === 'done' ? {} : { message: text }),
       ...(outcome === 'not-yet' && { hint }),
     }
-    return { ...printed(toPublicJson(told, 2), exitCode), ...(outcome === 'unknown' ? complaint : {}) }
+    return { ...printed(toPublicJson(output, 2), exitCode), ...(outcome === 'unknown' ? errorOutput : {}) }
   }
-  if (outcome !== 'done') return { ...(answer.found !== undefined && printed(answer.found)), exitCode, ...complaint }
+  if (outcome !== 'done')
+    return { ...(response.found !== undefined && printed(response.found)), exitCode, ...errorOutput }
   return { ...printed(text), ...(remark === undefined ? {} : { stderr: `${remark}\n` }) }
 }
 
-export const lockedAnswer = (what: string, id: string): Answer => ({
+export const lockedResponse = (what: string, id: string): DataResponse => ({
   outcome: 'locked',
   text: `${what} is locked by transaction ${id}; nothing was changed.`,
   fields: { id },
   hint: 'Try again later. `quorate data transactions` shows whom it waits for.',
 })
 
-/** What could not be carried out, and certainly had no effect. */
-export const NO_EFFECT: Readonly<Record<string, Omit<Failure, 'message'>>> = {
+/** Errors after which the operation certainly had no effect. */
+export const NO_EFFECT_ERRORS: Readonly<Record<string, Omit<Failure, 'message'>>> = {
   'no-leader': {
     code: 'unreachable',
     hint: 'See how the cluster is with `quorate observe NAME`; give it longer with --timeout SECONDS.',
@@ -93,7 +98,7 @@ export const NO_EFFECT: Readonly<Record<string, Omit<Failure, 'message'>>> = {
   busy: { code: 'busy', hint: 'Try again.' },
 }
 
-/** A value is text here; other bytes come as base64 in JSON. */
+/** Returns the JSON fields of a value: text if it is UTF-8, otherwise base64. */
 export function valueFields(value: Uint8Array): { readonly value: string | null; readonly base64?: string } {
   const text = utf8Decode(value)
   return text === null ? { value: null, base64: Buffer.from(value).toString('base64') } : { value: text }
@@ -102,12 +107,12 @@ export function valueFields(value: Uint8Array): { readonly value: string | null;
 export const valueText = (value: Uint8Array): string =>
   utf8Decode(value) ?? `<${String(value.length)} bytes that are no text; --json prints them as base64>`
 
-/** On one line: what would break or move it is written as JSON writes it. */
-export function onOneLine(text: string): string {
-  return Array.from(text, (each) => (/\p{Cc}|\u2028|\u2029/u.test(each) ? escaped(each) : each)).join('')
+/** Escapes control characters and line separators as in JSON, so that the text stays on one line. */
+export function escapeControlCharacters(text: string): string {
+  return Array.from(text, (each) => (/\p{Cc}|\u2028|\u2029/u.test(each) ? escapeCharacter(each) : each)).join('')
 }
 
-function escaped(character: string): string {
+function escapeCharacter(character: string): string {
   const json = JSON.stringify(character).slice(1, -1)
   return json === character ? `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}` : json
 }

@@ -2,13 +2,13 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import { lineageOf, type Demand } from '../../../core/machine'
 import { encodeReply } from '../../../core/statemachine'
 import type { OperationClient } from '../../../runtime/client'
 import { get } from './carry-out'
-import { consistently, type ConsistencyOptions } from './consistency'
-import { Sessions } from './sessions'
+import { withConsistency, type ConsistencyOptions } from './consistency'
+import { SessionStore } from './sessions'
 
 const NODES = [
   { nodeId: 'n1', member: 'voter', state: 'running' },
@@ -56,8 +56,8 @@ async function command(
         })
     },
   }
-  const state = { protocol: 'raft', options: {}, nodes, recoveries } as unknown as SandboxState
-  const result = await consistently(
+  const state = { protocol: 'raft', options: {}, nodes, recoveries } as unknown as ManagedClusterState
+  const result = await withConsistency(
     { cluster: { id, name: 'demo' }, client, timeoutMs: 1, state, exists: () => Promise.resolve(othersExist) },
     { ...options, data },
     (reached) => get(reached, 'k'),
@@ -84,7 +84,7 @@ test('a session that does not fit is refused before anything is sent, until it i
   expect(await command(ANN)).toBe('session-damaged')
   expect(await command({ session: '../ann' })).toBe('usage')
   expect(demands).toHaveLength(1)
-  await new Sessions(data).delete('ann')
+  await new SessionStore(data).delete('ann')
   expect(await command(ANN, { recoveries: 1 })).toBe('done')
 })
 

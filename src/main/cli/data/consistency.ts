@@ -1,18 +1,18 @@
 /**
- * `--consistency`, `--session` and `--member`: what is refused before anything is sent, and what an answer says about
- * its source.
+ * `--consistency`, `--session` and `--member`: validation before a request is sent, and the source fields of a
+ * response.
  */
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import { fail, ok, type Result } from '../../../core/base'
 import { memberOf } from '../../../core/clock'
 import { lineageOf, POSITION_STAMP, SessionPositions, type Level } from '../../../core/machine'
 import { levelsOf, offersLevel, PROTOCOLS } from '../../../core/protocols'
 import { groupPositions, positionAfterWriting, slotOf } from '../../../core/shards'
 import { atLevel, type Source } from '../../../runtime/client'
-import type { Answer } from './answer'
-import type { CarriedOut } from './carry-out'
-import type { Reached, ReachedCluster } from './reach'
-import { beginAgain, positionJson, Sessions, type KeptSession, type SessionHome } from './sessions'
+import type { DataResponse } from './answer'
+import type { DataResult } from './carry-out'
+import type { DataConnection, ManagedDataConnection } from './reach'
+import { resetSessionHint, positionJson, SessionStore, type StoredSession, type SessionOwner } from './sessions'
 
 export interface ConsistencyOptions {
   readonly consistency?: Level
@@ -21,16 +21,19 @@ export interface ConsistencyOptions {
   readonly data: string
 }
 
-/** Without a wish: the strongest level that the cluster gives. */
-function chooseLevel({ protocol, options, nodes, shards }: SandboxState, wish: Level | undefined): Result<Level> {
-  const level = wish ?? levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'
+/** Selects the consistency level. The default is the strongest that the cluster supports. */
+function chooseLevel(
+  { protocol, options, nodes, shards }: ManagedClusterState,
+  requestedLevel: Level | undefined,
+): Result<Level> {
+  const level = requestedLevel ?? levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'
   const offered = offersLevel(protocol, level, options, nodes.length)
   return offered.ok
     ? ok(PROTOCOLS[protocol].mayLie || (shards !== undefined && level === 'causal') ? 'strong' : level)
     : offered
 }
 
-function checkMember({ cluster, state: { nodes } }: ReachedCluster, member: string): Result<undefined> {
+function checkMember({ cluster, state: { nodes } }: ManagedDataConnection, member: string): Result<undefined> {
   const node = nodes.find(({ nodeId }) => nodeId === member)
   const others = nodes
     .filter((each) => each.member !== 'witness' && each.state === 'running')
@@ -47,36 +50,36 @@ function checkMember({ cluster, state: { nodes } }: ReachedCluster, member: stri
 }
 
 async function openSession(
-  sessions: Sessions,
+  sessions: SessionStore,
   name: string,
-  here: SessionHome,
-  { exists }: ReachedCluster,
-): Promise<Result<KeptSession>> {
+  currentCluster: SessionOwner,
+  { exists }: ManagedDataConnection,
+): Promise<Result<StoredSession>> {
   const opened = await sessions.open(name)
-  const home = opened.ok ? opened.value.home : null
-  if (home === null || home.lineage === here.lineage) return opened
-  const { cluster } = home
-  if (cluster.id === here.cluster.id)
+  const owner = opened.ok ? opened.value.home : null
+  if (owner === null || owner.lineage === currentCluster.lineage) return opened
+  const { cluster } = owner
+  if (cluster.id === currentCluster.cluster.id)
     return fail(
       'session-before-recovery',
-      `Session ${name} is from before a forced recovery of ${here.cluster.name}: its writes may be lost.`,
-      beginAgain(name),
+      `Session ${name} is from before a forced recovery of ${currentCluster.cluster.name}: its writes may be lost.`,
+      resetSessionHint(name),
     )
   if (await exists(cluster.id))
     return fail(
       'session-of-other-cluster',
       `Session ${name} belongs to another cluster, ${cluster.name}.`,
-      beginAgain(name),
+      resetSessionHint(name),
     )
   return fail(
     'session-of-deleted-cluster',
     `Session ${name} belongs to a deleted cluster, ${cluster.name}.`,
-    beginAgain(name),
+    resetSessionHint(name),
   )
 }
 
-/** A scan may take several answers: it is as old as the oldest. */
-function sourceFields(sources: readonly Source[]): NonNullable<Answer['fields']> {
+/** Returns the fields that describe the source. A scan may take several replies, and is as stale as the oldest. */
+function sourceFields(sources: readonly Source[]): NonNullable<DataResponse['fields']> {
   const last = sources.at(-1)
   if (last === undefined) return { by: null, position: null, ageMs: null }
   const ageMs = Math.max(...sources.map((each) => each.ageMs ?? Infinity))
@@ -89,19 +92,22 @@ function sourceFields(sources: readonly Source[]): NonNullable<Answer['fields']>
   }
 }
 
-/** A command that names no level ends as unreachable while no member leads. */
-function orNotYet(
-  result: CarriedOut,
+/**
+ * Turns a failure to meet the level into a `not-yet` response. Without an explicit level, a missing leader is still
+ * reported as unreachable.
+ */
+function mapNotYet(
+  result: DataResult,
   level: Level,
   { consistency, member }: ConsistencyOptions,
   clusterName: string,
-): CarriedOut {
+): DataResult {
   if (
     result.ok ||
     !(result.error.code === 'not-yet' || (result.error.code === 'unreachable' && consistency !== undefined))
   )
     return result
-  const ways = [
+  const remedies = [
     'Try again with a longer --timeout',
     ...(member === undefined ? [] : ['leave out --member']),
     ...(level === 'eventual' ? [] : ['read at a weaker --consistency']),
@@ -109,40 +115,44 @@ function orNotYet(
   return ok({
     outcome: 'not-yet',
     text: `Not yet at level ${level}. ${result.error.message}`,
-    hint: `${ways.join(', or ')}. \`quorate observe ${JSON.stringify(clusterName)}\` shows who is missing.`,
+    hint: `${remedies.join(', or ')}. \`quorate observe ${JSON.stringify(clusterName)}\` shows who is missing.`,
   })
 }
 
-/** A removed member may have taken writes with it: then waiting does not help. */
-function withLossHint(answer: Answer, session: KeptSession | null, { nodes, shards }: SandboxState): Answer {
+/** Adds a hint if the session saw writes of a removed member. They may be lost, and then waiting does not help. */
+function withLossHint(
+  response: DataResponse,
+  session: StoredSession | null,
+  { nodes, shards }: ManagedClusterState,
+): DataResponse {
   const seen = session?.positions.seen
-  if (answer.outcome !== 'not-yet' || shards !== undefined || !seen || !('vector' in seen)) return answer
-  const gone = [...seen.vector.keys()]
+  if (response.outcome !== 'not-yet' || shards !== undefined || !seen || !('vector' in seen)) return response
+  const removedMember = [...seen.vector.keys()]
     .filter((name) => name !== POSITION_STAMP)
     .map(memberOf)
     .find((id) => !nodes.some(({ nodeId }) => nodeId === id))
-  return gone === undefined
-    ? answer
+  return removedMember === undefined
+    ? response
     : {
-        ...answer,
-        hint: `The session has seen writes of ${gone}, which was removed. If this lasts, they are lost. ${beginAgain(session.name)}`,
+        ...response,
+        hint: `The session has seen writes of ${removedMember}, which was removed. If this lasts, they are lost. ${resetSessionHint(session.name)}`,
       }
 }
 
-/** Carries `work` out at the level, in the session and at the member that the options name. */
-export async function consistently(
-  reached: ReachedCluster,
+/** Runs `work` with the consistency level, session and member that the options specify. */
+export async function withConsistency(
+  connection: ManagedDataConnection,
   options: ConsistencyOptions,
-  work: (reached: Reached) => Promise<CarriedOut>,
-): Promise<CarriedOut> {
-  const { cluster, state } = reached
+  work: (connection: DataConnection) => Promise<DataResult>,
+): Promise<DataResult> {
+  const { cluster, state } = connection
   const { member } = options
   const level = chooseLevel(state, options.consistency)
   if (!level.ok) return level
-  const usable = member === undefined ? ok() : checkMember(reached, member)
+  const usable = member === undefined ? ok() : checkMember(connection, member)
   if (!usable.ok) return usable
-  // An older member may know no levels. It answers a plain request as strong.
-  const isPlain = reached.client.isLeaderless !== true && state.nodes.some(({ isOutdated }) => isOutdated)
+  // An older member may not support levels. It serves a plain request with strong consistency.
+  const isPlain = connection.client.isLeaderless !== true && state.nodes.some(({ isOutdated }) => isOutdated)
   if (isPlain && (member ?? options.session) !== undefined) {
     return fail(
       'members-outdated',
@@ -150,24 +160,25 @@ export async function consistently(
       `Leave out --session and --member, or run \`quorate cluster upgrade ${JSON.stringify(cluster.name)}\`.`,
     )
   }
-  const sessions = new Sessions(options.data)
-  const here = { cluster, lineage: lineageOf(cluster.id, state.recoveries) }
-  const session = options.session === undefined ? ok(null) : await openSession(sessions, options.session, here, reached)
+  const sessions = new SessionStore(options.data)
+  const currentCluster = { cluster, lineage: lineageOf(cluster.id, state.recoveries) }
+  const session =
+    options.session === undefined ? ok(null) : await openSession(sessions, options.session, currentCluster, connection)
   if (!session.ok) return session
   const sources: Source[] = []
   const positions = session.value?.positions ?? new SessionPositions()
   const client = isPlain
-    ? reached.client
-    : atLevel(reached.client, { level: level.value, positions, member, onSource: (source) => sources.push(source) })
+    ? connection.client
+    : atLevel(connection.client, { level: level.value, positions, member, onSource: (source) => sources.push(source) })
   const before = positions.written
   const wrote = (keys: readonly string[]): void => {
     if (client.shards) positions.wrote(positionAfterWriting(keys.map(slotOf)))
   }
-  const result = orNotYet(await work({ ...reached, client, wrote }), level.value, options, cluster.name)
+  const result = mapNotYet(await work({ ...connection, client, wrote }), level.value, options, cluster.name)
   const saved =
     session.value === null || (sources.length === 0 && positions.written === before)
       ? ok()
-      : await sessions.save(session.value, here)
+      : await sessions.save(session.value, currentCluster)
   if (!result.ok) return result
   const fields = {
     ...result.value.fields,

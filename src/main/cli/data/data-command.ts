@@ -4,13 +4,13 @@ import type { Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
 import { parseSaga, parseTransaction } from '../../../core/shards'
 import { clusterOption, dataOption, type Finish } from '../fault-command'
-import { failed, inForm, type Outcome } from '../outcome'
+import { failed, applyOutputFormat, type Outcome } from '../outcome'
 import { parseInteger } from '../quantities'
-import { answered } from './answer'
+import { responseOutcome } from './answer'
 import {
   add,
   append,
-  checkAgreement,
+  checkConsensusSupport,
   compareAndSwap,
   count,
   dequeue,
@@ -23,21 +23,21 @@ import {
   scan,
   setAdd,
   setRemove,
-  type CarriedOut,
+  type DataResult,
 } from './carry-out'
-import { consistently, type ConsistencyOptions } from './consistency'
+import { withConsistency, type ConsistencyOptions } from './consistency'
 import { parseDelta, parseName, parseSeconds, readRequest, readValue } from './input'
 import { lockAndRun } from './lock'
-import { reach, type DataOptions, type Reached } from './reach'
+import { withDataConnection, type DataOptions, type DataConnection } from './reach'
 import { sessionCommand } from './session-command'
-import { sagaAnswer, transactionAnswer } from './transactions'
-import { unfinished } from './unfinished'
+import { executeSaga, executeTransaction } from './transactions'
+import { listPendingTransactions } from './unfinished'
 
 const TIMEOUT_SECONDS = '10'
 const TIMEOUT_SECONDS_MAX = 3_600
 const WAIT_SECONDS_MAX = 7 * 24 * 3_600
-const PAIRS = '100'
-const PAIRS_MAX = 100_000
+const SCAN_LIMIT_DEFAULT = '100'
+const SCAN_LIMIT_MAX = 100_000
 
 const DATA_EXIT_CODES_HELP = `
 Exit codes:
@@ -50,91 +50,94 @@ Exit codes:
   lock ends with the code of the command (128 and the number of the signal that ended it; 126 or 127 where it cannot be run),
   and with 9 where the lock was lost meanwhile`
 
-const VALUE = 'text; - for standard input'
-const CONTEXT = ['--context <context>', 'replace exactly the siblings that the get with this context showed'] as const
+const VALUE_HELP = 'text; - for standard input'
+const CONTEXT_OPTION = [
+  '--context <context>',
+  'replace exactly the siblings that the get with this context showed',
+] as const
 
-/** What every command is given, and how it ends. */
-interface Host {
-  readonly fallback: string
+/** The dependencies that all data commands share. */
+interface DataCommandDependencies {
+  readonly defaultDirectory: string
   readonly environment: NodeJS.ProcessEnv
-  readonly say: (text: string) => void
+  readonly writeError: (text: string) => void
   readonly finish: Finish
 }
 
-/** With the first of the arguments that is wrong there is nothing to carry out. */
-async function carriedOut(
+/** Runs a data command. Fails on the first invalid argument in `checked`, before anything is sent. */
+async function runDataCommand(
   command: string,
   options: DataOptions & ConsistencyOptions,
-  work: (reached: Reached) => Promise<CarriedOut>,
+  work: (connection: DataConnection) => Promise<DataResult>,
   ...checked: readonly Result<unknown>[]
 ): Promise<Outcome> {
   const timeout = parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)
-  for (const each of [timeout, ...checked]) if (!each.ok) return inForm(failed(each.error), options.json)
-  const outcome = await reach(options, timeout.ok ? timeout.value : 0, async (reached) => {
-    const possible = checkAgreement(reached, command)
-    const result = possible.ok ? await consistently(reached, options, work) : possible
+  for (const each of [timeout, ...checked]) if (!each.ok) return applyOutputFormat(failed(each.error), options.json)
+  const outcome = await withDataConnection(options, timeout.ok ? timeout.value : 0, async (connection) => {
+    const possible = checkConsensusSupport(connection, command)
+    const result = possible.ok ? await withConsistency(connection, options, work) : possible
     return result.ok
-      ? answered({ command, cluster: reached.cluster }, result.value, options.json === true)
+      ? responseOutcome({ command, cluster: connection.cluster }, result.value, options.json === true)
       : failed(result.error)
   })
-  return inForm(outcome, options.json)
+  return applyOutputFormat(outcome, options.json)
 }
 
-/** Commands that put a value somewhere. */
+/** Runs a command that writes a value. */
 async function withValue(
   command: string,
   options: DataOptions,
   name: Result<string>,
   text: string,
-  work: (reached: Reached, value: Uint8Array) => Promise<CarriedOut>,
+  work: (connection: DataConnection, value: Uint8Array) => Promise<DataResult>,
 ): Promise<Outcome> {
-  if (!name.ok) return inForm(failed(name.error), options.json)
+  if (!name.ok) return applyOutputFormat(failed(name.error), options.json)
   const value = await readValue(text, () => process.stdin)
   return value.ok
-    ? carriedOut(command, options, (reached) => work(reached, value.value))
-    : inForm(failed(value.error), options.json)
+    ? runDataCommand(command, options, (connection) => work(connection, value.value))
+    : applyOutputFormat(failed(value.error), options.json)
 }
 
-const shared = (command: Command, { fallback }: Host): Command =>
+const withDataOptions = (command: Command, { defaultDirectory }: DataCommandDependencies): Command =>
   command
     .addOption(clusterOption())
     .option('--timeout <seconds>', 'how long the members may take to answer', TIMEOUT_SECONDS)
-    .addOption(dataOption(fallback))
+    .addOption(dataOption(defaultDirectory))
 
-type Sub = (name: string, description: string) => Command
+type AddSubcommand = (name: string, description: string) => Command
 
-function pairCommands(sub: Sub, { finish }: Host): void {
-  sub('get', 'what a key holds')
+function keyValueCommands(subcommand: AddSubcommand, { finish }: DataCommandDependencies): void {
+  subcommand('get', 'what a key holds')
     .argument('<key>')
     .action(async (key: string, options: DataOptions) => {
-      finish(await carriedOut('get', options, (reached) => get(reached, key), parseName(key, 'key')))
+      finish(await runDataCommand('get', options, (connection) => get(connection, key), parseName(key, 'key')))
     })
-  sub('put', 'make a key hold a value')
+  subcommand('put', 'make a key hold a value')
     .argument('<key>')
-    .argument('<value>', VALUE)
-    .option(...CONTEXT)
+    .argument('<value>', VALUE_HELP)
+    .option(...CONTEXT_OPTION)
     .action(async (key: string, text: string, options: DataOptions & { context?: string }) => {
       finish(
-        await withValue('put', options, parseName(key, 'key'), text, (reached, value) =>
-          put(reached, key, value, options.context),
+        await withValue('put', options, parseName(key, 'key'), text, (connection, value) =>
+          put(connection, key, value, options.context),
         ),
       )
     })
-  sub('append', 'put a value behind what a key holds')
+  subcommand('append', 'put a value behind what a key holds')
     .argument('<key>')
-    .argument('<value>', VALUE)
+    .argument('<value>', VALUE_HELP)
     .action(async (key: string, text: string, options: DataOptions) => {
       finish(
-        await withValue('append', options, parseName(key, 'key'), text, (reached, value) =>
-          append(reached, key, value),
+        await withValue('append', options, parseName(key, 'key'), text, (connection, value) =>
+          append(connection, key, value),
         ),
       )
     })
-  sub('cas', 'compare and swap: make a key hold a value if it holds the expected one')
+  subcommand('cas', 'compare and swap: make a key hold a value if it holds the expected one')
     .usage('[options] <key> <expected> <value>\n       quorate data cas [options] --absent <key> <value>')
     .argument('<key>')
     .argument('<expected>', 'what it has to hold; left out with --absent')
-    .argument('[value]', VALUE)
+    .argument('[value]', VALUE_HELP)
     .option('--absent', 'if it holds nothing')
     .action(
       async (key: string, first: string, second: string | undefined, options: DataOptions & { absent?: boolean }) => {
@@ -151,117 +154,138 @@ function pairCommands(sub: Sub, { finish }: Host): void {
           return
         }
         finish(
-          await withValue('cas', options, parseName(key, 'key'), text, (reached, value) =>
-            compareAndSwap(reached, key, expected, value),
+          await withValue('cas', options, parseName(key, 'key'), text, (connection, value) =>
+            compareAndSwap(connection, key, expected, value),
           ),
         )
       },
     )
-  sub('delete', 'make a key hold nothing')
+  subcommand('delete', 'make a key hold nothing')
     .argument('<key>')
-    .option(...CONTEXT)
+    .option(...CONTEXT_OPTION)
     .action(async (key: string, options: DataOptions & { context?: string }) => {
       finish(
-        await carriedOut('delete', options, (reached) => remove(reached, key, options.context), parseName(key, 'key')),
+        await runDataCommand(
+          'delete',
+          options,
+          (connection) => remove(connection, key, options.context),
+          parseName(key, 'key'),
+        ),
       )
     })
-  sub('scan', 'keys and what they hold, in the order of the keys')
+  subcommand('scan', 'keys and what they hold, in the order of the keys')
     .argument('[from]', 'the first key', '')
     .option('--prefix <prefix>', 'keys that begin with it', '')
-    .option('--limit <count>', 'how many at most', PAIRS)
+    .option('--limit <count>', 'how many at most', SCAN_LIMIT_DEFAULT)
     .action(async (from: string, options: DataOptions & { prefix: string; limit: string }) => {
-      const limit = parseInteger(options.limit, 1, PAIRS_MAX, 'number of keys')
+      const limit = parseInteger(options.limit, 1, SCAN_LIMIT_MAX, 'number of keys')
       finish(
-        await carriedOut(
+        await runDataCommand(
           'scan',
           options,
-          (reached) => scan(reached, from, options.prefix, limit.ok ? limit.value : 0),
+          (connection) => scan(connection, from, options.prefix, limit.ok ? limit.value : 0),
           limit,
         ),
       )
     })
 }
 
-function otherCommands(sub: Sub, { finish }: Host): void {
-  sub('enqueue', 'put a value into a queue')
+function dataStructureCommands(subcommand: AddSubcommand, { finish }: DataCommandDependencies): void {
+  subcommand('enqueue', 'put a value into a queue')
     .argument('<queue>')
-    .argument('<value>', VALUE)
+    .argument('<value>', VALUE_HELP)
     .action(async (queue: string, text: string, options: DataOptions) => {
       finish(
-        await withValue('enqueue', options, parseName(queue, 'queue'), text, (reached, value) =>
-          enqueue(reached, queue, value),
+        await withValue('enqueue', options, parseName(queue, 'queue'), text, (connection, value) =>
+          enqueue(connection, queue, value),
         ),
       )
     })
-  sub('dequeue', 'take the oldest value out of a queue')
+  subcommand('dequeue', 'take the oldest value out of a queue')
     .argument('<queue>')
     .action(async (queue: string, options: DataOptions) => {
-      finish(await carriedOut('dequeue', options, (reached) => dequeue(reached, queue), parseName(queue, 'queue')))
+      finish(
+        await runDataCommand('dequeue', options, (connection) => dequeue(connection, queue), parseName(queue, 'queue')),
+      )
     })
-  sub('add', 'add to a counter, and tell the sum')
+  subcommand('add', 'add to a counter, and tell the sum')
     .argument('<counter>')
     .argument('[number]', 'below 0 to subtract', '1')
     .action(async (counter: string, text: string, options: DataOptions) => {
       const delta = parseDelta(text)
       finish(
-        await carriedOut(
+        await runDataCommand(
           'add',
           options,
-          (reached) => add(reached, counter, delta.ok ? delta.value : 0),
+          (connection) => add(connection, counter, delta.ok ? delta.value : 0),
           parseName(counter, 'counter'),
           delta,
         ),
       )
     })
-  sub('count', 'where a counter stands')
+  subcommand('count', 'where a counter stands')
     .argument('<counter>')
     .action(async (counter: string, options: DataOptions) => {
-      finish(await carriedOut('count', options, (reached) => count(reached, counter), parseName(counter, 'counter')))
+      finish(
+        await runDataCommand(
+          'count',
+          options,
+          (connection) => count(connection, counter),
+          parseName(counter, 'counter'),
+        ),
+      )
     })
   for (const [name, description, change] of [
     ['set-add', 'add an element to a set', setAdd],
     ['set-remove', 'take an element out of a set', setRemove],
   ] as const) {
-    sub(name, description)
+    subcommand(name, description)
       .argument('<set>')
-      .argument('<element>', VALUE)
+      .argument('<element>', VALUE_HELP)
       .action(async (set: string, text: string, options: DataOptions) => {
         finish(
-          await withValue(name, options, parseName(set, 'set'), text, (reached, value) => change(reached, set, value)),
+          await withValue(name, options, parseName(set, 'set'), text, (connection, value) =>
+            change(connection, set, value),
+          ),
         )
       })
   }
-  sub('elements', 'what a set holds, one element a line')
+  subcommand('elements', 'what a set holds, one element a line')
     .argument('<set>')
     .action(async (set: string, options: DataOptions) => {
-      finish(await carriedOut('elements', options, (reached) => elements(reached, set), parseName(set, 'set')))
+      finish(
+        await runDataCommand('elements', options, (connection) => elements(connection, set), parseName(set, 'set')),
+      )
     })
-  sub('holder', 'who holds a lock')
+  subcommand('holder', 'who holds a lock')
     .argument('<lock>')
     .action(async (lock: string, options: DataOptions) => {
-      finish(await carriedOut('holder', options, (reached) => holder(reached, lock), parseName(lock, 'lock')))
+      finish(await runDataCommand('holder', options, (connection) => holder(connection, lock), parseName(lock, 'lock')))
     })
 }
 
-const FILE = 'JSON; - for standard input'
+const FILE_HELP = 'JSON; - for standard input'
 
-function transactionCommands(data: Command, host: Host): void {
-  const { finish, say } = host
-  const sub: Sub = (name, description) =>
-    shared(data.command(name).description(description), host).option(
+function transactionCommands(data: Command, dependencies: DataCommandDependencies): void {
+  const { finish, writeError } = dependencies
+  const subcommand: AddSubcommand = (name, description) =>
+    withDataOptions(data.command(name).description(description), dependencies).option(
       '--json',
       'print JSON as described in docs/json.md',
     )
-  const SESSION = ['--session <name>', 'later reads of this session at read-your-writes show what it wrote'] as const
-  sub('transact', 'change several keys together, or not at all')
-    .argument('<file>', FILE)
-    .option(...SESSION)
+  const SESSION_OPTION = [
+    '--session <name>',
+    'later reads of this session at read-your-writes show what it wrote',
+  ] as const
+  subcommand('transact', 'change several keys together, or not at all')
+    .argument('<file>', FILE_HELP)
+    .option(...SESSION_OPTION)
     .action(async (file: string, options: DataOptions) => {
       const transaction = await readRequest(file, () => process.stdin, parseTransaction)
       finish(
         transaction.ok
-          ? await carriedOut('transact', options, (reached) => transactionAnswer(reached, transaction.value))
-          : inForm(failed(transaction.error), options.json),
+          ? await runDataCommand('transact', options, (connection) => executeTransaction(connection, transaction.value))
+          : applyOutputFormat(failed(transaction.error), options.json),
       )
     })
     .addHelpText(
@@ -276,17 +300,17 @@ Example:
   $ quorate data transact transfer.json --cluster shop
 ${DATA_EXIT_CODES_HELP}`,
     )
-  sub('saga', 'run steps one by one, and undo them in reverse if one fails')
-    .argument('<file>', FILE)
-    .option(...SESSION)
+  subcommand('saga', 'run steps one by one, and undo them in reverse if one fails')
+    .argument('<file>', FILE_HELP)
+    .option(...SESSION_OPTION)
     .action(async (file: string, options: DataOptions) => {
       const saga = await readRequest(file, () => process.stdin, parseSaga)
       finish(
         saga.ok
-          ? await carriedOut('saga', options, (reached) =>
-              sagaAnswer(reached, saga.value, options.json === true ? null : say),
+          ? await runDataCommand('saga', options, (connection) =>
+              executeSaga(connection, saga.value, options.json === true ? null : writeError),
             )
-          : inForm(failed(saga.error), options.json),
+          : applyOutputFormat(failed(saga.error), options.json),
       )
     })
     .addHelpText(
@@ -308,13 +332,15 @@ Exit codes:
   8  the saga has not ended within --timeout, and goes on
   2, 3 and 6 as for the other commands of data; nothing was changed`,
     )
-  sub('transactions', 'the transactions in doubt, and the sagas that have not ended')
+  subcommand('transactions', 'the transactions in doubt, and the sagas that have not ended')
     .action(async (options: DataOptions) => {
       const timeout = parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)
       finish(
-        inForm(
+        applyOutputFormat(
           timeout.ok
-            ? await reach(options, timeout.value, (reached) => unfinished(reached, options.json === true))
+            ? await withDataConnection(options, timeout.value, (connection) =>
+                listPendingTransactions(connection, options.json === true),
+              )
             : failed(timeout.error),
           options.json,
         ),
@@ -330,16 +356,16 @@ Example:
     )
 }
 
-function lockCommand(host: Host): Command {
-  const { say, environment, finish } = host
-  return shared(
+function lockCommand(dependencies: DataCommandDependencies): Command {
+  const { writeError, environment, finish } = dependencies
+  return withDataOptions(
     new Command('lock')
       .description('run a command while holding a lock, and give it back at its end')
       .usage('[options] <lock> -- <command> [arguments...]')
       .argument('<lock>')
       .argument('<command...>', 'what is run, with its arguments, behind --')
       .addOption(new Option('--wait <seconds>', 'wait so long where another client holds it (default: not at all)')),
-    host,
+    dependencies,
   )
     .action(async (lock: string, command: readonly string[], options: DataOptions & { wait?: string }) => {
       const [name, timeout] = [parseName(lock, 'lock'), parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)]
@@ -351,9 +377,11 @@ function lockCommand(host: Host): Command {
         }
       const waitMs = options.wait !== undefined && wait.ok ? wait.value : null
       finish(
-        await reach(options, timeout.ok ? timeout.value : 0, async (reached) => {
-          const possible = checkAgreement(reached, 'lock')
-          return possible.ok ? lockAndRun(reached, { lock, waitMs, command, say, environment }) : failed(possible.error)
+        await withDataConnection(options, timeout.ok ? timeout.value : 0, async (connection) => {
+          const possible = checkConsensusSupport(connection, 'lock')
+          return possible.ok
+            ? lockAndRun(connection, { lock, waitMs, command, writeError, environment })
+            : failed(possible.error)
         }),
       )
     })
@@ -372,17 +400,17 @@ ${DATA_EXIT_CODES_HELP}`,
 }
 
 export function dataCommand(
-  fallback: string,
+  defaultDirectory: string,
   environment: NodeJS.ProcessEnv,
-  say: (text: string) => void,
+  writeError: (text: string) => void,
   finish: Finish,
 ): Command {
-  const host: Host = { fallback, environment, say, finish }
+  const dependencies: DataCommandDependencies = { defaultDirectory, environment, writeError, finish }
   const data = new Command('data').description(
     'what a cluster of Quorate holds: keys, queues, counters, sets, locks and transactions',
   )
-  const sub: Sub = (name, description) =>
-    shared(data.command(name).description(description), host)
+  const subcommand: AddSubcommand = (name, description) =>
+    withDataOptions(data.command(name).description(description), dependencies)
       .option('--json', 'print JSON as described in docs/json.md')
       .addOption(
         new Option(
@@ -396,11 +424,11 @@ export function dataCommand(
       )
       .option('--member <id>', 'ask this member only, for example n3')
       .addHelpText('after', DATA_EXIT_CODES_HELP)
-  pairCommands(sub, host)
-  otherCommands(sub, host)
-  transactionCommands(data, host)
-  data.addCommand(lockCommand(host))
-  data.addCommand(sessionCommand(fallback, finish))
+  keyValueCommands(subcommand, dependencies)
+  dataStructureCommands(subcommand, dependencies)
+  transactionCommands(data, dependencies)
+  data.addCommand(lockCommand(dependencies))
+  data.addCommand(sessionCommand(defaultDirectory, finish))
   return data.addHelpText(
     'after',
     `

@@ -6,11 +6,11 @@ import { KEY_BYTES_MAX, ReplicatedMachine, VALUE_BYTES_MAX } from '../../../core
 import type { Operation, OperationClient, Outcome as Exchange } from '../../../runtime/client'
 import { EXIT } from '../exit-codes'
 import type { Outcome } from '../outcome'
-import { answered, onOneLine, type Answer } from './answer'
+import { responseOutcome, escapeControlCharacters, type DataResponse } from './answer'
 import {
   add,
   append,
-  checkAgreement,
+  checkConsensusSupport,
   compareAndSwap,
   count,
   dequeue,
@@ -20,12 +20,12 @@ import {
   put,
   remove,
   scan,
-  type CarriedOut,
+  type DataResult,
 } from './carry-out'
 import { parseDelta, parseName, parseSeconds, readRequest, readValue } from './input'
 import { lockAndRun } from './lock'
-import type { Reached } from './reach'
-import { transactionAnswer } from './transactions'
+import type { DataConnection } from './reach'
+import { executeTransaction } from './transactions'
 
 const CLUSTER = { id: 'sandbox-1', name: 'demo' }
 type Way = 'answers' | 'silent' | 'deaf'
@@ -38,7 +38,7 @@ const OPERATIONS = [2, 7]
  */
 function cluster(
   state = new ReplicatedMachine(),
-): Reached & { way: Way; proposed: number; sent: number; sessions(): number } {
+): DataConnection & { way: Way; proposed: number; sent: number; sessions(): number } {
   const run = ({ kind, payload, done }: Operation): void => {
     const isOperation = kind === 'propose' && OPERATIONS.includes(payload[0] ?? 0)
     if (kind === 'propose') reached.proposed += 1
@@ -65,12 +65,12 @@ function cluster(
   return reached
 }
 
-const value = async (carried: Promise<CarriedOut>): Promise<Answer> => {
+const value = async (carried: Promise<DataResult>): Promise<DataResponse> => {
   const result = await carried
   if (!result.ok) throw new Error(result.error.message)
   return result.value
 }
-const said = async (carried: Promise<CarriedOut>): Promise<string> => {
+const said = async (carried: Promise<DataResult>): Promise<string> => {
   const { outcome, text } = await value(carried)
   return `${outcome}: ${text}`
 }
@@ -78,9 +78,9 @@ const said = async (carried: Promise<CarriedOut>): Promise<string> => {
 describe('a transaction without shards', () => {
   const TRANSFER =
     '{"expect": {"ann": null}, "read": ["ann"], "write": [{"kind": "put", "key": "ann", "value": "90"}, {"kind": "add", "counter": "sales", "value": 1}]}'
-  const transfer = async (reached: Reached): Promise<CarriedOut> => {
+  const transfer = async (reached: DataConnection): Promise<DataResult> => {
     const read = await readRequest('-', () => Readable.from([utf8Encode(TRANSFER)]), parseTransaction)
-    return read.ok ? transactionAnswer(reached, read.value) : read
+    return read.ok ? executeTransaction(reached, read.value) : read
   }
 
   test('is one log entry, and changes nothing once an expectation fails', async () => {
@@ -96,9 +96,9 @@ describe('a transaction without shards', () => {
 
   test('is refused where the members seek no agreement, and so is a file that is not there', async () => {
     const demo = cluster()
-    expect(checkAgreement({ ...demo, client: { ...demo.client, isLeaderless: true } }, 'transact')).toMatchObject({
-      error: { code: 'needs-agreement' },
-    })
+    expect(
+      checkConsensusSupport({ ...demo, client: { ...demo.client, isLeaderless: true } }, 'transact'),
+    ).toMatchObject({ error: { code: 'needs-agreement' } })
     expect(await readRequest('/dev/null/none.json', () => Readable.from([]), parseTransaction)).toMatchObject({
       error: { code: 'usage' },
     })
@@ -150,7 +150,7 @@ describe('what the members are asked', () => {
     const demo = cluster()
     const large = 'x'.repeat(VALUE_BYTES_MAX * 0.6)
     for (const key of ['a', 'k/1', 'k/2', 'k/3']) await value(put(demo, key, utf8Encode(large)))
-    const keysOf = ({ fields }: Answer) => (fields?.['pairs'] as readonly { key: string }[]).map(({ key }) => key)
+    const keysOf = ({ fields }: DataResponse) => (fields?.['pairs'] as readonly { key: string }[]).map(({ key }) => key)
     const all = await value(scan(demo, '', 'k/', 10))
     expect([keysOf(all), all.fields?.['more'], all.remark]).toEqual([['k/1', 'k/2', 'k/3'], false, undefined])
     const some = await value(scan(demo, 'k/2', '', 1))
@@ -174,9 +174,9 @@ describe('what the members are asked', () => {
 
 describe('an answer that did not come', () => {
   test.each([
-    ['put', (demo: Reached) => put(demo, 'k', utf8Encode('a')), 'whether k was written', { key: 'k' }],
-    ['dequeue', (demo: Reached) => dequeue(demo, 'q'), 'whether a value was taken out of q', { queue: 'q' }],
-    ['add', (demo: Reached) => add(demo, 'c', 1), 'whether c was added to', { counter: 'c' }],
+    ['put', (demo: DataConnection) => put(demo, 'k', utf8Encode('a')), 'whether k was written', { key: 'k' }],
+    ['dequeue', (demo: DataConnection) => dequeue(demo, 'q'), 'whether a value was taken out of q', { queue: 'q' }],
+    ['add', (demo: DataConnection) => add(demo, 'c', 1), 'whether c was added to', { counter: 'c' }],
   ])('of %s is unknown, never done or refused, and is not sent again', async (command, work, words, about) => {
     const demo = cluster()
     demo.way = 'silent'
@@ -188,7 +188,7 @@ describe('an answer that did not come', () => {
       fields: about,
     })
     expect(demo.sent).toBe(1)
-    expect(answered({ command, cluster: CLUSTER }, answer, false)).toMatchObject({
+    expect(responseOutcome({ command, cluster: CLUSTER }, answer, false)).toMatchObject({
       exitCode: EXIT.unknownOutcome,
       stderr: expect.stringContaining('What to do') as unknown,
     })
@@ -209,8 +209,11 @@ describe('what is printed', () => {
   const json = (outcome: Outcome): unknown => JSON.parse(outcome.stdout ?? '')
 
   test('for people: what is done on standard output, what is not on standard error', () => {
-    expect(answered(asked, { outcome: 'done', text: 'hello' }, false)).toEqual({ exitCode: 0, stdout: 'hello\n' })
-    expect(answered(asked, { outcome: 'not-found', text: 'k holds nothing.' }, false)).toEqual({
+    expect(responseOutcome(asked, { outcome: 'done', text: 'hello' }, false)).toEqual({
+      exitCode: 0,
+      stdout: 'hello\n',
+    })
+    expect(responseOutcome(asked, { outcome: 'not-found', text: 'k holds nothing.' }, false)).toEqual({
       exitCode: 1,
       stderr: '✗ k holds nothing.\n',
     })
@@ -218,19 +221,16 @@ describe('what is printed', () => {
 
   test('for programs: one document, whatever came of it', () => {
     const told = { version: 1, cluster: CLUSTER, command: 'get' }
-    expect(json(answered(asked, { outcome: 'done', text: 'x', fields: { key: 'k', value: 'x' } }, true))).toEqual({
-      ...told,
-      outcome: 'done',
-      key: 'k',
-      value: 'x',
-    })
-    expect(json(answered(asked, { outcome: 'mismatch', text: 'No.', fields: { key: 'k' } }, true))).toEqual({
+    expect(
+      json(responseOutcome(asked, { outcome: 'done', text: 'x', fields: { key: 'k', value: 'x' } }, true)),
+    ).toEqual({ ...told, outcome: 'done', key: 'k', value: 'x' })
+    expect(json(responseOutcome(asked, { outcome: 'mismatch', text: 'No.', fields: { key: 'k' } }, true))).toEqual({
       ...told,
       outcome: 'mismatch',
       key: 'k',
       message: 'No.',
     })
-    expect(answered(asked, { outcome: 'unknown', text: 'Who knows.' }, true)).toMatchObject({
+    expect(responseOutcome(asked, { outcome: 'unknown', text: 'Who knows.' }, true)).toMatchObject({
       exitCode: 8,
       stderr: '✗ Who knows.\n',
     })
@@ -246,7 +246,7 @@ describe('what is printed', () => {
   })
 
   test('a value in a row keeps to its line', () => {
-    expect(onOneLine('a\nb\u001b[31m\u2028 ünï 🎉')).toBe('a\\nb\\u001b[31m\\u2028 ünï 🎉')
+    expect(escapeControlCharacters('a\nb\u001b[31m\u2028 ünï 🎉')).toBe('a\\nb\\u001b[31m\\u2028 ünï 🎉')
   })
 })
 
@@ -292,7 +292,7 @@ describe('what is typed', () => {
 })
 
 describe('a command under a lock', () => {
-  function under(demo: Reached, script: string, more: { waitMs?: number } = {}) {
+  function under(demo: DataConnection, script: string, more: { waitMs?: number } = {}) {
     const told: string[] = []
     const command = [process.execPath, '-e', script]
     return {
@@ -301,7 +301,7 @@ describe('a command under a lock', () => {
         lock: 'l',
         waitMs: more.waitMs ?? null,
         command,
-        say: (text) => {
+        writeError: (text) => {
           told.push(text)
         },
         environment: process.env,
@@ -353,7 +353,7 @@ describe('a command under a lock', () => {
         lock: 'l',
         waitMs: null,
         command: ['no-such-command-here'],
-        say: () => undefined,
+        writeError: () => undefined,
         environment: process.env,
       }),
     ).toMatchObject({ exitCode: 127 })

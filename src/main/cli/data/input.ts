@@ -1,15 +1,15 @@
-/** What is typed after `quorate data`. */
+/** Parses the arguments of `quorate data`. */
 import { createReadStream } from 'node:fs'
 import { fail, ok, utf8Decode, utf8Encode, type Result } from '../../../core/base'
 import { REQUEST_CHARACTERS_MAX } from '../../../core/shards'
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../core/statemachine'
 
-const usage = (message: string, hint: string): Result<never, 'usage'> => fail('usage', message, hint)
+const usageError = (message: string, hint: string): Result<never, 'usage'> => fail('usage', message, hint)
 
 export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'lock' | 'set'): Result<string, 'usage'> {
   const bytes = utf8Encode(text).length
   if (bytes > 0 && bytes <= KEY_BYTES_MAX) return ok(text)
-  return usage(
+  return usageError(
     bytes === 0 ? `The name of the ${what} is empty.` : `The name of the ${what} is ${String(bytes)} bytes long.`,
     `Give 1 to ${String(KEY_BYTES_MAX)} bytes.`,
   )
@@ -18,32 +18,32 @@ export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'loc
 export function parseSeconds(text: string, secondsMax: number): Result<number, 'usage'> {
   const seconds = Number(text)
   if (/^\d+(\.\d+)?$/.test(text) && seconds <= secondsMax) return ok(seconds * 1_000)
-  return usage(`${text} is no time in seconds.`, `Give a number from 0 to ${String(secondsMax)}, for example 2.5.`)
+  return usageError(`${text} is no time in seconds.`, `Give a number from 0 to ${String(secondsMax)}, for example 2.5.`)
 }
 
 export function parseDelta(text: string): Result<number, 'usage'> {
   const delta = Number(text)
   if (/^[+-]?\d+$/.test(text) && Number.isSafeInteger(delta)) return ok(delta)
-  return usage(`${text} cannot be added to a counter.`, 'Give a whole number, for example 5 or -5.')
+  return usageError(`${text} cannot be added to a counter.`, 'Give a whole number, for example 5 or -5.')
 }
 
-/** A value as it was typed; of `-` what standard input holds. */
+/** Returns the argument as bytes, or standard input if it is `-`. */
 export async function readValue(
   text: string,
   standardInput: () => AsyncIterable<Uint8Array>,
 ): Promise<Result<Uint8Array, 'usage'>> {
   const bytes = text === '-' ? await readAtMost(standardInput(), VALUE_BYTES_MAX + 1) : utf8Encode(text)
   if (bytes.length > VALUE_BYTES_MAX)
-    return usage('The value is too large.', `Give at most ${String(VALUE_BYTES_MAX)} bytes.`)
+    return usageError('The value is too large.', `Give at most ${String(VALUE_BYTES_MAX)} bytes.`)
   if (text === '-' && utf8Decode(bytes) === null)
-    return usage(
+    return usageError(
       'Standard input is no UTF-8 text.',
       'Values are text here; encode other bytes, for example with base64.',
     )
   return ok(bytes)
 }
 
-/** Reads a transaction or a saga from a file; of `-` from standard input. */
+/** Reads a transaction or a saga from a file, or from standard input if the name is `-`. */
 export async function readRequest<Value>(
   file: string,
   standardInput: () => AsyncIterable<Uint8Array>,
@@ -58,7 +58,7 @@ export async function readRequest<Value>(
     return text === null ? fail('invalid-input', `${name} is no UTF-8 text.`, 'Give a JSON file.') : parse(text)
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error
-    return usage(`${name} cannot be read (${String(error.code)}).`, 'Give a JSON file, or - for standard input.')
+    return usageError(`${name} cannot be read (${String(error.code)}).`, 'Give a JSON file, or - for standard input.')
   }
 }
 

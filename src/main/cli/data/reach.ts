@@ -1,17 +1,18 @@
 /**
- * From the name of a cluster to its members: the console that runs it tells where they are, and is asked nothing more.
+ * Connects to the members of a named cluster. The console supplies their addresses; requests go directly to the
+ * members.
  */
 import type { ClusterView } from '../../../contract/clusters'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import type { Result } from '../../../core/base'
 import { PROTOCOLS } from '../../../core/protocols'
 import { connectCluster, type OperationClient } from '../../../runtime/client'
 import { commandSigner, readPrivateKey } from '../../../runtime/signer'
 import { readCredentials } from '../../../runtime/trust'
-import { openNetwork } from '../../ssh'
-import { questionsHere } from '../attend'
+import { openConnectionPool } from '../../ssh'
+import { createTerminalPrompts } from '../attend'
 import { failed, type Outcome } from '../outcome'
-import { onCluster } from '../sandbox'
+import { withManagedCluster } from '../sandbox'
 
 export interface DataOptions {
   readonly cluster?: string
@@ -20,33 +21,33 @@ export interface DataOptions {
   readonly data: string
 }
 
-export interface Reached {
+export interface DataConnection {
   readonly cluster: { readonly id: string; readonly name: string }
   readonly client: OperationClient
-  /** For one exchange with the members. */
+  /** The timeout of one request to the members. */
   readonly timeoutMs: number
   /** Adds keys that a transaction or a saga wrote to the session. */
   readonly wrote?: (keys: readonly string[]) => void
 }
 
-/** The same, with what the console knows. */
-export interface ReachedCluster extends Reached {
-  readonly state: SandboxState
+/** A connection with the console's state of the cluster. */
+export interface ManagedDataConnection extends DataConnection {
+  readonly state: ManagedClusterState
   /** Whether the console still has a cluster of this id. */
   readonly exists: (clusterId: string) => Promise<boolean>
 }
 
-export interface WatchedCluster extends ReachedCluster {
-  /** What the console has observed. */
+export interface ObservedDataConnection extends ManagedDataConnection {
+  /** Returns the console's current view of the cluster. */
   readonly view: () => Promise<Result<ClusterView>>
 }
 
-export async function reach(
+export async function withDataConnection(
   options: Pick<DataOptions, 'cluster' | 'data'>,
   timeoutMs: number,
-  work: (reached: WatchedCluster) => Promise<Outcome>,
+  work: (reached: ObservedDataConnection) => Promise<Outcome>,
 ): Promise<Outcome> {
-  return onCluster(
+  return withManagedCluster(
     options.data,
     options.cluster,
     async (connection, { id, name }) => {
@@ -76,10 +77,10 @@ export async function reach(
           hint: `Put ${clientKeyFile ?? ''} back, or delete the cluster and create it again.`,
         })
       }
-      // Those that are down too: how many have to say the same is counted from all of them.
-      const network = openNetwork({
+      // Includes members that are down, because the quorum size is computed from all members.
+      const network = openConnectionPool({
         config: state.value.sshConfig ?? null,
-        questions: questionsHere(false, options.data),
+        questions: createTerminalPrompts(false, options.data),
       })
       const members = nodes.map(({ nodeId, host, address, port }) => ({
         nodeId,

@@ -2,19 +2,19 @@
 import { Command } from 'commander'
 import { dataOption, type Finish } from '../fault-command'
 import { EXIT } from '../exit-codes'
-import { failed, inForm, printable, printed, type Outcome } from '../outcome'
-import { columns } from '../table'
-import { positionJson, Sessions } from './sessions'
+import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
+import { formatColumns } from '../table'
+import { positionJson, SessionStore } from './sessions'
 
 interface Options {
   readonly data: string
   readonly json?: boolean
 }
 
-async function list(kept: Sessions): Promise<Outcome> {
+async function list(sessionStore: SessionStore): Promise<Outcome> {
   const sessions = []
-  for (const name of await kept.names()) {
-    const opened = await kept.open(name)
+  for (const name of await sessionStore.names()) {
+    const opened = await sessionStore.open(name)
     if (!opened.ok) sessions.push({ name, damaged: true, cluster: null, usedAtMs: null, position: null })
     else if (opened.value.home !== null)
       sessions.push({
@@ -26,34 +26,36 @@ async function list(kept: Sessions): Promise<Outcome> {
       })
   }
   const rows = sessions.map(({ name, cluster, usedAtMs }) =>
-    cluster === null ? [name, '(damaged)', ''] : [name, printable(cluster.name), new Date(usedAtMs).toISOString()],
+    cluster === null
+      ? [name, '(damaged)', '']
+      : [name, stripControlCharacters(cluster.name), new Date(usedAtMs).toISOString()],
   )
   return printed(
     rows.length === 0
       ? 'There are no sessions. --session NAME begins one.'
-      : columns([['SESSION', 'CLUSTER', 'LAST USED'], ...rows]),
+      : formatColumns([['SESSION', 'CLUSTER', 'LAST USED'], ...rows]),
     EXIT.ok,
     { sessions },
   )
 }
 
-export function sessionCommand(fallback: string, finish: Finish): Command {
+export function sessionCommand(defaultDirectory: string, finish: Finish): Command {
   const session = new Command('session').description('the sessions that --session has begun')
-  const sub = (name: string, description: string): Command =>
+  const subcommand = (name: string, description: string): Command =>
     session
       .command(name)
       .description(description)
       .option('--json', 'print JSON as described in docs/json.md')
-      .addOption(dataOption(fallback))
-  sub('list', 'each session with its cluster').action(async ({ data, json }: Options) => {
-    finish(inForm(await list(new Sessions(data)), json))
+      .addOption(dataOption(defaultDirectory))
+  subcommand('list', 'each session with its cluster').action(async ({ data, json }: Options) => {
+    finish(applyOutputFormat(await list(new SessionStore(data)), json))
   })
-  sub('delete', 'forget what a session has written and seen; the data stays')
+  subcommand('delete', 'forget what a session has written and seen; the data stays')
     .argument('<name>')
     .action(async (name: string, { data, json }: Options) => {
-      const deleted = await new Sessions(data).delete(name)
+      const deleted = await new SessionStore(data).delete(name)
       finish(
-        inForm(
+        applyOutputFormat(
           deleted.ok ? printed(`Session ${name} was deleted.`, EXIT.ok, { deleted: name }) : failed(deleted.error),
           json,
         ),

@@ -1,7 +1,7 @@
 /**
- * Sessions that outlive a command: `<data>/sessions/<name>/`, with one file at rest. A command joins all files there,
- * writes its result as a new file, and then removes those that it had read. Positions only grow, so commands that run
- * at once need no lock and lose nothing.
+ * Sessions that outlive a command, stored in `<data>/sessions/<name>/` with one file when idle. A command merges all
+ * files there, writes its result as a new file, and then removes the files that it read. Positions only grow, so
+ * concurrent commands need no lock and lose nothing.
  */
 import { randomUUID } from 'node:crypto'
 import { access, constants, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
@@ -13,7 +13,7 @@ import { SessionPositions, type Position } from '../../../core/machine'
 
 const NAME = /^\w[\w.-]{0,63}$/
 const FILE_BYTES_MAX = 4 * 1024 * 1024
-/** How often a folder is read again because another command replaced a file meanwhile. */
+/** The maximum number of retries when another command replaces a file during the read. */
 const READS_MAX = 100
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
@@ -43,27 +43,27 @@ const fileSchema = v.pipe(
 )
 type SessionFile = v.InferOutput<typeof fileSchema>
 
-/** The cluster that a session belongs to, and which of its histories. */
-export type SessionHome = Pick<SessionFile, 'cluster' | 'lineage'>
+/** The cluster that a session belongs to, and its lineage. */
+export type SessionOwner = Pick<SessionFile, 'cluster' | 'lineage'>
 
-export interface KeptSession {
+export interface StoredSession {
   readonly name: string
-  /** Null if the session is new. */
-  readonly home: SessionHome | null
+  /** The cluster that owns the session; null if the session is new. */
+  readonly home: SessionOwner | null
   readonly usedAtMs: number
   readonly positions: SessionPositions
-  /** The files that it was read from. */
+  /** The files that the session was read from. */
   readonly files: readonly string[]
 }
 
 export const positionJson = (at: Position | null): object | null =>
   at !== null && 'vector' in at ? { lineage: at.lineage, vector: Object.fromEntries(at.vector) } : at
 
-export const beginAgain = (name: string): string =>
+export const resetSessionHint = (name: string): string =>
   `Use another name, or begin it again: \`quorate data session delete ${name}\`.`
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
-export class Sessions {
+export class SessionStore {
   readonly #folder: string
 
   constructor(dataDirectory: string) {
@@ -74,17 +74,17 @@ export class Sessions {
     return (await readdir(this.#folder).catch(() => [])).filter((name) => NAME.test(name)).sort()
   }
 
-  /** Also makes sure that the session can be saved, before anything is asked in it. */
-  open(name: string): Promise<Result<KeptSession>> {
-    return this.#within(name, async (folder) => {
+  /** Loads a session, and verifies that it can be saved before any request uses it. */
+  open(name: string): Promise<Result<StoredSession>> {
+    return this.#withSessionFolder(name, async (folder) => {
       await mkdir(folder, { recursive: true, mode: 0o700 })
       await access(folder, constants.W_OK)
       const read = await readAll(folder, READS_MAX)
       const parts = read.flatMap(({ part }) => part ?? [])
       const [home = null] = parts
-      // To go on with less would give answers that are weaker than asked for.
+      // Continuing with partial state would give weaker consistency than requested.
       if (parts.length < read.length || parts.some(({ lineage }) => lineage !== home?.lineage))
-        return fail('session-damaged', `Session ${name} cannot be read: its files are damaged.`, beginAgain(name))
+        return fail('session-damaged', `Session ${name} cannot be read: its files are damaged.`, resetSessionHint(name))
       const positions = new SessionPositions()
       for (const { written, seen } of parts) {
         positions.wrote(written)
@@ -100,8 +100,8 @@ export class Sessions {
     })
   }
 
-  save({ name, positions, files }: KeptSession, { cluster, lineage }: SessionHome): Promise<Result<undefined>> {
-    return this.#within(name, async (folder) => {
+  save({ name, positions, files }: StoredSession, { cluster, lineage }: SessionOwner): Promise<Result<undefined>> {
+    return this.#withSessionFolder(name, async (folder) => {
       const file = path.join(folder, randomUUID())
       const content = {
         version: 1,
@@ -119,7 +119,7 @@ export class Sessions {
   }
 
   delete(name: string): Promise<Result<undefined>> {
-    return this.#within(name, async (folder) => {
+    return this.#withSessionFolder(name, async (folder) => {
       if (!(await this.names()).includes(name))
         return fail('not-found', `There is no session ${name}.`, 'See them with `quorate data session list`.')
       await rm(folder, { recursive: true, force: true })
@@ -127,7 +127,10 @@ export class Sessions {
     })
   }
 
-  async #within<Value>(name: string, work: (folder: string) => Promise<Result<Value>>): Promise<Result<Value>> {
+  async #withSessionFolder<Value>(
+    name: string,
+    work: (folder: string) => Promise<Result<Value>>,
+  ): Promise<Result<Value>> {
     if (!NAME.test(name))
       return fail(
         'usage',
@@ -147,7 +150,7 @@ export class Sessions {
   }
 }
 
-/** `part` is null if the file is damaged. */
+/** Reads all files of a session. `part` is null if the file is corrupt. */
 async function readAll(
   folder: string,
   readsLeft: number,

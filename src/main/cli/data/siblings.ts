@@ -1,8 +1,8 @@
-/** What `get` shows of a key in a cluster where every member takes writes. */
+/** The output of `get` in a leaderless cluster. */
 import { memberOf } from '../../../core/clock'
 import type { Reply, Version } from '../../../core/statemachine'
-import { columns } from '../table'
-import { onOneLine, valueFields, valueText, type Answer } from './answer'
+import { formatColumns } from '../table'
+import { escapeControlCharacters, valueFields, valueText, type DataResponse } from './answer'
 
 const fieldsOf = ({ value, dot, atMs, by }: Version): object => ({
   ...(value === null ? { value } : valueFields(value)),
@@ -12,16 +12,19 @@ const fieldsOf = ({ value, dot, atMs, by }: Version): object => ({
   atMs,
 })
 
-/** `toJSON` gives null for a time that no date can hold. */
+/** `toJSON` returns null for a time outside the range of Date. */
 const rowOf = ({ value, dot, atMs }: Version): readonly string[] =>
   [
     memberOf(dot.writer),
     (new Date(atMs).toJSON() as string | null) ?? 'unknown',
     value === null ? '(deleted)' : valueText(value),
-  ].map(onOneLine)
+  ].map(escapeControlCharacters)
 
-/** A single value is printed bare, as of any other cluster. */
-export function versionsAnswer(key: string, { versions, context, more }: Extract<Reply, { kind: 'versions' }>): Answer {
+/** Formats the siblings of a key. A single value is printed alone, as for any other cluster. */
+export function versionsResponse(
+  key: string,
+  { versions, context, more }: Extract<Reply, { kind: 'versions' }>,
+): DataResponse {
   const fields = { key, siblings: versions.map(fieldsOf), context, more }
   const [first] = versions
   if (first === undefined) return { outcome: 'not-found', text: `${key} holds nothing.`, fields }
@@ -31,10 +34,10 @@ export function versionsAnswer(key: string, { versions, context, more }: Extract
     outcome: 'done',
     fields: { ...fields, value: null },
     text: [
-      `${onOneLine(key)} has ${more ? 'more than ' : ''}${String(versions.length)} siblings: none of these writes has replaced another.`,
-      columns([['MEMBER', 'WRITTEN', 'VALUE'], ...versions.map(rowOf)]),
-      `context: ${onOneLine(context)}`,
+      `${escapeControlCharacters(key)} has ${more ? 'more than ' : ''}${String(versions.length)} siblings: none of these writes has replaced another.`,
+      formatColumns([['MEMBER', 'WRITTEN', 'VALUE'], ...versions.map(rowOf)]),
+      `context: ${escapeControlCharacters(context)}`,
     ].join('\n'),
-    remark: `To merge them: quorate data put KEY VALUE --context ${onOneLine(context)}`,
+    remark: `To merge them: quorate data put KEY VALUE --context ${escapeControlCharacters(context)}`,
   }
 }

@@ -1,28 +1,28 @@
-/** `quorate data transact` and `saga`: what their outcomes mean. */
+/** `quorate data transact` and `saga`: runs them and interprets their outcomes. */
 import { fail, ok } from '../../../core/base'
-import type { SagaStepBrief } from '../../../core/observation'
+import type { SagaStepSummary } from '../../../core/observation'
 import { SAGA_NEEDS_SHARDS, type Saga, type SagaProgress } from '../../../core/shards'
 import type { Transaction } from '../../../core/statemachine'
 import { runSaga, transact, type SagaEnd } from '../../../runtime/client'
-import { printable } from '../outcome'
-import { columns } from '../table'
-import { lockedAnswer, onOneLine, valueFields, valueText } from './answer'
-import { failureOf, type CarriedOut } from './carry-out'
-import type { Reached } from './reach'
+import { stripControlCharacters } from '../outcome'
+import { formatColumns } from '../table'
+import { lockedResponse, escapeControlCharacters, valueFields, valueText } from './answer'
+import { dataFailure, type DataResult } from './carry-out'
+import type { DataConnection } from './reach'
 
-const WHERE = '`quorate data transactions` shows what it waits for.'
-const writtenBy = ({ write }: Transaction): string[] => write.map(({ key }) => key)
-const unmetText = ({ why, key }: { readonly why: string; readonly key: string }): string =>
-  `${onOneLine(key)} ${why === 'mismatch' ? 'does not hold what was expected' : 'would pass a limit'}`
+const TRANSACTIONS_HINT = '`quorate data transactions` shows what it waits for.'
+const writtenKeys = ({ write }: Transaction): string[] => write.map(({ key }) => key)
+const formatUnmetCondition = ({ why, key }: { readonly why: string; readonly key: string }): string =>
+  `${escapeControlCharacters(key)} ${why === 'mismatch' ? 'does not hold what was expected' : 'would pass a limit'}`
 
-export async function transactionAnswer(
-  { client, timeoutMs, wrote }: Reached,
+export async function executeTransaction(
+  { client, timeoutMs, wrote }: DataConnection,
   transaction: Transaction,
-): Promise<CarriedOut> {
+): Promise<DataResult> {
   const outcome = await transact(client, transaction, client.nowMs() + timeoutMs)
   switch (outcome.kind) {
     case 'committed': {
-      wrote?.(writtenBy(transaction))
+      wrote?.(writtenKeys(transaction))
       const { id, groups, values } = outcome
       const read = transaction.read.map((key, at) => ({ key, value: values[at] ?? null }))
       const head =
@@ -34,7 +34,7 @@ export async function transactionAnswer(
         text:
           read.length === 0
             ? head
-            : `${head}\n${columns(read.map(({ key, value }) => [onOneLine(key), value === null ? '(nothing)' : onOneLine(valueText(value))]))}`,
+            : `${head}\n${formatColumns(read.map(({ key, value }) => [escapeControlCharacters(key), value === null ? '(nothing)' : escapeControlCharacters(valueText(value))]))}`,
         fields: {
           id,
           ...(client.shards && { groups }),
@@ -45,26 +45,26 @@ export async function transactionAnswer(
     case 'unmet':
       return ok({
         outcome: outcome.why,
-        text: `${unmetText(outcome)}; nothing was changed.`,
+        text: `${formatUnmetCondition(outcome)}; nothing was changed.`,
         fields: { key: outcome.key },
       })
     case 'locked':
-      return ok(lockedAnswer('A key of the transaction', outcome.id))
+      return ok(lockedResponse('A key of the transaction', outcome.id))
     case 'failed':
-      return failureOf(outcome.code, `Nothing was changed: ${outcome.message}`)
+      return dataFailure(outcome.code, `Nothing was changed: ${outcome.message}`)
     case 'unknown':
       return ok({
         outcome: 'unknown',
         text: `It is not known whether ${outcome.id === null ? 'the transaction' : `transaction ${outcome.id}`} was committed: ${outcome.message}`,
         fields: { id: outcome.id },
-        hint: `It takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run it again.' : WHERE}`,
+        hint: `It takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run it again.' : TRANSACTIONS_HINT}`,
       })
   }
 }
 
-type StepState = SagaStepBrief['state']
+type StepState = SagaStepSummary['state']
 
-/** Returns the state of each step at the end; as far as it was seen, if the saga has not ended. */
+/** Returns the final state of each step, or the last observed state if the saga has not finished. */
 function statesOf({ steps }: Saga, outcome: SagaEnd, seen: readonly StepState[]): readonly (StepState | null)[] {
   return steps.map((_, at) => {
     if (outcome.kind !== 'undone') return outcome.kind === 'done' ? 'done' : (seen[at] ?? null)
@@ -72,20 +72,20 @@ function statesOf({ steps }: Saga, outcome: SagaEnd, seen: readonly StepState[])
   })
 }
 
-/** `say` gets a line whenever a step ends. */
-export async function sagaAnswer(
-  { client, timeoutMs, wrote }: Reached,
+/** Runs a saga. `writeProgress` receives a line whenever a step finishes. */
+export async function executeSaga(
+  { client, timeoutMs, wrote }: DataConnection,
   saga: Saga,
-  say: ((text: string) => void) | null,
-): Promise<CarriedOut> {
+  writeProgress: ((text: string) => void) | null,
+): Promise<DataResult> {
   if (client.shards === undefined)
     return fail(SAGA_NEEDS_SHARDS.code, SAGA_NEEDS_SHARDS.message, SAGA_NEEDS_SHARDS.hint)
   let seen: readonly StepState[] = []
-  const said = new Set<string>()
-  const tell = (states: readonly (StepState | null)[]): void => {
+  const reportedLines = new Set<string>()
+  const reportSteps = (states: readonly (StepState | null)[]): void => {
     const numbered = [...saga.steps.entries()].map(([at, step]) => ({
       state: states[at],
-      name: `step ${at + 1} of ${saga.steps.length} (${onOneLine(writtenBy(step.do).join(', ') || 'no writes').slice(0, 80)})`,
+      name: `step ${at + 1} of ${saga.steps.length} (${escapeControlCharacters(writtenKeys(step.do).join(', ') || 'no writes').slice(0, 80)})`,
     }))
     const lines = [
       ...numbered.flatMap(({ state, name }) =>
@@ -97,21 +97,23 @@ export async function sagaAnswer(
       ),
       ...numbered.flatMap(({ state, name }) => (state === 'undone' ? [`… ${name} is undone`] : [])).reverse(),
     ]
-    for (const line of lines.filter((each) => !said.has(each))) {
-      said.add(line)
-      say?.(printable(`${line}\n`))
+    for (const line of lines.filter((each) => !reportedLines.has(each))) {
+      reportedLines.add(line)
+      writeProgress?.(stripControlCharacters(`${line}\n`))
     }
   }
   const outcome = await runSaga(client.shards, saga, client.nowMs() + timeoutMs, ({ steps }: SagaProgress) => {
-    tell((seen = steps.map(({ state }) => state)))
+    reportSteps((seen = steps.map(({ state }) => state)))
   })
-  if (outcome.kind === 'failed') return failureOf(outcome.code, `Nothing was changed: ${outcome.message}`)
-  wrote?.(saga.steps.flatMap((step) => [...writtenBy(step.do), ...(step.undo === null ? [] : writtenBy(step.undo))]))
+  if (outcome.kind === 'failed') return dataFailure(outcome.code, `Nothing was changed: ${outcome.message}`)
+  wrote?.(
+    saga.steps.flatMap((step) => [...writtenKeys(step.do), ...(step.undo === null ? [] : writtenKeys(step.undo))]),
+  )
   const states = statesOf(saga, outcome, seen)
-  tell(states)
+  reportSteps(states)
   const fields = {
     id: outcome.id,
-    steps: saga.steps.map((step, at) => ({ keys: writtenBy(step.do), state: states[at] })),
+    steps: saga.steps.map((step, at) => ({ keys: writtenKeys(step.do), state: states[at] })),
   }
   switch (outcome.kind) {
     case 'done':
@@ -123,14 +125,14 @@ export async function sagaAnswer(
     case 'undone':
       return ok({
         outcome: 'undone',
-        text: `Saga ${outcome.id} turned back at step ${outcome.step + 1}: ${unmetText(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The steps before it are undone.'}`,
+        text: `Saga ${outcome.id} turned back at step ${outcome.step + 1}: ${formatUnmetCondition(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The steps before it are undone.'}`,
         fields: { ...fields, failed: { step: outcome.step + 1, why: outcome.why, key: outcome.key } },
       })
     case 'running':
       return ok({
         outcome: 'unknown',
         text: `Saga ${outcome.id} has not ended yet. The cluster carries it on.`,
-        hint: `Do not run it again. ${WHERE}`,
+        hint: `Do not run it again. ${TRANSACTIONS_HINT}`,
         fields,
       })
     case 'unknown':

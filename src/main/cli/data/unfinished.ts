@@ -1,25 +1,27 @@
 /**
- * `quorate data transactions`. The console knows since when a transaction is in doubt, but only the first transactions
- * and keys. Any member of a group knows the rest, so neither needs a majority.
+ * `quorate data transactions`. The console knows since when a transaction has been in doubt, but only for the first
+ * transactions and keys. Any member of a group knows the rest, so neither source needs a majority.
  */
-import type { SagaBrief } from '../../../core/observation'
-import { durationInWords, type ShardsDerivation } from '../../../core/observe'
+import type { SagaSummary } from '../../../core/observation'
+import { formatDuration, type ShardsDerivation } from '../../../core/observe'
 import { all, describeSaga, listUnfinished, ownerOf, type Unfinished } from '../../../core/shards'
 import { failed, type Outcome } from '../outcome'
-import { columns } from '../table'
-import { answered, onOneLine } from './answer'
-import type { WatchedCluster } from './reach'
+import { formatColumns } from '../table'
+import { responseOutcome, escapeControlCharacters } from './answer'
+import type { ObservedDataConnection } from './reach'
 
 const LIMITS = { lookMs: 3_000, keysShown: 8 } as const
 
-/** By group; null if no member of it answered. */
-type Looks = ReadonlyMap<number, Unfinished | null>
+/** The report of each group; null if none of its members responded. */
+type GroupReports = ReadonlyMap<number, Unfinished | null>
 
-function transactionsIn({ inDoubt, inDoubtCount, groups: standings }: ShardsDerivation, looks: Looks) {
-  const prepared = [...looks].flatMap(([group, look]) => (look?.prepared ?? []).map((each) => ({ ...each, group })))
+function transactionsIn({ inDoubt, inDoubtCount, groups: groupStates }: ShardsDerivation, reports: GroupReports) {
+  const prepared = [...reports].flatMap(([group, report]) =>
+    (report?.prepared ?? []).map((each) => ({ ...each, group })),
+  )
   const isDown = (group: number): boolean =>
-    standings.some(({ id, state }) => id === group && (state === 'lost' || state === 'leaderless'))
-  // The others are ordinary commits that are under way.
+    groupStates.some(({ id, state }) => id === group && (state === 'lost' || state === 'leaderless'))
+  // Other prepared transactions are ordinary commits in progress.
   const unobserved = prepared.filter(
     ({ id, coordinator }) =>
       (inDoubtCount > inDoubt.length || isDown(coordinator)) && !inDoubt.some((each) => each.id === id),
@@ -41,7 +43,7 @@ function transactionsIn({ inDoubt, inDoubtCount, groups: standings }: ShardsDeri
     forMs,
     waitsFor,
     isBlocked: waitsFor.some(isDown),
-    // Observed keys may be cut, so a group's own answer replaces them.
+    // The observed key list may be truncated, so a group's own report replaces it.
     keys: [
       ...new Map(
         [...holders, ...prepared.filter((each) => each.id === id)].map(({ group, keys }) => [group, keys]),
@@ -52,30 +54,30 @@ function transactionsIn({ inDoubt, inDoubtCount, groups: standings }: ShardsDeri
   }))
 }
 
-function sagasIn({ sagas, table }: ShardsDerivation, looks: Looks) {
-  const looked = [...looks].flatMap(([group, look]) =>
-    (look?.sagas ?? []).map((saga) => ({
+function sagasIn({ sagas, table }: ShardsDerivation, reports: GroupReports) {
+  const reported = [...reports].flatMap(([group, report]) =>
+    (report?.sagas ?? []).map((saga) => ({
       ...describeSaga(saga, (slot) => ownerOf(table, slot)),
       group,
       waitsFor: null,
       forMs: null,
     })),
   )
-  return [...sagas, ...looked.filter(({ id }) => !sagas.some((each) => each.id === id))].filter(
+  return [...sagas, ...reported.filter(({ id }) => !sagas.some((each) => each.id === id))].filter(
     ({ state }) => state === 'running' || state === 'turning-back',
   )
 }
 
 const keysText = (keys: readonly string[]): string =>
-  onOneLine(keys.slice(0, LIMITS.keysShown).join(', ')) +
+  escapeControlCharacters(keys.slice(0, LIMITS.keysShown).join(', ')) +
   (keys.length > LIMITS.keysShown ? ` and ${keys.length - LIMITS.keysShown} more` : '')
-const sinceText = (forMs: number | null): string => (forMs === null ? '?' : `${durationInWords(forMs)} ago`)
+const sinceText = (forMs: number | null): string => (forMs === null ? '?' : `${formatDuration(forMs)} ago`)
 
-function waitText(waitsFor: SagaBrief['waitsFor']): string {
+function waitText(waitsFor: SagaSummary['waitsFor']): string {
   if (waitsFor === null) return '-'
   if ('group' in waitsFor) return `group ${waitsFor.group}`
   return 'key' in waitsFor
-    ? `key ${onOneLine(waitsFor.key)} to hold what the undo expects`
+    ? `key ${escapeControlCharacters(waitsFor.key)} to hold what the undo expects`
     : `transaction ${waitsFor.transaction}`
 }
 
@@ -96,52 +98,54 @@ function textOf(transactions: ReturnType<typeof transactionsIn>, sagas: ReturnTy
   return [
     inDoubt.length === 0
       ? 'No transaction is in doubt.'
-      : `${inDoubt.length === 1 ? '1 transaction is' : `${inDoubt.length} transactions are`} in doubt. Each ends by itself once the group that it waits for is back.\n${columns([['TRANSACTION', 'SINCE', 'WAITS FOR', 'KEYS'], ...inDoubt])}\n`,
-    open.length === 0 ? 'No saga is unfinished.' : columns([['SAGA', 'STATE', 'SINCE', 'WAITS FOR', 'STEPS'], ...open]),
+      : `${inDoubt.length === 1 ? '1 transaction is' : `${inDoubt.length} transactions are`} in doubt. Each ends by itself once the group that it waits for is back.\n${formatColumns([['TRANSACTION', 'SINCE', 'WAITS FOR', 'KEYS'], ...inDoubt])}\n`,
+    open.length === 0
+      ? 'No saga is unfinished.'
+      : formatColumns([['SAGA', 'STATE', 'SINCE', 'WAITS FOR', 'STEPS'], ...open]),
   ].join('\n')
 }
 
-export async function unfinished(
-  { cluster, client, timeoutMs, view }: WatchedCluster,
+export async function listPendingTransactions(
+  { cluster, client, timeoutMs, view }: ObservedDataConnection,
   isJson: boolean,
 ): Promise<Outcome> {
-  const tell = (
+  const toOutcome = (
     transactions: ReturnType<typeof transactionsIn>,
     sagas: ReturnType<typeof sagasIn>,
     silentGroups: readonly number[],
   ): Outcome => {
-    const answer = {
+    const response = {
       outcome: 'done',
       text: textOf(transactions, sagas),
       fields: { transactions, sagas, silentGroups },
     } as const
     const warning = `No member of group ${silentGroups.join(', ')} answered. Its keys and sagas are missing here.`
-    return answered(
+    return responseOutcome(
       { command: 'transactions', cluster },
-      silentGroups.length === 0 ? answer : { ...answer, warning },
+      silentGroups.length === 0 ? response : { ...response, warning },
       isJson,
     )
   }
   // With one group a transaction is one log entry.
-  if (client.shards === undefined) return tell([], [], [])
-  const seen = await view()
-  if (!seen.ok) return failed(seen.error)
-  const { shards } = seen.value.derivation
+  if (client.shards === undefined) return toOutcome([], [], [])
+  const observed = await view()
+  if (!observed.ok) return failed(observed.error)
+  const { shards } = observed.value.derivation
   if (shards === undefined)
     return failed({
       code: 'unreachable',
       message: `No member of ${cluster.name} has answered yet.`,
       hint: 'Try again once the cluster has started.',
     })
-  const asked = shards.groups.filter(({ margin }) => margin?.answering !== 0).map(({ id }) => id)
+  const queriedGroups = shards.groups.filter(({ margin }) => margin?.answering !== 0).map(({ id }) => id)
   const found = await client.shards.carryOut(function* (router) {
     yield* router.table(client.nowMs() + timeoutMs)
-    return yield* all(asked.map((group) => listUnfinished(group, Math.min(timeoutMs, LIMITS.lookMs))))
+    return yield* all(queriedGroups.map((group) => listUnfinished(group, Math.min(timeoutMs, LIMITS.lookMs))))
   }, [])
-  const looks = new Map(shards.groups.map(({ id }) => [id, found[asked.indexOf(id)] ?? null]))
-  return tell(
-    transactionsIn(shards, looks),
-    sagasIn(shards, looks),
-    shards.groups.filter(({ id, state }) => state !== 'empty' && looks.get(id) === null).map(({ id }) => id),
+  const reports = new Map(shards.groups.map(({ id }) => [id, found[queriedGroups.indexOf(id)] ?? null]))
+  return toOutcome(
+    transactionsIn(shards, reports),
+    sagasIn(shards, reports),
+    shards.groups.filter(({ id, state }) => state !== 'empty' && reports.get(id) === null).map(({ id }) => id),
   )
 }

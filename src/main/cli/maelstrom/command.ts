@@ -24,29 +24,29 @@ const WORKLOADS: Readonly<Record<string, (options: LinKvOptions) => OpenWorkload
   echo: () => openEcho,
 }
 const ELECTION_MS = { low: 10, high: 60_000, default: 500 } as const
-/** A client of the workbench waits for a second at the least; an answer that comes later is of no use to it. */
+/** A Maelstrom client waits at least one second. A later response is of no use to it. */
 const REQUEST_TIMEOUT_MS = { low: 10, high: 600_000, default: 900 } as const
 
-interface Given {
+interface Flags {
   readonly protocol: ConsensusProtocol
   readonly electionMs: string
   readonly requestTimeoutMs: string
 }
 
-function optionsOf(given: Given): Result<LinKvOptions, 'usage'> {
-  const electionMs = parseInteger(given.electionMs, ELECTION_MS.low, ELECTION_MS.high, 'election-ms')
+function optionsOf(flags: Flags): Result<LinKvOptions, 'usage'> {
+  const electionMs = parseInteger(flags.electionMs, ELECTION_MS.low, ELECTION_MS.high, 'election-ms')
   if (!electionMs.ok) return electionMs
   const requestTimeoutMs = parseInteger(
-    given.requestTimeoutMs,
+    flags.requestTimeoutMs,
     REQUEST_TIMEOUT_MS.low,
     REQUEST_TIMEOUT_MS.high,
     'request-timeout-ms',
   )
   if (!requestTimeoutMs.ok) return requestTimeoutMs
-  return ok({ protocol: given.protocol, electionMs: electionMs.value, requestTimeoutMs: requestTimeoutMs.value })
+  return ok({ protocol: flags.protocol, electionMs: electionMs.value, requestTimeoutMs: requestTimeoutMs.value })
 }
 
-/** Until standard input ends, as it does when the workbench is done with this node. */
+/** Runs until standard input closes, which happens when Maelstrom is done with this node. */
 async function runNode(open: OpenWorkload): Promise<Result<undefined, 'invalid-input'>> {
   const node = new MaelstromNode({
     open,
@@ -54,11 +54,11 @@ async function runNode(open: OpenWorkload): Promise<Result<undefined, 'invalid-i
     writeLine: (line) => void process.stdout.write(`${line}\n`),
     log: (text) => void process.stderr.write(`${text}\n`),
   })
-  const isWhole = await readLines(process.stdin, (line) => {
-    node.line(line)
+  const isComplete = await readLines(process.stdin, (line) => {
+    node.receiveLine(line)
   })
   node.stop()
-  return isWhole
+  return isComplete
     ? ok()
     : fail(
         'invalid-input',
@@ -89,8 +89,8 @@ export function maelstromCommand(finish: Finish): Command {
       'lin-kv: a request is answered by then, with an error where it must be',
       String(REQUEST_TIMEOUT_MS.default),
     )
-    .action(async (workload: string, given: Given) => {
-      const options = optionsOf(given)
+    .action(async (workload: string, flags: Flags) => {
+      const options = optionsOf(flags)
       const open = WORKLOADS[workload]
       if (!options.ok || open === undefined) {
         finish(failed(options.ok ? { code: 'usage', message: `There is no workload ${workload}.` } : options.error))

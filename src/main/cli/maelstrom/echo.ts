@@ -2,14 +2,14 @@ import { errorBody } from './message'
 import type { OpenWorkload } from './workload'
 
 export const openEcho: OpenWorkload = () => ({
-  request: (body, answer) => {
+  request: (body, respond) => {
     if (body.type !== 'echo') return false
     const { echo } = body
-    answer(
+    respond(
       echo === undefined ? errorBody('malformedRequest', 'echo has nothing to say back.') : { type: 'echo_ok', echo },
     )
     return true
   },
-  hear: () => undefined,
+  receive: () => undefined,
   stop: () => undefined,
 })

@@ -1,7 +1,7 @@
 /**
- * A counter that only grows (Shapiro et al., "A comprehensive study of convergent and commutative replicated data
- * types", 2011, section 3.1.2): each node counts what it was asked to add; the value is the sum over all nodes, and of
- * two counts of a node the greater is later.
+ * A grow-only counter (Shapiro et al., "A comprehensive study of convergent and commutative replicated data types",
+ * 2011, section 3.1.2). Each node counts its own increments, and the value is the sum over all nodes. Of two counts of
+ * one node, the greater is the newer.
  */
 import { errorBody, type Body, type Json } from './message'
 import { Gossip } from './gossip'
@@ -20,15 +20,15 @@ export const openGrowOnlyCounter: OpenWorkload = (host) => {
     return { type: 'add_ok' }
   }
   return {
-    request: (body, answer) => {
-      if (body.type === 'add') answer(add(body['delta']))
+    request: (body, respond) => {
+      if (body.type === 'add') respond(add(body['delta']))
       else if (body.type === 'read')
-        answer({ type: 'read_ok', value: counts.values().reduce((sum, count) => sum + count, 0) })
+        respond({ type: 'read_ok', value: counts.values().reduce((sum, count) => sum + count, 0) })
       else return false
       return true
     },
-    hear: (from, body) => {
-      counts.hear(from, body)
+    receive: (from, body) => {
+      counts.receive(from, body)
     },
     stop: () => undefined,
   }

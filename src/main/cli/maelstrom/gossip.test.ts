@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { seededRandom } from '../../../core/base'
 import { Gossip } from './gossip'
 import type { Body } from './message'
-import type { Host } from './workload'
+import type { WorkloadHost } from './workload'
 
 /** Nodes whose clock and network are in the hands of the test. */
 class Gossips {
@@ -17,7 +17,7 @@ class Gossips {
   constructor(count: number) {
     this.ids = Array.from({ length: count }, (_, i) => `n${i}`)
     for (const nodeId of this.ids) {
-      const host: Host = {
+      const host: WorkloadHost = {
         nodeId,
         nodeIds: this.ids,
         log: () => undefined,
@@ -37,7 +37,7 @@ class Gossips {
 
   deliver(at: number): void {
     const [message] = this.inFlight.splice(at, 1)
-    if (message) this.nodes.get(message.to)?.hear(message.from, message.body)
+    if (message) this.nodes.get(message.to)?.receive(message.from, message.body)
   }
 
   pass(ms: number): void {
@@ -117,7 +117,7 @@ describe('gossip', () => {
     const it = new Gossips(2)
     const node = it.nodes.get('n0') as Gossip<number>
     for (const items of [null, 7, [[]], [['a']], [[1, 2]], [['a', 'x']], ['a'], [['b', 3]]])
-      node.hear('n1', { type: 'gossip', id: 1, items })
+      node.receive('n1', { type: 'gossip', id: 1, items })
     expect(node.values()).toEqual([3])
     expect(it.inFlight.filter(({ body }) => body.type === 'gossip_ok')).toHaveLength(6)
   })

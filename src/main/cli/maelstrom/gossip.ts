@@ -1,51 +1,50 @@
 /**
- * Spreads a map to all nodes over a network that loses messages: state-based replication with deltas (Almeida, Shoker
- * and Baquero, "Delta state replicated data types", 2018). Two values of one key are joined, and a join is commutative,
- * associative and idempotent, so neither order nor repetition matters. What a peer has not acknowledged is sent to it
- * again until it has.
+ * Replicates a map to all nodes over a lossy network, using state-based replication with deltas (Almeida, Shoker and
+ * Baquero, "Delta state replicated data types", 2018). Two values of one key are joined. A join is commutative,
+ * associative and idempotent, so order and duplicates do not matter. Items are retransmitted until the peer
+ * acknowledges them.
  */
 import type { Body, Json } from './message'
-import type { Host } from './workload'
+import type { WorkloadHost } from './workload'
 
-/** An unanswered message to a peer is sent again after so long. */
+/** The retransmission interval for an unacknowledged message. */
 const RETRY_MS = 400
 const CHECK_MS = 100
-/** Items of one message; the rest follows with the answer. */
+/** The maximum number of items per message. The rest follows after the acknowledgement. */
 const ITEMS_MAX = 512
-/** Of JSON, so that no line comes near what a reader takes for one; a larger item goes alone. */
+/** The maximum JSON size of a message, far below a reader's line limit. A larger item is sent alone. */
 const MESSAGE_CHARACTERS_MAX = 1024 * 1024
 
 export interface Lattice<Value extends Json> {
-  /** Null where a message holds something else. */
+  /** Returns null if the value is invalid. */
   readonly parse: (raw: Json) => Value | null
-  /** The old value itself where the new one adds nothing. */
+  /** Must return the old value itself if the new one adds nothing. */
   readonly join: (old: Value, fresh: Value) => Value
 }
 
 interface Peer {
-  /** Keys whose present value it may lack. */
+  /** Keys whose current value the peer may lack. */
   readonly missing: Set<string>
   /**
-   * The message it has not answered yet, sent again as it is: where an answer takes longer than a repetition, each of
-   * another number would be taken for the answer to an older message, and the peer would never get beyond the first
-   * items.
+   * The unacknowledged message, which is retransmitted unchanged. With a new id per retry and an RTT above the retry
+   * interval, every acknowledgement would look outdated, and the peer would never get past the first items.
    */
   sent: { readonly id: number; readonly items: readonly (readonly [string, Json])[]; atMs: number } | null
 }
 
 export class Gossip<Value extends Json> {
-  readonly #host: Host
+  readonly #host: WorkloadHost
   readonly #lattice: Lattice<Value>
   readonly #values = new Map<string, Value>()
   readonly #peers = new Map<string, Peer>()
   #nextId = 1
 
-  constructor(host: Host, lattice: Lattice<Value>) {
+  constructor(host: WorkloadHost, lattice: Lattice<Value>) {
     this.#host = host
     this.#lattice = lattice
     this.setPeers(host.nodeIds)
     host.every(CHECK_MS, () => {
-      for (const id of this.#peers.keys()) this.#tell(id)
+      for (const id of this.#peers.keys()) this.#sendDelta(id)
     })
   }
 
@@ -53,13 +52,13 @@ export class Gossip<Value extends Json> {
     return [...this.#values.values()]
   }
 
-  /** Whom this node tells; together the nodes must reach each other. */
+  /** Sets the peers that this node sends to. The resulting graph must connect all nodes. */
   setPeers(ids: readonly string[]): void {
     for (const id of this.#peers.keys()) if (!ids.includes(id)) this.#peers.delete(id)
     for (const id of ids) {
       if (id === this.#host.nodeId || this.#peers.has(id)) continue
       this.#peers.set(id, { missing: new Set(this.#values.keys()), sent: null })
-      this.#tell(id)
+      this.#sendDelta(id)
     }
   }
 
@@ -67,13 +66,13 @@ export class Gossip<Value extends Json> {
     if (!this.#join(key, value)) return
     for (const [id, peer] of this.#peers) {
       peer.missing.add(key)
-      this.#tell(id)
+      this.#sendDelta(id)
     }
   }
 
-  hear(from: string, body: Body): void {
-    if (body.type === 'gossip') this.#learn(from, body)
-    else if (body.type === 'gossip_ok') this.#acknowledged(from, body)
+  receive(from: string, body: Body): void {
+    if (body.type === 'gossip') this.#mergeDelta(from, body)
+    else if (body.type === 'gossip_ok') this.#onAcknowledgement(from, body)
   }
 
   #join(key: string, value: Value): boolean {
@@ -84,7 +83,7 @@ export class Gossip<Value extends Json> {
     return true
   }
 
-  #learn(from: string, { id, items }: Body): void {
+  #mergeDelta(from: string, { id, items }: Body): void {
     if (typeof id !== 'number' || !Array.isArray(items)) return
     const learned: string[] = []
     for (const item of items as readonly Json[]) {
@@ -93,7 +92,7 @@ export class Gossip<Value extends Json> {
       const value = this.#lattice.parse(raw)
       if (value === null) continue
       if (this.#join(key, value)) learned.push(key)
-      // It has what it tells, which may be all there is.
+      // The sender has the value that it sent, so it needs no update if that value covers ours.
       if (this.#lattice.join(value, this.#values.get(key) as Value) === value)
         this.#peers.get(from)?.missing.delete(key)
     }
@@ -101,19 +100,19 @@ export class Gossip<Value extends Json> {
     for (const [peerId, peer] of this.#peers) {
       if (peerId === from) continue
       for (const key of learned) peer.missing.add(key)
-      this.#tell(peerId)
+      this.#sendDelta(peerId)
     }
   }
 
-  #acknowledged(from: string, { id }: Body): void {
+  #onAcknowledgement(from: string, { id }: Body): void {
     const peer = this.#peers.get(from)
     if (!peer?.sent || peer.sent.id !== id) return
     for (const [key, value] of peer.sent.items) if (this.#values.get(key) === value) peer.missing.delete(key)
     peer.sent = null
-    this.#tell(from)
+    this.#sendDelta(from)
   }
 
-  #tell(id: string): void {
+  #sendDelta(id: string): void {
     const peer = this.#peers.get(id) as Peer
     const nowMs = this.#host.nowMs()
     if (peer.missing.size === 0 || (peer.sent !== null && nowMs - peer.sent.atMs < RETRY_MS)) return

@@ -1,9 +1,9 @@
-/** A log in memory: the workbench never restarts a node, so there is nothing to keep for longer. */
+/** An in-memory log. Maelstrom never restarts a node, so nothing has to be persisted. */
 import { ok, present } from '../../../core/base'
 import type { LogRecord, RecordLocation, Storage } from '../../../runtime/ports'
 
 export class MemoryLog implements Storage {
-  /** #records[0] lies at #first, the next at the next. */
+  /** #records[i] is at location #first + i. */
   #records: LogRecord[] = []
   #first: RecordLocation = 1
   #bytes = 0
@@ -28,9 +28,9 @@ export class MemoryLog implements Storage {
 
   release(location: RecordLocation): void {
     if (location <= this.#first) return
-    const gone = this.#records.splice(0, location - this.#first)
-    for (const { payload } of gone) this.#bytes -= payload.length
-    this.#first += gone.length
+    const released = this.#records.splice(0, location - this.#first)
+    for (const { payload } of released) this.#bytes -= payload.length
+    this.#first += released.length
   }
 
   bytesUsed(): number {

@@ -1,6 +1,6 @@
 /**
- * Messages of the Maelstrom protocol: one JSON object on a line, with a source, a destination and a body. Parsing is
- * total.
+ * Messages of the Maelstrom protocol: one JSON object per line, with a source, a destination and a body. Parsing never
+ * throws.
  */
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
@@ -17,7 +17,7 @@ export interface Message {
 }
 
 /**
- * The workbench's own numbers. All but `timeout` and `crash` promise that the operation did not take place and never
+ * Maelstrom's error codes. All but `timeout` and `crash` guarantee that the operation did not take effect and never
  * will.
  */
 export const ERROR_CODES = {
@@ -39,14 +39,14 @@ export const errorBody = (code: keyof typeof ERROR_CODES, text: string): Body =>
 const isObject = (value: Json | undefined): value is { readonly [key: string]: Json } =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** What walks a value calls itself for each level of it, and must not run out of stack. */
+/** Values are traversed recursively, so their depth is limited to prevent a stack overflow. */
 const NESTING_MAX = 256
 const isShallow = (value: Json, levels = NESTING_MAX): boolean =>
   typeof value !== 'object' ||
   value === null ||
   (levels > 0 && Object.values(value).every((each: Json) => isShallow(each, levels - 1)))
 
-/** Null where the line is no message. */
+/** Returns null if the line is not a valid message. */
 export function parseMessage(line: string): Message | null {
   let read: Json
   try {
@@ -65,7 +65,7 @@ export function stringsOf(value: Json | undefined): readonly string[] | null {
   return Array.isArray(value) && value.every((each) => typeof each === 'string') ? value : null
 }
 
-/** The members of an object in the order of their names, so that equal values have equal texts. */
+/** Serializes with sorted object keys, so that equal values give equal strings. */
 export function canonicalJson(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`
   if (!isObject(value)) return JSON.stringify(value)

@@ -27,10 +27,10 @@ function started(open: OpenWorkload): {
   return {
     written,
     line: (text) => {
-      node.line(text)
+      node.receiveLine(text)
     },
     ask: (body, dest = 'n1') => {
-      node.line(JSON.stringify({ src: 'c1', dest, body: { ...body, msg_id: ++asked } }))
+      node.receiveLine(JSON.stringify({ src: 'c1', dest, body: { ...body, msg_id: ++asked } }))
       const answer = written.find((message) => message.dest === 'c1' && message.body['in_reply_to'] === asked)
       expect(answer?.src).toBe('n1')
       return answer?.body ?? null

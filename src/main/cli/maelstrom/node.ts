@@ -1,13 +1,13 @@
 /**
- * One node on the workbench: it is told who it is and who the others are (init), then answers clients and talks with
- * the other nodes.
+ * One Maelstrom node. It learns its id and its peers from `init`, then serves clients and exchanges messages with the
+ * other nodes.
  */
 import { errorBody, parseMessage, stringsOf, type Body, type Message } from './message'
 import type { OpenWorkload, Workload } from './workload'
 
 export interface NodeOptions {
   readonly open: OpenWorkload
-  /** One line, without its end. */
+  /** Writes one line, given without its newline. */
   readonly writeLine: (line: string) => void
   readonly log: (text: string) => void
   readonly nowMs: () => number
@@ -25,14 +25,15 @@ export class MaelstromNode {
     this.#options = options
   }
 
-  line(text: string): void {
+  receiveLine(text: string): void {
     if (text.trim() === '') return
     const message = parseMessage(text)
     if (message === null) {
       this.#options.log(`A line that is no message was left out: ${text.slice(0, 200)}`)
       return
     }
-    if (this.#workload !== null && this.#nodeIds.includes(message.src)) this.#workload.hear(message.src, message.body)
+    if (this.#workload !== null && this.#nodeIds.includes(message.src))
+      this.#workload.receive(message.src, message.body)
     else if (message.body.type === 'init') this.#init(message)
     else this.#request(message)
   }
@@ -53,7 +54,7 @@ export class MaelstromNode {
       new Set(nodeIds).size < nodeIds.length
     ) {
       if (this.#workload === null) this.#nodeId = message.dest
-      this.#answer(
+      this.#respond(
         message,
         errorBody('malformedRequest', 'init names a node_id that is one of node_ids, each named once.'),
       )
@@ -73,30 +74,30 @@ export class MaelstromNode {
         every: (periodMs, run) => void this.#timers.add(setInterval(run, periodMs)),
       })
     }
-    this.#answer(message, { type: 'init_ok' })
+    this.#respond(message, { type: 'init_ok' })
   }
 
   #request(message: Message): void {
     const { type } = message.body
     if (this.#workload === null) {
       this.#nodeId = message.dest
-      this.#answer(message, errorBody('temporarilyUnavailable', 'This node was not told yet who it is.'))
+      this.#respond(message, errorBody('temporarilyUnavailable', 'This node was not told yet who it is.'))
       return
     }
-    let isAnswered = false
+    let hasResponded = false
     const isKnown = this.#workload.request(message.body, (reply) => {
-      if (isAnswered) return
-      isAnswered = true
-      this.#answer(message, reply)
+      if (hasResponded) return
+      hasResponded = true
+      this.#respond(message, reply)
     })
-    if (!isKnown) this.#answer(message, errorBody('notSupported', `This workload has no request of type ${type}.`))
+    if (!isKnown) this.#respond(message, errorBody('notSupported', `This workload has no request of type ${type}.`))
   }
 
-  #answer(request: Message, body: Body): void {
-    const { msg_id: asked } = request.body
-    // Without an id nobody waits for an answer.
-    if (typeof asked === 'number')
-      this.#write(request.src, { ...body, msg_id: this.#nextMessage++, in_reply_to: asked })
+  #respond(request: Message, body: Body): void {
+    const { msg_id: requestId } = request.body
+    // A request without an id expects no response.
+    if (typeof requestId === 'number')
+      this.#write(request.src, { ...body, msg_id: this.#nextMessage++, in_reply_to: requestId })
   }
 
   #write(dest: string, body: Body): void {

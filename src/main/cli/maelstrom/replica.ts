@@ -1,4 +1,4 @@
-/** Our core and driver as they are, with the workbench for a network and memory for a disk. */
+/** Quorate's unmodified core and driver, with Maelstrom as the network and memory as the disk. */
 import { randomInt } from 'node:crypto'
 import { assert, seededRandom } from '../../../core/base'
 import type { Protocol } from '../../../core/machine'
@@ -8,9 +8,9 @@ import { ReplicatedMachine } from '../../../core/statemachine'
 import { Driver } from '../../../runtime/driver'
 import { MemoryLog } from './memory-log'
 import type { Body } from './message'
-import type { Host } from './workload'
+import type { WorkloadHost } from './workload'
 
-/** Each with forwarding: any node may be asked, and sends on to the leader what only a leader can do. */
+/** Forwarding is enabled, so any node accepts requests and passes leader-only work to the leader. */
 const MACHINES = {
   raft: (): Protocol => raftProtocol({ forwardProposals: true, followerReads: true }),
   paxos: (): Protocol => paxosProtocol({ forwarding: true }),
@@ -24,14 +24,14 @@ const FRAME = 'frame'
 
 export interface ReplicaOptions {
   readonly protocol: ConsensusProtocol
-  /** Silence of the leader after which another is elected, at the least; at most twice as long. */
+  /** The minimum election timeout. The actual timeout is at most twice as long. */
   readonly electionMs: number
 }
 
 export class Replica {
   readonly driver: Driver
 
-  constructor(host: Host, { protocol, electionMs }: ReplicaOptions) {
+  constructor(host: WorkloadHost, { protocol, electionMs }: ReplicaOptions) {
     const tickMs = Math.max(1, Math.round(electionMs / ELECTION_TICKS))
     const opened = Driver.open({
       protocol: MACHINES[protocol](),
@@ -69,7 +69,7 @@ export class Replica {
     })
   }
 
-  hear(from: string, { type, data }: Body): void {
+  receive(from: string, { type, data }: Body): void {
     if (type === FRAME && typeof data === 'string') this.driver.receive(from, Buffer.from(data, 'base64'))
   }
 }

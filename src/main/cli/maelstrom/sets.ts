@@ -1,14 +1,14 @@
-/** Two sets that only grow: broadcast (what every node is to hear) and g-set. */
+/** Two workloads based on a grow-only set: broadcast and g-set. */
 import { canonicalJson, errorBody, objectOf, stringsOf, type Body, type Json } from './message'
 import { Gossip } from './gossip'
-import type { Host, OpenWorkload } from './workload'
+import type { WorkloadHost, OpenWorkload } from './workload'
 
-/** A set is a map from each element's text to the element, wrapped since an element may be null. */
+/** A set maps each element's canonical JSON to the element, which is wrapped because it may be null. */
 type Element = readonly [Json]
 
 const ELEMENT_CHARACTERS_MAX = 256 * 1024
 
-const openSet = (host: Host): Gossip<Element> =>
+const openSet = (host: WorkloadHost): Gossip<Element> =>
   new Gossip<Element>(host, {
     parse: (raw) => (Array.isArray(raw) && raw.length === 1 ? (raw as unknown as Element) : null),
     join: (old) => old,
@@ -28,14 +28,14 @@ function add(set: Gossip<Element>, element: Json | undefined, done: Body): Body 
 export const openGrowOnlySet: OpenWorkload = (host) => {
   const set = openSet(host)
   return {
-    request: (body, answer) => {
-      if (body.type === 'add') answer(add(set, body['element'], { type: 'add_ok' }))
-      else if (body.type === 'read') answer({ type: 'read_ok', value: elements(set) })
+    request: (body, respond) => {
+      if (body.type === 'add') respond(add(set, body['element'], { type: 'add_ok' }))
+      else if (body.type === 'read') respond({ type: 'read_ok', value: elements(set) })
       else return false
       return true
     },
-    hear: (from, body) => {
-      set.hear(from, body)
+    receive: (from, body) => {
+      set.receive(from, body)
     },
     stop: () => undefined,
   }
@@ -45,24 +45,24 @@ export const openBroadcast: OpenWorkload = (host) => {
   const set = openSet(host)
   const connect = (body: Body): Body => {
     const topology = objectOf(body['topology'])
-    // The line of a single node names no node at all.
+    // The line topology of a single node has no entries.
     const neighbours = topology === null ? null : stringsOf(topology[host.nodeId] ?? [])
     if (neighbours === null) return errorBody('malformedRequest', 'topology maps nodes to lists of their neighbours.')
     const known = neighbours.filter((id) => id !== host.nodeId && host.nodeIds.includes(id))
-    // A node without neighbours would hear nothing: it keeps all the others.
+    // A node without neighbours would receive nothing, so it retains all other nodes as peers.
     if (known.length > 0) set.setPeers(known)
     return { type: 'topology_ok' }
   }
   return {
-    request: (body, answer) => {
-      if (body.type === 'broadcast') answer(add(set, body['message'], { type: 'broadcast_ok' }))
-      else if (body.type === 'read') answer({ type: 'read_ok', messages: elements(set) })
-      else if (body.type === 'topology') answer(connect(body))
+    request: (body, respond) => {
+      if (body.type === 'broadcast') respond(add(set, body['message'], { type: 'broadcast_ok' }))
+      else if (body.type === 'read') respond({ type: 'read_ok', messages: elements(set) })
+      else if (body.type === 'topology') respond(connect(body))
       else return false
       return true
     },
-    hear: (from, body) => {
-      set.hear(from, body)
+    receive: (from, body) => {
+      set.receive(from, body)
     },
     stop: () => undefined,
   }

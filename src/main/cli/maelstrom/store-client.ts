@@ -1,6 +1,6 @@
 /**
- * A node's own client of the replicated store: one session, so that a command whose answer was lost is sent again and
- * applied once. Everything it is asked ends by its deadline.
+ * A node's client of the replicated store. It uses one session, so a command whose reply was lost is retried and
+ * applied only once. Every request completes by its deadline.
  */
 import { randomBytes } from 'node:crypto'
 import { assert } from '../../../core/base'
@@ -13,54 +13,54 @@ import {
   type Reply,
 } from '../../../core/statemachine'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../../runtime/driver'
-import type { Host } from './workload'
+import type { WorkloadHost } from './workload'
 
 export type StoreOutcome =
   | { readonly kind: 'reply'; readonly reply: Reply }
   | { readonly kind: 'too-large' }
-  /** It had no effect and never will. */
+  /** The request had no effect and never will. */
   | { readonly kind: 'unavailable' }
-  /** It may have taken effect, or still may. */
+  /** The request may have taken effect, or still may. */
   | { readonly kind: 'unknown' }
 
 type Done = (outcome: StoreOutcome) => void
 
-/** What was refused is asked again after so long. */
+/** The backoff before a rejected request is retried. */
 const RETRY_MS = 30
 const CHECK_MS = 10
-/** Below what a session allows and a driver takes; more are refused at once. */
-const WAITING_MAX = 200
+/** Below the limits of a session and of the driver. Further requests are rejected immediately. */
+const PENDING_MAX = 200
 
 interface Session {
   readonly clientId: string
   nextSequence: number
-  /** Sequences that may be asked for again, rising. */
+  /** Sequence numbers that may still be retried, in ascending order. */
   readonly outstanding: Set<number>
 }
 
-interface Work {
+interface PendingRequest {
   readonly deadlineMs: number
   readonly done: Done
-  readonly send: (work: Work) => void
+  readonly send: (request: PendingRequest) => void
   retryAtMs: number
-  /** Sent, and neither answered nor refused yet. */
-  isUnderWay: boolean
-  /** It was sent before, and nobody said what came of it. */
+  /** Sent, and neither completed nor rejected yet. */
+  isInFlight: boolean
+  /** An earlier attempt had an unknown outcome. */
   isUncertain: boolean
   isDone: boolean
-  /** Of a command: its place in the session it is sent in. */
-  place: { readonly session: Session; readonly sequence: number } | null
+  /** The session and sequence number of a write. */
+  sessionSlot: { readonly session: Session; readonly sequence: number } | null
 }
 
 export class StoreClient {
-  readonly #host: Host
+  readonly #host: WorkloadHost
   readonly #driver: Pick<Driver, 'propose' | 'read'>
   readonly #timeoutMs: number
-  readonly #work = new Set<Work>()
+  readonly #pending = new Set<PendingRequest>()
   #session: Session | null = null
   #isOpening = false
 
-  constructor(host: Host, driver: Pick<Driver, 'propose' | 'read'>, timeoutMs: number) {
+  constructor(host: WorkloadHost, driver: Pick<Driver, 'propose' | 'read'>, timeoutMs: number) {
     this.#host = host
     this.#driver = driver
     this.#timeoutMs = timeoutMs
@@ -69,86 +69,86 @@ export class StoreClient {
     })
   }
 
-  /** Until when what is asked now is answered; given again, it holds for all that one request takes. */
+  /** Returns the deadline for a request made now. Pass it to several calls so that they share one timeout. */
   deadlineMs(): number {
     return this.#host.nowMs() + this.#timeoutMs
   }
 
   write(operation: Operation, done: Done, deadlineMs = this.deadlineMs()): void {
-    this.#begin(deadlineMs, done, (work) => {
-      this.#propose(work, operation)
+    this.#submit(deadlineMs, done, (request) => {
+      this.#propose(request, operation)
     })
   }
 
   /** Linearizable. Never `unknown`. */
   read(query: Query, done: Done, deadlineMs = this.deadlineMs()): void {
     const payload = encodeQuery(query)
-    this.#begin(deadlineMs, done, (work) => {
-      work.isUnderWay = true
+    this.#submit(deadlineMs, done, (request) => {
+      request.isInFlight = true
       this.#driver.read(payload, (outcome) => {
-        this.#readEnded(work, outcome)
+        this.#onReadOutcome(request, outcome)
       })
     })
   }
 
-  #begin(deadlineMs: number, done: Done, send: Work['send']): void {
-    if (this.#work.size >= WAITING_MAX) {
+  #submit(deadlineMs: number, done: Done, send: PendingRequest['send']): void {
+    if (this.#pending.size >= PENDING_MAX) {
       done({ kind: 'unavailable' })
       return
     }
-    const work: Work = {
+    const request: PendingRequest = {
       deadlineMs,
       done,
       send,
       retryAtMs: this.#host.nowMs(),
-      isUnderWay: false,
+      isInFlight: false,
       isUncertain: false,
       isDone: false,
-      place: null,
+      sessionSlot: null,
     }
-    this.#work.add(work)
-    work.send(work)
+    this.#pending.add(request)
+    request.send(request)
   }
 
   #check(): void {
     const nowMs = this.#host.nowMs()
-    for (const work of this.#work) {
-      if (nowMs >= work.deadlineMs)
-        this.#end(work, {
-          kind: work.place !== null && (work.isUnderWay || work.isUncertain) ? 'unknown' : 'unavailable',
+    for (const request of this.#pending) {
+      if (nowMs >= request.deadlineMs)
+        this.#complete(request, {
+          kind: request.sessionSlot !== null && (request.isInFlight || request.isUncertain) ? 'unknown' : 'unavailable',
         })
-      else if (!work.isUnderWay && nowMs >= work.retryAtMs) work.send(work)
+      else if (!request.isInFlight && nowMs >= request.retryAtMs) request.send(request)
     }
   }
 
-  #end(work: Work, outcome: StoreOutcome): void {
-    if (work.isDone) return
-    work.isDone = true
-    this.#work.delete(work)
-    // What is given up is not asked for again either.
-    work.place?.session.outstanding.delete(work.place.sequence)
-    work.done(outcome)
+  #complete(request: PendingRequest, outcome: StoreOutcome): void {
+    if (request.isDone) return
+    request.isDone = true
+    this.#pending.delete(request)
+    // An aborted request is never retried.
+    request.sessionSlot?.session.outstanding.delete(request.sessionSlot.sequence)
+    request.done(outcome)
   }
 
-  #later(work: Work): void {
-    work.isUnderWay = false
-    work.retryAtMs = this.#host.nowMs() + RETRY_MS
+  #scheduleRetry(request: PendingRequest): void {
+    request.isInFlight = false
+    request.retryAtMs = this.#host.nowMs() + RETRY_MS
   }
 
-  #propose(work: Work, operation: Operation): void {
-    const session = work.place?.session ?? this.#session
+  #propose(request: PendingRequest, operation: Operation): void {
+    const session = request.sessionSlot?.session ?? this.#session
     if (session === null) {
-      this.#later(work)
+      this.#scheduleRetry(request)
       this.#openSession()
       return
     }
-    if (work.place === null) {
-      work.place = { session, sequence: session.nextSequence++ }
-      session.outstanding.add(work.place.sequence)
+    if (request.sessionSlot === null) {
+      request.sessionSlot = { session, sequence: session.nextSequence++ }
+      session.outstanding.add(request.sessionSlot.sequence)
     }
-    const { sequence } = work.place
+    const { sequence } = request.sessionSlot
     const [lowestOutstanding = sequence] = session.outstanding
-    work.isUnderWay = true
+    request.isInFlight = true
     const command = encodeCommand({
       kind: 'operate',
       clientId: session.clientId,
@@ -157,35 +157,35 @@ export class StoreClient {
       operation,
     })
     this.#driver.propose(command, (outcome) => {
-      this.#proposalEnded(work, outcome)
+      this.#onProposalOutcome(request, outcome)
     })
   }
 
-  #proposalEnded(work: Work, outcome: ProposalOutcome): void {
-    if (work.isDone) return
-    if (outcome.kind === 'applied') return this.#applied(work, decodeReply(outcome.reply))
-    if (outcome.kind === 'too-large') return this.#end(work, { kind: 'too-large' })
-    if (outcome.kind === 'unknown') work.isUncertain = true
-    this.#later(work)
+  #onProposalOutcome(request: PendingRequest, outcome: ProposalOutcome): void {
+    if (request.isDone) return
+    if (outcome.kind === 'applied') return this.#onApplied(request, decodeReply(outcome.reply))
+    if (outcome.kind === 'too-large') return this.#complete(request, { kind: 'too-large' })
+    if (outcome.kind === 'unknown') request.isUncertain = true
+    this.#scheduleRetry(request)
   }
 
-  #applied(work: Work, reply: Reply | null): void {
+  #onApplied(request: PendingRequest, reply: Reply | null): void {
     assert(reply !== null, 'the state machine answers with a reply')
     if (reply.kind === 'already-answered' || reply.kind === 'too-many-outstanding' || reply.kind === 'malformed')
-      return this.#end(work, { kind: 'unknown' })
-    if (reply.kind !== 'session-expired') return this.#end(work, { kind: 'reply', reply })
-    if (this.#session === work.place?.session) this.#session = null
-    if (work.isUncertain) return this.#end(work, { kind: 'unknown' })
-    // It certainly was not applied: it begins anew in the next session.
-    work.place = null
-    this.#later(work)
+      return this.#complete(request, { kind: 'unknown' })
+    if (reply.kind !== 'session-expired') return this.#complete(request, { kind: 'reply', reply })
+    if (this.#session === request.sessionSlot?.session) this.#session = null
+    if (request.isUncertain) return this.#complete(request, { kind: 'unknown' })
+    // The command was certainly not applied, so it is retried in a new session.
+    request.sessionSlot = null
+    this.#scheduleRetry(request)
   }
 
-  #readEnded(work: Work, outcome: ReadOutcome): void {
-    if (work.isDone) return
+  #onReadOutcome(request: PendingRequest, outcome: ReadOutcome): void {
+    if (request.isDone) return
     const reply = outcome.kind === 'answered' ? decodeReply(outcome.reply) : null
-    if (reply === null) this.#later(work)
-    else this.#end(work, { kind: 'reply', reply })
+    if (reply === null) this.#scheduleRetry(request)
+    else this.#complete(request, { kind: 'reply', reply })
   }
 
   #openSession(): void {

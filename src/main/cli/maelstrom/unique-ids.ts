@@ -1,4 +1,4 @@
-/** Ids that no other node makes, and that this node does not make again even if it is started anew. */
+/** Generates ids that are unique across nodes and across restarts of this node. */
 import { randomBytes } from 'node:crypto'
 import type { OpenWorkload } from './workload'
 
@@ -8,12 +8,12 @@ export const openUniqueIds: OpenWorkload = ({ nodeId }) => {
   const start = randomBytes(START_BYTES).toString('hex')
   let count = 0
   return {
-    request: (body, answer) => {
+    request: (body, respond) => {
       if (body.type !== 'generate') return false
-      answer({ type: 'generate_ok', id: `${nodeId}-${start}-${++count}` })
+      respond({ type: 'generate_ok', id: `${nodeId}-${start}-${++count}` })
       return true
     },
-    hear: () => undefined,
+    receive: () => undefined,
     stop: () => undefined,
   }
 }

@@ -1,29 +1,29 @@
-/** What a workload is given, and what it must do. */
+/** The interface between a node and its workload. */
 import type { Body } from './message'
 
-export interface Host {
+export interface WorkloadHost {
   readonly nodeId: string
   /** All nodes, this one included. */
   readonly nodeIds: readonly string[]
-  /** To another node. It may be lost, delayed, or come after later ones. */
+  /** Sends to another node. The message may be lost, delayed or reordered. */
   send(to: string, body: Body): void
-  /** For a person who looks on: standard error. */
+  /** Writes to standard error. */
   log(text: string): void
   /** Monotonic milliseconds. */
   nowMs(): number
-  /** Until the node ends. */
+  /** Runs periodically until the node stops. */
   every(periodMs: number, run: () => void): void
 }
 
 export interface Workload {
   /**
-   * A request of a client: `answer` is called at most once, now or later. False where this workload has no such
-   * request.
+   * Handles a client request. `respond` is called at most once, now or later. Returns false if the workload does not
+   * support the request type.
    */
-  request(body: Body, answer: (reply: Body) => void): boolean
-  /** A message of another node. */
-  hear(from: string, body: Body): void
+  request(body: Body, respond: (reply: Body) => void): boolean
+  /** Handles a message from another node. */
+  receive(from: string, body: Body): void
   stop(): void
 }
 
-export type OpenWorkload = (host: Host) => Workload
+export type OpenWorkload = (host: WorkloadHost) => Workload

@@ -1,30 +1,30 @@
 /**
- * A console undoes the faults of a probe whose command is killed. But for a cluster on other hosts the command may be
- * the console itself. So a second process waits for the command to end, and then opens a console: that starts the
- * members which are down, and restores their links.
+ * A console reverts the faults of a consistency test whose command is killed. For a cluster on remote hosts, however,
+ * the command may be the console itself. So a watchdog process waits for the command to exit and then opens a console,
+ * which starts the members that are down and restores their links.
  */
 import { spawn } from 'node:child_process'
 import { text } from 'node:stream/consumers'
-import { asCommand } from '../../installed'
+import { cliArguments } from '../../installed'
 import { EXIT } from '../exit-codes'
 import type { Outcome } from '../outcome'
 import { withConsole } from '../sandbox'
 
-export const GUARD_FLAG = '--guard'
+export const WATCHDOG_FLAG = '--guard'
 
-/** Returns the function that dismisses the guard. */
-export function startGuard(dataDirectory: string): () => void {
-  const child = spawn(process.execPath, asCommand(['probe', GUARD_FLAG, '--data', dataDirectory]), {
+/** Returns a function that stops the watchdog. */
+export function startWatchdog(dataDirectory: string): () => void {
+  const child = spawn(process.execPath, cliArguments(['probe', WATCHDOG_FLAG, '--data', dataDirectory]), {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
     windowsHide: true,
   })
-  // Without a guard, the next console does the same.
+  // Without a watchdog, the next console reverts the faults.
   child.on('error', () => undefined)
   return () => void child.kill('SIGKILL')
 }
 
-export async function guard(dataDirectory: string): Promise<Outcome> {
+export async function runWatchdog(dataDirectory: string): Promise<Outcome> {
   await text(process.stdin)
   return withConsole(dataDirectory, () => Promise.resolve({ exitCode: EXIT.ok }))
 }

@@ -1,15 +1,15 @@
-/** `quorate probe` */
+/** `quorate probe`: runs a consistency test. */
 import { accessSync, constants, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
 import {
-  PROBE_DEFAULTS,
-  PROBE_FAULTS,
-  PROBE_LIMITS,
-  PROBE_MODELS,
-  type ProbeRun,
-  type ProbeSettings,
+  CONSISTENCY_TEST_DEFAULTS,
+  CONSISTENCY_TEST_FAULTS,
+  CONSISTENCY_TEST_LIMITS,
+  CONSISTENCY_TEST_MODELS,
+  type ConsistencyTestRun,
+  type ConsistencyTestSettings,
 } from '../../../contract/probe'
 import { fail, ok, type Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
@@ -17,16 +17,16 @@ import { levelsOf } from '../../../core/protocols'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT } from '../exit-codes'
 import { dataOption, type Finish } from '../fault-command'
-import { failed, inForm, type Outcome } from '../outcome'
-import { personHere } from '../person'
+import { failed, applyOutputFormat, type Outcome } from '../outcome'
+import { processTerminal } from '../person'
 import { parseInteger } from '../quantities'
-import { onCluster } from '../sandbox'
-import { GUARD_FLAG, guard, startGuard } from './guard'
-import { progressOf, reportOf } from './report'
+import { withManagedCluster } from '../sandbox'
+import { WATCHDOG_FLAG, runWatchdog, startWatchdog } from './guard'
+import { formatTestProgress, testReportOutcome } from './report'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-interface Given {
+interface Flags {
   readonly consistency?: string
   readonly model: string
   readonly seconds: string
@@ -40,22 +40,26 @@ interface Given {
   readonly data: string
 }
 
-function settingsOf(given: Given): Result<ProbeSettings> {
-  const consistency = LEVELS.find((each) => each === (given.consistency ?? PROBE_DEFAULTS.consistency))
+function parseSettings(flags: Flags): Result<ConsistencyTestSettings> {
+  const consistency = LEVELS.find((each) => each === (flags.consistency ?? CONSISTENCY_TEST_DEFAULTS.consistency))
   if (consistency === undefined)
-    return fail('usage', `${given.consistency ?? ''} is no consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
-  const model = PROBE_MODELS.find((each) => each === given.model)
+    return fail('usage', `${flags.consistency ?? ''} is no consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
+  const model = CONSISTENCY_TEST_MODELS.find((each) => each === flags.model)
   if (model === undefined)
-    return fail('usage', `${given.model} is no model of a probe.`, `Give one of ${PROBE_MODELS.join(', ')}.`)
-  const named = given.faults === 'none' || given.faults === '' ? [] : given.faults.split(',').map((each) => each.trim())
-  const unknown = named.find((each) => !PROBE_FAULTS.some((kind) => kind === each))
+    return fail('usage', `${flags.model} is no model of a probe.`, `Give one of ${CONSISTENCY_TEST_MODELS.join(', ')}.`)
+  const named = flags.faults === 'none' || flags.faults === '' ? [] : flags.faults.split(',').map((each) => each.trim())
+  const unknown = named.find((each) => !CONSISTENCY_TEST_FAULTS.some((kind) => kind === each))
   if (unknown !== undefined)
-    return fail('usage', `"${unknown}" is no kind of fault.`, `Give some of ${PROBE_FAULTS.join(', ')}; or none.`)
-  const seconds = parseInteger(given.seconds, 1, PROBE_LIMITS.secondsMax, 'number of seconds')
+    return fail(
+      'usage',
+      `"${unknown}" is no kind of fault.`,
+      `Give some of ${CONSISTENCY_TEST_FAULTS.join(', ')}; or none.`,
+    )
+  const seconds = parseInteger(flags.seconds, 1, CONSISTENCY_TEST_LIMITS.secondsMax, 'number of seconds')
   if (!seconds.ok) return seconds
-  const clients = parseInteger(given.clients, 1, PROBE_LIMITS.clientsMax, 'number of clients')
+  const clients = parseInteger(flags.clients, 1, CONSISTENCY_TEST_LIMITS.clientsMax, 'number of clients')
   if (!clients.ok) return clients
-  const rate = parseInteger(given.rate, 1, PROBE_LIMITS.ratePerSecondMax, 'rate')
+  const rate = parseInteger(flags.rate, 1, CONSISTENCY_TEST_LIMITS.ratePerSecondMax, 'rate')
   if (!rate.ok) return rate
   return ok({
     consistency,
@@ -63,7 +67,7 @@ function settingsOf(given: Given): Result<ProbeSettings> {
     seconds: seconds.value,
     clients: clients.value,
     ratePerSecond: rate.value,
-    faults: PROBE_FAULTS.filter((kind) => named.includes(kind)),
+    faults: CONSISTENCY_TEST_FAULTS.filter((kind) => named.includes(kind)),
   })
 }
 
@@ -77,8 +81,11 @@ function isWritable(file: string): boolean {
   }
 }
 
-/** Copies the console's files to `out` and beside it. If that fails, the run goes on naming the console's files. */
-function copied(run: ProbeRun, out: string): ProbeRun {
+/**
+ * Copies the console's history to `out`, and the smallest failing part next to it. If that fails, the result still
+ * refers to the console's files.
+ */
+function copyResultFiles(run: ConsistencyTestRun, out: string): ConsistencyTestRun {
   const { dir, name, ext } = path.parse(out)
   const smallest = path.join(dir, `${name}.smallest${ext}`)
   try {
@@ -93,50 +100,59 @@ function copied(run: ProbeRun, out: string): ProbeRun {
   }
 }
 
-async function probe(
+async function runAndReport(
   client: ConsoleClient,
   cluster: ClusterInfo,
-  wanted: ProbeSettings,
-  given: Given,
+  requested: ConsistencyTestSettings,
+  flags: Flags,
 ): Promise<Outcome> {
-  const [person, clusterId] = [personHere(), cluster.id]
+  const [terminal, clusterId] = [processTerminal(), cluster.id]
   const state = await client.call('sandbox.state', { clusterId })
   if (!state.ok) return failed(state.error)
-  const [strongest = wanted.consistency] = levelsOf(state.value.protocol, state.value.options, state.value.nodes.length)
+  const [strongest = requested.consistency] = levelsOf(
+    state.value.protocol,
+    state.value.options,
+    state.value.nodes.length,
+  )
   const settings =
-    given.consistency === undefined && wanted.model === 'kv' ? { ...wanted, consistency: strongest } : wanted
-  const endWatch = client.open('probe.watch', { clusterId }, (run) => person.show(run && progressOf(run)))
+    flags.consistency === undefined && requested.model === 'kv' ? { ...requested, consistency: strongest } : requested
+  const unsubscribe = client.open('probe.watch', { clusterId }, (run) =>
+    terminal.showStatus(run && formatTestProgress(run)),
+  )
   const cancel = (): void => void client.call('probe.cancel', { clusterId })
-  // One Ctrl-C may come twice: from the terminal, and from the launcher.
+  // One Ctrl-C may arrive twice: from the terminal and from the launcher.
   for (const signal of SIGNALS) process.on(signal, cancel)
-  const endGuard = given.yes === true ? startGuard(given.data) : null
+  const stopWatchdog = flags.yes === true ? startWatchdog(flags.data) : null
   const run = await client.call(
     'probe.run',
-    { clusterId, settings, isConfirmed: given.yes === true },
-    { timeoutMs: PROBE_LIMITS.runTimeoutMs },
+    { clusterId, settings, isConfirmed: flags.yes === true },
+    { timeoutMs: CONSISTENCY_TEST_LIMITS.runTimeoutMs },
   )
-  endGuard?.()
-  endWatch()
+  stopWatchdog?.()
+  unsubscribe()
   for (const signal of SIGNALS) process.off(signal, cancel)
-  person.show(null)
+  terminal.showStatus(null)
   return run.ok
-    ? reportOf(cluster, given.out === undefined ? run.value : copied(run.value, given.out))
+    ? testReportOutcome(cluster, flags.out === undefined ? run.value : copyResultFiles(run.value, flags.out))
     : failed(run.error)
 }
 
-async function carryOut(name: string | undefined, given: Given): Promise<Outcome> {
-  if (given.guard === true) return guard(given.data)
-  const settings = settingsOf(given)
+async function runProbeCommand(name: string | undefined, flags: Flags): Promise<Outcome> {
+  if (flags.guard === true) return runWatchdog(flags.data)
+  const settings = parseSettings(flags)
   if (!settings.ok) return failed(settings.error)
-  if (given.out !== undefined && !isWritable(given.out))
+  if (flags.out !== undefined && !isWritable(flags.out))
     return failed({
       code: 'usage',
-      message: `${given.out} cannot be written.`,
+      message: `${flags.out} cannot be written.`,
       hint: 'Give --out a file in a folder that exists.',
     })
-  return onCluster(given.data, name, (client, cluster) => probe(client, cluster, settings.value, given), {
-    onlyLooks: given.yes !== true,
-  })
+  return withManagedCluster(
+    flags.data,
+    name,
+    (client, cluster) => runAndReport(client, cluster, settings.value, flags),
+    { onlyLooks: flags.yes !== true },
+  )
 }
 
 export function probeCommand(dataDirectory: string, finish: Finish): Command {
@@ -150,26 +166,30 @@ export function probeCommand(dataDirectory: string, finish: Finish): Command {
     .option(
       '--model <name>',
       'kv: single keys; list-append: transactions are strictly serializable; bank: transfers keep the sum',
-      PROBE_DEFAULTS.model,
+      CONSISTENCY_TEST_DEFAULTS.model,
     )
-    .option('--seconds <n>', 'how long the load runs', String(PROBE_DEFAULTS.seconds))
-    .option('--clients <n>', 'how many clients ask at once', String(PROBE_DEFAULTS.clients))
+    .option('--seconds <n>', 'how long the load runs', String(CONSISTENCY_TEST_DEFAULTS.seconds))
+    .option('--clients <n>', 'how many clients ask at once', String(CONSISTENCY_TEST_DEFAULTS.clients))
     .option(
       '--rate <n>',
-      `at most so many requests a second, and ${PROBE_LIMITS.requestsMax} in all`,
-      String(PROBE_DEFAULTS.ratePerSecond),
+      `at most so many requests a second, and ${CONSISTENCY_TEST_LIMITS.requestsMax} in all`,
+      String(CONSISTENCY_TEST_DEFAULTS.ratePerSecond),
     )
-    .option('--faults <kinds>', `some of ${PROBE_FAULTS.join(',')}; or none`, PROBE_DEFAULTS.faults.join(','))
+    .option(
+      '--faults <kinds>',
+      `some of ${CONSISTENCY_TEST_FAULTS.join(',')}; or none`,
+      CONSISTENCY_TEST_DEFAULTS.faults.join(','),
+    )
     .option('--out <file>', 'write the history there, and the smallest failing part beside it')
     .option('--yes', 'agree to faults on other hosts')
     .option('--json', 'print JSON (see docs/json.md)')
-    .addOption(new Option(GUARD_FLAG).hideHelp())
+    .addOption(new Option(WATCHDOG_FLAG).hideHelp())
     .addOption(dataOption(dataDirectory))
-    .action(async (name: string | undefined, given: Given) => {
-      const outcome = await carryOut(name, given)
-      // 2 is a verdict here.
-      const isMisuse = outcome.exitCode === EXIT.usage && outcome.stdout === undefined
-      finish(inForm(isMisuse ? { ...outcome, exitCode: EXIT.unreadable } : outcome, given.json))
+    .action(async (name: string | undefined, flags: Flags) => {
+      const outcome = await runProbeCommand(name, flags)
+      // Exit code 2 is a verdict here.
+      const isUsageError = outcome.exitCode === EXIT.usage && outcome.stdout === undefined
+      finish(applyOutputFormat(isUsageError ? { ...outcome, exitCode: EXIT.unreadable } : outcome, flags.json))
     })
     .addHelpText(
       'after',

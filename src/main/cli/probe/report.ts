@@ -1,8 +1,8 @@
-/** A probe in words, and as docs/json.md describes it. */
+/** Formats a consistency test as text, and as JSON according to docs/json.md. */
 import type { ClusterInfo } from '../../../contract/clusters'
-import { checkCommandOf, verdictOf, type ProbeFault, type ProbeRun } from '../../../contract/probe'
+import { checkCommandOf, verdictOf, type ConsistencyTestFault, type ConsistencyTestRun } from '../../../contract/probe'
 import { EXIT } from '../exit-codes'
-import { printable, printed, type Outcome } from '../outcome'
+import { stripControlCharacters, printed, type Outcome } from '../outcome'
 
 const EXIT_CODES = { kept: EXIT.ok, broken: EXIT.notLinearizable, undecided: EXIT.inconclusive } as const
 const PHASES = {
@@ -13,24 +13,24 @@ const PHASES = {
   done: null,
 } as const
 
-const count = (n: number, noun: string): string => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`
+const pluralize = (n: number, noun: string): string => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`
-const faultText = ({ kind, members }: ProbeFault): string =>
+const faultText = ({ kind, members }: ConsistencyTestFault): string =>
   kind === 'partition' ? `cut ${members.join(', ')} off` : `${kind} ${members.join(' - ')}`
 
-export function progressOf({ phase, elapsedMs, settings, counts, faults }: ProbeRun): string | null {
+export function formatTestProgress({ phase, elapsedMs, settings, counts, faults }: ConsistencyTestRun): string | null {
   if (phase !== 'running') return PHASES[phase]
   return [
     `${Math.floor(elapsedMs / 1_000)} of ${settings.seconds} s`,
-    count(counts.ok, 'answer'),
+    pluralize(counts.ok, 'answer'),
     ...faults.filter(({ untilMs }) => untilMs === null).map(faultText),
   ].join(' · ')
 }
 
-const reasonOf = ({ finding, trouble }: ProbeRun): string | null =>
+const reasonOf = ({ finding, trouble }: ConsistencyTestRun): string | null =>
   finding === null ? (trouble ?? 'The probe was cancelled.') : finding.sentence
 
-function linesOf(name: string, run: ProbeRun): readonly (string | false)[] {
+function linesOf(name: string, run: ConsistencyTestRun): readonly (string | false)[] {
   const {
     settings: { model, clients },
     counts: { ok, failed, unknown },
@@ -41,40 +41,42 @@ function linesOf(name: string, run: ProbeRun): readonly (string | false)[] {
     trouble,
   } = run
   const consistency = model === 'kv' ? run.settings.consistency : model
-  const heads = {
+  const headlines = {
     kept: `✓ ${name} kept its promise: ${consistency} (${finding?.check ?? ''}).`,
     broken: `✗ ${name} has broken its promise: ${consistency} (${finding?.check ?? ''}).`,
     undecided: `? It is undecided whether ${name} keeps its promise: ${consistency}.`,
   }
-  const [reason, stays, again] = [
+  const [reason, hasActiveFaults, recheckFile] = [
     reasonOf(run),
     faults.some(({ untilMs }) => untilMs === null),
     (model === 'list-append' ? null : files.smallest) ?? files.history,
   ]
   return [
-    heads[verdictOf(run)],
+    headlines[verdictOf(run)],
     reason !== null && `  ${reason}`,
     ...(finding !== null && finding.drawing.length > 0 ? ['', ...finding.drawing.map((line) => `  ${line}`)] : []),
     '',
-    `${count(clients, 'client')}, ${count(ok + failed + unknown, 'request')}: ${ok.toLocaleString('en')} answered, ${failed} failed, ${unknown} unknown.`,
-    faults.length === 0 ? 'No faults.' : `${count(faults.length, 'fault')}${stays ? '' : ', all undone'}:`,
+    `${pluralize(clients, 'client')}, ${pluralize(ok + failed + unknown, 'request')}: ${ok.toLocaleString('en')} answered, ${failed} failed, ${unknown} unknown.`,
+    faults.length === 0
+      ? 'No faults.'
+      : `${pluralize(faults.length, 'fault')}${hasActiveFaults ? '' : ', all undone'}:`,
     ...faults.map(
       (fault) =>
         `  ${seconds(fault.fromMs).padStart(7)}  ${faultText(fault)}, ${fault.untilMs === null ? 'still in force' : `for ${seconds(fault.untilMs - fault.fromMs)}`}`,
     ),
     trouble !== null && trouble !== reason && `! ${trouble}`,
-    stays && '  What to do: run `quorate cluster fault heal`.',
+    hasActiveFaults && '  What to do: run `quorate cluster fault heal`.',
     keysLeft !== 0 && `! Keys that begin with ${run.prefix} may be left. Remove them with \`quorate data delete\`.`,
     files.history !== null && `History: ${files.history}`,
     files.smallest !== null && `Smallest failing part: ${files.smallest}`,
-    finding !== null && again !== null && `The same again: ${checkCommandOf(again, finding, model)}`,
+    finding !== null && recheckFile !== null && `The same again: ${checkCommandOf(recheckFile, finding, model)}`,
   ]
 }
 
-export function reportOf({ id, name }: ClusterInfo, run: ProbeRun): Outcome {
+export function testReportOutcome({ id, name }: ClusterInfo, run: ConsistencyTestRun): Outcome {
   const { settings, counts, finding, faults, files, prefix, keysLeft } = run
   return printed(
-    printable(
+    stripControlCharacters(
       linesOf(name, run)
         .filter((line) => line !== false)
         .join('\n'),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { ShardsState } from '../../../contract/shards'
 import { ok } from '../../../core/base'
-import { changeOf } from './command'
+import { parseShardChange } from './command'
 import { describeShards, shardsDocument } from './words'
 
 it.each([
@@ -13,16 +13,16 @@ it.each([
   ['balance', undefined, { to: '2' }, 'move 0-41'],
   [undefined, undefined, { dryRun: true }, 'add, remove'],
 ] as const)('%s %s with %o is wrong usage', (action, what, given, hint) => {
-  expect(changeOf(action, what, given)).toMatchObject({
+  expect(parseShardChange(action, what, given)).toMatchObject({
     error: { code: 'usage', hint: expect.stringContaining(hint) as unknown },
   })
 })
 
 it('--cancel and --continue mean the last change, also after its action', () => {
-  expect([changeOf('add', undefined, { cancel: true }), changeOf('add', undefined, { continue: true })]).toEqual([
-    ok(null),
-    ok({ kind: 'continue' }),
-  ])
+  expect([
+    parseShardChange('add', undefined, { cancel: true }),
+    parseShardChange('add', undefined, { continue: true }),
+  ]).toEqual([ok(null), ok({ kind: 'continue' })])
 })
 
 it('people read why a move waits or was taken back, and programs get the moves that are not over', () => {

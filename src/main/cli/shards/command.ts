@@ -1,25 +1,32 @@
-/** `quorate cluster shards`: the groups of a sharded cluster, and changes of which group holds what. */
+/** `quorate cluster shards`: shows the groups of a sharded cluster, and changes the slot assignment. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { isUnderWay } from '../../../contract/operations'
+import { isOperationInProgress } from '../../../contract/operations'
 import type { ShardChange } from '../../../contract/shards'
 import { fail, ok, type Result } from '../../../core/base'
 import { isPlanRunning, parseSlots, SLOTS } from '../../../core/shards'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { dataOption, type Finish } from '../fault-command'
-import { failed, inForm, printable, printed, type Outcome } from '../outcome'
-import { personHere } from '../person'
-import { onCluster } from '../sandbox'
+import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
+import { processTerminal } from '../person'
+import { withManagedCluster } from '../sandbox'
 import { withCommonOptions, type CommonOptions } from '../ssh-options'
-import { delayInWords, describePlan, describeShards, planDocument, progressInWords, shardsDocument } from './words'
+import {
+  formatShardDelay,
+  describePlan,
+  describeShards,
+  planDocument,
+  formatShardProgress,
+  shardsDocument,
+} from './words'
 
 const ACTIONS = ['add', 'remove', 'move', 'balance', 'undo'] as const
 type Action = (typeof ACTIONS)[number]
 const isAction = (word: string | undefined): word is Action => ACTIONS.some((each) => each === word)
 
-interface Given extends CommonOptions {
+interface Flags extends CommonOptions {
   readonly data: string
   readonly to?: string
   readonly dryRun?: boolean
@@ -27,7 +34,7 @@ interface Given extends CommonOptions {
   readonly cancel?: boolean
 }
 
-export function shardsCommand(fallback: string, finish: Finish): Command {
+export function shardsCommand(defaultDirectory: string, finish: Finish): Command {
   const command = new Command('shards')
     .description(
       'the groups of a sharded cluster with their members, leaders, slots, bytes and moves; with an action, change them',
@@ -45,9 +52,9 @@ export function shardsCommand(fallback: string, finish: Finish): Command {
     )
     .addOption(new Option('--cancel', 'take back the moves that have not ended').conflicts('dryRun'))
   return withCommonOptions(command)
-    .addOption(dataOption(fallback))
-    .action(async (name: string | undefined, action: string | undefined, what: string | undefined, given: Given) => {
-      finish(inForm(await shards(name, action, what, given), given.json))
+    .addOption(dataOption(defaultDirectory))
+    .action(async (name: string | undefined, action: string | undefined, what: string | undefined, flags: Flags) => {
+      finish(applyOutputFormat(await shards(name, action, what, flags), flags.json))
     })
     .addHelpText(
       'after',
@@ -78,15 +85,15 @@ export const parseGroup = (text: string): Result<number, 'usage'> =>
       )
 
 /**
- * Null if no change is to begin. `--cancel` and `--continue` mean the last change, whether or not its action is
- * repeated.
+ * Returns null if no change is to be started. `--cancel` and `--continue` refer to the last change, whether or not its
+ * action is repeated.
  */
-export function changeOf(
+export function parseShardChange(
   action: Action | undefined,
   what: string | undefined,
-  { to, cancel, continue: goesOn, dryRun }: Omit<Given, 'data'>,
+  { to, cancel, continue: shouldResume, dryRun }: Omit<Flags, 'data'>,
 ): Result<ShardChange | null, 'usage'> {
-  if (cancel === true || goesOn === true) return ok(goesOn === true ? { kind: 'continue' } : null)
+  if (cancel === true || shouldResume === true) return ok(shouldResume === true ? { kind: 'continue' } : null)
   if (to !== undefined && action !== 'move')
     return fail('usage', 'Only move takes --to.', 'For example: move 0-41,300 --to 2')
   if (action === undefined)
@@ -115,7 +122,7 @@ async function shards(
   name: string | undefined,
   action: string | undefined,
   what: string | undefined,
-  given: Given,
+  flags: Flags,
 ): Promise<Outcome> {
   const nameNeeded = failed({
     code: 'usage',
@@ -126,27 +133,27 @@ async function shards(
     return isAction(name)
       ? nameNeeded
       : failed({ code: 'usage', message: `"${action}" is not an action.`, hint: `Give one of ${ACTIONS.join(', ')}.` })
-  const asked = changeOf(action, what, given)
-  // A cluster may be called "balance". So a single word is looked up as a name first.
+  const requested = parseShardChange(action, what, flags)
+  // A cluster may be named "balance", so a single argument is looked up as a name first.
   const mayBeAction = isAction(name) && action === undefined
-  if (!asked.ok) return mayBeAction ? nameNeeded : failed(asked.error)
-  const change = asked.value
+  if (!requested.ok) return mayBeAction ? nameNeeded : failed(requested.error)
+  const change = requested.value
   let isFound = false
-  const outcome = await onCluster(
-    given.data,
+  const outcome = await withManagedCluster(
+    flags.data,
     name,
     (connection, info) => {
       isFound = true
-      if (given.cancel === true) return cancelled(connection, info)
-      if (change === null) return described(connection, info)
-      return given.dryRun === true ? planned(connection, info, change) : changed(connection, info, change)
+      if (flags.cancel === true) return cancelChange(connection, info)
+      if (change === null) return showShards(connection, info)
+      return flags.dryRun === true ? showPlan(connection, info, change) : applyChange(connection, info, change)
     },
-    { ...given, onlyLooks: given.cancel !== true && (change === null || given.dryRun === true) },
+    { ...flags, onlyLooks: flags.cancel !== true && (change === null || flags.dryRun === true) },
   )
   return mayBeAction && !isFound ? nameNeeded : outcome
 }
 
-async function described(
+async function showShards(
   connection: ConsoleClient,
   { id: clusterId, name }: ClusterInfo,
   heading: readonly string[] = [],
@@ -156,13 +163,13 @@ async function described(
     await connection.call('shards.state', { clusterId }),
   ]
   if (!shards.ok) return failed(shards.error)
-  const operation = state.ok && isUnderWay(state.value.operation) ? state.value.operation : null
+  const operation = state.ok && isOperationInProgress(state.value.operation) ? state.value.operation : null
   return printed(
-    printable(
+    stripControlCharacters(
       [
         ...heading,
         describeShards(name, shards.value),
-        ...[operation && progressInWords(operation)].filter(Boolean),
+        ...[operation && formatShardProgress(operation)].filter(Boolean),
       ].join('\n'),
     ),
     EXIT.ok,
@@ -170,52 +177,59 @@ async function described(
   )
 }
 
-async function planned(connection: ConsoleClient, info: ClusterInfo, change: ShardChange): Promise<Outcome> {
+async function showPlan(connection: ConsoleClient, info: ClusterInfo, change: ShardChange): Promise<Outcome> {
   const plan = await connection.call('shards.plan', { clusterId: info.id, change })
   if (!plan.ok) return failed(plan.error)
   const { refused } = plan.value
   return printed(
     describePlan(plan.value),
-    refused === null || isEven(change, refused.code) ? EXIT.ok : EXIT.failed,
+    refused === null || isAlreadyBalanced(change, refused.code) ? EXIT.ok : EXIT.failed,
     planDocument(plan.value),
   )
 }
 
-const isEven = ({ kind }: ShardChange, code: string): boolean => kind === 'balance' && code === 'nothing-to-do'
+const isAlreadyBalanced = ({ kind }: ShardChange, code: string): boolean =>
+  kind === 'balance' && code === 'nothing-to-do'
 
-async function changed(connection: ConsoleClient, info: ClusterInfo, change: ShardChange): Promise<Outcome> {
+async function applyChange(connection: ConsoleClient, info: ClusterInfo, change: ShardChange): Promise<Outcome> {
   const before = change.kind === 'continue' ? await connection.call('shards.state', { clusterId: info.id }) : null
-  if (before?.ok === true && isPlanRunning(before.value)) return describedAfter(connection, info, false)
-  const begun = await connection.call('shards.change', { clusterId: info.id, change })
-  if (begun.ok) return describedAfter(connection, info, false)
-  return isEven(change, begun.error.code) ? described(connection, info, [begun.error.message]) : failed(begun.error)
+  if (before?.ok === true && isPlanRunning(before.value)) return waitAndShowShards(connection, info, false)
+  const started = await connection.call('shards.change', { clusterId: info.id, change })
+  if (started.ok) return waitAndShowShards(connection, info, false)
+  return isAlreadyBalanced(change, started.error.code)
+    ? showShards(connection, info, [started.error.message])
+    : failed(started.error)
 }
 
-async function cancelled(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
-  const asked = await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'shards' })
-  if (asked.ok) return describedAfter(connection, info, true)
+async function cancelChange(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
+  const requested = await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'shards' })
+  if (requested.ok) return waitAndShowShards(connection, info, true)
   return failed(
-    asked.error.code === 'wrong-state'
+    requested.error.code === 'wrong-state'
       ? {
-          ...asked.error,
+          ...requested.error,
           message: 'No change of the groups can be cancelled now.',
           hint: `\`quorate cluster shards ${info.name} undo\` moves back what the last change has moved.`,
         }
-      : asked.error,
+      : requested.error,
   )
 }
 
-const LOOK_MS = 100
-/** A move waits for a moment at every election and every commit. That is not worth a line. */
-const WAIT_TOLD_AFTER_MS = 1_000
-/** Every group that is removed lives a second longer than its slots. */
-const END_TOLD_AFTER_MS = 3_000
+const POLL_INTERVAL_MS = 100
+/** A move waits briefly at every election and commit. Shorter waits are not reported. */
+const REPORT_WAIT_AFTER_MS = 1_000
+/** A removed group always outlives its slots by a second. */
+const REPORT_REMOVAL_AFTER_MS = 3_000
 
-/** Shows the progress until the change has ended. */
-async function describedAfter(connection: ConsoleClient, info: ClusterInfo, isCancelling: boolean): Promise<Outcome> {
-  const person = personHere()
+/** Shows progress until the change finishes. */
+async function waitAndShowShards(
+  connection: ConsoleClient,
+  info: ClusterInfo,
+  isCancelling: boolean,
+): Promise<Outcome> {
+  const terminal = processTerminal()
   let wait = { text: '', dueMs: Infinity }
-  for (; ; await sleep(LOOK_MS)) {
+  for (; ; await sleep(POLL_INTERVAL_MS)) {
     const state = await connection.call('sandbox.state', { clusterId: info.id })
     if (!state.ok)
       return failed({
@@ -223,8 +237,8 @@ async function describedAfter(connection: ConsoleClient, info: ClusterInfo, isCa
         hint: `The members go on with the change, local ones at their next start. See \`quorate cluster shards ${info.name}\`.`,
       })
     const operation = state.value.operation?.kind === 'shards' ? state.value.operation : null
-    if (operation === null || !isUnderWay(operation)) {
-      person.show(null)
+    if (operation === null || !isOperationInProgress(operation)) {
+      terminal.showStatus(null)
       if (operation?.failure) return failed(operation.failure)
       if (operation?.phase === 'cancelled' && !isCancelling)
         return failed({
@@ -232,13 +246,13 @@ async function describedAfter(connection: ConsoleClient, info: ClusterInfo, isCa
           message: 'The change was cancelled before it was done.',
           hint: 'Slots that had moved stay where they are. Go on with --continue, or undo it.',
         })
-      // The console shows a change that it has not begun after its next look at the members.
+      // The console shows a change that it did not start only after its next poll of the members.
       const now =
         operation?.phase === 'done' || isCancelling
           ? null
           : await connection.call('shards.state', { clusterId: info.id })
       if (now?.ok === true && isPlanRunning(now.value)) continue
-      return described(
+      return showShards(
         connection,
         info,
         operation === null
@@ -250,19 +264,19 @@ async function describedAfter(connection: ConsoleClient, info: ClusterInfo, isCa
             ],
       )
     }
-    const text = operation.shards ? delayInWords(operation.shards) : ''
+    const text = operation.shards ? formatShardDelay(operation.shards) : ''
     if (text !== wait.text)
       wait = {
         text,
         dueMs:
           text === ''
             ? Infinity
-            : performance.now() + (operation.shards?.waitsFor ? WAIT_TOLD_AFTER_MS : END_TOLD_AFTER_MS),
+            : performance.now() + (operation.shards?.waitsFor ? REPORT_WAIT_AFTER_MS : REPORT_REMOVAL_AFTER_MS),
       }
     if (performance.now() >= wait.dueMs) {
-      person.say(text)
+      terminal.printLine(text)
       wait = { text, dueMs: Infinity }
     }
-    person.show(progressInWords(operation))
+    terminal.showStatus(formatShardProgress(operation))
   }
 }

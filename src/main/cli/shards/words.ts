@@ -1,47 +1,51 @@
-/** The groups of a sharded cluster, plans, progress and losses, for people and for programs. */
+/** Formats the groups, plans, progress and losses of a sharded cluster, as text and as JSON. */
 import type { Operation, ShardsProgress } from '../../../contract/operations'
-import type { Losses, ShardMove, ShardsPlan, ShardsState } from '../../../contract/shards'
+import type { RecoveryLosses, ShardMove, ShardsPlan, ShardsState } from '../../../contract/shards'
 import type { MoveProgress, SlotRanges } from '../../../core/observation'
-import { bytesInWords, countInWords, durationInWords, ENGLISH } from '../../../core/observe'
+import { formatBytes, formatCount, formatDuration, ENGLISH_MESSAGES } from '../../../core/observe'
 import { CONFIGURATION_GROUP, isUnfinished, SLOTS, slotsIn } from '../../../core/shards'
-import { columns } from '../table'
+import { formatColumns } from '../table'
 
-/** A group has many small ranges. `--json` has them all. */
+/** A group has many small ranges. `--json` lists them all. */
 const RANGES_SHOWN_MAX = 6
 
-const listOf = (slots: SlotRanges): readonly string[] => (slots === '' ? [] : slots.split(','))
-const someOf = (slots: SlotRanges): string =>
-  [...listOf(slots).slice(0, RANGES_SHOWN_MAX), ...(listOf(slots).length > RANGES_SHOWN_MAX ? ['…'] : [])].join(',')
-const slotsInWords = (count: number): string => `${countInWords(count)} ${count === 1 ? 'slot' : 'slots'}`
-const about = (bytes: number | null): string => (bytes === null ? 'size not known' : `about ${bytesInWords(bytes)}`)
-const routeOf = ({ slots, from, to }: Pick<ShardMove, 'slots' | 'from' | 'to'>): string =>
-  `${slotsInWords(slotsIn(slots).length)} from group ${from} to group ${to} (${someOf(slots)})`
+const splitRanges = (slots: SlotRanges): readonly string[] => (slots === '' ? [] : slots.split(','))
+const abbreviateRanges = (slots: SlotRanges): string =>
+  [
+    ...splitRanges(slots).slice(0, RANGES_SHOWN_MAX),
+    ...(splitRanges(slots).length > RANGES_SHOWN_MAX ? ['…'] : []),
+  ].join(',')
+const formatSlotCount = (count: number): string => `${formatCount(count)} ${count === 1 ? 'slot' : 'slots'}`
+const formatApproximateSize = (bytes: number | null): string =>
+  bytes === null ? 'size not known' : `about ${formatBytes(bytes)}`
+const formatMoveRoute = ({ slots, from, to }: Pick<ShardMove, 'slots' | 'from' | 'to'>): string =>
+  `${formatSlotCount(slotsIn(slots).length)} from group ${from} to group ${to} (${abbreviateRanges(slots)})`
 
-function waitInWords(waitsFor: NonNullable<MoveProgress['waitsFor']>): string {
+function formatMoveWait(waitsFor: NonNullable<MoveProgress['waitsFor']>): string {
   if ('transaction' in waitsFor)
     return `waits for transaction ${waitsFor.transaction}, which holds keys of the slots and is in doubt`
   return `waits for ${waitsFor.group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${waitsFor.group}`}, which does not answer`
 }
 
-/** Empty unless the change waits. */
-export function delayInWords({ waitsFor, endingGroup }: ShardsProgress): string {
-  if (waitsFor !== null) return `The move ${waitInWords(waitsFor)}.`
+/** Returns an empty string unless the change is waiting. */
+export function formatShardDelay({ waitsFor, endingGroup }: ShardsProgress): string {
+  if (waitsFor !== null) return `The move ${formatMoveWait(waitsFor)}.`
   return endingGroup === undefined
     ? ''
     : `Group ${endingGroup} ends once it has a leader, and its transactions and sagas have ended. \`quorate data transactions\` lists them.`
 }
 
-function moveInWords({ state, failure, progress }: ShardMove): string {
-  const why = failure === null ? '' : `: ${ENGLISH[`shards.failure.${failure}`]}`
+function formatMoveState({ state, failure, progress }: ShardMove): string {
+  const why = failure === null ? '' : `: ${ENGLISH_MESSAGES[`shards.failure.${failure}`]}`
   const copied =
     progress === null || state !== 'moving'
       ? ''
-      : `, ${bytesInWords(progress.copiedBytes)} of ${bytesInWords(progress.totalBytes)} copied`
-  return `${state.replace('-', ' ')}${why}${copied}${progress?.waitsFor ? `; ${waitInWords(progress.waitsFor)}` : ''}`
+      : `, ${formatBytes(progress.copiedBytes)} of ${formatBytes(progress.totalBytes)} copied`
+  return `${state.replace('-', ' ')}${why}${copied}${progress?.waitsFor ? `; ${formatMoveWait(progress.waitsFor)}` : ''}`
 }
 
-/** Null unless slots or replicas move. */
-export function progressInWords({ phase, shards }: Operation): string | null {
+/** Returns null unless slots or replicas are moving. */
+export function formatShardProgress({ phase, shards }: Operation): string | null {
   if (shards === undefined) return null
   const { slots, slotsMoved, groupsLeft, leftMs } = shards
   return (
@@ -49,11 +53,11 @@ export function progressInWords({ phase, shards }: Operation): string | null {
       ...(phase === 'cancelling' ? ['It is being cancelled.'] : []),
       ...(slots > 0
         ? [
-            `${countInWords(slotsMoved)} of ${slotsInWords(slots)} moved${leftMs === null ? '' : `, about ${durationInWords(leftMs)} left`}.`,
+            `${formatCount(slotsMoved)} of ${formatSlotCount(slots)} moved${leftMs === null ? '' : `, about ${formatDuration(leftMs)} left`}.`,
           ]
         : []),
       ...(groupsLeft.length > 0 ? [`Groups that still change their members: ${groupsLeft.join(', ')}.`] : []),
-      delayInWords(shards),
+      formatShardDelay(shards),
     ]
       .join(' ')
       .trim() || null
@@ -65,35 +69,35 @@ export function describeShards(name: string, { version, commit, groups, moves }:
     `  ${id}${isLeaving ? ' (leaving)' : ''}`,
     members.join(' '),
     leaderId ?? 'none',
-    keys === null ? '?' : countInWords(keys),
-    bytes === null ? '?' : bytesInWords(bytes),
-    countInWords(slotsIn(slots).length),
-    someOf(slots),
+    keys === null ? '?' : formatCount(keys),
+    bytes === null ? '?' : formatBytes(bytes),
+    formatCount(slotsIn(slots).length),
+    abbreviateRanges(slots),
   ])
   return [
-    `${name}: ${groups.length} ${groups.length === 1 ? 'group' : 'groups'}, ${slotsInWords(SLOTS)}, ${commit} commit, table version ${version}`,
-    columns([['  GROUP', 'MEMBERS', 'LEADER', 'KEYS', 'BYTES', 'SLOTS', 'RANGES'], ...rows]),
+    `${name}: ${groups.length} ${groups.length === 1 ? 'group' : 'groups'}, ${formatSlotCount(SLOTS)}, ${commit} commit, table version ${version}`,
+    formatColumns([['  GROUP', 'MEMBERS', 'LEADER', 'KEYS', 'BYTES', 'SLOTS', 'RANGES'], ...rows]),
     ...(moves.every(({ state }) => state === 'done')
       ? ['No moves.']
-      : ['Moves', ...moves.map((move) => `  ${routeOf(move)}: ${moveInWords(move)}`)]),
+      : ['Moves', ...moves.map((move) => `  ${formatMoveRoute(move)}: ${formatMoveState(move)}`)]),
   ].join('\n')
 }
 
-/** `version` is left to the format, as in every command. */
+/** The table version is `tableVersion`, because `version` is the JSON format version in every command. */
 export const shardsDocument = ({ version, groups, moves }: ShardsState): object => ({
   tableVersion: version,
   groups: groups.map(({ id, members, leaderId, slots, bytes }) => ({
     id,
     members,
     leaderId,
-    slots: listOf(slots),
+    slots: splitRanges(slots),
     bytes,
   })),
   moves: moves
     .filter(isUnfinished)
     .map(({ id, slots, from, to, state, failure, progress }) => ({
       id,
-      slots: listOf(slots),
+      slots: splitRanges(slots),
       from,
       to,
       state,
@@ -117,7 +121,7 @@ export function describePlan({
 }: ShardsPlan): string {
   return [
     ...added.map(({ group, members }) => `Group ${group} would start on ${members.join(', ')}.`),
-    ...moves.map((move) => `Would move ${routeOf(move)}: ${about(move.bytes)}.`),
+    ...moves.map((move) => `Would move ${formatMoveRoute(move)}: ${formatApproximateSize(move.bytes)}.`),
     ...removed.map((group) => `Group ${group} would end.`),
     ...replicas.map(
       ({ group, from, to }) => `Group ${group} would run on ${to.join(', ')} in place of ${from.join(', ')}.`,
@@ -126,7 +130,7 @@ export function describePlan({
     ...(likelyMs === 0
       ? []
       : [
-          `In all: ${slotsInWords(slots)}, ${about(bytes)}. ${likelyMs === null ? 'How long it takes is not known' : `It is likely to take about ${durationInWords(likelyMs)}`}.`,
+          `In all: ${formatSlotCount(slots)}, ${formatApproximateSize(bytes)}. ${likelyMs === null ? 'How long it takes is not known' : `It is likely to take about ${formatDuration(likelyMs)}`}.`,
         ]),
     ...(refused === null
       ? []
@@ -139,19 +143,19 @@ export function describePlan({
 
 export const planDocument = ({ table: _, moves, ...plan }: ShardsPlan): object => ({
   ...plan,
-  moves: moves.map((move) => ({ ...move, slots: listOf(move.slots) })),
+  moves: moves.map((move) => ({ ...move, slots: splitRanges(move.slots) })),
 })
 
-/** The lines hold before a forced recovery and after it. */
-export function describeLosses({ groups, halfDone, hasMore }: Losses): readonly string[] {
+/** Formats the losses of a forced recovery. The wording applies both before and after it. */
+export function describeLosses({ groups, halfDone, hasMore }: RecoveryLosses): readonly string[] {
   return [
     ...groups.map(({ group, survivor, lost, slots }) => {
       if (survivor === null)
-        return `Group ${group} has no member left (${lost.join(', ')}): all keys of its ${slotsInWords(slots)} are lost. A new, empty group takes the slots.`
+        return `Group ${group} has no member left (${lost.join(', ')}): all keys of its ${formatSlotCount(slots)} are lost. A new, empty group takes the slots.`
       const [name, what] =
         group === CONFIGURATION_GROUP
           ? ['The configuration group', 'Locks and changes of the table']
-          : [`Group ${group} (${slotsInWords(slots)})`, 'Writes']
+          : [`Group ${group} (${formatSlotCount(slots)})`, 'Writes']
       return `${name} goes on with the log of ${survivor}. ${what} that only ${lost.join(' and ')} held are lost.`
     }),
     ...halfDone.map(

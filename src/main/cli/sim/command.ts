@@ -5,36 +5,36 @@ import type { ProtocolName } from '../../../core/machine'
 import { isShardProfile, possibleAims, PROFILES, PROTOCOLS, SHARD_PROFILES, type Aim } from '../../../sim'
 import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
-import { clearProgress, progressOf, type ProgressTerminal } from '../progress'
+import { clearProgress, createProgressReporter, type ProgressTerminal } from '../progress'
 import { parseInteger } from '../quantities'
 import type { PlantedBug } from './jobs'
 import { isClean, runNightly, type NightlyHost } from './nightly'
-import { jobsOf, runCampaign, runPlanted, SIM_LIMITS, type SimOptions } from './run'
+import { workerCount, runCampaign, runPlanted, SIM_LIMITS, type SimOptions } from './run'
 import {
-  campaignInWords,
-  drawnInWords,
-  failureInWords,
-  mixedInWords,
-  nightlyInWords,
-  nightlyRunInWords,
-  plantedInWords,
+  formatCampaign,
+  formatSeed,
+  formatCampaignViolation,
+  formatMixedOutcome,
+  formatNightlyReport,
+  formatNightlyRun,
+  formatPlantedOutcome,
 } from './words'
 import { writeTrace } from './trace'
 
 export interface SimEnvironment extends ProgressTerminal {
   readonly workerFile: string
   readonly write: { readonly out: (text: string) => void; readonly err: (text: string) => void }
-  /** Aborted by Ctrl-C: ends cleanly with what is known. */
+  /** Returns a signal that Ctrl-C aborts. The run then stops cleanly with the results so far. */
   readonly stop: () => AbortSignal
-  /** Null in a build that has none. */
+  /** The planted bugs; null if the build has none. */
   readonly planted: readonly PlantedBug[] | null
-  /** Seeds of bugs found before, by protocol; null in a build without the tests. */
+  /** Seeds of previously found bugs, by protocol; null in a build without the tests. */
   readonly regressions:
     | ((protocol: ProtocolName) => readonly { readonly seed: number; readonly profile: Aim | null }[])
     | null
 }
 
-interface Given {
+interface Flags {
   readonly protocol?: ProtocolName
   readonly seeds?: string
   readonly seed?: string
@@ -60,37 +60,43 @@ Exit codes:
 
 const SEED_MAX = 2 ** 32 - 1
 
-const number = (
+const integerOption = (
   text: string | undefined,
-  otherwise: number,
+  defaultValue: number,
   low: number,
   high: number,
   what: string,
-): Result<number, string> => (text === undefined ? ok(otherwise) : parseInteger(text, low, high, what))
+): Result<number, string> => (text === undefined ? ok(defaultValue) : parseInteger(text, low, high, what))
 
-function parse(given: Given): Result<SimOptions, string> {
-  const seed = number(given.seed, 1, 0, SEED_MAX, 'seed')
+function parse(flags: Flags): Result<SimOptions, string> {
+  const seed = integerOption(flags.seed, 1, 0, SEED_MAX, 'seed')
   if (!seed.ok) return seed
-  const seeds = number(given.seeds, given.seed === undefined ? 100 : 1, 1, SIM_LIMITS.seedsMax, 'number of seeds')
+  const seeds = integerOption(
+    flags.seeds,
+    flags.seed === undefined ? 100 : 1,
+    1,
+    SIM_LIMITS.seedsMax,
+    'number of seeds',
+  )
   if (!seeds.ok) return seeds
-  // Seeds beyond would draw what others drew, and could not be given again.
+  // Larger seeds would repeat the plans of other seeds, and could not be passed to --seed.
   if (seed.value + seeds.value - 1 > SEED_MAX)
     return fail('usage', `There are no ${seeds.value} seeds from ${seed.value} on.`, `The last one is ${SEED_MAX}.`)
-  const jobs = number(given.jobs, jobsOf(null), 1, SIM_LIMITS.jobsMax, 'number of jobs')
+  const jobs = integerOption(flags.jobs, workerCount(null), 1, SIM_LIMITS.jobsMax, 'number of jobs')
   if (!jobs.ok) return jobs
   const secondsMax =
-    given.seconds === undefined ? ok(null) : parseInteger(given.seconds, 1, 7 * 86_400, 'number of seconds')
+    flags.seconds === undefined ? ok(null) : parseInteger(flags.seconds, 1, 7 * 86_400, 'number of seconds')
   if (!secondsMax.ok) return secondsMax
-  const protocol = given.protocol ?? 'raft'
+  const protocol = flags.protocol ?? 'raft'
   const profiles = possibleAims(protocol)
-  if (given.profile !== undefined && !profiles.includes(given.profile)) {
+  if (flags.profile !== undefined && !profiles.includes(flags.profile)) {
     return fail(
       'usage',
-      `Plans of ${protocol} cannot aim at ${given.profile}.`,
+      `Plans of ${protocol} cannot aim at ${flags.profile}.`,
       `Give --profile one of ${profiles.join(', ')}.`,
     )
   }
-  if (given.commit !== undefined && given.profile !== 'transactions')
+  if (flags.commit !== undefined && flags.profile !== 'transactions')
     return fail('usage', '--commit is for transactions.', 'Give --profile transactions too.')
   return ok({
     protocol,
@@ -98,9 +104,9 @@ function parse(given: Given): Result<SimOptions, string> {
     seeds: seeds.value,
     jobs: jobs.value,
     secondsMax: secondsMax.value,
-    isVerifying: given.verify === true,
-    isShrinking: given.shrink ?? given.json !== true,
-    profile: given.commit ?? given.profile ?? null,
+    isVerifying: flags.verify === true,
+    isShrinking: flags.shrink ?? flags.json !== true,
+    profile: flags.commit ?? flags.profile ?? null,
   })
 }
 
@@ -110,7 +116,7 @@ export function simCommand(environment: SimEnvironment, finish: (outcome: Outcom
     .addOption(new Option('--protocol <name>', 'which protocol').choices(PROTOCOLS))
     .option('--seeds <count>', 'how many seeds (100; 1 where --seed is given)')
     .option('--seed <seed>', 'the first of them (1)')
-    .option('--jobs <count>', 'threads', String(jobsOf(null)))
+    .option('--jobs <count>', 'threads', String(workerCount(null)))
     .option('--seconds <count>', 'begin no more seeds after so long')
     .addOption(
       new Option('--profile <name>', 'what all plans aim at, in place of what each seed draws').choices([
@@ -139,8 +145,8 @@ export function simCommand(environment: SimEnvironment, finish: (outcome: Outcom
   }
   if (environment.regressions !== null) command.option('--regressions', 'the seeds of bugs that were found before')
   return command
-    .action(async (given: Given) => {
-      finish(await run(given, environment))
+    .action(async (flags: Flags) => {
+      finish(await run(flags, environment))
     })
     .addHelpText(
       'after',
@@ -155,45 +161,45 @@ ${EXIT_CODES_HELP}`,
     )
 }
 
-async function run(given: Given, environment: SimEnvironment): Promise<Outcome> {
-  const options = parse(given)
+async function run(flags: Flags, environment: SimEnvironment): Promise<Outcome> {
+  const options = parse(flags)
   if (!options.ok) return failed({ ...options.error, code: 'usage' })
-  if (given.nightly === true) return nightly(given, options.value, environment)
-  if (given.trace !== undefined) return trace(given, options.value, given.trace)
-  if (given.planted === true) return planted(given, options.value, environment)
-  if (given.regressions === true) return regressions(given, options.value, environment)
-  if (given.id !== undefined) return failed(fail('usage', '--id names a planted bug.', 'Give --planted too.').error)
+  if (flags.nightly === true) return runNightlyMode(flags, options.value, environment)
+  if (flags.trace !== undefined) return runTraceMode(flags, options.value, flags.trace)
+  if (flags.planted === true) return runPlantedMode(flags, options.value, environment)
+  if (flags.regressions === true) return runRegressionsMode(flags, options.value, environment)
+  if (flags.id !== undefined) return failed(fail('usage', '--id names a planted bug.', 'Give --planted too.').error)
   const { value } = options
-  const isJson = given.json === true
+  const isJson = flags.json === true
   if (!isJson && value.seeds === 1)
-    environment.write.out(`${drawnInWords(value.protocol, value.seed, value.profile)}\n\n`)
+    environment.write.out(`${formatSeed(value.protocol, value.seed, value.profile)}\n\n`)
   const { report, shrunk } = await runCampaign(value, {
     workerFile: environment.workerFile,
     stop: environment.stop(),
-    progress: progressOf(environment, isJson),
+    progress: createProgressReporter(environment, isJson),
   })
   const first = report.violations[0]
-  // Nothing was shown to be clean where it was stopped before the first seed.
+  // A run that was stopped before the first seed proves nothing.
   const exitCode: ExitCode = first === undefined && report.seeds > 0 ? EXIT.ok : EXIT.atRisk
   clearProgress(environment, isJson)
   if (isJson) return { exitCode, stdout: `${JSON.stringify(shrunk === null ? report : { ...report, shrunk })}\n` }
   const failure =
     first === undefined
-      ? mixedInWords(report, shrunk)
-      : `${failureInWords(value.protocol, first, value.profile, shrunk)}\n`
-  return { exitCode, stdout: `${campaignInWords(report)}\n${failure}` }
+      ? formatMixedOutcome(report, shrunk)
+      : `${formatCampaignViolation(value.protocol, first, value.profile, shrunk)}\n`
+  return { exitCode, stdout: `${formatCampaign(report)}\n${failure}` }
 }
 
-function trace(given: Given, options: SimOptions, file: string): Outcome {
-  const isMore = options.seeds > 1 && given.seeds !== undefined
+function runTraceMode(flags: Flags, options: SimOptions, file: string): Outcome {
+  const isMore = options.seeds > 1 && flags.seeds !== undefined
   if (
     isMore ||
-    given.json === true ||
-    given.verify === true ||
-    given.shrink === true ||
-    given.planted === true ||
-    given.regressions === true ||
-    given.id !== undefined
+    flags.json === true ||
+    flags.verify === true ||
+    flags.shrink === true ||
+    flags.planted === true ||
+    flags.regressions === true ||
+    flags.id !== undefined
   ) {
     return failed({
       code: 'usage',
@@ -204,13 +210,13 @@ function trace(given: Given, options: SimOptions, file: string): Outcome {
   return writeTrace(options, file)
 }
 
-async function nightly(given: Given, options: SimOptions, environment: SimEnvironment): Promise<Outcome> {
+async function runNightlyMode(flags: Flags, options: SimOptions, environment: SimEnvironment): Promise<Outcome> {
   if (
-    given.profile !== undefined ||
-    given.trace !== undefined ||
-    given.planted === true ||
-    given.regressions === true ||
-    given.id !== undefined
+    flags.profile !== undefined ||
+    flags.trace !== undefined ||
+    flags.planted === true ||
+    flags.regressions === true ||
+    flags.id !== undefined
   ) {
     return failed({
       code: 'usage',
@@ -218,45 +224,46 @@ async function nightly(given: Given, options: SimOptions, environment: SimEnviro
       hint: 'Give it --protocol, --seeds, --seed, --seconds, --jobs, --verify, --shrink or --json.',
     })
   }
-  const isJson = given.json === true
+  const isJson = flags.json === true
   const host: NightlyHost = {
     workerFile: environment.workerFile,
     stop: environment.stop(),
-    progress: progressOf(environment, isJson),
+    progress: createProgressReporter(environment, isJson),
     onCampaign: (ended) => {
       clearProgress(environment, isJson)
-      if (!isJson) environment.write.out(`${ended.report.protocol} ${nightlyRunInWords(ended)}\n`)
+      if (!isJson) environment.write.out(`${ended.report.protocol} ${formatNightlyRun(ended)}\n`)
     },
   }
-  const asked = {
+  const nightlyOptions = {
     ...options,
-    protocols: given.protocol === undefined ? PROTOCOLS : [given.protocol],
-    seedsMax: given.seeds === undefined ? null : options.seeds,
+    protocols: flags.protocol === undefined ? PROTOCOLS : [flags.protocol],
+    seedsMax: flags.seeds === undefined ? null : options.seeds,
   }
-  const reports = await runNightly(asked, host, (report) => {
+  const reports = await runNightly(nightlyOptions, host, (report) => {
     clearProgress(environment, isJson)
-    if (!isJson) environment.write.out(`${nightlyInWords(report)}\n\n`)
+    if (!isJson) environment.write.out(`${formatNightlyReport(report)}\n\n`)
   })
-  const exitCode: ExitCode = reports.length === asked.protocols.length && reports.every(isClean) ? EXIT.ok : EXIT.atRisk
+  const exitCode: ExitCode =
+    reports.length === nightlyOptions.protocols.length && reports.every(isClean) ? EXIT.ok : EXIT.atRisk
   return isJson ? { exitCode, stdout: `${JSON.stringify({ nightly: reports })}\n` } : { exitCode }
 }
 
-async function planted(given: Given, options: SimOptions, environment: SimEnvironment): Promise<Outcome> {
+async function runPlantedMode(flags: Flags, options: SimOptions, environment: SimEnvironment): Promise<Outcome> {
   const bugs = (environment.planted ?? []).filter(
     ({ protocol, id, profile }) =>
-      (given.protocol ?? protocol) === protocol &&
-      (given.id ?? id) === id &&
-      (!isShardProfile(given.profile) || given.profile === profile),
+      (flags.protocol ?? protocol) === protocol &&
+      (flags.id ?? id) === id &&
+      (!isShardProfile(flags.profile) || flags.profile === profile),
   )
   if (bugs.length === 0)
     return failed({ code: 'usage', message: 'There is no such planted bug.', hint: 'See test/simulation/planted.' })
-  const isJson = given.json === true
+  const isJson = flags.json === true
   const report = await runPlanted(
     bugs,
     options.jobs,
     { workerFile: environment.workerFile, stop: environment.stop(), progress: () => undefined },
     (outcome) => {
-      if (!isJson) environment.write.out(`${plantedInWords(outcome)}\n`)
+      if (!isJson) environment.write.out(`${formatPlantedOutcome(outcome)}\n`)
     },
   )
   const exitCode: ExitCode = report.caught === report.total ? EXIT.ok : EXIT.atRisk
@@ -272,10 +279,10 @@ async function planted(given: Given, options: SimOptions, environment: SimEnviro
   }
 }
 
-async function regressions(given: Given, options: SimOptions, environment: SimEnvironment): Promise<Outcome> {
+async function runRegressionsMode(flags: Flags, options: SimOptions, environment: SimEnvironment): Promise<Outcome> {
   const lines: string[] = []
   let isClean = true
-  for (const protocol of given.protocol === undefined ? PROTOCOLS : [given.protocol]) {
+  for (const protocol of flags.protocol === undefined ? PROTOCOLS : [flags.protocol]) {
     for (const { seed, profile } of environment.regressions?.(protocol) ?? []) {
       const { report } = await runCampaign(
         { ...options, protocol, seed, seeds: 1, profile, isShrinking: false },

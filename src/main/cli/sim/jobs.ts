@@ -1,4 +1,4 @@
-/** What the command asks of its threads, and what they answer. */
+/** The messages between the command and its worker threads. */
 import type { ProtocolName } from '../../../core/machine'
 import type { Aim, Explanation, SeedOutcome, ShrunkShards, SimulationPlan, Violation } from '../../../sim'
 
@@ -6,11 +6,11 @@ import type { Aim, Explanation, SeedOutcome, ShrunkShards, SimulationPlan, Viola
 export interface PlantedBug {
   readonly id: string
   readonly protocol: ProtocolName
-  /** In one sentence. */
+  /** A one-sentence description. */
   readonly what: string
-  /** What it should violate. */
+  /** The invariant that it should violate. */
   readonly violates: string
-  /** What plans aim at while it is looked for; the ordinary swarm where absent. */
+  /** The profile used to search for it; the default swarm if absent. */
   readonly profile?: Aim
 }
 
@@ -40,26 +40,26 @@ export interface Shrunk {
   readonly explanation: Explanation
 }
 
-/** The run broke that was to find a shorter plan. */
-export interface NotShrunk {
+/** The simulator failed while shrinking the plan. */
+export interface ShrinkFailure {
   readonly why: string
 }
 
-export type Shrinking = Shrunk | ShrunkShards | NotShrunk | null
+export type ShrinkOutcome = Shrunk | ShrunkShards | ShrinkFailure | null
 
 export interface PlantedOutcome {
   readonly id: string
   readonly protocol: ProtocolName
   readonly caught: boolean
   readonly invariant: string | null
-  /** The first that showed it; where it was not caught, how many were tried. */
+  /** The first seed that exposed the bug, or the number of seeds tried if it was not caught. */
   readonly seeds: number
 }
 
-export type Answer =
+export type WorkerMessage =
   | { readonly kind: 'seed'; readonly outcome: SeedOutcome; readonly coreMs: number }
   | { readonly kind: 'shrunk'; readonly shrunk: Shrunk | ShrunkShards | null }
   | { readonly kind: 'planted'; readonly outcome: PlantedOutcome }
   | { readonly kind: 'broke'; readonly message: string }
-  /** The job is done; the next one may come. */
+  /** The job is done, and the worker can take the next one. */
   | { readonly kind: 'done' }

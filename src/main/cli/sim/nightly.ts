@@ -1,32 +1,32 @@
-/** `--nightly`: the list of campaigns of each protocol, with one ledger over all of them. */
+/** `--nightly`: runs each protocol's list of campaigns, with one coverage matrix over all of them. */
 import type { ProtocolName } from '../../../core/machine'
 import { CampaignSummary, nightlyOf, type Aim, type CampaignReport } from '../../../sim'
-import type { Shrinking } from './jobs'
+import type { ShrinkOutcome } from './jobs'
 import { runCampaign, type SimHost, type SimOptions } from './run'
 
 export interface NightlyOptions extends Omit<SimOptions, 'protocol' | 'seeds' | 'profile'> {
   readonly protocols: readonly ProtocolName[]
-  /** Of each campaign at most; null: as many as the list says. */
+  /** The maximum number of seeds per campaign; null to use the count in the list. */
   readonly seedsMax: number | null
 }
 
 export interface NightlyRun {
   readonly name: string
   readonly profile: Aim | null
-  /** What the list asks for; `report.seeds` is what was run. */
+  /** The number of seeds in the list. `report.seeds` is the number that ran. */
   readonly seeds: number
   readonly report: CampaignReport
-  readonly shrunk: Shrinking
+  readonly shrunk: ShrinkOutcome
 }
 
 export interface NightlyReport {
   readonly protocol: ProtocolName
   readonly runs: readonly NightlyRun[]
-  /** Over all of them. Its `violations` do not say which campaign they are of: those of `runs` do. */
+  /** The combined report. Its `violations` do not identify their campaign; those in `runs` do. */
   readonly joint: CampaignReport
-  /** The cell that was hit least, and how often. */
+  /** The least covered cell and its hit count. */
   readonly fewest: { readonly cell: string; readonly times: number }
-  /** Seeds until no cell and no deed was empty any more; null where one still is. */
+  /** The number of seeds after which every cell and event was covered; null if coverage is incomplete. */
   readonly fullAfterSeeds: number | null
 }
 
@@ -45,13 +45,13 @@ export async function runNightly(
 ): Promise<readonly NightlyReport[]> {
   const reports: NightlyReport[] = []
   const endsAtMs = options.secondsMax === null ? null : performance.now() + options.secondsMax * 1000
-  let left = options.protocols.reduce((sum, protocol) => sum + nightlyOf(protocol).length, 0)
-  // Each gets the same part of the time that is left, so that none is left out.
-  const share = (): number | null =>
-    endsAtMs === null ? null : Math.max(0, endsAtMs - performance.now()) / 1000 / left--
+  let campaignsLeft = options.protocols.reduce((sum, protocol) => sum + nightlyOf(protocol).length, 0)
+  // Each campaign gets an equal share of the remaining time, so that none is skipped.
+  const nextTimeBudget = (): number | null =>
+    endsAtMs === null ? null : Math.max(0, endsAtMs - performance.now()) / 1000 / campaignsLeft--
   for (const protocol of options.protocols) {
     if (host.stop.aborted) break
-    const report = await runList(protocol, options, host, share)
+    const report = await runList(protocol, options, host, nextTimeBudget)
     reports.push(report)
     onReport(report)
   }
@@ -62,10 +62,10 @@ async function runList(
   protocol: ProtocolName,
   options: NightlyOptions,
   host: NightlyHost,
-  share: () => number | null,
+  nextTimeBudget: () => number | null,
 ): Promise<NightlyReport> {
   const joint = new CampaignSummary(protocol)
-  const begun = performance.now()
+  const startedAtMs = performance.now()
   const runs: NightlyRun[] = []
   let fullAfterSeeds: number | null = null
   let coreSeconds = 0
@@ -73,7 +73,13 @@ async function runList(
   for (const [at, { name, profile, seeds }] of list.entries()) {
     if (host.stop.aborted) break
     const { report, shrunk } = await runCampaign(
-      { ...options, protocol, profile, seeds: Math.min(seeds, options.seedsMax ?? seeds), secondsMax: share() },
+      {
+        ...options,
+        protocol,
+        profile,
+        seeds: Math.min(seeds, options.seedsMax ?? seeds),
+        secondsMax: nextTimeBudget(),
+      },
       {
         ...host,
         progress: (text) => {
@@ -96,7 +102,7 @@ async function runList(
   return {
     protocol,
     runs,
-    joint: joint.report(performance.now() - begun, coreSeconds * 1000),
+    joint: joint.report(performance.now() - startedAtMs, coreSeconds * 1000),
     fewest: joint.fewest(),
     fullAfterSeeds,
   }

@@ -1,24 +1,24 @@
-/** Threads that take jobs from a list until it is empty, time is over, or somebody stops them. */
+/** A pool of worker threads that run jobs until none is left, the time is up, or the pool is stopped. */
 import { Worker } from 'node:worker_threads'
-import type { Answer, Job } from './jobs'
+import type { WorkerMessage, Job } from './jobs'
 
 /**
- * Nearly everything that a run allocates is garbage at its end. With this much room, little of it is copied before
- * that.
+ * Almost everything that a run allocates is garbage when it ends. With a young generation of this size, little of it is
+ * copied before then.
  */
 const YOUNG_GENERATION_MB = 384
 
 export interface PoolOptions {
   readonly workerFile: string
   readonly jobs: number
-  /** The next job, or null: nothing is left. */
+  /** Returns the next job, or null if none is left. */
   readonly next: () => Job | null
-  readonly onAnswer: (answer: Exclude<Answer, { kind: 'done' }>) => void
-  /** Aborted: threads end after the seed that they are at. */
+  readonly onMessage: (message: Exclude<WorkerMessage, { kind: 'done' }>) => void
+  /** When aborted, each thread stops after its current seed. */
   readonly stop: AbortSignal
 }
 
-export async function runPool({ workerFile, jobs, next, onAnswer, stop }: PoolOptions): Promise<void> {
+export async function runPool({ workerFile, jobs, next, onMessage, stop }: PoolOptions): Promise<void> {
   const shared = new SharedArrayBuffer(4)
   const flag = new Int32Array(shared)
   const onStop = (): void => {
@@ -38,9 +38,9 @@ export async function runPool({ workerFile, jobs, next, onAnswer, stop }: PoolOp
         worker.on('exit', (code) => {
           reject(new Error(`A thread ended with ${code}.`))
         })
-        worker.on('message', (answer: Answer) => {
-          if (answer.kind !== 'done') {
-            onAnswer(answer)
+        worker.on('message', (message: WorkerMessage) => {
+          if (message.kind !== 'done') {
+            onMessage(message)
             return
           }
           const job = stop.aborted ? null : next()

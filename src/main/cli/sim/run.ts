@@ -2,19 +2,19 @@
 import { availableParallelism } from 'node:os'
 import { CampaignSummary, type Aim, type CampaignReport, type SeedOutcome } from '../../../sim'
 import type { ProtocolName } from '../../../core/machine'
-import type { Job, PlantedBug, PlantedOutcome, Shrinking } from './jobs'
+import type { Job, PlantedBug, PlantedOutcome, ShrinkOutcome } from './jobs'
 import { runPool } from './pool'
 
 export const SIM_LIMITS = {
-  /** Seeds that a thread takes at once. */
+  /** The number of seeds in one job. */
   seedsPerJob: 8,
   jobsMax: 64,
   seedsMax: 100_000_000,
-  /** Simulations that shrinking one failure may take. */
+  /** The maximum number of simulations for shrinking one failure. */
   shrinkRunsMax: 400,
-  /** A planted bug must be found within so many seeds. */
+  /** A planted bug must be found within this many seeds. */
   plantedSeedsMax: 1000,
-  /** Without --verify, one seed of so many is run twice. */
+  /** Without --verify, one in this many seeds is run twice. */
   verifyEvery: 50,
 } as const
 
@@ -33,18 +33,18 @@ export interface SimOptions {
 export interface SimHost {
   readonly workerFile: string
   readonly stop: AbortSignal
-  /** For whoever waits; not part of the result. */
+  /** Reports progress, which is not part of the result. */
   readonly progress: (text: string) => void
 }
 
 export interface CampaignResult {
   readonly report: CampaignReport
-  /** Of the first violation, where it was asked for. */
-  readonly shrunk: Shrinking
+  /** The shrunk plan of the first violation, if shrinking was requested. */
+  readonly shrunk: ShrinkOutcome
 }
 
-export const jobsOf = (asked: number | null): number =>
-  Math.max(1, Math.min(asked ?? 2, SIM_LIMITS.jobsMax, Math.max(1, availableParallelism())))
+export const workerCount = (requested: number | null): number =>
+  Math.max(1, Math.min(requested ?? 2, SIM_LIMITS.jobsMax, Math.max(1, availableParallelism())))
 
 function* seedJobs(options: SimOptions): Generator<Job> {
   const { protocol, seed, seeds, profile } = options
@@ -69,24 +69,25 @@ export async function runCampaign(
 ): Promise<CampaignResult> {
   const summary = new CampaignSummary(options.protocol, options.profile)
   const jobs = seedJobs(options)
-  const begun = performance.now()
+  const startedAtMs = performance.now()
   let coreMs = 0
-  const isOver = (): boolean => options.secondsMax !== null && performance.now() - begun > options.secondsMax * 1000
+  const isOver = (): boolean =>
+    options.secondsMax !== null && performance.now() - startedAtMs > options.secondsMax * 1000
   await runPool({
     workerFile: host.workerFile,
     jobs: options.jobs,
     stop: host.stop,
     next: () => (isOver() ? null : ((jobs.next().value ?? null) as Job | null)),
-    onAnswer: (answer) => {
-      if (answer.kind === 'broke') throw new Error(answer.message)
-      if (answer.kind !== 'seed') return
-      summary.add(answer.outcome)
-      onOutcome(answer.outcome)
-      coreMs += answer.coreMs
+    onMessage: (message) => {
+      if (message.kind === 'broke') throw new Error(message.message)
+      if (message.kind !== 'seed') return
+      summary.add(message.outcome)
+      onOutcome(message.outcome)
+      coreMs += message.coreMs
       host.progress(`${summary.seeds} of ${options.seeds} seeds, ${summary.violations.length} violations`)
     },
   })
-  const report = summary.report(performance.now() - begun, coreMs)
+  const report = summary.report(performance.now() - startedAtMs, coreMs)
   onEnd?.(report)
   const first = report.violations[0] ?? (options.profile === 'three-phase' ? report.mixedOutcomes?.[0] : undefined)
   if (first === undefined || !options.isShrinking || first.invariant === 'Determinism' || host.stop.aborted)
@@ -95,8 +96,8 @@ export async function runCampaign(
   return { report, shrunk: await shrinkOne(options, first.seed, host) }
 }
 
-async function shrinkOne({ protocol, profile }: SimOptions, seed: number, host: SimHost): Promise<Shrinking> {
-  let shrunk: Shrinking = null
+async function shrinkOne({ protocol, profile }: SimOptions, seed: number, host: SimHost): Promise<ShrinkOutcome> {
+  let shrunk: ShrinkOutcome = null
   let job: Job | null = { kind: 'shrink', protocol, seed, profile, runsMax: SIM_LIMITS.shrinkRunsMax }
   await runPool({
     workerFile: host.workerFile,
@@ -107,10 +108,10 @@ async function shrinkOne({ protocol, profile }: SimOptions, seed: number, host: 
       job = null
       return next
     },
-    onAnswer: (answer) => {
-      if (answer.kind === 'shrunk') shrunk = answer.shrunk
-      // What was found is told all the same.
-      else if (answer.kind === 'broke') shrunk = { why: answer.message }
+    onMessage: (message) => {
+      if (message.kind === 'shrunk') shrunk = message.shrunk
+      // The violation is still reported.
+      else if (message.kind === 'broke') shrunk = { why: message.message }
     },
   })
   return shrunk
@@ -138,11 +139,11 @@ export async function runPlanted(
       const bug = left.shift()
       return bug === undefined ? null : { kind: 'planted', bug, seedsMax: SIM_LIMITS.plantedSeedsMax }
     },
-    onAnswer: (answer) => {
-      if (answer.kind === 'broke') throw new Error(answer.message)
-      if (answer.kind !== 'planted') return
-      outcomes.set(answer.outcome.id, answer.outcome)
-      onOutcome(answer.outcome)
+    onMessage: (message) => {
+      if (message.kind === 'broke') throw new Error(message.message)
+      if (message.kind !== 'planted') return
+      outcomes.set(message.outcome.id, message.outcome)
+      onOutcome(message.outcome)
     },
   })
   const planted = bugs.flatMap(({ id }) => outcomes.get(id) ?? [])

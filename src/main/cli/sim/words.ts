@@ -1,4 +1,4 @@
-/** A campaign, a seed and a failure, for people. */
+/** Formats campaigns, seeds and violations as text. */
 import { isPackaged } from '../../installed'
 import {
   drawPlan,
@@ -14,7 +14,7 @@ import {
   type SimulationPlan,
 } from '../../../sim'
 import type { ProtocolName } from '../../../core/machine'
-import type { PlantedOutcome, Shrinking } from './jobs'
+import type { PlantedOutcome, ShrinkOutcome } from './jobs'
 import type { NightlyReport, NightlyRun } from './nightly'
 
 const count = (value: number): string => Math.round(value).toLocaleString('en-US')
@@ -24,45 +24,45 @@ const seconds = (value: number): string =>
     : value >= 120
       ? `${(value / 60).toFixed(1)} min`
       : `${value.toFixed(1)} s`
-const share = (value: number): string => `${Math.round(value * 1000) / 10} %`
+const percent = (value: number): string => `${Math.round(value * 1000) / 10} %`
 const at = (ms: number): string => `${(ms / 1000).toFixed(3).padStart(9)} s`
 
 export function replayCommand(protocol: ProtocolName, seed: number, profile: Aim | null): string {
   return `${isPackaged ? 'quorate sim' : 'npm run sim --'} --protocol ${protocol} --seed ${seed}${profile === null ? '' : ` --profile ${profile}`}`
 }
 
-/** What the seed drew. */
-export function planInWords(plan: SimulationPlan): string {
+/** Formats the plan that a seed generated. */
+export function formatSimulationPlan(plan: SimulationPlan): string {
   const { network, disk, workload, timing, synchrony, options } = plan
   const lines = [
     `seed ${plan.seed}   ${plan.protocol}   aims at: ${plan.profile}   ${plan.nodes} nodes${plan.spares > 0 ? ` and ${plan.spares} to be added` : ''}`,
     `timing      tick ${timing.tickMs} ms, election timeout ${timing.electionTicks} to ${2 * timing.electionTicks - 1} ticks, heartbeat ${timing.heartbeatTicks}, turn ${plan.turnMs} ms`,
     `network     ${network.delay.shape} delay, at least ${network.delay.minMs} ms, mean ${network.delay.meanMs} ms, ${synchrony.kind}` +
-      `; loss ${share(network.lossShare)}, duplication ${share(network.duplicationShare)}, reordering ${share(network.reorderingShare)}, clogging ${share(network.clogShare)}`,
-    `disk        flush ${disk.flushMinMs} ms, mean ${disk.flushMeanMs} ms; sectors of ${disk.sectorBytes} B, ${share(disk.tornShare)} of an unfinished flush stays`,
+      `; loss ${percent(network.lossShare)}, duplication ${percent(network.duplicationShare)}, reordering ${percent(network.reorderingShare)}, clogging ${percent(network.clogShare)}`,
+    `disk        flush ${disk.flushMinMs} ms, mean ${disk.flushMeanMs} ms; sectors of ${disk.sectorBytes} B, ${percent(disk.tornShare)} of an unfinished flush stays`,
     `clocks      ${plan.clocks.map((clock) => `${clock.node} ${clock.rate}`).join(', ')}`,
-    `workload    ${workload.clients} clients, ${workload.operationsPerSecond} operations a second, ${share(workload.readShare)} reads at ${workload.reads === 'any' ? 'any member' : 'the leader'}; ` +
+    `workload    ${workload.clients} clients, ${workload.operationsPerSecond} operations a second, ${percent(workload.readShare)} reads at ${workload.reads === 'any' ? 'any member' : 'the leader'}; ` +
       Object.entries(workload.mix)
         .filter(([, weight]) => weight > 0)
         .map(([model, weight]) => `${model} ${weight}`)
         .join(', '),
     `options     snapshots ${options.snapshotAfterEntries === 0 ? 'off' : `every ${options.snapshotAfterEntries} entries`}, reads by ${options.readMode}, forwarding ${options.forwardProposals ? 'on' : 'off'}${options.tentative === true ? ', tentative execution on' : ''}` +
-      `${listed(', priorities', options.priorities)}${listed(', limits', options.limits)}`,
+      `${formatNamedNumbers(', priorities', options.priorities)}${formatNamedNumbers(', limits', options.limits)}`,
   ]
   if (plan.byzantine.length > 0) {
     lines.push(
       `liars       ${plan.byzantine.map((each) => (each.kind === 'twins' ? `${each.node} is twins` : `${each.node}: ${each.behaviour}`)).join(', ')}`,
     )
   }
-  return [...lines, ...scheduleInWords(plan)].join('\n')
+  return [...lines, ...formatFaultSchedule(plan)].join('\n')
 }
 
-const listed = (what: string, numbers: Readonly<Record<string, number>> = {}): string => {
+const formatNamedNumbers = (what: string, numbers: Readonly<Record<string, number>> = {}): string => {
   const each = Object.entries(numbers).map(([name, number]) => ` ${name} ${number}`)
   return each.length === 0 ? '' : `${what}${each.join('')}`
 }
 
-export function scheduleInWords(plan: SimulationPlan): readonly string[] {
+export function formatFaultSchedule(plan: SimulationPlan): readonly string[] {
   if (plan.faults.length === 0) return ['no faults']
   return plan.faults.map((fault) => {
     const lasts = 'untilMs' in fault ? `, for ${seconds((fault.untilMs - fault.atMs) / 1000)}` : ''
@@ -70,7 +70,7 @@ export function scheduleInWords(plan: SimulationPlan): readonly string[] {
   })
 }
 
-function ledger(report: CampaignReport): readonly string[] {
+function formatCoverageMatrix(report: CampaignReport): readonly string[] {
   const { cells } = report.coverage
   const rows = new Map<string, string[]>()
   const columns = ['idle', 'election', 'snapshot', 'reconfiguration', 'state-transfer'] as const
@@ -83,11 +83,11 @@ function ledger(report: CampaignReport): readonly string[] {
   return [head, ...[...rows].map(([kind, row]) => `${kind.padEnd(22)}${row.map((cell) => cell.padStart(16)).join('')}`)]
 }
 
-export function campaignInWords(report: CampaignReport): string {
+export function formatCampaign(report: CampaignReport): string {
   const { counts, linearizability: verdicts, coverage } = report
   const deeds = Object.entries(coverage.deeds).map(([deed, times]) => `${deed} ${count(times)}`)
   return [
-    ...(report.mixedOutcomes ? [] : [...ledger(report), '']),
+    ...(report.mixedOutcomes ? [] : [...formatCoverageMatrix(report), '']),
     `happened    ${deeds.join(' · ')}`,
     `never       ${coverage.missing.length === 0 ? 'nothing is missing' : coverage.missing.join(' · ')}`,
     '',
@@ -113,28 +113,28 @@ export function campaignInWords(report: CampaignReport): string {
 }
 
 /** Returns one line for a campaign of the list, and one line for each seed that violates an invariant. */
-export function nightlyRunInWords({ name, seeds, report }: Omit<NightlyRun, 'shrunk'>): string {
+export function formatNightlyRun({ name, seeds, report }: Omit<NightlyRun, 'shrunk'>): string {
   return [
     `${name.padEnd(11)} ${count(report.seeds)} of ${count(seeds)} seeds in ${seconds(report.wallSeconds)}, ${count(report.violations.length)} violations, hash ${report.hash}`,
     ...report.violations.map((each) => `  seed ${each.seed}: ${each.invariant}: ${each.message}`),
   ].join('\n')
 }
 
-/** One protocol's list: its joint ledger, and a line for each campaign. */
-export function nightlyInWords({ protocol, runs, joint, fewest, fullAfterSeeds }: NightlyReport): string {
+/** Formats one protocol's campaigns: the combined coverage matrix, and a line for each campaign. */
+export function formatNightlyReport({ protocol, runs, joint, fewest, fullAfterSeeds }: NightlyReport): string {
   const { missing, deeds } = joint.coverage
   const violated = runs.flatMap(({ profile, report, shrunk }) =>
-    report.violations.slice(0, 1).map((violation) => failureInWords(protocol, violation, profile, shrunk)),
+    report.violations.slice(0, 1).map((violation) => formatCampaignViolation(protocol, violation, profile, shrunk)),
   )
   return [
     `${protocol}: the ledger over ${runs.length} campaigns`,
     '',
-    ...ledger(joint),
+    ...formatCoverageMatrix(joint),
     '',
     `happened    ${Object.entries(deeds)
       .map(([deed, times]) => `${deed} ${count(times)}`)
       .join(' · ')}`,
-    ...runs.map(nightlyRunInWords),
+    ...runs.map(formatNightlyRun),
     '',
     missing.length === 0
       ? `✓ no cell and no deed is empty after ${count(fullAfterSeeds ?? joint.seeds)} seeds; least often: ${fewest.cell}, ${count(fewest.times)} times`
@@ -146,13 +146,13 @@ export function nightlyInWords({ protocol, runs, joint, fewest, fullAfterSeeds }
   ].join('\n')
 }
 
-export function failureInWords(
+export function formatCampaignViolation(
   protocol: ProtocolName,
   violation: CampaignViolation,
   profile: Aim | null,
-  shrunk: Shrinking,
+  shrunk: ShrinkOutcome,
 ): string {
-  return findingInWords(
+  return formatFinding(
     `seed ${violation.seed} violates ${violation.invariant} (${violation.source})`,
     protocol,
     violation,
@@ -161,22 +161,22 @@ export function failureInWords(
   )
 }
 
-/** Returns the first mixed outcome of three-phase commit, or nothing if the campaign had none. */
-export function mixedInWords({ mixedOutcomes = [], seeds }: CampaignReport, shrunk: Shrinking): string {
+/** Formats the first mixed outcome of three-phase commit. Returns an empty string if the campaign had none. */
+export function formatMixedOutcome({ mixedOutcomes = [], seeds }: CampaignReport, shrunk: ShrinkOutcome): string {
   const [first] = mixedOutcomes
   if (first === undefined) return ''
   const head =
     `In ${count(mixedOutcomes.length)} of ${count(seeds)} seeds three-phase commit had a mixed outcome, as the theory says (Skeen 1981): it is correct only while\n` +
     `message delays are bounded, and in these plans they were not. This is no violation. The first is seed ${first.seed}:`
-  return `${findingInWords(head, 'raft', first, first.profile, shrunk)}\n`
+  return `${formatFinding(head, 'raft', first, first.profile, shrunk)}\n`
 }
 
-function findingInWords(
+function formatFinding(
   head: string,
   protocol: ProtocolName,
   { seed, message }: CampaignViolation,
   profile: Aim | null,
-  shrunk: Shrinking,
+  shrunk: ShrinkOutcome,
 ): string {
   const lines = ['', head, `  ${message}`, `  replay: ${replayCommand(protocol, seed, profile)}`]
   if (shrunk === null) return lines.join('\n')
@@ -196,22 +196,23 @@ function findingInWords(
     ...lines,
     '',
     `shrunk in ${shrunk.runs} runs: ${shrunk.steps.join(', ') || 'nothing could be left out'}`,
-    ...scheduleInWords(shrunk.plan),
+    ...formatFaultSchedule(shrunk.plan),
     '',
     'what leads to it',
     ...shrunk.explanation.events.map((event) => `${at(event.atMs)}  ${event.text}`),
   ].join('\n')
 }
 
-export function plantedInWords({ id, caught, invariant, seeds }: PlantedOutcome): string {
+export function formatPlantedOutcome({ id, caught, invariant, seeds }: PlantedOutcome): string {
   return caught
     ? `✓ ${id.padEnd(44)} ${invariant ?? ''} after ${count(seeds)} seed${seeds === 1 ? '' : 's'}`
     : `✗ ${id.padEnd(44)} not caught in ${count(seeds)} seeds`
 }
 
-/** Returns what the seed drew. Of a sharded cluster it also tells the story. */
-export function drawnInWords(protocol: ProtocolName, seed: number, profile: Aim | null): string {
-  if (!isShardProfile(profile)) return planInWords(drawPlan(protocol, seed, profile === null ? {} : { profile }))
+/** Formats the plan that the seed generates. For a sharded cluster it also lists the events of the run. */
+export function formatSeed(protocol: ProtocolName, seed: number, profile: Aim | null): string {
+  if (!isShardProfile(profile))
+    return formatSimulationPlan(drawPlan(protocol, seed, profile === null ? {} : { profile }))
   const plan = drawShardPlan(profile, seed)
   return [...shardPlanInWords(plan), '', 'what happens', ...storyOf(plan)].join('\n')
 }

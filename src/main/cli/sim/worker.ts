@@ -1,3 +1,3 @@
-import { answerJobs } from './answer-jobs'
+import { serveJobs } from './answer-jobs'
 
-answerJobs(null)
+serveJobs(null)

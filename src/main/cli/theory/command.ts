@@ -1,4 +1,4 @@
-/** `quorate theory`: lists the scenarios, and runs one half of one. */
+/** `quorate theory`: lists the scenarios, and runs one variant (holds or breaks) of a scenario. */
 import { setImmediate } from 'node:timers/promises'
 import { Command } from 'commander'
 import { ok, type Result } from '../../../core/base'
@@ -19,18 +19,18 @@ import {
 } from '../../../theory'
 import { EXIT } from '../exit-codes'
 import type { Finish } from '../fault-command'
-import { failed, inForm, printed, type Outcome } from '../outcome'
-import { clearProgress, progressOf, type ProgressTerminal } from '../progress'
+import { failed, applyOutputFormat, printed, type Outcome } from '../outcome'
+import { clearProgress, createProgressReporter, type ProgressTerminal } from '../progress'
 import { parseInteger } from '../quantities'
-import { columns } from '../table'
-import { handshakesInWords } from './handshakes'
+import { formatColumns } from '../table'
+import { reportHandshakes } from './handshakes'
 
 export interface TheoryEnvironment extends ProgressTerminal {
   /** Aborted by Ctrl-C. */
   readonly stop: () => AbortSignal
 }
 
-interface Given {
+interface Flags {
   readonly breaks?: boolean
   readonly real?: boolean
   readonly seed?: string
@@ -61,9 +61,9 @@ Exit codes:
   6  the real processes could not be started, or a step failed`
 
 function list(): Outcome {
-  const lines = columns(SCENARIOS.map(({ number, id, title }) => [String(number).padStart(4), id, title.en])).split(
-    '\n',
-  )
+  const lines = formatColumns(
+    SCENARIOS.map(({ number, id, title }) => [String(number).padStart(4), id, title.en]),
+  ).split('\n')
   const text = SCENARIOS.flatMap(({ chapter }, i) => [
     ...(SCENARIOS[i - 1]?.chapter === chapter ? [] : [CHAPTERS[chapter].en]),
     lines[i],
@@ -73,8 +73,8 @@ function list(): Outcome {
   })
 }
 
-function unknownScenario(given: string): Outcome {
-  const word = given.toLowerCase()
+function unknownScenario(flags: string): Outcome {
+  const word = flags.toLowerCase()
   const near = SCENARIOS.filter(
     ({ id, number }) =>
       String(number) === word || (word.length > 2 && (id.includes(word) || id.startsWith(word.slice(0, 3)))),
@@ -83,10 +83,10 @@ function unknownScenario(given: string): Outcome {
     near.length > 0
       ? `Try ${near.map(({ id }) => id).join(' or ')}, or see quorate theory list.`
       : 'See quorate theory list for the ids.'
-  return failed({ code: 'usage', message: `There is no scenario "${given}".`, hint })
+  return failed({ code: 'usage', message: `There is no scenario "${flags}".`, hint })
 }
 
-function reasonInWords(reason: Reason): readonly string[] {
+function formatEvidence(reason: Reason): readonly string[] {
   if (reason.kind === 'trace')
     return reason.steps.map(
       ({ atMs, text }) => `${(atMs === null ? '' : `${(atMs / 1_000).toFixed(3)} s`).padStart(9)}  ${text.en}`,
@@ -94,9 +94,9 @@ function reasonInWords(reason: Reason): readonly string[] {
   return timeline(reason.operations, reason.operations.find(({ index }) => index === reason.marked) ?? null, COLUMNS)
 }
 
-/** Shows the progress, and lets a signal in, between two runs. */
-async function conclude(inquiry: Inquiry, environment: TheoryEnvironment, isJson: boolean): Promise<Verdict> {
-  const [stop, show] = [environment.stop(), progressOf(environment, isJson)]
+/** Runs a scenario to its verdict. Between runs it shows progress and yields, so that signals are handled. */
+async function runInSimulator(inquiry: Inquiry, environment: TheoryEnvironment, isJson: boolean): Promise<Verdict> {
+  const [stop, show] = [environment.stop(), createProgressReporter(environment, isJson)]
   for (;;) {
     const verdict = inquiry.step()
     if (!verdict.isDone)
@@ -110,7 +110,7 @@ async function conclude(inquiry: Inquiry, environment: TheoryEnvironment, isJson
   }
 }
 
-function notOnProcesses(scenario: Scenario, half: Half): Outcome {
+function realModeUnsupported(scenario: Scenario, half: Half): Outcome {
   const others = SCENARIOS.filter((each) => each.real !== undefined).map(({ id }) => id)
   return scenario.real === undefined
     ? failed({
@@ -125,28 +125,29 @@ function notOnProcesses(scenario: Scenario, half: Half): Outcome {
       })
 }
 
-async function run(id: string, given: Given, environment: TheoryEnvironment): Promise<Outcome> {
+async function run(id: string, flags: Flags, environment: TheoryEnvironment): Promise<Outcome> {
   const scenario = scenarioOf(id)
   if (scenario === null) return unknownScenario(id)
-  const seed = given.seed === undefined ? ok(scenario.seed) : parseInteger(given.seed, 0, SEED_MAX, 'seed')
+  const seed = flags.seed === undefined ? ok(scenario.seed) : parseInteger(flags.seed, 0, SEED_MAX, 'seed')
   if (!seed.ok) return failed(seed.error)
-  const half = given.breaks === true ? 'breaks' : 'holds'
-  const isReal = needsProcesses(scenario) || given.real === true
-  if (isReal && !canRunOnProcesses(scenario, settingsOf(scenario, half), half)) return notOnProcesses(scenario, half)
+  const half = flags.breaks === true ? 'breaks' : 'holds'
+  const isReal = needsProcesses(scenario) || flags.real === true
+  if (isReal && !canRunOnProcesses(scenario, settingsOf(scenario, half), half))
+    return realModeUnsupported(scenario, half)
   const inquiry = new Inquiry(scenario, { half, seed: seed.value }, isReal ? 'processes' : 'simulator')
-  const ended: Result<Verdict> = isReal
-    ? await (await import('./real')).concludeHere(inquiry, environment.write.err)
-    : ok(await conclude(inquiry, environment, given.json === true))
-  if (!ended.ok && ended.error.code !== 'cancelled') return failed(ended.error)
-  const { asExpected, isDone, runs, runsMax, sentence, reason } = ended.ok ? ended.value : STOPPED
+  const result: Result<Verdict> = isReal
+    ? await (await import('./real')).runWithEmbeddedConsole(inquiry, environment.write.err)
+    : ok(await runInSimulator(inquiry, environment, flags.json === true))
+  if (!result.ok && result.error.code !== 'cancelled') return failed(result.error)
+  const { asExpected, isDone, runs, runsMax, sentence, reason } = result.ok ? result.value : STOPPED
   const ending = asExpected ? 'as the theory says' : isDone ? 'NOT as the theory says' : 'stopped before the end'
-  const tls = scenario.runs.kind === 'quantum' ? await handshakesInWords() : null
+  const tls = scenario.runs.kind === 'quantum' ? await reportHandshakes() : null
   const text = [
     `${scenario.number}. ${scenario.title.en}`,
     `   ${scenario.formula}`,
     '',
     `${asExpected ? '✓' : '✗'} ${sentence.en}`,
-    ...(reason === null ? [] : ['', ...reasonInWords(reason).map((line) => `  ${line}`)]),
+    ...(reason === null ? [] : ['', ...formatEvidence(reason).map((line) => `  ${line}`)]),
     ...(tls === null ? [] : ['', tls.sentence, tls.table]),
     '',
     `${half}, seed ${seed.value}, ${runs} ${runs === 1 ? 'run' : 'runs'}${runs < runsMax ? ` of at most ${runsMax}` : ''}: ${ending}`,
@@ -170,8 +171,8 @@ export function theoryCommand(environment: TheoryEnvironment, finish: Finish): C
     .description('list the scenarios by chapter')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
-    .action((given: Given) => {
-      finish(inForm(list(), given.json))
+    .action((flags: Flags) => {
+      finish(applyOutputFormat(list(), flags.json))
     })
   command
     .command('run')
@@ -182,8 +183,8 @@ export function theoryCommand(environment: TheoryEnvironment, finish: Finish): C
     .option('--seed <seed>', 'the seed of the first run')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
-    .action(async (id: string, given: Given) => {
-      finish(inForm(await run(id, given, environment), given.json))
+    .action(async (id: string, flags: Flags) => {
+      finish(applyOutputFormat(await run(id, flags, environment), flags.json))
     })
   return command
 }

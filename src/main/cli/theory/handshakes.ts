@@ -1,9 +1,9 @@
-/** The real part of the scenario `quantum`. */
+/** The real TLS measurements of the scenario `quantum`. */
 import type { Handshake } from '../../../contract/system'
 import { measureHandshakes } from '../../console/handshakes'
-import { columns } from '../table'
+import { formatColumns } from '../table'
 
-function clauseOf(handshake: Handshake): string {
+function formatHandshake(handshake: Handshake): string {
   switch (handshake.state) {
     case 'done':
       return `${handshake.group} has key shares of ${handshake.client.keyShareBytes} and ${handshake.server.keyShareBytes} bytes`
@@ -14,8 +14,8 @@ function clauseOf(handshake: Handshake): string {
   }
 }
 
-/** The sentence is the same in every run; the table has what varies. */
-export async function handshakesInWords(): Promise<{ readonly sentence: string; readonly table: string }> {
+/** Measures the handshakes. The summary is the same in every run; the table has the values that vary. */
+export async function reportHandshakes(): Promise<{ readonly sentence: string; readonly table: string }> {
   const handshakes = await measureHandshakes()
   const rows = handshakes.flatMap((each) =>
     each.state === 'done'
@@ -23,7 +23,7 @@ export async function handshakesInWords(): Promise<{ readonly sentence: string; 
       : [],
   )
   return {
-    sentence: `In real TLS 1.3 handshakes on loopback, ${handshakes.map(clauseOf).join(', and ')}.`,
-    table: columns([['  group', 'bytes of the hello', 'bytes of the answer', 'time'], ...rows]),
+    sentence: `In real TLS 1.3 handshakes on loopback, ${handshakes.map(formatHandshake).join(', and ')}.`,
+    table: formatColumns([['  group', 'bytes of the hello', 'bytes of the answer', 'time'], ...rows]),
   }
 }

@@ -1,4 +1,4 @@
-/** The canaries that the user has switched on, and the calls that switch them. */
+/** The canaries that the user has enabled, and the handlers that start and stop them. */
 import * as v from 'valibot'
 import type { canaryContract, CanaryStatus } from '../../../contract/canary'
 import type { ClusterView } from '../../../contract/clusters'
@@ -9,20 +9,20 @@ import { fail, ok, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
 import type { AttachedCluster } from '../engines'
-import { orAfter } from '../time/or-after'
+import { withTimeoutOr } from '../time/or-after'
 import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
 
-/** `sealed` is null if the system keeps no secrets, and empty if there is no password. */
+/** `sealed` is the encrypted password: null if the system has no secret store, empty if there is no password. */
 export const canariesSchema = v.array(
   v.object({ clusterId: clusterIdSchema, user: v.nullable(v.string()), sealed: v.nullable(v.string()) }),
 )
-type Stored = v.InferOutput<typeof canariesSchema>[number]
+type StoredCanary = v.InferOutput<typeof canariesSchema>[number]
 
 export interface CanaryPorts {
   readonly secrets: SecretStore
   readonly nowMs: () => number
-  readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
+  readonly stored: { get(): readonly StoredCanary[]; set(all: StoredCanary[]): Result<null> }
   /** Null if the cluster is not attached. */
   readonly attached: (clusterId: string) => AttachedCluster | null
   readonly viewOf: (clusterId: string) => ClusterView
@@ -48,8 +48,8 @@ export class Canaries {
     'canary.start': async ({ clusterId, auth }) => {
       const before = this.#status(clusterId)
       if (!before.ok) return before
-      const writer = this.#writerFor(clusterId, () => Promise.resolve(auth))
-      await orAfter(
+      const writer = this.#createWriter(clusterId, () => Promise.resolve(auth))
+      await withTimeoutOr(
         this.#step(writer, this.#ports.viewOf(clusterId)),
         CANARY_LIMITS.connectMs + CANARY_LIMITS.blockedAfterMs,
         undefined,
@@ -76,22 +76,22 @@ export class Canaries {
     },
   } satisfies Handlers<typeof canaryContract>
 
-  /** Call it with each new view of a cluster. */
+  /** Advances the cluster's canary, if it has one. Call it with each new view. */
   observe(view: Pick<ClusterView, 'moment' | 'derivation'>): void {
     const { clusterId } = view.moment
-    const stored = this.#storedOf(clusterId)
+    const stored = this.#findStored(clusterId)
     if (stored === undefined || this.#isClosed) return
-    const writer = this.#writers.get(clusterId) ?? this.#writerFor(clusterId, () => this.#unseal(stored))
+    const writer = this.#writers.get(clusterId) ?? this.#createWriter(clusterId, () => this.#unseal(stored))
     this.#writers.set(clusterId, writer)
     void this.#step(writer, view)
   }
 
-  stamp(observation: NodeObservation): NodeObservation {
-    return this.#writers.get(observation.clusterId)?.stamp(observation) ?? observation
+  annotate(observation: NodeObservation): NodeObservation {
+    return this.#writers.get(observation.clusterId)?.annotate(observation) ?? observation
   }
 
   forget(clusterId: string): void {
-    if (this.#storedOf(clusterId) !== undefined) this.#save(clusterId, null)
+    if (this.#findStored(clusterId) !== undefined) this.#save(clusterId, null)
   }
 
   close(): void {
@@ -99,7 +99,7 @@ export class Canaries {
     for (const writer of this.#writers.values()) writer.close()
   }
 
-  #storedOf(clusterId: string): Stored | undefined {
+  #findStored(clusterId: string): StoredCanary | undefined {
     return this.#ports.stored.get().find((each) => each.clusterId === clusterId)
   }
 
@@ -107,11 +107,11 @@ export class Canaries {
     return writer.step(writableLeader(view, this.#ports.attached(view.moment.clusterId)?.observed.canaryGroupId))
   }
 
-  #writerFor(clusterId: string, login: () => Promise<Login | null>): CanaryWriter {
+  #createWriter(clusterId: string, login: () => Promise<Login | null>): CanaryWriter {
     return new CanaryWriter(async ({ source: { endpoint }, clientAddress }) => {
       const [auth, attached] = [await login(), this.#ports.attached(clusterId)]
       const openCanary = (await attached?.engine.driver())?.openCanary
-      const access = openCanary && attached?.observed.accessTo(endpoint, auth)
+      const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)
       if (!openCanary || !access)
         throw new Error(`${endpoint} may not get the password: give its address beside the others.`)
       try {
@@ -130,14 +130,14 @@ export class Canaries {
     }, this.#ports.nowMs)
   }
 
-  async #unseal({ user, sealed }: Stored): Promise<Login | null> {
+  async #unseal({ user, sealed }: StoredCanary): Promise<Login | null> {
     const password = sealed && (await this.#ports.secrets.unseal(sealed).catch(() => null))
     if (password === null) throw new Error('Its password was not kept on this machine.')
     return user === null ? null : { user, password }
   }
 
   #status(clusterId: string): Result<CanaryStatus, 'no-canary'> {
-    const [target, stored] = [this.#ports.attached(clusterId)?.engine.canaryTarget, this.#storedOf(clusterId)]
+    const [target, stored] = [this.#ports.attached(clusterId)?.engine.canaryTarget, this.#findStored(clusterId)]
     if (target === undefined) return NO_CANARY
     return ok({
       isOn: stored !== undefined,
@@ -148,7 +148,7 @@ export class Canaries {
     })
   }
 
-  #save(clusterId: string, next: Stored | null): Result<null, 'internal'> {
+  #save(clusterId: string, next: StoredCanary | null): Result<null, 'internal'> {
     const { stored } = this.#ports
     const written = stored.set([
       ...stored.get().filter((each) => each.clusterId !== clusterId),

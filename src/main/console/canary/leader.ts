@@ -1,11 +1,12 @@
-/** Where a test write may go. Pure. */
+/** Selects the member that receives canary writes. Pure. */
 import type { ClusterView } from '../../../contract/clusters'
 import type { NodeObservation } from '../../../core/observation'
 import { leaderOf } from '../../../core/observe'
 
 /**
- * The agreed leader, or where all members take writes the first that does. Null if there is none, if two claim to lead,
- * or if it reports that it refuses writes. `groupId` names the group with the canary's key, if the cluster has several.
+ * Returns the agreed leader, or the first writable member if all members accept writes. Returns null if there is none,
+ * if two members claim to be leader, or if the leader reports that it refuses writes. `groupId` names the group that
+ * holds the canary key, if the cluster has several.
  */
 export function writableLeader(
   { moment, derivation }: Pick<ClusterView, 'moment' | 'derivation'>,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { answered, leader, momentOf, NOW, silent } from '../../../core/observe/cluster.fixture'
+import { responding, leader, momentOf, NOW, unreachable } from '../../../core/observe/cluster.fixture'
 import { derive } from '../../../core/observe'
 import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
@@ -40,12 +40,12 @@ test('one write is in flight; it counts as blocked only while the leader answers
   const write = await send('n1')
   state.nowMs += 10 * CANARY_LIMITS.everyMs
   void writer.step(leader('n1'))
-  expect([writer.stamp(leader('n1')).canary, writer.stamp(answered('n2')).canary]).toEqual([
+  expect([writer.annotate(leader('n1')).canary, writer.annotate(responding('n2')).canary]).toEqual([
     { outcome: 'blocked', atMs: NOW },
     undefined,
   ])
-  writer.stamp(silent('n1'))
-  expect(writer.stamp(leader('n1')).canary).toBeUndefined()
+  writer.annotate(unreachable('n1'))
+  expect(writer.annotate(leader('n1')).canary).toBeUndefined()
   write.resolve?.(null)
   await write.done
   expect([state.log, writer.result?.outcome]).toEqual([['write n1'], 'confirmed'])
@@ -68,9 +68,9 @@ test('it writes to the agreed leader only', () => {
   const chosen = (...observations: Parameters<typeof momentOf>[0]) =>
     writableLeader({ moment: momentOf(observations), derivation: derive(momentOf(observations), NOW) }, undefined)
       ?.nodeId
-  expect(chosen(leader('n1', { term: 6 }), leader('n2'), answered('n3'))).toBe('n2')
-  expect(chosen(silent('n1', 'refused'), leader('n2'), silent('n3', 'refused'))).toBeUndefined()
+  expect(chosen(leader('n1', { term: 6 }), leader('n2'), responding('n3'))).toBe('n2')
+  expect(chosen(unreachable('n1', 'refused'), leader('n2'), unreachable('n3', 'refused'))).toBeUndefined()
   expect(
-    chosen(leader('n1', { rule: 'primary' }), leader('n2', { rule: 'primary' }), answered('n3', { rule: 'primary' })),
+    chosen(leader('n1', { rule: 'primary' }), leader('n2', { rule: 'primary' }), responding('n3', { rule: 'primary' })),
   ).toBeUndefined()
 })

@@ -1,11 +1,11 @@
-/** The test writes of one cluster: to one member, on one connection, one at a time. */
+/** The canary writes of one cluster: to one member, on one connection, one at a time. */
 import type { CanaryResult, NodeObservation } from '../../../core/observation'
 import type { CanaryConnection } from '../engines'
-import { orAfter } from '../time/or-after'
+import { withTimeoutOr } from '../time/or-after'
 
 export const CANARY_LIMITS = { everyMs: 5_000, blockedAfterMs: 5_000, connectMs: 10_000, errorCharacters: 200 } as const
 
-const plain = (text: string): string =>
+const sanitizeError = (text: string): string =>
   text
     .replace(/[\p{C}\s]+/gu, ' ')
     .trim()
@@ -16,7 +16,7 @@ interface Session {
   connection: CanaryConnection | null
   attempt: Promise<void> | null
   startedAtMs: number
-  /** When the write in flight was sent, or the member was last silent; null if none is in flight. */
+  /** When the write in flight was sent, or the member was last unreachable. Null if no write is in flight. */
   waitingSinceMs: number | null
   result: CanaryResult | null
 }
@@ -41,7 +41,7 @@ export class CanaryWriter {
   /** Writes if a write is due. Resolves when the write in flight ends, which a blocked one may never do. */
   async step(leader: NodeObservation | null): Promise<void> {
     if (leader === null) {
-      // An old refusal must not outlast its cause.
+      // Drop the last result, so that a stale refusal does not outlast its cause.
       if (this.#session?.attempt === null) this.close()
       return
     }
@@ -64,12 +64,12 @@ export class CanaryWriter {
   }
 
   /** Adds the result to the observation of the member that it writes to. */
-  stamp(observation: NodeObservation): NodeObservation {
+  annotate(observation: NodeObservation): NodeObservation {
     const session = this.#session
     if (session?.nodeId !== observation.nodeId) return observation
     if (observation.reachability === 'ok')
       return this.result === null ? observation : { ...observation, canary: this.result }
-    // A write that waits for a silent member proves no blocked commit.
+    // A write that waits for an unreachable member is no evidence of a blocked commit.
     if (session.waitingSinceMs !== null) session.waitingSinceMs = this.#nowMs()
     return observation
   }
@@ -90,14 +90,14 @@ export class CanaryWriter {
       session.result =
         refusal === null
           ? { outcome: 'confirmed', atMs, latencyMs: Math.ceil(performance.now() - sentMs) }
-          : { outcome: 'refused', atMs, error: plain(refusal) }
+          : { outcome: 'refused', atMs, error: sanitizeError(refusal) }
     } catch (error) {
       session.connection?.close()
       session.connection = null
       session.result = {
         outcome: 'failed',
         atMs: this.#nowMs(),
-        error: plain(error instanceof Error ? error.message : String(error)),
+        error: sanitizeError(error instanceof Error ? error.message : String(error)),
       }
     } finally {
       session.waitingSinceMs = null
@@ -106,7 +106,7 @@ export class CanaryWriter {
 
   async #connect(leader: NodeObservation): Promise<CanaryConnection> {
     const opening = this.#open(leader)
-    const connection = await orAfter(opening, CANARY_LIMITS.connectMs, null)
+    const connection = await withTimeoutOr(opening, CANARY_LIMITS.connectMs, null)
     if (connection !== null) return connection
     opening.then(
       (late) => {

@@ -1,7 +1,7 @@
-/** The calls of the page Conflicts. Each connects to the members that it asks, and keeps nothing. */
+/** Handlers for the Conflicts page. Each call connects to the members that it queries, and retains no state. */
 import type { Duplex } from 'node:stream'
 import { CONFLICT_LIMITS, type conflictsContract, type MergeChoice } from '../../../contract/conflicts'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import { fail, ok, type Result } from '../../../core/base'
 import { dotText } from '../../../core/clock'
 import { SessionPositions } from '../../../core/machine'
@@ -10,18 +10,18 @@ import { decodeReply, encodeQuery, type Query, type Reply } from '../../../core/
 import { atLevel, connectCluster, operateOnce, type OperationClient } from '../../../runtime/client'
 import { readCredentials } from '../../../runtime/trust'
 import type { Handlers } from '../../../wire/handlers'
-import { listOf, versionView } from './views'
+import { mergeConflictLists, versionView } from './views'
 
 const TIMEOUTS_MS = { look: 4_000, write: 10_000 } as const
 
 export interface ConflictsOptions {
-  readonly sandbox: { state(clusterId: string): Result<SandboxState, 'not-found' | 'not-a-sandbox'> }
+  readonly sandbox: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }
   readonly hosts: {
     network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> }
   }
 }
 
-const unheard = (who: string) =>
+const noResponse = (who: string) =>
   fail('not-running', `${who} did not answer.`, 'See on the page Topology which members run.')
 
 function clusterOf({ sandbox }: ConflictsOptions, clusterId: string) {
@@ -35,8 +35,8 @@ function clusterOf({ sandbox }: ConflictsOptions, clusterId: string) {
       )
 }
 
-/** Runs `work` with a client that knows this member only. */
-async function atMember<Done>(
+/** Runs `work` with a client that is connected only to this member. */
+async function withMemberClient<Done>(
   options: ConflictsOptions,
   { clusterId, nodeId }: { clusterId: string; nodeId: string },
   work: (client: OperationClient) => Promise<Done>,
@@ -45,7 +45,7 @@ async function atMember<Done>(
   if (!cluster.ok) return cluster
   const { nodes, protocol, credentialsFile, sshConfig = null } = cluster.value
   const node = nodes.find((each) => each.nodeId === nodeId && each.state === 'running')
-  if (node === undefined) return unheard(nodeId)
+  if (node === undefined) return noResponse(nodeId)
   const credentials = readCredentials(credentialsFile)
   if (!credentials.ok)
     return fail(
@@ -66,12 +66,12 @@ async function atMember<Done>(
   })
 }
 
-/** What the member itself holds, without a word to the others; null if it does not answer. */
-const look = (client: OperationClient, asked: Query): Promise<Reply | null> =>
+/** Queries the member's local data, without involving the others. Returns null if it does not respond. */
+const queryLocal = (client: OperationClient, request: Query): Promise<Reply | null> =>
   new Promise((resolve) => {
     client.run({
       kind: 'look',
-      payload: encodeQuery(asked),
+      payload: encodeQuery(request),
       repeatable: true,
       deadlineMs: client.nowMs() + TIMEOUTS_MS.look,
       done: (outcome) => {
@@ -80,40 +80,45 @@ const look = (client: OperationClient, asked: Query): Promise<Reply | null> =>
     })
   })
 
-/** The window may have only the beginning of a version, so the bytes to keep come from the member. */
+/**
+ * Returns the value to write. The window may have only a truncated version, so the chosen bytes are read from the
+ * member.
+ */
 async function valueOf(client: OperationClient, nodeId: string, key: string, choice: MergeChoice) {
   if ('text' in choice) return ok(new TextEncoder().encode(choice.text))
-  const reply = await look(client, { kind: 'versions', key })
-  if (reply?.kind !== 'versions') return unheard(nodeId)
-  const kept = reply.versions.find(({ dot }) => dotText(dot) === choice.keep)
-  return kept === undefined
+  const reply = await queryLocal(client, { kind: 'versions', key })
+  if (reply?.kind !== 'versions') return noResponse(nodeId)
+  const chosen = reply.versions.find(({ dot }) => dotText(dot) === choice.keep)
+  return chosen === undefined
     ? fail('not-found', 'Another write has replaced this version.', 'Look at the versions again.')
-    : ok(kept.value)
+    : ok(chosen.value)
 }
 
 export const conflictHandlers = (options: ConflictsOptions): Handlers<typeof conflictsContract> => ({
   'conflicts.list': async ({ clusterId, prefix }) => {
     const cluster = clusterOf(options, clusterId)
     if (!cluster.ok) return cluster
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       cluster.value.nodes.map(async ({ nodeId }) => {
-        const reply = await atMember(options, { clusterId, nodeId }, async (client) =>
-          ok(await look(client, { kind: 'conflicts', prefix, limit: CONFLICT_LIMITS.listedMax })),
+        const reply = await withMemberClient(options, { clusterId, nodeId }, async (client) =>
+          ok(await queryLocal(client, { kind: 'conflicts', prefix, limit: CONFLICT_LIMITS.listedMax })),
         )
         return [nodeId, reply.ok && reply.value?.kind === 'conflicts' ? reply.value : null] as const
       }),
     )
-    return answers.some(([, answer]) => answer !== null) ? ok(listOf(new Map(answers))) : unheard('The members')
+    return responses.some(([, response]) => response !== null)
+      ? ok(mergeConflictLists(new Map(responses)))
+      : noResponse('The members')
   },
   'conflicts.siblings': ({ key, ...where }) =>
-    atMember(options, where, async (client) => {
-      const reply = await look(client, { kind: 'versions', key })
+    withMemberClient(options, where, async (client) => {
+      const reply = await queryLocal(client, { kind: 'versions', key })
       return reply?.kind === 'versions'
         ? ok({ versions: reply.versions.map(versionView), context: reply.context, more: reply.more })
-        : unheard(where.nodeId)
+        : noResponse(where.nodeId)
     }),
   'conflicts.merge': ({ key, context, choice, ...where }) =>
-    atMember(options, where, async (client) => {
+    withMemberClient(options, where, async (client) => {
       const value = await valueOf(client, where.nodeId, key, choice)
       if (!value.ok) return value
       const writer = atLevel(client, { level: 'eventual', positions: new SessionPositions() })

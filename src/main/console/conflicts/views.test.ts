@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Conflict, Excerpt } from '../../../core/statemachine'
-import { listOf, versionView } from './views'
+import { mergeConflictLists, versionView } from './views'
 
 const version = (writer: string, value: Uint8Array = Buffer.from('tea'), bytes = value.length): Excerpt => ({
   dot: { writer, number: 1 },
@@ -21,7 +21,7 @@ const says = (...conflicts: Conflict[]) =>
   ({ kind: 'conflicts', conflicts, open: conflicts.length, settled: 0 }) as const
 
 test('a key is open as long as one member has siblings of it, and a silent member is named', () => {
-  const { conflicts, unheard } = listOf(
+  const { conflicts, unheard } = mergeConflictLists(
     new Map([
       ['n1', says(conflict('cart', 'joined', 5), conflict('theme', 'later-stamp', 2))],
       ['n2', null],

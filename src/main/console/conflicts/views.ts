@@ -1,4 +1,4 @@
-/** From what members answer to what the window shows. Pure. */
+/** Converts member responses into views for the window. Pure. */
 import { CONFLICT_LIMITS, type ConflictList, type ConflictView, type VersionView } from '../../../contract/conflicts'
 import { dotText, memberOf } from '../../../core/clock'
 import type { Conflict, Reply, Version } from '../../../core/statemachine'
@@ -9,13 +9,13 @@ const UNPRINTABLE = /[^\P{Cc}\n\t]|\uFFFD/u
 function valueView(value: Uint8Array, bytes: number): VersionView['value'] {
   const shown = value.subarray(0, CONFLICT_LIMITS.valueBytesMax)
   const isWhole = shown.length === bytes
-  // A value may be cut within a character.
+  // Truncation may split a multi-byte character.
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(shown, { stream: !isWhole })
   const isText = !UNPRINTABLE.test(text)
   return { text: isText ? text : Buffer.from(shown).toString('hex'), isText, isWhole, bytes }
 }
 
-/** The latest time that a date can hold. A member's clock may say anything. */
+/** The largest valid Date. A member's clock may report any value. */
 const TIME_MS_MAX = 8.64e15
 
 export const versionView = ({
@@ -35,35 +35,37 @@ export const versionView = ({
 })
 
 const isOpen = ({ outcome }: Pick<Conflict, 'outcome'>): boolean => outcome === 'open'
-const printOf = ({ outcome, versions }: Conflict): string =>
+const signatureOf = ({ outcome, versions }: Conflict): string =>
   [outcome, ...versions.map(({ dot }) => dotText(dot)).sort()].join()
 const newestStamp = ({ versions }: Conflict): number => Math.max(...versions.map(({ stamp }) => stamp))
 
 /**
- * Members may differ about a key. An open conflict goes before a settled one, then the one with the newest write. Null:
- * the member did not answer.
+ * Merges the members' lists. Where they disagree on a key, an open conflict wins over a resolved one, then the one with
+ * the newest write. A null entry is a member that did not respond.
  */
-export function listOf(answers: ReadonlyMap<string, Extract<Reply, { kind: 'conflicts' }> | null>): ConflictList {
-  const told = [...answers].flatMap(([nodeId, answer]) =>
-    (answer?.conflicts ?? []).map((conflict) => ({ ...conflict, nodeId })),
+export function mergeConflictLists(
+  responses: ReadonlyMap<string, Extract<Reply, { kind: 'conflicts' }> | null>,
+): ConflictList {
+  const reported = [...responses].flatMap(([nodeId, response]) =>
+    (response?.conflicts ?? []).map((conflict) => ({ ...conflict, nodeId })),
   )
-  told.sort(
+  reported.sort(
     (one, other) =>
       Number(isOpen(other)) - Number(isOpen(one)) ||
       newestStamp(other) - newestStamp(one) ||
       other.versions.length - one.versions.length,
   )
-  const bestByKey = new Map(told.toReversed().map((each) => [each.key, each]))
+  const bestByKey = new Map(reported.toReversed().map((each) => [each.key, each]))
   const all = [...bestByKey.values()]
     .map((best): ConflictView => {
-      const alike = told.filter((each) => each.key === best.key && printOf(each) === printOf(best))
+      const matching = reported.filter((each) => each.key === best.key && signatureOf(each) === signatureOf(best))
       return {
         key: best.key,
         outcome: best.outcome,
-        sinceMs: Math.min(TIME_MS_MAX, ...alike.map(({ sinceMs }) => sinceMs)),
+        sinceMs: Math.min(TIME_MS_MAX, ...matching.map(({ sinceMs }) => sinceMs)),
         versions: best.versions.map(versionView),
         winner: best.winner && versionView(best.winner),
-        nodeIds: alike.map(({ nodeId }) => nodeId),
+        nodeIds: matching.map(({ nodeId }) => nodeId),
       }
     })
     .sort((one, other) => one.sinceMs - other.sinceMs)
@@ -72,9 +74,11 @@ export function listOf(answers: ReadonlyMap<string, Extract<Reply, { kind: 'conf
   )
   return {
     conflicts,
-    unheard: [...answers].flatMap(([nodeId, answer]) => (answer === null ? [nodeId] : [])),
+    unheard: [...responses].flatMap(([nodeId, response]) => (response === null ? [nodeId] : [])),
     more:
       conflicts.length < all.length ||
-      [...answers.values()].some((answer) => answer !== null && answer.conflicts.length < answer.open + answer.settled),
+      [...responses.values()].some(
+        (response) => response !== null && response.conflicts.length < response.open + response.settled,
+      ),
   }
 }

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openDataDirectory } from './data-directory'
 import { openDocument } from './document'
 import { COMMAND_HOLDER } from './lock'
-import { startMark } from './process-identity'
+import { processStartTime } from './process-identity'
 
 let directory: string
 beforeEach(() => void (directory = mkdtempSync(path.join(tmpdir(), 'quorate-data-'))))
@@ -76,12 +76,12 @@ describe('a data directory', () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])
     const pid = child.pid ?? 0
     const gone = new Promise((resolve) => child.once('exit', resolve))
-    const holder = { pid, mark: startMark(pid), host: hostname(), what: 'a console', atMs: Date.now() }
+    const holder = { pid, mark: processStartTime(pid), host: hostname(), what: 'a console', atMs: Date.now() }
     writeFileSync(lockFile(), JSON.stringify(holder))
     expect(await open()).toMatchObject({ ok: false, error: { code: 'in-use' } })
     child.kill('SIGKILL')
     await gone
-    const here = { ...holder, pid: process.pid, mark: startMark(process.pid) }
+    const here = { ...holder, pid: process.pid, mark: processStartTime(process.pid) }
     for (const stale of [
       JSON.stringify(holder),
       JSON.stringify({ ...here, mark: '1' }),

@@ -2,34 +2,34 @@ import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs'
 import path from 'node:path'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
-import { takeLock, type LockTiming } from './lock'
+import { acquireLock, type LockTiming } from './lock'
 
 export type DataDirectoryCode = 'in-use' | 'not-usable'
 
 export interface DataDirectory {
   readonly path: string
   file(name: string): string
-  /** Lets another console in. */
+  /** Releases the lock. */
   close(): void
 }
 
 /**
- * Makes the folder for its owner only and takes its lock. `what` names the holder to a second console. `tell` hears of
- * a long wait.
+ * Creates the folder with owner-only permissions and locks it. `holderName` identifies the holder to a second console.
+ * `onLongWait` is called if the lock is not acquired promptly.
  */
 export async function openDataDirectory(
   directory: string,
-  what: string,
+  holderName: string,
   nowMs: () => number,
   timing?: LockTiming,
-  tell?: (text: string) => void,
+  onLongWait?: (text: string) => void,
 ): Promise<Result<DataDirectory, DataDirectoryCode>> {
   const absolute = path.resolve(directory)
   try {
     mkdirSync(absolute, { recursive: true, mode: 0o700 })
     chmodSync(absolute, 0o700)
     accessSync(absolute, constants.R_OK | constants.W_OK | constants.X_OK)
-    const lock = await takeLock(absolute, what, nowMs, timing, tell)
+    const lock = await acquireLock(absolute, holderName, nowMs, timing, onLongWait)
     if (!lock.ok) return lock
     return ok({ path: absolute, file: (name) => path.join(absolute, name), close: () => lock.value.release() })
   } catch (error) {

@@ -1,7 +1,7 @@
 import os from 'node:os'
 import path from 'node:path'
 
-/** Where the desktop app keeps its data too (Electron's userData), so that the command line finds what runs there. */
+/** Returns the desktop app's data folder (Electron's userData), so that the CLI finds the same clusters. */
 export function defaultDataDirectory(
   platform: NodeJS.Platform,
   environment: NodeJS.ProcessEnv,

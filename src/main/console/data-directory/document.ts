@@ -1,4 +1,4 @@
-/** A small JSON file that is read once and replaced as a whole: after a crash it is the old one or the new one. */
+/** A small JSON file that is read once and replaced atomically: a crash leaves either the old or the new content. */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import * as v from 'valibot'
 import type { Result } from '../../../core/base'
@@ -6,7 +6,9 @@ import { fail, fromJson, ok, toJson } from '../../../core/base'
 
 export type WriteCode = 'no-space' | 'write-failed'
 
-/** The file is there and cannot be read at all: somebody else's, or no file. Nothing may be begun in its place. */
+/**
+ * The file exists but cannot be read: it belongs to another user, or is not a regular file. It must not be replaced.
+ */
 export class UnreadableFile extends Error {
   constructor(file: string, code: string) {
     super(`${file} cannot be read (${code}).`)
@@ -14,8 +16,8 @@ export class UnreadableFile extends Error {
 }
 
 /**
- * Throws UnreadableFile. A missing file gives `fallback`. One that does not parse is set aside under another name,
- * never overwritten.
+ * Opens a document. A missing file yields `fallback`. An invalid file is renamed, never overwritten. Throws
+ * UnreadableFile.
  */
 export function openDocument<Schema extends v.GenericSchema>(
   file: string,
@@ -32,15 +34,15 @@ export function openDocument<Schema extends v.GenericSchema>(
   }
   return {
     get: (): v.InferOutput<Schema> => content,
-    /** Durable before it returns. On failure the old content stays in force. */
+    /** Replaces the content durably. On failure the old content stays in effect. */
     set: (next: v.InferOutput<Schema>): Result<null, WriteCode> => {
       const written = replaceFile(file, toJson(next))
       if (written.ok) content = next
       return written
     },
-    /** Where a file that could not be used was moved to; null if there was none. */
+    /** The path that an invalid file was moved to, or null. */
     setAsideAs,
-    /** There was no file yet. */
+    /** True if the file did not exist. */
     isNew: read.content === null && !read.bad,
   }
 }
@@ -65,13 +67,13 @@ function readDocument<Schema extends v.GenericSchema>(
   }
 }
 
-/** Durable before it returns, and for its owner alone to read. */
+/** Replaces a file atomically and durably, with owner-only permissions. */
 export function replaceFile(file: string, text: string): Result<null, WriteCode> {
   const temporary = `${file}.new`
   try {
     const descriptor = openSync(temporary, 'w', 0o600)
     try {
-      // Not writeSync: a disk with little space left takes a part of the text, and that is no error to it.
+      // Not writeSync: on a nearly full disk it writes only part of the text, without an error.
       writeFileSync(descriptor, text)
       fsyncSync(descriptor)
     } finally {

@@ -1,3 +1,3 @@
 export { openDocument, replaceFile, UnreadableFile } from './document'
 export { openDataDirectory, type DataDirectory, type DataDirectoryCode } from './data-directory'
-export { BRIEF_HOLDER, COMMAND_HOLDER } from './lock'
+export { READ_ONLY_HOLDER, COMMAND_HOLDER } from './lock'

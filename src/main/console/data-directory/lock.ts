@@ -1,7 +1,7 @@
 /**
- * One console per data directory. No wall clock decides who holds it: those jump, and two hosts have different ones. A
- * process of this host is known by its id and its start. Any other holder is known by its touches, which change the
- * file while it lives.
+ * Ensures one console per data directory. Ownership never depends on wall clocks, which jump and differ between hosts.
+ * A local holder is identified by its PID and start time. Any other holder is considered alive while its heartbeat
+ * updates the file's mtime.
  */
 import { randomBytes } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
@@ -11,26 +11,26 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
-import { bootMark, isAlive, startMark } from './process-identity'
+import { bootId, isAlive, processStartTime } from './process-identity'
 
 const FILE = 'console.lock'
 const ATTEMPTS_MAX = 5
-/** This holder is gone in a moment, and is waited for: a look at the records must not keep a console from starting. */
-export const BRIEF_HOLDER = 'a quorate command that reads the records'
-/** A console that is to stay waits for this holder too. Another command does not: it joins the holder's console. */
+/** A short-lived holder that others wait for: reading the history must not prevent a console from starting. */
+export const READ_ONLY_HOLDER = 'a quorate command that reads the records'
+/** A long-running console waits for this holder too. Another command does not: it connects to the holder's console. */
 export const COMMAND_HOLDER = 'a quorate command'
-const BRIEF_MS_MAX = 15_000
-/** A command may have to wait for hosts that do not answer, and for the commands that have joined it. */
-const COMMAND_MS_MAX = 120_000
-const BRIEF_LOOK_MS = 20
-const TELL_AFTER_MS = 3_000
+const READ_ONLY_WAIT_MS_MAX = 15_000
+/** A command may be waiting for unresponsive hosts, and for the commands connected to its console. */
+const COMMAND_WAIT_MS_MAX = 120_000
+const WAIT_POLL_MS = 20
+const LONG_WAIT_MS = 3_000
 
 export interface LockTiming {
-  /** The holder touches its lock this often. */
+  /** Heartbeat interval: how often the holder touches the lock file. */
   readonly touchEveryMs: number
-  /** A holder that is known by its touches alone is gone once none was seen for this long. */
+  /** A holder known only by its heartbeat is considered dead after this long without one. */
   readonly silentForMs: number
-  /** How often the lock is looked at meanwhile. */
+  /** Poll interval while waiting for a heartbeat. */
   readonly lookEveryMs: number
 }
 const TIMING: LockTiming = { touchEveryMs: 10_000, silentForMs: 45_000, lookEveryMs: 250 }
@@ -40,9 +40,9 @@ const schema = v.object({
   mark: v.nullable(v.string()),
   host: v.string(),
   what: v.string(),
-  /** Which boot `mark` belongs to; absent in locks of older versions. */
+  /** The boot ID that `mark` belongs to. Absent in locks of older versions. */
   boot: v.exactOptional(v.nullable(v.string())),
-  /** When the lock was taken. Nothing is decided by it; older versions refuse a lock without it. */
+  /** When the lock was acquired. Unused, but older versions reject a lock without it. */
   atMs: v.number(),
 })
 type Holder = v.InferOutput<typeof schema>
@@ -51,44 +51,49 @@ export interface Lock {
   release(): void
 }
 
-/** Returns how long `what` waits for a holder to end. */
-function patienceWith(holder: Holder | null | undefined, what: string): number {
+/** Returns how long `what` waits for the holder to exit. */
+function waitTimeoutMs(holder: Holder | null | undefined, what: string): number {
   if (holder?.host !== hostname() || isRunningHere(holder) === false) return 0
-  if (holder.what === BRIEF_HOLDER) return BRIEF_MS_MAX
-  return holder.what === COMMAND_HOLDER && what !== COMMAND_HOLDER && what !== BRIEF_HOLDER ? COMMAND_MS_MAX : 0
+  if (holder.what === READ_ONLY_HOLDER) return READ_ONLY_WAIT_MS_MAX
+  return holder.what === COMMAND_HOLDER && what !== COMMAND_HOLDER && what !== READ_ONLY_HOLDER
+    ? COMMAND_WAIT_MS_MAX
+    : 0
 }
 
-/** Answers at once, except while a command holds the lock, and where only touches can tell whether the holder lives. */
-export async function takeLock(
+/**
+ * Acquires the lock. Returns immediately, unless a command holds it or only the heartbeat can show whether the holder
+ * is alive.
+ */
+export async function acquireLock(
   directory: string,
   what: string,
   nowMs: () => number,
   timing: LockTiming = TIMING,
-  tell?: (text: string) => void,
+  onLongWait?: (text: string) => void,
 ): Promise<Result<Lock, 'in-use'>> {
   const file = path.join(directory, FILE)
-  const mine: Holder = {
+  const self: Holder = {
     pid: process.pid,
-    mark: startMark(process.pid),
-    boot: bootMark(),
+    mark: processStartTime(process.pid),
+    boot: bootId(),
     host: hostname(),
     what,
     atMs: nowMs(),
   }
   const sinceMs = performance.now()
-  const mustWait = (holder?: Holder | null): boolean => performance.now() - sinceMs < patienceWith(holder, what)
+  const mustWait = (holder?: Holder | null): boolean => performance.now() - sinceMs < waitTimeoutMs(holder, what)
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const telling = setTimeout(
-      () => tell?.(`A quorate command uses the data folder ${directory}. Waiting for it to end.`),
-      TELL_AFTER_MS,
+    const longWaitTimer = setTimeout(
+      () => onLongWait?.(`A quorate command uses the data folder ${directory}. Waiting for it to end.`),
+      LONG_WAIT_MS,
     )
-    while (mustWait(read(file)?.holder)) await sleep(BRIEF_LOOK_MS)
-    clearTimeout(telling)
-    if (claim(file, mine)) return ok(hold(file, mine, timing.touchEveryMs))
+    while (mustWait(read(file)?.holder)) await sleep(WAIT_POLL_MS)
+    clearTimeout(longWaitTimer)
+    if (tryCreateLock(file, self)) return ok(startHeartbeat(file, self, timing.touchEveryMs))
     const found = read(file)
-    // The next command was faster.
+    // Another command acquired the lock first.
     if (mustWait(found?.holder)) continue
-    if (found?.holder && (isRunningHere(found.holder) ?? (await isTouched(file, timing))))
+    if (found?.holder && (isRunningHere(found.holder) ?? (await hasHeartbeat(file, timing))))
       return inUse(directory, found.holder)
     if (found) removeStale(file, found.text)
   }
@@ -99,25 +104,25 @@ export async function takeLock(
   )
 }
 
-/** Creates the lock with its content in one step, so that nobody ever reads half of it. */
-function claim(file: string, mine: Holder): boolean {
+/** Creates the lock file with its content atomically, so that no reader sees a partial file. */
+function tryCreateLock(file: string, self: Holder): boolean {
   const temporary = `${file}.${process.pid}.${randomBytes(4).toString('hex')}`
-  writeFileSync(temporary, JSON.stringify(mine), { mode: 0o600 })
+  writeFileSync(temporary, JSON.stringify(self), { mode: 0o600 })
   try {
     linkSync(temporary, file)
     return true
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
-    return claimWithoutLinks(file, mine)
+    return tryCreateWithoutLink(file, self)
   } finally {
     rmSync(temporary, { force: true })
   }
 }
 
-/** For file systems that know no hard links. */
-function claimWithoutLinks(file: string, mine: Holder): boolean {
+/** Fallback for file systems without hard links. */
+function tryCreateWithoutLink(file: string, self: Holder): boolean {
   try {
-    writeFileSync(file, JSON.stringify(mine), { mode: 0o600, flag: 'wx' })
+    writeFileSync(file, JSON.stringify(self), { mode: 0o600, flag: 'wx' })
     return true
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
@@ -143,17 +148,17 @@ function parse(text: string): Holder | null {
   }
 }
 
-/** Whether the holder is a process that runs on this host; null where its id cannot tell. */
+/** Returns whether the holder is a running process on this host, or null if its PID cannot decide that. */
 function isRunningHere({ pid, mark, boot, host }: Holder): boolean | null {
   if (host !== hostname()) return null
-  if (!isAlive(pid) || (boot !== undefined && boot !== bootMark())) return false
-  const now = startMark(pid)
-  // Without a mark, the id may have been given to another process since.
+  if (!isAlive(pid) || (boot !== undefined && boot !== bootId())) return false
+  const now = processStartTime(pid)
+  // Without a start time, the PID may have been reused.
   return mark === null || now === null ? null : mark === now
 }
 
-/** Compares the times of touches with each other only, never with a clock of this host. */
-async function isTouched(file: string, { silentForMs, lookEveryMs }: LockTiming): Promise<boolean> {
+/** Returns whether the file's mtime changes. Compares mtimes only with each other, never with this host's clock. */
+async function hasHeartbeat(file: string, { silentForMs, lookEveryMs }: LockTiming): Promise<boolean> {
   const touchedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs
   const before = touchedAt()
   const endMs = performance.now() + silentForMs
@@ -163,14 +168,14 @@ async function isTouched(file: string, { silentForMs, lookEveryMs }: LockTiming)
   return now !== undefined && now !== before
 }
 
-/** Takes a stale lock out of the way, unless somebody else was faster and holds it by now. */
+/** Removes a stale lock, unless another process has acquired it in the meantime. */
 function removeStale(file: string, staleText: string): void {
   const aside = `${file}.stale.${randomBytes(4).toString('hex')}`
   try {
     renameSync(file, aside)
     if (readFileSync(aside, 'utf8') !== staleText) linkSync(aside, file)
   } catch {
-    // Another console removed it first; the next attempt tells who holds it.
+    // Another console removed it first; the next attempt finds the new holder.
   } finally {
     rmSync(aside, { force: true })
   }
@@ -185,14 +190,14 @@ function inUse(directory: string, holder: Holder): { readonly ok: false; readonl
   )
 }
 
-function hold(file: string, mine: Holder, touchEveryMs: number): Lock {
-  const own = JSON.stringify(mine)
+function startHeartbeat(file: string, self: Holder, touchEveryMs: number): Lock {
+  const own = JSON.stringify(self)
   const isMine = (): boolean => read(file)?.text === own
   const timer = setInterval(() => {
     try {
       if (isMine()) utimesSync(file, new Date(), new Date())
     } catch {
-      // The folder was removed under a running console; there is nothing left to protect.
+      // The folder was deleted while the console was running; there is nothing left to protect.
     }
   }, touchEveryMs)
   timer.unref()

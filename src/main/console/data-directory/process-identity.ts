@@ -1,18 +1,18 @@
-/** Tells one process from another that was later given the same id. */
+/** Distinguishes a process from a later one that reuses its PID. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 
 const START_TIME_FIELD = 19
 
 /**
- * When a process started, in the system's own terms, which a change of the clock or its zone leaves alone; null where
- * there is no such process or the system does not tell. On Linux it counts from the boot: see `bootMark`.
+ * Returns the start time of a process in the system's own format, unaffected by clock or time zone changes. Returns
+ * null if there is no such process or the system does not report it. On Linux it is relative to boot: see `bootId`.
  */
-export function startMark(pid: number): string | null {
+export function processStartTime(pid: number): string | null {
   try {
     if (process.platform === 'linux') {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      // The command, in parentheses, may hold anything; fields are counted behind it.
+      // The command name, in parentheses, may contain any character, so fields are counted after it.
       return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[START_TIME_FIELD] ?? null
     }
     if (process.platform === 'win32') return null
@@ -29,8 +29,8 @@ export function startMark(pid: number): string | null {
   }
 }
 
-/** Tells this boot from others where start marks repeat after one; null elsewhere. */
-export function bootMark(): string | null {
+/** Returns the ID of this boot on Linux, where start times can repeat after a reboot. Null on other systems. */
+export function bootId(): string | null {
   if (process.platform !== 'linux') return null
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()

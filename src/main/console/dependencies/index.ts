@@ -1,4 +1,6 @@
-/** Which cluster depends on which, and the search for a cluster's store among those that are attached. */
+/**
+ * Dependencies between clusters, and the search for a cluster's coordination store (DCS) among the attached clusters.
+ */
 import * as v from 'valibot'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { dependenciesContract } from '../../../contract/dependencies'
@@ -10,14 +12,14 @@ import type { Handlers } from '../../../wire/handlers'
 import type { AttachedCluster } from '../engines'
 
 export const dependenciesSchema = v.array(v.object({ clusterId: clusterIdSchema, on: clusterIdSchema }))
-type Stored = v.InferOutput<typeof dependenciesSchema>[number]
+type StoredDependency = v.InferOutput<typeof dependenciesSchema>[number]
 
 export interface DependencyPorts {
-  readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
+  readonly stored: { get(): readonly StoredDependency[]; set(all: StoredDependency[]): Result<null> }
   readonly clusters: { list(): readonly ClusterInfo[]; get(clusterId: string): ClusterInfo | null }
   /** Null if the cluster is not attached. */
   readonly attached: (clusterId: string) => AttachedCluster | null
-  /** Null if nothing was derived yet. */
+  /** Null if the cluster has no derivation yet. */
   readonly derivationOf: (clusterId: string) => ClusterDerivation | null
 }
 
@@ -30,7 +32,7 @@ export class Dependencies {
 
   readonly handlers = {
     'dependencies.get': async ({ clusterId }) => {
-      const on = this.#of(clusterId)
+      const on = this.#dependencyOf(clusterId)
       return ok({ on, suggested: on === null ? await this.#findStore(clusterId) : null })
     },
     'dependencies.set': ({ clusterId, on }) => {
@@ -44,7 +46,7 @@ export class Dependencies {
       if (on !== null && clusters.get(on) === null)
         return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
       const chain = new Set(on === null ? [] : [on])
-      for (const id of chain) chain.add(this.#of(id) ?? id)
+      for (const id of chain) chain.add(this.#dependencyOf(id) ?? id)
       if (chain.has(clusterId))
         return fail(
           'circular-dependency',
@@ -55,8 +57,8 @@ export class Dependencies {
     },
   } satisfies Handlers<typeof dependenciesContract>
 
-  stamp(observation: NodeObservation): NodeObservation {
-    const on = this.#of(observation.clusterId)
+  annotate(observation: NodeObservation): NodeObservation {
+    const on = this.#dependencyOf(observation.clusterId)
     const other = on === null ? null : this.#ports.clusters.get(on)
     if (other === null) return observation
     const derivation = this.#ports.derivationOf(other.id)
@@ -74,28 +76,28 @@ export class Dependencies {
   }
 
   forget(clusterId: string): void {
-    const stays = (each: Stored): boolean => each.clusterId !== clusterId && each.on !== clusterId
-    if (!this.#ports.stored.get().every(stays)) this.#save(stays, [])
+    const shouldRetain = (each: StoredDependency): boolean => each.clusterId !== clusterId && each.on !== clusterId
+    if (!this.#ports.stored.get().every(shouldRetain)) this.#save(shouldRetain, [])
   }
 
-  #of(clusterId: string): string | null {
+  #dependencyOf(clusterId: string): string | null {
     return this.#ports.stored.get().find((each) => each.clusterId === clusterId)?.on ?? null
   }
 
-  /** Reads, in each attached store, the key that the cluster would have there. */
+  /** Finds the cluster's coordination store by reading its identifying key in each attached cluster that can be one. */
   async #findStore(clusterId: string): Promise<string | null> {
     const own = this.#ports.attached(clusterId)
-    const wanted = (await own?.engine.driver())?.storeKeys?.(own?.observed.membership.engineClusterId ?? '')
-    if (!wanted) return null
+    const storeKey = (await own?.engine.driver())?.storeKeys?.(own?.observed.membership.engineClusterId ?? '')
+    if (!storeKey) return null
     const found = await Promise.all(
       this.#ports.clusters.list().map(async ({ id }) => {
         const other = this.#ports.attached(id)
         const endpoint = other?.observed.moment().observations.find(({ reachability }) => reachability === 'ok')
           ?.source.endpoint
         const readKey = (await other?.engine.driver())?.readKey
-        const access = readKey && endpoint !== undefined && other?.observed.accessTo(endpoint)
+        const access = readKey && endpoint !== undefined && other?.observed.connectionConfigFor(endpoint)
         if (!readKey || !access) return null
-        return (await readKey(endpoint, access, wanted.key).finally(() => access.tunnel?.close())) === wanted.value
+        return (await readKey(endpoint, access, storeKey.key).finally(() => access.tunnel?.close())) === storeKey.value
           ? id
           : null
       }),
@@ -103,8 +105,11 @@ export class Dependencies {
     return found.find((id) => id !== null) ?? null
   }
 
-  #save(stays: (each: Stored) => boolean, added: readonly Stored[]): Result<null, 'internal'> {
-    const written = this.#ports.stored.set([...this.#ports.stored.get().filter(stays), ...added])
+  #save(
+    shouldRetain: (each: StoredDependency) => boolean,
+    added: readonly StoredDependency[],
+  ): Result<null, 'internal'> {
+    const written = this.#ports.stored.set([...this.#ports.stored.get().filter(shouldRetain), ...added])
     return written.ok ? ok(null) : fail('internal', written.error.message, written.error.hint)
   }
 }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { targetOfDraft } from '../../../contract/attaching'
 import { present } from '../../../core/base'
-import { draftOfAddress, notationsOf, splitAddress } from './address'
-import type { Expected } from './engine'
+import { draftFromAddress, describeAddressFormats, parseAddress } from './address'
+import type { EngineSpec } from './engine'
 
-const SQL: Expected = {
+const SQL: EngineSpec = {
   id: 'sql',
   name: 'SQL',
   defaultPort: 5000,
@@ -17,7 +17,7 @@ const SQL: Expected = {
   synonyms: { rootcert: 'ca', db: 'database' },
   options: [{ name: 'database', label: { en: '', 'zh-CN': '' }, usual: 'main', isPath: true }],
 }
-const read = (text: string) => draftOfAddress(SQL, present(splitAddress(text, [SQL]), 'it has a scheme'))
+const read = (text: string) => draftFromAddress(SQL, present(parseAddress(text, [SQL]), 'it has a scheme'))
 const targetOf = (text: string) => {
   const draft = read(text)
   return draft.ok ? targetOfDraft(draft.value, SQL.defaultUser) : draft.error
@@ -39,7 +39,7 @@ test.each([
 ])('%s', (text, target) => expect(targetOf(text)).toMatchObject(target))
 
 test('an engine is found by each of its schemes', () => {
-  expect(['sql://a', 'SEQUEL://a', 'https://a'].map((text) => splitAddress(text, [SQL])?.engine)).toEqual([
+  expect(['sql://a', 'SEQUEL://a', 'https://a'].map((text) => parseAddress(text, [SQL])?.engine)).toEqual([
     SQL,
     SQL,
     null,
@@ -54,5 +54,5 @@ test('a parameter that means nothing is named, without its value', () => {
 })
 
 test('the help shows the notations', () => {
-  expect(notationsOf(SQL)).toBe('sql://HOST[:5000][/DATABASE], sql://…?mode=verify-full for TLS')
+  expect(describeAddressFormats(SQL)).toBe('sql://HOST[:5000][/DATABASE], sql://…?mode=verify-full for TLS')
 })

@@ -1,17 +1,14 @@
-/**
- * The one notation of addresses, for all engines:
- * `scheme://[user[:password]@]host[:port][,host[:port]…][/path][?name=value&…]`.
- */
-import type { Draft } from '../../../contract/attaching'
+/** The address format of all engines: `scheme://[user[:password]@]host[:port][,host[:port]…][/path][?name=value&…]`. */
+import type { TargetDraft } from '../../../contract/attaching'
 import { addressOf, type EngineDescription, type TargetField } from '../../../contract/engines'
 import { fail, ok, type Result } from '../../../core/base'
-import type { Expected } from './engine'
+import type { EngineSpec } from './engine'
 
 export interface Address {
   /** Null for `http://`, `https://` and schemes that no engine lists. */
-  readonly engine: Expected | null
+  readonly engine: EngineSpec | null
   readonly scheme: string
-  /** What stands before the @, as it was written; null if there is none. */
+  /** The raw text before the @; null if there is none. */
   readonly credentials: string | null
   readonly hosts: readonly string[]
   readonly path: string
@@ -19,13 +16,13 @@ export interface Address {
 }
 
 /**
- * People leave @, / and ? in a password unescaped, so credentials reach to the last @, unless that @ is in the value of
- * a parameter.
+ * Users leave @, / and ? in passwords unescaped, so the credentials extend to the last @, unless that @ is in a
+ * parameter value.
  */
 const ADDRESS =
   /^([a-z][a-z0-9+.-]*):\/\/(?:(?![^@]*\?[\w-]+=)(.*)@(?=[^@]*$|[^@?]*\?[\w-]+=))?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/is
 
-function decoded(text: string): string {
+function decodeOrKeep(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
@@ -33,7 +30,7 @@ function decoded(text: string): string {
   }
 }
 
-/** Parts a text at the first `separator`. The second part is missing if there is none. */
+/** Splits a text at the first `separator`. The second part is missing if the separator does not occur. */
 export function splitAt(text: string, separator: string): readonly [string, string?] {
   const at = text.indexOf(separator)
   return at < 0 ? [text] : [text.slice(0, at), text.slice(at + separator.length)]
@@ -42,25 +39,26 @@ export function splitAt(text: string, separator: string): readonly [string, stri
 export const withPort = (host: string, port: number | string): string =>
   /^(\[[^\]]*\]|[^:]*)$/.test(host) ? `${host}:${String(port)}` : host
 
-export const exampleOf = ({ id, defaultPort }: EngineDescription): string => `${id}://10.0.0.1:${String(defaultPort)}`
+export const exampleAddress = ({ id, defaultPort }: EngineDescription): string =>
+  `${id}://10.0.0.1:${String(defaultPort)}`
 
-/** Each of the other schemes takes the same suffix for TLS as the engine's own. */
-export const isSecure = ({ id, tls, otherSchemes = [] }: Expected, scheme: string): boolean =>
+/** Alias schemes take the same TLS suffix as the engine's own scheme. */
+export const isTlsScheme = ({ id, tls, otherSchemes = [] }: EngineSpec, scheme: string): boolean =>
   'scheme' in tls && [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
 
-/** Null if the text has no scheme. */
-export function splitAddress(text: string, engines: readonly Expected[]): Address | null {
-  const [, written, credentials = null, hosts = '', path = '', query = ''] = ADDRESS.exec(text.trim()) ?? []
-  if (written === undefined) return null
-  const scheme = written.toLowerCase()
+/** Returns null if the text has no scheme. */
+export function parseAddress(text: string, engines: readonly EngineSpec[]): Address | null {
+  const [, raw, credentials = null, hosts = '', path = '', query = ''] = ADDRESS.exec(text.trim()) ?? []
+  if (raw === undefined) return null
+  const scheme = raw.toLowerCase()
   return {
     engine:
-      engines.find((each) => each.id === scheme || isSecure(each, scheme) || each.otherSchemes?.includes(scheme)) ??
+      engines.find((each) => each.id === scheme || isTlsScheme(each, scheme) || each.otherSchemes?.includes(scheme)) ??
       null,
     scheme,
     credentials,
-    path: decoded(path),
-    // Some tools write the scheme before each host.
+    path: decodeOrKeep(path),
+    // Some tools repeat the scheme before each host.
     hosts: (hosts.endsWith(':') && path.startsWith('/')
       ? text
           .trim()
@@ -72,22 +70,25 @@ export function splitAddress(text: string, engines: readonly Expected[]): Addres
       .split('&')
       .filter(Boolean)
       .map((each) => splitAt(each, '='))
-      .map(([name, value = '']) => [decoded(name), decoded(value)]),
+      .map(([name, value = '']) => [decodeOrKeep(name), decodeOrKeep(value)]),
   }
 }
 
 /**
- * What named values say, such as the parameters of an address. Names that mean nothing to the engine are listed as
- * `ignored`.
+ * Builds a draft from named values, such as the parameters of an address. Names that the engine does not know are
+ * listed as `ignored`.
  */
-export function draftOfParameters(engine: Expected, parameters: Address['parameters']): Result<Draft, 'usage'> {
+export function draftFromParameters(
+  engine: EngineSpec,
+  parameters: Address['parameters'],
+): Result<TargetDraft, 'usage'> {
   const { tls } = engine
   const fields: Partial<Record<TargetField, string>> = {}
   const options: Record<string, string> = {}
   const ignored: string[] = []
-  let security: Draft['security']
-  for (const [written, value] of parameters) {
-    const name = new Map(Object.entries(engine.synonyms ?? {})).get(written) ?? written
+  let security: TargetDraft['security']
+  for (const [raw, value] of parameters) {
+    const name = new Map(Object.entries(engine.synonyms ?? {})).get(raw) ?? raw
     const field = engine.fields.find((each) => each === name)
     if ('parameter' in tls && name === tls.parameter) {
       const known = Object.entries(tls.values).find(([each]) => each.toLowerCase() === value.toLowerCase())
@@ -100,7 +101,7 @@ export function draftOfParameters(engine: Expected, parameters: Address['paramet
       security = known[1] ?? 'plain'
     } else if (field !== undefined) fields[field] = value
     else if (engine.options?.some((each) => each.name === name) === true) options[name] = value
-    else ignored.push(written)
+    else ignored.push(raw)
   }
   return ok({
     engine: engine.id,
@@ -111,32 +112,32 @@ export function draftOfParameters(engine: Expected, parameters: Address['paramet
   })
 }
 
-/** The credentials, the path and the query of an address as named values. */
-export function parametersOf(
-  engine: Expected | undefined,
+/** Returns the credentials, path and query of an address as named values. */
+export function addressParameters(
+  engine: EngineSpec | undefined,
   { credentials, path, parameters }: Address,
 ): Address['parameters'] {
   const [user, password = ''] = splitAt(credentials ?? '', ':')
   const inPath = path.startsWith('/') ? undefined : engine?.options?.find(({ isPath }) => isPath)
   const before: Address['parameters'] = [
-    ['user', decoded(user)],
-    ['password', decoded(password)],
+    ['user', decodeOrKeep(user)],
+    ['password', decodeOrKeep(password)],
     ...(inPath ? [[inPath.name, path] as const] : []),
   ]
   return [...before.filter(([, value]) => value !== ''), ...parameters]
 }
 
-/** What an address says of a cluster of this engine. */
-export function draftOfAddress(engine: Expected, address: Address): Result<Draft, 'usage'> {
-  const said = draftOfParameters(engine, parametersOf(engine, address))
+/** Builds the draft for a cluster of this engine from an address. */
+export function draftFromAddress(engine: EngineSpec, address: Address): Result<TargetDraft, 'usage'> {
+  const parsed = draftFromParameters(engine, addressParameters(engine, address))
   const endpoints = address.hosts.map((host) => withPort(host, engine.defaultPort))
-  return said.ok
-    ? ok({ endpoints, ...(isSecure(engine, address.scheme) && { security: 'full' as const }), ...said.value })
-    : said
+  return parsed.ok
+    ? ok({ endpoints, ...(isTlsScheme(engine, address.scheme) && { security: 'full' as const }), ...parsed.value })
+    : parsed
 }
 
-/** The ways in which an engine's addresses are written, for help texts. */
-export function notationsOf(engine: Expected): string {
+/** Lists the address formats of an engine, for help texts. */
+export function describeAddressFormats(engine: EngineSpec): string {
   const path = engine.options?.find(({ isPath }) => isPath)
   const others = (engine.options ?? []).filter((each) => each !== path).map(({ name }) => `?${name}=…`)
   return [

@@ -1,13 +1,13 @@
 /** Members that say what no file, socket or terminal can take. */
 import * as v from 'valibot'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Answer, Engine } from './engine'
+import type { MemberResponse, Engine } from './engine'
 import { MEMBERS_MAX } from './limits'
 import type { KnownMember } from './membership'
 import { ObservedCluster } from './observed'
 import { recordSchema } from './record'
-import { saidWith } from './said'
-import { driverOf } from './session'
+import { buildObservation } from './said'
+import { createSessionDriver } from './session'
 
 const LONG = 'x'.repeat(3_000)
 const member = (id: string, more: Partial<KnownMember> = {}): KnownMember => ({
@@ -18,8 +18,8 @@ const member = (id: string, more: Partial<KnownMember> = {}): KnownMember => ({
   ...more,
 })
 
-async function after(...answers: Partial<Answer>[]) {
-  let told: Partial<Answer> = {}
+async function after(...answers: Partial<MemberResponse>[]) {
+  let told: Partial<MemberResponse> = {}
   const engine: Engine = {
     id: 'toy',
     name: 'Toy',
@@ -29,12 +29,12 @@ async function after(...answers: Partial<Answer>[]) {
     rules: [],
     greeting: { send: '', pattern: /toy/ },
     driver: async () =>
-      driverOf(engine, () => ({
+      createSessionDriver(engine, () => ({
         read: async () => ({
           clusterId: 'one',
           memberId: 'a',
           members: [member('a')],
-          said: saidWith({ rttMs: 1, groups: [], version: '1' }),
+          said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
           ...told,
         }),
       })),

@@ -1,13 +1,13 @@
 /**
- * What a member says about who is who is kept on disk, dialled and printed. Here it is cut to what all of these can
- * take, for every engine. Pure.
+ * Sanitizes the ids, names and addresses that members report, for every engine: they are stored on disk, dialled and
+ * printed. Pure.
  */
 import * as v from 'valibot'
 import { endpointSchema, type EngineDescription } from '../../../contract/engines'
 import { nodeId } from '../../../contract/fields'
-import type { AskOutcome } from './engine'
+import type { PollResult } from './engine'
 import type { KnownMember } from './membership'
-import { badAnswer } from './trouble'
+import { badResponseError } from './trouble'
 
 const NAME_CHARACTERS_MAX = 300
 const TEXT_CHARACTERS_MAX = 2_000
@@ -16,7 +16,7 @@ const ADDRESSES_MAX = 16
 export const isDialable = (endpoint: string): boolean =>
   endpoint.length <= NAME_CHARACTERS_MAX && v.is(endpointSchema, endpoint) && !/\p{C}|\s|:0+$/u.test(endpoint)
 
-const plain = ({ id, name, addresses, voter, notes }: KnownMember): KnownMember => ({
+const sanitizeMember = ({ id, name, addresses, voter, notes }: KnownMember): KnownMember => ({
   id,
   voter,
   name: name.slice(0, NAME_CHARACTERS_MAX).replace(/\p{Cc}/gu, ' '),
@@ -26,15 +26,19 @@ const plain = ({ id, name, addresses, voter, notes }: KnownMember): KnownMember 
   }),
 })
 
-export function admitted(endpoint: string, engine: EngineDescription, outcome: AskOutcome): AskOutcome {
+export function sanitizePollResult(endpoint: string, engine: EngineDescription, outcome: PollResult): PollResult {
   if (!outcome.ok) return outcome
   const { clusterId, memberId, members } = outcome.answer
   if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !v.is(nodeId, memberId)))
-    return { ok: false, trouble: badAnswer(endpoint, engine, 'its id is empty or too long') }
-  const { clientAddress, ...without } = outcome.answer.said
-  const said = clientAddress === undefined || isDialable(clientAddress) ? outcome.answer.said : without
+    return { ok: false, trouble: badResponseError(endpoint, engine, 'its id is empty or too long') }
+  const { clientAddress, ...withoutAddress } = outcome.answer.said
+  const observation = clientAddress === undefined || isDialable(clientAddress) ? outcome.answer.said : withoutAddress
   return {
     ok: true,
-    answer: { ...outcome.answer, said, members: members?.filter(({ id }) => v.is(nodeId, id)).map(plain) ?? null },
+    answer: {
+      ...outcome.answer,
+      said: observation,
+      members: members?.filter(({ id }) => v.is(nodeId, id)).map(sanitizeMember) ?? null,
+    },
   }
 }

@@ -1,35 +1,38 @@
-/** What people have at hand of an engine, and how it shows on a host. Each engine says so in a file of this name. */
+/** How an engine is recognised in pasted text and on a host. Each driver defines this in its own `discovery.ts`. */
 import type { Result } from '../../../core/base'
-import type { ReachCode } from '../../../contract/engines'
-import type { Setting, Tool } from './pasted'
+import type { ConnectionErrorCode } from '../../../contract/engines'
+import type { ParsedSetting, CliTool } from './pasted'
 import type { Tunnels } from './ports'
 
-/** What an engine leaves on a host. */
-export interface Traces {
-  /** Names of its processes as the kernel tells them, at most 15 characters; patterns of the shell. */
+/** The processes, files and ports that identify an engine on a host. */
+export interface HostSignature {
+  /** Shell patterns for its process names as the kernel reports them, at most 15 characters. */
   readonly programs: readonly string[]
-  /** What its command line holds, if others run such a program too. */
+  /** Must match the command line, if other software runs a program of the same name. */
   readonly command?: RegExp
-  /** Where its configuration usually lies; patterns of the shell. */
+  /** Shell patterns for the usual paths of its configuration files. */
   readonly files: readonly string[]
-  /** Finds the port that Quorate needs in a command line, or in those lines of a file that hold "port" or "listen". */
+  /**
+   * Extracts the port that Quorate needs from a command line, or from the lines of a file that contain "port" or
+   * "listen".
+   */
   readonly port: RegExp
 }
 
-export interface AtHand {
-  readonly traces: Traces
-  readonly tool?: Tool
+export interface EngineDiscovery {
+  readonly traces: HostSignature
+  readonly tool?: CliTool
   /**
-   * Schemes of another port of the engine, which its applications use. Only host and credentials are taken from such an
-   * address.
+   * Schemes of the engine's application port, which is not the polled one. Only host and credentials are taken from
+   * such an address.
    */
   readonly applicationSchemes?: readonly string[]
-  /** In `scheme://word@host` the word is the password. */
+  /** In `scheme://value@host` the value is the password, not the user. */
   readonly hasLonePassword?: true
-  /** Reads a configuration file. Null if the text is not for this engine. */
-  readonly readFile?: (text: string) => readonly Setting[] | null
-  /** Takes a setting apart that may hold several. */
-  readonly unfold?: (setting: Setting) => readonly Setting[]
-  /** Looks the members' addresses up in the `store` that a file names. */
-  readonly locate?: (text: string, tunnels: Tunnels | null) => Promise<Result<readonly string[], ReachCode>>
+  /** Parses a configuration file. Returns null if the text is not for this engine. */
+  readonly readFile?: (text: string) => readonly ParsedSetting[] | null
+  /** Splits a compound setting into its parts. */
+  readonly expandSetting?: (setting: ParsedSetting) => readonly ParsedSetting[]
+  /** Looks up the member addresses in the coordination store (`store`) that a file names. */
+  readonly locate?: (text: string, tunnels: Tunnels | null) => Promise<Result<readonly string[], ConnectionErrorCode>>
 }

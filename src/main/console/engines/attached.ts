@@ -1,37 +1,37 @@
-/** One attached cluster: its record, its secrets in memory, and who asks its members. */
+/** One attached cluster: its stored record, its secrets in memory, and the `ObservedCluster` that polls its members. */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { Target } from '../../../contract/engines'
 import type { Engine } from './engine'
-import { expectedOf, type Membership } from './membership'
+import { expectedMembersOf, type Membership } from './membership'
 import { ObservedCluster } from './observed'
 import { isPemText, loadTls, type TlsMaterial } from './pem'
 import { tunnelsTo, type EnginesPorts } from './ports'
-import { unsealSecrets, withSecrets, type EngineRecord, type SecretTexts } from './record'
-import { noSecrets, type Trouble } from './trouble'
+import { unsealSecrets, withSecrets, type EngineRecord, type PlaintextSecrets } from './record'
+import { missingSecretError, type ConnectionError } from './trouble'
 
-/** Certificates given as paths are renewed in place by their issuers: the files are read again this often. */
-const CERTIFICATES_READ_EVERY_MS = 60_000
+/** Issuers renew certificate files in place, so certificates given as paths are reloaded at this interval. */
+const CERTIFICATE_RELOAD_INTERVAL_MS = 60_000
 
-export class Attached {
+export class Attachment {
   readonly engine: Engine
   readonly #ports: EnginesPorts
   #info: ClusterInfo
   #record: EngineRecord
-  #secrets: SecretTexts | null
+  #secrets: PlaintextSecrets | null
   #observed: ObservedCluster
   #certificatesReadMs: number
-  #askedAtMs = -Infinity
+  #lastPollAtMs = -Infinity
   #closed = false
 
-  /** `secrets` null: they were not kept, and nothing is asked until they are given again. */
+  /** `secrets` is null if they were not stored. No member is polled until they are entered again. */
   private constructor(
     ports: EnginesPorts,
     engine: Engine,
     info: ClusterInfo,
     record: EngineRecord,
-    secrets: SecretTexts | null,
-    access: Access,
+    secrets: PlaintextSecrets | null,
+    tlsState: TlsState,
   ) {
     this.#ports = ports
     this.engine = engine
@@ -39,7 +39,7 @@ export class Attached {
     this.#record = record
     this.#secrets = secrets
     this.#certificatesReadMs = ports.nowMs()
-    this.#observed = this.#observe(access)
+    this.#observed = this.#createObservedCluster(tlsState)
   }
 
   static async open(
@@ -47,13 +47,18 @@ export class Attached {
     engine: Engine,
     info: ClusterInfo,
     record: EngineRecord,
-    secrets: SecretTexts | null,
-  ): Promise<Attached> {
-    return new Attached(ports, engine, info, record, secrets, await accessOf(record, secrets, ports.nowMs()))
+    secrets: PlaintextSecrets | null,
+  ): Promise<Attachment> {
+    return new Attachment(ports, engine, info, record, secrets, await loadTlsState(record, secrets, ports.nowMs()))
   }
 
-  static async resume(ports: EnginesPorts, engine: Engine, info: ClusterInfo, record: EngineRecord): Promise<Attached> {
-    return Attached.open(ports, engine, info, record, await unsealSecrets(ports.secrets, record))
+  static async resume(
+    ports: EnginesPorts,
+    engine: Engine,
+    info: ClusterInfo,
+    record: EngineRecord,
+  ): Promise<Attachment> {
+    return Attachment.open(ports, engine, info, record, await unsealSecrets(ports.secrets, record))
   }
 
   get info(): ClusterInfo {
@@ -64,12 +69,15 @@ export class Attached {
     return this.#record
   }
 
-  /** With its secrets; null if they are missing. */
+  /** The target including its secrets; null if they are missing. */
   get target(): Target | null {
     return this.#secrets && withSecrets(this.#record.target, this.#secrets)
   }
 
-  /** The endpoints that the user gave, without those of removed members. If none is left, those of the members. */
+  /**
+   * The endpoints that the user gave, except those of removed members. Falls back to the members' endpoints if none is
+   * left.
+   */
   get endpoints(): string[] {
     const { given } = this.#record.membership
     return given.length > 0 ? [...given] : this.#observed.expected.map(({ endpoint }) => endpoint).filter(Boolean)
@@ -79,7 +87,9 @@ export class Attached {
     return this.#observed
   }
 
-  /** The secrets are held in this process; they may or may not be kept on disk too. */
+  /**
+   * Where the secrets are: not needed (`none`), stored on disk (`kept`), only in this process (`memory`), or `missing`.
+   */
   get secretsHeld(): 'none' | 'kept' | 'memory' | 'missing' {
     const { password, secondPassword, dbPassword, key } = this.#record
     const kinds = [password, secondPassword, dbPassword, key].map((secret) => secret?.kind ?? 'none')
@@ -88,35 +98,39 @@ export class Attached {
     return kinds.includes('memory') ? 'memory' : 'kept'
   }
 
-  /** True, and counted as a round, if the engine bears another one now. */
-  beginsRound(): boolean {
-    if (performance.now() - this.#askedAtMs < (this.engine.intervalMsMin ?? 0)) return false
-    this.#askedAtMs = performance.now()
+  /** Returns true, and counts a polling round, if the engine's minimum interval has passed. */
+  tryStartRound(): boolean {
+    if (performance.now() - this.#lastPollAtMs < (this.engine.intervalMsMin ?? 0)) return false
+    this.#lastPollAtMs = performance.now()
     return true
   }
 
-  /** Takes note of the engine's version once it is heard. */
-  noteVersion(): void {
+  /** Saves the engine's version once a member has reported it. */
+  updateVersion(): void {
     const { engine } = this.#observed
     if (engine === this.engine.name || engine === this.#info.engine) return
     this.#info = { ...this.#info, engine }
     this.#ports.clusters.add(this.#info, this.#record)
   }
 
-  /** Goes on with the certificates that are in the files now. What cannot be used is not taken. */
-  async renewCertificates(): Promise<void> {
+  /** Switches to the certificates that are in the files now. Unusable ones are ignored. */
+  async reloadCertificates(): Promise<void> {
     const { tls } = this.#record.target
     const now = this.#ports.nowMs()
     const fromFiles =
       tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
-    if (!fromFiles || this.#secrets === null || Math.abs(now - this.#certificatesReadMs) < CERTIFICATES_READ_EVERY_MS)
+    if (
+      !fromFiles ||
+      this.#secrets === null ||
+      Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS
+    )
       return
     this.#certificatesReadMs = now
     const read = await loadTls(withSecrets(this.#record.target, this.#secrets).tls, now)
-    // Detached meanwhile: nobody would close new connections.
+    // If the cluster was detached meanwhile, nothing would close new connections.
     if (!read.ok || this.#closed || isDeepStrictEqual(read.value, this.#observed.tls)) return
     const before = this.#observed
-    this.#observed = this.#observe({ tls: read.value, withheld: null })
+    this.#observed = this.#createObservedCluster({ tls: read.value, withheld: null })
     before.close()
   }
 
@@ -125,7 +139,7 @@ export class Attached {
     this.#observed.close()
   }
 
-  #observe(access: Access): ObservedCluster {
+  #createObservedCluster(tlsState: TlsState): ObservedCluster {
     const { target, membership } = this.#record
     const { nowMs, onObservation } = this.#ports
     return new ObservedCluster({
@@ -133,32 +147,32 @@ export class Attached {
       engine: this.engine,
       tunnels: tunnelsTo(target, this.#ports),
       target: this.#secrets === null ? target : withSecrets(target, this.#secrets),
-      ...access,
+      ...tlsState,
       membership,
       nowMs,
       onObservation,
       onMembership: (next) => {
-        this.#remember(next)
+        this.#saveMembership(next)
       },
     })
   }
 
-  #remember(membership: Membership): void {
+  #saveMembership(membership: Membership): void {
     this.#record = { ...this.#record, membership }
     this.#ports.clusters.add(this.#info, this.#record)
-    this.#ports.onExpected(this.#info.id, expectedOf(membership, this.engine.forgetsMembers))
+    this.#ports.onExpected(this.#info.id, expectedMembersOf(membership, this.engine.forgetsMembers))
   }
 }
 
-interface Access {
+interface TlsState {
   readonly tls: TlsMaterial | null
-  /** Why nothing is asked; null if nothing stands in the way. */
-  readonly withheld: Trouble | null
+  /** The error that prevents polling; null if there is none. */
+  readonly withheld: ConnectionError | null
 }
 
-async function accessOf(record: EngineRecord, secrets: SecretTexts | null, nowMs: number): Promise<Access> {
+async function loadTlsState(record: EngineRecord, secrets: PlaintextSecrets | null, nowMs: number): Promise<TlsState> {
   if (secrets === null)
-    return { tls: null, withheld: noSecrets(record.password.kind === 'none' ? 'client key' : 'password') }
+    return { tls: null, withheld: missingSecretError(record.password.kind === 'none' ? 'client key' : 'password') }
   const tls = await loadTls(withSecrets(record.target, secrets).tls, nowMs)
   if (tls.ok) return { tls: tls.value, withheld: null }
   const { message, hint = 'Give the certificates again.' } = tls.error

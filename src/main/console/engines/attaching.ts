@@ -1,45 +1,46 @@
-/** Handlers of contract/attaching.ts: the steps before there is a target. */
-import type { attachingContract, Recognised } from '../../../contract/attaching'
-import type { ReachCode, Target } from '../../../contract/engines'
+/** Handlers of the attaching contract: the steps before a target exists. */
+import type { attachingContract, DetectedEngine } from '../../../contract/attaching'
+import type { ConnectionErrorCode, Target } from '../../../contract/engines'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { withPort } from './address'
-import type { HeldSecrets } from './held'
+import type { PendingSecrets } from './held'
 import { loadTls } from './pem'
 import { tunnelsTo, type EnginesPorts, type Tunnels } from './ports'
-import { recognise } from './recognise'
-import { survey } from './survey'
+import { detectEngine } from './recognise'
+import { scanHost } from './survey'
 import { ENGINES } from './table'
-import { throughTunnel } from './through'
-import { readersOf, understand, unmasked } from './understand'
+import { withTunnel } from './through'
+import { loadEngineParsers, parsePastedInput, unmaskSecrets } from './understand'
 
-export const whatRuns = async (tunnels: Tunnels): ReturnType<typeof survey> => survey(tunnels, await readersOf(ENGINES))
+export const findEnginesOnHost = async (tunnels: Tunnels): ReturnType<typeof scanHost> =>
+  scanHost(tunnels, await loadEngineParsers(ENGINES))
 
-/** Of a host without a port, the usual port of each engine is asked. */
-async function whoAnswers(
+/** Detects the engine at an address. If it has no port, the default port of each engine is tried. */
+async function detectEngineAtHost(
   host: string,
   given: Target['tls'],
   tunnels: Tunnels | null,
   nowMs: number,
-): Promise<Result<Recognised, ReachCode>> {
+): Promise<Result<DetectedEngine, ConnectionErrorCode>> {
   const tls = await loadTls(given, nowMs)
   if (!tls.ok) return tls
-  const reached = await tunnels?.reach()
+  const reached = await tunnels?.connectHost()
   if (reached?.ok === false) return reached
   const hasPort = withPort(host, 0) === host
-  const questions = hasPort
+  const candidates = hasPort
     ? [{ endpoint: host, engines: ENGINES }]
     : ENGINES.map((engine) => ({ endpoint: withPort(host, engine.defaultPort), engines: [engine] }))
-  const answers = await Promise.all(
-    questions.map(async ({ endpoint, engines }) => ({
+  const results = await Promise.all(
+    candidates.map(async ({ endpoint, engines }) => ({
       endpoint,
-      ...(await throughTunnel(tunnels, endpoint, (tunnel) => recognise(endpoint, { tls: tls.value, tunnel }, engines))),
+      ...(await withTunnel(tunnels, endpoint, (tunnel) => detectEngine(endpoint, { tls: tls.value, tunnel }, engines))),
     })),
   )
-  const found = answers.find(({ engine }) => engine !== null) ?? answers.find(({ trouble }) => trouble === null)
+  const found = results.find(({ engine }) => engine !== null) ?? results.find(({ trouble }) => trouble === null)
   if (found !== undefined)
     return ok({ engine: found.engine?.id ?? null, endpoint: found.endpoint, isSecure: found.isSecure })
-  const trouble = (answers.find((each) => each.trouble?.code === 'wrong-engine') ?? answers[0])?.trouble
+  const trouble = (results.find((each) => each.trouble?.code === 'wrong-engine') ?? results[0])?.trouble
   return trouble && (hasPort || trouble.step !== 'tcp')
     ? fail(trouble.code, trouble.message, trouble.hint)
     : fail(
@@ -49,9 +50,9 @@ async function whoAnswers(
       )
 }
 
-export function attachingHandlers(ports: EnginesPorts, held: HeldSecrets): Handlers<typeof attachingContract> {
-  const whole = async (text: string, id: string | undefined): Promise<string> =>
-    unmasked(text, (await held.open(id))?.secrets ?? [])
+export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Handlers<typeof attachingContract> {
+  const restoreSecrets = async (text: string, id: string | undefined): Promise<string> =>
+    unmaskSecrets(text, (await held.get(id))?.secrets ?? [])
   return {
     'engines.understand': async ({ text, held: before }) => {
       const {
@@ -59,24 +60,25 @@ export function attachingHandlers(ports: EnginesPorts, held: HeldSecrets): Handl
         failure,
         masked,
         secrets,
-      } = understand(await whole(text, before), await readersOf(ENGINES))
+      } = parsePastedInput(await restoreSecrets(text, before), await loadEngineParsers(ENGINES))
       return ok({
         draft,
         failure,
         masked,
         hasPassword: password !== null,
-        held: secrets.length === 0 && password === null ? null : await held.hold({ secrets, password }),
+        held: secrets.length === 0 && password === null ? null : await held.add({ secrets, password }),
       })
     },
-    'engines.locate': async ({ text: masked, held: id, ...way }) => {
-      const [text, readers] = [await whole(masked, id), await readersOf(ENGINES)]
-      const { engine } = understand(text, readers).draft
+    'engines.locate': async ({ text: masked, held: id, ...route }) => {
+      const [text, parsers] = [await restoreSecrets(masked, id), await loadEngineParsers(ENGINES)]
+      const { engine } = parsePastedInput(text, parsers).draft
       return (
-        (await readers.find((each) => each.engine.id === engine)?.locate?.(text, tunnelsTo(way, ports))) ??
+        (await parsers.find((each) => each.engine.id === engine)?.locate?.(text, tunnelsTo(route, ports))) ??
         fail('not-found', 'The text names no store of addresses.', 'Give the address of one member.')
       )
     },
-    'engines.recognise': ({ endpoint, tls, ...way }) => whoAnswers(endpoint, tls, tunnelsTo(way, ports), ports.nowMs()),
-    'engines.survey': ({ via, sshConfig }) => whatRuns(ports.tunnels(via, sshConfig ?? null)),
+    'engines.recognise': ({ endpoint, tls, ...route }) =>
+      detectEngineAtHost(endpoint, tls, tunnelsTo(route, ports), ports.nowMs()),
+    'engines.survey': ({ via, sshConfig }) => findEnginesOnHost(ports.tunnels(via, sshConfig ?? null)),
   }
 }

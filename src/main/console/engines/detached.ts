@@ -1,11 +1,11 @@
-/** How a cluster is recognised when it is attached a second time. */
+/** Recognises a cluster that is attached a second time. */
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { Result } from '../../../core/base'
 import type { EngineRecord } from './record'
 
-/** Holds no login and no secret. */
-export interface Identity {
-  /** The engine's own id of the cluster; null if it has none. */
+/** Identifies a cluster. Contains no login and no secret. */
+export interface AttachedIdentity {
+  /** The cluster id that the engine assigns; null if it has none. */
   readonly engineClusterId: string | null
   readonly via?: string
   readonly addresses: readonly string[]
@@ -13,34 +13,41 @@ export interface Identity {
 
 export interface DetachedList {
   /** Oldest first. */
-  detached(): readonly (Pick<ClusterInfo, 'id' | 'name' | 'kind' | 'engine'> & { readonly identity: Identity })[]
-  /** Takes a cluster off the list and remembers it. Returns the ids of the detached clusters that had to make room. */
-  detach(clusterId: string, identity: Identity): Result<readonly string[]>
+  detached(): readonly (Pick<ClusterInfo, 'id' | 'name' | 'kind' | 'engine'> & {
+    readonly identity: AttachedIdentity
+  })[]
+  /** Moves a cluster to the detached list. Returns the ids of the detached clusters that were evicted to make room. */
+  detach(clusterId: string, identity: AttachedIdentity): Result<readonly string[]>
 }
 
 export const identityOf = ({
   target: { via, endpoints },
   membership: { engineClusterId, members },
-}: EngineRecord): Identity => ({
+}: EngineRecord): AttachedIdentity => ({
   engineClusterId,
   ...(via !== undefined && { via }),
   addresses: [...new Set([...endpoints, ...members.flatMap(({ addresses }) => addresses)])],
 })
 
 /**
- * The engine's id alone does not decide: some engines have none, and others make it from names that two clusters may
- * well have in common. Behind another host the same address is another machine's.
+ * The engine's cluster id alone is not enough: some engines have none, and others derive it from names that two
+ * clusters may share. Behind a different SSH host, the same address is a different machine.
  */
-export const isSameCluster = (one: Identity, other: Identity): boolean =>
+export const isSameCluster = (one: AttachedIdentity, other: AttachedIdentity): boolean =>
   one.engineClusterId === other.engineClusterId &&
   one.via === other.via &&
   one.addresses.some((address) => other.addresses.includes(address))
 
 /**
- * The id that a cluster had before it was detached. One that is now reached at other addresses needs the same name and
- * an id from its engine.
+ * Returns the id that a cluster had before it was detached. If its addresses have changed, both its name and a non-null
+ * engine cluster id must match.
  */
-export function formerId(list: DetachedList, kind: string, name: string, identity: Identity): string | undefined {
+export function findPreviousClusterId(
+  list: DetachedList,
+  kind: string,
+  name: string,
+  identity: AttachedIdentity,
+): string | undefined {
   const candidates = list
     .detached()
     .filter((each) => each.kind === kind && each.identity.engineClusterId === identity.engineClusterId)

@@ -1,166 +1,182 @@
 /**
- * What an engine is to the console: a description of itself, and connections to single members. Each engine has a
- * folder beside this file, and a line in `table.ts`. Whatever holds for all engines (who the members are, which of them
- * are silent, certificates, diagnosis) is done here for them.
+ * The driver interface: an engine provides a description of itself and connections to single members. Each engine has a
+ * folder in `drivers/` and an entry in `driver-table.ts`. Membership, reachability, certificates and diagnosis are
+ * shared by all engines and implemented outside the drivers.
  */
-import type { EngineDescription, ProbeStep, Target } from '../../../contract/engines'
+import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
 import type { NodeObservation } from '../../../core/observation'
-import type { Exported } from './exported'
-import type { AtHand } from './at-hand'
+import type { PrometheusMapping } from './exported'
+import type { EngineDiscovery } from './at-hand'
 import type { KnownMember } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnel, Tunnels } from './ports'
-import type { Trouble } from './trouble'
-import type { Trail } from './went-back'
+import type { ConnectionError } from './trouble'
+import type { DataPosition } from './went-back'
 
-/** What the console knows of an observation, and the member that answers does not. */
-export type About = Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>
+/** The fields of an observation that the console fills in, because the member does not know them. */
+export type ObservationIdentity = Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>
 
-export interface Answer {
+export interface MemberResponse {
   /**
-   * The engine's own id of the cluster that the member belongs to; any constant if the engine has none. Null if the
-   * member cannot tell it now.
+   * The cluster id that the engine assigns; any constant if the engine has none. Null if the member cannot report it
+   * now.
    */
   readonly clusterId: string | null
   /**
-   * Null if the member does not tell who it is. Its endpoint then stands for it, unless it names `members`: these are
-   * asked in its place.
+   * Null if the member does not identify itself. Its endpoint then serves as its id, unless it reports `members`, which
+   * are polled instead.
    */
   readonly memberId: string | null
-  /** The members as this one knows them; null if it does not tell. */
+  /** The member list as this member knows it; null if it reports none. */
   readonly members: readonly KnownMember[] | null
   /**
-   * Endpoints at which further members may answer. Each is tried, and shown only once a member of this cluster has
-   * answered there.
+   * Endpoints of possible further members. Each is tried, and shown only after a member of this cluster has responded
+   * there.
    */
   readonly hints?: readonly string[]
-  /** If the engine has hearsay: the endpoints among `members` and `hints` that no mere client can have made up. */
+  /**
+   * For engines with untrusted addresses (`hasHearsay`): the endpoints among `members` and `hints` that an ordinary
+   * client cannot have forged.
+   */
   readonly vouchesFor?: readonly string[]
   /**
-   * Resolves once the member may have heard of further members, or a large page has come; in seconds at most. A first
-   * look waits for that, and asks again.
+   * Resolves within seconds, once the member may know further members or a large response has arrived. Initial
+   * discovery waits for it and polls again.
    */
   readonly moreToTell?: Promise<void>
-  /** What runs there, if the name and version of the engine do not say enough, as in one of its modes. */
+  /** What runs at the member, if the engine's name and version are not specific enough, as in one of its modes. */
   readonly label?: string
   /**
-   * The ids of known members whose place this one has taken, as a node does that returns without its data. They leave
+   * Ids of known members that this one replaces, as a node does that returns without its data. They are removed from
    * the list.
    */
   readonly replaces?: readonly string[]
   /** The engine's own name for the cluster, which the attach dialog suggests. */
   readonly clusterName?: string
-  /** If several groups take writes: the one that holds the canary's key. */
+  /** If several groups accept writes: the one that holds the canary key. */
   readonly canaryGroupId?: string
-  /** `members` are only those that it could name so far. Nobody is dropped on that word. */
+  /** `members` is a partial list. No member is removed because it is missing there. */
   readonly namesSome?: true
   /**
-   * `members` were read in an earlier round. The member is asked again at once, with a new `known`, unless another
-   * member has just read the same.
+   * `members` is cached from an earlier round. The member is polled again immediately, with a new `known`, unless
+   * another member has just read the same list.
    */
   readonly repeatsMembers?: true
   /**
-   * If the engine counts the changes of its list. A list of another version is another list, even of the same members.
+   * The version of the member list, if the engine has one. Lists of different versions differ, even if they have the
+   * same members.
    */
   readonly membersVersion?: string
-  /** If the engine has no id for a cluster. Left out while the member cannot tell what it holds. */
-  readonly trail?: Trail
-  readonly said: Omit<NodeObservation, keyof About>
+  /** The member's data position, for engines without a cluster id. Omitted while the member cannot report it. */
+  readonly trail?: DataPosition
+  readonly said: Omit<NodeObservation, keyof ObservationIdentity>
 }
-export type AskOutcome =
-  | { readonly ok: true; readonly answer: Answer }
-  | { readonly ok: false; readonly trouble: Trouble }
+export type PollResult =
+  | { readonly ok: true; readonly answer: MemberResponse }
+  | { readonly ok: false; readonly trouble: ConnectionError }
 
-/** How a member is spoken to. */
-export interface Access {
+/** The TLS settings, credentials and tunnel for connecting to a member. */
+export interface ConnectionConfig {
   readonly tls: TlsMaterial | null
   readonly auth: Target['auth']
   readonly dbAuth?: Target['dbAuth']
-  /** Null: the member is connected to from here. */
+  /** Null for a direct connection. */
   readonly tunnel: Tunnel | null
-  /** Opens ways to further ports of the member's host. */
+  /** Opens tunnels to other ports of the member's host. */
   readonly tunnels?: Tunnels
   readonly options?: Target['options']
 }
 
-/** A connection to one member, at its own endpoint. */
-export interface Member {
+/** A client for one member, at its own endpoint. */
+export interface MemberClient {
   /**
-   * Never throws. `known` are the members so far, each with every address at which it was found. It is a new array
-   * whenever a member should read its list again.
+   * Polls the member. Never throws. `known` lists the members so far, each with every address at which it was found. It
+   * is a new array whenever the member should read its member list again.
    */
-  ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome>
+  poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult>
   close(): void
 }
 
-/** Who answered the greeting. `silent`: nobody did, as at a port that speaks something else. */
+/** What responded to the greeting. `silent` means no response, as from a port that speaks another protocol. */
 export type Greeting =
   | { readonly kind: 'expected' | 'expects-tls' | 'silent' }
   | { readonly kind: 'http' | 'other'; readonly what: string }
 
-/** What a port is expected to be, and how it is recognised. */
-export interface Expected extends EngineDescription {
+/** An engine's description, and how its port is recognised. */
+export interface EngineSpec extends EngineDescription {
   /**
-   * What members answer without authentication, and what the answer says if it is this engine. It is a `path` to ask
-   * for over HTTP, or bytes to `send` as Latin-1: none if the member speaks first.
+   * A request that members answer without authentication, and the `pattern` that identifies this engine's response. The
+   * request is an HTTP `path`, or Latin-1 bytes to `send` (empty if the server speaks first).
    */
   readonly greeting: ({ readonly path: string } | { readonly send: string }) & { readonly pattern: RegExp }
-  /** Further schemes that mean the same as `id://`. */
+  /** Alias schemes for `id://`. */
   readonly otherSchemes?: readonly string[]
-  /** The engine's own names for parameters of an address: each stands for one of the `fields` or `options`. */
+  /** Engine-specific aliases for address parameters. Each maps to one of the `fields` or `options`. */
   readonly synonyms?: Readonly<Record<string, string>>
-  /** Loads what reads pasted texts, and finds the engine on a host. */
-  atHand?(): Promise<{ readonly AT_HAND: AtHand }>
-  /** Members are polled at a management port, which may be closed while they serve clients. */
+  /** Loads the code that parses pasted text and finds the engine on a host. */
+  loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
+  /** Members are polled at a management port, which may be closed while they still serve clients. */
   readonly isSidePort?: true
-  /** No user gets in without a password. */
+  /** Every user needs a password. */
   readonly needsPassword?: true
   /**
-   * Any client can make the members name an address. So passwords go only to hosts that are vouched for (`vouched.ts`).
+   * Reported addresses are untrusted, because any client can make the members announce one. Passwords go only to
+   * allowed hosts (`polling/password-allowlist.ts`).
    */
   readonly hasHearsay?: true
-  /** A connection begins in plain text, and the driver turns it into TLS. */
+  /** Connections start in plaintext, and the driver upgrades them to TLS. */
   readonly startsPlain?: true
-  /** Members are asked at most this often, whatever the settings say. */
+  /** The minimum poll interval, which overrides the settings. */
   readonly intervalMsMin?: number
-  /** What members export to Prometheus by themselves. Left out: nothing. */
-  readonly exported?: Exported
+  /** The Prometheus metrics that members export natively. Omitted if there are none. */
+  readonly exported?: PrometheusMapping
 }
 
-export interface Engine extends Expected {
-  /** Loads what speaks to members, client libraries included: most runs of the command line need no engine. */
+export interface Engine extends EngineSpec {
+  /** Loads the driver and its client libraries on demand: most CLI runs need no engine. */
   driver(): Promise<Driver>
 }
 
 export interface Driver {
-  readonly connect: (endpoint: string, access: Access) => Member
-  /** The steps of a probe once the transport stands: authentication, status, members. Never throws. */
-  readonly examine: (endpoint: string, access: Access, greeting: Greeting, deadlineMs: number) => Promise<Examined>
+  readonly connect: (endpoint: string, access: ConnectionConfig) => MemberClient
+  /** Runs the connection test steps that follow the transport: authentication, status, members. Never throws. */
+  readonly testConnection: (
+    endpoint: string,
+    access: ConnectionConfig,
+    greeting: Greeting,
+    deadlineMs: number,
+  ) => Promise<DriverTestResult>
   /**
    * Connects and logs in with `access.auth`, the canary's own login, or throws. `endpoint` and `clientAddress` are the
    * leader's.
    */
   readonly openCanary?: (
     leader: { readonly endpoint: string; readonly clientAddress: string | undefined },
-    access: Access,
+    access: ConnectionConfig,
   ) => Promise<CanaryConnection>
-  /** If the engine keeps its lock in a store: a key there whose value proves that the store is this cluster's. */
+  /**
+   * If the engine holds its leader lock in a coordination store: a key and value there that prove the store is this
+   * cluster's.
+   */
   readonly storeKeys?: (engineClusterId: string) => { readonly key: string; readonly value: string } | null
-  /** If the engine can be such a store. Null if the key is missing or cannot be read. Never throws. */
-  readonly readKey?: (endpoint: string, access: Access, key: string) => Promise<string | null>
+  /**
+   * Reads a key, if the engine can be a coordination store. Returns null if the key is missing or unreadable. Never
+   * throws.
+   */
+  readonly readKey?: (endpoint: string, access: ConnectionConfig, key: string) => Promise<string | null>
 }
 
 export interface CanaryConnection {
   /**
    * Writes once, and waits without a timeout while the commit is blocked. Resolves to null once the engine has
-   * confirmed the write, or to the engine's own error if it refuses writes. Throws for a login, grant or connection
-   * error, for a missing table, and if the member says that it no longer leads.
+   * confirmed the write, or to the engine's error if it refuses writes. Throws on a login, grant or connection error,
+   * on a missing table, and if the member reports that it is no longer the leader.
    */
   write(): Promise<string | null>
   close(): void
 }
 
-export interface Examined {
-  readonly steps: readonly ProbeStep[]
-  readonly outcome: AskOutcome
+export interface DriverTestResult {
+  readonly steps: readonly ConnectionTestStep[]
+  readonly outcome: PollResult
 }

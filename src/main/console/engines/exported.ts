@@ -1,27 +1,27 @@
-/** How an engine says which metrics of its members, as a Prometheus collects them, are figures of Quorate. */
+/** Maps the Prometheus metrics that an engine's members export to Quorate's metrics. */
 import type { MetricName } from '../../../core/observe'
 
-export interface ExportedFigure {
+export interface PrometheusMetric {
   readonly metric: string
-  /** Matchers that pick series. Those of one member are added up. */
+  /** Label matchers that select the series. The series of one member are summed. */
   readonly where?: string
   /**
-   * Left out: a gauge. Else a counter, by how much it rises; or a histogram of seconds, by the percentile (0 to 1) in
-   * milliseconds.
+   * Omitted for a gauge. `per-second` and `per-hour` give the increase of a counter. `percentile` (0 to 1) reads a
+   * histogram of seconds and gives milliseconds.
    */
   readonly as?: 'per-second' | 'per-hour' | { readonly percentile: number }
 }
 
-export interface Exported {
+export interface PrometheusMapping {
   /**
-   * A metric that every member exports. A target of Prometheus is a member if one of these labels holds the member's
-   * id, name or endpoint.
+   * A metric that every member exports. A Prometheus target is a member if one of these labels holds the member's id,
+   * name or endpoint.
    */
   readonly identity: { readonly metric: string; readonly labels: readonly string[] }
-  readonly figures: Readonly<Partial<Record<MetricName, ExportedFigure>>>
+  readonly figures: Readonly<Partial<Record<MetricName, PrometheusMetric>>>
   /**
-   * Lag is the gauge `ahead` of the leader less the gauge `behind` of another member. A gauge at 0 is not known, so
-   * only the leader has `ahead`.
+   * Lag is the leader's `ahead` gauge minus another member's `behind` gauge. A gauge at 0 counts as unknown, so only
+   * the leader has `ahead`.
    */
   readonly lag?: { readonly figure: 'lag-bytes' | 'lag-entries'; readonly ahead: string; readonly behind: string }
 }

@@ -1,58 +1,61 @@
-/**
- * Pages of a member's HTTP port, read with the cluster's certificates and through its tunnel. Redirects are never
- * followed.
- */
+/** HTTP client for a member, using the cluster's certificates and tunnel. Redirects are never followed. */
 import { Agent as HttpAgent, request as httpRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
-import type { Access } from './engine'
-import { ANSWER_BYTES_MAX, CHAIN_LENGTH_MAX } from './limits'
+import type { ConnectionConfig } from './engine'
+import { POLL_RESPONSE_BYTES_MAX, CHAIN_LENGTH_MAX } from './limits'
 import { tlsOptionsOf } from './pem'
 import { splitEndpoint } from './transport'
-import { tooLarge, TroubleError } from './trouble'
+import { responseTooLargeError, DriverError } from './trouble'
 
-export interface Page {
+export interface HttpResponse {
   readonly status: number
   readonly text: string
-  /** The member's clock in whole seconds; NaN if it is not told. */
+  /** The member's clock from the Date header, with a resolution of one second; NaN if the header is missing. */
   readonly dateMs: number
-  /** When the first certificate of its chain ends; Infinity without TLS. */
+  /** The earliest expiry in the certificate chain; Infinity without TLS. */
   readonly certificateEndsAtMs: number
 }
 
-export interface PageOptions {
-  /** Connections are kept, unless each reading is to see the certificate: only a new handshake shows a renewed one. */
+export interface HttpClientOptions {
+  /**
+   * Connections are kept alive, unless each request must see the certificate: only a new handshake shows a renewed one.
+   */
   readonly handshake?: 'once' | 'each-time'
-  /** Of one page, packed and unpacked. */
+  /** The size limit of one response, both compressed and decompressed. */
   readonly bytesMax?: number
   /** Sent with each request, as basic authentication. */
-  readonly auth?: Access['auth']
+  readonly auth?: ConnectionConfig['auth']
   /** Sent with each request, as a bearer token. */
   readonly token?: string
 }
 
-/** A slow page delays no other, as long as fewer than this many are read at once. */
+/** A slow request delays no other while fewer than this many are in flight. */
 const CONNECTIONS_MAX = 4
 const CHUNK_BYTES = { min: 1_024, max: 1024 * 1024 } as const
 
-/** gzip ends with the size of what it holds. With room for all of that, zlib need not join pieces. */
-function unpacked(body: Buffer, bytesMax: number): Buffer {
-  const toldBytes = body.length < 4 ? 0 : body.readUInt32LE(body.length - 4)
+/** The gzip trailer holds the uncompressed size. With a chunk of that size, zlib need not concatenate buffers. */
+function decompress(body: Buffer, bytesMax: number): Buffer {
+  const declaredBytes = body.length < 4 ? 0 : body.readUInt32LE(body.length - 4)
   return gunzipSync(body, {
     maxOutputLength: bytesMax,
-    chunkSize: Math.min(CHUNK_BYTES.max, toldBytes + CHUNK_BYTES.min),
+    chunkSize: Math.min(CHUNK_BYTES.max, declaredBytes + CHUNK_BYTES.min),
   })
 }
 
-export class PageReader {
+export class HttpClient {
   readonly #endpoint: string
   readonly #isSecure: boolean
   readonly #agent: HttpAgent
   readonly #socketPath: string | undefined
-  readonly #options: PageOptions
+  readonly #options: HttpClientOptions
 
-  constructor(endpoint: string, { tls, tunnel }: Pick<Access, 'tls' | 'tunnel'>, options: PageOptions = {}) {
+  constructor(
+    endpoint: string,
+    { tls, tunnel }: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
+    options: HttpClientOptions = {},
+  ) {
     this.#endpoint = endpoint
     this.#isSecure = tls !== null
     this.#socketPath = tunnel?.file
@@ -69,37 +72,37 @@ export class PageReader {
   }
 
   /**
-   * Rejects unless the whole page came in time and within the limit. `question` is posted, for servers that take their
-   * questions so.
+   * Rejects unless the full response arrives within the timeout and size limit. Sends a POST request if `post` is
+   * given, for servers that take queries that way.
    */
   async get(
     path: string,
     timeoutMs: number,
-    question?: { readonly body: string; readonly headers: Readonly<Record<string, string>> },
-  ): Promise<Page> {
-    const { auth, token, bytesMax = ANSWER_BYTES_MAX } = this.#options
+    post?: { readonly body: string; readonly headers: Readonly<Record<string, string>> },
+  ): Promise<HttpResponse> {
+    const { auth, token, bytesMax = POLL_RESPONSE_BYTES_MAX } = this.#options
     const options = {
       ...splitEndpoint(this.#endpoint),
       path,
       agent: this.#agent,
       socketPath: this.#socketPath,
-      method: question ? 'POST' : 'GET',
+      method: post ? 'POST' : 'GET',
       headers: {
         'accept-encoding': 'gzip',
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
-        ...question?.headers,
+        ...post?.headers,
       },
       ...(auth && { auth: `${auth.user}:${auth.password}` }),
     }
     const request = (this.#isSecure ? httpsRequest : httpRequest)(options)
     let timer: NodeJS.Timeout | undefined
-    const whole = new Promise<Omit<Page, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>(
+    const received = new Promise<Omit<HttpResponse, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>(
       (resolve, reject) => {
         const stop = (error: Error): void => {
           reject(error)
           request.destroy()
         }
-        // AbortSignal.timeout would wake the process and make an error for each page, long after the page has come.
+        // AbortSignal.timeout would wake the process and create an error for each request, long after its response.
         timer = setTimeout(
           () => {
             stop(Object.assign(new Error('The operation was aborted'), { name: 'AbortError', code: 'ABORT_ERR' }))
@@ -108,44 +111,45 @@ export class PageReader {
         ).unref()
         request
           .on('error', reject)
-          .on('response', (answer) => {
+          .on('response', (response) => {
             const head = {
-              status: answer.statusCode ?? 0,
-              dateMs: Date.parse(answer.headers.date ?? ''),
-              certificateEndsAtMs: chainEndOf(answer.socket),
-              isPacked: answer.headers['content-encoding'] === 'gzip',
+              status: response.statusCode ?? 0,
+              dateMs: Date.parse(response.headers.date ?? ''),
+              certificateEndsAtMs: certificateChainExpiryMs(response.socket),
+              isPacked: response.headers['content-encoding'] === 'gzip',
             }
             const parts: Buffer[] = []
             let bytes = 0
-            const { socket } = answer
-            answer
+            const { socket } = response
+            response
               .on('error', reject)
               .on('end', () => {
                 resolve({ ...head, body: Buffer.concat(parts) })
-                // The server has closed its side. Node would first send a shutdown and wait for it.
+                // The server has closed its side. Node would otherwise send a shutdown and wait for it.
                 if (!request.shouldKeepAlive) socket.destroy()
               })
               .on('data', (part: Buffer) => {
-                if ((bytes += part.length) > bytesMax) stop(new TroubleError(tooLarge(this.#endpoint, bytesMax)))
+                if ((bytes += part.length) > bytesMax)
+                  stop(new DriverError(responseTooLargeError(this.#endpoint, bytesMax)))
                 else parts.push(part)
               })
             request.off('close', endedEarly)
           })
           .on('close', endedEarly)
-          .end(question?.body)
+          .end(post?.body)
         function endedEarly(): void {
           reject(new Error('the connection ended before the answer did'))
         }
       },
     )
-    const { body, isPacked, ...head } = await whole.finally(() => {
+    const { body, isPacked, ...head } = await received.finally(() => {
       clearTimeout(timer)
     })
-    return { ...head, text: (isPacked ? unpacked(body, bytesMax) : body).toString('utf8') }
+    return { ...head, text: (isPacked ? decompress(body, bytesMax) : body).toString('utf8') }
   }
 
-  /** The same for a page that one can do without: null if it did not come, for whatever reason. */
-  read(path: string, timeoutMs: number): Promise<Page | null> {
+  /** Like `get`, for an optional request: resolves to null on any failure. */
+  tryGet(path: string, timeoutMs: number): Promise<HttpResponse | null> {
     return timeoutMs <= 0 ? Promise.resolve(null) : this.get(path, timeoutMs).catch(() => null)
   }
 
@@ -154,8 +158,8 @@ export class PageReader {
   }
 }
 
-/** When the first certificate of the peer's chain ends; Infinity without TLS. */
-export function chainEndOf(socket: unknown): number {
+/** Returns the earliest expiry in the peer's certificate chain; Infinity without TLS. */
+export function certificateChainExpiryMs(socket: unknown): number {
   let endMs = Infinity
   let certificate: Partial<DetailedPeerCertificate> | undefined =
     socket instanceof TLSSocket ? socket.getPeerCertificate(true) : undefined

@@ -1,43 +1,43 @@
-/** The engines domain: clusters that others run, attached by the addresses of their members, and observed. */
+/** The engines domain: externally run clusters, which are attached by their members' addresses and then observed. */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { attachingContract } from '../../../contract/attaching'
 import type { ClusterInfo } from '../../../contract/clusters'
-import type { enginesContract, ReachCode, Target } from '../../../contract/engines'
+import type { enginesContract, ConnectionErrorCode, Target } from '../../../contract/engines'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
-import { inTurns } from '../time/in-turns'
-import { Attached } from './attached'
+import { runStaggered } from '../time/in-turns'
+import { Attachment } from './attached'
 import { attachingHandlers } from './attaching'
-import { formerId, identityOf, isSameCluster, type DetachedList } from './detached'
+import { findPreviousClusterId, identityOf, isSameCluster, type DetachedList } from './detached'
 import type { Engine } from './engine'
-import { HeldSecrets } from './held'
+import { PendingSecrets } from './held'
 import { MEMBERS_MAX } from './limits'
 import { newMembership } from './membership'
 import { tunnelsTo, type EnginesPorts } from './ports'
-import { probe, withAllMembers, type Probed } from './probe'
+import { runConnectionTest, withAllMembers, type ConnectionTestResult } from './probe'
 import { recordSchema, sealSecrets, secretsOf, withoutSecrets, type EngineRecord } from './record'
 import { engineOf, KNOWN_ENGINES } from './table'
-import { noSecrets, unknownEngine } from './trouble'
+import { missingSecretError, unknownEngineError } from './trouble'
 
-export { draftOfAddress, exampleOf, notationsOf, splitAddress, type Address } from './address'
-export { whatRuns } from './attaching'
+export { draftFromAddress, exampleAddress, describeAddressFormats, parseAddress, type Address } from './address'
+export { findEnginesOnHost } from './attaching'
 export type { CanaryConnection, Engine } from './engine'
 export { canFire } from './listed-rules'
 export { ObservedCluster } from './observed'
 export { loadTls } from './pem'
 export type { EnginesPorts, Tunnels } from './ports'
-export { probe } from './probe'
+export { runConnectionTest } from './probe'
 export { engineOf, ENGINES, KNOWN_ENGINES } from './table'
 
-/** Attached clusters at one console. */
+/** The maximum number of attached clusters per console. */
 const CLUSTERS_MAX = 200
-type Attempt<Value> = Result<Value, ReachCode>
+type Attempt<Value> = Result<Value, ConnectionErrorCode>
 
 const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.code, failure.message, failure.hint)
-/** The disk refused, and nothing was changed. */
-const notKept = ({ message, hint }: Failure) => fail('internal', message, hint)
+/** The disk write failed, and nothing was changed. */
+const saveFailed = ({ message, hint }: Failure) => fail('internal', message, hint)
 const notFound = (clusterId: string) =>
   fail('not-found', `No attached cluster has the id ${clusterId}.`, 'It may have been detached.')
 const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
@@ -48,23 +48,23 @@ interface Ports extends EnginesPorts {
 }
 
 /** What other domains may use of an attached cluster. `target` has no secrets. */
-export type AttachedCluster = Pick<Attached, 'engine' | 'observed'> & { readonly target: Target }
+export type AttachedCluster = Pick<Attachment, 'engine' | 'observed'> & { readonly target: Target }
 
-interface Tried extends Probed {
+interface TestedTarget extends ConnectionTestResult {
   readonly engine: Engine
 }
 
 export class Engines {
   readonly #ports: Ports
-  readonly #attached = new Map<string, Attached>()
+  readonly #attached = new Map<string, Attachment>()
   #attaching: Promise<void> = Promise.resolve()
-  readonly #held: HeldSecrets
+  readonly #pendingSecrets: PendingSecrets
   readonly handlers
 
   constructor(ports: Ports) {
     this.#ports = ports
-    this.#held = new HeldSecrets(ports.secrets)
-    this.handlers = { ...this.#handlers, ...attachingHandlers(ports, this.#held) } satisfies Handlers<
+    this.#pendingSecrets = new PendingSecrets(ports.secrets)
+    this.handlers = { ...this.#handlers, ...attachingHandlers(ports, this.#pendingSecrets) } satisfies Handlers<
       typeof enginesContract & typeof attachingContract
     >
   }
@@ -72,24 +72,26 @@ export class Engines {
   readonly #handlers = {
     'engines.known': async () => ok(KNOWN_ENGINES),
     'engines.probe': async ({ target: given, held }) => {
-      const target = await this.#held.complete(given, held)
+      const target = await this.#pendingSecrets.withPassword(given, held)
       if (!target.ok) return target
-      const tried = await this.#probe(target.value)
-      return tried.ok
+      const tested = await this.#testTarget(target.value)
+      return tested.ok
         ? ok(
             await withAllMembers(
-              tried.value.report,
-              tried.value.engine,
+              tested.value.report,
+              tested.value.engine,
               target.value,
               this.#ports.nowMs,
               tunnelsTo(given, this.#ports),
             ),
           )
-        : failed(tried.error)
+        : failed(tested.error)
     },
-    // One after the other: two attachments of one cluster must not pass each other's check.
+    // Serialized, so that two concurrent attachments of one cluster cannot both pass the duplicate check.
     'engines.attach': ({ name, target, held }) => {
-      const attached = this.#attaching.then(() => this.#held.spend(target, held, (whole) => this.#attach(name, whole)))
+      const attached = this.#attaching.then(() =>
+        this.#pendingSecrets.consume(target, held, (withPassword) => this.#attach(name, withPassword)),
+      )
       this.#attaching = attached.then(
         () => undefined,
         () => undefined,
@@ -97,7 +99,7 @@ export class Engines {
       return attached
     },
     'engines.authenticate': ({ clusterId, target, held }) =>
-      this.#held.spend(target, held, (whole) => this.#authenticate(clusterId, whole)),
+      this.#pendingSecrets.consume(target, held, (withPassword) => this.#authenticate(clusterId, withPassword)),
     'engines.addEndpoint': async ({ clusterId, endpoint }) => {
       const attached = this.#attached.get(clusterId)
       if (attached === undefined) return notFound(clusterId)
@@ -105,7 +107,7 @@ export class Engines {
         target,
         record: { membership },
       } = attached
-      if (target === null) return failed(noSecrets('password'))
+      if (target === null) return failed(missingSecretError('password'))
       if (membership.given.length >= MEMBERS_MAX)
         return fail(
           'too-large',
@@ -128,12 +130,14 @@ export class Engines {
         return fail('still-a-member', `${engine.name} itself says who its members are.`, hint)
       if (observed.expected.length === 1)
         return fail('still-a-member', `${member.name} is the last member.`, 'Detach the cluster instead.')
-      const keeper = observed.forget(nodeId)
-      return keeper === null
+      const blockingMember = observed.forget(nodeId)
+      return blockingMember === null
         ? ok(null)
         : fail(
             'still-a-member',
-            keeper === member.name ? `${keeper} still answers.` : `${keeper} still names ${member.name} as a member.`,
+            blockingMember === member.name
+              ? `${blockingMember} still answers.`
+              : `${blockingMember} still names ${member.name} as a member.`,
             hint,
           )
     },
@@ -146,7 +150,7 @@ export class Engines {
         attached === undefined || deleteHistory
           ? clusters.remove(clusterId)
           : clusters.detach(clusterId, identityOf(attached.record))
-      if (!removed.ok) return notKept(removed.error)
+      if (!removed.ok) return saveFailed(removed.error)
       attached?.close()
       this.#attached.delete(clusterId)
       onDetached(clusterId, !deleteHistory)
@@ -166,7 +170,7 @@ export class Engines {
     },
   } satisfies Handlers<typeof enginesContract>
 
-  /** Takes up every cluster on the list that has a record. Call once. */
+  /** Resumes observing every listed cluster that has a record. Call once. */
   async resume(): Promise<void> {
     const { clusters, log } = this.#ports
     for (const info of clusters.list()) {
@@ -176,7 +180,7 @@ export class Engines {
       const engine = parsed.success ? engineOf(parsed.output.target) : null
       if (!parsed.success || engine === null)
         log.warn(`${info.name} is not observed: its record was written by another version of Quorate.`)
-      else this.#add(await Attached.resume(this.#ports, engine, info, parsed.output))
+      else this.#add(await Attachment.resume(this.#ports, engine, info, parsed.output))
     }
   }
 
@@ -189,38 +193,38 @@ export class Engines {
     return found === undefined ? null : { engine: found.engine, observed: found.observed, target: found.record.target }
   }
 
-  /** How a cluster is reached, without its secrets. */
+  /** Returns a cluster's connection target, without its secrets. */
   targetOf(clusterId: string): Target | null {
     return this.#attached.get(clusterId)?.record.target ?? null
   }
 
   /** True if some secret is held in memory only, or is missing. */
-  get hasUnkeptSecrets(): boolean {
+  get hasUnsavedSecrets(): boolean {
     return [...this.#attached.values()].some(({ secretsHeld }) => secretsHeld === 'memory' || secretsHeld === 'missing')
   }
 
   /**
-   * Asks every member once, each at its own endpoint. A member still being asked is not asked again, so this may be
-   * called on every tick without waiting for the last one; observations arrive through `onObservation` one by one.
+   * Polls every member once, each at its own endpoint. A member with a poll in flight is not polled again, so this may
+   * be called on every tick without awaiting the last call. Observations arrive one by one through `onObservation`.
    */
   async observeAll(clusterId: string): Promise<readonly NodeObservation[]> {
     const attached = this.#attached.get(clusterId)
     if (attached === undefined) return []
-    await attached.renewCertificates()
+    await attached.reloadCertificates()
     const observations = await attached.observed.observeAll()
-    if (this.#attached.get(clusterId) === attached) attached.noteVersion()
+    if (this.#attached.get(clusterId) === attached) attached.updateVersion()
     return observations
   }
 
   /**
-   * Asks every member of every cluster what it says, within `withinMs`. Clusters of one engine follow each other, which
-   * takes less processor time.
+   * Polls the members of all clusters, staggered over `withinMs`. Clusters are grouped by engine, which uses less CPU
+   * time.
    */
-  ask(withinMs = 0): void {
+  pollAll(withinMs = 0): void {
     const due = [...this.#attached.values()]
-      .filter((attached) => attached.beginsRound())
+      .filter((attached) => attached.tryStartRound())
       .sort((one, other) => one.engine.id.localeCompare(other.engine.id))
-    inTurns(due, withinMs, ({ info }) =>
+    runStaggered(due, withinMs, ({ info }) =>
       this.observeAll(info.id).catch((error: unknown) => {
         this.#ports.log.error(
           `Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`,
@@ -234,28 +238,28 @@ export class Engines {
     this.#attached.clear()
   }
 
-  #add(attached: Attached): void {
+  #add(attached: Attachment): void {
     this.#attached.set(attached.info.id, attached)
     this.#ports.onExpected(attached.info.id, attached.observed.expected)
   }
 
-  async #probe(target: Target): Promise<Attempt<Tried>> {
+  async #testTarget(target: Target): Promise<Attempt<TestedTarget>> {
     const engine = engineOf(target)
-    if (engine === null) return failed(unknownEngine(target))
-    const probed = await probe(engine, target, this.#ports.nowMs, tunnelsTo(target, this.#ports))
-    return probed.ok ? ok({ engine, ...probed.value }) : failed(probed.error)
+    if (engine === null) return failed(unknownEngineError(target))
+    const testResult = await runConnectionTest(engine, target, this.#ports.nowMs, tunnelsTo(target, this.#ports))
+    return testResult.ok ? ok({ engine, ...testResult.value }) : failed(testResult.error)
   }
 
-  /** Only what can be attached. */
-  async #tryTarget(target: Target): Promise<Attempt<Tried>> {
-    const tried = await this.#probe(target)
-    return tried.ok && tried.value.failure !== null ? failed(tried.value.failure) : tried
+  /** Tests the connection, and fails unless the target can be attached. */
+  async #requireAttachable(target: Target): Promise<Attempt<TestedTarget>> {
+    const tested = await this.#testTarget(target)
+    return tested.ok && tested.value.failure !== null ? failed(tested.value.failure) : tested
   }
 
   async #attach(
     name: string,
     target: Target,
-  ): Promise<Result<ClusterInfo, 'name-taken' | 'already-attached' | 'too-large' | 'internal' | ReachCode>> {
+  ): Promise<Result<ClusterInfo, 'name-taken' | 'already-attached' | 'too-large' | 'internal' | ConnectionErrorCode>> {
     const { clusters, secrets, nowMs } = this.#ports
     if (clusters.nameTaken(name)) return nameTaken(name)
     if (this.#attached.size >= CLUSTERS_MAX)
@@ -264,9 +268,9 @@ export class Engines {
         `${String(CLUSTERS_MAX)} clusters are attached already.`,
         'Detach one that is no longer needed.',
       )
-    const tried = await this.#tryTarget(target)
-    if (!tried.ok) return failed(tried.error)
-    const { report, engine } = tried.value
+    const tested = await this.#requireAttachable(target)
+    if (!tested.ok) return failed(tested.error)
+    const { report, engine } = tested.value
     const addresses = [...target.endpoints, ...report.membersFound.map((member) => member.endpoint)]
     const identity = {
       engineClusterId: report.clusterId,
@@ -284,10 +288,11 @@ export class Engines {
         'Open it in the list of clusters.',
       )
     }
-    // Another attachment may have taken the name while this one was being tried.
+    // Another attachment may have taken the name during the connection test.
     if (clusters.nameTaken(name)) return nameTaken(name)
     const info: ClusterInfo = {
-      id: formerId(clusters, engine.id, name, identity) ?? `${engine.id}-${randomBytes(6).toString('hex')}`,
+      id:
+        findPreviousClusterId(clusters, engine.id, name, identity) ?? `${engine.id}-${randomBytes(6).toString('hex')}`,
       name,
       kind: engine.id,
       isManaged: false,
@@ -303,25 +308,25 @@ export class Engines {
       ...(await sealSecrets(secrets, texts)),
       membership: newMembership(target.endpoints),
     }
-    const attached = await Attached.open(this.#ports, engine, info, record, texts)
-    const kept = clusters.add(info, record)
-    if (!kept.ok) {
+    const attached = await Attachment.open(this.#ports, engine, info, record, texts)
+    const saved = clusters.add(info, record)
+    if (!saved.ok) {
       attached.close()
-      return notKept(kept.error)
+      return saveFailed(saved.error)
     }
     this.#add(attached)
     this.#ports.onAttached(info)
     await attached.observed.discover()
-    if (this.#attached.get(info.id) === attached) attached.noteVersion()
+    if (this.#attached.get(info.id) === attached) attached.updateVersion()
     return ok(clusters.list().find(({ id }) => id === info.id) ?? attached.info)
   }
 
-  /** Goes on with another target, if one of `proving` answers as a member of the same cluster. */
+  /** Switches to a new target, if one of `endpointsToTest` responds as a member of the same cluster. */
   async #authenticate(
     clusterId: string,
     target: Target,
-    proving = target.endpoints,
-  ): Promise<Result<null, 'not-found' | 'internal' | ReachCode>> {
+    endpointsToTest = target.endpoints,
+  ): Promise<Result<null, 'not-found' | 'internal' | ConnectionErrorCode>> {
     const attached = this.#attached.get(clusterId)
     if (attached === undefined) return notFound(clusterId)
     const {
@@ -329,9 +334,9 @@ export class Engines {
       info,
       record: { membership },
     } = attached
-    const tried = await this.#tryTarget({ ...target, engine: engine.id, endpoints: proving })
-    if (!tried.ok) return failed(tried.error)
-    if (membership.engineClusterId !== null && tried.value.report.clusterId !== membership.engineClusterId) {
+    const tested = await this.#requireAttachable({ ...target, engine: engine.id, endpoints: endpointsToTest })
+    if (!tested.ok) return failed(tested.error)
+    if (membership.engineClusterId !== null && tested.value.report.clusterId !== membership.engineClusterId) {
       return fail(
         'different-clusters',
         'These endpoints belong to another cluster.',
@@ -350,17 +355,17 @@ export class Engines {
         ),
       },
     }
-    const renewed = await Attached.open(this.#ports, engine, info, record, secrets)
+    const renewed = await Attachment.open(this.#ports, engine, info, record, secrets)
     const current = this.#attached.get(clusterId)
     if (current === undefined) {
-      // It was detached meanwhile, and must not come back by this.
+      // The cluster was detached meanwhile, and must not be added again here.
       renewed.close()
       return notFound(clusterId)
     }
-    const kept = this.#ports.clusters.add(info, record)
-    if (!kept.ok) {
+    const saved = this.#ports.clusters.add(info, record)
+    if (!saved.ok) {
       renewed.close()
-      return notKept(kept.error)
+      return saveFailed(saved.error)
     }
     current.close()
     this.#attached.set(clusterId, renewed)

@@ -1,40 +1,43 @@
 /**
- * The groups of one member from round to round. Derivation skips a group whose object it has seen, so an object is kept
- * while nothing in it changes.
+ * Caches the groups of one member between polls. Derivation skips a group object that it has seen before, so unchanged
+ * groups reuse their object.
  */
-import type { GroupObservation, Ineligibility, MemberClaim } from '../../../core/observation'
+import type { GroupObservation, Ineligibility, ReportedMember } from '../../../core/observation'
 
-/** `key` holds all that the group is made of, so that `make` is called only for news. */
+/** `key` covers all inputs of the group, so `make` is called only when the group has changed. */
 export interface GroupDraft {
   readonly groupId: string
   readonly key: string
   readonly make: () => GroupObservation
 }
 
-/** Different lists of members that are remembered. */
+/** The maximum number of distinct member lists in the cache. */
 const LISTS_MAX = 4_096
 
-export class KeptGroups {
-  readonly #lists = new Map<string, readonly MemberClaim[]>()
+export class GroupCache {
+  readonly #lists = new Map<string, readonly ReportedMember[]>()
   readonly #ineligible = new Map<string, readonly Ineligibility[]>()
-  #kept = new Map<string, { readonly key: string; readonly group: GroupObservation }>()
+  #cached = new Map<string, { readonly key: string; readonly group: GroupObservation }>()
   #groups: readonly GroupObservation[] = []
 
-  /** The very same list if no group has changed. */
-  after(drafts: readonly GroupDraft[]): readonly GroupObservation[] {
-    this.#kept = new Map(
+  /** Returns the same array as before if no group has changed. */
+  update(drafts: readonly GroupDraft[]): readonly GroupObservation[] {
+    this.#cached = new Map(
       drafts.map(({ groupId, key, make }) => {
-        const before = this.#kept.get(groupId)
+        const before = this.#cached.get(groupId)
         return [groupId, before?.key === key ? before : { key, group: make() }]
       }),
     )
-    const groups = Array.from(this.#kept.values(), ({ group }) => group)
+    const groups = Array.from(this.#cached.values(), ({ group }) => group)
     if (groups.length !== this.#groups.length || groups.some((group, at) => group !== this.#groups[at]))
       this.#groups = groups
     return this.#groups
   }
 
-  /** The field `ineligible`. Groups share equal lists, because derivation compares them by identity. */
+  /**
+   * Returns the `ineligible` field. Equal lists are shared between groups, because derivation compares them by
+   * identity.
+   */
   ineligible(list: readonly Ineligibility[]): Pick<GroupObservation, 'ineligible'> {
     if (list.length === 0) return {}
     const key = JSON.stringify(list)
@@ -44,8 +47,8 @@ export class KeptGroups {
     return { ineligible }
   }
 
-  /** Voters in the order of their names. Groups with the same members share one list. */
-  voters(names: readonly string[], idOf: (name: string) => string): readonly MemberClaim[] {
+  /** Returns the voters sorted by name. Groups with the same members share one list. */
+  voters(names: readonly string[], idOf: (name: string) => string): readonly ReportedMember[] {
     const sorted = [...new Set(names)].sort()
     const key = sorted.join('\n')
     if (this.#lists.size >= LISTS_MAX) this.#lists.clear()

@@ -1,37 +1,37 @@
 /**
- * The way to one member. A driver makes all its connections here, so that each goes through the tunnel, is bounded, and
- * ends with the line.
+ * The connection to one member. A driver opens all its sockets here, so that each uses the tunnel, has a size limit,
+ * and closes with this object.
  */
 import { connect, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
-import type { Access } from './engine'
-import { chainEndOf, PageReader, type PageOptions } from './http'
-import { ANSWER_BYTES_MAX } from './limits'
+import type { ConnectionConfig } from './engine'
+import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http'
+import { POLL_RESPONSE_BYTES_MAX } from './limits'
 import { tlsOptionsOf } from './pem'
 import { splitEndpoint } from './transport'
-import { tooLarge, TroubleError } from './trouble'
+import { responseTooLargeError, DriverError } from './trouble'
 
-export class Line {
+export class MemberConnection {
   readonly endpoint: string
   readonly host: string
   readonly port: number
-  readonly access: Access
+  readonly access: ConnectionConfig
   /** Null without TLS. */
   readonly tlsOptions: ConnectionOptions | null
-  /** When the member's certificate ends, by the last handshake; Infinity if there was none. */
-  certificateEndsAtMs = Infinity
-  /** When that handshake was, by `performance.now()`. */
-  shookHandsAtMs = Infinity
-  /** Why the line itself ended a connection. A library may tell only that the connection broke. */
-  cut: TroubleError | null = null
-  /** What the sockets may bring for one round of questions. */
-  answerBytesMax = ANSWER_BYTES_MAX
-  readonly #open = new Set<{ close(): void }>()
+  /** When the member's certificate expires, according to the last handshake; Infinity if there was none. */
+  certificateExpiresAtMs = Infinity
+  /** The time of the last handshake, by `performance.now()`. */
+  lastHandshakeAtMs = Infinity
+  /** Why this object destroyed a socket. A client library may report only that the connection broke. */
+  abortError: DriverError | null = null
+  /** The most that the sockets may receive in one poll. */
+  responseBytesMax = POLL_RESPONSE_BYTES_MAX
+  readonly #resources = new Set<{ close(): void }>()
   #bytes = 0
   #isClosed = false
 
-  constructor(endpoint: string, access: Access) {
+  constructor(endpoint: string, access: ConnectionConfig) {
     const { host, port } = splitEndpoint(endpoint)
     this.endpoint = endpoint
     this.host = host
@@ -40,54 +40,53 @@ export class Line {
     this.tlsOptions = access.tls && tlsOptionsOf(access.tls, host)
   }
 
-  /** Where a library that dials by itself has to connect. Hand its socket to `watch`. */
+  /** The destination for a library that dials by itself. Pass its socket to `trackSocket`. */
   get destination(): { readonly path: string } | { readonly host: string; readonly port: number } {
     return this.access.tunnel === null ? { host: this.host, port: this.port } : { path: this.access.tunnel.file }
   }
 
-  /** A new connection without TLS, which may still be connecting. */
-  plain(): Socket {
-    return this.watch(connect(this.destination).setNoDelay())
+  /** Opens a socket without TLS. It may still be connecting when it is returned. */
+  openPlainSocket(): Socket {
+    return this.trackSocket(connect(this.destination).setNoDelay())
   }
 
-  /** Turns a connection into TLS. */
-  secure(socket: Socket): TLSSocket {
-    return this.watch(connectTls({ socket, ...this.tlsOptions }))
+  upgradeToTls(socket: Socket): TLSSocket {
+    return this.trackSocket(connectTls({ socket, ...this.tlsOptions }))
   }
 
-  /** A new connection, with TLS from the start if the cluster has it. */
-  socket(): Socket {
-    return this.tlsOptions === null ? this.plain() : this.secure(this.plain())
+  /** Opens a socket, with TLS from the start if the cluster uses it. */
+  openSocket(): Socket {
+    return this.tlsOptions === null ? this.openPlainSocket() : this.upgradeToTls(this.openPlainSocket())
   }
 
-  /** Takes charge of a connection that a library made. */
-  watch<Stream extends Duplex>(socket: Stream): Stream {
-    const held = this.#hold({ close: () => void socket.destroy() })
-    // Unlike `on`, this does not start the flow of data before the reader is there.
+  /** Takes ownership of a socket, such as one that a library opened. */
+  trackSocket<Stream extends Duplex>(socket: Stream): Stream {
+    const resource = this.#register({ close: () => void socket.destroy() })
+    // Unlike `on`, this does not start the flow of data before the reader is attached.
     socket.prependListener('data', (part: Buffer | string) => {
       this.#bytes += part.length
-      if (this.#bytes > this.answerBytesMax)
-        socket.destroy((this.cut = new TroubleError(tooLarge(this.endpoint, this.answerBytesMax))))
+      if (this.#bytes > this.responseBytesMax)
+        socket.destroy((this.abortError = new DriverError(responseTooLargeError(this.endpoint, this.responseBytesMax))))
     })
     socket.once('secureConnect', () => {
-      ;[this.certificateEndsAtMs, this.shookHandsAtMs] = [chainEndOf(socket), performance.now()]
+      ;[this.certificateExpiresAtMs, this.lastHandshakeAtMs] = [certificateChainExpiryMs(socket), performance.now()]
     })
-    return socket.on('error', () => undefined).once('close', () => this.#open.delete(held))
+    return socket.on('error', () => undefined).once('close', () => this.#resources.delete(resource))
   }
 
   /**
-   * Reads pages over HTTP, from the member's own port or from another one of its host. `isPlain`: that port has no TLS,
-   * even if the cluster has.
+   * Creates an HTTP client for the member's port, or for another port of its host. `isPlain` means that the port has no
+   * TLS, even if the cluster does.
    */
-  pages({
+  httpClient({
     port = this.port,
     isPlain = false,
     ...options
-  }: PageOptions & { readonly port?: number; readonly isPlain?: boolean } = {}): PageReader {
+  }: HttpClientOptions & { readonly port?: number; readonly isPlain?: boolean } = {}): HttpClient {
     const other = port === this.port ? undefined : this.access.tunnels?.open({ host: this.host, port })
-    const tunnel = other === undefined ? this.access.tunnel : this.#hold(other)
-    return this.#hold(
-      new PageReader(
+    const tunnel = other === undefined ? this.access.tunnel : this.#register(other)
+    return this.#register(
+      new HttpClient(
         this.endpoint.replace(/\d+$/, String(port)),
         { tls: isPlain ? null : this.access.tls, tunnel },
         options,
@@ -95,31 +94,31 @@ export class Line {
     )
   }
 
-  /** A line to another host that is reached in the same way. It ends with this line at the latest. */
-  beside(endpoint: string): Line {
+  /** Opens a connection to another host over the same route. It closes with this one at the latest. */
+  openSibling(endpoint: string): MemberConnection {
     const tunnel = this.access.tunnels?.open(splitEndpoint(endpoint)) ?? null
-    const other = new Line(endpoint, { ...this.access, tunnel })
-    if (tunnel !== null) other.#hold(tunnel)
-    other.#hold({ close: () => void this.#open.delete(other) })
-    return this.#hold(other)
+    const other = new MemberConnection(endpoint, { ...this.access, tunnel })
+    if (tunnel !== null) other.#register(tunnel)
+    other.#register({ close: () => void this.#resources.delete(other) })
+    return this.#register(other)
   }
 
-  /** Counts the bytes of the next answer from 0. */
-  beginRound(): void {
+  /** Restarts the byte count for the next poll. */
+  resetByteCount(): void {
     this.#bytes = 0
   }
 
   close(): void {
     this.#isClosed = true
-    // TLS ends before the connection under it. The other way round, Node frees the TLS state at once, and crashes if a
-    // handshake still runs in it.
-    for (const each of [...this.#open].reverse()) each.close()
-    this.#open.clear()
+    // Close TLS before its underlying socket. Otherwise Node frees the TLS state immediately, and crashes if a
+    // handshake is still using it.
+    for (const each of [...this.#resources].reverse()) each.close()
+    this.#resources.clear()
   }
 
-  #hold<Held extends { close(): void }>(held: Held): Held {
-    if (this.#isClosed) held.close()
-    else this.#open.add(held)
-    return held
+  #register<Resource extends { close(): void }>(resource: Resource): Resource {
+    if (this.#isClosed) resource.close()
+    else this.#resources.add(resource)
+    return resource
   }
 }

@@ -1,23 +1,27 @@
 /** An engine that forgets its members, played by a table of answers. */
 import { expect, onTestFinished, test } from 'vitest'
-import { derive, say } from '../../../core/observe'
-import type { Answer, Engine } from './engine'
+import { derive, renderMessage } from '../../../core/observe'
+import type { MemberResponse, Engine } from './engine'
 import { HINT_RETRY_MS } from './limits'
 import { ObservedCluster } from './observed'
-import { saidWith } from './said'
-import { driverOf } from './session'
-import { noSecrets, refused, TroubleError, type Trouble } from './trouble'
+import { buildObservation } from './said'
+import { createSessionDriver } from './session'
+import { missingSecretError, connectionRefusedError, DriverError, type ConnectionError } from './trouble'
 
 const member = (id: string) => ({ id, name: id, addresses: [`${id}:1`], voter: true })
-const says = (memberId: string, more: Partial<Answer> = {}): Answer => ({
+const says = (memberId: string, more: Partial<MemberResponse> = {}): MemberResponse => ({
   clusterId: 'one',
   memberId,
   members: [member(memberId)],
-  said: saidWith({ rttMs: 1, groups: [], version: '1' }),
+  said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
   ...more,
 })
 
-function clusterOf(endpoints: string[], answers: Record<string, Answer>, withheld: Trouble | null = null) {
+function clusterOf(
+  endpoints: string[],
+  answers: Record<string, MemberResponse>,
+  withheld: ConnectionError | null = null,
+) {
   const [asked, clock] = [[] as string[], { nowMs: 0 }]
   const engine: Engine = {
     id: 'toy',
@@ -29,11 +33,11 @@ function clusterOf(endpoints: string[], answers: Record<string, Answer>, withhel
     greeting: { send: '', pattern: /toy/ },
     forgetsMembers: true,
     driver: async () =>
-      driverOf(engine, ({ endpoint }) => ({
+      createSessionDriver(engine, ({ endpoint }) => ({
         read: async () => {
           asked.push(endpoint)
           const answer = answers[endpoint]
-          if (answer === undefined) throw new TroubleError(refused(endpoint))
+          if (answer === undefined) throw new DriverError(connectionRefusedError(endpoint))
           return answer
         },
       })),
@@ -81,7 +85,7 @@ test('a member under a second address is one member', async () => {
 
 test('a member that repeats an old list is asked again in the same round, unless another member has just read the same list', async () => {
   const [two, three] = [['a', 'b'].map(member), ['a', 'b', 'c'].map(member)]
-  const answers: Record<string, Answer> = {
+  const answers: Record<string, MemberResponse> = {
     'a:1': says('a', { members: two }),
     'b:1': says('b', { members: two, repeatsMembers: true }),
   }
@@ -122,7 +126,7 @@ test('a cluster that is detached while its members are discovered connects to no
 
 test('a repeated list is doubted if it is of another version than the one that was just read', async () => {
   const members = ['a', 'b'].map(member)
-  const answers: Record<string, Answer> = {
+  const answers: Record<string, MemberResponse> = {
     'a:1': says('a', { members, membersVersion: '1' }),
     'b:1': says('b', { members, membersVersion: '1', repeatsMembers: true }),
   }
@@ -143,7 +147,7 @@ test('an address of the user that never answers is shown as a member', async () 
 })
 
 test('a member that the engine forgot stays, and can be removed once nobody names it', async () => {
-  const answers: Record<string, Answer> = {
+  const answers: Record<string, MemberResponse> = {
     'a:1': says('a', { members: [member('a'), member('b')] }),
     'b:1': says('b'),
   }
@@ -184,7 +188,7 @@ test('a first look waits for a member that has more to tell, and keeps its notes
       resolve()
     }, 100),
   )
-  const answers: Record<string, Answer> = {
+  const answers: Record<string, MemberResponse> = {
     'a:1': says('a', { moreToTell }),
     'b:1': says('b', { members: [{ ...member('a'), notes: { group: 'east' } }] }),
   }
@@ -208,10 +212,10 @@ test('a member without an address does not ask for one that the user has given a
 })
 
 test('a password that was not kept is not said to be rejected', async () => {
-  const { cluster } = clusterOf(['a:1'], {}, noSecrets('password'))
+  const { cluster } = clusterOf(['a:1'], {}, missingSecretError('password'))
   await cluster.observeAll()
   const { sentence, issues } = derive(cluster.moment(), 0)
-  expect([sentence, ...issues.map((each) => each.sentence)].map((each) => say(each))).toEqual([
+  expect([sentence, ...issues.map((each) => each.sentence)].map((each) => renderMessage(each))).toEqual([
     'Unknown. The password or key was not kept on this machine; enter it again.',
     'Quorate lacks the password or key for a:1.',
   ])

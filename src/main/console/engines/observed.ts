@@ -1,48 +1,48 @@
-/** A cluster that others run: every member is asked on its own, and what each says is passed on as it arrives. */
+/** An externally run cluster. Each member is polled separately, and each observation is published as it arrives. */
 import type { Target } from '../../../contract/engines'
 import { diff } from '../../../core/base'
 import {
-  silentObservation,
+  unreachableObservation,
   type ClusterMoment,
   type ExpectedMember,
   type NodeObservation,
 } from '../../../core/observation'
 import { isDialable } from './admitted'
-import type { About, Access, Answer, AskOutcome, Engine, Member } from './engine'
-import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
+import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from './engine'
+import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, POLL_TIMEOUT_MS } from './limits'
 import {
-  afterAnswer,
-  afterEntrance,
-  canonical,
+  applyMembershipReport,
+  applyBootstrapResponse,
+  canonicalEndpoint,
   endpointId,
-  expectedOf,
-  knownIn,
-  listKey,
-  memberAt,
+  expectedMembersOf,
+  knownMembersOf,
+  memberListKey,
+  findMemberByAddress,
   newMembership,
-  targetsOf,
-  without,
-  type Heard,
+  pollTargetsOf,
+  withoutMember,
+  type MembershipReport,
   type Membership,
-  type Place,
+  type PollTarget,
 } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
 import { splitEndpoint } from './transport'
-import { notVouched, trouble, type Trouble } from './trouble'
-import { afterVouching, isVouched, provesMembers } from './vouched'
-import { Trails } from './went-back'
+import { untrustedHostError, connectionError, type ConnectionError } from './trouble'
+import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './vouched'
+import { RegressionDetector } from './went-back'
 
 export interface ObservedClusterOptions {
   readonly clusterId: string
   readonly engine: Engine
   readonly target: Target
   readonly tls: TlsMaterial | null
-  /** The ways to members that are reached through another host; null: they are connected to from here. */
+  /** The SSH tunnels to the members; null for direct connections. */
   readonly tunnels: Tunnels | null
-  /** Why nothing is asked; null if members are asked. */
-  readonly withheld: Trouble | null
+  /** The error that prevents polling; null if there is none. */
+  readonly withheld: ConnectionError | null
   readonly membership?: Membership
   readonly nowMs: () => number
   readonly timeoutMs?: number
@@ -50,42 +50,43 @@ export interface ObservedClusterOptions {
   readonly onMembership?: (membership: Membership) => void
 }
 
-const rollOf = (membership: Membership, { forgetsMembers }: Engine) => ({
-  expected: expectedOf(membership, forgetsMembers),
-  targets: targetsOf(membership),
-  known: knownIn(membership),
+const buildRoster = (membership: Membership, { forgetsMembers }: Engine) => ({
+  expected: expectedMembersOf(membership, forgetsMembers),
+  targets: pollTargetsOf(membership),
+  known: knownMembersOf(membership),
 })
-type Roll = ReturnType<typeof rollOf>
+type Roster = ReturnType<typeof buildRoster>
 
 export class ObservedCluster {
   readonly #options: ObservedClusterOptions
-  readonly #members = new Map<string, Member & { readonly isTrusted: boolean }>()
-  readonly #asking = new Map<string, Promise<NodeObservation>>()
+  readonly #clients = new Map<string, MemberClient & { readonly isTrusted: boolean }>()
+  readonly #inFlight = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
-  /** By member: what its last answer told beside the observation. */
-  readonly #named = new Map<
+  /** By member: the fields of its last response other than the observation. */
+  readonly #responseMetadata = new Map<
     string,
-    Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'>
+    Pick<
+      MemberResponse,
+      'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'
+    >
   >()
-  /**
-   * By member: its last word on who is who, if that left the membership as it is. The same word again needs no work.
-   */
-  readonly #agreed = new Map<string, Heard>()
-  /** When each hint was last followed. */
+  /** By member: its last membership report, if that changed nothing. An identical report can be skipped. */
+  readonly #unchangedReports = new Map<string, MembershipReport>()
+  /** When each hinted endpoint was last tried. */
   readonly #hintTriedAtMs = new Map<string, number>()
-  /** A member that has fallen silent still has its last `moreToTell`. */
+  /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
   readonly #awaited = new WeakSet<Promise<void>>()
-  readonly #trails: Trails
+  readonly #regressions: RegressionDetector
   #membership: Membership
-  /** What follows from the membership. Each answer needs it, and it rarely changes. */
-  #roll: Roll
+  /** Derived from the membership and cached: every response needs it, and it rarely changes. */
+  #roster: Roster
   #closed = false
 
   constructor(options: ObservedClusterOptions) {
     this.#options = options
-    this.#trails = new Trails(options.engine.id)
+    this.#regressions = new RegressionDetector(options.engine.id)
     this.#membership = options.membership ?? newMembership(options.target.endpoints)
-    this.#roll = rollOf(this.#membership, options.engine)
+    this.#roster = buildRoster(this.#membership, options.engine)
   }
 
   get tls(): TlsMaterial | null {
@@ -97,32 +98,35 @@ export class ObservedCluster {
   }
 
   get expected(): readonly ExpectedMember[] {
-    return this.#roll.expected
+    return this.#roster.expected
   }
 
-  /** With its version once a member has told it. */
+  /** The engine's name, with its version once a member has reported it. */
   get engine(): string {
     const { name } = this.#options.engine
-    for (const { label } of this.#named.values()) if (label !== undefined) return label
+    for (const { label } of this.#responseMetadata.values()) if (label !== undefined) return label
     for (const { version } of this.#latest.values()) if (typeof version === 'string') return `${name} ${version}`
     return name
   }
 
-  /** Undefined unless several groups take writes. */
+  /** Undefined unless several groups accept writes. */
   get canaryGroupId(): string | undefined {
-    return [...this.#named].find(
+    return [...this.#responseMetadata].find(
       ([id, { canaryGroupId }]) => canaryGroupId !== undefined && this.#latest.get(id)?.reachability === 'ok',
     )?.[1].canaryGroupId
   }
 
-  /** For a connection beside the polls; the caller closes its tunnel. Null if the member may not get the password. */
-  accessTo(endpoint: string, auth = this.#options.target.auth): Access | null {
+  /**
+   * Returns the settings for a connection outside of polling; the caller closes its tunnel. Returns null if the member
+   * may not receive the password.
+   */
+  connectionConfigFor(endpoint: string, auth = this.#options.target.auth): ConnectionConfig | null {
     const {
       tls,
       tunnels,
       target: { options },
     } = this.#options
-    return this.#mayGet(auth, endpoint)
+    return this.#mayReceivePassword(auth, endpoint)
       ? { tls, auth, options, tunnel: tunnels?.open(splitEndpoint(endpoint)) ?? null, ...(tunnels && { tunnels }) }
       : null
   }
@@ -133,19 +137,19 @@ export class ObservedCluster {
     return { clusterId: this.#options.clusterId, atMs: this.#options.nowMs(), expected, observations }
   }
 
-  /** One round. A member that is still being asked is waited for, not asked again. */
+  /** Runs one polling round. A poll that is still in flight is awaited, not repeated. */
   async observeAll(): Promise<readonly NodeObservation[]> {
     if (this.#closed) return []
-    const targets = [...this.#roll.targets, ...this.#dueHints()]
-    this.#forgetUnused(targets)
-    const { known } = this.#roll
-    const told = await Promise.all(targets.map((target) => this.#observe(target)))
-    told.push(...(await Promise.all(this.#doubted(known).map((target) => this.#observe(target)))))
-    const byNode = new Map(told.map((observation) => [observation.nodeId, observation]))
+    const targets = [...this.#roster.targets, ...this.#dueHints()]
+    this.#closeUnusedClients(targets)
+    const { known } = this.#roster
+    const reported = await Promise.all(targets.map((target) => this.#observe(target)))
+    reported.push(...(await Promise.all(this.#targetsWithStaleLists(known).map((target) => this.#observe(target)))))
+    const byNode = new Map(reported.map((observation) => [observation.nodeId, observation]))
     const observations = this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
-    const answering = observations.filter(({ reachability }) => reachability === 'ok')
-    this.#trails.judge(
-      answering.map(({ nodeId: id, name, groups }) => ({
+    const responding = observations.filter(({ reachability }) => reachability === 'ok')
+    this.#regressions.evaluate(
+      responding.map(({ nodeId: id, name, groups }) => ({
         id,
         name,
         leads: groups.some(({ leaderId }) => leaderId === id),
@@ -156,23 +160,23 @@ export class ObservedCluster {
   }
 
   /**
-   * Rounds until all members were asked that others tell of. Who was asked already is asked again, so that all words
-   * are of one time.
+   * Runs rounds until every reported member has been polled. Each round polls all members, so that the observations are
+   * from the same time.
    */
   async discover(): Promise<void> {
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
       const before = this.#membership
       await this.observeAll()
-      const awaited = [...this.#named.values()]
+      const awaited = [...this.#responseMetadata.values()]
         .flatMap(({ moreToTell }) => moreToTell ?? [])
         .filter((each) => !this.#awaited.has(each))
       for (const each of awaited) this.#awaited.add(each)
       await Promise.all(awaited)
-      // Without an agreed list, a member's words for the others depend on who is known.
-      const hasNews =
+      // Without an agreed member list, a member's report about its peers depends on which members are known.
+      const hasChanged =
         awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)
       if (
-        !hasNews &&
+        !hasChanged &&
         this.#dueHints().length === 0 &&
         this.expected.every(({ id, endpoint }) => this.#latest.get(id)?.source.endpoint === endpoint)
       )
@@ -181,74 +185,76 @@ export class ObservedCluster {
   }
 
   /**
-   * Takes a member off the list. Returns the name of a member that still has it, itself included; null if it was taken
-   * off.
+   * Removes a member and returns null. If a reachable member (itself included) still lists it, removes nothing and
+   * returns that member's name.
    */
   forget(nodeId: string): string | null {
-    const keeper = [...this.#latest.values()].find(
+    const blockingMember = [...this.#latest.values()].find(
       (each) =>
         each.reachability === 'ok' &&
-        (each.nodeId === nodeId || this.#named.get(each.nodeId)?.members?.some(({ id }) => id === nodeId)),
+        (each.nodeId === nodeId || this.#responseMetadata.get(each.nodeId)?.members?.some(({ id }) => id === nodeId)),
     )
-    if (keeper === undefined) this.#keep(without(this.#membership, nodeId))
-    return keeper?.name ?? null
+    if (blockingMember === undefined) this.#setMembership(withoutMember(this.#membership, nodeId))
+    return blockingMember?.name ?? null
   }
 
   close(): void {
     this.#closed = true
-    for (const member of this.#members.values()) member.close()
-    this.#members.clear()
+    for (const member of this.#clients.values()) member.close()
+    this.#clients.clear()
   }
 
   /**
-   * Returns the members that have repeated an old list and must read it again. A repeated list counts only beside an
-   * equal one that was just read: else a change would go unseen, or look like members that disagree.
+   * Returns the members that reported a cached member list and must read it again. A cached list counts only if it
+   * equals a freshly read one. Otherwise a change would be missed, or would look like a disagreement between members.
    */
-  #doubted(knownBefore: Roll['known']): readonly Place[] {
-    const answering = this.#roll.targets.filter(
-      ({ nodeId }) => this.#latest.get(nodeId)?.reachability === 'ok' && this.#named.get(nodeId)?.members,
+  #targetsWithStaleLists(knownBefore: Roster['known']): readonly PollTarget[] {
+    const responding = this.#roster.targets.filter(
+      ({ nodeId }) => this.#latest.get(nodeId)?.reachability === 'ok' && this.#responseMetadata.get(nodeId)?.members,
     )
-    const repeating = answering.filter(({ nodeId }) => this.#named.get(nodeId)?.repeatsMembers)
+    const repeating = responding.filter(({ nodeId }) => this.#responseMetadata.get(nodeId)?.repeatsMembers)
     if (this.#closed || repeating.length === 0) return []
     const lists = new Set(
-      answering
-        .map(({ nodeId }) => this.#named.get(nodeId))
-        .map((told) => `${told?.membersVersion ?? ''} ${listKey(told?.members ?? [])}`),
+      responding
+        .map(({ nodeId }) => this.#responseMetadata.get(nodeId))
+        .map((reported) => `${reported?.membersVersion ?? ''} ${memberListKey(reported?.members ?? [])}`),
     )
-    if (knownBefore === this.#roll.known && lists.size === 1 && repeating.length < answering.length) return []
-    this.#roll = { ...this.#roll, known: [...this.#roll.known] }
+    if (knownBefore === this.#roster.known && lists.size === 1 && repeating.length < responding.length) return []
+    this.#roster = { ...this.#roster, known: [...this.#roster.known] }
     return repeating
   }
 
-  #dueHints(): Place[] {
-    const hinted = new Set([...this.#named.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX))
+  #dueHints(): PollTarget[] {
+    const hinted = new Set(
+      [...this.#responseMetadata.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX),
+    )
     for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
     const isNew = (endpoint: string): boolean =>
-      memberAt(this.#roll.known, endpoint) === undefined &&
-      !this.#membership.given.map(canonical).includes(canonical(endpoint))
+      findMemberByAddress(this.#roster.known, endpoint) === undefined &&
+      !this.#membership.given.map(canonicalEndpoint).includes(canonicalEndpoint(endpoint))
     const isDue = (endpoint: string): boolean =>
-      this.#asking.has(endpointId(endpoint)) ||
+      this.#inFlight.has(endpointId(endpoint)) ||
       Math.abs(this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity)) >= HINT_RETRY_MS
     return [...hinted]
       .filter((endpoint) => isNew(endpoint) && isDue(endpoint) && isDialable(endpoint))
       .map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
   }
 
-  #observe(target: Place): Promise<NodeObservation> {
-    const running = this.#asking.get(target.nodeId)
+  #observe(target: PollTarget): Promise<NodeObservation> {
+    const running = this.#inFlight.get(target.nodeId)
     if (running !== undefined) return running
-    const asked = this.#ask(target).finally(() => this.#asking.delete(target.nodeId))
-    this.#asking.set(target.nodeId, asked)
-    return asked
+    const pending = this.#poll(target).finally(() => this.#inFlight.delete(target.nodeId))
+    this.#inFlight.set(target.nodeId, pending)
+    return pending
   }
 
-  async #ask(target: Place): Promise<NodeObservation> {
-    const { withheld, timeoutMs = OBSERVE_TIMEOUT_MS } = this.#options
+  async #poll(target: PollTarget): Promise<NodeObservation> {
+    const { withheld, timeoutMs = POLL_TIMEOUT_MS } = this.#options
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
-    const outcome: AskOutcome =
-      withheld === null ? await this.#askAt(target, timeoutMs) : { ok: false, trouble: withheld }
-    const observation = this.#observationOf(outcome.ok ? target : this.#whose(target), outcome)
-    // A stranger that does not answer stands for a member only as long as no member is known.
+    const outcome: PollResult =
+      withheld === null ? await this.#pollEndpoint(target, timeoutMs) : { ok: false, trouble: withheld }
+    const observation = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
+    // An unidentified endpoint that does not respond counts as a member only while no member is known.
     const counts = this.expected.some((member) => member.id === observation.nodeId)
     if (!this.#closed && counts) {
       this.#latest.set(observation.nodeId, observation)
@@ -257,18 +263,18 @@ export class ObservedCluster {
     return observation
   }
 
-  /** While a stranger was asked in vain, another member may have told whose endpoint it is. */
-  #whose(target: Place): Place {
+  /** While the poll of an unidentified endpoint was failing, another member may have reported whose endpoint it is. */
+  #resolveTarget(target: PollTarget): PollTarget {
     if (target.memberId !== null) return target
-    return this.#roll.targets.find((each) => each.endpoint === target.endpoint) ?? target
+    return this.#roster.targets.find((each) => each.endpoint === target.endpoint) ?? target
   }
 
-  async #askAt(target: Place, timeoutMs: number): Promise<AskOutcome> {
+  async #pollEndpoint(target: PollTarget, timeoutMs: number): Promise<PollResult> {
     if (target.endpoint === '') {
-      const unclaimed = this.#roll.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
+      const unclaimed = this.#roster.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
       return {
         ok: false,
-        trouble: trouble(
+        trouble: connectionError(
           'unreachable',
           'unknown',
           'dns',
@@ -279,15 +285,15 @@ export class ObservedCluster {
         ),
       }
     }
-    const member = this.#memberAt(target.endpoint)
-    const outcome = await member.ask(timeoutMs, this.#roll.known)
+    const member = this.#clientFor(target.endpoint)
+    const outcome = await member.poll(timeoutMs, this.#roster.known)
     return member.isTrusted || outcome.ok || outcome.trouble.step !== 'auth'
       ? outcome
-      : { ok: false, trouble: notVouched(target.endpoint) }
+      : { ok: false, trouble: untrustedHostError(target.endpoint) }
   }
 
-  #observationOf(target: Place, outcome: AskOutcome): NodeObservation {
-    const about: About = {
+  #observationOf(target: PollTarget, outcome: PollResult): NodeObservation {
+    const about: ObservationIdentity = {
       clusterId: this.#options.clusterId,
       nodeId: target.nodeId,
       name: target.name,
@@ -302,66 +308,69 @@ export class ObservedCluster {
           : outcome.trouble.reachability
       const clientAddress = this.#latest.get(target.nodeId)?.clientAddress
       return {
-        ...silentObservation(about, reachability, `${message} ${hint}`),
+        ...unreachableObservation(about, reachability, `${message} ${hint}`),
         ...(clientAddress !== undefined && { clientAddress }),
         ...(lacksSecret && { lacksSecret }),
         ...(unreachedHost !== undefined && { unreachedHost }),
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }
     }
-    const { clusterId, memberId, said, vouchesFor, trail, replaces = [], ...told } = outcome.answer
+    const { clusterId, memberId, said, vouchesFor, trail, replaces = [], ...reported } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {
-      return silentObservation(
+      return unreachableObservation(
         about,
         'unknown',
         `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is meant.`,
       )
     }
     if (memberId === null) {
-      this.#keep(afterEntrance(this.#membership, { endpoint: target.endpoint, clusterId, members: told.members }))
-      if (told.moreToTell !== undefined) this.#named.set(target.nodeId, { members: null, moreToTell: told.moreToTell })
+      this.#setMembership(
+        applyBootstrapResponse(this.#membership, { endpoint: target.endpoint, clusterId, members: reported.members }),
+      )
+      if (reported.moreToTell !== undefined)
+        this.#responseMetadata.set(target.nodeId, { members: null, moreToTell: reported.moreToTell })
       const { members, given } = this.#membership
       return { ...said, ...about, ...(members.length === 0 && given.length === 1 && { isUnidentified: true }) }
     }
     if (this.#membership.removed.includes(memberId)) {
-      return silentObservation(
+      return unreachableObservation(
         about,
         'unknown',
         `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`,
       )
     }
-    this.#named.set(memberId, told)
-    if (vouchesFor !== undefined) this.#keep(afterVouching(this.#membership, target.endpoint, vouchesFor))
-    this.#hear({
+    this.#responseMetadata.set(memberId, reported)
+    if (vouchesFor !== undefined) this.#setMembership(extendAllowlist(this.#membership, target.endpoint, vouchesFor))
+    this.#applyReport({
       endpoint: target.endpoint,
       clusterId,
       memberId,
-      members: told.members,
-      dropsNobody: told.namesSome ?? this.#options.engine.forgetsMembers,
+      members: reported.members,
+      dropsNobody: reported.namesSome ?? this.#options.engine.forgetsMembers,
     })
     for (const { id } of this.#membership.members)
-      if (id !== memberId && replaces.includes(id)) this.#keep(without(this.#membership, id))
+      if (id !== memberId && replaces.includes(id)) this.#setMembership(withoutMember(this.#membership, id))
     if (target.memberId !== null && target.memberId !== memberId) {
-      return silentObservation(
+      return unreachableObservation(
         about,
         'unknown',
         `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`,
       )
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
-    if (trail !== undefined) this.#trails.heard(memberId, trail, about.atMs)
-    const wentBack = this.#trails.readingAt(about.atMs)
+    if (trail !== undefined) this.#regressions.record(memberId, trail, about.atMs)
+    const regression = this.#regressions.readingAt(about.atMs)
     return {
       ...said,
       ...about,
       nodeId: memberId,
       name: name === '' ? memberId : name,
-      ...(wentBack && { readings: [...(said.readings ?? []), wentBack] }),
+      ...(regression && { readings: [...(said.readings ?? []), regression] }),
     }
   }
 
-  /** A closed management port proves no failure while the others report the member up. */
+  /** A closed management port is no evidence of failure while the other members report the member as up. */
   #runsBehindClosedPort(nodeId: string): boolean {
     const reports =
       this.#options.engine.isSidePort === true
@@ -370,58 +379,59 @@ export class ObservedCluster {
     return reports.includes('up') && !reports.includes('down')
   }
 
-  #hear(heard: Heard & { readonly dropsNobody: boolean | undefined }): void {
-    if (diff(this.#agreed.get(heard.memberId), heard) === undefined) return
-    // Only members are remembered, since a stranger can answer under ever new ids.
-    if (this.#roll.known.some(({ id }) => id === heard.memberId)) this.#agreed.set(heard.memberId, heard)
-    this.#keep(afterAnswer(this.#membership, heard, heard.dropsNobody))
+  #applyReport(report: MembershipReport & { readonly dropsNobody: boolean | undefined }): void {
+    if (diff(this.#unchangedReports.get(report.memberId), report) === undefined) return
+    // Cache only reports of known members, since an unknown server can respond with a new id each time.
+    if (this.#roster.known.some(({ id }) => id === report.memberId)) this.#unchangedReports.set(report.memberId, report)
+    this.#setMembership(applyMembershipReport(this.#membership, report, report.dropsNobody))
   }
 
-  #keep(next: Membership): void {
+  #setMembership(next: Membership): void {
     if (next === this.#membership) return
-    this.#agreed.clear()
+    this.#unchangedReports.clear()
     this.#membership = next
-    this.#roll = rollOf(next, this.#options.engine)
+    this.#roster = buildRoster(next, this.#options.engine)
     const ids = new Set(this.expected.map((member) => member.id))
-    for (const known of [this.#latest, this.#named]) for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
-    this.#trails.keepOnly(ids)
+    for (const known of [this.#latest, this.#responseMetadata])
+      for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
+    this.#regressions.retainOnly(ids)
     if (!this.#closed) this.#options.onMembership?.(next)
   }
 
-  #mayGet(auth: Target['auth'], endpoint: string): boolean {
+  #mayReceivePassword(auth: Target['auth'], endpoint: string): boolean {
     return (
       this.#options.engine.hasHearsay !== true ||
       auth === null ||
-      provesMembers(this.#options.tls) ||
-      isVouched(this.#membership, endpoint)
+      tlsAuthenticatesMembers(this.#options.tls) ||
+      isHostAllowed(this.#membership, endpoint)
     )
   }
 
-  #memberAt(endpoint: string): Member & { readonly isTrusted: boolean } {
+  #clientFor(endpoint: string): MemberClient & { readonly isTrusted: boolean } {
     const {
       engine,
       tls,
       tunnels,
       target: { auth, dbAuth, options },
     } = this.#options
-    const isTrusted = this.#mayGet(auth, endpoint)
-    const known = this.#members.get(endpoint)
+    const isTrusted = this.#mayReceivePassword(auth, endpoint)
+    const known = this.#clients.get(endpoint)
     if (known?.isTrusted === isTrusted) return known
     known?.close()
     const member = {
       ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options }, tunnels),
       isTrusted,
     }
-    this.#members.set(endpoint, member)
+    this.#clients.set(endpoint, member)
     return member
   }
 
-  #forgetUnused(targets: readonly Place[]): void {
+  #closeUnusedClients(targets: readonly PollTarget[]): void {
     const used = new Set(targets.map((target) => target.endpoint))
-    for (const [endpoint, member] of this.#members) {
+    for (const [endpoint, member] of this.#clients) {
       if (used.has(endpoint)) continue
       member.close()
-      this.#members.delete(endpoint)
+      this.#clients.delete(endpoint)
     }
   }
 }

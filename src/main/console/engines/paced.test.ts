@@ -1,11 +1,11 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { everyFewRounds, Paced } from './paced'
+import { createRefreshSchedule, BackgroundFetch } from './paced'
 
 afterEach(() => void vi.useRealTimers())
 
 test('a page is due in every fourth round, sooner after a long pause, and at once when a sign changes', () => {
   vi.useFakeTimers({ toFake: ['performance'] })
-  const isDue = everyFewRounds()
+  const isDue = createRefreshSchedule()
   expect([1, 1, 1, 1, 1, 1, 2, 2].map((term) => isDue(term))).toEqual([
     true,
     false,
@@ -23,7 +23,7 @@ test('a page is due in every fourth round, sooner after a long pause, and at onc
 test('a page that is slow twice is read more rarely, unless it is hurried; an old one does not pass for fresh', async () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   let count = 0
-  const page = new Paced(() => {
+  const page = new BackgroundFetch(() => {
     vi.advanceTimersByTime(1_000)
     return (count += 1) === 5 ? Promise.reject(new Error('cut')) : Promise.resolve(count)
   })
@@ -31,9 +31,9 @@ test('a page that is slow twice is read more rarely, unless it is hurried; an ol
   expect(page.latest?.value).toBe(2)
   vi.advanceTimersByTime(9_000)
   await page.refresh()
-  page.hurry()
+  page.forceRefresh()
   await page.refresh()
-  page.hurry()
+  page.forceRefresh()
   await page.refresh()
-  expect([page.within(2_000)?.value, page.within(1_999), page.failure?.message]).toEqual([4, null, 'cut'])
+  expect([page.latestWithin(2_000)?.value, page.latestWithin(1_999), page.failure?.message]).toEqual([4, null, 'cut'])
 })

@@ -1,114 +1,116 @@
 /**
- * A page that may be large or slow. It is read in the background, so that no round of questions depends on it, and the
- * more rarely the longer it takes.
+ * Fetches a resource that may be large or slow. It runs in the background, so that no poll waits for it. The longer a
+ * fetch takes, the less often it runs.
  */
 
-/** A member spends at most a tenth of its time on the page. */
-const REST_FOR_EACH_MS = 9
-const REST_MS_MAX = 60_000
-/** A reading hangs if it takes this long, and this many times as long as the last one. */
+/** Idle time per millisecond of fetching, so that a member spends at most a tenth of its time on the resource. */
+const IDLE_FACTOR = 9
+const IDLE_MS_MAX = 60_000
+/** A fetch counts as hung once it takes this long, and this many times as long as the previous one. */
 const HANGS_AFTER = { ms: 10_000, times: 3 } as const
 
-/** A page is read again after `rounds` rounds or `msMax` milliseconds, whichever comes first. */
-const PACES = {
+/** A resource is fetched again after `rounds` polls or `msMax` milliseconds, whichever comes first. */
+const REFRESH_INTERVALS = {
   figures: { rounds: 4, msMax: 20_000 },
-  /** For settings and lists of members, whose changes show in other answers too. */
+  /** For settings and member lists, whose changes also show in other responses. */
   rarely: { rounds: 12, msMax: 60_000 },
 } as const
 
 /**
- * Paces a page that is costly or rarely changes. The returned function is called once in each round. It is true in the
- * first and then at the pace. It is also true if one of `signs` differs from the round before: the page may have
- * changed with it.
+ * Schedules the refresh of a resource that is costly or rarely changes. Call the returned function once per poll. It
+ * returns true the first time, then at the interval. It also returns true if one of `triggers` has changed, because the
+ * resource may have changed too.
  */
-export function everyFewRounds(pace: keyof typeof PACES = 'figures'): (...signs: readonly unknown[]) => boolean {
-  const { rounds, msMax } = PACES[pace]
+export function createRefreshSchedule(
+  interval: keyof typeof REFRESH_INTERVALS = 'figures',
+): (...triggers: readonly unknown[]) => boolean {
+  const { rounds, msMax } = REFRESH_INTERVALS[interval]
   let last = { rounds: Infinity, atMs: 0, signs: [] as readonly unknown[] }
-  return (...signs) => {
+  return (...triggers) => {
     last.rounds += 1
     if (
       last.rounds < rounds &&
       performance.now() - last.atMs < msMax &&
-      signs.every((sign, i) => sign === last.signs[i])
+      triggers.every((trigger, i) => trigger === last.signs[i])
     )
       return false
-    last = { rounds: 0, atMs: performance.now(), signs }
+    last = { rounds: 0, atMs: performance.now(), signs: triggers }
     return true
   }
 }
 
-export interface Taken<Value> {
+export interface Fetched<Value> {
   readonly value: Value
-  /** When the reading began, by `performance.now()`. */
+  /** When the fetch started, by `performance.now()`. */
   readonly askedAtMs: number
 }
 
-export class Paced<Value> {
-  /** The last reading that succeeded; null if none has. */
-  latest: Taken<Value> | null = null
-  /** Why the last reading failed; null if it did not. */
+export class BackgroundFetch<Value> {
+  /** The last successful fetch; null if there is none. */
+  latest: Fetched<Value> | null = null
+  /** The error of the last fetch; null if it succeeded. */
   failure: Error | null = null
-  /** Settles when the reading that is under way ends; null if there is none. Never rejects. */
-  reading: Promise<void> | null = null
+  /** Resolves when the running fetch ends; null if none is running. Never rejects. */
+  inFlight: Promise<void> | null = null
   readonly #read: () => Promise<Value>
-  readonly #restMsMin: () => number
+  readonly #idleMsMin: () => number
   #dueAtMs = 0
-  #askedAtMs = 0
-  #tookMs = Infinity
-  #isHurried = false
+  #startedAtMs = 0
+  #lastDurationMs = Infinity
+  #isForced = false
 
-  /** `restMsMin` spares the console, if a member sends a large page quickly. */
-  constructor(read: () => Promise<Value>, restMsMin = () => 0) {
+  /** `idleMsMin` limits the load on the console if a member sends a large response quickly. */
+  constructor(read: () => Promise<Value>, idleMsMin = () => 0) {
     this.#read = read
-    this.#restMsMin = restMsMin
+    this.#idleMsMin = idleMsMin
   }
 
-  /** No reading has ended yet. */
+  /** True until the first fetch has ended. */
   get isNew(): boolean {
     return this.latest === null && this.failure === null
   }
 
-  /** The reading that is under way is overdue, so the last one may no longer be true. */
-  get hangs(): boolean {
+  /** True if the running fetch is overdue, so the last result may be stale. */
+  get isHung(): boolean {
     return (
-      this.reading !== null &&
-      performance.now() - this.#askedAtMs > Math.max(HANGS_AFTER.ms, HANGS_AFTER.times * this.#tookMs)
+      this.inFlight !== null &&
+      performance.now() - this.#startedAtMs > Math.max(HANGS_AFTER.ms, HANGS_AFTER.times * this.#lastDurationMs)
     )
   }
 
-  /** The last reading, unless it began longer ago than this. */
-  within(ageMsMax: number): Taken<Value> | null {
+  /** Returns the last successful fetch, unless it started more than `ageMsMax` ago. */
+  latestWithin(ageMsMax: number): Fetched<Value> | null {
     return this.latest !== null && performance.now() - this.latest.askedAtMs <= ageMsMax ? this.latest : null
   }
 
-  /** Makes the next reading due at once. */
-  hurry(): void {
-    this.#isHurried = true
+  /** Makes the next fetch due immediately. */
+  forceRefresh(): void {
+    this.#isForced = true
   }
 
-  /** Begins a reading if one is due, and settles when that one ends. Never rejects. */
+  /** Starts a fetch if one is due, and resolves when that fetch ends. Never rejects. */
   async refresh(): Promise<void> {
-    const askedAtMs = performance.now()
-    if (this.reading !== null || (askedAtMs < this.#dueAtMs && !this.#isHurried)) return
-    this.#isHurried = false
-    this.#askedAtMs = askedAtMs
-    this.reading = this.#read()
+    const startedAtMs = performance.now()
+    if (this.inFlight !== null || (startedAtMs < this.#dueAtMs && !this.#isForced)) return
+    this.#isForced = false
+    this.#startedAtMs = startedAtMs
+    this.inFlight = this.#read()
       .then(
         (value) => {
-          ;[this.latest, this.failure] = [{ value, askedAtMs }, null]
+          ;[this.latest, this.failure] = [{ value, askedAtMs: startedAtMs }, null]
         },
         (error: unknown) => {
           this.failure = error instanceof Error ? error : new Error(String(error))
         },
       )
       .finally(() => {
-        const tookMs = performance.now() - askedAtMs
-        // One slow reading tells of a stall. Two tell of a large page.
-        const restMs = this.#tookMs === Infinity ? 0 : REST_FOR_EACH_MS * Math.min(tookMs, this.#tookMs)
-        this.#dueAtMs = performance.now() + Math.min(REST_MS_MAX, Math.max(restMs, this.#restMsMin()))
-        this.#tookMs = tookMs
-        this.reading = null
+        const tookMs = performance.now() - startedAtMs
+        // One slow fetch indicates a stall; two indicate a large resource.
+        const idleMs = this.#lastDurationMs === Infinity ? 0 : IDLE_FACTOR * Math.min(tookMs, this.#lastDurationMs)
+        this.#dueAtMs = performance.now() + Math.min(IDLE_MS_MAX, Math.max(idleMs, this.#idleMsMin()))
+        this.#lastDurationMs = tookMs
+        this.inFlight = null
       })
-    await this.reading
+    await this.inFlight
   }
 }

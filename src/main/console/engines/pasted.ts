@@ -1,73 +1,75 @@
 /**
- * Text that somebody pasted, cut into pieces that remember where they stood, so that a password can be hidden there.
- * Nothing is ever run.
+ * Parses pasted shell text into values that retain their source offsets, so that passwords can be masked in place.
+ * Nothing is ever executed.
  */
 
-export interface Piece {
+export interface SourceText {
   readonly text: string
-  /** For each character, its place in the pasted text. Empty for a value that was not written there. */
+  /** The offset of each character in the pasted text. Empty for a value that does not come from it. */
   readonly at: readonly number[]
 }
 
 /**
- * A value with its meaning. The name is `address` (a URL, or hosts), `host`, `port`, `credentials` (user:password),
- * `tls`, `insecure`, `name` (of the cluster), `store` (where the members' addresses are kept), `secret` (hidden, not
- * used), `unused`, or whatever the engine takes as a parameter of an address.
+ * A named value. The name is `address` (a URL, or hosts), `host`, `port`, `credentials` (user:password), `tls`,
+ * `insecure`, `name` (of the cluster), `store` (the coordination store with the member addresses), `secret` (masked,
+ * not used), `unused`, or any address parameter of the engine.
  */
-export type Setting = readonly [name: string, value: Piece]
+export type ParsedSetting = readonly [name: string, value: SourceText]
 
-/** Stands for what only a shell could fill in. */
-export const OPEN = '\0'
+/** Placeholder for text that only a shell could expand. */
+export const UNEXPANDED = '\0'
 const EXPANSIONS_MAX = 64
 const EXPANDED_CHARACTERS_MAX = 4_096
 
-export const pieceAt = (text: string, start = 0): Piece => ({
+export const sourceTextAt = (text: string, start = 0): SourceText => ({
   text,
   at: Array.from({ length: text.length }, (_, index) => start + index),
 })
-export const unwritten = (text: string): Piece => ({ text, at: [] })
-export const partOf = ({ text, at }: Piece, from: number, to?: number): Piece => ({
+export const syntheticText = (text: string): SourceText => ({ text, at: [] })
+export const sliceSource = ({ text, at }: SourceText, from: number, to?: number): SourceText => ({
   text: text.slice(from, to),
   at: at.slice(from, to),
 })
 
-/** The groups of each match; a group that took no part is empty. */
-export const groupsIn = (piece: Piece, pattern: RegExp): Piece[][] =>
-  [...piece.text.matchAll(new RegExp(pattern, `${pattern.flags}gd`))].map(({ indices }) =>
+/** Returns the capture groups of each match. A group that did not participate is empty. */
+export const matchGroups = (source: SourceText, pattern: RegExp): SourceText[][] =>
+  [...source.text.matchAll(new RegExp(pattern, `${pattern.flags}gd`))].map(({ indices }) =>
     Array.from(indices ?? [], (span: [number, number] | undefined) =>
-      partOf(piece, span?.[0] ?? 0, span?.[1] ?? 0),
+      sliceSource(source, span?.[0] ?? 0, span?.[1] ?? 0),
     ).slice(1),
   )
 
-/** `NAME=value` */
-export function assignmentOf(word: Piece): Setting | null {
+/** Parses `NAME=value`. */
+export function parseAssignment(word: SourceText): ParsedSetting | null {
   const name = /^[A-Za-z_]\w*(?==)/.exec(word.text)?.[0]
-  return name === undefined ? null : [name, partOf(word, name.length + 1)]
+  return name === undefined ? null : [name, sliceSource(word, name.length + 1)]
 }
 
 /** Collects words and commands, and the variables that the text itself sets. */
-class Words {
-  readonly commands: Piece[][] = [[]]
-  word: Piece | null = null
-  readonly #variables = new Map<string, Piece>()
+class WordCollector {
+  readonly commands: SourceText[][] = [[]]
+  word: SourceText | null = null
+  readonly #variables = new Map<string, SourceText>()
   #expansions = 0
 
-  add({ text, at }: Piece): void {
+  add({ text, at }: SourceText): void {
     this.word = { text: (this.word?.text ?? '') + text, at: (this.word?.at ?? []).concat(at) }
   }
 
-  /** A `$` in the middle of a value stays as it is unless its variable is known: passwords hold such signs. */
-  expand(written: Piece, name: string): void {
+  /**
+   * A `$` in the middle of a value stays literal unless its variable is known, because passwords contain such
+   * characters.
+   */
+  expand(raw: SourceText, name: string): void {
     const known = this.#variables.get(name)
     this.#expansions += 1
     if (known !== undefined && this.#expansions <= EXPANSIONS_MAX && known.text.length <= EXPANDED_CHARACTERS_MAX)
       this.add(known)
-    else
-      this.add(/(^|=)$/.test(this.word?.text ?? '') ? { ...written, text: OPEN.repeat(written.text.length) } : written)
+    else this.add(/(^|=)$/.test(this.word?.text ?? '') ? { ...raw, text: UNEXPANDED.repeat(raw.text.length) } : raw)
   }
 
   end(isCommand: boolean): void {
-    const assignment = this.word && assignmentOf(this.word)
+    const assignment = this.word && parseAssignment(this.word)
     if (assignment) this.#variables.set(...assignment)
     if (this.word) this.commands.at(-1)?.push(this.word)
     this.word = null
@@ -77,77 +79,83 @@ class Words {
 
 const CONTINUATION = /^\\[ \t]*\r?\n/
 const SUBSTITUTION = /^(?:\$(\w+)|\$\{(\w+)\}|\$\([^)]*\)|`[^`]*`)/
-/** A line that begins with a flag goes on with the command before it, also without a backslash. */
+/** A line that starts with a flag continues the previous command, even without a backslash. */
 const END_OF_COMMAND = /^(?:\n(?!\s*-)|;(?=\s|$))/
 
-/** The words of each command, as a POSIX shell would part them. */
-export function commandsOf(text: string): readonly (readonly Piece[])[] {
-  const words = new Words()
+/** Returns the words of each command, as a POSIX shell would split them. */
+export function parseShellCommands(text: string): readonly (readonly SourceText[])[] {
+  const words = new WordCollector()
   let quote = ''
   for (let at = 0; at < text.length; at += 1) {
-    const [sign, rest] = [text.charAt(at), text.slice(at)]
+    const [character, rest] = [text.charAt(at), text.slice(at)]
     const skipped = CONTINUATION.exec(rest) ?? (words.word === null ? /^#.*/.exec(rest) : null)
     const substitution = SUBSTITUTION.exec(rest)
-    if (sign === quote) quote = ''
-    else if (quote === "'") words.add(pieceAt(sign, at))
+    if (character === quote) quote = ''
+    else if (quote === "'") words.add(sourceTextAt(character, at))
     else if (skipped) at += skipped[0].length - 1
-    else if (sign === '\\' && (quote === '' || /^.["\\$`]/.test(rest))) words.add(pieceAt(rest.charAt(1), (at += 1)))
+    else if (character === '\\' && (quote === '' || /^.["\\$`]/.test(rest)))
+      words.add(sourceTextAt(rest.charAt(1), (at += 1)))
     else if (substitution) {
-      words.expand(pieceAt(substitution[0], at), substitution[1] ?? substitution[2] ?? '')
+      words.expand(sourceTextAt(substitution[0], at), substitution[1] ?? substitution[2] ?? '')
       at += substitution[0].length - 1
-    } else if (quote !== '') words.add(pieceAt(sign, at))
-    else if (sign === '"' || sign === "'") {
-      quote = sign
-      words.add(unwritten(''))
-    } else if (END_OF_COMMAND.test(rest) || (words.word === null && '|&'.includes(sign))) words.end(true)
-    else if (/\s/.test(sign)) words.end(false)
-    else words.add(pieceAt(sign, at))
+    } else if (quote !== '') words.add(sourceTextAt(character, at))
+    else if (character === '"' || character === "'") {
+      quote = character
+      words.add(syntheticText(''))
+    } else if (END_OF_COMMAND.test(rest) || (words.word === null && '|&'.includes(character))) words.end(true)
+    else if (/\s/.test(character)) words.end(false)
+    else words.add(sourceTextAt(character, at))
   }
   words.end(false)
   return words.commands.filter((each) => each.length > 0)
 }
 
-/** An engine's own client for the command line. The values of the tables are names of settings. */
-export interface Tool {
+/** An engine's own command-line client. The values of the tables are setting names. */
+export interface CliTool {
   readonly programs: readonly string[]
   /** Flags that take a value. */
   readonly flags: Readonly<Record<string, string>>
-  /** Flags whose value is joined to them, or left out. */
+  /** Flags with an optional value that is joined to the flag. */
   readonly joinedFlags?: Readonly<Record<string, string>>
   readonly switches?: Readonly<Record<string, string>>
-  /** What the words mean that are no flags, in their order. */
+  /** The settings of the positional arguments, in order. */
   readonly operands?: readonly string[]
   readonly variables: Readonly<Record<string, string>>
 }
 
-const meaningIn = (table: Readonly<Record<string, string>> | undefined, name: string): string | undefined =>
+const lookUpSetting = (table: Readonly<Record<string, string>> | undefined, name: string): string | undefined =>
   table && Object.hasOwn(table, name) ? table[name] : undefined
 
-export const settingsOfVariables = ({ variables }: Tool, commands: readonly (readonly Piece[])[]): Setting[] =>
-  commands.flat().flatMap((word): Setting[] => {
-    const [name = '', value] = assignmentOf(word) ?? []
-    const meaning = meaningIn(variables, name)
-    return meaning === undefined || value === undefined ? [] : [[meaning, value]]
+export const settingsFromVariables = (
+  { variables }: CliTool,
+  commands: readonly (readonly SourceText[])[],
+): ParsedSetting[] =>
+  commands.flat().flatMap((word): ParsedSetting[] => {
+    const [name = '', value] = parseAssignment(word) ?? []
+    const settingName = lookUpSetting(variables, name)
+    return settingName === undefined || value === undefined ? [] : [[settingName, value]]
   })
 
-/** Null if no command calls the tool. Whatever stands before its name (sudo, docker exec) is passed over. */
-export function settingsOfCall(tool: Tool, commands: readonly (readonly Piece[])[]): Setting[] | null {
-  const isProgram = ({ text }: Piece): boolean => tool.programs.includes(text.replace(/^[^=:]*\//, ''))
+/** Returns null if no command invokes the tool. Anything before its name (sudo, docker exec) is skipped. */
+export function settingsFromInvocation(
+  tool: CliTool,
+  commands: readonly (readonly SourceText[])[],
+): ParsedSetting[] | null {
+  const isProgram = ({ text }: SourceText): boolean => tool.programs.includes(text.replace(/^[^=:]*\//, ''))
   const command = commands.find((each) => each.some(isProgram))
   if (command === undefined) return null
   const [words, operands] = [command.slice(command.findIndex(isProgram) + 1), [...(tool.operands ?? [])]]
-  const settings: Setting[] = []
+  const settings: ParsedSetting[] = []
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    const [written, flag] = /^(--[^=]+|-[^-])=?/.exec(word.text) ?? []
-    const joined =
-      written === undefined || (written === flag && written === word.text) ? undefined : partOf(word, written.length)
-    const takesValue = flag === undefined ? undefined : meaningIn(tool.flags, flag)
-    const mayTakeValue = meaningIn(tool.joinedFlags, flag ?? '')
+    const [raw, flag] = /^(--[^=]+|-[^-])=?/.exec(word.text) ?? []
+    const joined = raw === undefined || (raw === flag && raw === word.text) ? undefined : sliceSource(word, raw.length)
+    const takesValue = flag === undefined ? undefined : lookUpSetting(tool.flags, flag)
+    const mayTakeValue = lookUpSetting(tool.joinedFlags, flag ?? '')
     if (flag === undefined) settings.push([operands.shift() ?? 'unused', word])
-    else if (mayTakeValue !== undefined) settings.push([mayTakeValue, joined ?? unwritten('')])
+    else if (mayTakeValue !== undefined) settings.push([mayTakeValue, joined ?? syntheticText('')])
     else if (takesValue === undefined)
-      settings.push([meaningIn(tool.switches, flag) ?? 'unused', joined ?? unwritten('true')])
-    else settings.push([takesValue, joined ?? words.shift() ?? unwritten('')])
+      settings.push([lookUpSetting(tool.switches, flag) ?? 'unused', joined ?? syntheticText('true')])
+    else settings.push([takesValue, joined ?? words.shift() ?? syntheticText('')])
   }
   return settings
 }

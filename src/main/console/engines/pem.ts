@@ -1,4 +1,4 @@
-/** Certificates and keys, given as PEM text or as a path: read and checked before they are used. */
+/** Loads and validates certificates and keys, given as PEM text or as a path. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import { isIP } from 'node:net'
@@ -15,7 +15,7 @@ export interface TlsMaterial {
   readonly verify?: Verification
 }
 
-/** The options of a TLS connection to a member at `host`. The environment cannot switch the check off. */
+/** Returns the TLS options for a member at `host`. Environment variables cannot disable verification. */
 export function tlsOptionsOf(
   { ca, certificate, key, serverName, verify = 'full' }: TlsMaterial,
   host: string,
@@ -24,7 +24,8 @@ export function tlsOptionsOf(
   return {
     servername: isIP(name) === 0 ? name : '',
     rejectUnauthorized: verify !== 'none',
-    checkServerIdentity: (_host, shown) => (verify === 'full' ? checkServerIdentity(name, shown) : undefined),
+    checkServerIdentity: (_host, peerCertificate) =>
+      verify === 'full' ? checkServerIdentity(name, peerCertificate) : undefined,
     ...(ca !== null && { ca }),
     ...(certificate !== null && key !== null && { cert: certificate, key }),
   }
@@ -34,7 +35,7 @@ type PemResult<Value> = Result<Value, 'bad-certificate'>
 
 export const isPemText = (textOrPath: string): boolean => textOrPath.includes('-----BEGIN')
 
-async function read(what: string, textOrPath: string): Promise<PemResult<string>> {
+async function readPem(what: string, textOrPath: string): Promise<PemResult<string>> {
   if (isPemText(textOrPath)) return ok(textOrPath)
   try {
     const { size } = await stat(textOrPath)
@@ -73,7 +74,7 @@ function parseCertificate(what: string, pem: string): PemResult<X509Certificate>
   }
 }
 
-function checkPair(certificate: X509Certificate, keyPem: string): PemResult<undefined> {
+function checkKeyPair(certificate: X509Certificate, keyPem: string): PemResult<undefined> {
   try {
     if (certificate.checkPrivateKey(createPrivateKey(keyPem))) return ok()
   } catch {
@@ -90,10 +91,10 @@ function checkPair(certificate: X509Certificate, keyPem: string): PemResult<unde
   )
 }
 
-/** Reads and checks all parts. Null if the target has no TLS. */
+/** Reads and validates the CA, certificate and key. Returns null if the target has no TLS. */
 export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemResult<TlsMaterial | null>> {
   if (tls === null) return ok(null)
-  // As libpq's sslrootcert=system. Anybody can get a certificate from those authorities, so the name is always checked.
+  // Like libpq's sslrootcert=system. Anyone can get a certificate from those CAs, so the host name is always verified.
   if (tls.ca === 'system') return loadTls({ ...tls, ca: null, verify: 'full' }, nowMs)
   if ((tls.certificate === null) !== (tls.key === null)) {
     const [given, missing] = tls.key === null ? ['certificate', 'key'] : ['key', 'certificate']
@@ -111,7 +112,7 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
   ] as const) {
     const given = tls[name]
     if (given === null) continue
-    const text = await read(what, given)
+    const text = await readPem(what, given)
     if (!text.ok) return text
     parts[name] = text.value
   }
@@ -125,7 +126,7 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     if (Date.parse(certificate.value.validTo) < nowMs) {
       return fail('bad-certificate', `The client certificate expired on ${certificate.value.validTo}.`, 'Renew it.')
     }
-    const pair = checkPair(certificate.value, parts.key)
+    const pair = checkKeyPair(certificate.value, parts.key)
     if (!pair.ok) return pair
   }
   return ok({

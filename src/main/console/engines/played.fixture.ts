@@ -1,26 +1,30 @@
-/** Clusters that are played from recorded answers: found, remembered and derived as real ones are. */
+/**
+ * Clusters replayed from recorded responses, with the same discovery, membership tracking and derivation as real ones.
+ */
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
-import { DEFAULT_THRESHOLDS, derive, say } from '../../../core/observe'
-import { sentencesOfRules } from '../../../contract/engines'
-import type { Answer, Driver, Expected, Member } from './engine'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../core/observe'
+import { messagesOfRules } from '../../../contract/engines'
+import type { MemberResponse, Driver, EngineSpec, MemberClient } from './engine'
 import type { KnownMember } from './membership'
 import { ObservedCluster } from './observed'
-import { driverOf } from './session'
-import { refused, TroubleError } from './trouble'
+import { createSessionDriver } from './session'
+import { connectionRefusedError, DriverError } from './trouble'
 
 export const NOW_MS = 1_798_225_120_000
 
-/** By endpoint. Any other endpoint refuses connections. */
-export type Answers = Readonly<Record<string, (endpoint: string, known: readonly KnownMember[]) => Answer>>
+/** Any endpoint that is not listed refuses connections. */
+export type ResponsesByEndpoint = Readonly<
+  Record<string, (endpoint: string, known: readonly KnownMember[]) => MemberResponse>
+>
 
-/** Returns the function that looks at the cluster while its members give these answers. */
-export function played(expected: Expected, ...endpoints: string[]) {
-  let answers: Answers = {}
-  const driver = driverOf(expected, ({ endpoint }) => ({
+/** Returns a function that observes the cluster while its members give these responses. */
+export function replayCluster(expected: EngineSpec, ...endpoints: string[]) {
+  let answers: ResponsesByEndpoint = {}
+  const driver = createSessionDriver(expected, ({ endpoint }) => ({
     read: async (known) => {
       const answer = answers[endpoint]
-      if (answer === undefined) throw new TroubleError(refused(endpoint))
+      if (answer === undefined) throw new DriverError(connectionRefusedError(endpoint))
       return answer(endpoint, known)
     },
   }))
@@ -34,8 +38,8 @@ export function played(expected: Expected, ...endpoints: string[]) {
     nowMs: () => NOW_MS,
     timeoutMs: 60_000,
   })
-  const words = sentencesOfRules(expected.rules, 'en')
-  return async (now: Answers) => {
+  const words = messagesOfRules(expected.rules, 'en')
+  return async (now: ResponsesByEndpoint) => {
     answers = now
     await cluster.discover()
     const moment = cluster.moment()
@@ -46,19 +50,19 @@ export function played(expected: Expected, ...endpoints: string[]) {
     return {
       ...derivation,
       moment,
-      text: say(derivation.sentence, words),
+      text: renderMessage(derivation.sentence, words),
       codes: derivation.issues.map(({ code }) => code),
-      told: derivation.issues.map(({ sentence }) => say(sentence, words)),
+      told: derivation.issues.map(({ sentence }) => renderMessage(sentence, words)),
     }
   }
 }
 
-/** A real driver's connection to a port of loopback. `answer` gets each part that the driver sends. */
-export async function memberPlayedBy(
+/** Connects a real driver to a mock server on loopback. `answer` receives each chunk that the driver sends. */
+export async function connectToMockMember(
   connect: Driver['connect'],
   whenOver: (end: () => void) => void,
   answer: (part: Buffer, socket: Socket) => void,
-): Promise<Member> {
+): Promise<MemberClient> {
   const server = createServer((socket) =>
     socket.on('error', () => undefined).on('data', (part: Buffer) => answer(part, socket)),
   )

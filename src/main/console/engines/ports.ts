@@ -1,55 +1,55 @@
-/** What the engines domain needs. */
+/** The dependencies of the engines domain. */
 import type { Duplex } from 'node:stream'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { Target } from '../../../contract/engines'
 import type { Log, SecretStore } from '../../../contract/ports'
-import type { ReachCode as SshCode, RouteBreak } from '../../../contract/reach'
+import type { SshErrorCode as SshCode, SshRouteFailure } from '../../../contract/reach'
 import type { Failure, Result } from '../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../core/observation'
 
-/** The list of clusters on disk, of every kind. What an engine keeps of a cluster lies beside its name. */
+/** The stored list of clusters of every kind. An engine's record of a cluster is stored with its name. */
 export interface ClusterList {
   list(): readonly ClusterInfo[]
   nameTaken(name: string): boolean
-  /** Null if nothing is kept of it, or no such cluster is listed. */
+  /** Returns null if the cluster has no record or is not listed. */
   recordOf(clusterId: string): unknown
-  /** A cluster that is listed already keeps its name and its place. On failure what was kept before stays. */
+  /** A cluster that is already listed retains its name and position. On failure the stored list is unchanged. */
   add(info: ClusterInfo, record: unknown): Result<null>
   remove(clusterId: string): Result<null>
 }
 
-/** The way to one member that only another host can reach. */
+/** An SSH tunnel to a member that only another host can reach. */
 export interface Tunnel {
-  /** As SSH knows the host. */
+  /** The SSH host name. */
   readonly via: string
-  /** A socket file of this machine. A connection to it leads to the member. */
+  /** The local Unix socket that forwards to the member. */
   readonly file: string
-  /** Why nobody gets through now. Null: nothing is known to be in the way. */
+  /** Why the tunnel is failing now; null if no failure is known. */
   readonly failure: TunnelFailure | null
-  /** Returns the first hop that does not answer within `ms`; null if the host does. */
-  findBreak(ms: number): Promise<RouteBreak | null>
-  /** A connection to the member that needs no file. */
+  /** Returns the first hop that does not respond within `ms`; null if the host responds. */
+  findBrokenHop(ms: number): Promise<SshRouteFailure | null>
+  /** Opens a stream to the member without the Unix socket. */
   dial(): Promise<Result<Duplex, SshCode>>
   close(): void
 }
 export interface TunnelFailure extends Failure<SshCode> {
-  /** The host answers; only the member behind it does not. */
+  /** The SSH host responds, but the member behind it does not. */
   readonly isBehindHost: boolean
 }
 
-/** Runs scripts of the POSIX shell on a host. */
+/** Runs POSIX shell scripts on a host. */
 export interface Shell {
   run(script: string): Promise<Result<{ readonly stream: Duplex }, SshCode>>
 }
 
-/** All ways through one host. */
+/** All tunnels through one SSH host. */
 export interface Tunnels {
-  /** Connects to the host, or does nothing if it is connected. */
-  reach(): Promise<Result<Shell, SshCode>>
+  /** Connects to the host, unless it is already connected. */
+  connectHost(): Promise<Result<Shell, SshCode>>
   open(to: { readonly host: string; readonly port: number }): Tunnel
 }
 
-/** Null: the target's members are connected to from here. */
+/** Returns null if the target's members are connected to directly. */
 export const tunnelsTo = (
   { via, sshConfig }: Pick<Target, 'via' | 'sshConfig'>,
   { tunnels }: Pick<EnginesPorts, 'tunnels'>,
@@ -58,14 +58,14 @@ export const tunnelsTo = (
 export interface EnginesPorts {
   readonly secrets: SecretStore
   readonly clusters: ClusterList
-  /** `sshConfig` null: the user's own. */
+  /** A null `sshConfig` means the user's own SSH configuration. */
   readonly tunnels: (via: string, sshConfig: string | null) => Tunnels
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number
   readonly log: Log
-  /** One member's word, as soon as it is there. */
+  /** Called with each member's observation as soon as it arrives. */
   readonly onObservation: (observation: NodeObservation) => void
-  /** The expected members changed, or one of them told its id. */
+  /** Called when the expected members change, or one of them reports its id. */
   readonly onExpected: (clusterId: string, expected: readonly ExpectedMember[]) => void
   readonly onAttached: (info: ClusterInfo) => void
   readonly onDetached: (clusterId: string) => void

@@ -1,39 +1,39 @@
-/** Tries each step towards each endpoint and tells how far it got. Changes nothing. */
-import type { ProbeReport, ProbeStep, ReachCode, Target } from '../../../contract/engines'
+/** The connection test: tries each step for each endpoint and reports how far it got. Changes nothing. */
+import type { ConnectionTestReport, ConnectionTestStep, ConnectionErrorCode, Target } from '../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../contract/fields'
-import { REACH_CODES } from '../../../contract/reach'
+import { SSH_ERROR_CODES } from '../../../contract/reach'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
-import { orAfter } from '../time/or-after'
-import type { Access, Answer, AskOutcome, Engine } from './engine'
-import { PROBE_TIMEOUT_MS } from './limits'
+import { withTimeoutOr } from '../time/or-after'
+import type { ConnectionConfig, MemberResponse, PollResult, Engine } from './engine'
+import { CONNECTION_TEST_TIMEOUT_MS } from './limits'
 import { ObservedCluster } from './observed'
 import { endpointId } from './membership'
 import { loadTls } from './pem'
 import type { Tunnels } from './ports'
-import { labelOf } from './said'
-import { recognise } from './recognise'
+import { engineLabel } from './said'
+import { detectEngine } from './recognise'
 import { ENGINES } from './table'
-import { throughTunnel } from './through'
-import { examineTransport, failedStep, membersNamed } from './transport'
-import { otherEngine } from './trouble'
+import { withTunnel } from './through'
+import { testTransport, failedStep, membersStep } from './transport'
+import { otherEngineError } from './trouble'
 
 interface EndpointReport {
   readonly endpoint: string
-  readonly steps: readonly ProbeStep[]
-  readonly outcome: AskOutcome
+  readonly steps: readonly ConnectionTestStep[]
+  readonly outcome: PollResult
 }
 
-/** The report on a port at which another engine answers; null if none does. */
-async function foreignReport(
+/** Returns the report for a port at which a different engine responds; null if none does. */
+async function otherEngineReport(
   engine: Engine,
   endpoint: string,
-  access: Access,
-  before: readonly ProbeStep[],
+  access: ConnectionConfig,
+  before: readonly ConnectionTestStep[],
 ): Promise<EndpointReport | null> {
-  const { engine: other, isSecure } = await recognise(endpoint, access, ENGINES)
+  const { engine: other, isSecure } = await detectEngine(endpoint, access, ENGINES)
   if (other === null || other.id === engine.id) return null
-  const trouble = otherEngine(endpoint, engine, other, isSecure)
+  const trouble = otherEngineError(endpoint, engine, other, isSecure)
   return {
     endpoint,
     steps: [
@@ -44,29 +44,33 @@ async function foreignReport(
   }
 }
 
-async function probeEndpoint(engine: Engine, endpoint: string, access: Access): Promise<EndpointReport> {
-  // Loading takes seconds on a busy machine, and is no fault of the member.
+async function testEndpoint(engine: Engine, endpoint: string, access: ConnectionConfig): Promise<EndpointReport> {
+  // Load the driver before the deadline starts: loading can take seconds on a busy machine, which is not the member's
+  // fault.
   const driver = await engine.driver()
-  const deadlineMs = Date.now() + PROBE_TIMEOUT_MS
-  const { steps, trouble, greeting } = await examineTransport(engine, endpoint, access, PROBE_TIMEOUT_MS)
-  // Before the driver runs: it would send the password to a stranger, or wait for one in vain.
-  const foreign = (trouble === null ? greeting.kind !== 'expected' : trouble.step === 'tls')
-    ? await foreignReport(engine, endpoint, access, steps)
+  const deadlineMs = Date.now() + CONNECTION_TEST_TIMEOUT_MS
+  const { steps, trouble, greeting } = await testTransport(engine, endpoint, access, CONNECTION_TEST_TIMEOUT_MS)
+  // Check before the driver runs, which would send the password to an unknown server or wait for it until the timeout.
+  const mismatch = (trouble === null ? greeting.kind !== 'expected' : trouble.step === 'tls')
+    ? await otherEngineReport(engine, endpoint, access, steps)
     : null
-  if (foreign !== null) return foreign
+  if (mismatch !== null) return mismatch
   if (trouble !== null) return { endpoint, steps, outcome: { ok: false, trouble } }
-  const examined = await driver.examine(endpoint, access, greeting, deadlineMs)
-  return { endpoint, steps: [...steps, ...examined.steps], outcome: examined.outcome }
+  const driverResult = await driver.testConnection(endpoint, access, greeting, deadlineMs)
+  return { endpoint, steps: [...steps, ...driverResult.steps], outcome: driverResult.outcome }
 }
 
-export interface Probed {
-  readonly report: ProbeReport
+export interface ConnectionTestResult {
+  readonly report: ConnectionTestReport
   /** Why the target cannot be attached; null if it can. */
-  readonly failure: Failure<ReachCode> | null
+  readonly failure: Failure<ConnectionErrorCode> | null
 }
 
-/** Which trouble to tell first: what the user can mend in the form comes before what only the cluster's owner can. */
-const TELL_FIRST: readonly ReachCode[] = [
+/**
+ * The order in which errors are reported: those that the user can fix in the form come before those that only the
+ * cluster's owner can.
+ */
+const ERROR_PRIORITY: readonly ConnectionErrorCode[] = [
   'auth-failed',
   'no-rights',
   'certificate-rejected',
@@ -75,21 +79,21 @@ const TELL_FIRST: readonly ReachCode[] = [
   'different-clusters',
   'too-old',
   'bad-answer',
-  ...REACH_CODES,
+  ...SSH_ERROR_CODES,
   'unreachable',
 ]
 
-interface Answered {
+interface EndpointResponse {
   readonly endpoint: string
-  readonly answer: Answer
+  readonly answer: MemberResponse
 }
-const answeredOf = (reports: readonly EndpointReport[]): readonly Answered[] =>
+const successfulResponses = (reports: readonly EndpointReport[]): readonly EndpointResponse[] =>
   reports.flatMap(({ endpoint, outcome }) => (outcome.ok ? [{ endpoint, answer: outcome.answer }] : []))
 
-function failureOf(reports: readonly EndpointReport[]): Failure<ReachCode> | null {
-  const troubles = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.trouble]))
+function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorCode> | null {
+  const errors = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.trouble]))
   const clusters = new Map(
-    answeredOf(reports).flatMap(({ endpoint, answer }) =>
+    successfulResponses(reports).flatMap(({ endpoint, answer }) =>
       answer.clusterId === null ? [] : [[answer.clusterId, endpoint] as const],
     ),
   )
@@ -101,36 +105,38 @@ function failureOf(reports: readonly EndpointReport[]): Failure<ReachCode> | nul
       hint: 'Attach each cluster separately.',
     }
   }
-  if (troubles.length < reports.length && !troubles.some(({ code }) => code === 'auth-failed')) return null
-  const first = TELL_FIRST.map((code) => troubles.find((each) => each.code === code)).find((each) => each !== undefined)
+  if (errors.length < reports.length && !errors.some(({ code }) => code === 'auth-failed')) return null
+  const first = ERROR_PRIORITY.map((code) => errors.find((each) => each.code === code)).find(
+    (each) => each !== undefined,
+  )
   return first === undefined ? null : { code: first.code, message: first.message, hint: first.hint }
 }
 
-/** A report has to fit into one message, also if each member has thousands of groups. */
-const GROUPS_TOLD_MAX = 10
-const inShort = (said: NodeObservation): NodeObservation =>
-  said.groups.length > GROUPS_TOLD_MAX
-    ? { ...said, groups: said.groups.slice(0, GROUPS_TOLD_MAX), hasMoreGroups: true }
-    : said
+/** A report must fit into one message, even if each member has thousands of groups. */
+const REPORTED_GROUPS_MAX = 10
+const truncateGroups = (observation: NodeObservation): NodeObservation =>
+  observation.groups.length > REPORTED_GROUPS_MAX
+    ? { ...observation, groups: observation.groups.slice(0, REPORTED_GROUPS_MAX), hasMoreGroups: true }
+    : observation
 
 function observationsOf(
-  answered: readonly Answered[],
+  responses: readonly EndpointResponse[],
   atMs: number,
   path: 'direct' | 'ssh',
 ): readonly NodeObservation[] {
-  const idOf = ({ endpoint, answer }: Answered): string => answer.memberId ?? endpointId(endpoint)
-  const first = answered.filter((one, at) => answered.findIndex((each) => idOf(each) === idOf(one)) === at)
+  const idOf = ({ endpoint, answer }: EndpointResponse): string => answer.memberId ?? endpointId(endpoint)
+  const first = responses.filter((one, at) => responses.findIndex((each) => idOf(each) === idOf(one)) === at)
   return first.map((each) => {
     const [
       {
         endpoint,
-        answer: { members, said },
+        answer: { members, said: observation },
       },
       memberId,
     ] = [each, idOf(each)]
     const name = members?.find(({ id }) => id === memberId)?.name ?? ''
-    return inShort({
-      ...said,
+    return truncateGroups({
+      ...observation,
       clusterId: 'probe',
       nodeId: memberId,
       name: name === '' ? memberId : name,
@@ -140,13 +146,13 @@ function observationsOf(
   })
 }
 
-/** A Failure only if the certificates or keys given cannot be used at all; everything else is told in the report. */
-export async function probe(
+/** Fails only if the given certificates or keys are unusable. All other errors are part of the report. */
+export async function runConnectionTest(
   engine: Engine,
   target: Target,
   nowMs: () => number,
   tunnels: Tunnels | null,
-): Promise<Result<Probed, 'bad-certificate'>> {
+): Promise<Result<ConnectionTestResult, 'bad-certificate'>> {
   const tls = await loadTls(target.tls, nowMs())
   if (!tls.ok) return fail(tls.error.code, tls.error.message, tls.error.hint)
   const access = {
@@ -158,15 +164,15 @@ export async function probe(
   }
   const reports = await Promise.all(
     [...new Set(target.endpoints)].map((endpoint) =>
-      throughTunnel(tunnels, endpoint, (tunnel) => probeEndpoint(engine, endpoint, { ...access, tunnel })),
+      withTunnel(tunnels, endpoint, (tunnel) => testEndpoint(engine, endpoint, { ...access, tunnel })),
     ),
   )
-  const answered = answeredOf(reports)
-  const first = answered[0]?.answer
-  const members = new Map(answered.flatMap(({ answer }) => answer.members ?? []).map((member) => [member.id, member]))
-  const report: ProbeReport = {
+  const responses = successfulResponses(reports)
+  const first = responses[0]?.answer
+  const members = new Map(responses.flatMap(({ answer }) => answer.members ?? []).map((member) => [member.id, member]))
+  const report: ConnectionTestReport = {
     reachable: first !== undefined,
-    engine: first === undefined ? null : labelOf(engine.name, first),
+    engine: first === undefined ? null : engineLabel(engine.name, first),
     clusterId: first?.clusterId ?? null,
     ...(first?.clusterName && {
       clusterName: first.clusterName.replace(/\p{C}/gu, ' ').trim().slice(0, CLUSTER_NAME_CHARACTERS_MAX),
@@ -174,25 +180,24 @@ export async function probe(
     membersFound: [...members.values()].map(({ id, name, addresses }) => ({
       id,
       name: name === '' ? id : name,
-      endpoint: addresses[0] ?? answered.find(({ answer }) => answer.memberId === id)?.endpoint ?? '',
+      endpoint: addresses[0] ?? responses.find(({ answer }) => answer.memberId === id)?.endpoint ?? '',
     })),
     steps: reports.flatMap((each) => each.steps),
-    observations: observationsOf(answered, nowMs(), tunnels === null ? 'direct' : 'ssh'),
+    observations: observationsOf(responses, nowMs(), tunnels === null ? 'direct' : 'ssh'),
   }
   return ok({ report, failure: failureOf(reports) })
 }
 
 /**
- * The report with every member that would be observed, also those that are only hinted at, and with what each of them
- * says.
+ * Extends the report with every member that would be observed, including hinted ones, and with the observation of each.
  */
 export async function withAllMembers(
-  report: ProbeReport,
+  report: ConnectionTestReport,
   engine: Engine,
   target: Target,
   nowMs: () => number,
   tunnels: Tunnels | null,
-): Promise<ProbeReport> {
+): Promise<ConnectionTestReport> {
   const tls = await loadTls(target.tls, nowMs())
   if (!report.reachable || !tls.ok) return report
   const cluster = new ObservedCluster({
@@ -203,15 +208,15 @@ export async function withAllMembers(
     tunnels,
     withheld: null,
     nowMs,
-    timeoutMs: PROBE_TIMEOUT_MS,
+    timeoutMs: CONNECTION_TEST_TIMEOUT_MS,
   })
-  await orAfter(cluster.discover(), 2 * PROBE_TIMEOUT_MS, undefined)
+  await withTimeoutOr(cluster.discover(), 2 * CONNECTION_TEST_TIMEOUT_MS, undefined)
   const { expected, observations } = cluster.moment()
   cluster.close()
   if (cluster.membership.members.length === 0) return report
   const steps = report.steps.map((step) =>
     step.step === 'members' && step.ok
-      ? membersNamed(
+      ? membersStep(
           step.endpoint,
           expected.map(({ name }) => name),
         )
@@ -221,6 +226,6 @@ export async function withAllMembers(
     ...report,
     steps,
     membersFound: expected.map(({ id, name, endpoint }) => ({ id, name, endpoint })),
-    observations: observations.map(inShort),
+    observations: observations.map(truncateGroups),
   }
 }

@@ -1,19 +1,19 @@
-/** What a single look claims of a message broker whose members say these things. */
-import { sentencesOfRules } from '../../../contract/engines'
-import { silentObservation, type NodeObservation } from '../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, say } from '../../../core/observe'
-import type { Expected } from './engine'
-import { saidWith } from './said'
+/** Derives the state of a message broker from a single round of member observations. */
+import { messagesOfRules } from '../../../contract/engines'
+import { unreachableObservation, type NodeObservation } from '../../../core/observation'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../core/observe'
+import type { EngineSpec } from './engine'
+import { buildObservation } from './said'
 
-export type Said = Pick<NodeObservation, 'groups'> & Partial<Pick<NodeObservation, 'readings' | 'storage'>>
+export type BrokerObservation = Pick<NodeObservation, 'groups'> & Partial<Pick<NodeObservation, 'readings' | 'storage'>>
 
-/** A member that says null refuses connections. */
-export function claimsOf({ rules }: Expected, members: Readonly<Record<string, Said | null>>) {
+/** A member whose observation is null refuses connections. */
+export function deriveBrokerState({ rules }: EngineSpec, members: Readonly<Record<string, BrokerObservation | null>>) {
   const observations = Object.entries(members).map(([nodeId, said]): NodeObservation => {
     const about = { clusterId: 'c', nodeId, name: nodeId, atMs: 0, source: { endpoint: '', path: 'direct' as const } }
     return said === null
-      ? silentObservation(about, 'refused', '')
-      : { ...about, ...saidWith({ rttMs: 1, version: '', ...said }) }
+      ? unreachableObservation(about, 'refused', '')
+      : { ...about, ...buildObservation({ rttMs: 1, version: '', ...said }) }
   })
   const expected = Object.keys(members).map((id) => ({ id, name: id, endpoint: '', voter: true }))
   const thresholds = {
@@ -31,7 +31,7 @@ export function claimsOf({ rules }: Expected, members: Readonly<Record<string, S
     state,
     need,
     canLose: margin.canLose,
-    sentence: say(sentence, sentencesOfRules(rules, 'en')),
+    sentence: renderMessage(sentence, messagesOfRules(rules, 'en')),
     issues: [...new Set(issues.map(({ code }) => code))].sort(),
     groups,
   }

@@ -1,24 +1,24 @@
-/** What the drivers of message brokers share. Pure. */
+/** Helpers shared by the message broker drivers. Pure. */
 import type { EngineMetric } from '../../../contract/engines'
 import type { EngineMetricName } from '../../../core/observation'
 
-const NAMED_MAX = 3
+const LISTED_NAMES_MAX = 3
 
-/** The first few of possibly thousands of queues or streams, as the detail of one reading. */
-export const firstOf = (names: readonly string[]): string =>
-  [...names.slice(0, NAMED_MAX), ...(names.length > NAMED_MAX ? ['…'] : [])].join(', ')
+/** Lists the first few of possibly thousands of queues or streams, as the detail of one reading. */
+export const listFirstNames = (names: readonly string[]): string =>
+  [...names.slice(0, LISTED_NAMES_MAX), ...(names.length > LISTED_NAMES_MAX ? ['…'] : [])].join(', ')
 
-type Words = readonly [title: string, help: string]
+type MetricTexts = readonly [title: string, help: string]
 type MetricRow = readonly [
   EngineMetricName,
   EngineMetric['unit'],
   EngineMetric['whole'],
-  english: Words,
-  chinese: Words,
+  english: MetricTexts,
+  chinese: MetricTexts,
   rule?: EngineMetric['rule'],
 ]
 
-export const metricsOf = (rows: readonly MetricRow[]): EngineMetric[] =>
+export const defineBrokerMetrics = (rows: readonly MetricRow[]): EngineMetric[] =>
   rows.map(([name, unit, whole, english, chinese, rule]) => ({
     name,
     unit,
@@ -27,8 +27,10 @@ export const metricsOf = (rows: readonly MetricRow[]): EngineMetric[] =>
     words: { en: { title: english[0], help: english[1] }, 'zh-CN': { title: chinese[0], help: chinese[1] } },
   }))
 
-/** Leaves out what was not measured. Fractions keep three digits, so that the history stays small. */
-export const measured = (
+/**
+ * Omits values that were not measured. Rounds fractions to three significant digits, so that the history stays small.
+ */
+export const compactMetricValues = (
   values: Readonly<Record<EngineMetricName, number | undefined>>,
 ): Record<EngineMetricName, number> =>
   Object.fromEntries(

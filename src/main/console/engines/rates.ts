@@ -1,11 +1,11 @@
 /** Turns the counters of one member into rates per second. */
 
-/** A rate is measured over at least this long, so that one late poll makes no spike. */
+/** The minimum interval over which a rate is measured, so that one late poll causes no spike. */
 const SPAN_MS_MIN = 1_000
 
 /**
- * Returns the function that takes the counters of each poll and gives their rates. A counter has no rate until it was
- * read twice, or after it was reset. Keep one for each session.
+ * Returns a function that takes the counters of each poll and returns their rates. A counter has no rate until it has
+ * been read twice, nor right after a reset. Create one per session.
  */
 export function createRates<Name extends string>(): (
   counters: Partial<Record<Name, number>>,
@@ -19,7 +19,7 @@ export function createRates<Name extends string>(): (
     for (const name of Object.keys(counters) as Name[]) {
       const perSecond =
         (1_000 * ((counters[name] ?? NaN) - (last?.counters[name] ?? NaN))) / (atMs - (last?.atMs ?? NaN))
-      // Three digits keep the history small.
+      // Three significant digits keep the history small.
       if (perSecond >= 0 && Number.isFinite(perSecond)) rates[name] = Number(perSecond.toPrecision(3))
     }
     last = { counters, atMs }

@@ -1,148 +1,164 @@
 /**
- * Finds out which engine answers at a port. No secret is sent, and connections are few: servers block hosts that break
- * off many handshakes, and some log a line of HTTP as an attack. So the likeliest engine is asked first, and HTTP is
- * spoken last.
+ * Detects which engine listens at a port. Sends no secret and opens few connections: servers block hosts that abort
+ * many handshakes, and some log an HTTP request as an attack. So the likeliest engine is tried first, and HTTP last.
  */
 import { TLSSocket } from 'node:tls'
-import type { Expected } from './engine'
-import { Line } from './line'
+import type { EngineSpec } from './engine'
+import { MemberConnection } from './line'
 import type { TlsMaterial } from './pem'
 import type { Tunnel } from './ports'
-import { greetingOf, mysqlIn, questionOf, splitEndpoint, unsupported } from './transport'
-import { fromSocket, fromTunnel, timedOut, type Trouble } from './trouble'
+import {
+  classifyGreeting,
+  parseMysqlGreeting,
+  greetingRequest,
+  splitEndpoint,
+  unsupportedServerError,
+} from './transport'
+import { fromSocketError, fromTunnelFailure, timeoutError, type ConnectionError } from './trouble'
 
-/** How long a server may take to speak by itself. One that is slower is still heard in the next round. */
+/** How long to wait for a server to speak first. A slower one is still detected in the next round. */
 const LISTEN_MS = 500
-const ANSWER_TIMEOUT_MS = 2_000
-const ANSWER_BYTES_MAX = 16 * 1024
+const RESPONSE_TIMEOUT_MS = 2_000
+const RESPONSE_BYTES_MAX = 16 * 1024
 const UNVERIFIED: TlsMaterial = { ca: null, certificate: null, key: null, serverName: null, verify: 'none' }
 
-export interface Answering {
-  /** Null if the port answers as none of the engines. */
-  readonly engine: Expected | null
+export interface EngineDetection {
+  /** Null if the response matches none of the engines. */
+  readonly engine: EngineSpec | null
   readonly isSecure: boolean
-  /** Why nobody was asked, or that the server is known and not supported; else null. */
-  readonly trouble: Trouble | null
+  /** The connection error, or the error for a known but unsupported server; otherwise null. */
+  readonly trouble: ConnectionError | null
 }
 
-/** What one connection brought. */
-interface Heard {
-  engine: Expected | null
-  /** The name and version, if MySQL has greeted. */
+/** The result of one connection. */
+interface GreetingResult {
+  engine: EngineSpec | null
+  /** The name and version, if the greeting came from MySQL. */
   mysql: string | null
-  kind: ReturnType<typeof greetingOf>['kind']
+  kind: ReturnType<typeof classifyGreeting>['kind']
   isConnected: boolean
   speaksTls: boolean
   error: Error | null
 }
 
-const speaksFirst = ({ greeting }: Expected): boolean => 'send' in greeting && greeting.send === ''
-const speaksHttp = ({ greeting }: Expected): boolean => 'path' in greeting
+const speaksFirst = ({ greeting }: EngineSpec): boolean => 'send' in greeting && greeting.send === ''
+const speaksHttp = ({ greeting }: EngineSpec): boolean => 'path' in greeting
 
 /**
- * Greets as `asked` expects it, or only listens. A decisive answer closes the line, and so ends the other questions of
- * its round.
+ * Sends the greeting of `candidate`, or only listens if it is null. A decisive response closes the connection, which
+ * ends the other attempts of its round.
  */
-function hear(line: Line, asked: Expected | null, engines: readonly Expected[]): Promise<Heard> {
-  const heard: Heard = { engine: null, mysql: null, kind: 'silent', isConnected: false, speaksTls: false, error: null }
-  const candidates = engines.filter((each) => asked === null || each === asked || speaksFirst(each))
-  const plain = line.plain().once('connect', () => {
-    heard.isConnected = true
+function exchangeGreeting(
+  connection: MemberConnection,
+  candidate: EngineSpec | null,
+  engines: readonly EngineSpec[],
+): Promise<GreetingResult> {
+  const result: GreetingResult = {
+    engine: null,
+    mysql: null,
+    kind: 'silent',
+    isConnected: false,
+    speaksTls: false,
+    error: null,
+  }
+  const candidates = engines.filter((each) => candidate === null || each === candidate || speaksFirst(each))
+  const plain = connection.openPlainSocket().once('connect', () => {
+    result.isConnected = true
   })
   const socket =
-    line.tlsOptions === null
+    connection.tlsOptions === null
       ? plain
-      : line.secure(plain).once('secureConnect', () => {
-          heard.speaksTls = true
+      : connection.upgradeToTls(plain).once('secureConnect', () => {
+          result.speaksTls = true
         })
-  const timer = setTimeout(() => socket.destroy(), asked === null ? LISTEN_MS : ANSWER_TIMEOUT_MS)
+  const timer = setTimeout(() => socket.destroy(), candidate === null ? LISTEN_MS : RESPONSE_TIMEOUT_MS)
   let bytes = Buffer.alloc(0)
   socket.on('data', (part: Buffer) => {
     bytes = Buffer.concat([bytes, part])
-    heard.engine = candidates.find((each) => greetingOf(bytes, each).kind === 'expected') ?? null
-    heard.mysql = mysqlIn(bytes)
-    heard.kind = asked === null ? 'other' : greetingOf(bytes, asked).kind
+    result.engine = candidates.find((each) => classifyGreeting(bytes, each).kind === 'expected') ?? null
+    result.mysql = parseMysqlGreeting(bytes)
+    result.kind = candidate === null ? 'other' : classifyGreeting(bytes, candidate).kind
     if (
-      heard.engine !== null ||
-      heard.mysql !== null ||
-      heard.kind === 'expects-tls' ||
-      (heard.kind === 'http' && asked !== null && !speaksHttp(asked))
+      result.engine !== null ||
+      result.mysql !== null ||
+      result.kind === 'expects-tls' ||
+      (result.kind === 'http' && candidate !== null && !speaksHttp(candidate))
     )
-      line.close()
-    else if (bytes.length > ANSWER_BYTES_MAX) socket.destroy()
+      connection.close()
+    else if (bytes.length > RESPONSE_BYTES_MAX) socket.destroy()
   })
   socket.on('error', (error: NodeJS.ErrnoException) => {
-    heard.error = error
-    heard.speaksTls ||= socket instanceof TLSSocket && /alert/i.test(`${error.code ?? ''} ${error.message}`)
+    result.error = error
+    result.speaksTls ||= socket instanceof TLSSocket && /alert/i.test(`${error.code ?? ''} ${error.message}`)
   })
-  if (asked !== null) socket.write(questionOf(asked, line.host), 'latin1')
+  if (candidate !== null) socket.write(greetingRequest(candidate, connection.host), 'latin1')
   return new Promise((resolve) =>
     socket.once('close', () => {
       clearTimeout(timer)
-      resolve(heard)
+      resolve(result)
     }),
   )
 }
 
-async function askInRounds(
+async function greetInRounds(
   endpoint: string,
   tls: TlsMaterial | null,
   tunnel: Tunnel | null,
-  engines: readonly Expected[],
-): Promise<readonly Heard[]> {
+  engines: readonly EngineSpec[],
+): Promise<readonly GreetingResult[]> {
   const likely = engines.filter(
     ({ defaultPort }) => engines.length === 1 || defaultPort === splitEndpoint(endpoint).port,
   )
   const others = engines.filter((each) => !likely.includes(each) && !speaksFirst(each))
-  const inBytes = others.filter((each) => !speaksHttp(each))
-  const all: Heard[] = []
-  for (const round of [likely.length > 0 ? likely : [null], inBytes, others.filter(speaksHttp)]) {
-    if (round === inBytes && all.some(({ kind }) => kind === 'http')) continue
-    const line = new Line(endpoint, { tls, tunnel, auth: null })
-    all.push(...(await Promise.all(round.map((asked) => hear(line, asked, engines)))))
-    line.close()
-    const isInVain =
+  const nonHttp = others.filter((each) => !speaksHttp(each))
+  const all: GreetingResult[] = []
+  for (const round of [likely.length > 0 ? likely : [null], nonHttp, others.filter(speaksHttp)]) {
+    if (round === nonHttp && all.some(({ kind }) => kind === 'http')) continue
+    const connection = new MemberConnection(endpoint, { tls, tunnel, auth: null })
+    all.push(...(await Promise.all(round.map((candidate) => exchangeGreeting(connection, candidate, engines)))))
+    connection.close()
+    const isFutile =
       tls === null
         ? all.every(({ isConnected, error }) => !isConnected && error !== null) || tunnel?.failure
         : all.every(({ speaksTls, error }) => !speaksTls && (error !== null || round[0] !== null))
-    if (isInVain || all.some(({ engine, mysql, kind }) => engine !== null || mysql !== null || kind === 'expects-tls'))
+    if (isFutile || all.some(({ engine, mysql, kind }) => engine !== null || mysql !== null || kind === 'expects-tls'))
       break
   }
   return all
 }
 
 /**
- * Never throws. `tls` says that TLS is likelier, and brings the client certificate. The server's certificate is not
- * verified, as nothing secret is sent.
+ * Never throws. A non-null `tls` makes TLS the first attempt and supplies the client certificate. The server
+ * certificate is not verified, because no secret is sent.
  */
-export async function recognise(
+export async function detectEngine(
   endpoint: string,
   { tls, tunnel }: { readonly tls: TlsMaterial | null; readonly tunnel: Tunnel | null },
-  engines: readonly Expected[],
-): Promise<Answering> {
+  engines: readonly EngineSpec[],
+): Promise<EngineDetection> {
   const secure: TlsMaterial = { ...(tls ?? UNVERIFIED), verify: 'none' }
-  const all: Heard[] = []
-  for (const way of tls === null ? [null, secure] : [secure, null]) {
-    const heard = await askInRounds(
+  const all: GreetingResult[] = []
+  for (const tlsAttempt of tls === null ? [null, secure] : [secure, null]) {
+    const result = await greetInRounds(
       endpoint,
-      way,
+      tlsAttempt,
       tunnel,
-      engines.filter(({ startsPlain }) => way === null || startsPlain !== true),
+      engines.filter(({ startsPlain }) => tlsAttempt === null || startsPlain !== true),
     )
-    all.push(...heard)
-    const engine = heard.find((each) => each.engine !== null)?.engine ?? null
-    if (engine !== null || heard.some(({ speaksTls }) => speaksTls))
-      return { engine, isSecure: way !== null, trouble: null }
-    const mysql = heard.find((each) => each.mysql !== null)?.mysql ?? null
-    if (mysql !== null) return { engine: null, isSecure: false, trouble: unsupported(endpoint, mysql) }
+    all.push(...result)
+    const engine = result.find((each) => each.engine !== null)?.engine ?? null
+    if (engine !== null || result.some(({ speaksTls }) => speaksTls))
+      return { engine, isSecure: tlsAttempt !== null, trouble: null }
+    const mysql = result.find((each) => each.mysql !== null)?.mysql ?? null
+    if (mysql !== null) return { engine: null, isSecure: false, trouble: unsupportedServerError(endpoint, mysql) }
     if (tunnel?.failure)
-      return { engine: null, isSecure: false, trouble: fromTunnel(endpoint, tunnel.via, tunnel.failure) }
+      return { engine: null, isSecure: false, trouble: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
   }
   const error = all.find((each) => each.error !== null)?.error
   const trouble = all.some(({ isConnected }) => isConnected)
     ? null
     : error
-      ? fromSocket(endpoint, error)
-      : timedOut(endpoint, 'tcp', ANSWER_TIMEOUT_MS)
+      ? fromSocketError(endpoint, error)
+      : timeoutError(endpoint, 'tcp', RESPONSE_TIMEOUT_MS)
   return { engine: null, isSecure: false, trouble }
 }

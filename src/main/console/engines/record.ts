@@ -1,4 +1,4 @@
-/** What is kept on disk of an attached cluster, with no secret in clear. */
+/** The stored record of an attached cluster. Contains no plaintext secret. */
 import * as v from 'valibot'
 import { targetSchema, type Target } from '../../../contract/engines'
 import type { SecretStore } from '../../../contract/ports'
@@ -7,8 +7,8 @@ import { isPemText } from './pem'
 
 const text = v.pipe(v.string(), v.maxLength(2_048))
 const texts = v.pipe(v.array(text), v.maxLength(1_000))
-/** How one secret of a target is held: not needed, sealed, or in memory only. */
-const held = v.variant('kind', [
+/** How one secret of a target is stored: not needed, encrypted (`sealed`), or in memory only. */
+const storedSecret = v.variant('kind', [
   v.object({ kind: v.literal('none') }),
   v.object({ kind: v.literal('sealed'), sealed: v.pipe(v.string(), v.maxLength(1024 * 1024)) }),
   v.object({ kind: v.literal('memory') }),
@@ -31,7 +31,7 @@ const membershipFields = {
 }
 const membership = v.union([
   v.object({ engineClusterId: v.nullable(text), ...membershipFields }),
-  // As version 0.1.0 wrote it.
+  // The format of version 0.1.0.
   v.pipe(
     v.object({ etcdClusterId: v.nullable(text), ...membershipFields }),
     v.transform(({ etcdClusterId, ...rest }) => ({ engineClusterId: etcdClusterId, ...rest })),
@@ -39,28 +39,28 @@ const membership = v.union([
 ])
 
 export const recordSchema = v.object({
-  /** Without its secrets: the password is '', a key that was given as text is null. */
+  /** The target without its secrets: the password is '', and a key that was given as text is null. */
   target: targetSchema,
-  password: held,
-  secondPassword: v.exactOptional(held),
-  dbPassword: v.exactOptional(held),
-  key: held,
-  /** Who the members are, and where: engines forget the dead. */
+  password: storedSecret,
+  secondPassword: v.exactOptional(storedSecret),
+  dbPassword: v.exactOptional(storedSecret),
+  key: storedSecret,
+  /** The members and their addresses, stored because engines forget dead members. */
   membership,
 })
 export interface EngineRecord extends Omit<v.InferOutput<typeof recordSchema>, 'membership'> {
   readonly membership: Membership
 }
 
-export interface SecretTexts {
+export interface PlaintextSecrets {
   readonly password: string | null
   readonly secondPassword: string | null
   readonly dbPassword: string | null
   readonly key: string | null
 }
 
-/** An empty password and the path of a key are no secrets; the text of a key is. */
-export function secretsOf(target: Target): SecretTexts {
+/** Extracts the secrets. An empty password and a key's path are not secrets; a key's PEM text is. */
+export function secretsOf(target: Target): PlaintextSecrets {
   const key = target.tls?.key ?? null
   return {
     password: target.auth?.password || null,
@@ -80,7 +80,7 @@ export function withoutSecrets(target: Target): Target {
   }
 }
 
-export function withSecrets(target: Target, secrets: SecretTexts): Target {
+export function withSecrets(target: Target, secrets: PlaintextSecrets): Target {
   return {
     ...target,
     tls: target.tls === null || secrets.key === null ? target.tls : { ...target.tls, key: secrets.key },
@@ -101,8 +101,8 @@ async function sealOne(store: SecretStore, secret: string | null): Promise<Engin
 
 export async function sealSecrets(
   store: SecretStore,
-  secrets: SecretTexts,
-): Promise<Pick<EngineRecord, keyof SecretTexts>> {
+  secrets: PlaintextSecrets,
+): Promise<Pick<EngineRecord, keyof PlaintextSecrets>> {
   return {
     password: await sealOne(store, secrets.password),
     key: await sealOne(store, secrets.key),
@@ -111,9 +111,12 @@ export async function sealSecrets(
   }
 }
 
-/** Null if at least one secret is needed and cannot be had. The members can be read without the database password. */
-export async function unsealSecrets(store: SecretStore, record: EngineRecord): Promise<SecretTexts | null> {
-  const opened: Record<keyof SecretTexts, string | null> = {
+/**
+ * Returns null if a required secret is unavailable. The database password is optional: members can be polled without
+ * it.
+ */
+export async function unsealSecrets(store: SecretStore, record: EngineRecord): Promise<PlaintextSecrets | null> {
+  const unsealed: Record<keyof PlaintextSecrets, string | null> = {
     password: null,
     secondPassword: null,
     dbPassword: null,
@@ -122,9 +125,9 @@ export async function unsealSecrets(store: SecretStore, record: EngineRecord): P
   for (const name of ['password', 'secondPassword', 'dbPassword', 'key'] as const) {
     const secret = record[name]
     if (secret === undefined || secret.kind === 'none') continue
-    const clear = secret.kind === 'sealed' ? await store.unseal(secret.sealed).catch(() => null) : null
-    if (clear === null && name !== 'dbPassword') return null
-    opened[name] = clear
+    const plaintext = secret.kind === 'sealed' ? await store.unseal(secret.sealed).catch(() => null) : null
+    if (plaintext === null && name !== 'dbPassword') return null
+    unsealed[name] = plaintext
   }
-  return opened
+  return unsealed
 }

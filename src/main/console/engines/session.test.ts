@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Expected } from './engine'
-import { saidWith } from './said'
-import { driverOf } from './session'
+import type { EngineSpec } from './engine'
+import { buildObservation } from './said'
+import { createSessionDriver } from './session'
 
-const TOY: Expected = {
+const TOY: EngineSpec = {
   id: 'toy',
   name: 'Toy',
   tls: { scheme: 'toys' },
@@ -18,7 +18,7 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
   onTestFinished(() => void vi.useRealTimers())
   const [server, open] = [{ endsAtMs: Date.now() + 1_000, isExpired: false }, new Set<number>()]
   let sessions = 0
-  const member = driverOf(TOY, (line) => {
+  const member = createSessionDriver(TOY, (line) => {
     const [number, { isExpired }] = [++sessions, server]
     Object.assign(line, { certificateEndsAtMs: server.endsAtMs, shookHandsAtMs: performance.now() })
     open.add(number)
@@ -26,7 +26,7 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
       clusterId: null,
       memberId: `session ${number}`,
       members: null,
-      said: saidWith({ rttMs: 1, groups: [], version: '1' }),
+      said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
     }
     return {
       read: () => (isExpired ? Promise.reject(new Error('certificate has expired')) : Promise.resolve(answer)),
@@ -35,7 +35,7 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
   }).connect('a:1', { tls: null, auth: null, tunnel: null })
   const answererAfter = async (ms: number) => {
     vi.advanceTimersByTime(ms)
-    const outcome = await member.ask(60_000, [])
+    const outcome = await member.poll(60_000, [])
     return outcome.ok && outcome.answer.memberId
   }
   expect([await answererAfter(0), await answererAfter(5_000)]).toEqual(['session 1', 'session 1'])

@@ -1,122 +1,149 @@
 /**
- * Makes a driver of the one thing that differs between engines: how to read a member over a line. Deadlines,
- * reconnecting, and words for what broke are the same for all.
+ * Builds a driver from the only engine-specific part: how to read a member over a `MemberConnection`. Deadlines,
+ * reconnecting and error messages are shared by all engines.
  */
 import { isValiError } from 'valibot'
-import { orAfter } from '../time/or-after'
-import type { Access, Answer, AskOutcome, Driver, Examined, Expected, Greeting, Member } from './engine'
-import { ABANDON_AFTER_MS, OBSERVE_TIMEOUT_MS } from './limits'
-import { Line } from './line'
+import { withTimeoutOr } from '../time/or-after'
+import type {
+  ConnectionConfig,
+  MemberResponse,
+  PollResult,
+  Driver,
+  DriverTestResult,
+  EngineSpec,
+  Greeting,
+  MemberClient,
+} from './engine'
+import { ABANDON_AFTER_MS, POLL_TIMEOUT_MS } from './limits'
+import { MemberConnection } from './line'
 import type { KnownMember } from './membership'
-import { labelOf } from './said'
-import { explain, failedStep, membersNamed, passed } from './transport'
-import { badAnswer, fromSocket, fromTls, timedOut, TroubleError, type Trouble } from './trouble'
+import { engineLabel } from './said'
+import { diagnoseFailure, failedStep, membersStep, passedStep } from './transport'
+import {
+  badResponseError,
+  fromSocketError,
+  fromTlsError,
+  timeoutError,
+  DriverError,
+  type ConnectionError,
+} from './trouble'
 
 /**
- * A standing connection to one member. After any failure the line is closed, and the next round opens a new session.
+ * A persistent session with one member. After any failure the connection is closed, and the next poll opens a new
+ * session.
  */
 export interface Session {
   /**
-   * One round of questions; never two at once. Throws a `TroubleError` for what the engine refuses, and any other error
-   * as it came.
+   * Runs the requests of one poll; never called concurrently. Throws a `DriverError` if the engine refuses a request,
+   * and passes other errors through.
    */
-  read(known: readonly KnownMember[]): Promise<Answer>
-  /** Says goodbye, and stops what runs in the background. The line is closed after it. */
+  read(known: readonly KnownMember[]): Promise<MemberResponse>
+  /** Ends the session gracefully and stops background work. The connection is closed afterwards. */
   close?(): void
 }
 
-const OF_TLS = /CERT|SSL|TLS|UNABLE_TO_|SELF_SIGNED|EPROTO/
-const OF_SOCKETS = /^(ECONNREFUSED|ENOTFOUND|EAI_|E(HOST|NET)UNREACH|EADDRNOTAVAIL|ETIMEDOUT)/
-const WHY_CHARACTERS_MAX = 200
+const TLS_ERROR_CODES = /CERT|SSL|TLS|UNABLE_TO_|SELF_SIGNED|EPROTO/
+const SOCKET_ERROR_CODES = /^(ECONNREFUSED|ENOTFOUND|EAI_|E(HOST|NET)UNREACH|EADDRNOTAVAIL|ETIMEDOUT)/
+const REASON_CHARACTERS_MAX = 200
 
-function troubleOf(expected: Expected, { endpoint, access, cut }: Line, thrown: unknown): Trouble {
+function toConnectionError(
+  spec: EngineSpec,
+  { endpoint, access, abortError: cut }: MemberConnection,
+  thrown: unknown,
+): ConnectionError {
   const error: NodeJS.ErrnoException = cut ?? (thrown instanceof Error ? thrown : new Error(String(thrown)))
-  if (error instanceof TroubleError) return error.trouble
-  if (error.name === 'AbortError') return timedOut(endpoint, 'status', OBSERVE_TIMEOUT_MS)
-  if (OF_SOCKETS.test(String(error.code))) return fromSocket(endpoint, error)
-  if (access.tls !== null && OF_TLS.test(String(error.code)))
-    return fromTls(endpoint, error, access.tls.certificate !== null, expected)
+  if (error instanceof DriverError) return error.trouble
+  if (error.name === 'AbortError') return timeoutError(endpoint, 'status', POLL_TIMEOUT_MS)
+  if (SOCKET_ERROR_CODES.test(String(error.code))) return fromSocketError(endpoint, error)
+  if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
+    return fromTlsError(endpoint, error, access.tls.certificate !== null, spec)
   if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
-    return badAnswer(endpoint, expected, 'the connection ended before the answer did')
+    return badResponseError(endpoint, spec, 'the connection ended before the answer did')
   const path = isValiError(error) ? error.issues[0].path?.map(({ key }) => String(key)).join('.') : undefined
-  return badAnswer(
+  return badResponseError(
     endpoint,
-    expected,
-    `${path === undefined ? '' : `${path}: `}${error.message}`.slice(0, WHY_CHARACTERS_MAX).replace(/\.$/, ''),
+    spec,
+    `${path === undefined ? '' : `${path}: `}${error.message}`.slice(0, REASON_CHARACTERS_MAX).replace(/\.$/, ''),
   )
 }
 
 /**
- * Only a new handshake shows a renewed certificate. So a session is replaced after this long; sooner if its certificate
- * ends within `endsWithinMs`.
+ * Only a new handshake shows a renewed certificate, so a session is replaced after `afterMs`, or after `soonAfterMs` if
+ * its certificate expires within `endsWithinMs`.
  */
-const HANDSHAKE_AGAIN = { afterMs: 3_600_000, soonAfterMs: 60_000, endsWithinMs: 15 * 86_400_000 } as const
+const REHANDSHAKE = { afterMs: 3_600_000, soonAfterMs: 60_000, endsWithinMs: 15 * 86_400_000 } as const
 
-const needsHandshake = ({ shookHandsAtMs, certificateEndsAtMs }: Line): boolean =>
+const needsHandshake = ({
+  lastHandshakeAtMs: shookHandsAtMs,
+  certificateExpiresAtMs: certificateEndsAtMs,
+}: MemberConnection): boolean =>
   performance.now() - shookHandsAtMs >=
-  (certificateEndsAtMs - Date.now() < HANDSHAKE_AGAIN.endsWithinMs
-    ? HANDSHAKE_AGAIN.soonAfterMs
-    : HANDSHAKE_AGAIN.afterMs)
+  (certificateEndsAtMs - Date.now() < REHANDSHAKE.endsWithinMs ? REHANDSHAKE.soonAfterMs : REHANDSHAKE.afterMs)
 
-interface Standing {
-  readonly line: Line
+interface OpenSession {
+  readonly connection: MemberConnection
   readonly session: Session
 }
 
-function end(standing: Standing | null): void {
-  standing?.session.close?.()
-  standing?.line.close()
+function closeSession(current: OpenSession | null): void {
+  current?.session.close?.()
+  current?.connection.close()
 }
 
-class SessionMember implements Member {
-  readonly #open: () => Standing
-  readonly #expected: Expected
+class SessionClient implements MemberClient {
+  readonly #open: () => OpenSession
+  readonly #spec: EngineSpec
   readonly #endpoint: string
-  #standing: Standing | null = null
-  #reading: Promise<AskOutcome> | null = null
-  /** Ends the wait for the reading. */
-  #giveUp = (): void => undefined
+  #current: OpenSession | null = null
+  #inFlight: Promise<PollResult> | null = null
+  /** Stops waiting for the read in flight. */
+  #abortRead = (): void => undefined
   #isClosed = false
 
-  constructor(expected: Expected, endpoint: string, access: Access, open: (line: Line) => Session) {
-    this.#expected = expected
+  constructor(
+    spec: EngineSpec,
+    endpoint: string,
+    access: ConnectionConfig,
+    open: (connection: MemberConnection) => Session,
+  ) {
+    this.#spec = spec
     this.#endpoint = endpoint
     this.#open = () => {
-      const line = new Line(endpoint, access)
-      return { line, session: open(line) }
+      const connection = new MemberConnection(endpoint, access)
+      return { connection, session: open(connection) }
     }
   }
 
   /**
-   * A member that hangs keeps its one open question, so that connections do not pile up there. The late answer to it is
-   * old, and is not used.
+   * A hung member has at most one request in flight, so that connections do not pile up on it. The late response to
+   * that request is stale and is discarded.
    */
-  async ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome> {
-    const late: AskOutcome = { ok: false, trouble: timedOut(this.#endpoint, 'status', timeoutMs) }
+  async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
+    const timeoutResult: PollResult = { ok: false, trouble: timeoutError(this.#endpoint, 'status', timeoutMs) }
     const deadlineMs = performance.now() + timeoutMs
-    if (this.#reading !== null && (await orAfter(this.#reading, timeoutMs, null)) === null) return late
-    this.#reading ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => {
-      this.#reading = null
+    if (this.#inFlight !== null && (await withTimeoutOr(this.#inFlight, timeoutMs, null)) === null) return timeoutResult
+    this.#inFlight ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => {
+      this.#inFlight = null
     })
-    return orAfter(this.#reading, deadlineMs - performance.now(), late)
+    return withTimeoutOr(this.#inFlight, deadlineMs - performance.now(), timeoutResult)
   }
 
   close(): void {
     this.#isClosed = true
-    this.#hangUp()
+    this.#disconnect()
   }
 
-  async #read(known: readonly KnownMember[], patienceMs: number): Promise<AskOutcome> {
-    const abandoned: AskOutcome = { ok: false, trouble: timedOut(this.#endpoint, 'status', patienceMs) }
+  async #read(known: readonly KnownMember[], abortAfterMs: number): Promise<PollResult> {
+    const abandoned: PollResult = { ok: false, trouble: timeoutError(this.#endpoint, 'status', abortAfterMs) }
     if (this.#isClosed) return abandoned
-    if (this.#standing !== null && needsHandshake(this.#standing.line))
-      return this.#readAnew(this.#standing, known, patienceMs)
-    const isNew = this.#standing === null
-    const { line, session } = (this.#standing ??= this.#open())
-    line.beginRound()
-    const outcome = await orAfter(
-      new Promise<AskOutcome>((resolve) => {
-        this.#giveUp = () => {
+    if (this.#current !== null && needsHandshake(this.#current.connection))
+      return this.#readWithNewSession(this.#current, known, abortAfterMs)
+    const isNew = this.#current === null
+    const { connection, session } = (this.#current ??= this.#open())
+    connection.resetByteCount()
+    const outcome = await withTimeoutOr(
+      new Promise<PollResult>((resolve) => {
+        this.#abortRead = () => {
           resolve(abandoned)
         }
         Promise.resolve()
@@ -126,52 +153,56 @@ class SessionMember implements Member {
               resolve({ ok: true, answer })
             },
             (error: unknown) => {
-              resolve({ ok: false, trouble: troubleOf(this.#expected, line, error) })
+              resolve({ ok: false, trouble: toConnectionError(this.#spec, connection, error) })
             },
           )
       }),
-      patienceMs,
+      abortAfterMs,
       abandoned,
     )
     if (outcome.ok) return outcome
-    this.#hangUp()
-    // A connection that had stood may have been closed long ago. Only a new one tells how the member is now.
-    return isNew || outcome === abandoned ? outcome : this.#read(known, patienceMs)
+    this.#disconnect()
+    // A reused connection may have been closed long ago. Only a new one shows the member's current state.
+    return isNew || outcome === abandoned ? outcome : this.#read(known, abortAfterMs)
   }
 
-  /** If no new session can be opened, for example because the certificate has expired, the old one goes on. */
-  async #readAnew(old: Standing, known: readonly KnownMember[], patienceMs: number): Promise<AskOutcome> {
-    this.#standing = null
-    const outcome = await this.#read(known, patienceMs)
+  /** Falls back to the old session if no new one can be opened, for example because the certificate has expired. */
+  async #readWithNewSession(
+    old: OpenSession,
+    known: readonly KnownMember[],
+    abortAfterMs: number,
+  ): Promise<PollResult> {
+    this.#current = null
+    const outcome = await this.#read(known, abortAfterMs)
     if (outcome.ok || this.#isClosed) {
-      end(old)
+      closeSession(old)
       return outcome
     }
-    old.line.shookHandsAtMs = performance.now()
-    this.#standing = old
-    return this.#read(known, patienceMs)
+    old.connection.lastHandshakeAtMs = performance.now()
+    this.#current = old
+    return this.#read(known, abortAfterMs)
   }
 
-  #hangUp(): void {
-    const standing = this.#standing
-    this.#standing = null
-    this.#giveUp()
-    end(standing)
+  #disconnect(): void {
+    const current = this.#current
+    this.#current = null
+    this.#abortRead()
+    closeSession(current)
   }
 }
 
-async function examine(
-  expected: Expected,
-  member: Member,
+async function testMemberConnection(
+  spec: EngineSpec,
+  member: MemberClient,
   endpoint: string,
-  access: Access,
+  access: ConnectionConfig,
   greeting: Greeting,
   deadlineMs: number,
-): Promise<Examined> {
-  const outcome = await member.ask(Math.max(OBSERVE_TIMEOUT_MS, deadlineMs - Date.now()), [])
+): Promise<DriverTestResult> {
+  const outcome = await member.poll(Math.max(POLL_TIMEOUT_MS, deadlineMs - Date.now()), [])
   member.close()
   if (!outcome.ok) {
-    const trouble = explain(expected, endpoint, { trouble: null, greeting }, outcome.trouble)
+    const trouble = diagnoseFailure(spec, endpoint, { trouble: null, greeting }, outcome.trouble)
     return { steps: [failedStep(endpoint, trouble)], outcome: { ok: false, trouble } }
   }
   const { memberId, members } = outcome.answer
@@ -179,25 +210,25 @@ async function examine(
   return {
     outcome,
     steps: [
-      ...(expected.startsPlain === true && access.tls !== null ? [passed(endpoint, 'tls', 'passed.tls')] : []),
+      ...(spec.startsPlain === true && access.tls !== null ? [passedStep(endpoint, 'tls', 'passed.tls')] : []),
       ...(access.auth === null
         ? []
-        : [passed(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
-      passed(endpoint, 'status', 'passed.status', {
-        engine: labelOf(expected.name, outcome.answer),
+        : [passedStep(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
+      passedStep(endpoint, 'status', 'passed.status', {
+        engine: engineLabel(spec.name, outcome.answer),
         name: members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint,
       }),
-      ...(names.length === 0 ? [] : [membersNamed(endpoint, names)]),
+      ...(names.length === 0 ? [] : [membersStep(endpoint, names)]),
     ],
   }
 }
 
-/** `open` must not throw: it connects when the session is first read. */
-export function driverOf(expected: Expected, open: (line: Line) => Session): Driver {
-  const connect: Driver['connect'] = (endpoint, access) => new SessionMember(expected, endpoint, access, open)
+/** `open` must not throw: the session connects on its first read. */
+export function createSessionDriver(spec: EngineSpec, open: (connection: MemberConnection) => Session): Driver {
+  const connect: Driver['connect'] = (endpoint, access) => new SessionClient(spec, endpoint, access, open)
   return {
     connect,
-    examine: (endpoint, access, greeting, deadlineMs) =>
-      examine(expected, connect(endpoint, access), endpoint, access, greeting, deadlineMs),
+    testConnection: (endpoint, access, greeting, deadlineMs) =>
+      testMemberConnection(spec, connect(endpoint, access), endpoint, access, greeting, deadlineMs),
   }
 }

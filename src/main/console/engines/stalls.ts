@@ -1,18 +1,18 @@
-/** Notices members that have work and make no progress, as when a disk hangs. */
+/** Detects members that have pending work and make no progress, as when a disk hangs. */
 
 export const STALLED_AFTER_MS = 3_000
 
-export interface Stalled {
+export interface StalledMembers {
   readonly ids: ReadonlySet<string>
-  /** When a single look should ask again, if a member may turn out to be stalled. */
+  /** When a one-off check should poll again, if a member may turn out to be stalled. */
   readonly recheckInMs: number | null
 }
 
-export class Stalls {
+export class StallDetector {
   #waiting: ReadonlyMap<string, { readonly index: bigint; readonly sinceMs: number }> | null = null
 
-  /** `behind` has the position of each member that has work. */
-  after(behind: ReadonlyMap<string, bigint>, nowMs: number): Stalled {
+  /** `behind` holds the position of each member that has pending work. */
+  update(behind: ReadonlyMap<string, bigint>, nowMs: number): StalledMembers {
     const isFirst = this.#waiting === null
     this.#waiting = new Map(
       [...behind].map(([id, index]) => {
@@ -33,7 +33,7 @@ export class Stalls {
     }
   }
 
-  forget(): void {
+  reset(): void {
     this.#waiting = null
   }
 }

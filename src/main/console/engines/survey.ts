@@ -1,40 +1,46 @@
 /**
- * What runs on a host: engines are found by process, listening port and configuration file, and confirmed by asking the
- * port. Nothing is changed there, and no root is needed.
+ * Scans a host for engines by process, listening port and configuration file, and confirms each by connecting to its
+ * port. Changes nothing on the host, and needs no root.
  */
 import { randomBytes } from 'node:crypto'
-import type { Finding } from '../../../contract/attaching'
-import type { ReachCode } from '../../../contract/reach'
+import type { DiscoveredEngine } from '../../../contract/attaching'
+import type { SshErrorCode } from '../../../contract/reach'
 import { fail, ok, type Result } from '../../../core/base'
-import { orAfter } from '../time/or-after'
-import type { Traces } from './at-hand'
+import { withTimeoutOr } from '../time/or-after'
+import type { HostSignature } from './at-hand'
 import type { Engine } from './engine'
-import { endpointAt } from './membership'
+import { joinHostPort } from './membership'
 import type { Shell, Tunnels } from './ports'
-import { recognise } from './recognise'
-import { throughTunnel } from './through'
-import type { Reader } from './understand'
+import { detectEngine } from './recognise'
+import { withTunnel } from './through'
+import type { EngineParser } from './understand'
 
 const SCRIPT_TIMEOUT_MS = 30_000
 const OUTPUT_CHARACTERS_MAX = 1024 * 1024
-/** The script cuts as much. They hold also for a host that answers something else: patterns take long on long texts. */
+/**
+ * The script truncates to these limits. They are applied again in case the host returns something else, because the
+ * patterns are slow on long texts.
+ */
 const [COMMAND_CHARACTERS_MAX, LINE_CHARACTERS_MAX, LINES_MAX] = [16_000, 300, 40]
 const PROCESSES_MAX = 32
-/** Ports of one process that are tried. */
+/** The maximum number of ports tried per process. */
 const PORTS_MAX = 6
-const HERE = '127.0.0.1'
+const LOOPBACK = '127.0.0.1'
 
 /**
- * For the POSIX shell; reads Linux's /proc. Children of a process of the same name are passed over, as some engines
- * fork for each client. Of a file only the lines about ports leave the host.
+ * Returns a POSIX shell script that reads Linux's /proc. It skips processes whose parent has the same name, because
+ * some engines fork for each client. Only the lines about ports are sent from each file.
  */
-export const surveyScript = (traces: readonly Traces[], mark: string): string => String.raw`exec 2>/dev/null </dev/null
+export const hostScanScript = (
+  signature: readonly HostSignature[],
+  marker: string,
+): string => String.raw`exec 2>/dev/null </dev/null
 LC_ALL=C; export LC_ALL
 settings() { [ -f "$1" ] || return 0; printf 'file %s\n' "$1"; grep -iE '^[^#]*(port|listen)' "$1" | head -n ${LINES_MAX} | cut -c 1-${LINE_CHARACTERS_MAX} | sed 's/^/line /'; }
-echo; echo ${mark}
+echo; echo ${marker}
 for p in /proc/[0-9]*; do
   read -r name <"$p/comm" || continue
-  case $name in ${traces.flatMap(({ programs }) => programs).join('|')}) ;; *) continue ;; esac
+  case $name in ${signature.flatMap(({ programs }) => programs).join('|')}) ;; *) continue ;; esac
   uid= parent= above=
   while read -r key value rest; do case $key in PPid:) parent=$value ;; Uid:) uid=$value; break ;; esac; done <"$p/status"
   read -r above <"/proc/$parent/comm"
@@ -47,9 +53,9 @@ for p in /proc/[0-9]*; do
   set +f
 done
 echo usual
-for f in ${traces.flatMap(({ files }) => files).join(' ')}; do settings "$f"; done
+for f in ${signature.flatMap(({ files }) => files).join(' ')}; do settings "$f"; done
 cat /proc/net/tcp /proc/net/tcp6 | grep ' 0A ' | sed 's/^/listens /'
-echo ${mark}`
+echo ${marker}`
 
 interface File {
   readonly path: string
@@ -68,24 +74,24 @@ interface Listener {
   readonly uid: string
   readonly socket: string
 }
-interface Seen {
+interface ScanOutput {
   readonly processes: Process[]
   readonly files: File[]
   readonly listeners: Listener[]
 }
 
-/** The kernel writes each 32 bits of an address in the machine's order, which is taken to be little-endian. */
-function hostOf(hex: string): string {
+/** The kernel prints each 32-bit word of an address in host byte order, which is assumed to be little-endian. */
+function decodeProcAddress(hex: string): string {
   const bytes = Buffer.from(hex, 'hex').swap32()
-  if (bytes.every((each) => each === 0)) return HERE
+  if (bytes.every((each) => each === 0)) return LOOPBACK
   if (bytes.length === 4 || bytes.toString('hex').startsWith(`${'0'.repeat(20)}ffff`))
     return bytes.subarray(-4).join('.')
   return new URL(`http://[${bytes.toString('hex').replace(/.{4}(?=.)/g, '$&:')}]`).hostname.slice(1, -1)
 }
 
-export function seenIn(output: string): Seen {
-  const seen: Seen = { processes: [], files: [], listeners: [] }
-  let files = seen.files
+export function parseScanOutput(output: string): ScanOutput {
+  const scan: ScanOutput = { processes: [], files: [], listeners: [] }
+  let files = scan.files
   for (const line of output.split('\n')) {
     const [kind, ...words] = line.split(/ +/)
     const [uid = '', name = '', ...command] = words
@@ -94,67 +100,70 @@ export function seenIn(output: string): Seen {
     )
     const file = files.at(-1)
     if (kind === 'process')
-      seen.processes.push({
+      scan.processes.push({
         uid,
         name,
         command: command.join(' ').slice(0, COMMAND_CHARACTERS_MAX),
         sockets: [],
         files: (files = []),
       })
-    else if (kind === 'socket') seen.processes.at(-1)?.sockets.push(words.join(''))
-    else if (kind === 'usual') files = seen.files
+    else if (kind === 'socket') scan.processes.at(-1)?.sockets.push(words.join(''))
+    else if (kind === 'usual') files = scan.files
     else if (kind === 'file') files.push({ path: words.join(' '), text: '' })
     else if (kind === 'line' && file && file.text.split('\n').length <= LINES_MAX)
       file.text += `${words.join(' ').slice(0, LINE_CHARACTERS_MAX)}\n`
     else if (listens)
-      seen.listeners.push({
-        host: hostOf(listens[1] ?? ''),
+      scan.listeners.push({
+        host: decodeProcAddress(listens[1] ?? ''),
         port: Number.parseInt(listens[2] ?? '', 16),
         uid: listens[3] ?? '',
         socket: listens[4] ?? '',
       })
   }
-  return seen
+  return scan
 }
 
-/** One server, perhaps. */
-interface Lead extends Pick<Finding, 'hasProcess' | 'file'> {
+/** A possible server. */
+interface Candidate extends Pick<DiscoveredEngine, 'hasProcess' | 'file'> {
   readonly engine: Engine
-  /** The likeliest first. */
+  /** The addresses to try, likeliest first. */
   readonly places: readonly Pick<Listener, 'host' | 'port'>[]
 }
 
-const fits = (patterns: readonly string[], text: string): boolean =>
+const matchesGlob = (patterns: readonly string[], text: string): boolean =>
   patterns.some((each) => new RegExp(`^${each.replaceAll('.', String.raw`\.`).replaceAll('*', '.*')}$`).test(text))
 
-export function leadsOf(
+export function findCandidates(
   engine: Engine,
-  traces: Traces | undefined,
-  { processes, files, listeners }: Seen,
-): readonly Lead[] {
+  signature: HostSignature | undefined,
+  { processes, files, listeners }: ScanOutput,
+): readonly Candidate[] {
   const portsIn = (texts: readonly string[]): number[] =>
     texts.flatMap((text) =>
-      traces ? [...text.matchAll(new RegExp(traces.port, 'gm'))].map((match) => Number(match[1])) : [],
+      signature ? [...text.matchAll(new RegExp(signature.port, 'gm'))].map((match) => Number(match[1])) : [],
     )
   const at = (ports: readonly number[], among: readonly Listener[]): Listener[] =>
     [...new Set(ports)].flatMap(
       (port) =>
-        among.find((each) => each.port === port && each.host === HERE) ??
+        among.find((each) => each.port === port && each.host === LOOPBACK) ??
         among.find((each) => each.port === port) ??
         [],
     )
-  const usual = files.filter(({ path }) => fits(traces?.files ?? [], path))
+  const usual = files.filter(({ path }) => matchesGlob(signature?.files ?? [], path))
   const usualPorts = [...portsIn(usual.map(({ text }) => text)), engine.defaultPort]
   const running = processes
-    .filter(({ name, command }) => fits(traces?.programs ?? [], name) && traces?.command?.test(command) !== false)
+    .filter(
+      ({ name, command }) =>
+        matchesGlob(signature?.programs ?? [], name) && signature?.command?.test(command) !== false,
+    )
     .slice(0, PROCESSES_MAX)
-    .map((process): Lead => {
-      // Without root, the sockets of another user's process are not shown. Then any port of that user may be its own.
+    .map((process): Candidate => {
+      // Without root, the sockets of another user's process are hidden. Any port of that user may then belong to it.
       const own = listeners.filter(({ socket, uid }) =>
         process.sockets.length > 0 ? process.sockets.includes(socket) : uid === process.uid,
       )
       const named = at(portsIn([process.command, ...process.files.map(({ text }) => text)]), own)
-      // Ports between members are left alone as long as the one for clients is known.
+      // Peer ports are not contacted if the client port is known.
       const places =
         named.length > 0 ? named : at([...usualPorts, ...own.map(({ port }) => port).sort((a, b) => a - b)], own)
       return { engine, hasProcess: true, file: process.files[0]?.path ?? null, places }
@@ -162,7 +171,7 @@ export function leadsOf(
   // A container hides its process; a system without /proc hides all ports too.
   const open =
     listeners.length === 0
-      ? [...new Set(usualPorts)].slice(0, PORTS_MAX).map((port) => ({ host: HERE, port }))
+      ? [...new Set(usualPorts)].slice(0, PORTS_MAX).map((port) => ({ host: LOOPBACK, port }))
       : at(usualPorts, listeners).slice(0, PORTS_MAX)
   const file = usual[0]?.path ?? null
   return [
@@ -172,24 +181,36 @@ export function leadsOf(
   ]
 }
 
-/** Asks one port after the other, each once. */
-async function confirm(engine: Engine, leads: readonly Lead[], tunnels: Tunnels): Promise<Finding[]> {
-  const asked = new Set<number>()
-  const findings: Finding[] = []
-  for (const { places, hasProcess, file } of leads) {
-    let found: Finding = { engine: engine.id, endpoint: null, answers: false, isSecure: false, hasProcess, file }
+/** Tries the ports sequentially, each once. */
+async function confirmCandidates(
+  engine: Engine,
+  candidates: readonly Candidate[],
+  tunnels: Tunnels,
+): Promise<DiscoveredEngine[]> {
+  const triedPorts = new Set<number>()
+  const findings: DiscoveredEngine[] = []
+  for (const { places, hasProcess, file } of candidates) {
+    let found: DiscoveredEngine = {
+      engine: engine.id,
+      endpoint: null,
+      answers: false,
+      isSecure: false,
+      hasProcess,
+      file,
+    }
     for (const [at, { host, port }] of places
-      .filter((each) => !asked.has(each.port))
+      .filter((each) => !triedPorts.has(each.port))
       .slice(0, PORTS_MAX)
       .entries()) {
-      asked.add(port)
-      const endpoint = endpointAt(host, port)
-      const answering = await throughTunnel(tunnels, endpoint, (tunnel) =>
-        recognise(endpoint, { tls: null, tunnel }, [engine]),
+      triedPorts.add(port)
+      const endpoint = joinHostPort(host, port)
+      const detection = await withTunnel(tunnels, endpoint, (tunnel) =>
+        detectEngine(endpoint, { tls: null, tunnel }, [engine]),
       )
-      // A port that wants a client certificate does not say who it is. Only the likeliest is offered all the same.
-      if (answering.engine === null && !(answering.isSecure && at === 0)) continue
-      found = { ...found, endpoint, answers: answering.engine !== null, isSecure: answering.isSecure }
+      // A port that requires a client certificate does not identify its engine. It is still offered, but only if it is
+      // the likeliest port.
+      if (detection.engine === null && !(detection.isSecure && at === 0)) continue
+      found = { ...found, endpoint, answers: detection.engine !== null, isSecure: detection.isSecure }
       break
     }
     if (found.endpoint !== null || hasProcess || (places.length === 0 && findings.length === 0)) findings.push(found)
@@ -197,13 +218,13 @@ async function confirm(engine: Engine, leads: readonly Lead[], tunnels: Tunnels)
   return findings
 }
 
-async function outputOf(shell: Shell, traces: readonly Traces[]): Promise<Result<string, ReachCode>> {
-  const mark = randomBytes(16).toString('hex')
-  const started = await shell.run(surveyScript(traces, mark))
+async function runScanScript(shell: Shell, signature: readonly HostSignature[]): Promise<Result<string, SshErrorCode>> {
+  const marker = randomBytes(16).toString('hex')
+  const started = await shell.run(hostScanScript(signature, marker))
   if (!started.ok) return started
   const { stream } = started.value
   let output = ''
-  await orAfter(
+  await withTimeoutOr(
     new Promise((resolve) => {
       stream
         .setEncoding('utf8')
@@ -220,32 +241,34 @@ async function outputOf(shell: Shell, traces: readonly Traces[]): Promise<Result
   )
   stream.destroy()
   // A login script may print something first.
-  const [, said = '', after] = output.split(mark)
+  const [, scriptOutput = '', after] = output.split(marker)
   return after === undefined
     ? fail(
         'refused',
         'The host did not list its processes and ports.',
         'Check that your user has a shell there, or type the address.',
       )
-    : ok(said)
+    : ok(scriptOutput)
 }
 
-export async function survey(
+export async function scanHost(
   tunnels: Tunnels,
-  readers: readonly Reader[],
-): Promise<Result<readonly Finding[], ReachCode>> {
-  const reached = await tunnels.reach()
+  parsers: readonly EngineParser[],
+): Promise<Result<readonly DiscoveredEngine[], SshErrorCode>> {
+  const reached = await tunnels.connectHost()
   const output = reached.ok
-    ? await outputOf(
+    ? await runScanScript(
         reached.value,
-        readers.flatMap(({ traces }) => traces ?? []),
+        parsers.flatMap(({ traces: signature }) => signature ?? []),
       )
     : reached
   if (!output.ok) return output
-  const seen = seenIn(output.value)
+  const scan = parseScanOutput(output.value)
   const findings = await Promise.all(
-    readers.map(({ engine, traces }) => confirm(engine, leadsOf(engine, traces, seen), tunnels)),
+    parsers.map(({ engine, traces: signature }) =>
+      confirmCandidates(engine, findCandidates(engine, signature, scan), tunnels),
+    ),
   )
-  const rankOf = ({ endpoint, hasProcess }: Finding): number => (endpoint === null ? (hasProcess ? 1 : 2) : 0)
+  const rankOf = ({ endpoint, hasProcess }: DiscoveredEngine): number => (endpoint === null ? (hasProcess ? 1 : 2) : 0)
   return ok(findings.flat().sort((one, other) => rankOf(one) - rankOf(other)))
 }

@@ -21,7 +21,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...NATS, driver: () => import('./nats') },
 ]
 
-const DESCRIBED = [
+const DESCRIPTION_FIELDS = [
   'id',
   'name',
   'tls',
@@ -38,14 +38,14 @@ const DESCRIBED = [
   'canaryTarget',
 ] as const satisfies readonly (keyof EngineDescription)[]
 
-/** What the window gets of each engine: data only. */
+/** The data-only description of each engine, for the renderer. */
 export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(
   (engine) =>
     Object.fromEntries(
-      DESCRIBED.flatMap((key) => (key in engine ? [[key, engine[key]]] : [])),
+      DESCRIPTION_FIELDS.flatMap((key) => (key in engine ? [[key, engine[key]]] : [])),
     ) as unknown as EngineDescription,
 )
 
-/** Null if a newer version of Quorate attached the cluster. */
+/** Returns null for an unknown engine, as when a newer version of Quorate attached the cluster. */
 export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null =>
   engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null)

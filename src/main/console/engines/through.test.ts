@@ -1,26 +1,27 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import type { RouteBreak } from '../../../contract/reach'
-import type { Access, Engine, Member } from './engine'
+import type { SshRouteFailure } from '../../../contract/reach'
+import type { ConnectionConfig, Engine, MemberClient } from './engine'
 import type { Tunnel, Tunnels } from './ports'
 import { connectMember } from './through'
-import { timedOut } from './trouble'
+import { timeoutError } from './trouble'
 
 afterEach(() => void vi.useRealTimers())
 
 it('a member behind a tunnel has timed out only if the route worked throughout its request', async () => {
   vi.useFakeTimers()
-  const lost: RouteBreak = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
-  let route: RouteBreak | null = null
+  const lost: SshRouteFailure = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
+  let route: SshRouteFailure | null = null
   const tunnel = { via: 'db1', failure: null, findBreak: async () => route } as unknown as Tunnel
-  const ask: Member['ask'] = (timeoutMs) =>
+  const ask: MemberClient['poll'] = (timeoutMs) =>
     new Promise(
-      (resolve) => void setTimeout(resolve, timeoutMs, { ok: false, trouble: timedOut('a:1', 'status', timeoutMs) }),
+      (resolve) =>
+        void setTimeout(resolve, timeoutMs, { ok: false, trouble: timeoutError('a:1', 'status', timeoutMs) }),
     )
   const engine = { driver: async () => ({ connect: () => ({ ask }) }) } as unknown as Engine
-  const member = connectMember(engine, 'a:1', {} as Access, { open: () => tunnel } as unknown as Tunnels)
+  const member = connectMember(engine, 'a:1', {} as ConnectionConfig, { open: () => tunnel } as unknown as Tunnels)
   const seen: unknown[] = []
   for (route of [null, lost, null, null]) {
-    const asked = member.ask(1_500, [])
+    const asked = member.poll(1_500, [])
     await vi.advanceTimersByTimeAsync(1_500)
     const outcome = await asked
     seen.push(outcome.ok || [outcome.trouble.reachability, outcome.trouble.unreachedHost])

@@ -1,49 +1,51 @@
-/** Members whose addresses mean something only to another host. */
-import type { RouteBreak } from '../../../contract/reach'
-import { admitted } from './admitted'
-import type { Access, AskOutcome, Engine, Member } from './engine'
+/** Connects to members whose addresses are reachable only from an SSH host. */
+import type { SshRouteFailure } from '../../../contract/reach'
+import { sanitizePollResult } from './admitted'
+import type { ConnectionConfig, PollResult, Engine, MemberClient } from './engine'
 import type { Tunnel, Tunnels } from './ports'
 import { splitEndpoint } from './transport'
-import { fromBreak, fromTunnel } from './trouble'
+import { fromRouteBreak, fromTunnelFailure } from './trouble'
 
 /**
- * Returns `ask` for a member behind a tunnel. An engine sees only that its connection hangs or breaks, and SSH may take
- * 45 s to notice a lost route. So a failure counts against the member only if the host answers meanwhile.
+ * Wraps the poll of a member behind a tunnel. A driver sees only that its connection hangs or breaks, and SSH may take
+ * 45 s to notice a lost route. So a failure is attributed to the member only if the host responds meanwhile.
  */
-function askingThrough(tunnel: Tunnel, endpoint: string, ask: Member['ask']): Member['ask'] {
-  let lastBreak: RouteBreak | null = null
-  return async (timeoutMs, known): Promise<AskOutcome> => {
-    let checking: Promise<RouteBreak | null> | undefined
-    const check = (): Promise<RouteBreak | null> => (checking ??= tunnel.findBreak(timeoutMs / 2))
-    // The check then ends with the request.
+function withRouteCheck(tunnel: Tunnel, endpoint: string, pollMember: MemberClient['poll']): MemberClient['poll'] {
+  let lastBreak: SshRouteFailure | null = null
+  return async (timeoutMs, known): Promise<PollResult> => {
+    let checking: Promise<SshRouteFailure | null> | undefined
+    const check = (): Promise<SshRouteFailure | null> => (checking ??= tunnel.findBrokenHop(timeoutMs / 2))
+    // Started halfway, the route check ends together with the request.
     const halfway = setTimeout(() => void check(), timeoutMs / 2)
-    const outcome = await ask(timeoutMs, known).finally(() => clearTimeout(halfway))
+    const outcome = await pollMember(timeoutMs, known).finally(() => clearTimeout(halfway))
     const found = outcome.ok ? null : await check()
-    // A request that began while the route was broken had less than its time.
+    // A request that started while the route was broken did not get its full timeout.
     const cause = found ?? lastBreak
-    // After a failure the tunnel waits a while before it connects again.
+    // After a failure the tunnel backs off before it reconnects.
     lastBreak = !outcome.ok && tunnel.failure?.isBehindHost === false ? cause : found
     if (outcome.ok) return outcome
-    if (cause !== null) return { ok: false, trouble: fromBreak(cause) }
-    return tunnel.failure === null ? outcome : { ok: false, trouble: fromTunnel(endpoint, tunnel.via, tunnel.failure) }
+    if (cause !== null) return { ok: false, trouble: fromRouteBreak(cause) }
+    return tunnel.failure === null
+      ? outcome
+      : { ok: false, trouble: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
   }
 }
 
-/** `tunnels` null: the member is connected to from here. */
+/** `tunnels` is null for a direct connection. */
 export function connectMember(
   engine: Engine,
   endpoint: string,
-  access: Omit<Access, 'tunnel'>,
+  access: Omit<ConnectionConfig, 'tunnel'>,
   tunnels: Tunnels | null,
-): Member {
+): MemberClient {
   const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
   const member = engine
     .driver()
     .then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
-  const ask: Member['ask'] = async (timeoutMs, known) =>
-    admitted(endpoint, engine, await (await member).ask(timeoutMs, known))
+  const pollMember: MemberClient['poll'] = async (timeoutMs, known) =>
+    sanitizePollResult(endpoint, engine, await (await member).poll(timeoutMs, known))
   return {
-    ask: tunnel === null ? ask : askingThrough(tunnel, endpoint, ask),
+    poll: tunnel === null ? pollMember : withRouteCheck(tunnel, endpoint, pollMember),
     close: () => {
       void member.then((each) => {
         each.close()
@@ -53,14 +55,14 @@ export function connectMember(
   }
 }
 
-/** Opens the way to an endpoint for as long as it is used. `tunnels` null: none is needed. */
-export async function throughTunnel<Value>(
+/** Opens a tunnel to an endpoint for the duration of `use`. `tunnels` is null if none is needed. */
+export async function withTunnel<Value>(
   tunnels: Tunnels | null,
   endpoint: string,
   use: (tunnel: Tunnel | null) => Promise<Value>,
 ): Promise<Value> {
-  // The way to the host has its own limits, which are longer. The tunnel tells why the host is not reached.
-  await tunnels?.reach()
+  // Connecting to the SSH host has its own, longer timeouts. The tunnel reports the error if it fails.
+  await tunnels?.connectHost()
   const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
   try {
     return await use(tunnel)

@@ -1,33 +1,33 @@
 /**
- * The way to an endpoint, step by step: name, connection, TLS, and who answers there. Used to tell why a member is out
- * of reach.
+ * Tests the transport to an endpoint step by step: DNS, TCP, TLS, and which server responds. Used to explain why a
+ * member is unreachable.
  */
 import { lookup } from 'node:dns/promises'
 import { connect, isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
-import { CONSOLE_SENTENCES, type ConsoleSentenceKey } from '../../../contract/console-sentences'
-import type { ProbeStep } from '../../../contract/engines'
-import { say, type Sentence } from '../../../core/observe'
-import type { Access, Expected, Greeting } from './engine'
-import { orAfter } from '../time/or-after'
+import { CONSOLE_MESSAGES, type ConsoleMessageKey } from '../../../contract/console-sentences'
+import type { ConnectionTestStep } from '../../../contract/engines'
+import { renderMessage, type LocalizedMessage } from '../../../core/observe'
+import type { ConnectionConfig, EngineSpec, Greeting } from './engine'
+import { withTimeoutOr } from '../time/or-after'
 import { tlsOptionsOf, type TlsMaterial } from './pem'
 import type { Tunnel } from './ports'
 import {
-  fromSocket,
-  fromTls,
-  fromTunnel,
-  plainToTls,
-  timedOut,
-  tlsToPlain,
-  trouble as troubleOf,
-  wrongEngine,
-  type Trouble,
+  fromSocketError,
+  fromTlsError,
+  fromTunnelFailure,
+  tlsRequiredError,
+  timeoutError,
+  tlsNotSupportedError,
+  connectionError as troubleOf,
+  wrongEngineError,
+  type ConnectionError,
 } from './trouble'
 
 export interface TransportReport {
-  readonly steps: readonly ProbeStep[]
-  readonly trouble: Trouble | null
+  readonly steps: readonly ConnectionTestStep[]
+  readonly trouble: ConnectionError | null
   readonly greeting: Greeting
 }
 
@@ -39,24 +39,24 @@ export function splitEndpoint(endpoint: string): { readonly host: string; readon
   return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
 }
 
-/** What is sent to get the greeting, as Latin-1. */
-export const questionOf = ({ greeting }: Expected, host: string): string =>
+/** Returns the Latin-1 request that elicits the greeting. */
+export const greetingRequest = ({ greeting }: EngineSpec, host: string): string =>
   'path' in greeting
     ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host.includes(':') ? `[${host}]` : host}\r\nConnection: close\r\n\r\n`
     : greeting.send
 
 /**
- * "MySQL 9.6.0" if this is the first packet of MySQL or of a fork such as Percona Server; else null. After protocol 10
- * and the version come 13 bytes and the capabilities, whose lowest bit is CLIENT_MYSQL. Other servers of this protocol
- * clear it, or begin their version with 5.5.5.
+ * Returns a name such as "MySQL 9.6.0" if this is the first packet of MySQL or of a fork such as Percona Server;
+ * otherwise null. Protocol 10 and the version are followed by 13 bytes and the capabilities, whose lowest bit is
+ * CLIENT_MYSQL. Other servers of this protocol clear that bit, or start their version with 5.5.5.
  */
-export function mysqlIn(bytes: Buffer): string | null {
+export function parseMysqlGreeting(bytes: Buffer): string | null {
   const [, version, flags = '\0'] =
     /^.{3}\0\n(?!5\.5\.5-)(\d{1,3}\.\d{1,3}\.\d{1,3})[ -~]*\0.{13}(.)/s.exec(bytes.toString('latin1')) ?? []
   return version === undefined || flags.charCodeAt(0) % 2 === 0 ? null : `MySQL ${version}`
 }
 
-export const unsupported = (endpoint: string, server: string): Trouble =>
+export const unsupportedServerError = (endpoint: string, server: string): ConnectionError =>
   troubleOf(
     'wrong-engine',
     'unknown',
@@ -68,7 +68,7 @@ export const unsupported = (endpoint: string, server: string): Trouble =>
 const isMysql = (greeting: Greeting): greeting is { readonly kind: 'other'; readonly what: `MySQL ${string}` } =>
   greeting.kind === 'other' && greeting.what.startsWith('MySQL ')
 
-export function greetingOf(bytes: Buffer, { greeting }: Expected): Greeting {
+export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greeting {
   if (bytes.length === 0) return { kind: 'silent' }
   // A TLS alert record: content type 21, then the version, 3.x.
   if (bytes[0] === 0x15 && bytes[1] === 0x03) return { kind: 'expects-tls' }
@@ -85,22 +85,27 @@ export function greetingOf(bytes: Buffer, { greeting }: Expected): Greeting {
   }
   return {
     kind: 'other',
-    what: mysqlIn(bytes) ?? `it says ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}`,
+    what: parseMysqlGreeting(bytes) ?? `it says ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}`,
   }
 }
 
-type Outcome<Value> = { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly trouble: Trouble }
+type Outcome<Value> =
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly trouble: ConnectionError }
 
 async function resolveName(endpoint: string, host: string, timeoutMs: number): Promise<Outcome<string>> {
   if (isIP(host) !== 0) return { ok: true, value: host }
   const found = lookup(host).then(
     ({ address }): Outcome<string> => ({ ok: true, value: address }),
-    (error: unknown): Outcome<string> => ({ ok: false, trouble: fromSocket(endpoint, error as NodeJS.ErrnoException) }),
+    (error: unknown): Outcome<string> => ({
+      ok: false,
+      trouble: fromSocketError(endpoint, error as NodeJS.ErrnoException),
+    }),
   )
-  return orAfter(found, timeoutMs, { ok: false, trouble: timedOut(endpoint, 'dns', timeoutMs) })
+  return withTimeoutOr(found, timeoutMs, { ok: false, trouble: timeoutError(endpoint, 'dns', timeoutMs) })
 }
 
-/** Makes one connection to an endpoint. */
+/** Opens one connection to an endpoint. */
 type Dial = () => Promise<Outcome<Duplex>>
 
 const dialThrough =
@@ -110,7 +115,10 @@ const dialThrough =
     const dialled = await tunnel.dial()
     return dialled.ok
       ? dialled
-      : { ok: false, trouble: fromTunnel(endpoint, via, tunnel.failure ?? { ...dialled.error, isBehindHost: false }) }
+      : {
+          ok: false,
+          trouble: fromTunnelFailure(endpoint, via, tunnel.failure ?? { ...dialled.error, isBehindHost: false }),
+        }
   }
 
 function dial(endpoint: string, address: string, port: number, timeoutMs: number): Promise<Outcome<Duplex>> {
@@ -118,7 +126,7 @@ function dial(endpoint: string, address: string, port: number, timeoutMs: number
     const socket = connect({ host: address, port })
     const timer = setTimeout(() => {
       socket.destroy()
-      resolve({ ok: false, trouble: timedOut(endpoint, 'tcp', timeoutMs) })
+      resolve({ ok: false, trouble: timeoutError(endpoint, 'tcp', timeoutMs) })
     }, timeoutMs)
     socket.once('connect', () => {
       clearTimeout(timer)
@@ -126,13 +134,13 @@ function dial(endpoint: string, address: string, port: number, timeoutMs: number
     })
     socket.on('error', (error) => {
       clearTimeout(timer)
-      resolve({ ok: false, trouble: fromSocket(endpoint, error) })
+      resolve({ ok: false, trouble: fromSocketError(endpoint, error) })
     })
   })
 }
 
 function handshake(
-  expected: Expected,
+  spec: EngineSpec,
   endpoint: string,
   socket: Duplex,
   host: string,
@@ -143,15 +151,15 @@ function handshake(
     const secure = connectTls({
       socket,
       ...tlsOptionsOf(tls, host),
-      ...('path' in expected.greeting && { ALPNProtocols: ['http/1.1'] }),
+      ...('path' in spec.greeting && { ALPNProtocols: ['http/1.1'] }),
     })
     const timer = setTimeout(() => {
       secure.destroy()
-      resolve({ ok: false, trouble: timedOut(endpoint, 'tls', timeoutMs) })
+      resolve({ ok: false, trouble: timeoutError(endpoint, 'tls', timeoutMs) })
     }, timeoutMs)
     const failed = (error: NodeJS.ErrnoException): void => {
       clearTimeout(timer)
-      resolve({ ok: false, trouble: fromTls(endpoint, error, tls.certificate !== null, expected) })
+      resolve({ ok: false, trouble: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
     }
     secure.once('secureConnect', () => {
       clearTimeout(timer)
@@ -164,9 +172,12 @@ function handshake(
   })
 }
 
-/** With TLS 1.3 a member tells that it wants another client certificate only now, with the first read. */
+/**
+ * Sends the greeting and classifies the response. With TLS 1.3, a rejected client certificate shows only here, on the
+ * first read.
+ */
 function greet(
-  expected: Expected,
+  spec: EngineSpec,
   endpoint: string,
   socket: Duplex,
   host: string,
@@ -175,86 +186,85 @@ function greet(
   return new Promise((resolve) => {
     const parts: Buffer[] = []
     let bytes = 0
-    const give = (outcome: Outcome<Greeting>): void => {
+    const finish = (outcome: Outcome<Greeting>): void => {
       clearTimeout(timer)
       socket.destroy()
       resolve(outcome)
     }
     const done = (): void => {
-      give({ ok: true, value: greetingOf(Buffer.concat(parts), expected) })
+      finish({ ok: true, value: classifyGreeting(Buffer.concat(parts), spec) })
     }
     const timer = setTimeout(done, GREETING_TIMEOUT_MS)
     socket.on('data', (part: Buffer) => {
       bytes += part.length
       parts.push(part)
-      const greeting = greetingOf(Buffer.concat(parts), expected)
+      const greeting = classifyGreeting(Buffer.concat(parts), spec)
       if (bytes > GREETING_BYTES_MAX || greeting.kind === 'expected' || isMysql(greeting)) done()
     })
     socket.on('end', done)
     socket.on('close', done)
     socket.on('error', (error: NodeJS.ErrnoException) => {
       if (tls === null || bytes > 0 || error.code === 'ECONNRESET') done()
-      else give({ ok: false, trouble: fromTls(endpoint, error, tls.certificate !== null, expected) })
+      else finish({ ok: false, trouble: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
     })
-    socket.write(questionOf(expected, host), 'latin1')
+    socket.write(greetingRequest(spec, host), 'latin1')
   })
 }
 
 /**
- * A TLS port that closes plain connections without a word. Nothing is sent over this connection, so no certificate is
- * verified.
+ * Detects a TLS port that silently closes plaintext connections. No data is sent, so the certificate is not verified.
  */
 async function speaksTls(dialled: Dial, timeoutMs: number): Promise<boolean> {
   const plain = await dialled()
   if (!plain.ok) return false
   return new Promise((resolve) => {
     const socket = connectTls({ socket: plain.value, rejectUnauthorized: false })
-    const give = (speaks: boolean): void => {
+    const finish = (speaks: boolean): void => {
       clearTimeout(timer)
       socket.destroy()
       resolve(speaks)
     }
     const timer = setTimeout(
       () => {
-        give(false)
+        finish(false)
       },
       Math.min(timeoutMs, GREETING_TIMEOUT_MS),
     )
     socket.once('secureConnect', () => {
-      give(true)
+      finish(true)
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {
-      give(/alert/i.test(`${error.code ?? ''} ${error.message}`))
+      finish(/alert/i.test(`${error.code ?? ''} ${error.message}`))
     })
     socket.once('close', () => {
-      give(false)
+      finish(false)
     })
   })
 }
 
-/** A plain port that closes a TLS connection without a word. */
-async function speaksPlain(expected: Expected, endpoint: string, host: string, dialled: Dial): Promise<boolean> {
+/** Detects a plaintext port that silently closes TLS connections. */
+async function speaksPlain(spec: EngineSpec, endpoint: string, host: string, dialled: Dial): Promise<boolean> {
   const socket = await dialled()
   if (!socket.ok) return false
-  const greeting = await greet(expected, endpoint, socket.value, host, null)
+  const greeting = await greet(spec, endpoint, socket.value, host, null)
   return greeting.ok && (greeting.value.kind === 'expected' || greeting.value.kind === 'http')
 }
 
-export const passed = (
+export const passedStep = (
   endpoint: string,
-  step: ProbeStep['step'],
-  key: ConsoleSentenceKey,
-  parameters: Sentence['parameters'] = {},
-): ProbeStep => ({
+  step: ConnectionTestStep['step'],
+  key: ConsoleMessageKey,
+  parameters: LocalizedMessage['parameters'] = {},
+): ConnectionTestStep => ({
   endpoint,
   step,
   ok: true,
-  text: say({ key, parameters }, CONSOLE_SENTENCES),
+  text: renderMessage({ key, parameters }, CONSOLE_MESSAGES),
   sentence: { key, parameters },
 })
-export const membersNamed = (endpoint: string, names: readonly string[]): ProbeStep =>
-  passed(endpoint, 'members', 'passed.members', { count: names.length, names: names.join(', ') })
-export const failedStep = (endpoint: string, { step, code, message, hint }: Trouble): ProbeStep => ({
+export const membersStep = (endpoint: string, names: readonly string[]): ConnectionTestStep =>
+  passedStep(endpoint, 'members', 'passed.members', { count: names.length, names: names.join(', ') })
+export const failedStep = (endpoint: string, { step, code, message, hint }: ConnectionError): ConnectionTestStep => ({
   endpoint,
   step,
   ok: false,
@@ -263,27 +273,27 @@ export const failedStep = (endpoint: string, { step, code, message, hint }: Trou
   hint,
 })
 
-/** Never throws; ends within about `timeoutMs` for each step. A tunnel has its own limits. */
-export async function examineTransport(
-  expected: Expected,
+/** Never throws. Each step takes about `timeoutMs` at most. A tunnel has its own timeouts. */
+export async function testTransport(
+  spec: EngineSpec,
   endpoint: string,
-  { tunnel, ...access }: Pick<Access, 'tls' | 'tunnel'>,
+  { tunnel, ...access }: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
   timeoutMs: number,
 ): Promise<TransportReport> {
-  const tls = expected.startsPlain === true ? null : access.tls
+  const tls = spec.startsPlain === true ? null : access.tls
   const { host, port } = splitEndpoint(endpoint)
-  const steps: ProbeStep[] = []
-  const end = (trouble: Trouble, greeting: Greeting = { kind: 'silent' }): TransportReport => ({
+  const steps: ConnectionTestStep[] = []
+  const end = (trouble: ConnectionError, greeting: Greeting = { kind: 'silent' }): TransportReport => ({
     steps: [...steps, failedStep(endpoint, trouble)],
     trouble,
     greeting,
   })
-  // A host that stands between looks the name up itself.
+  // With a tunnel, the SSH host resolves the name.
   const address = tunnel === null ? await resolveName(endpoint, host, timeoutMs) : { ok: true as const, value: host }
   if (!address.ok) return end(address.trouble)
   if (tunnel === null)
     steps.push(
-      passed(endpoint, 'dns', address.value === host ? 'passed.address' : 'passed.resolved', {
+      passedStep(endpoint, 'dns', address.value === host ? 'passed.address' : 'passed.resolved', {
         host,
         address: address.value,
       }),
@@ -291,46 +301,46 @@ export async function examineTransport(
   const dialled = tunnel === null ? () => dial(endpoint, address.value, port, timeoutMs) : dialThrough(endpoint, tunnel)
   const socket = await dialled()
   if (tunnel !== null && (socket.ok || socket.trouble.step !== 'ssh'))
-    steps.push(passed(endpoint, 'ssh', 'passed.ssh', { host: tunnel.via }))
+    steps.push(passedStep(endpoint, 'ssh', 'passed.ssh', { host: tunnel.via }))
   if (!socket.ok) return end(socket.trouble)
-  steps.push(passed(endpoint, 'tcp', 'passed.tcp', { port: String(port) }))
-  const stream = tls === null ? socket : await handshake(expected, endpoint, socket.value, host, tls, timeoutMs)
+  steps.push(passedStep(endpoint, 'tcp', 'passed.tcp', { port: String(port) }))
+  const stream = tls === null ? socket : await handshake(spec, endpoint, socket.value, host, tls, timeoutMs)
   if (!stream.ok) {
     socket.value.destroy()
-    // A plain port may take the handshake for the beginning of a line, and wait for the rest.
+    // A plaintext port may treat the handshake as the start of a line and wait for the rest.
     const plain =
       (stream.trouble.code === 'tls-failed' || stream.trouble.reachability === 'timeout') &&
-      (await speaksPlain(expected, endpoint, host, dialled))
-    return end(plain ? tlsToPlain(endpoint, expected) : stream.trouble)
+      (await speaksPlain(spec, endpoint, host, dialled))
+    return end(plain ? tlsNotSupportedError(endpoint, spec) : stream.trouble)
   }
-  const greeting = await greet(expected, endpoint, stream.value, host, tls)
+  const greeting = await greet(spec, endpoint, stream.value, host, tls)
   socket.value.destroy()
   if (!greeting.ok) return end(greeting.trouble)
-  // A proxy may greet as MySQL, so a driver of that protocol still gets its turn.
-  if (isMysql(greeting.value) && expected.otherSchemes?.includes('mysql') !== true)
-    return end(unsupported(endpoint, greeting.value.what), greeting.value)
+  // A proxy may greet as MySQL, so a driver of that protocol still runs.
+  if (isMysql(greeting.value) && spec.otherSchemes?.includes('mysql') !== true)
+    return end(unsupportedServerError(endpoint, greeting.value.what), greeting.value)
   const silent = tls === null && greeting.value.kind === 'silent'
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
-  // An engine that starts plain may have another kind of port, which does not.
-  if (expectsTls && expected.startsPlain === true && access.tls !== null)
+  // An engine that normally upgrades from plaintext may also have a TLS-only port.
+  if (expectsTls && spec.startsPlain === true && access.tls !== null)
     return { steps, trouble: null, greeting: { kind: 'expects-tls' } }
-  if (expectsTls) return end(plainToTls(endpoint, expected), { kind: 'expects-tls' })
-  if (tls !== null) steps.push(passed(endpoint, 'tls', 'passed.tls'))
+  if (expectsTls) return end(tlsRequiredError(endpoint, spec), { kind: 'expects-tls' })
+  if (tls !== null) steps.push(passedStep(endpoint, 'tls', 'passed.tls'))
   return { steps, trouble: null, greeting: greeting.value }
 }
 
-/** What a failed question means, given who answers the greeting there. */
-export function explain(
-  expected: Expected,
+/** Refines the error of a failed request by what responded to the greeting. */
+export function diagnoseFailure(
+  spec: EngineSpec,
   endpoint: string,
   { trouble, greeting }: Pick<TransportReport, 'trouble' | 'greeting'>,
-  failed: Trouble,
-): Trouble {
+  failed: ConnectionError,
+): ConnectionError {
   if (trouble !== null) return trouble
-  if (isMysql(greeting)) return unsupported(endpoint, greeting.what)
-  if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngine(endpoint, expected, greeting.what)
+  if (isMysql(greeting)) return unsupportedServerError(endpoint, greeting.what)
+  if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngineError(endpoint, spec, greeting.what)
   if (greeting.kind === 'silent' && failed.code === 'unreachable' && failed.reachability === 'unknown') {
-    return wrongEngine(endpoint, expected, `it takes connections and says nothing that ${expected.name} would`)
+    return wrongEngineError(endpoint, spec, `it takes connections and says nothing that ${spec.name} would`)
   }
   return failed
 }

@@ -1,48 +1,48 @@
-/** What went wrong on the way to a member, told so that a person knows what to do next. Never holds a secret. */
+/** An error in connecting to a member, with a hint on what to do next. Never contains a secret. */
 import {
   addressOf,
   type EngineDescription,
-  type ProbeStep,
-  type ReachCode,
+  type ConnectionTestStep,
+  type ConnectionErrorCode,
   type Target,
 } from '../../../contract/engines'
-import type { RouteBreak } from '../../../contract/reach'
+import type { SshRouteFailure } from '../../../contract/reach'
 import type { Failure } from '../../../core/base'
 import type { Reachability } from '../../../core/observation'
-import { bytesInWords } from '../../../core/observe'
+import { formatBytes } from '../../../core/observe'
 import type { TunnelFailure } from './ports'
 
-export interface Trouble {
-  readonly code: ReachCode
+export interface ConnectionError {
+  readonly code: ConnectionErrorCode
   readonly reachability: Exclude<Reachability, 'ok'>
-  readonly step: ProbeStep['step']
+  readonly step: ConnectionTestStep['step']
   readonly message: string
   readonly hint: string
   readonly lacksSecret?: true
-  /** With 'tunnel-down': the first hop of the route that does not answer. */
+  /** For 'tunnel-down': the first hop of the route that does not respond. */
   readonly unreachedHost?: string
 }
 
-export const trouble = (
-  code: ReachCode,
+export const connectionError = (
+  code: ConnectionErrorCode,
   reachability: Exclude<Reachability, 'ok'>,
-  step: ProbeStep['step'],
+  step: ConnectionTestStep['step'],
   message: string,
   hint: string,
-): Trouble => ({ code, reachability, step, message, hint })
+): ConnectionError => ({ code, reachability, step, message, hint })
 
-/** Carries a trouble out of a driver, through whatever library stands between. */
-export class TroubleError extends Error {
-  readonly trouble: Trouble
+/** An exception that carries a `ConnectionError` out of a driver, through any library in between. */
+export class DriverError extends Error {
+  readonly trouble: ConnectionError
 
-  constructor(told: Trouble) {
-    super(told.message)
-    this.trouble = told
+  constructor(details: ConnectionError) {
+    super(details.message)
+    this.trouble = details
   }
 }
 
-export const timedOut = (endpoint: string, step: ProbeStep['step'], timeoutMs: number): Trouble =>
-  trouble(
+export const timeoutError = (endpoint: string, step: ConnectionTestStep['step'], timeoutMs: number): ConnectionError =>
+  connectionError(
     'unreachable',
     'timeout',
     step,
@@ -50,8 +50,8 @@ export const timedOut = (endpoint: string, step: ProbeStep['step'], timeoutMs: n
     'The member may hang or be stopped, or a firewall drops the packets. Check the process and the route to it.',
   )
 
-export const refused = (endpoint: string): Trouble =>
-  trouble(
+export const connectionRefusedError = (endpoint: string): ConnectionError =>
+  connectionError(
     'unreachable',
     'refused',
     'tcp',
@@ -61,19 +61,19 @@ export const refused = (endpoint: string): Trouble =>
 
 const TRY_SSH = 'Try the same host with `quorate ssh-debug`.'
 
-export const fromBreak = ({ host, code, message, hint = TRY_SSH }: RouteBreak): Trouble => ({
-  ...trouble(code, 'tunnel-down', 'ssh', message, hint),
+export const fromRouteBreak = ({ host, code, message, hint = TRY_SSH }: SshRouteFailure): ConnectionError => ({
+  ...connectionError(code, 'tunnel-down', 'ssh', message, hint),
   unreachedHost: host,
 })
 
-/** From the way through another host. */
-export function fromTunnel(
+/** Converts the failure of an SSH tunnel. */
+export function fromTunnelFailure(
   endpoint: string,
   via: string,
   { isBehindHost, code, message, hint = TRY_SSH }: TunnelFailure,
-): Trouble {
-  if (!isBehindHost) return fromBreak({ host: via, code, message, hint })
-  return trouble(
+): ConnectionError {
+  if (!isBehindHost) return fromRouteBreak({ host: via, code, message, hint })
+  return connectionError(
     'unreachable',
     /refused/i.test(message) ? 'refused' : 'timeout',
     'tcp',
@@ -82,16 +82,16 @@ export function fromTunnel(
   )
 }
 
-/** From the error of a socket or of a name look-up. */
-export function fromSocket(endpoint: string, error: NodeJS.ErrnoException): Trouble {
+/** Converts a socket or DNS error. */
+export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException): ConnectionError {
   const host = endpoint.replace(/:\d+$/, '')
   switch (error.code) {
     case 'ECONNREFUSED':
-      return refused(endpoint)
+      return connectionRefusedError(endpoint)
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EAI_NODATA':
-      return trouble(
+      return connectionError(
         'unreachable',
         'unknown',
         'dns',
@@ -101,7 +101,7 @@ export function fromSocket(endpoint: string, error: NodeJS.ErrnoException): Trou
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
     case 'EADDRNOTAVAIL':
-      return trouble(
+      return connectionError(
         'unreachable',
         'unknown',
         'tcp',
@@ -109,7 +109,7 @@ export function fromSocket(endpoint: string, error: NodeJS.ErrnoException): Trou
         'Check the address, the network and the VPN.',
       )
     case 'ETIMEDOUT':
-      return trouble(
+      return connectionError(
         'unreachable',
         'timeout',
         'tcp',
@@ -118,7 +118,7 @@ export function fromSocket(endpoint: string, error: NodeJS.ErrnoException): Trou
       )
     case undefined:
     default:
-      return trouble(
+      return connectionError(
         'unreachable',
         'unknown',
         'tcp',
@@ -136,54 +136,57 @@ const UNKNOWN_ISSUER = [
   'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
   'CERT_SIGNATURE_FAILURE',
 ]
-/** What the other side says of our certificate, in OpenSSL's words ("alert bad certificate") or in Node's code. */
+/**
+ * Matches the peer's rejection of the client certificate, as an OpenSSL message ("alert bad certificate") or a Node
+ * error code.
+ */
 const PEER_ALERT =
   /alert[ _](certificate.(required|unknown|expired)|bad.certificate|unknown.ca|access.denied|decrypt.error)/i
 
-function serverCertificate(endpoint: string, what: string, hint: string): Trouble {
-  return trouble('certificate-rejected', 'auth-failed', 'tls', `The certificate of ${endpoint} ${what}.`, hint)
+function serverCertificateError(endpoint: string, what: string, hint: string): ConnectionError {
+  return connectionError('certificate-rejected', 'auth-failed', 'tls', `The certificate of ${endpoint} ${what}.`, hint)
 }
 
-/** From the error of a TLS handshake. `ownCertificate`: a client certificate was offered. */
-export function fromTls(
+/** Converts a TLS handshake error. `hasClientCertificate` is true if one was offered. */
+export function fromTlsError(
   endpoint: string,
   error: NodeJS.ErrnoException,
-  ownCertificate: boolean,
-  expected: EngineDescription,
-): Trouble {
+  hasClientCertificate: boolean,
+  spec: EngineDescription,
+): ConnectionError {
   const code = error.code ?? ''
   if (EXPIRED.includes(code)) {
-    return serverCertificate(
+    return serverCertificateError(
       endpoint,
       code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet',
       "Renew the member's certificate, and check the clocks of both machines.",
     )
   }
   if (SELF_SIGNED.includes(code)) {
-    return serverCertificate(
+    return serverCertificateError(
       endpoint,
       'is signed by an authority that was not given',
       'Give the CA file that the cluster was set up with, or the self-signed certificate itself.',
     )
   }
   if (UNKNOWN_ISSUER.includes(code)) {
-    return serverCertificate(
+    return serverCertificateError(
       endpoint,
       'was not issued by the CA that was given',
       'Check that the CA file belongs to this cluster.',
     )
   }
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
-    return serverCertificate(
+    return serverCertificateError(
       endpoint,
       'is for another name',
       'Use a name the certificate holds as the endpoint, or give it as the server name.',
     )
   }
   if (PEER_ALERT.test(`${code} ${error.message}`)) {
-    const rejects = (message: string, hint: string): Trouble =>
-      trouble('certificate-rejected', 'auth-failed', 'tls', message, hint)
-    return ownCertificate
+    const rejects = (message: string, hint: string): ConnectionError =>
+      connectionError('certificate-rejected', 'auth-failed', 'tls', message, hint)
+    return hasClientCertificate
       ? rejects(
           `${endpoint} rejects the client certificate that was given.`,
           'Give a certificate that the CA of the cluster issued for client authentication.',
@@ -198,11 +201,11 @@ export function fromTls(
       `${code} ${error.message}`,
     )
   ) {
-    return tlsToPlain(endpoint, expected)
+    return tlsNotSupportedError(endpoint, spec)
   }
   if (['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'EAI_AGAIN'].includes(code))
-    return fromSocket(endpoint, error)
-  return trouble(
+    return fromSocketError(endpoint, error)
+  return connectionError(
     'tls-failed',
     'auth-failed',
     'tls',
@@ -211,8 +214,8 @@ export function fromTls(
   )
 }
 
-export const tlsToPlain = (endpoint: string, engine: EngineDescription): Trouble =>
-  trouble(
+export const tlsNotSupportedError = (endpoint: string, engine: EngineDescription): ConnectionError =>
+  connectionError(
     'tls-failed',
     'auth-failed',
     'tls',
@@ -220,8 +223,8 @@ export const tlsToPlain = (endpoint: string, engine: EngineDescription): Trouble
     `Attach it without TLS (${addressOf(engine, endpoint, false)}), or check the port.`,
   )
 
-export const plainToTls = (endpoint: string, engine: EngineDescription): Trouble =>
-  trouble(
+export const tlsRequiredError = (endpoint: string, engine: EngineDescription): ConnectionError =>
+  connectionError(
     'tls-failed',
     'auth-failed',
     'tls',
@@ -229,8 +232,12 @@ export const plainToTls = (endpoint: string, engine: EngineDescription): Trouble
     `Attach it with TLS (${addressOf(engine, endpoint, true)}) and give the CA of the cluster.`,
   )
 
-export const wrongEngine = (endpoint: string, { name, defaultPort }: EngineDescription, what: string): Trouble =>
-  trouble(
+export const wrongEngineError = (
+  endpoint: string,
+  { name, defaultPort }: EngineDescription,
+  what: string,
+): ConnectionError =>
+  connectionError(
     'wrong-engine',
     'unknown',
     'status',
@@ -238,13 +245,13 @@ export const wrongEngine = (endpoint: string, { name, defaultPort }: EngineDescr
     `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`,
   )
 
-export const otherEngine = (
+export const otherEngineError = (
   endpoint: string,
   { name, defaultPort }: EngineDescription,
   other: EngineDescription,
   isSecure: boolean,
-): Trouble =>
-  trouble(
+): ConnectionError =>
+  connectionError(
     'wrong-engine',
     'unknown',
     'status',
@@ -252,16 +259,16 @@ export const otherEngine = (
     `Give the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`,
   )
 
-export const wrongPassword = (endpoint: string, auth: Target['auth']): Trouble =>
+export const authFailedError = (endpoint: string, auth: Target['auth']): ConnectionError =>
   auth === null
-    ? trouble(
+    ? connectionError(
         'auth-failed',
         'auth-failed',
         'auth',
         `${endpoint} asks for a user and a password.`,
         'Give those of a monitoring user.',
       )
-    : trouble(
+    : connectionError(
         'auth-failed',
         'auth-failed',
         'auth',
@@ -269,8 +276,8 @@ export const wrongPassword = (endpoint: string, auth: Target['auth']): Trouble =
         'Check both, then authenticate again.',
       )
 
-export const notVouched = (endpoint: string): Trouble =>
-  trouble(
+export const untrustedHostError = (endpoint: string): ConnectionError =>
+  connectionError(
     'auth-failed',
     'auth-failed',
     'auth',
@@ -278,12 +285,23 @@ export const notVouched = (endpoint: string): Trouble =>
     'If it is a member, give its address beside the others.',
   )
 
-/** `grant` is the command that gives the right. */
-export const noRights = (endpoint: string, right: string, grant: string): Trouble =>
-  trouble('no-rights', 'auth-failed', 'auth', `The user lacks ${right} at ${endpoint}.`, `Grant it: ${grant}`)
+/** `grant` is the command that grants the privilege. */
+export const missingPrivilegeError = (endpoint: string, privilege: string, grant: string): ConnectionError =>
+  connectionError(
+    'no-rights',
+    'auth-failed',
+    'auth',
+    `The user lacks ${privilege} at ${endpoint}.`,
+    `Grant it: ${grant}`,
+  )
 
-export const tooOld = (endpoint: string, { name }: EngineDescription, version: string, oldest: string): Trouble =>
-  trouble(
+export const versionTooOldError = (
+  endpoint: string,
+  { name }: EngineDescription,
+  version: string,
+  oldest: string,
+): ConnectionError =>
+  connectionError(
     'too-old',
     'unknown',
     'status',
@@ -291,26 +309,26 @@ export const tooOld = (endpoint: string, { name }: EngineDescription, version: s
     `Quorate reads ${name} ${oldest} and later.`,
   )
 
-export const badAnswer = (endpoint: string, { name }: EngineDescription, why: string): Trouble =>
-  trouble(
+export const badResponseError = (endpoint: string, { name }: EngineDescription, reason: string): ConnectionError =>
+  connectionError(
     'bad-answer',
     'unknown',
     'status',
-    `The answer of ${endpoint} cannot be read: ${why}.`,
+    `The answer of ${endpoint} cannot be read: ${reason}.`,
     `Check that ${name} runs there, and read its log.`,
   )
 
-export const tooLarge = (endpoint: string, bytesMax: number): Trouble =>
-  trouble(
+export const responseTooLargeError = (endpoint: string, bytesMax: number): ConnectionError =>
+  connectionError(
     'bad-answer',
     'unknown',
     'status',
-    `The answer of ${endpoint} is larger than ${bytesInWords(bytesMax)}.`,
+    `The answer of ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
     'Check what runs at that port.',
   )
 
-export const noSecrets = (what: string): Trouble => ({
-  ...trouble(
+export const missingSecretError = (what: string): ConnectionError => ({
+  ...connectionError(
     'auth-failed',
     'auth-failed',
     'auth',
@@ -320,7 +338,7 @@ export const noSecrets = (what: string): Trouble => ({
   lacksSecret: true,
 })
 
-export const unknownEngine = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ReachCode> => ({
+export const unknownEngineError = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ConnectionErrorCode> => ({
   code: 'wrong-engine',
   message: `This version of Quorate does not know the engine ${engine}.`,
   hint: 'Update Quorate, or choose another engine.',

@@ -1,131 +1,144 @@
 /**
- * What a pasted text says about a cluster: an address, a command line, variables or a configuration file. Pure, but for
- * the name of the home folder.
+ * Parses pasted text into a cluster draft: an address, a command line, environment variables or a configuration file.
+ * Pure, except for reading the path of the home folder.
  */
 import { homedir } from 'node:os'
-import { MASK, type Draft } from '../../../contract/attaching'
+import { MASK, type TargetDraft } from '../../../contract/attaching'
 import { ok, type Failure, type Result } from '../../../core/base'
-import { draftOfParameters, isSecure, parametersOf, splitAddress, withPort } from './address'
-import type { AtHand } from './at-hand'
+import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
+import type { EngineDiscovery } from './at-hand'
 import type { Engine } from './engine'
-import { endpointAt } from './membership'
+import { joinHostPort } from './membership'
 import {
-  assignmentOf,
-  commandsOf,
-  groupsIn,
-  OPEN,
-  partOf,
-  pieceAt,
-  settingsOfCall,
-  settingsOfVariables,
-  unwritten,
-  type Piece,
-  type Setting,
+  parseAssignment,
+  parseShellCommands,
+  matchGroups,
+  UNEXPANDED,
+  sliceSource,
+  sourceTextAt,
+  settingsFromInvocation,
+  settingsFromVariables,
+  syntheticText,
+  type SourceText,
+  type ParsedSetting,
 } from './pasted'
 
-export interface Reader extends Partial<AtHand> {
+export interface EngineParser extends Partial<EngineDiscovery> {
   readonly engine: Engine
 }
 
-export interface Reading {
-  /** Empty if nothing was understood. */
-  readonly draft: Draft
-  /** Why a part of the text cannot be used; null if nothing is wrong. */
+export interface ParsedInput {
+  /** Empty if nothing could be parsed. */
+  readonly draft: TargetDraft
+  /** Why a part of the text is invalid; null if all is valid. */
   readonly failure: Failure | null
   /** The text with a mask in place of each secret. */
   readonly masked: string
-  /** What each mask covers, as it was written. */
+  /** The raw text behind each mask. */
   readonly secrets: readonly string[]
 }
 
-export const readersOf = (engines: readonly Engine[]): Promise<Reader[]> =>
-  Promise.all(engines.map(async (engine) => ({ engine, ...(await engine.atHand?.())?.AT_HAND })))
+export const loadEngineParsers = (engines: readonly Engine[]): Promise<EngineParser[]> =>
+  Promise.all(engines.map(async (engine) => ({ engine, ...(await engine.loadDiscovery?.())?.DISCOVERY })))
 
-const HERE = '127.0.0.1'
+const LOOPBACK = '127.0.0.1'
 const HOSTS = /^(?:\S*:\S*@)?(?:[\w.-]+|\[[\w:.%]+\])(?::\d+)?$/
-/** Hidden wherever they stand, also in a text that is not understood: in an address, after `name=`, after `name: `. */
-const SECRETS = [
+/**
+ * Secrets that are masked anywhere, even in text that cannot be parsed: in an address, after `name=`, after `name: `.
+ */
+const SECRET_PATTERNS = [
   /(?:^|:\/\/)[^\s:@/]*:(?!\/\/|\d+[/?][^@\s]*=)(\S+)@/,
   /(?:pass(?:w(?:or)?d)?|pwd|secret|token)=(?:'([^'\n]+)'|"([^"\n]+)"|([^\s&'";]+))/i,
   /(?:pass(?:w(?:or)?d)?|secret|token)["']?:[ \t]+(\S.*)/i,
 ]
 
-function readerOfScheme(text: string, readers: readonly Reader[]): Reader | undefined {
+function parserForScheme(text: string, parsers: readonly EngineParser[]): EngineParser | undefined {
   const { engine, scheme = '' } =
-    splitAddress(
+    parseAddress(
       text,
-      readers.map((each) => each.engine),
+      parsers.map((each) => each.engine),
     ) ?? {}
-  return readers.find((each) => each.engine === engine || each.applicationSchemes?.includes(scheme))
+  return parsers.find((each) => each.engine === engine || each.applicationSchemes?.includes(scheme))
 }
 
-/** Whose text it is, and what it sets. A command says more than the variables before it. */
-function settingsOf(
+/** Determines the engine and the settings of a text. Command arguments override environment variables. */
+function extractSettings(
   text: string,
-  readers: readonly Reader[],
-): { readonly reader?: Reader | undefined; readonly settings: readonly Setting[] } {
-  const at = (address: Piece) => ({
-    reader: readerOfScheme(address.text, readers),
+  parsers: readonly EngineParser[],
+): { readonly parser?: EngineParser | undefined; readonly settings: readonly ParsedSetting[] } {
+  const at = (address: SourceText) => ({
+    parser: parserForScheme(address.text, parsers),
     settings: [['address', address] as const],
   })
   const [, before, alone] = /^(\s*(?:jdbc:)?)([a-z][\w+.-]*:\/\/\S*)\s*$/i.exec(text) ?? []
-  if (alone !== undefined) return at(pieceAt(alone, before?.length))
-  const commands = commandsOf(text)
-  const ways = [
-    ({ readFile }: Reader) => readFile?.(text),
-    ({ tool }: Reader) => {
-      const called = tool && settingsOfCall(tool, commands)
-      return tool && called && [['host', unwritten(HERE)] as const, ...settingsOfVariables(tool, commands), ...called]
+  if (alone !== undefined) return at(sourceTextAt(alone, before?.length))
+  const commands = parseShellCommands(text)
+  const strategies = [
+    ({ readFile }: EngineParser) => readFile?.(text),
+    ({ tool }: EngineParser) => {
+      const called = tool && settingsFromInvocation(tool, commands)
+      return (
+        tool &&
+        called && [['host', syntheticText(LOOPBACK)] as const, ...settingsFromVariables(tool, commands), ...called]
+      )
     },
-    ({ tool }: Reader) => {
-      const set = tool ? settingsOfVariables(tool, commands) : []
-      return set.length > 0 ? [['host', unwritten(HERE)] as const, ...set] : null
+    ({ tool }: EngineParser) => {
+      const set = tool ? settingsFromVariables(tool, commands) : []
+      return set.length > 0 ? [['host', syntheticText(LOOPBACK)] as const, ...set] : null
     },
   ]
-  for (const way of ways) {
-    for (const reader of readers) {
-      const settings = way(reader)
-      if (settings) return { reader, settings }
+  for (const strategy of strategies) {
+    for (const parser of parsers) {
+      const settings = strategy(parser)
+      if (settings) return { parser, settings }
     }
   }
   const addresses = commands
     .flat()
-    .map((word) => assignmentOf(word)?.[1] ?? word)
-    .filter((word) => splitAddress(word.text, []) !== null)
+    .map((word) => parseAssignment(word)?.[1] ?? word)
+    .filter((word) => parseAddress(word.text, []) !== null)
   if (addresses[0] !== undefined) return at(addresses[0])
   const hosts = text.split(/[\s,;]+/).filter(Boolean)
   const areHosts = hosts.every((each) => HOSTS.test(each) && (hosts.length === 1 || /[.:]/.test(each)))
-  return areHosts && hosts.length > 0 ? at(unwritten(`tcp://${hosts.join(',')}`)) : { settings: [] }
+  return areHosts && hosts.length > 0 ? at(syntheticText(`tcp://${hosts.join(',')}`)) : { settings: [] }
 }
 
-/** Takes addresses and credentials apart. */
-function unfolded([name, value]: Setting, reader: Reader | undefined): readonly Setting[] {
+/** Splits addresses and credentials into single settings. */
+function expandAddressSetting(
+  [name, value]: ParsedSetting,
+  parser: EngineParser | undefined,
+): readonly ParsedSetting[] {
   const colon = value.text.indexOf(':')
   if (name === 'credentials')
     return colon < 0
       ? [['user', value]]
       : [
-          ['user', partOf(value, 0, colon)],
-          ['password', partOf(value, colon + 1)],
+          ['user', sliceSource(value, 0, colon)],
+          ['password', sliceSource(value, colon + 1)],
         ]
   if (name !== 'address') return [[name, value]]
-  const address = splitAddress(value.text, [])
+  const address = parseAddress(value.text, [])
   if (address === null) return [['host', value]]
   const { scheme, hosts, credentials } = address
-  const isOtherPort = reader?.applicationSchemes?.includes(scheme) === true
-  const isLone = reader?.hasLonePassword === true && credentials?.includes(':') === false
-  const parameters = parametersOf(reader?.engine, {
+  const isOtherPort = parser?.applicationSchemes?.includes(scheme) === true
+  const isLone = parser?.hasLonePassword === true && credentials?.includes(':') === false
+  const parameters = addressParameters(parser?.engine, {
     ...address,
     ...(isLone && { credentials: `:${credentials}` }),
     ...(isOtherPort && { path: '', parameters: [] }),
   })
   const start = value.text.indexOf('://') + '://'.length
   return [
-    ['host', unwritten(hosts.map((host) => (isOtherPort ? host.replace(/:\d+$/, '') : host)).join(',') || HERE)],
-    ...(scheme === 'https' || (reader && isSecure(reader.engine, scheme)) ? [['tls', unwritten('true')] as const] : []),
-    ...parameters.map(([each, text]): Setting => [each, unwritten(text)]),
+    [
+      'host',
+      syntheticText(hosts.map((host) => (isOtherPort ? host.replace(/:\d+$/, '') : host)).join(',') || LOOPBACK),
+    ],
+    ...(scheme === 'https' || (parser && isTlsScheme(parser.engine, scheme))
+      ? [['tls', syntheticText('true')] as const]
+      : []),
+    ...parameters.map(([each, text]): ParsedSetting => [each, syntheticText(text)]),
     ...(credentials !== null && (isLone || credentials.includes(':'))
-      ? [['secret', partOf(value, start + credentials.indexOf(':') + 1, start + credentials.length)] as const]
+      ? [['secret', sliceSource(value, start + credentials.indexOf(':') + 1, start + credentials.length)] as const]
       : []),
   ]
 }
@@ -135,16 +148,21 @@ function endpointsOf(hosts: string, ports: readonly string[], engine: Engine | u
     .split(',')
     .map((each) => each.trim())
     .filter(Boolean)
-    .map((written, index) => {
-      // A folder stands for a socket file of this machine.
-      const host = written.startsWith('/') ? HERE : written
+    .map((raw, index) => {
+      // A directory means a Unix socket on this machine.
+      const host = raw.startsWith('/') ? LOOPBACK : raw
       const port = (ports[index] ?? ports[0]) || engine?.defaultPort
-      return port === undefined ? host : /^[^[]*:.*:/.test(host) ? endpointAt(host, port) : withPort(host, port)
+      return port === undefined ? host : /^[^[]*:.*:/.test(host) ? joinHostPort(host, port) : withPort(host, port)
     })
 }
 
-function draftOf(settings: readonly Setting[], engine: Engine | undefined): Result<Draft, 'usage'> {
-  const open = settings.filter(([name, { text }]) => text.includes(OPEN) && name !== 'unused').map(([name]) => name)
+function draftFromSettings(
+  settings: readonly ParsedSetting[],
+  engine: Engine | undefined,
+): Result<TargetDraft, 'usage'> {
+  const unexpanded = settings
+    .filter(([name, { text }]) => text.includes(UNEXPANDED) && name !== 'unused')
+    .map(([name]) => name)
   const given = Object.fromEntries(
     settings
       .filter(([, { text }]) => text !== '')
@@ -162,21 +180,24 @@ function draftOf(settings: readonly Setting[], engine: Engine | undefined): Resu
     store,
     ...rest
   } = Object.fromEntries(
-    Object.entries(given).filter(([each, text]) => !text.includes(OPEN) && !['unused', 'secret'].includes(each)),
+    Object.entries(given).filter(([each, text]) => !text.includes(UNEXPANDED) && !['unused', 'secret'].includes(each)),
   )
   const { user, password } = rest
-  const said =
+  const parsed =
     engine === undefined
-      ? ok<Draft>({ ...(user !== undefined && { user }), ...(password !== undefined && { password }) })
-      : draftOfParameters(engine, Object.entries(rest))
-  if (!said.ok) return said
+      ? ok<TargetDraft>({ ...(user !== undefined && { user }), ...(password !== undefined && { password }) })
+      : draftFromParameters(engine, Object.entries(rest))
+  if (!parsed.ok) return parsed
   const isOn = (value: string | undefined): boolean => value !== undefined && !/^(false|0|no)$/i.test(value)
-  const hasCertificates = said.value.ca !== undefined || said.value.certificate !== undefined
+  const hasCertificates = parsed.value.ca !== undefined || parsed.value.certificate !== undefined
   const isVerified = !isOn(insecure) && (isOn(tls) || engine === undefined || 'scheme' in engine.tls)
-  const [endpoints, ignored] = [endpointsOf(host, port.split(','), engine), [...open, ...(said.value.ignored ?? [])]]
+  const [endpoints, ignored] = [
+    endpointsOf(host, port.split(','), engine),
+    [...unexpanded, ...(parsed.value.ignored ?? [])],
+  ]
   return ok({
     ...((isOn(tls) || hasCertificates) && { security: isVerified ? ('full' as const) : ('none' as const) }),
-    ...said.value,
+    ...parsed.value,
     ...(endpoints.length > 0 && { endpoints }),
     ...(name !== undefined && { name }),
     ...(store !== undefined && { store }),
@@ -184,9 +205,9 @@ function draftOf(settings: readonly Setting[], engine: Engine | undefined): Resu
   })
 }
 
-function hide(text: string, pieces: readonly Piece[]): Pick<Reading, 'masked' | 'secrets'> {
+function maskSecrets(text: string, sources: readonly SourceText[]): Pick<ParsedInput, 'masked' | 'secrets'> {
   const isHidden = new Uint8Array(text.length)
-  for (const { at } of pieces.filter((each) => each.at.length > 0 && !each.text.includes(OPEN)))
+  for (const { at } of sources.filter((each) => each.at.length > 0 && !each.text.includes(UNEXPANDED)))
     isHidden.fill(
       1,
       at.reduce((a, b) => Math.min(a, b)),
@@ -203,10 +224,9 @@ function hide(text: string, pieces: readonly Piece[]): Pick<Reading, 'masked' | 
 }
 
 /**
- * Puts back what the masks cover. If a mask was added or removed, it is not known which is which, and all stand for
- * nothing.
+ * Restores the masked secrets. If a mask was added or removed, they cannot be matched up, so all masks become empty.
  */
-export function unmasked(text: string, secrets: readonly string[]): string {
+export function unmaskSecrets(text: string, secrets: readonly string[]): string {
   const parts = text.split(MASK)
   return parts
     .map(
@@ -216,13 +236,15 @@ export function unmasked(text: string, secrets: readonly string[]): string {
     .join('')
 }
 
-export function understand(text: string, readers: readonly Reader[]): Reading {
-  const { reader, settings: written } = settingsOf(text, readers)
-  const settings = written.flatMap((each) => reader?.unfold?.(each) ?? [each]).flatMap((each) => unfolded(each, reader))
-  const draft = draftOf(settings, reader?.engine)
+export function parsePastedInput(text: string, parsers: readonly EngineParser[]): ParsedInput {
+  const { parser, settings: raw } = extractSettings(text, parsers)
+  const settings = raw
+    .flatMap((each) => parser?.expandSetting?.(each) ?? [each])
+    .flatMap((each) => expandAddressSetting(each, parser))
+  const draft = draftFromSettings(settings, parser?.engine)
   const secrets = [
     ...settings.flatMap(([name, value]) => (name === 'password' || name === 'secret' ? [value] : [])),
-    ...SECRETS.flatMap((pattern) => groupsIn(pieceAt(text), pattern).flat()),
+    ...SECRET_PATTERNS.flatMap((pattern) => matchGroups(sourceTextAt(text), pattern).flat()),
   ]
-  return { draft: draft.ok ? draft.value : {}, failure: draft.ok ? null : draft.error, ...hide(text, secrets) }
+  return { draft: draft.ok ? draft.value : {}, failure: draft.ok ? null : draft.error, ...maskSecrets(text, secrets) }
 }

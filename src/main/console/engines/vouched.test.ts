@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest'
-import type { Answer, Engine } from './engine'
+import type { MemberResponse, Engine } from './engine'
 import { ObservedCluster } from './observed'
 import type { TlsMaterial } from './pem'
-import { saidWith } from './said'
-import { driverOf } from './session'
-import { TroubleError, wrongPassword } from './trouble'
+import { buildObservation } from './said'
+import { createSessionDriver } from './session'
+import { DriverError, authFailedError } from './trouble'
 
 const member = (id: string) => ({ id, name: id, addresses: [`${id}:1`], voter: true })
 
@@ -13,7 +13,7 @@ const member = (id: string) => ({ id, name: id, addresses: [`${id}:1`], voter: t
  */
 async function looked(tls: TlsMaterial | null) {
   const gotPassword = new Set<string>()
-  const answers: Record<string, Partial<Answer>> = {
+  const answers: Record<string, Partial<MemberResponse>> = {
     given: { members: ['given', 'copy', 'open', 'locked'].map(member), vouchesFor: ['copy:1'] },
     open: { members: ['open', 'friend'].map(member), vouchesFor: ['open:1', 'friend:1'] },
   }
@@ -28,15 +28,15 @@ async function looked(tls: TlsMaterial | null) {
     forgetsMembers: true,
     hasHearsay: true,
     driver: async () =>
-      driverOf(engine, ({ endpoint, host, access: { auth } }) => ({
+      createSessionDriver(engine, ({ endpoint, host, access: { auth } }) => ({
         read: async () => {
           if (auth !== null) gotPassword.add(host)
-          else if (host !== 'open') throw new TroubleError(wrongPassword(endpoint, null))
+          else if (host !== 'open') throw new DriverError(authFailedError(endpoint, null))
           return {
             clusterId: 'one',
             memberId: host,
             members: [member(host)],
-            said: saidWith({ rttMs: 1, groups: [], version: '1' }),
+            said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
             ...answers[host],
           }
         },

@@ -1,31 +1,35 @@
 /**
- * Which hosts get the passwords, if any client of an engine can make its members name an address: those that the user
- * gave, and those that a member at such a host vouches for. All others are asked without a password. Pure.
+ * Decides which hosts receive passwords, for engines in which any client can make the members announce an address.
+ * Allowed are the hosts that the user gave, and those that a member on an allowed host confirms. All others are polled
+ * without a password. Pure.
  */
 import { isDialable } from './admitted'
-import { canonical, type Membership } from './membership'
+import { canonicalEndpoint, type Membership } from './membership'
 import type { TlsMaterial } from './pem'
 
 const HOSTS_MAX = 1_000
 
-const hostOf = (endpoint: string): string => canonical(endpoint).replace(/:\d+$/, '')
+const hostOf = (endpoint: string): string => canonicalEndpoint(endpoint).replace(/:\d+$/, '')
 
 /**
- * Anybody gets a certificate for a name of their own from the system's authorities, so only the cluster's own authority
- * proves a member.
+ * Anyone can get a certificate for their own name from the system CAs, so only the cluster's own CA authenticates a
+ * member.
  */
-export const provesMembers = (tls: TlsMaterial | null): boolean =>
+export const tlsAuthenticatesMembers = (tls: TlsMaterial | null): boolean =>
   tls !== null && tls.ca !== null && tls.verify !== 'none'
 
-export const isVouched = ({ given, vouched = [] }: Membership, endpoint: string): boolean =>
-  [...given.map(hostOf), ...vouched].includes(hostOf(endpoint))
+export const isHostAllowed = ({ given, vouched: allowed = [] }: Membership, endpoint: string): boolean =>
+  [...given.map(hostOf), ...allowed].includes(hostOf(endpoint))
 
-/** After the member at `teller` has vouched for these endpoints. The very same object where nothing changed. */
-export function afterVouching(membership: Membership, teller: string, endpoints: readonly string[]): Membership {
-  const { vouched = [] } = membership
-  const known = new Set([...membership.given.map(hostOf), ...vouched])
-  const added = known.has(hostOf(teller))
+/**
+ * Adds the endpoints that the member at `reporter` confirms, if its own host is allowed. Returns the same object if
+ * nothing changed.
+ */
+export function extendAllowlist(membership: Membership, reporter: string, endpoints: readonly string[]): Membership {
+  const { vouched: allowed = [] } = membership
+  const known = new Set([...membership.given.map(hostOf), ...allowed])
+  const added = known.has(hostOf(reporter))
     ? [...new Set(endpoints.filter(isDialable).map(hostOf))].slice(0, HOSTS_MAX / 2).filter((host) => !known.has(host))
     : []
-  return added.length === 0 ? membership : { ...membership, vouched: [...vouched, ...added].slice(-HOSTS_MAX) }
+  return added.length === 0 ? membership : { ...membership, vouched: [...allowed, ...added].slice(-HOSTS_MAX) }
 }

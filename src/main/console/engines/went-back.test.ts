@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest'
-import { Trails } from './went-back'
+import { RegressionDetector } from './went-back'
 
 const HOUR_MS = 3_600_000
 
 /** Each call is one round, with the counts of the members that answer. The first of them leads. */
 function watched() {
-  const trails = new Trails('toy')
+  const trails = new RegressionDetector('toy')
   return (counts: Readonly<Record<string, number>>, atMs = 0) => {
     for (const [id, count] of Object.entries(counts))
-      trails.heard(id, { counts: { log: BigInt(count) }, label: String(count) }, atMs)
-    trails.judge(
+      trails.record(id, { counts: { log: BigInt(count) }, label: String(count) }, atMs)
+    trails.evaluate(
       Object.keys(counts).map((id, at) => ({ id, name: id, leads: at === 0 })),
       atMs,
     )

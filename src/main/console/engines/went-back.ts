@@ -1,61 +1,61 @@
 /**
- * How a wiped or another cluster is noticed if the engine has no id for one: the leader no longer holds what it held
- * before, and neither does any other member that answers. Each member is compared only with itself, so a failover to
- * one that lags is no such case. Pure.
+ * Detects a wiped or replaced cluster for engines without a cluster id: the data position of the leader has regressed,
+ * and so has that of every other responding member. Each member is compared only with itself, so a failover to a
+ * lagging member does not count. Pure.
  */
 import type { EngineRule } from '../../../contract/engines'
 import type { Reading } from '../../../core/observation'
 
 type Counts = Readonly<Record<string, bigint>>
 
-/** How far the data of one member has come, by counts that a restart or a failover does not lower. */
-export interface Trail {
+/** The progress of one member's data, as counters that a restart or failover does not lower. */
+export interface DataPosition {
   readonly counts: Counts
-  /** A later trail continues this one if it reaches any of these. Left out: `counts`. */
+  /** A later position continues this one if it reaches any of these counters. Defaults to `counts`. */
   readonly continuedBy?: Counts
-  /** In the engine's own notation. */
+  /** The position in the engine's own notation. */
   readonly label: string
 }
 
-interface Fall {
-  readonly from: Trail
-  readonly to: Trail
+interface Regression {
+  readonly from: DataPosition
+  readonly to: DataPosition
   readonly atMs: number
 }
 
-/** How long the fall of a member counts, and how long that of the cluster is reported. */
-const REMEMBERED_MS = 3_600_000
+/** How long a member's regression counts, and how long the cluster's regression is reported. */
+const RETENTION_MS = 3_600_000
 const LABEL_CHARACTERS_MAX = 120
 
-function continues({ counts }: Trail, earlier: Trail): boolean {
+function continues({ counts }: DataPosition, earlier: DataPosition): boolean {
   const marks = Object.entries(earlier.continuedBy ?? earlier.counts)
   return marks.length === 0 || marks.some(([name, count]) => (counts[name] ?? -1n) >= count)
 }
 
-export class Trails {
+export class RegressionDetector {
   readonly #rule: Reading['rule']
-  readonly #members = new Map<string, { readonly last: Trail; readonly fall: Fall | null }>()
+  readonly #members = new Map<string, { readonly last: DataPosition; readonly fall: Regression | null }>()
   #found: { readonly reading: Reading; readonly atMs: number } | null = null
 
   constructor(engineId: string) {
     this.#rule = `${engineId}.went-back`
   }
 
-  heard(memberId: string, trail: Trail, atMs: number): void {
-    const { last = trail, fall = null } = this.#members.get(memberId) ?? {}
-    const standing = fall !== null && atMs - fall.atMs < REMEMBERED_MS && !continues(trail, fall.from) ? fall : null
+  record(memberId: string, position: DataPosition, atMs: number): void {
+    const { last = position, fall = null } = this.#members.get(memberId) ?? {}
+    const ongoing = fall !== null && atMs - fall.atMs < RETENTION_MS && !continues(position, fall.from) ? fall : null
     this.#members.set(memberId, {
-      last: trail,
-      fall: standing ?? (continues(trail, last) ? null : { from: last, to: trail, atMs }),
+      last: position,
+      fall: ongoing ?? (continues(position, last) ? null : { from: last, to: position, atMs }),
     })
   }
 
-  /** Call it after a whole round, with the members that have answered in it. */
-  judge(
-    answering: readonly { readonly id: string; readonly name: string; readonly leads: boolean }[],
+  /** Call it after a full polling round, with the members that responded in it. */
+  evaluate(
+    responding: readonly { readonly id: string; readonly name: string; readonly leads: boolean }[],
     atMs: number,
   ): void {
-    const known = answering.flatMap((member) =>
+    const known = responding.flatMap((member) =>
       this.#members.has(member.id) ? [{ ...member, fall: this.#members.get(member.id)?.fall }] : [],
     )
     const leader = known.find(({ leads }) => leads)
@@ -64,22 +64,22 @@ export class Trails {
       .map(({ label }) => label.slice(0, LABEL_CHARACTERS_MAX))
       .join(' → ')
     this.#found = { reading: { rule: this.#rule, about: null, subject: leader.name, detail }, atMs }
-    // The data of now is what later answers have to continue.
+    // The current positions are the new baseline.
     for (const [id, { last }] of this.#members) this.#members.set(id, { last, fall: null })
   }
 
-  /** Null unless the cluster has lately gone back. */
+  /** Returns null unless the cluster has regressed recently. */
   readingAt(atMs: number): Reading | null {
-    return this.#found !== null && atMs - this.#found.atMs < REMEMBERED_MS ? this.#found.reading : null
+    return this.#found !== null && atMs - this.#found.atMs < RETENTION_MS ? this.#found.reading : null
   }
 
-  keepOnly(memberIds: ReadonlySet<string>): void {
+  retainOnly(memberIds: ReadonlySet<string>): void {
     for (const id of this.#members.keys()) if (!memberIds.has(id)) this.#members.delete(id)
   }
 }
 
-/** The rule of an engine whose driver reports trails. */
-export const wentBackRule = (engineId: string): EngineRule => ({
+/** The alert rule for an engine whose driver reports data positions. */
+export const positionRegressionRule = (engineId: string): EngineRule => ({
   code: `${engineId}.went-back`,
   severity: 'warning',
   limit: null,

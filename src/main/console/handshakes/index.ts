@@ -7,12 +7,12 @@ import type { Handshake } from '../../../contract/system'
 import { newAuthority } from '../../../runtime/trust'
 
 const GROUPS = ['X25519', 'X25519MLKEM768']
-/** The fastest counts: the first also loads code. */
+/** The fastest handshake is reported, because the first one also loads code. */
 const HANDSHAKES_PER_GROUP = 5
 const TIMEOUT_MS = 10_000
 const HOST = '127.0.0.1'
 const KEY_SHARE_EXTENSION = 51
-/** The headers of the record and of the message, the version and the random bytes. */
+/** Offset of the session ID: record header, handshake header, version and random. */
 const SESSION_ID_AT = 5 + 4 + 2 + 32
 
 /**
@@ -21,14 +21,14 @@ const SESSION_ID_AT = 5 + 4 + 2 + 32
  */
 function keyShareBytes(hello: Buffer, of: 'client' | 'server'): number {
   let at = SESSION_ID_AT + 1 + hello.readUInt8(SESSION_ID_AT)
-  // A client lists cipher suites and compressions; a server names one of each.
+  // A client lists cipher suites and compression methods; a server names one of each.
   at += 2 + (of === 'client' ? hello.readUInt16BE(at) : 0)
   at += 1 + (of === 'client' ? hello.readUInt8(at) : 0) + 2
   while (hello.readUInt16BE(at) !== KEY_SHARE_EXTENSION) at += 4 + hello.readUInt16BE(at + 2)
   return hello.readUInt16BE(at + (of === 'client' ? 8 : 6))
 }
 
-async function shake(
+async function performHandshake(
   port: number,
   secureContext: tls.SecureContext,
   signal: AbortSignal,
@@ -57,11 +57,11 @@ async function shake(
   try {
     await once(client, 'secureConnect', { signal })
     const tookMs = performance.now() - startMs
-    const [hello, answer] = [Buffer.concat(sent), Buffer.concat(received)]
+    const [hello, response] = [Buffer.concat(sent), Buffer.concat(received)]
     return {
       tookMs,
       client: { bytes: 5 + hello.readUInt16BE(3), keyShareBytes: keyShareBytes(hello, 'client') },
-      server: { bytes: answer.length, keyShareBytes: keyShareBytes(answer, 'server') },
+      server: { bytes: response.length, keyShareBytes: keyShareBytes(response, 'server') },
     }
   } finally {
     client.destroy()
@@ -69,7 +69,10 @@ async function shake(
   }
 }
 
-/** Both ends know only this group, so a handshake that ends has used it. */
+/**
+ * Measures a handshake with one key exchange group. Both sides offer only this group, so a completed handshake has used
+ * it.
+ */
 export async function measureHandshake(group: string): Promise<Handshake> {
   const pem = newAuthority()
   const options = { ecdhCurve: group, minVersion: 'TLSv1.3' } as const
@@ -87,9 +90,9 @@ export async function measureHandshake(group: string): Promise<Handshake> {
   try {
     await once(server.listen(0, HOST), 'listening', { signal })
     const { port } = server.address() as net.AddressInfo
-    let best = await shake(port, context, signal)
+    let best = await performHandshake(port, context, signal)
     for (let made = 1; made < HANDSHAKES_PER_GROUP; made++) {
-      const next = await shake(port, context, signal)
+      const next = await performHandshake(port, context, signal)
       if (next.tookMs < best.tookMs) best = next
     }
     return { group, state: 'done', ...best }

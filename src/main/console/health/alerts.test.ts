@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { HealthIssue } from '../../../core/observe'
-import { ALERT_LIMITS, EMPTY_BOOK, stepAlerts, type AlertBook, type AlertStep } from './alerts'
+import { ALERT_LIMITS, EMPTY_TRACKER, stepAlerts, type AlertTracker, type AlertStep } from './alerts'
 import { DEFAULT_RULES } from './rules'
 
 const RULE = {
@@ -36,15 +36,15 @@ const stepAt = ({ atMs, seen, tells }: Tick, change: Partial<AlertStep> = {}): A
   clusterId: 'c1',
   atMs,
   issues: seen && tells ? [issue()] : [],
-  canTell: () => tells,
+  canEvaluate: () => tells,
   paused: false,
   rules,
   about: () => ({ silencedUntilMs: null }),
   ...change,
 })
 
-function run(ticks: readonly Tick[]): { phases: string[]; fired: number; book: AlertBook } {
-  let book = EMPTY_BOOK
+function run(ticks: readonly Tick[]): { phases: string[]; fired: number; book: AlertTracker } {
+  let book = EMPTY_TRACKER
   let fired = 0
   const phases = ticks.map((tick) => {
     const outcome = stepAlerts(book, stepAt(tick))

@@ -1,69 +1,70 @@
 /**
- * The state machine of alerts, for one cluster: issues in, transitions out. Pure: time comes with each step.
+ * The alert state machine of one cluster: issues in, transitions out. Pure: each step supplies the time.
  *
- * An issue that appears makes a pending alert; once it has been seen to hold for the rule's time, the alert fires; once
- * a firing one has been seen to be gone for the rule's time, it is resolved. A pending one whose issue goes is resolved
- * at once, without ever having fired. Only observed time counts: between two steps that are further apart than the gap
- * limit, and for a while after, clocks stand still, so that neither sleep nor a stalled console raises or ends
- * anything.
+ * A new issue creates a pending alert. The alert fires once the issue has been present for the rule's pending time, and
+ * resolves once it has been absent for the rule's resolve time. A pending alert whose issue disappears resolves
+ * immediately, without firing. Only observed time counts: timers pause during a gap between steps and briefly after it,
+ * so that neither system sleep nor a stalled console fires or resolves an alert.
  */
 import type { AlertRule, AlertState } from '../../../contract/health'
 import type { HealthIssue } from '../../../core/observe'
 
 export const ALERT_LIMITS = {
-  /** Steps further apart than this mean that nobody was watching. */
+  /** A longer interval between two steps is a gap in observation. */
   gapMs: 5_000,
-  /** After such a gap, connections are being made again; what is seen meanwhile counts for nothing. */
+  /** The grace period after a gap, while connections are re-established. This time does not count. */
   settleMs: 3_000,
-  /** Alerts of one cluster that are open at a time; further issues wait. */
+  /** The maximum number of open alerts per cluster. Further issues wait. */
   openMax: 500,
 } as const
 
 export interface TrackedAlert {
   readonly alert: AlertState
-  /** Whether the issue was there at the last step that could tell. */
+  /** Whether the issue was present at the last step that could evaluate it. */
   readonly present: boolean
-  /** Whether the last step could tell at all: time after one that could not counts for nothing. */
+  /** Whether the last step could evaluate the alert. Time after a step that could not does not count. */
   readonly told: boolean
-  /** Observed time that it has held without a break; while firing: that it has been gone. */
+  /**
+   * The observed time for which the issue has been continuously present (`heldMs`) or, while firing, absent (`goneMs`).
+   */
   readonly heldMs: number
   readonly goneMs: number
 }
 
-export interface AlertBook {
+export interface AlertTracker {
   readonly open: ReadonlyMap<string, TrackedAlert>
   readonly lastStepMs: number | null
   readonly settledAtMs: number
 }
 
-export const EMPTY_BOOK: AlertBook = { open: new Map(), lastStepMs: null, settledAtMs: Number.NEGATIVE_INFINITY }
+export const EMPTY_TRACKER: AlertTracker = { open: new Map(), lastStepMs: null, settledAtMs: Number.NEGATIVE_INFINITY }
 
 export interface AlertStep {
   readonly clusterId: string
   readonly atMs: number
   readonly issues: readonly HealthIssue[]
-  /** Whether enough was heard to tell that this alert's issue is gone. Silence is no recovery. */
-  readonly canTell: (alert: Pick<AlertState, 'nodeId' | 'peerId' | 'phase'>) => boolean
-  /** Stopped on purpose: open alerts end, and none is raised. */
+  /** Whether there is enough data to conclude that this alert's issue is gone. Missing data is not a recovery. */
+  readonly canEvaluate: (alert: Pick<AlertState, 'nodeId' | 'peerId' | 'phase'>) => boolean
+  /** The cluster was stopped on purpose: open alerts resolve, and none is raised. */
   readonly paused: boolean
-  /** Whether an issue comes of something that the user has asked for. Its alert stays pending meanwhile. */
+  /** Whether an issue results from a user action. Its alert stays pending meanwhile. */
   readonly isExpected?: (issue: HealthIssue) => boolean
   readonly rules: ReadonlyMap<string, AlertRule>
-  /** Whom an issue is about, and whether it is silenced. */
+  /** Returns the members that an issue concerns, and until when it is silenced. */
   readonly about: (issue: HealthIssue) => Pick<AlertState, 'members' | 'silencedUntilMs'>
 }
 
 export interface AlertOutcome {
-  readonly book: AlertBook
-  /** Alerts that began, fired, were resolved, or say something else now. */
+  readonly book: AlertTracker
+  /** Alerts that were created, fired or resolved, or whose content changed. */
   readonly changed: readonly AlertState[]
   readonly fired: readonly AlertState[]
 }
 
-const wordsOf = ({ severity, sentence, by, cause, advice, members, silencedUntilMs }: AlertState): string =>
+const displayKey = ({ severity, sentence, by, cause, advice, members, silencedUntilMs }: AlertState): string =>
   JSON.stringify([severity, sentence, by, cause, advice, members, silencedUntilMs])
 
-function begin(issue: HealthIssue, atMs: number): AlertState {
+function createPendingAlert(issue: HealthIssue, atMs: number): AlertState {
   return {
     id: `${issue.clusterId}/${issue.key}/${atMs}`,
     clusterId: issue.clusterId,
@@ -86,7 +87,7 @@ function begin(issue: HealthIssue, atMs: number): AlertState {
   }
 }
 
-function hold(
+function stepPresent(
   tracked: TrackedAlert,
   issue: HealthIssue,
   rule: AlertRule,
@@ -95,12 +96,12 @@ function hold(
 ): TrackedAlert {
   const heldMs = tracked.present && tracked.told ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
-  // An alert keeps the words it fired with.
-  const words = tracked.alert.phase === 'pending' && { by, sentence, cause, advice }
-  const told: AlertState = { ...tracked.alert, ...words, ...about(issue), severity, seenAtMs: atMs }
-  const fires = told.phase === 'pending' && heldMs >= Math.max(rule.pendingForMs, issue.pendingForMsMin ?? 0)
+  // The texts of an alert are frozen once it fires.
+  const texts = tracked.alert.phase === 'pending' && { by, sentence, cause, advice }
+  const updated: AlertState = { ...tracked.alert, ...texts, ...about(issue), severity, seenAtMs: atMs }
+  const fires = updated.phase === 'pending' && heldMs >= Math.max(rule.pendingForMs, issue.pendingForMsMin ?? 0)
   return {
-    alert: fires ? { ...told, phase: 'firing', firedAtMs: atMs } : told,
+    alert: fires ? { ...updated, phase: 'firing', firedAtMs: atMs } : updated,
     present: true,
     told: true,
     heldMs,
@@ -108,7 +109,7 @@ function hold(
   }
 }
 
-function miss(tracked: TrackedAlert, rule: AlertRule, atMs: number, countedMs: number): TrackedAlert {
+function stepAbsent(tracked: TrackedAlert, rule: AlertRule, atMs: number, countedMs: number): TrackedAlert {
   const goneMs = tracked.present ? 0 : tracked.told ? tracked.goneMs + countedMs : tracked.goneMs
   const ends = tracked.alert.phase === 'pending' || goneMs >= rule.resolveAfterMs
   return { ...tracked, alert: ends ? resolve(tracked.alert, atMs) : tracked.alert, present: false, told: true, goneMs }
@@ -116,9 +117,9 @@ function miss(tracked: TrackedAlert, rule: AlertRule, atMs: number, countedMs: n
 
 const resolve = (alert: AlertState, atMs: number): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs })
 
-/** How much of the time since the last step was watched, and from when on it counts again. */
-function watchedSince(
-  { lastStepMs, settledAtMs }: AlertBook,
+/** Returns the observed time since the last step, and the time from which it counts again after a gap. */
+function observedTimeSince(
+  { lastStepMs, settledAtMs }: AlertTracker,
   atMs: number,
 ): { countedMs: number; settledAtMs: number } {
   if (lastStepMs === null) return { countedMs: 0, settledAtMs }
@@ -127,53 +128,63 @@ function watchedSince(
   return { countedMs: Math.max(0, atMs - Math.max(lastStepMs, settledAtMs)), settledAtMs }
 }
 
-function next(tracked: TrackedAlert, issue: HealthIssue | undefined, step: AlertStep, countedMs: number): TrackedAlert {
+function stepAlert(
+  tracked: TrackedAlert,
+  issue: HealthIssue | undefined,
+  step: AlertStep,
+  countedMs: number,
+): TrackedAlert {
   const rule = step.rules.get(tracked.alert.code)
   if (step.paused || rule?.enabled !== true) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
-  if (issue !== undefined) return hold(tracked, issue, rule, step, step.isExpected?.(issue) === true ? 0 : countedMs)
-  return step.canTell(tracked.alert) ? miss(tracked, rule, step.atMs, countedMs) : { ...tracked, told: false }
+  if (issue !== undefined)
+    return stepPresent(tracked, issue, rule, step, step.isExpected?.(issue) === true ? 0 : countedMs)
+  return step.canEvaluate(tracked.alert) ? stepAbsent(tracked, rule, step.atMs, countedMs) : { ...tracked, told: false }
 }
 
-/** One step. Open alerts of other clusters are not in the book. */
-export function stepAlerts(book: AlertBook, step: AlertStep): AlertOutcome {
-  const { countedMs, settledAtMs } = watchedSince(book, step.atMs)
+/** Advances the alerts of one cluster by one step. */
+export function stepAlerts(tracker: AlertTracker, step: AlertStep): AlertOutcome {
+  const { countedMs, settledAtMs } = observedTimeSince(tracker, step.atMs)
   const open = new Map<string, TrackedAlert>()
   const changed: AlertState[] = []
   const fired: AlertState[] = []
   const issues = new Map(step.issues.map((issue) => [issue.key, issue]))
-  const settle = (before: AlertState | null, after: TrackedAlert): void => {
+  const collect = (before: AlertState | null, after: TrackedAlert): void => {
     const { alert } = after
     if (alert.phase !== 'resolved') open.set(alert.issueKey, after)
-    if (before === null || before.phase !== alert.phase || wordsOf(before) !== wordsOf(alert)) changed.push(alert)
+    if (before === null || before.phase !== alert.phase || displayKey(before) !== displayKey(alert)) changed.push(alert)
     if (alert.phase === 'firing' && before?.phase !== 'firing') fired.push(alert)
   }
-  for (const [key, tracked] of book.open) settle(tracked.alert, next(tracked, issues.get(key), step, countedMs))
+  for (const [key, tracked] of tracker.open)
+    collect(tracked.alert, stepAlert(tracked, issues.get(key), step, countedMs))
   for (const issue of issues.values()) {
     const rule = step.rules.get(issue.code)
-    if (step.paused || rule?.enabled !== true || book.open.has(issue.key) || open.size >= ALERT_LIMITS.openMax) continue
-    const alert = begin(issue, step.atMs)
-    settle(null, hold({ alert, present: false, told: false, heldMs: 0, goneMs: 0 }, issue, rule, step, 0))
+    if (step.paused || rule?.enabled !== true || tracker.open.has(issue.key) || open.size >= ALERT_LIMITS.openMax)
+      continue
+    const alert = createPendingAlert(issue, step.atMs)
+    collect(null, stepPresent({ alert, present: false, told: false, heldMs: 0, goneMs: 0 }, issue, rule, step, 0))
   }
   return { book: { open, lastStepMs: step.atMs, settledAtMs }, changed, fired }
 }
 
-/** The book as it was left: what was firing fires on without being told again, and clocks start anew. */
-export function reopenBook(alerts: readonly AlertState[]): AlertBook {
+/**
+ * Restores a tracker from stored alerts. Firing alerts stay firing without a new notification, and all timers restart.
+ */
+export function restoreTracker(alerts: readonly AlertState[]): AlertTracker {
   const open = new Map(
     alerts
       .filter((alert) => alert.phase !== 'resolved')
       .map((alert) => [alert.issueKey, { alert, present: false, told: false, heldMs: 0, goneMs: 0 }]),
   )
-  return { ...EMPTY_BOOK, open }
+  return { ...EMPTY_TRACKER, open }
 }
 
-/** Returns the book with other states of some of its open alerts: acknowledged, silenced. */
-export function amend(book: AlertBook, alerts: readonly AlertState[]): AlertBook {
+/** Returns the tracker with new states for some of its open alerts, such as acknowledged or silenced. */
+export function updateOpenAlerts(tracker: AlertTracker, alerts: readonly AlertState[]): AlertTracker {
   const amended = new Map(alerts.map((alert) => [alert.issueKey, alert]))
   return {
-    ...book,
+    ...tracker,
     open: new Map(
-      [...book.open].map(([key, tracked]) => [key, { ...tracked, alert: amended.get(key) ?? tracked.alert }]),
+      [...tracker.open].map(([key, tracked]) => [key, { ...tracked, alert: amended.get(key) ?? tracked.alert }]),
     ),
   }
 }

@@ -4,7 +4,7 @@ import { SILENCE_LIMITS, type NewSilence } from '../../../contract/silences'
 import type { ClusterDerivation, HealthIssue, TopologyNode } from '../../../core/observe'
 import { unknown } from '../../../core/observation'
 import { Health, type AlertPersistence } from './health'
-import { keptIn } from './kept-list.fixture'
+import { inMemoryLists } from './kept-list.fixture'
 
 const MINUTE = 60_000
 
@@ -40,7 +40,7 @@ function world(files = new Map<string, unknown[]>()): {
       new Health({
         engineRules: () => [],
         alerts,
-        kept: keptIn(files),
+        openStoredList: inMemoryLists(files),
         isKnown: (id) => id !== 'gone',
         nowMs: () => clock.nowMs,
         isPaused: (id) => paused.has(id),
@@ -209,7 +209,7 @@ describe('alerts of a console', () => {
     expect([list(health), here.told]).toEqual([[], []])
     here.paused.clear()
     watch(here, health, 10, [failed('n1')])
-    health.keepOnly([])
+    health.retainOnly([])
     expect([list(health), list(here.start())]).toEqual([[], []])
   })
 
@@ -218,7 +218,7 @@ describe('alerts of a console', () => {
     const health = here.start()
     const heard: string[][] = []
     health.onChange(() => heard.push(health.open().map(({ phase }) => phase)))
-    health.together(() => watch(here, health, 4, [failed('n1')]))
+    health.batch(() => watch(here, health, 4, [failed('n1')]))
     expect(heard).toEqual([['firing']])
   })
 
@@ -228,7 +228,7 @@ describe('alerts of a console', () => {
     const heard: number[] = []
     health.onChange(() => heard.push(health.open().length))
     for (let count = 60; count < 70; count += 1) {
-      health.together(() =>
+      health.batch(() =>
         health.observe(
           derivation(
             (here.clock.nowMs += 50),
@@ -239,7 +239,7 @@ describe('alerts of a console', () => {
     }
     expect(heard).toEqual([60])
     here.clock.nowMs += 1_000
-    health.together(() => undefined)
+    health.batch(() => undefined)
     expect(heard).toEqual([60, 69])
   })
 

@@ -1,48 +1,48 @@
-/** Alerts of all clusters: the book of each, the calls of a window, and what is kept. */
+/** The alerts of all clusters: a tracker for each, the contract handlers, and persistence. */
 import type { EngineRule } from '../../../contract/engines'
 import {
-  isRinging,
-  membersOf,
+  isFiringUnsilenced,
+  alertMembersOf,
   type AlertMember,
   type AlertRule,
   type AlertState,
   type healthContract,
 } from '../../../contract/health'
-import { quietUntilMs, type Silence, type silencesContract } from '../../../contract/silences'
+import { silenceEndMs, type Silence, type silencesContract } from '../../../contract/silences'
 import { diff, fail, ok, type Result } from '../../../core/base'
 import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../core/observe'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { Handlers } from '../../../wire/handlers'
-import { amend, EMPTY_BOOK, reopenBook, stepAlerts, type AlertBook } from './alerts'
-import type { KeptList } from './kept-list'
-import { noSuchRule, RuleBook } from './rule-book'
+import { updateOpenAlerts, EMPTY_TRACKER, restoreTracker, stepAlerts, type AlertTracker } from './alerts'
+import type { StoredList } from './kept-list'
+import { noSuchRule, RuleRegistry } from './rule-book'
 import { engineLimits, thresholdsOf } from './rules'
 import { Silences } from './silences'
 
-/** Where alerts are kept. The history's `alerts` is one. Nothing here throws. */
+/** Storage for alerts, such as the history's `alerts`. No method throws. */
 export interface AlertPersistence {
-  /** Pending and firing ones, as they were last saved. */
+  /** Returns the pending and firing alerts, as last saved. */
   open(): readonly AlertState[]
-  /** Keeps each alert as it now is, and that it became so. */
+  /** Saves the current state of each alert, and the transition to it. */
   save(alerts: readonly AlertState[], atMs: number): unknown
   /** Newest first. */
   resolved(clusterId: string | null, sinceMs: number, limit: number): readonly AlertState[]
-  /** Pending and firing ones at a past moment, as they then were. */
+  /** Returns the alerts that were pending or firing at a past time, in their state at that time. */
   at(clusterId: string | null, atMs: number): readonly AlertState[]
 }
 
 export interface HealthPorts {
   readonly alerts: AlertPersistence
-  /** Opens what the user has set. */
-  readonly kept: (name: 'alert-rules' | 'silences') => KeptList
+  /** Opens a stored list of user settings. */
+  readonly openStoredList: (name: 'alert-rules' | 'silences') => StoredList
   readonly isKnown: (clusterId: string) => boolean
-  /** The rules that the engine of a cluster brings; with null, those of all engines. */
+  /** Returns the rules of a cluster's engine, or those of all engines for null. */
   readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number
-  /** Stopped on purpose: no alerts are raised. */
+  /** True if the cluster was stopped on purpose, so no alerts are raised. */
   readonly isPaused: (clusterId: string) => boolean
-  /** An alert fired, was resolved after it had fired, was acknowledged or silenced; for the list of events. */
+  /** Called for the event list when an alert fires, resolves after firing, or is acknowledged or silenced. */
   readonly onTransition: (alert: AlertState, kind: AlertTransition) => void
 }
 
@@ -53,20 +53,20 @@ export type AlertTransition =
   | 'alert-silenced'
   | 'alert-unsilenced'
 
-/** What follows from members that are not there yet. */
-const OF_ABSENCE = ['quorum-at-risk', 'low-availability', 'no-leader']
+/** Issues that are expected while members are still starting. */
+const EXPECTED_WHILE_STARTING = ['quorum-at-risk', 'low-availability', 'no-leader']
 /**
- * Each listener walks all open alerts, and a window is sent all of them. From this many on, listeners are told less
- * often.
+ * Each listener iterates over all open alerts, and a window receives all of them. From this many alerts on, publishing
+ * is throttled.
  */
 const STORM = { alerts: 50, tellEveryMs: 1_000 } as const
 const SEVERITIES = ['critical', 'warning', 'info']
 
-const idsIn = (alert: AlertState): string =>
-  membersOf(alert)
+const memberIdsKey = (alert: AlertState): string =>
+  alertMembersOf(alert)
     .map(({ id }) => id)
     .join()
-const gravestFirst = (left: AlertState, right: AlertState): number =>
+const mostSevereFirst = (left: AlertState, right: AlertState): number =>
   Number(right.phase === 'firing') - Number(left.phase === 'firing') ||
   SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) ||
   right.sinceMs - left.sinceMs
@@ -75,34 +75,34 @@ const newestFirst = (left: AlertState, right: AlertState): number =>
 
 export class Health {
   private readonly ports: HealthPorts
-  private readonly books = new Map<string, AlertBook>()
+  private readonly trackers = new Map<string, AlertTracker>()
   private readonly listeners = new Set<() => void>()
-  private readonly rules: RuleBook
+  private readonly rules: RuleRegistry
   private readonly silences: Silences
   /** The members of each cluster, as they were last observed. */
   private readonly members = new Map<string, readonly AlertMember[]>()
-  /** The silences that the open alerts were last held against. */
-  private inForce: readonly Silence[]
-  /** By the rules of a cluster, which are another map after each change. */
+  /** The silences that the open alerts were last matched against. */
+  private activeSilences: readonly Silence[]
+  /** A cache keyed by a cluster's rule map, which is replaced on each change. */
   private readonly lastThresholds = new WeakMap<
     object,
     { readonly base: Thresholds; readonly thresholds: Thresholds }
   >()
-  private isGathering = false
-  private hasUntoldChanges = false
-  private toldAtMs = -Infinity
+  private isBatching = false
+  private hasUnpublishedChanges = false
+  private lastPublishedAtMs = -Infinity
 
-  /** Takes up the alerts that were open when the console last ran; they are not notified again. */
+  /** Restores the alerts that were open when the console last ran, without notifying again. */
   constructor(ports: HealthPorts) {
     this.ports = ports
-    this.rules = new RuleBook(ports.kept('alert-rules'), ports.engineRules)
-    this.silences = new Silences(ports.kept('silences'), ports.nowMs)
+    this.rules = new RuleRegistry(ports.openStoredList('alert-rules'), ports.engineRules)
+    this.silences = new Silences(ports.openStoredList('silences'), ports.nowMs)
     const left = ports.alerts.open()
-    this.silences.takeUp(left)
-    this.inForce = this.silences.inForce()
-    const open = left.map((alert) => ({ ...alert, silencedUntilMs: quietUntilMs(this.inForce, alert) }))
+    this.silences.migrateLegacySilences(left)
+    this.activeSilences = this.silences.active()
+    const open = left.map((alert) => ({ ...alert, silencedUntilMs: silenceEndMs(this.activeSilences, alert) }))
     for (const clusterId of new Set(open.map((alert) => alert.clusterId)))
-      this.books.set(clusterId, reopenBook(open.filter((alert) => alert.clusterId === clusterId)))
+      this.trackers.set(clusterId, restoreTracker(open.filter((alert) => alert.clusterId === clusterId)))
   }
 
   readonly handlers = {
@@ -110,29 +110,31 @@ export class Health {
       const resolved = resolvedSinceMs === null ? [] : this.ports.alerts.resolved(clusterId, resolvedSinceMs, limit)
       return ok([...this.open(clusterId ?? undefined), ...resolved].sort(newestFirst).slice(0, limit))
     },
-    'health.at': ({ clusterId, atMs }) => ok([...this.ports.alerts.at(clusterId, atMs)].sort(gravestFirst)),
+    'health.at': ({ clusterId, atMs }) => ok([...this.ports.alerts.at(clusterId, atMs)].sort(mostSevereFirst)),
     'health.acknowledge': ({ alertId, note }) => {
       const found = this.open().find(({ id }) => id === alertId)
       if (found === undefined)
         return fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
       const alert = { ...found, acknowledged: { atMs: this.ports.nowMs(), note } }
-      this.amend(alert.clusterId, [alert])
+      this.updateAlerts(alert.clusterId, [alert])
       this.ports.onTransition(alert, 'alert-acknowledged')
-      this.changed()
+      this.publishChange()
       return ok(null)
     },
-    'health.rules': ({ clusterId = null }) => this.refuse(clusterId) ?? ok([...this.rules.of(clusterId).values()]),
+    'health.rules': ({ clusterId = null }) =>
+      this.rejectUnknownCluster(clusterId) ?? ok([...this.rules.rulesFor(clusterId).values()]),
     'health.setRule': ({ clusterId = null, code, ...change }) =>
-      this.refuse(clusterId) ?? this.rules.change(clusterId, code, change),
+      this.rejectUnknownCluster(clusterId) ?? this.rules.change(clusterId, code, change),
     'health.resetRule': ({ clusterId = null, code }) =>
-      this.refuse(clusterId) ?? this.rules.change(clusterId, code, null),
+      this.rejectUnknownCluster(clusterId) ?? this.rules.change(clusterId, code, null),
     'health.ruleSet': ({ clusterId }) => ok(this.rules.setOf(clusterId)),
-    'health.useRuleSet': ({ clusterId, set }) => this.refuse(clusterId) ?? this.rules.useSet(clusterId, set),
+    'health.useRuleSet': ({ clusterId, set }) =>
+      this.rejectUnknownCluster(clusterId) ?? this.rules.useSet(clusterId, set),
     'silences.list': () => ok(this.silences.list()),
-    'silences.add': (wanted) => {
-      if (wanted.rule !== null && !this.rules.of(null).has(wanted.rule))
-        return noSuchRule(wanted.rule, this.rules.of(wanted.clusterId).values())
-      const added = this.refuse(wanted.clusterId) ?? this.silences.add(wanted)
+    'silences.add': (requested) => {
+      if (requested.rule !== null && !this.rules.rulesFor(null).has(requested.rule))
+        return noSuchRule(requested.rule, this.rules.rulesFor(requested.clusterId).values())
+      const added = this.rejectUnknownCluster(requested.clusterId) ?? this.silences.add(requested)
       this.applySilences()
       return added
     },
@@ -142,11 +144,11 @@ export class Health {
       return ended
     },
     'silences.watch': (_input, sink) => {
-      let told = this.silences.list()
-      sink.push(told)
+      let lastPublished = this.silences.list()
+      sink.push(lastPublished)
       return ok(
         this.onChange(() => {
-          if (told !== this.silences.list()) sink.push((told = this.silences.list()))
+          if (lastPublished !== this.silences.list()) sink.push((lastPublished = this.silences.list()))
         }),
       )
     },
@@ -158,27 +160,33 @@ export class Health {
   } satisfies Handlers<typeof healthContract & typeof silencesContract>
 
   /**
-   * The state of a cluster now. Call it for each new derivation, and each second where there is none. `starting`:
-   * members whose process the console is starting.
+   * Evaluates the current state of a cluster. Call it for each new derivation, and each second if there is none.
+   * `starting` lists the members whose process the console is starting.
    */
   observe(derivation: ClusterDerivation, starting: readonly string[] = []): void {
     const { clusterId, issues, state, topology } = derivation
     const atMs = derivation.atMs
     this.members.set(clusterId, topology.nodes)
     this.tick()
-    const before = this.books.get(clusterId) ?? EMPTY_BOOK
+    const before = this.trackers.get(clusterId) ?? EMPTY_TRACKER
     const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
-    const { book, changed, fired } = stepAlerts(before, {
+    const {
+      book: tracker,
+      changed,
+      fired,
+    } = stepAlerts(before, {
       clusterId,
       atMs,
       issues,
-      rules: this.rules.of(clusterId),
+      rules: this.rules.rulesFor(clusterId),
       paused: this.ports.isPaused(clusterId),
       about: (issue) => this.about(issue),
       isExpected: ({ code, nodeId }) =>
-        code === 'node-failed' ? starting.includes(nodeId ?? '') : starting.length > 0 && OF_ABSENCE.includes(code),
-      canTell: ({ nodeId, peerId, phase }) => {
-        // Losing sight of a member is no recovery. An alert that only waited has lost its ground.
+        code === 'node-failed'
+          ? starting.includes(nodeId ?? '')
+          : starting.length > 0 && EXPECTED_WHILE_STARTING.includes(code),
+      canEvaluate: ({ nodeId, peerId, phase }) => {
+        // An unobserved member has not recovered, so a firing alert stays. A pending alert has lost its evidence.
         if (
           phase === 'firing' &&
           topology.nodes.some(({ id, isUnobserved }) => isUnobserved && (id === nodeId || id === peerId))
@@ -188,54 +196,57 @@ export class Health {
         return peerId !== null ? !stale.has(peerId) : nodeId !== null || state !== 'unknown'
       },
     })
-    this.books.set(clusterId, book)
+    this.trackers.set(clusterId, tracker)
     if (changed.length === 0) return
-    // What only reads differently is shown, but is no transition to keep.
-    const kept = changed.filter((alert) => {
-      const was = before.open.get(alert.issueKey)?.alert
+    // A change of text alone is published, but not saved as a transition.
+    const transitions = changed.filter((alert) => {
+      const previous = before.open.get(alert.issueKey)?.alert
       return (
-        was?.phase !== alert.phase ||
-        was.severity !== alert.severity ||
-        was.silencedUntilMs !== alert.silencedUntilMs ||
-        idsIn(was) !== idsIn(alert)
+        previous?.phase !== alert.phase ||
+        previous.severity !== alert.severity ||
+        previous.silencedUntilMs !== alert.silencedUntilMs ||
+        memberIdsKey(previous) !== memberIdsKey(alert)
       )
     })
-    if (kept.length > 0) this.ports.alerts.save(kept, atMs)
-    for (const alert of kept)
+    if (transitions.length > 0) this.ports.alerts.save(transitions, atMs)
+    for (const alert of transitions)
       if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
     for (const alert of fired) {
       this.ports.onTransition(alert, 'alert-fired')
     }
-    this.changed()
+    this.publishChange()
   }
 
   /**
-   * Listeners hear of all changes of `work` once, at its end. In a storm they may hear at the end of a later call, so
-   * call it on every beat.
+   * Publishes all changes made by `work` once, at its end. In an alert storm this may be deferred to a later call, so
+   * call it on every tick.
    */
-  together(work: () => void): void {
-    if (this.isGathering) return work()
-    this.isGathering = true
+  batch(work: () => void): void {
+    if (this.isBatching) return work()
+    this.isBatching = true
     try {
       work()
     } finally {
-      this.isGathering = false
-      if (this.hasUntoldChanges && !this.isTooSoonToTell()) this.changed()
+      this.isBatching = false
+      if (this.hasUnpublishedChanges && !this.isThrottled()) this.publishChange()
     }
   }
 
-  /** Pending and firing alerts, the gravest first. */
+  /** Returns the pending and firing alerts, most severe first. */
   open(clusterId?: string): readonly AlertState[] {
-    const books = clusterId === undefined ? [...this.books.values()] : [this.books.get(clusterId) ?? EMPTY_BOOK]
-    return books.flatMap((book) => [...book.open.values()].map(({ alert }) => alert)).sort(gravestFirst)
+    const selectedTrackers =
+      clusterId === undefined ? [...this.trackers.values()] : [this.trackers.get(clusterId) ?? EMPTY_TRACKER]
+    return selectedTrackers
+      .flatMap((tracker) => [...tracker.open.values()].map(({ alert }) => alert))
+      .sort(mostSevereFirst)
   }
 
   /**
-   * What to derive with, so that issues appear at the limits of the rules. The very same object while nothing in it
-   * changes.
+   * Returns the thresholds for derivation, so that issues appear at the rules' limits. Returns the same object while
+   * they are unchanged.
    */
   thresholds(clusterId: string, base = DEFAULT_THRESHOLDS): Thresholds {
-    const byCode = this.rules.of(clusterId)
+    const byCode = this.rules.rulesFor(clusterId)
     const last = this.lastThresholds.get(byCode)
     if (last !== undefined && diff(last.base, base) === undefined) return last.thresholds
     const rules = [...byCode.values()]
@@ -244,66 +255,66 @@ export class Health {
     return thresholds
   }
 
-  /** The rule as it holds for a cluster; null if no rule has this code. */
+  /** Returns the effective rule for a cluster; null if no rule has this code. */
   rule(clusterId: string, code: string): AlertRule | null {
-    return this.rules.of(clusterId).get(code) ?? null
+    return this.rules.rulesFor(clusterId).get(code) ?? null
   }
 
   /**
-   * Whether an alert of this rule about this member would be quiet now. Null is matched only by silences that name no
-   * member, or no rule.
+   * Returns whether an alert of this rule about this member would be silenced now. Null matches only silences that name
+   * no member, or no rule.
    */
   isSilenced(clusterId: string, nodeId: string | null, code: string | null): boolean {
     return (
-      quietUntilMs(this.inForce, {
+      silenceEndMs(this.activeSilences, {
         clusterId,
         nodeId,
         code,
         peerId: null,
-        members: this.named(clusterId, nodeId === null ? [] : [nodeId]),
+        members: this.resolveMembers(clusterId, nodeId === null ? [] : [nodeId]),
       }) !== null
     )
   }
 
-  /** Lets silences begin and end. Call it each second. */
+  /** Activates and expires silences. Call it each second. */
   tick(): void {
-    const inForce = this.silences.inForce()
-    if (inForce.length !== this.inForce.length || inForce.some((each, i) => each !== this.inForce[i]))
+    const inForce = this.silences.active()
+    if (inForce.length !== this.activeSilences.length || inForce.some((each, i) => each !== this.activeSilences[i]))
       this.applySilences()
   }
 
-  /** Tells when an alert or a silence has changed, begun or ended. */
+  /** Subscribes to changes of alerts and silences. */
   onChange(listener: () => void): () => void {
     this.listeners.add(listener)
     return () => this.listeners.delete(listener)
   }
 
-  /** The cluster is no more: its alerts end. Call it before its history is deleted. */
+  /** Resolves the alerts of a removed cluster. Call it before its history is deleted. */
   forget(clusterId: string): void {
     const atMs = this.ports.nowMs()
     const ended = this.open(clusterId).map((alert): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs }))
-    this.books.delete(clusterId)
+    this.trackers.delete(clusterId)
     this.members.delete(clusterId)
     this.rules.forget(clusterId)
     this.silences.forget(clusterId)
     if (ended.length > 0) this.ports.alerts.save(ended, atMs)
-    this.changed()
+    this.publishChange()
   }
 
-  /** Forgets every cluster not named. Call it at start, for clusters that went while the console was down. */
-  keepOnly(clusterIds: readonly string[]): void {
-    for (const clusterId of [...this.books.keys()]) if (!clusterIds.includes(clusterId)) this.forget(clusterId)
+  /** Forgets all other clusters. Call it at startup, for clusters that were removed while the console was down. */
+  retainOnly(clusterIds: readonly string[]): void {
+    for (const clusterId of [...this.trackers.keys()]) if (!clusterIds.includes(clusterId)) this.forget(clusterId)
   }
 
-  /** Null if the cluster is known, or none is named. */
-  private refuse(clusterId: string | null): Result<never, CommonErrorCode> | null {
+  /** Returns null if the cluster is known or `clusterId` is null. */
+  private rejectUnknownCluster(clusterId: string | null): Result<never, CommonErrorCode> | null {
     return clusterId === null || this.ports.isKnown(clusterId)
       ? null
       : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
   }
 
-  private named(clusterId: string, ids: readonly string[]): AlertMember[] {
-    const known = this.members.get(clusterId) ?? this.open(clusterId).flatMap(membersOf)
+  private resolveMembers(clusterId: string, ids: readonly string[]): AlertMember[] {
+    const known = this.members.get(clusterId) ?? this.open(clusterId).flatMap(alertMembersOf)
     return ids.map((id) => ({ id, name: known.find((each) => each.id === id)?.name ?? id }))
   }
 
@@ -314,10 +325,10 @@ export class Health {
     peerId,
     nodeIds,
   }: HealthIssue): Pick<AlertState, 'members' | 'silencedUntilMs'> {
-    const members = this.named(clusterId, nodeIds ?? [nodeId, peerId].filter((id) => id !== undefined))
+    const members = this.resolveMembers(clusterId, nodeIds ?? [nodeId, peerId].filter((id) => id !== undefined))
     return {
       members,
-      silencedUntilMs: quietUntilMs(this.inForce, {
+      silencedUntilMs: silenceEndMs(this.activeSilences, {
         clusterId,
         code,
         nodeId: nodeId ?? null,
@@ -328,41 +339,43 @@ export class Health {
   }
 
   private applySilences(): void {
-    this.inForce = this.silences.inForce()
-    for (const clusterId of this.books.keys()) {
-      const changes = this.open(clusterId).flatMap((was) => {
-        const silencedUntilMs = quietUntilMs(this.inForce, was)
-        return silencedUntilMs === was.silencedUntilMs ? [] : [{ was, alert: { ...was, silencedUntilMs } }]
+    this.activeSilences = this.silences.active()
+    for (const clusterId of this.trackers.keys()) {
+      const changes = this.open(clusterId).flatMap((previous) => {
+        const silencedUntilMs = silenceEndMs(this.activeSilences, previous)
+        return silencedUntilMs === previous.silencedUntilMs
+          ? []
+          : [{ was: previous, alert: { ...previous, silencedUntilMs } }]
       })
       if (changes.length > 0)
-        this.amend(
+        this.updateAlerts(
           clusterId,
           changes.map(({ alert }) => alert),
         )
-      for (const { was, alert } of changes) {
-        if (isRinging(was) !== isRinging(alert))
-          this.ports.onTransition(alert, isRinging(was) ? 'alert-silenced' : 'alert-unsilenced')
+      for (const { was: previous, alert } of changes) {
+        if (isFiringUnsilenced(previous) !== isFiringUnsilenced(alert))
+          this.ports.onTransition(alert, isFiringUnsilenced(previous) ? 'alert-silenced' : 'alert-unsilenced')
       }
     }
-    this.changed()
+    this.publishChange()
   }
 
-  private amend(clusterId: string, alerts: readonly AlertState[]): void {
-    this.books.set(clusterId, amend(this.books.get(clusterId) ?? EMPTY_BOOK, alerts))
+  private updateAlerts(clusterId: string, alerts: readonly AlertState[]): void {
+    this.trackers.set(clusterId, updateOpenAlerts(this.trackers.get(clusterId) ?? EMPTY_TRACKER, alerts))
     this.ports.alerts.save(alerts, this.ports.nowMs())
   }
 
-  private isTooSoonToTell(): boolean {
+  private isThrottled(): boolean {
     return (
-      Math.abs(this.ports.nowMs() - this.toldAtMs) < STORM.tellEveryMs &&
-      [...this.books.values()].reduce((sum, { open }) => sum + open.size, 0) >= STORM.alerts
+      Math.abs(this.ports.nowMs() - this.lastPublishedAtMs) < STORM.tellEveryMs &&
+      [...this.trackers.values()].reduce((sum, { open }) => sum + open.size, 0) >= STORM.alerts
     )
   }
 
-  private changed(): void {
-    this.hasUntoldChanges = this.isGathering
-    if (this.isGathering) return
-    this.toldAtMs = this.ports.nowMs()
+  private publishChange(): void {
+    this.hasUnpublishedChanges = this.isBatching
+    if (this.isBatching) return
+    this.lastPublishedAtMs = this.ports.nowMs()
     for (const listener of this.listeners) listener()
   }
 }

@@ -1,10 +1,10 @@
 import { ok } from '../../../core/base'
-import type { KeptList } from './kept-list'
+import type { StoredList } from './kept-list'
 
-/** Opens lists in `files`, which stays when a test restarts the console. */
-export const keptIn =
+/** Opens lists in `files`, which survives when a test restarts the console. */
+export const inMemoryLists =
   (files: Map<string, unknown[]>) =>
-  (name: string): KeptList => ({
+  (name: string): StoredList => ({
     isNew: !files.has(name),
     get: () => files.get(name) ?? [],
     set: (entries) => {

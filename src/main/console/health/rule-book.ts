@@ -1,18 +1,18 @@
 /**
- * Which rules hold where. Four layers, each over the one before: the built-in rules, the user's changes for all
- * clusters, the ready set of a cluster, and the user's changes for that cluster. A change holds only the fields that
- * differ, so the others go on following the layers below.
+ * Resolves the effective alert rules from four layers, each overriding the previous one: the built-in rules, the user's
+ * global overrides, the cluster's preset rule set, and the user's overrides for that cluster. An override stores only
+ * the fields that differ; the others are inherited.
  */
 import * as v from 'valibot'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { EngineRule } from '../../../contract/engines'
 import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '../../../contract/health'
 import { fail, type Result } from '../../../core/base'
-import { readList, writeList, type KeptList } from './kept-list'
+import { readList, writeList, type StoredList } from './kept-list'
 import { RULE_SETS } from './rule-sets'
 import { asAlertRule, DEFAULT_RULES } from './rules'
 
-/** An entry changes the rule `code`, or names the `set` of its cluster. */
+/** An entry overrides the rule `code`, or selects the `set` of its cluster. */
 const entrySchema = v.object({
   clusterId: v.nullish(v.string(), null),
   ...v.partial(v.object({ code: v.string(), set: v.picklist(RULE_SET_NAMES), ...ruleFields })).entries,
@@ -20,8 +20,8 @@ const entrySchema = v.object({
 type Entry = v.InferOutput<typeof entrySchema>
 const FIELDS = Object.keys(ruleFields) as (keyof typeof ruleFields)[]
 
-/** A rule without a limit gets none. */
-const changed = (rule: AlertRule, change: Partial<Entry> = {}): AlertRule => ({
+/** A rule without a limit ignores an override of the limit. */
+const applyOverride = (rule: AlertRule, change: Partial<Entry> = {}): AlertRule => ({
   ...(rule.source !== undefined && { source: rule.source }),
   code: rule.code,
   enabled: change.enabled ?? rule.enabled,
@@ -47,25 +47,25 @@ export const noSuchRule = (code: string, rules: Iterable<AlertRule>) =>
   )
 
 /** A `clusterId` of null stands for all clusters. */
-export class RuleBook {
-  private readonly kept: KeptList
+export class RuleRegistry {
+  private readonly stored: StoredList
   private readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   private entries: readonly Entry[]
   private readonly resolved = new Map<string | null, ReadonlyMap<string, AlertRule>>()
 
-  constructor(kept: KeptList, engineRules: RuleBook['engineRules']) {
+  constructor(stored: StoredList, engineRules: RuleRegistry['engineRules']) {
     this.engineRules = engineRules
-    this.kept = kept
-    this.entries = readList(kept, entrySchema)
+    this.stored = stored
+    this.entries = readList(stored, entrySchema)
   }
 
-  of(clusterId: string | null): ReadonlyMap<string, AlertRule> {
+  rulesFor(clusterId: string | null): ReadonlyMap<string, AlertRule> {
     const rules =
       this.resolved.get(clusterId) ??
       new Map(
-        this.inherited(clusterId).map((below) => {
-          const rule = changed(below, this.entry(clusterId, below.code))
-          return [rule.code, { ...rule, isChanged: differences(below, rule).length > 0 }]
+        this.inherited(clusterId).map((base) => {
+          const rule = applyOverride(base, this.entry(clusterId, base.code))
+          return [rule.code, { ...rule, isChanged: differences(base, rule).length > 0 }]
         }),
       )
     this.resolved.set(clusterId, rules)
@@ -77,37 +77,38 @@ export class RuleBook {
   }
 
   useSet(clusterId: string, set: RuleSetName | null): Result<null, CommonErrorCode> {
-    return this.keep([...this.without(clusterId, undefined), ...(set === null ? [] : [{ clusterId, set }])])
+    return this.save([...this.entriesExcept(clusterId, undefined), ...(set === null ? [] : [{ clusterId, set }])])
   }
 
-  /** With null the rule follows the layers below again. */
+  /** A null `change` resets the rule to its inherited values. */
   change(clusterId: string | null, code: string, change: Partial<Entry> | null): Result<null, CommonErrorCode> {
-    const below = this.inherited(clusterId).find((each) => each.code === code)
-    if (below === undefined) return noSuchRule(code, this.inherited(clusterId))
-    const own = change === null ? [] : differences(below, changed(this.of(clusterId).get(code) ?? below, change))
-    return this.keep([
-      ...this.without(clusterId, code),
-      ...(own.length === 0 ? [] : [{ clusterId, code, ...Object.fromEntries(own) }]),
+    const base = this.inherited(clusterId).find((each) => each.code === code)
+    if (base === undefined) return noSuchRule(code, this.inherited(clusterId))
+    const overrides =
+      change === null ? [] : differences(base, applyOverride(this.rulesFor(clusterId).get(code) ?? base, change))
+    return this.save([
+      ...this.entriesExcept(clusterId, code),
+      ...(overrides.length === 0 ? [] : [{ clusterId, code, ...Object.fromEntries(overrides) }]),
     ])
   }
 
   forget(clusterId: string): void {
     this.resolved.delete(clusterId)
     if (this.entries.some((each) => each.clusterId === clusterId))
-      this.keep(this.entries.filter((each) => each.clusterId !== clusterId))
+      this.save(this.entries.filter((each) => each.clusterId !== clusterId))
   }
 
   private inherited(clusterId: string | null): readonly AlertRule[] {
-    const built = [
+    const builtIn = [
       ...DEFAULT_RULES,
       ...this.engineRules(clusterId)
         .filter(({ isLayout }) => !isLayout)
         .map(asAlertRule),
     ]
-    if (clusterId === null) return built
+    if (clusterId === null) return builtIn
     const set = this.setOf(clusterId)
-    return built.map((rule) =>
-      changed(this.of(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]),
+    return builtIn.map((rule) =>
+      applyOverride(this.rulesFor(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]),
     )
   }
 
@@ -115,12 +116,12 @@ export class RuleBook {
     return this.entries.find((each) => each.clusterId === clusterId && each.code === code)
   }
 
-  private without(clusterId: string | null, code: string | undefined): Entry[] {
+  private entriesExcept(clusterId: string | null, code: string | undefined): Entry[] {
     return this.entries.filter((each) => each.clusterId !== clusterId || each.code !== code)
   }
 
-  private keep(entries: readonly Entry[]): Result<null, 'internal'> {
-    const written = writeList(this.kept, entries)
+  private save(entries: readonly Entry[]): Result<null, 'internal'> {
+    const written = writeList(this.stored, entries)
     if (written.ok) this.entries = entries
     this.resolved.clear()
     return written

@@ -11,8 +11,9 @@ const rule = (
 ): AlertRule => ({ code, enabled: true, pendingForMs, resolveAfterMs, notify, limit })
 
 /**
- * Quick enough to see in a sandbox, slow enough to sit out an election (under half a second on loopback, a few seconds
- * in etcd). One failure raises several alerts: only the ones that say most are notified.
+ * The pending times are short enough to watch in the sandbox, and long enough to outlast an election (under half a
+ * second on loopback, a few seconds in etcd). One failure raises several alerts, so only the most informative ones
+ * notify.
  */
 export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('quorum-lost', 1_000, 2_000, true),
@@ -45,7 +46,7 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('move-waits', 5_000, 2_000, true),
   rule('move-taken-back', 0, 2_000, true),
   rule('group-over-bound', 5_000, 2_000, false),
-  // Its members are told as failed, too.
+  // Does not notify, because the host's members are reported as failed too.
   rule('host-away', 5_000, 5_000, false),
   rule('host-disk', 5_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostDiskShare, unit: 'share' }),
   rule('host-memory', 60_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostMemoryShare, unit: 'share' }),
@@ -74,24 +75,21 @@ export const asAlertRule = ({
   source,
 })
 
-/**
- * The rules of an engine that are switched on, with the limits that the user has set. Without `rules`: as the engine
- * brings them.
- */
+/** Returns the enabled rules of an engine, with the user's limits. Without `rules` it returns the engine's defaults. */
 export function engineLimits(
   own: readonly EngineRule[],
   rules: readonly AlertRule[] = [],
 ): Pick<Thresholds, 'engineRules'> {
   const limits = own.flatMap(({ code, limit, pendingForMs: _pending, source: _source, words: _words, ...flags }) => {
     const set = rules.find((each) => each.code === code)
-    // Switching a rule off ends its alert. It does not make the summary claim that writes go on.
+    // Disabling a rule resolves its alert, but must not make the summary claim that writes are accepted.
     if (set?.enabled === false && flags.stopsWrites !== true) return []
     return [[code, { ...flags, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value } }] as const]
   })
   return own.length === 0 ? {} : { engineRules: Object.fromEntries(limits) }
 }
 
-/** The thresholds that derivations must use, so that an issue appears at the limit its rule states. */
+/** Returns the thresholds that derivations must use, so that an issue appears at the limit of its rule. */
 export function thresholdsOf(rules: readonly AlertRule[], base: Thresholds = DEFAULT_THRESHOLDS): Thresholds {
   const limit = (code: IssueCode, otherwise: number): number =>
     rules.find((each) => each.code === code)?.limit?.value ?? otherwise

@@ -1,37 +1,43 @@
-/** The silences of all clusters, kept across restarts. */
+/** The silences of all clusters, persisted across restarts. */
 import { randomBytes } from 'node:crypto'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { AlertState } from '../../../contract/health'
-import { isInForce, SILENCE_LIMITS, silenceSchema, type NewSilence, type Silence } from '../../../contract/silences'
+import {
+  isSilenceActive,
+  SILENCE_LIMITS,
+  silenceSchema,
+  type NewSilence,
+  type Silence,
+} from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
-import { readList, writeList, type KeptList } from './kept-list'
+import { readList, writeList, type StoredList } from './kept-list'
 
 export class Silences {
-  private readonly kept: KeptList
+  private readonly stored: StoredList
   private readonly nowMs: () => number
   private all: readonly Silence[]
 
-  constructor(kept: KeptList, nowMs: () => number) {
-    this.kept = kept
+  constructor(persisted: StoredList, nowMs: () => number) {
+    this.stored = persisted
     this.nowMs = nowMs
-    this.all = readList(kept, silenceSchema)
+    this.all = readList(persisted, silenceSchema)
   }
 
   list(): readonly Silence[] {
     return this.all
   }
 
-  inForce(): readonly Silence[] {
+  active(): readonly Silence[] {
     const nowMs = this.nowMs()
-    return this.all.filter((each) => isInForce(each, nowMs))
+    return this.all.filter((each) => isSilenceActive(each, nowMs))
   }
 
-  add({ replaces, ...wanted }: NewSilence): Result<Silence, CommonErrorCode> {
+  add({ replaces, ...requested }: NewSilence): Result<Silence, CommonErrorCode> {
     const nowMs = this.nowMs()
     const silence = {
       id: randomBytes(4).toString('hex'),
-      ...wanted,
-      fromMs: Math.max(nowMs, wanted.fromMs ?? 0),
+      ...requested,
+      fromMs: Math.max(nowMs, requested.fromMs ?? 0),
       createdAtMs: nowMs,
     }
     if (silence.untilMs <= nowMs)
@@ -40,29 +46,29 @@ export class Silences {
       return fail('invalid-input', 'The silence would end before it begins.', 'Choose a later end.')
     if (silence.untilMs > nowMs + SILENCE_LIMITS.aheadMsMax)
       return fail('invalid-input', 'A silence ends within a year.', 'Choose an earlier end, or switch the rule off.')
-    const others = this.afterEnding(replaces, nowMs)
+    const others = this.withSilenceEnded(replaces, nowMs)
     if (others.filter(({ untilMs }) => untilMs > nowMs).length >= SILENCE_LIMITS.silencesMax) {
       return fail('too-large', `There are ${SILENCE_LIMITS.silencesMax} silences already.`, 'End some of them first.')
     }
-    const kept = this.keep([silence, ...others])
-    return kept.ok ? ok(silence) : kept
+    const persisted = this.save([silence, ...others])
+    return persisted.ok ? ok(silence) : persisted
   }
 
   end(silenceId: string): Result<null, CommonErrorCode> {
     const nowMs = this.nowMs()
     if (!this.all.some(({ id, untilMs }) => id === silenceId && untilMs > nowMs))
       return fail('not-found', 'There is no such silence.', 'It may be over already.')
-    return this.keep(this.afterEnding(silenceId, nowMs))
+    return this.save(this.withSilenceEnded(silenceId, nowMs))
   }
 
   forget(clusterId: string): void {
     if (this.all.some((each) => each.clusterId === clusterId))
-      this.keep(this.all.filter((each) => each.clusterId !== clusterId))
+      this.save(this.all.filter((each) => each.clusterId !== clusterId))
   }
 
-  /** Earlier versions silenced single alerts, and wrote that into the alert. */
-  takeUp(alerts: readonly AlertState[]): void {
-    if (!this.kept.isNew) return
+  /** Migrates the silences of earlier versions, which were per alert and stored in the alert. */
+  migrateLegacySilences(alerts: readonly AlertState[]): void {
+    if (!this.stored.isNew) return
     for (const { clusterId, nodeId, code, silencedUntilMs: untilMs } of alerts) {
       if (untilMs !== null)
         this.add({
@@ -76,18 +82,18 @@ export class Silences {
     }
   }
 
-  private afterEnding(silenceId: string | undefined, nowMs: number): Silence[] {
+  private withSilenceEnded(silenceId: string | undefined, nowMs: number): Silence[] {
     return this.all.flatMap((each) =>
       each.id !== silenceId ? [each] : each.fromMs > nowMs ? [] : [{ ...each, untilMs: Math.min(each.untilMs, nowMs) }],
     )
   }
 
-  private keep(silences: readonly Silence[]): Result<null, 'internal'> {
+  private save(silences: readonly Silence[]): Result<null, 'internal'> {
     const next = [...silences]
       .sort((one, other) => other.untilMs - one.untilMs)
       .slice(0, 2 * SILENCE_LIMITS.silencesMax)
       .sort((one, other) => other.fromMs - one.fromMs)
-    const written = writeList(this.kept, next)
+    const written = writeList(this.stored, next)
     if (written.ok) this.all = next
     return written
   }

@@ -1,4 +1,7 @@
-/** Alerts as they stand, and each of their transitions, so that past moments show the alerts of their time. */
+/**
+ * Stores the current state of each alert and all of its transitions, so that past moments show the alerts of their
+ * time.
+ */
 import type { AlertState } from '../../../contract/health'
 import type { Sqlite } from './database'
 
@@ -7,14 +10,14 @@ function alertsFrom(texts: readonly unknown[]): AlertState[] {
     if (typeof text !== 'string') return []
     try {
       const value: unknown = JSON.parse(text)
-      const sound =
+      const isValid =
         typeof value === 'object' &&
         value !== null &&
         'id' in value &&
         'phase' in value &&
         'clusterId' in value &&
         'issueKey' in value
-      return sound ? [value as AlertState] : []
+      return isValid ? [value as AlertState] : []
     } catch {
       return []
     }
@@ -28,7 +31,7 @@ export class AlertStore {
     this.db = db
   }
 
-  /** Pending and firing ones. */
+  /** Returns the pending and firing alerts. */
   open(): AlertState[] {
     return alertsFrom(this.db.prepare('SELECT state FROM alert WHERE resolved_at_ms IS NULL').pluck().all())
   }
@@ -41,7 +44,7 @@ export class AlertStore {
     this.db.prepare('INSERT INTO alert_transition (alert_id, at_ms, state) VALUES (?, ?, ?)').run(alert.id, atMs, state)
   }
 
-  /** Resolved since the time, newest first. Those that never fired are left out. */
+  /** Returns the alerts resolved since `sinceMs`, newest first. Those that never fired are excluded. */
   resolved(clusterId: string | null, sinceMs: number, limit: number): AlertState[] {
     return alertsFrom(
       this.db
@@ -54,7 +57,7 @@ export class AlertStore {
     )
   }
 
-  /** The alerts that were pending or firing at the time, as they then stood. */
+  /** Returns the alerts that were pending or firing at `atMs`, in their state at that time. */
   at(clusterId: string | null, atMs: number): AlertState[] {
     return alertsFrom(
       this.db

@@ -1,101 +1,111 @@
 /**
- * How the words of a member with many groups are recorded. Of every group the history keeps role, leader, fence and
- * members; figures only of a few. Figures of thousands of groups change with every answer, and would fill any disk.
+ * Compacts the observations of members with many groups. History retains the role, leader, epoch and members of every
+ * group, but metrics for only a few: the metrics of thousands of groups change with every poll and would fill the disk.
  */
-import { GROUPS_RECORDED_WHOLE_MAX } from '../../../contract/history'
+import { FULLY_RECORDED_GROUPS_MAX } from '../../../contract/history'
 import { isUnknown, type GroupObservation, type NodeObservation } from '../../../core/observation'
-import { isAlike, outliner, wordsOfOutline, type ClusterDerivation } from '../../../core/observe'
+import {
+  differsOnlyInPositions,
+  createSignatureEncoder,
+  reportFactoryOfSignature,
+  type ClusterDerivation,
+} from '../../../core/observe'
+
+/** Epoch values by outline, then by bucket, then by group key. A change copies one bucket, not all groups. */
+type CompactGroups = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, string>>>>>>
 
 /**
- * By outline, then by shelf, then by the key of a group: the value of its fence. A change copies one shelf, not all
- * groups.
+ * An observation as stored. If `crowd` (the compacted groups) is present, `groups` holds only the groups whose metrics
+ * are retained. A sharded cluster has at most a few dozen groups, and retains all.
  */
-type Crowd = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, string>>>>>>
+export type RecordedObservation = NodeObservation & { readonly crowd?: CompactGroups }
 
-/**
- * With a crowd, `groups` holds only the words whose figures are kept. A sharded cluster has a few dozen groups at most,
- * and keeps all.
- */
-export type Recorded = NodeObservation & { readonly crowd?: Crowd }
+const BUCKET_COUNT = 16
 
-const SHELVES = 16
-
-function shelfOf(groupId: string): number {
+function bucketOf(groupId: string): number {
   let sum = 0
   for (let at = 0; at < groupId.length; at += 1) sum += groupId.charCodeAt(at)
-  return sum % SHELVES
+  return sum % BUCKET_COUNT
 }
 
-/** The first sign keeps names such as `__proto__` and `$bigint` from meaning anything. */
+/** The prefix prevents names such as `__proto__` and `$bigint` from being interpreted. */
 const keyOf = (groupId: string): string => `:${groupId}`
 
-function crowdOf(words: readonly GroupObservation[]): Crowd {
+function compactGroups(reports: readonly GroupObservation[]): CompactGroups {
   const crowd: Record<string, Record<string, Record<string, string>>> = {}
-  const outlineOf = outliner()
-  for (const word of words)
-    ((crowd[outlineOf(word)] ??= {})[shelfOf(word.groupId)] ??= {})[keyOf(word.groupId)] = isUnknown(word.fence)
+  const outlineOf = createSignatureEncoder()
+  for (const report of reports)
+    ((crowd[outlineOf(report)] ??= {})[bucketOf(report.groupId)] ??= {})[keyOf(report.groupId)] = isUnknown(
+      report.fence,
+    )
       ? '0'
-      : String(word.fence.value)
+      : String(report.fence.value)
   return crowd
 }
 
-/** The groups whose figures are kept: the first few, and those of the worst that are not well. */
-export const groupsWithFigures = ({ groups }: ClusterDerivation): ReadonlySet<string> =>
+/** Returns the groups whose metrics are retained: the first few, and the unhealthy ones among the worst. */
+export const groupsWithMetrics = ({ groups }: ClusterDerivation): ReadonlySet<string> =>
   new Set(
-    groups.flatMap(({ groupId, need }, at) => (at < GROUPS_RECORDED_WHOLE_MAX || need !== 'well' ? [groupId] : [])),
+    groups.flatMap(({ groupId, need }, at) => (at < FULLY_RECORDED_GROUPS_MAX || need !== 'well' ? [groupId] : [])),
   )
 
-/** Folds the observations of the members of one cluster. */
-export class Crowds {
-  private readonly last = new Map<string, { readonly words: readonly GroupObservation[]; readonly crowd: Crowd }>()
+/** Compacts the observations of one cluster's members. */
+export class GroupCompactor {
+  private readonly last = new Map<
+    string,
+    { readonly words: readonly GroupObservation[]; readonly crowd: CompactGroups }
+  >()
 
-  fold(observation: NodeObservation, withFigures: ReadonlySet<string>): Recorded {
-    const { nodeId, groups: words } = observation
+  compact(observation: NodeObservation, withMetrics: ReadonlySet<string>): RecordedObservation {
+    const { nodeId, groups: reports } = observation
     const before = this.last.get(nodeId)
     this.last.delete(nodeId)
-    if (words.length <= GROUPS_RECORDED_WHOLE_MAX) return observation
-    const isAsBefore = (word: GroupObservation, was: GroupObservation | undefined): boolean =>
-      word.groupId === was?.groupId && isAlike(was, word)
+    if (reports.length <= FULLY_RECORDED_GROUPS_MAX) return observation
+    const isUnchanged = (report: GroupObservation, previous: GroupObservation | undefined): boolean =>
+      report.groupId === previous?.groupId && differsOnlyInPositions(previous, report)
     const crowd =
-      before?.words.length === words.length && words.every((word, at) => isAsBefore(word, before.words[at]))
+      before?.words.length === reports.length && reports.every((report, at) => isUnchanged(report, before.words[at]))
         ? before.crowd
-        : crowdOf(words)
-    this.last.set(nodeId, { words, crowd })
+        : compactGroups(reports)
+    this.last.set(nodeId, { words: reports, crowd })
     return {
       ...observation,
-      groups: words.filter(
-        ({ groupId, shard, placement }) => withFigures.has(groupId) || shard !== undefined || placement !== undefined,
+      groups: reports.filter(
+        ({ groupId, shard, placement }) => withMetrics.has(groupId) || shard !== undefined || placement !== undefined,
       ),
       crowd,
     }
   }
 }
 
-/** With a word on every group. */
-export function unfolded({ crowd, ...observation }: Recorded): NodeObservation {
+/** Returns the observation with all of its groups expanded. */
+export function expandAllGroups({ crowd, ...observation }: RecordedObservation): NodeObservation {
   if (crowd === undefined) return observation
-  const kept = new Map(observation.groups.map((word) => [keyOf(word.groupId), word]))
-  const groups = Object.entries(crowd).flatMap(([outline, shelves]) => {
-    const wordOf = wordsOfOutline(outline)
-    return Object.values(shelves).flatMap((shelf) =>
-      Object.entries(shelf).map(([key, fence]) => kept.get(key) ?? wordOf(key.slice(1), BigInt(fence))),
+  const detailed = new Map(observation.groups.map((report) => [keyOf(report.groupId), report]))
+  const groups = Object.entries(crowd).flatMap(([outline, buckets]) => {
+    const reportOf = reportFactoryOfSignature(outline)
+    return Object.values(buckets).flatMap((bucket) =>
+      Object.entries(bucket).map(([key, epoch]) => detailed.get(key) ?? reportOf(key.slice(1), BigInt(epoch))),
     )
   })
   return { ...observation, groups }
 }
 
-function wordIn(crowd: Crowd, groupId: string): GroupObservation[] {
-  return Object.entries(crowd).flatMap(([outline, shelves]) => {
-    const fence = shelves[shelfOf(groupId)]?.[keyOf(groupId)]
-    return fence === undefined ? [] : [wordsOfOutline(outline)(groupId, BigInt(fence))]
+function expandGroup(crowd: CompactGroups, groupId: string): GroupObservation[] {
+  return Object.entries(crowd).flatMap(([outline, buckets]) => {
+    const epoch = buckets[bucketOf(groupId)]?.[keyOf(groupId)]
+    return epoch === undefined ? [] : [reportFactoryOfSignature(outline)(groupId, BigInt(epoch))]
   })
 }
 
-/** Small enough for a message: with the word on one group only, or without `groupId` with none of a crowd. */
-export function narrowed(recorded: Recorded, groupId: string | undefined): NodeObservation {
+/**
+ * Returns an observation small enough for a message: with only the given group or, without `groupId`, with no groups if
+ * they are compacted.
+ */
+export function narrowToGroup(recorded: RecordedObservation, groupId: string | undefined): NodeObservation {
   if (recorded.crowd === undefined && groupId === undefined) return recorded
   const { crowd, ...observation } = recorded
   if (groupId === undefined) return { ...observation, groups: [], hasMoreGroups: true }
-  const kept = observation.groups.filter((word) => word.groupId === groupId)
-  return { ...observation, groups: kept.length > 0 || crowd === undefined ? kept : wordIn(crowd, groupId) }
+  const detailed = observation.groups.filter((report) => report.groupId === groupId)
+  return { ...observation, groups: detailed.length > 0 || crowd === undefined ? detailed : expandGroup(crowd, groupId) }
 }

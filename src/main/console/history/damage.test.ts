@@ -2,11 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { seededRandom, type Random } from '../../../core/base'
-import { ALL_EVENTS, observed, scratch, START, type Scratch } from './recorded.fixture'
+import { ALL_EVENTS, observed, createTempHistory, START, type TempHistory } from './recorded.fixture'
 
-let place: Scratch
+let place: TempHistory
 beforeEach(() => {
-  place = scratch()
+  place = createTempHistory()
 })
 afterEach(() => place.dispose())
 
@@ -96,7 +96,7 @@ describe('a damaged file', () => {
     let replaced = 0
     for (let seed = 0; seed < RUNS; seed += 1) {
       place.dispose()
-      place = scratch()
+      place = createTempHistory()
       writeFileSync(place.file, damage(sound, seededRandom(seed)))
       if (useAll(seed)) replaced += 1
     }

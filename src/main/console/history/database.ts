@@ -1,19 +1,21 @@
-/** Opening the one file: the native module, its checks and migrations, and setting aside what cannot be used. */
+/**
+ * Opens the history database: loads the native module, checks and migrates the file, and moves an unusable file aside.
+ */
 import { chmodSync, closeSync, existsSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import Database from 'better-sqlite3'
 import { fail, ok, type Result } from '../../../core/base'
-import type { Sentence } from '../../../core/observe'
+import type { LocalizedMessage } from '../../../core/observe'
 import { HISTORY_LIMITS } from './limits'
 import { APPLICATION_ID, MIGRATIONS } from './schema'
 
 export type Sqlite = Database.Database
 export type Statement = Database.Statement
 
-export type DiskTrouble = 'corrupt' | 'full' | 'unwritable'
+export type DiskError = 'corrupt' | 'full' | 'unwritable'
 
-/** What kind of trouble an exception of the database is; null: not one of the disk's. */
-export function troubleOf(error: unknown): DiskTrouble | null {
+/** Classifies a database exception. Returns null if it is not a storage error. */
+export function classifyDiskError(error: unknown): DiskError | null {
   if (!(error instanceof Error)) return null
   const code = 'code' in error && typeof error.code === 'string' ? error.code : ''
   if (code === 'SQLITE_FULL' || code === 'ENOSPC' || code === 'EDQUOT') return 'full'
@@ -24,7 +26,7 @@ export function troubleOf(error: unknown): DiskTrouble | null {
     code === 'SQLITE_MISMATCH'
   )
     return 'corrupt'
-  // A table or column that is gone from a file of ours has been damaged away. Malformed JSON is the damage of one row.
+  // A table or column missing from a Quorate file means corruption. Malformed JSON affects only one row.
   if (code === 'SQLITE_ERROR' && /no such (table|column|index)|malformed(?! JSON)|has no column/.test(error.message))
     return 'corrupt'
   if (
@@ -37,10 +39,10 @@ export function troubleOf(error: unknown): DiskTrouble | null {
 }
 
 /**
- * The package's prebuilt module needs Node-API 10 and ends the process on anything older, so it is not even loaded
- * there.
+ * Checks that the native module loads. The prebuilt module needs Node-API 10 and crashes the process on older runtimes,
+ * so it is not loaded there.
  */
-export function canLoad(nativeBinding: string | null): Result<null, 'no-database'> {
+export function checkNativeModule(nativeBinding: string | null): Result<null, 'no-database'> {
   const version = Number(process.versions['napi'] ?? 0)
   if (nativeBinding === null && version < 10) {
     return fail(
@@ -65,7 +67,7 @@ export function canLoad(nativeBinding: string | null): Result<null, 'no-database
   }
 }
 
-class NewerFile extends Error {
+class NewerSchemaError extends Error {
   readonly version: number
   constructor(version: number) {
     super(`written by format ${version}`)
@@ -73,9 +75,9 @@ class NewerFile extends Error {
   }
 }
 
-class ForeignFile extends Error {}
+class ForeignDatabaseError extends Error {}
 
-/** Which file it is that now has this name; null: none, or it cannot be asked. */
+/** Returns the device and inode of the file at this path, or null if it is missing or inaccessible. */
 export function fileIdentity(file: string): string | null {
   try {
     const { dev, ino } = statSync(file, { bigint: true })
@@ -85,7 +87,7 @@ export function fileIdentity(file: string): string | null {
   }
 }
 
-/** Creates the file for its owner only, and its folder where there is none. */
+/** Creates the file with owner-only permissions, and its folder if missing. */
 function prepareFile(file: string): void {
   const folder = dirname(file)
   if (!existsSync(folder)) mkdirSync(folder, { recursive: true, mode: 0o700 })
@@ -93,13 +95,13 @@ function prepareFile(file: string): void {
   chmodSync(file, 0o600)
 }
 
-/** Asked before anything is changed: a file that is not ours to write stays as it is. */
-function identify(db: Sqlite): void {
+/** Throws for a foreign or newer file. Runs before any change, so that such a file stays untouched. */
+function verifyFileFormat(db: Sqlite): void {
   const owner = Number(db.pragma('application_id', { simple: true }))
   const tables = Number(db.prepare('SELECT count(*) FROM sqlite_schema').pluck().get())
-  if (owner !== APPLICATION_ID && (owner !== 0 || tables > 0)) throw new ForeignFile('not a Quorate history')
+  if (owner !== APPLICATION_ID && (owner !== 0 || tables > 0)) throw new ForeignDatabaseError('not a Quorate history')
   const version = Number(db.pragma('user_version', { simple: true }))
-  if (version > MIGRATIONS.length) throw new NewerFile(version)
+  if (version > MIGRATIONS.length) throw new NewerSchemaError(version)
 }
 
 function migrate(db: Sqlite): void {
@@ -113,7 +115,7 @@ function migrate(db: Sqlite): void {
   }
 }
 
-function check(db: Sqlite, file: string): void {
+function checkIntegrity(db: Sqlite, file: string): void {
   if (statSync(file).size > HISTORY_LIMITS.quickCheckBytesMax) return
   const verdict: unknown = db.pragma('quick_check(1)', { simple: true })
   if (verdict === 'ok') return
@@ -125,15 +127,15 @@ function openChecked(file: string, nativeBinding: string | null): Sqlite {
   const timeout = HISTORY_LIMITS.lockTimeoutMs
   const db = new Database(file, nativeBinding === null ? { timeout } : { timeout, nativeBinding })
   try {
-    identify(db)
-    // Takes effect only before the first table is made.
+    verifyFileFormat(db)
+    // Takes effect only before the first table is created.
     db.pragma('auto_vacuum = INCREMENTAL')
     db.pragma('journal_mode = WAL')
     db.pragma('synchronous = NORMAL')
     db.pragma(`journal_size_limit = ${HISTORY_LIMITS.walBytesMax}`)
     db.pragma('cell_size_check = ON')
     db.pragma('trusted_schema = OFF')
-    check(db, file)
+    checkIntegrity(db, file)
     migrate(db)
     return db
   } catch (error) {
@@ -142,40 +144,48 @@ function openChecked(file: string, nativeBinding: string | null): Sqlite {
   }
 }
 
-/** Renames the file and its companions so that nothing is lost and a new one can be begun. Gives the new name. */
-export function setAside(file: string, why: 'corrupt' | 'newer', nowMs: number): string {
+/**
+ * Renames the file with its WAL and SHM files, so that nothing is lost and a new one can be created. Returns the new
+ * name.
+ */
+export function quarantineFile(file: string, reason: 'corrupt' | 'newer', nowMs: number): string {
   const stamp = new Date(nowMs).toISOString().replaceAll(':', '-').replace('Z', '')
-  let target = `${file}.${why}-${stamp}`
-  for (let copy = 2; existsSync(target); copy += 1) target = `${file}.${why}-${stamp}-${copy}`
+  let target = `${file}.${reason}-${stamp}`
+  for (let copy = 2; existsSync(target); copy += 1) target = `${file}.${reason}-${stamp}-${copy}`
   for (const suffix of ['-wal', '-shm', '']) if (existsSync(file + suffix)) renameSync(file + suffix, target + suffix)
   return basename(target)
 }
 
-export interface Opened {
+export interface OpenedDatabase {
   readonly db: Sqlite
-  /** What the user must be told: the old file was set aside. */
-  readonly notice: Sentence | null
+  /** Notice for the user that the old file was moved aside, or null. */
+  readonly notice: LocalizedMessage | null
 }
 
-const isDamage = (error: unknown): boolean => error instanceof ForeignFile || troubleOf(error) === 'corrupt'
+const isCorruption = (error: unknown): boolean =>
+  error instanceof ForeignDatabaseError || classifyDiskError(error) === 'corrupt'
 
-/** Opens the file, in place of one that cannot be used a new one. Trouble of the disk comes back as such. */
-export function openDatabase(file: string, nativeBinding: string | null, nowMs: number): Result<Opened, DiskTrouble> {
+/** Opens the file, or a new one if it is unusable. Disk errors are returned as failures. */
+export function openDatabase(
+  file: string,
+  nativeBinding: string | null,
+  nowMs: number,
+): Result<OpenedDatabase, DiskError> {
   try {
     try {
       return ok({ db: openChecked(file, nativeBinding), notice: null })
     } catch (error) {
-      const newer = error instanceof NewerFile
-      if (!newer && !isDamage(error)) throw error
-      const kept = setAside(file, newer ? 'newer' : 'corrupt', nowMs)
-      const notice: Sentence = newer
-        ? { key: 'notice.history.set-aside-newer', parameters: { file: kept, version: error.version } }
-        : { key: 'notice.history.set-aside-corrupt', parameters: { file: kept } }
+      const newer = error instanceof NewerSchemaError
+      if (!newer && !isCorruption(error)) throw error
+      const movedTo = quarantineFile(file, newer ? 'newer' : 'corrupt', nowMs)
+      const notice: LocalizedMessage = newer
+        ? { key: 'notice.history.set-aside-newer', parameters: { file: movedTo, version: error.version } }
+        : { key: 'notice.history.set-aside-corrupt', parameters: { file: movedTo } }
       return ok({ db: openChecked(file, nativeBinding), notice })
     }
   } catch (error) {
     return fail(
-      troubleOf(error) ?? 'unwritable',
+      classifyDiskError(error) ?? 'unwritable',
       `The history file cannot be opened: ${error instanceof Error ? error.message : String(error)}`,
       'Check the data folder: its permissions, and the space left.',
     )

@@ -1,17 +1,17 @@
-/** Small named documents (settings, the list of clusters): all in memory, each change written through. */
+/** Small named documents, cached in memory with write-through. */
 import { fromJson, toJson } from '../../../core/base'
 import type { Sqlite } from './database'
 
 export interface Documents {
   get(key: string): unknown
   keys(): readonly string[]
-  /** False where it is only in memory for now, because the disk refuses; it is written as soon as it can be. */
+  /** Returns false if a disk error leaves the value only in memory for now; it is written as soon as possible. */
   put(key: string, value: unknown): boolean
   remove(key: string): boolean
 }
 
-export class DocumentMemory {
-  /** null: removed, and perhaps still in the file. */
+export class DocumentCache {
+  /** Documents by scope and key. Null marks a deleted document that may still be in the file. */
   private readonly scopes = new Map<string, Map<string, string | null>>()
 
   set(scope: string, key: string, value: string | null): void {
@@ -22,7 +22,7 @@ export class DocumentMemory {
     return [...this.scope(scope)].flatMap(([key, value]) => (value === null ? [] : [key]))
   }
 
-  /** What the file holds, unless memory has it newer. */
+  /** Loads the documents from the file. Values already in memory are newer and take precedence. */
   load(db: Sqlite): void {
     for (const { scope, key, value } of db
       .prepare<[], { scope: string; key: string; value: string }>('SELECT scope, key, value FROM document')
@@ -32,7 +32,7 @@ export class DocumentMemory {
     }
   }
 
-  /** Brings everything to a file that has just been begun. */
+  /** Writes all documents to a newly created file. */
   saveAll(db: Sqlite): void {
     for (const [scope, documents] of this.scopes)
       for (const [key, value] of documents) saveDocument(db, scope, key, value)

@@ -13,29 +13,30 @@ interface EventRow {
 
 type Clause = readonly [sql: string, ...values: (string | number)[]]
 
-const marks = (count: number): string => Array.from({ length: count }, () => '?').join(', ')
-const asPattern = (text: string): string => `%${text.replaceAll(/[\\%_]/g, (sign) => `\\${sign}`)}%`
+const placeholders = (count: number): string => Array.from({ length: count }, () => '?').join(', ')
+const likePattern = (text: string): string => `%${text.replaceAll(/[\\%_]/g, (character) => `\\${character}`)}%`
 
 function clausesOf(filter: EventFilter): Clause[] {
   const clauses: Clause[] = []
   if (filter.clusterId !== null) clauses.push(['cluster_id = ?', filter.clusterId])
-  if (filter.nodeIds.length > 0) clauses.push([`node_id IN (${marks(filter.nodeIds.length)})`, ...filter.nodeIds])
-  if (filter.kinds.length > 0) clauses.push([`kind IN (${marks(filter.kinds.length)})`, ...filter.kinds])
+  if (filter.nodeIds.length > 0)
+    clauses.push([`node_id IN (${placeholders(filter.nodeIds.length)})`, ...filter.nodeIds])
+  if (filter.kinds.length > 0) clauses.push([`kind IN (${placeholders(filter.kinds.length)})`, ...filter.kinds])
   if (filter.severities.length > 0)
-    clauses.push([`severity IN (${marks(filter.severities.length)})`, ...filter.severities])
+    clauses.push([`severity IN (${placeholders(filter.severities.length)})`, ...filter.severities])
   const text = filter.text.trim()
   if (text !== '')
-    clauses.push([`(words LIKE ? ESCAPE '\\' OR kind LIKE ? ESCAPE '\\')`, asPattern(text), asPattern(text)])
+    clauses.push([`(words LIKE ? ESCAPE '\\' OR kind LIKE ? ESCAPE '\\')`, likePattern(text), likePattern(text)])
   if (filter.fromMs !== null) clauses.push(['at_ms >= ?', filter.fromMs])
   if (filter.toMs !== null) clauses.push(['at_ms <= ?', filter.toMs])
   return clauses
 }
 
-/** An event in English, whoever says it: for searching and for exports. */
-export type InWords = (sentence: RecordedEvent['sentence']) => string
+/** Renders an event's message in English, whatever its source, for search and export. */
+export type MessageFormatter = (sentence: RecordedEvent['sentence']) => string
 
-/** The same filter, for events as they come in. */
-export function matches(event: RecordedEvent, filter: EventFilter, inWords: InWords): boolean {
+/** Applies the same filter as the SQL query to a live event. */
+export function matches(event: RecordedEvent, filter: EventFilter, formatText: MessageFormatter): boolean {
   const listed = <Value>(values: readonly Value[], value: Value): boolean =>
     values.length === 0 || values.includes(value)
   const text = filter.text.trim().toLowerCase()
@@ -44,13 +45,13 @@ export function matches(event: RecordedEvent, filter: EventFilter, inWords: InWo
     (filter.nodeIds.length === 0 || (event.nodeId !== null && filter.nodeIds.includes(event.nodeId))) &&
     listed(filter.kinds, event.kind) &&
     listed(filter.severities, event.severity) &&
-    (text === '' || inWords(event.sentence).toLowerCase().includes(text) || event.kind.includes(text)) &&
+    (text === '' || formatText(event.sentence).toLowerCase().includes(text) || event.kind.includes(text)) &&
     (filter.fromMs === null || event.atMs >= filter.fromMs) &&
     (filter.toMs === null || event.atMs <= filter.toMs)
   )
 }
 
-function sentenceFrom(text: string): RecordedEvent['sentence'] | null {
+function parseMessage(text: string): RecordedEvent['sentence'] | null {
   try {
     const value: unknown = JSON.parse(text)
     if (typeof value !== 'object' || value === null || !('key' in value) || typeof value.key !== 'string') return null
@@ -65,7 +66,7 @@ function sentenceFrom(text: string): RecordedEvent['sentence'] | null {
 const SEVERITIES = ['info', 'warning', 'critical'] as const
 
 function eventFrom(row: EventRow): RecordedEvent[] {
-  const sentence = sentenceFrom(row.sentence)
+  const sentence = parseMessage(row.sentence)
   const severity = SEVERITIES.find((each) => each === row.severity)
   if (sentence === null || severity === undefined) return []
   return [
@@ -84,15 +85,17 @@ export class EventStore {
     return Number(this.db.prepare('SELECT max(id) FROM event').pluck().get() ?? 0)
   }
 
-  insert({ id, atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent, inWords: InWords): void {
+  insert({ id, atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent, formatText: MessageFormatter): void {
     this.db
       .prepare(
         'INSERT OR REPLACE INTO event (id, at_ms, cluster_id, node_id, kind, severity, sentence, words) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
       )
-      .run(id, atMs, clusterId, nodeId, kind, severity, JSON.stringify(sentence), inWords(sentence))
+      .run(id, atMs, clusterId, nodeId, kind, severity, JSON.stringify(sentence), formatText(sentence))
   }
 
-  /** Newest first, older than `beforeId` where that is given; one more than asked for tells that there are more. */
+  /**
+   * Returns events newest first, older than `beforeId` if given. Reads one extra row to detect whether there are more.
+   */
   list(filter: EventFilter, beforeId: number | null, limit: number): { events: RecordedEvent[]; more: boolean } {
     const clauses = clausesOf(filter)
     if (beforeId !== null) clauses.push(['(at_ms, id) < (SELECT at_ms, id FROM event WHERE id = ?)', beforeId])

@@ -6,11 +6,11 @@ import type { AlertState } from '../../../contract/health'
 import type { NodeObservation } from '../../../core/observation'
 import { applyChange, type MetricName } from '../../../core/observe'
 import type { History, NewEvent } from './history'
-import { ALL_EVENTS, observed, scratch, START, type Scratch } from './recorded.fixture'
+import { ALL_EVENTS, observed, createTempHistory, START, type TempHistory } from './recorded.fixture'
 
-let place: Scratch
+let place: TempHistory
 beforeEach(() => {
-  place = scratch()
+  place = createTempHistory()
 })
 afterEach(() => place.dispose())
 

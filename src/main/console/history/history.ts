@@ -1,47 +1,50 @@
-/** The history of a console: what it records, and what it tells of the past. */
-import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
+/**
+ * The console's history: records observations, samples, events, alerts and incidents, and serves queries about the
+ * past.
+ */
+import { CONSOLE_MESSAGES } from '../../../contract/console-sentences'
 import { statSync } from 'node:fs'
 import type { AlertState } from '../../../contract/health'
 import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../contract/history'
 import { diff, ok, type Result } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
-import { say, samplesOf, type Sample, type Sentence } from '../../../core/observe'
-import { Crowds, narrowed, unfolded } from './crowd'
-import { canLoad } from './database'
+import { renderMessage, samplesOf, type Sample, type LocalizedMessage } from '../../../core/observe'
+import { GroupCompactor, narrowToGroup, expandAllGroups } from './crowd'
+import { checkNativeModule } from './database'
 import { documentText, saveDocument, type Documents } from './documents'
-import { matches, type InWords } from './event-store'
+import { matches, type MessageFormatter } from './event-store'
 import { exportEvents } from './export'
-import type { IncidentQuery, KeptIncident } from './incident-store'
-import { Keeper, type HistoryLog } from './keeper'
+import type { IncidentQuery, StoredIncident } from './incident-store'
+import { HistoryWriter, type HistoryLog } from './keeper'
 import { HISTORY_LIMITS } from './limits'
 import { momentAt, recordingOf, type Recording } from './observation-reader'
 import type { SeriesQuery } from './sample-store'
 
 export interface HistoryOptions {
   readonly file: string
-  /** A build of the database module for this runtime; null: the package's own. */
+  /** Path of a database module built for this runtime, or null for the package's own. */
   readonly nativeBinding?: string | null
-  /** Milliseconds since 1970. */
+  /** Returns milliseconds since the Unix epoch. */
   readonly now: () => number
   readonly log: HistoryLog
-  /** Left out: the rules of engines have no words. */
-  readonly inWords?: InWords
-  /** null: the caller calls `tick` itself. */
+  /** Renders a message as text. The default has no messages for engine rules. */
+  readonly inWords?: MessageFormatter
+  /** Flush interval. If null, the caller must call `tick`. */
   readonly flushEveryMs?: number | null
 }
 
 export interface HistoryStatus {
   readonly recording: boolean
-  /** What the user must be told: that and why nothing is recorded, and that a file was set aside. */
-  readonly notices: readonly Sentence[]
+  /** Notices for the user: why nothing is being recorded, and that a file was moved aside. */
+  readonly notices: readonly LocalizedMessage[]
 }
 
 export type NewEvent = Omit<RecordedEvent, 'id'>
 
-/** The part of it that keeps alerts; made for the health domain. */
+/** The alert storage of the history, used by the health domain. */
 export interface AlertHistory {
   open(): readonly AlertState[]
-  /** Keeps the alert as it now is, and the transition to it. True once it is on the disk. */
+  /** Saves the current state of each alert, and the transition to it. Returns true if they are on disk. */
   save(alerts: readonly AlertState[], atMs: number): boolean
   resolved(clusterId: string | null, sinceMs: number, limit: number): readonly AlertState[]
   at(clusterId: string | null, atMs: number): readonly AlertState[]
@@ -52,22 +55,22 @@ const EVENT_IDS_PER_MS = 8
 
 export class History {
   private readonly options: HistoryOptions
-  private readonly inWords: InWords
-  private readonly keeper: Keeper
+  private readonly inWords: MessageFormatter
+  private readonly writer: HistoryWriter
   private readonly statusListeners = new Set<() => void>()
   private readonly eventListeners = new Set<(event: RecordedEvent) => void>()
   private readonly expected = new Map<string, readonly ExpectedMember[]>()
-  private readonly crowds = new Map<string, Crowds>()
+  private readonly compactors = new Map<string, GroupCompactor>()
   private readonly timer: NodeJS.Timeout | null
   private lastEventId = 0
   private retentionDays: number | null = null
-  private retainAtMs = Number.NEGATIVE_INFINITY
+  private nextRetentionAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: HistoryOptions) {
-    this.inWords = options.inWords ?? ((sentence) => say(sentence, CONSOLE_SENTENCES))
+    this.inWords = options.inWords ?? ((sentence) => renderMessage(sentence, CONSOLE_MESSAGES))
     this.options = options
     const { file, now, log } = options
-    this.keeper = new Keeper({
+    this.writer = new HistoryWriter({
       file,
       now,
       log,
@@ -75,14 +78,15 @@ export class History {
       onChange: () => this.statusListeners.forEach((each) => each()),
       onNewFile: () => this.expected.clear(),
     })
-    const every = options.flushEveryMs === undefined ? HISTORY_LIMITS.flushEveryMs : options.flushEveryMs
-    this.timer = every === null ? null : setInterval(() => this.keeper.isDue() && this.tick(), every)
+    const intervalMs = options.flushEveryMs === undefined ? HISTORY_LIMITS.flushEveryMs : options.flushEveryMs
+    this.timer = intervalMs === null ? null : setInterval(() => this.writer.isFlushDue() && this.tick(), intervalMs)
     this.timer?.unref()
   }
 
   readonly alerts: AlertHistory = {
     open: () => this.readOr([], (stores) => stores.alerts.open()),
-    save: (alerts, atMs) => this.keeper.durably((stores) => alerts.forEach((alert) => stores.alerts.save(alert, atMs))),
+    save: (alerts, atMs) =>
+      this.writer.writeDurably((stores) => alerts.forEach((alert) => stores.alerts.save(alert, atMs))),
     resolved: (clusterId, sinceMs, limit) =>
       this.readOr([], (stores) => stores.alerts.resolved(clusterId, sinceMs, limit)),
     at: (clusterId, atMs) => this.readOr([], (stores) => stores.alerts.at(clusterId, atMs)),
@@ -92,11 +96,11 @@ export class History {
     open: () => this.readOr([], (stores) => stores.incidents.open()),
     list: (query: IncidentQuery) => this.readOr([], (stores) => stores.incidents.list(query)),
     get: (id: string) => this.readOr(undefined, (stores) => stores.incidents.get(id)),
-    save: (kept: KeptIncident) => this.keeper.durably((stores) => stores.incidents.save(kept)),
+    save: (incident: StoredIncident) => this.writer.writeDurably((stores) => stores.incidents.save(incident)),
   }
 
   status(): HistoryStatus {
-    const { trouble, setAsideNotice } = this.keeper
+    const { diskError: trouble, replacedFileNotice: setAsideNotice } = this.writer
     const notices = setAsideNotice === null ? [] : [setAsideNotice]
     if (trouble === 'full') notices.push({ key: 'notice.history.disk-full', parameters: {} })
     else if (trouble !== null)
@@ -104,83 +108,84 @@ export class History {
     return { recording: trouble === null, notices }
   }
 
-  /** Called when the status changes. */
+  /** Subscribes to status changes. */
   onStatus(listener: () => void): () => void {
     this.statusListeners.add(listener)
     return () => this.statusListeners.delete(listener)
   }
 
-  /** Events, alerts and incidents that `work` records reach the disk together, before this returns. */
-  together(work: () => void): void {
-    this.keeper.together(work)
+  /** Commits the events, alerts and incidents that `work` records in one transaction, before returning. */
+  batch(work: () => void): void {
+    this.writer.batch(work)
   }
 
   /**
-   * Takes an observation, and the samples in it. Of a member with many groups, only the groups of `withFigures` are
-   * kept with their figures.
+   * Records an observation and its samples. For a member with many groups, only the groups in `withMetrics` retain
+   * their metrics.
    */
-  record(observation: NodeObservation, withFigures: ReadonlySet<string> = new Set()): void {
-    const crowds = this.crowds.get(observation.clusterId) ?? new Crowds()
-    this.crowds.set(observation.clusterId, crowds)
-    this.keeper.take(observation.clusterId, crowds.fold(observation, withFigures), samplesOf(observation))
+  record(observation: NodeObservation, withMetrics: ReadonlySet<string> = new Set()): void {
+    const compactor = this.compactors.get(observation.clusterId) ?? new GroupCompactor()
+    this.compactors.set(observation.clusterId, compactor)
+    this.writer.append(observation.clusterId, compactor.compact(observation, withMetrics), samplesOf(observation))
   }
 
   /**
-   * Ends the segments of a cluster here: `recordPast` may later fill the time between them and the next observation.
+   * Closes the open segments of a cluster, so that `recordPast` can later fill the gap between them and the next
+   * observation.
    */
-  breakOff(clusterId: string): void {
-    this.keeper.durably((stores) => stores.observations.breakOff(clusterId))
-    this.keeper.flush()
+  closeSegments(clusterId: string): void {
+    this.writer.writeDurably((stores) => stores.observations.closeSegments(clusterId))
+    this.writer.flush()
   }
 
-  /** Takes observations, oldest first, of a time after `breakOff` in which nothing was recorded. */
+  /** Records observations, oldest first, for a gap that follows `closeSegments`. */
   recordPast(clusterId: string, observations: readonly NodeObservation[]): void {
-    this.keeper.durably((stores) => stores.observations.insert(clusterId, observations))
+    this.writer.writeDurably((stores) => stores.observations.insert(clusterId, observations))
     this.recordSamples(
       clusterId,
       observations.flatMap((each) => samplesOf(each)),
     )
   }
 
-  /** Takes further samples: load, computed lag. */
+  /** Records additional samples, such as load and computed lag. */
   recordSamples(clusterId: string, samples: readonly Sample[]): void {
-    this.keeper.take(clusterId, null, samples)
+    this.writer.append(clusterId, null, samples)
   }
 
-  /** Keeps whom the cluster is expected to have from now on; cheap when nothing changed. */
+  /** Records the expected members of a cluster from now on. Cheap if they are unchanged. */
   recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
     if (diff(this.expected.get(clusterId), expected) === undefined) return
     this.expected.set(clusterId, expected)
-    this.keeper.durably((stores) => stores.observations.recordExpected(clusterId, atMs, expected))
+    this.writer.writeDurably((stores) => stores.observations.recordExpected(clusterId, atMs, expected))
   }
 
-  /** On the disk when this returns, unless the disk refuses; then as soon as it can be. */
+  /** Records events. They are on disk when this returns or, after a disk error, as soon as possible. */
   recordEvents(events: readonly NewEvent[]): readonly RecordedEvent[] {
     if (events.length === 0) return []
     if (this.lastEventId === 0) this.lastEventId = this.firstEventId()
     const recorded = events.map((event) => ({ id: ++this.lastEventId, ...event }))
-    this.keeper.durably((stores) => recorded.forEach((event) => stores.events.insert(event, this.inWords)))
+    this.writer.writeDurably((stores) => recorded.forEach((event) => stores.events.insert(event, this.inWords)))
     for (const event of recorded) this.eventListeners.forEach((listener) => listener(event))
     return recorded
   }
 
   extent(clusterId: string | null): Result<HistoryExtent, 'unavailable'> {
-    return this.keeper.read((stores) => stores.observations.extent(clusterId))
+    return this.writer.read((stores) => stores.observations.extent(clusterId))
   }
 
   series(query: SeriesQuery): Result<readonly SeriesPoints[], 'unavailable'> {
-    return this.keeper.read((stores) => stores.samples.query(query))
+    return this.writer.read((stores) => stores.samples.query(query))
   }
 
   moment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
-    return this.keeper.read((stores) =>
-      momentAt(stores.observations, clusterId, atMs, (word) => narrowed(word, undefined)),
+    return this.writer.read((stores) =>
+      momentAt(stores.observations, clusterId, atMs, (stored) => narrowToGroup(stored, undefined)),
     )
   }
 
-  /** With every group, which is too much for a message. */
-  wholeMoment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
-    return this.keeper.read((stores) => momentAt(stores.observations, clusterId, atMs, unfolded))
+  /** Returns the moment with all groups, which may be too large for a message. */
+  fullMoment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
+    return this.writer.read((stores) => momentAt(stores.observations, clusterId, atMs, expandAllGroups))
   }
 
   recording(
@@ -190,7 +195,7 @@ export class History {
     changesMax: number,
     groupId?: string,
   ): Result<Recording, 'unavailable'> {
-    return this.keeper.read((stores) => recordingOf(stores.observations, clusterId, fromMs, toMs, changesMax, groupId))
+    return this.writer.read((stores) => recordingOf(stores.observations, clusterId, fromMs, toMs, changesMax, groupId))
   }
 
   events(
@@ -198,20 +203,20 @@ export class History {
     beforeId: number | null,
     limit: number,
   ): Result<{ events: readonly RecordedEvent[]; more: boolean }, 'unavailable'> {
-    return this.keeper.read((stores) => stores.events.list(filter, beforeId, limit))
+    return this.writer.read((stores) => stores.events.list(filter, beforeId, limit))
   }
 
   exportEvents(
     filter: EventFilter,
     format: 'csv' | 'ndjson',
   ): Result<{ text: string; rows: number; truncated: boolean }, 'unavailable'> {
-    return this.keeper.read((stores) => {
+    return this.writer.read((stores) => {
       const { events, more } = stores.events.list(filter, null, HISTORY_LIMITS.exportRowsMax)
       return exportEvents(events, more, format, this.inWords)
     })
   }
 
-  /** Events as they are recorded. Gives the way to stop. */
+  /** Subscribes to events as they are recorded. Returns the unsubscribe function. */
   tail(filter: EventFilter, listener: (event: RecordedEvent) => void): () => void {
     const filtered = (event: RecordedEvent): void => {
       if (matches(event, filter, this.inWords)) listener(event)
@@ -221,9 +226,9 @@ export class History {
   }
 
   documents(scope: string): Documents {
-    const memory = this.keeper.documents
+    const memory = this.writer.documents
     const write = (key: string, value: string | null): boolean =>
-      this.keeper.durably((stores) => saveDocument(stores.db, scope, key, value))
+      this.writer.writeDurably((stores) => saveDocument(stores.db, scope, key, value))
     return {
       get: (key) => memory.read(scope, key),
       keys: () => memory.keys(scope),
@@ -239,28 +244,28 @@ export class History {
     }
   }
 
-  /** Days after which samples, observations, events and resolved alerts are dropped. */
+  /** Sets the number of days after which samples, observations, events and resolved alerts are deleted. */
   setRetention(days: number): void {
     this.retentionDays = days
-    this.retainAtMs = Number.NEGATIVE_INFINITY
-    this.keeper.hasNews = true
+    this.nextRetentionAtMs = Number.NEGATIVE_INFINITY
+    this.writer.needsFlush = true
   }
 
-  /** The most the file may take; null: as the disk allows. */
+  /** Sets the maximum file size, or null for no limit. */
   limitBytes(bytesMax: number | null): void {
-    this.keeper.limitBytes(bytesMax)
+    this.writer.limitBytes(bytesMax)
   }
 
-  /** Deletes all that is known of a cluster. */
+  /** Deletes all data of a cluster. */
   forget(clusterId: string): void {
     this.expected.delete(clusterId)
-    this.crowds.delete(clusterId)
-    this.keeper.durably((stores) => stores.forget(clusterId))
+    this.compactors.delete(clusterId)
+    this.writer.writeDurably((stores) => stores.forget(clusterId))
   }
 
-  /** Size of the file with its log; null while nothing is recorded. */
+  /** Returns the size of the file and its WAL, or null while nothing is being recorded. */
   bytes(): number | null {
-    if (this.keeper.trouble !== null) return null
+    if (this.writer.diskError !== null) return null
     return ['', '-wal'].reduce(
       (sum, suffix) => sum + (statSync(this.options.file + suffix, { throwIfNoEntry: false })?.size ?? 0),
       0,
@@ -268,41 +273,43 @@ export class History {
   }
 
   /**
-   * Writes what is in memory, retries after trouble, drops what is old. Runs by itself: each second, or rarely while
-   * nothing happens.
+   * Flushes buffered data, retries after disk errors and applies retention. Runs automatically every second, or less
+   * often while idle.
    */
   tick(): void {
-    this.keeper.flush()
+    this.writer.flush()
     const nowMs = this.options.now()
-    if (this.retentionDays === null || nowMs < this.retainAtMs) return
-    const more = this.keeper.dropBefore(nowMs - this.retentionDays * DAY_MS)
-    this.keeper.hasNews ||= more
-    this.retainAtMs = more ? nowMs : nowMs + HISTORY_LIMITS.retainEveryMs
+    if (this.retentionDays === null || nowMs < this.nextRetentionAtMs) return
+    const more = this.writer.dropBefore(nowMs - this.retentionDays * DAY_MS)
+    this.writer.needsFlush ||= more
+    this.nextRetentionAtMs = more ? nowMs : nowMs + HISTORY_LIMITS.retainEveryMs
   }
 
   close(): void {
     if (this.timer !== null) clearInterval(this.timer)
-    this.keeper.close()
+    this.writer.close()
   }
 
-  /** Above every id in the file; where that cannot be read now, above what a clock that runs forward can have given. */
+  /**
+   * Returns a base for new event IDs: the highest ID in the file or, if that is unreadable, a clock-based value above
+   * all earlier IDs, provided that the clock only moves forward.
+   */
   private firstEventId(): number {
     const last = this.readOr(null, (stores) => stores.events.lastId())
     return last ?? Math.floor(this.options.now()) * EVENT_IDS_PER_MS
   }
 
-  private readOr<Value>(otherwise: Value, work: Parameters<typeof this.keeper.read<Value>>[0]): Value {
-    const result = this.keeper.read(work)
-    return result.ok ? result.value : otherwise
+  private readOr<Value>(fallback: Value, work: Parameters<typeof this.writer.read<Value>>[0]): Value {
+    const result = this.writer.read(work)
+    return result.ok ? result.value : fallback
   }
 }
 
 /**
- * Opens the history, or a new one in place of a file that cannot be used (see `status().notices`). Trouble of the disk
- * is no failure: the history then records nothing, says so, and tries again. It fails only where the database module
- * cannot run.
+ * Opens the history, or a new one if the file is unusable (see `status().notices`). A disk error is not a failure: the
+ * history then records nothing, reports that, and retries. Fails only if the database module cannot be loaded.
  */
 export function openHistory(options: HistoryOptions): Result<History, 'no-database'> {
-  const loaded = canLoad(options.nativeBinding ?? null)
+  const loaded = checkNativeModule(options.nativeBinding ?? null)
   return loaded.ok ? ok(new History(options)) : loaded
 }

@@ -1,9 +1,9 @@
-/** Incidents as they stand. What a row means is for the reader to check. */
+/** Stores the current state of each incident. The caller validates the rows that it reads. */
 import type { InputOf } from '../../../contract/define'
 import type { Incident, incidentsContract } from '../../../contract/incidents'
 import type { Sqlite } from './database'
 
-export type KeptIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'>
+export type StoredIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'>
 export type IncidentQuery = InputOf<(typeof incidentsContract)['incidents.list']>
 
 export class IncidentStore {
@@ -13,12 +13,12 @@ export class IncidentStore {
     this.db = db
   }
 
-  /** Oldest first. */
+  /** Returns the open incidents, oldest first. */
   open(): unknown[] {
     return this.select('until_ms IS NULL ORDER BY since_ms', {})
   }
 
-  /** Newest first. */
+  /** Returns the matching incidents, newest first. */
   list(query: IncidentQuery): unknown[] {
     return this.select(
       `(@clusterId IS NULL OR cluster_id = @clusterId) AND (until_ms IS NULL OR until_ms >= @fromMs) AND (@toMs IS NULL OR since_ms <= @toMs)
@@ -31,10 +31,10 @@ export class IncidentStore {
     return this.select('id = @id', { id })[0]
   }
 
-  save(kept: KeptIncident): void {
+  save(incident: StoredIncident): void {
     this.db
       .prepare('INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)')
-      .run(kept.id, kept.clusterId, kept.sinceMs, kept.untilMs, JSON.stringify(kept))
+      .run(incident.id, incident.clusterId, incident.sinceMs, incident.untilMs, JSON.stringify(incident))
   }
 
   dropBefore(cutoffMs: number, rowsMax: number): boolean {

@@ -1,3 +1,3 @@
-export { groupsWithFigures } from './crowd'
+export { groupsWithMetrics } from './crowd'
 export { historyHandlers } from './handlers'
 export { openHistory, History } from './history'

@@ -1,12 +1,12 @@
 /**
- * Stands between the callers and the disk: opens the file, retries after trouble, sets a damaged file aside while
- * running, and keeps what must not be lost in memory until it can be written. Nothing here throws for what a disk does.
+ * The history writer mediates all disk access: it opens the file, retries after disk errors, replaces a corrupt file at
+ * runtime, and buffers data in memory until it can be written. Disk errors never throw.
  */
 import { fail, ok, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
-import type { Sample, Sentence } from '../../../core/observe'
-import { fileIdentity, openDatabase, setAside, troubleOf, type DiskTrouble } from './database'
-import { DocumentMemory } from './documents'
+import type { Sample, LocalizedMessage } from '../../../core/observe'
+import { fileIdentity, openDatabase, quarantineFile, classifyDiskError, type DiskError } from './database'
+import { DocumentCache } from './documents'
 import { HISTORY_LIMITS } from './limits'
 import { Stores } from './stores'
 
@@ -16,14 +16,14 @@ export interface HistoryLog {
   error(text: string): void
 }
 
-export interface KeeperOptions {
+export interface HistoryWriterOptions {
   readonly file: string
   readonly nativeBinding: string | null
   readonly now: () => number
   readonly log: HistoryLog
-  /** Called whenever recording stops or goes on, or a file was set aside. */
+  /** Called when recording stops or resumes, or a file is moved aside. */
   readonly onChange: () => void
-  /** Called when another file was opened than before: it holds nothing of what was written earlier. */
+  /** Called when a different file is opened, which holds none of the earlier data. */
   readonly onNewFile: () => void
 }
 
@@ -31,106 +31,110 @@ type Write = (stores: Stores) => void
 
 export const UNAVAILABLE_HINT = 'Check the data folder: its permissions, and the space left.'
 
-const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
-export class Keeper {
-  readonly documents = new DocumentMemory()
-  private readonly options: KeeperOptions
+export class HistoryWriter {
+  readonly documents = new DocumentCache()
+  private readonly options: HistoryWriterOptions
   private stores: Stores | null = null
-  private outbox: Write[] = []
-  private waiting: { clusterId: string; observation: NodeObservation | null; samples: readonly Sample[] }[] = []
+  private pendingWrites: Write[] = []
+  private pendingObservations: {
+    clusterId: string
+    observation: NodeObservation | null
+    samples: readonly Sample[]
+  }[] = []
   private retryAtMs = Number.NEGATIVE_INFINITY
   private closed = false
   private replacing = false
-  private isGathering = false
+  private isBatching = false
   private bytesMax: number | null = null
   private identity: string | null = null
   private flushedAtMs = Number.NEGATIVE_INFINITY
-  /** More than the noise of figures waits for the next flush. */
-  hasNews = false
-  trouble: DiskTrouble | null = null
-  setAsideNotice: Sentence | null = null
+  /** True if more than routine metric changes is waiting for the next flush. */
+  needsFlush = false
+  diskError: DiskError | null = null
+  replacedFileNotice: LocalizedMessage | null = null
 
-  constructor(options: KeeperOptions) {
+  constructor(options: HistoryWriterOptions) {
     this.options = options
     this.open()
   }
 
-  take(clusterId: string, observation: NodeObservation | null, samples: readonly Sample[]): void {
+  append(clusterId: string, observation: NodeObservation | null, samples: readonly Sample[]): void {
     if (this.closed) return
     if (this.stores !== null) {
-      if (observation !== null && this.stores.observations.append(observation)) this.hasNews = true
+      if (observation !== null && this.stores.observations.append(observation)) this.needsFlush = true
       this.stores.samples.append(clusterId, samples)
       return
     }
-    this.waiting.push({ clusterId, observation, samples })
-    if (this.waiting.length > HISTORY_LIMITS.pendingObservationsMax) this.waiting.shift()
+    this.pendingObservations.push({ clusterId, observation, samples })
+    if (this.pendingObservations.length > HISTORY_LIMITS.pendingObservationsMax) this.pendingObservations.shift()
   }
 
-  /** True once the write is on the disk; false while it waits in memory. Writes must bear being run twice. */
-  durably(write: Write): boolean {
+  /** Returns true if the write is on disk, or false if it is queued in memory. Writes must be idempotent. */
+  writeDurably(write: Write): boolean {
     if (this.closed) return false
-    this.hasNews = true
-    this.outbox.push(write)
-    if (this.outbox.length > HISTORY_LIMITS.pendingWritesMax) this.outbox.shift()
-    return !this.isGathering && !this.isResting() && this.attempt(() => this.drain())
+    this.needsFlush = true
+    this.pendingWrites.push(write)
+    if (this.pendingWrites.length > HISTORY_LIMITS.pendingWritesMax) this.pendingWrites.shift()
+    return !this.isBatching && !this.isBackingOff() && this.attempt(() => this.drain())
   }
 
-  /** Gathers the durable writes of `work` into one transaction, which is on the disk when this returns. */
-  together(work: () => void): void {
-    if (this.isGathering) return work()
-    this.isGathering = true
+  /** Batches the durable writes of `work` into one transaction, which is on disk when this returns. */
+  batch(work: () => void): void {
+    if (this.isBatching) return work()
+    this.isBatching = true
     try {
       work()
     } finally {
-      this.isGathering = false
-      if (this.outbox.length > 0 && !this.closed && !this.isResting()) this.attempt(() => this.drain())
+      this.isBatching = false
+      if (this.pendingWrites.length > 0 && !this.closed && !this.isBackingOff()) this.attempt(() => this.drain())
     }
   }
 
   read<Value>(work: (stores: Stores) => Value): Result<Value, 'unavailable'> {
-    if (!this.closed && this.stores === null && !this.isResting()) this.open()
+    if (!this.closed && this.stores === null && !this.isBackingOff()) this.open()
     if (this.closed || this.stores === null)
       return fail('unavailable', 'The history cannot be read now.', UNAVAILABLE_HINT)
     try {
       return ok(work(this.stores))
     } catch (error) {
-      this.meet(error)
-      return fail('unavailable', `The history could not be read: ${textOf(error)}`, UNAVAILABLE_HINT)
+      this.handleError(error)
+      return fail('unavailable', `The history could not be read: ${errorMessage(error)}`, UNAVAILABLE_HINT)
     }
   }
 
-  /** Whether a flush is worth its writes now. */
-  isDue(): boolean {
+  /** Returns whether a flush is worth its I/O now. */
+  isFlushDue(): boolean {
     const { file, now } = this.options
     return (
-      this.hasNews ||
-      this.trouble !== null ||
+      this.needsFlush ||
+      this.diskError !== null ||
       Math.abs(now() - this.flushedAtMs) >= HISTORY_LIMITS.quietFlushEveryMs ||
       fileIdentity(file) !== this.identity
     )
   }
 
-  /** Brings everything in memory to the file, unless the disk has just refused. */
+  /** Writes all buffered data to the file, unless backing off after a disk error. */
   flush(): void {
-    if (this.closed || this.isResting()) return
-    this.hasNews = false
+    if (this.closed || this.isBackingOff()) return
+    this.needsFlush = false
     this.flushedAtMs = this.options.now()
-    this.beginAnewIfRemoved()
+    this.recreateIfDeleted()
     this.attempt(() => {
       this.drain()
       this.stores?.flush(this.options.now())
     })
   }
 
-  /** True when there is more to drop. */
+  /** Deletes a batch of data older than the cutoff. Returns true if there is more to delete. */
   dropBefore(cutoffMs: number): boolean {
     let more = false
-    if (!this.closed && !this.isResting()) this.attempt(() => (more = this.stores?.dropBefore(cutoffMs) ?? false))
+    if (!this.closed && !this.isBackingOff()) this.attempt(() => (more = this.stores?.dropBefore(cutoffMs) ?? false))
     return more
   }
 
-  /** The file grows no further than this; null: as the disk allows. */
+  /** Sets the maximum file size, or null for no limit. */
   limitBytes(bytesMax: number | null): void {
     this.bytesMax = bytesMax
     this.attempt(() => this.applyLimit())
@@ -143,13 +147,13 @@ export class Keeper {
     try {
       this.stores?.close()
     } catch (error) {
-      this.options.log.warn(`history: the file was not closed cleanly: ${textOf(error)}`)
+      this.options.log.warn(`history: the file was not closed cleanly: ${errorMessage(error)}`)
     }
     this.stores = null
   }
 
-  private isResting(): boolean {
-    return this.trouble !== null && this.options.now() < this.retryAtMs
+  private isBackingOff(): boolean {
+    return this.diskError !== null && this.options.now() < this.retryAtMs
   }
 
   private attempt(work: () => void): boolean {
@@ -157,32 +161,32 @@ export class Keeper {
       if (this.stores === null) this.open()
       if (this.stores === null) return false
       work()
-      this.settle(null)
+      this.setDiskError(null)
       return true
     } catch (error) {
-      this.meet(error)
+      this.handleError(error)
       return false
     }
   }
 
   private drain(): void {
-    if (this.outbox.length === 0 || this.stores === null) return
+    if (this.pendingWrites.length === 0 || this.stores === null) return
     try {
-      this.stores.durably(this.outbox)
-      this.outbox = []
+      this.stores.writeDurably(this.pendingWrites)
+      this.pendingWrites = []
       return
     } catch (error) {
-      if (troubleOf(error) !== null) throw error
+      if (classifyDiskError(error) !== null) throw error
     }
-    // Not the disk's doing: one by one, so that the write at fault holds up none of the others.
-    for (let write = this.outbox[0]; write !== undefined; write = this.outbox[0]) {
+    // Not a disk error: retry one by one, so that the faulty write does not block the others.
+    for (let write = this.pendingWrites[0]; write !== undefined; write = this.pendingWrites[0]) {
       try {
-        this.stores.durably([write])
+        this.stores.writeDurably([write])
       } catch (error) {
-        if (troubleOf(error) !== null) throw error
-        this.options.log.error(`history: a record could not be written: ${textOf(error)}`)
+        if (classifyDiskError(error) !== null) throw error
+        this.options.log.error(`history: a record could not be written: ${errorMessage(error)}`)
       }
-      this.outbox.shift()
+      this.pendingWrites.shift()
     }
   }
 
@@ -191,7 +195,7 @@ export class Keeper {
     const opened = openDatabase(file, nativeBinding, now())
     if (!opened.ok) {
       log.warn(`history: ${opened.error.message}`)
-      this.settle(opened.error.code)
+      this.setDiskError(opened.error.code)
       return
     }
     const { db, notice } = opened.value
@@ -200,17 +204,17 @@ export class Keeper {
     try {
       this.stores = new Stores(db)
       this.documents.load(db)
-      if (notice !== null) this.setAsideNotice = notice
-      for (const { clusterId, observation, samples } of this.waiting.splice(0))
-        this.take(clusterId, observation, samples)
+      if (notice !== null) this.replacedFileNotice = notice
+      for (const { clusterId, observation, samples } of this.pendingObservations.splice(0))
+        this.append(clusterId, observation, samples)
       this.applyLimit()
-      this.settle(null)
+      this.setDiskError(null)
       if (notice !== null) this.options.onChange()
     } catch (error) {
       db.close()
       this.stores = null
-      this.meet(error)
-      if (troubleOf(error) === null) this.settle('unwritable')
+      this.handleError(error)
+      if (classifyDiskError(error) === null) this.setDiskError('unwritable')
     }
   }
 
@@ -221,65 +225,65 @@ export class Keeper {
     this.stores.db.pragma(`max_page_count = ${pages}`)
   }
 
-  private meet(error: unknown): void {
-    const trouble = troubleOf(error)
-    if (trouble === 'corrupt') this.replaceFile(error)
-    else if (trouble === null) this.options.log.error(`history: ${textOf(error)}`)
-    else this.settle(trouble)
+  private handleError(error: unknown): void {
+    const diskError = classifyDiskError(error)
+    if (diskError === 'corrupt') this.replaceCorruptFile(error)
+    else if (diskError === null) this.options.log.error(`history: ${errorMessage(error)}`)
+    else this.setDiskError(diskError)
   }
 
-  /** A file that was deleted under a running console takes every write and keeps none. */
-  private beginAnewIfRemoved(): void {
+  /** Creates a new file if the open one was deleted. Writes to a deleted file succeed but are lost. */
+  private recreateIfDeleted(): void {
     const { file, log, onChange } = this.options
     if (this.stores === null || fileIdentity(file) === this.identity) return
     log.error(`history: ${file} was removed while it was in use`)
     try {
       this.stores.db.close()
     } catch (error) {
-      log.warn(`history: the removed file was not closed cleanly: ${textOf(error)}`)
+      log.warn(`history: the removed file was not closed cleanly: ${errorMessage(error)}`)
     }
     this.stores = null
-    this.setAsideNotice = { key: 'notice.history.removed', parameters: { file } }
-    this.outbox.unshift((stores) => this.documents.saveAll(stores.db))
+    this.replacedFileNotice = { key: 'notice.history.removed', parameters: { file } }
+    this.pendingWrites.unshift((stores) => this.documents.saveAll(stores.db))
     this.open()
     onChange()
   }
 
-  /** The file turned out to be damaged while in use. */
-  private replaceFile(error: unknown): void {
+  /** Replaces a file that is found to be corrupt while in use. */
+  private replaceCorruptFile(error: unknown): void {
     const { file, now, log } = this.options
-    log.error(`history: the file is damaged and is set aside: ${textOf(error)}`)
-    const again = this.replacing
+    log.error(`history: the file is damaged and is set aside: ${errorMessage(error)}`)
+    const isRepeated = this.replacing
     this.replacing = true
     try {
       this.stores?.db.close()
     } catch {
-      // A damaged file may refuse even that; the rename below goes on regardless.
+      // Closing a corrupt file may fail too; the rename below proceeds regardless.
     }
     this.stores = null
     try {
-      this.setAsideNotice = {
+      this.replacedFileNotice = {
         key: 'notice.history.set-aside-corrupt',
-        parameters: { file: setAside(file, 'corrupt', now()) },
+        parameters: { file: quarantineFile(file, 'corrupt', now()) },
       }
-    } catch (renaming) {
-      log.error(`history: it could not be set aside: ${textOf(renaming)}`)
+    } catch (renameError) {
+      log.error(`history: it could not be set aside: ${errorMessage(renameError)}`)
       this.replacing = false
-      this.settle('unwritable')
+      this.setDiskError('unwritable')
       return
     }
-    this.outbox.unshift((stores) => this.documents.saveAll(stores.db))
-    // A disk that damages the new file too is left to the next try.
-    if (again) this.settle('corrupt')
+    this.pendingWrites.unshift((stores) => this.documents.saveAll(stores.db))
+    // If the new file is corrupt too, wait for the next retry.
+    if (isRepeated) this.setDiskError('corrupt')
     else this.open()
     this.replacing = false
     this.options.onChange()
   }
 
-  private settle(trouble: DiskTrouble | null): void {
-    if (trouble !== null) this.retryAtMs = this.options.now() + HISTORY_LIMITS.retryAfterMs
-    if (trouble === this.trouble) return
-    this.trouble = trouble
+  private setDiskError(diskError: DiskError | null): void {
+    if (diskError !== null) this.retryAtMs = this.options.now() + HISTORY_LIMITS.retryAfterMs
+    if (diskError === this.diskError) return
+    this.diskError = diskError
     this.options.onChange()
   }
 }

@@ -1,14 +1,14 @@
-/** Past moments and recordings, rebuilt from what the observation store keeps. */
+/** Rebuilds past moments and recordings from the observation store. */
 import { fromJson, toJson } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
-import { narrowed, type Recorded } from './crowd'
+import { narrowToGroup, type RecordedObservation } from './crowd'
 import { HISTORY_LIMITS } from './limits'
 import type { ObservationStore, Stream } from './observation-store'
-import { isTurn } from './observation-stream'
+import { isStateChange } from './observation-stream'
 
-/** Damaged segments that are passed over on the way back to a sound one. */
+/** Segments to try, going backwards, in order to skip corrupt ones. */
 const SEGMENTS_TRIED = 3
-const MEASURED_ONE_IN = 8
+const SIZE_SAMPLE_INTERVAL = 8
 
 export interface Recording {
   readonly base: ClusterMoment
@@ -22,7 +22,7 @@ function latestUntil(observations: readonly NodeObservation[], atMs: number): No
   return latest
 }
 
-function wordAt(store: ObservationStore, stream: Stream, atMs: number): NodeObservation | null {
+function observationAt(store: ObservationStore, stream: Stream, atMs: number): NodeObservation | null {
   if (stream.head.some((record) => record.atMs <= atMs)) {
     const latest = latestUntil(store.readHead(stream), atMs)
     if (latest !== null) return latest
@@ -52,25 +52,29 @@ function expectedAt(store: ObservationStore, clusterId: string, atMs: number): r
   }
 }
 
-/** The cluster as it was. Each word carries the time at which it was said, so that silence shows as age. */
+/**
+ * Returns the cluster at a past time. Each observation retains its own timestamp, so an unresponsive member shows as
+ * stale.
+ */
 export function momentAt(
   store: ObservationStore,
   clusterId: string,
   atMs: number,
-  told: (word: Recorded) => NodeObservation = (word) => word,
+  transform: (observation: RecordedObservation) => NodeObservation = (observation) => observation,
 ): ClusterMoment {
   const expected = expectedAt(store, clusterId, atMs)
   const observations: NodeObservation[] = []
   for (const stream of store.streamsOf(clusterId)) {
-    const word = wordAt(store, stream, atMs)
-    if (word === null) continue
+    const observation = observationAt(store, stream, atMs)
+    if (observation === null) continue
     const isExpected = expected.length === 0 || expected.some(({ id }) => id === stream.nodeId)
-    if (isExpected || atMs - word.atMs <= HISTORY_LIMITS.formerMemberShownMs) observations.push(told(word))
+    if (isExpected || atMs - observation.atMs <= HISTORY_LIMITS.formerMemberShownMs)
+      observations.push(transform(observation))
   }
   return { clusterId, atMs, expected, observations }
 }
 
-/** So many segments lie in the range that an answer ends before it does: where. */
+/** Returns the time up to which the range can be read within the segment budget of one response. */
 function readableUntil(store: ObservationStore, streams: readonly Stream[], fromMs: number, toMs: number): number {
   const budget = HISTORY_LIMITS.segmentsPerReadMax
   const starts = streams
@@ -80,39 +84,46 @@ function readableUntil(store: ObservationStore, streams: readonly Stream[], from
   return beyond === undefined ? toMs : Math.max(fromMs, beyond - 1)
 }
 
-/** All turns, and of what merely moves on one word per member and refresh interval. */
-function thinned(
+/** Retains all state changes, and otherwise one observation per member and refresh interval. */
+function downsample(
   observations: Iterable<NodeObservation>,
   base: NodeObservation | undefined,
   fromMs: number,
   toMs: number,
 ): NodeObservation[] {
-  const kept: NodeObservation[] = []
+  const retained: NodeObservation[] = []
   let before = base
-  let keptAtMs = base?.atMs ?? Number.NEGATIVE_INFINITY
+  let retainedAtMs = base?.atMs ?? Number.NEGATIVE_INFINITY
   for (const each of observations) {
     if (each.atMs <= fromMs || each.atMs > toMs) continue
     if (
       before === undefined ||
-      isTurn(before, each) ||
-      each.atMs - keptAtMs >= HISTORY_LIMITS.refreshEveryMs ||
-      each.atMs < keptAtMs
+      isStateChange(before, each) ||
+      each.atMs - retainedAtMs >= HISTORY_LIMITS.refreshEveryMs ||
+      each.atMs < retainedAtMs
     ) {
-      kept.push(each)
-      keptAtMs = each.atMs
+      retained.push(each)
+      retainedAtMs = each.atMs
     }
     before = each
   }
-  return kept
+  return retained
 }
 
-function* wordsIn(store: ObservationStore, stream: Stream, fromMs: number, toMs: number): Generator<NodeObservation> {
+function* observationsIn(
+  store: ObservationStore,
+  stream: Stream,
+  fromMs: number,
+  toMs: number,
+): Generator<NodeObservation> {
   for (const { id } of store.segmentsIn(stream, fromMs, toMs, HISTORY_LIMITS.segmentsPerReadMax))
     yield* store.readSegment(stream, id)
   if (stream.head.some((record) => record.atMs <= toMs)) yield* store.readHead(stream)
 }
 
-/** A stretch to scrub through. Where it is too long for one answer, `completeUntilMs` tells how far it goes. */
+/**
+ * Returns a time range for scrubbing. If it is too long for one response, `completeUntilMs` is where the result ends.
+ */
 export function recordingOf(
   store: ObservationStore,
   clusterId: string,
@@ -122,31 +133,31 @@ export function recordingOf(
   groupId?: string,
 ): Recording {
   const first = momentAt(store, clusterId, fromMs)
-  const base = { ...first, observations: first.observations.map((each) => narrowed(each, groupId)) }
+  const base = { ...first, observations: first.observations.map((each) => narrowToGroup(each, groupId)) }
   const streams = store.streamsOf(clusterId)
   const readableMs = readableUntil(store, streams, fromMs, toMs)
-  const said = new Map(first.observations.map((each) => [each.nodeId, each]))
+  const baseByNode = new Map(first.observations.map((each) => [each.nodeId, each]))
   const all = streams
     .flatMap((stream) =>
-      thinned(wordsIn(store, stream, fromMs, readableMs), said.get(stream.nodeId), fromMs, readableMs),
+      downsample(observationsIn(store, stream, fromMs, readableMs), baseByNode.get(stream.nodeId), fromMs, readableMs),
     )
     .sort((left, right) => left.atMs - right.atMs)
-    .map((each) => narrowed(each, groupId))
+    .map((each) => narrowToGroup(each, groupId))
   let characters = toJson(base).length
   let each = 0
   let length = 0
   while (length < all.length && length < changesMax) {
-    // Neighbours are much alike: measuring one in a few is enough.
-    if (length % MEASURED_ONE_IN === 0) each = toJson(all[length]).length
+    // Adjacent observations are similar in size, so measuring a sample is enough.
+    if (length % SIZE_SAMPLE_INTERVAL === 0) each = toJson(all[length]).length
     characters += each
     if (characters > HISTORY_LIMITS.answerCharactersMax && length > 0) break
     length += 1
   }
   const next = all[length]
   if (next === undefined) return { base, changes: all, completeUntilMs: readableMs }
-  // What was said in one and the same millisecond is not torn apart, unless nothing else would be left.
-  const whole = all.slice(0, length).filter((each) => each.atMs < next.atMs)
-  return whole.length > 0
-    ? { base, changes: whole, completeUntilMs: next.atMs - 1 }
+  // Observations with the same timestamp are not split across responses, unless the response would otherwise be empty.
+  const complete = all.slice(0, length).filter((each) => each.atMs < next.atMs)
+  return complete.length > 0
+    ? { base, changes: complete, completeUntilMs: next.atMs - 1 }
     : { base, changes: all.slice(0, length), completeUntilMs: next.atMs }
 }

@@ -1,6 +1,6 @@
 /**
- * Every observation, as changes: segments per member, each with a keyframe, and a head in memory with a table beside
- * it.
+ * Stores every observation as a delta. Each member has sealed segments, each starting with a keyframe, and an in-memory
+ * head that is backed by a table.
  */
 import { diff, fromJson, toJson, type Patch } from '../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../core/observation'
@@ -12,30 +12,30 @@ import {
   decodeSegment,
   encodeHead,
   encodeSegment,
-  isTurn,
-  Replay,
-  type Body,
+  isStateChange,
+  DeltaDecoder,
+  type ObservationBody,
   type StoredRecord,
 } from './observation-stream'
 
 interface HeadRecord extends StoredRecord {
-  /** Shares with the one before what did not change. */
-  readonly said: NodeObservation
+  /** The full observation. It shares unchanged parts with the previous one. */
+  readonly replayed: NodeObservation
 }
 
 export interface Stream {
   readonly id: number
   readonly clusterId: string
   readonly nodeId: string
-  /** Not in a segment yet, oldest first. */
+  /** Records not yet sealed into a segment, oldest first. */
   head: HeadRecord[]
-  /** How many of the head are in the file. */
+  /** Number of head records that are in the file. */
   written: number
-  /** What the next record is compared with; null: with nothing, for it begins anew. */
-  last: Body | null
+  /** The base for the next delta. Null if the next record is a keyframe. */
+  last: ObservationBody | null
   lastAtMs: number
   stored: boolean
-  /** The head becomes a segment at the next flush, however short it is. */
+  /** If true, the head is sealed at the next flush, however short it is. */
   isBrokenOff: boolean
 }
 
@@ -46,7 +46,10 @@ export interface SegmentRow {
   readonly to_ms: number
 }
 
-/** A clock set back by less than this makes an observation late; by more, it is the clock that counts from now on. */
+/**
+ * An observation older than the last by less than this is late and is dropped. A larger step means that the clock was
+ * set back, and the new time is accepted.
+ */
 const LATE_MS_MAX = 2_000
 
 const textOf = (patch: Patch | undefined): string => (patch === undefined ? '' : toJson(patch))
@@ -56,8 +59,8 @@ export class ObservationStore {
   private readonly insertHead: Statement
   private readonly streams = new Map<string, Map<string, Stream>>()
   private nextId = 1
-  /** Most recently used last. */
-  private readonly decoded = new Map<
+  /** LRU cache of decoded segments, most recently used last. */
+  private readonly segmentCache = new Map<
     number,
     { readonly observations: readonly NodeObservation[]; readonly bytes: number }
   >()
@@ -76,32 +79,32 @@ export class ObservationStore {
     return [...this.streams.keys()]
   }
 
-  /** Returns whether the observation is news: a turn, or a log that has moved. */
+  /** Appends an observation. Returns whether it is significant: a state change, or a new log position. */
   append(observation: NodeObservation): boolean {
     const stream = this.streamOf(observation.clusterId, observation.nodeId)
     const atMs = Math.round(observation.atMs)
     if (!Number.isSafeInteger(atMs)) return false
     if (atMs < stream.lastAtMs && stream.lastAtMs - atMs < LATE_MS_MAX) return false
-    // While the disk refuses, nothing can be sealed: start over rather than grow without end.
+    // Nothing can be sealed during disk errors, so the head is discarded to bound memory.
     if (stream.head.length >= HISTORY_LIMITS.pendingObservationsMax) Object.assign(stream, { head: [], written: 0 })
     const body = bodyOf(observation)
     const before = stream.head.length === 0 ? null : stream.last
     const patch: Patch | undefined = before === null ? [body] : diff(before, body)
-    this.extend(stream, atMs, patch ?? null, textOf(patch))
-    const [was, is] = [stream.head.at(-2)?.said, stream.head.at(-1)?.said]
+    this.appendRecord(stream, atMs, patch ?? null, textOf(patch))
+    const [previous, current] = [stream.head.at(-2)?.replayed, stream.head.at(-1)?.replayed]
     return (
-      was === undefined ||
-      is === undefined ||
-      isTurn(was, is) ||
-      is.groups.some(({ log }, i) => log !== was.groups[i]?.log)
+      previous === undefined ||
+      current === undefined ||
+      isStateChange(previous, current) ||
+      current.groups.some(({ log }, i) => log !== previous.groups[i]?.log)
     )
   }
 
-  breakOff(clusterId: string): void {
+  closeSegments(clusterId: string): void {
     for (const stream of this.streamsOf(clusterId)) stream.isBrokenOff = stream.head.length > 0
   }
 
-  /** Writes one segment for each member. Readers expect that the segments of a member do not overlap. */
+  /** Writes one segment for each member. Readers require that a member's segments do not overlap. */
   insert(clusterId: string, observations: readonly NodeObservation[]): void {
     for (const nodeId of new Set(observations.map((each) => each.nodeId))) {
       const stream = this.streamOf(clusterId, nodeId)
@@ -115,13 +118,13 @@ export class ObservationStore {
     }
   }
 
-  /** Call inside a transaction; call what it returns once that is committed. */
+  /** Call inside a transaction, and call the returned function after the commit. */
   flush(nowMs: number): () => void {
-    const done: (() => void)[] = []
+    const commitActions: (() => void)[] = []
     for (const stream of [...this.streams.values()].flatMap((each) => [...each.values()])) {
       if (!stream.stored) {
         this.insertStream(stream)
-        done.push(() => (stream.stored = true))
+        commitActions.push(() => (stream.stored = true))
       }
       const old = nowMs - (stream.head[0]?.atMs ?? nowMs) >= HISTORY_LIMITS.segmentAgeMsMax
       const isLarge =
@@ -129,16 +132,16 @@ export class ObservationStore {
         stream.head.reduce((sum, { patch }, i) => (i === 0 ? 0 : sum + patch.length), 0) >=
           HISTORY_LIMITS.segmentCharactersMax
       if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old || isLarge || stream.isBrokenOff) {
-        done.push(this.sealStream(stream))
+        commitActions.push(this.sealStream(stream))
         continue
       }
       const unwritten = stream.head.slice(stream.written)
       if (unwritten[0] === undefined) continue
       this.insertHead.run(stream.id, unwritten[0].atMs, encodeHead(unwritten))
       const written = stream.head.length
-      done.push(() => (stream.written = written))
+      commitActions.push(() => (stream.written = written))
     }
-    return () => done.forEach((each) => each())
+    return () => commitActions.forEach((each) => each())
   }
 
   recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
@@ -149,7 +152,7 @@ export class ObservationStore {
       .run(clusterId, Math.round(atMs), text)
   }
 
-  /** Segments that overlap the range, without their content. */
+  /** Returns the segments that overlap the range, without their content. */
   segmentsIn(stream: Stream, fromMs: number, toMs: number, rowsMax: number): SegmentRow[] {
     return this.db
       .prepare<[number, number, number, number], SegmentRow>(
@@ -158,7 +161,7 @@ export class ObservationStore {
       .all(stream.id, toMs, fromMs, rowsMax)
   }
 
-  /** The latest segments that begin at or before the time, newest first. */
+  /** Returns the latest segments that start at or before `atMs`, newest first. */
   segmentsBefore(stream: Stream, atMs: number, rowsMax: number): SegmentRow[] {
     return this.db
       .prepare<[number, number, number], SegmentRow>(
@@ -168,24 +171,27 @@ export class ObservationStore {
   }
 
   readSegment(stream: Stream, id: number): readonly NodeObservation[] {
-    const data = this.decoded.has(id) ? null : this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id)
-    const segment = this.decoded.get(id) ?? {
+    const data = this.segmentCache.has(id)
+      ? null
+      : this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id)
+    const segment = this.segmentCache.get(id) ?? {
       observations: decodeSegment(stream.clusterId, stream.nodeId, data),
       bytes: data instanceof Uint8Array ? data.length : 0,
     }
-    this.decoded.delete(id)
-    this.decoded.set(id, segment)
-    let bytes = [...this.decoded.values()].reduce((sum, each) => sum + each.bytes, 0)
-    for (const [oldest, each] of this.decoded) {
-      if (this.decoded.size <= HISTORY_LIMITS.segmentsCached && bytes <= HISTORY_LIMITS.segmentsCachedBytesMax) break
-      this.decoded.delete(oldest)
+    this.segmentCache.delete(id)
+    this.segmentCache.set(id, segment)
+    let bytes = [...this.segmentCache.values()].reduce((sum, each) => sum + each.bytes, 0)
+    for (const [oldest, each] of this.segmentCache) {
+      if (this.segmentCache.size <= HISTORY_LIMITS.segmentsCached && bytes <= HISTORY_LIMITS.segmentsCachedBytesMax)
+        break
+      this.segmentCache.delete(oldest)
       bytes -= each.bytes
     }
     return segment.observations
   }
 
   readHead(stream: Stream): NodeObservation[] {
-    return stream.head.map(({ said }) => said)
+    return stream.head.map(({ replayed }) => replayed)
   }
 
   expectedAt(clusterId: string, atMs: number): unknown {
@@ -227,7 +233,7 @@ export class ObservationStore {
         .run(clusterId)
     }
     this.streams.delete(clusterId)
-    this.decoded.clear()
+    this.segmentCache.clear()
   }
 
   private load(): void {
@@ -245,7 +251,7 @@ export class ObservationStore {
     for (const { stream_id, at_ms, data } of rows.iterate()) {
       const stream = byId.get(stream_id)
       const records = decodeHead(at_ms, data)
-      // A record that is damaged makes the ones built on it worthless, up to the next that stands by itself.
+      // A corrupt record invalidates all later deltas, up to the next keyframe.
       if (records === null || stream === undefined) {
         broken.add(stream_id)
         if (stream !== undefined) stream.last = null
@@ -254,18 +260,19 @@ export class ObservationStore {
       for (const { atMs, patch } of records) {
         if (broken.has(stream_id) && !patch.startsWith('[')) continue
         broken.delete(stream_id)
-        if (this.extend(stream, atMs, patch === '' ? null : (fromJson(patch) as Patch), patch)) stream.written += 1
+        if (this.appendRecord(stream, atMs, patch === '' ? null : (fromJson(patch) as Patch), patch))
+          stream.written += 1
         else broken.add(stream_id)
       }
     }
   }
 
-  /** Adds a record to the head; false where there is nothing sound that it could build on. */
-  private extend(stream: Stream, atMs: number, patch: Patch | null, text: string): boolean {
-    const said = new Replay(stream.clusterId, stream.nodeId, stream.last).next(atMs, patch)
-    if (said === null) return false
-    stream.head.push({ atMs, patch: text, said })
-    stream.last = bodyOf(said)
+  /** Appends a record to the head. Returns false if there is no valid base for its delta. */
+  private appendRecord(stream: Stream, atMs: number, patch: Patch | null, text: string): boolean {
+    const replayed = new DeltaDecoder(stream.clusterId, stream.nodeId, stream.last).next(atMs, patch)
+    if (replayed === null) return false
+    stream.head.push({ atMs, patch: text, replayed })
+    stream.last = bodyOf(replayed)
     stream.lastAtMs = atMs
     return true
   }
@@ -303,7 +310,7 @@ export class ObservationStore {
 
   private insertSegment(stream: Stream, records: readonly StoredRecord[]): void {
     const times = records.map(({ atMs }) => atMs)
-    // Not Math.min(...times): a head that waited for the disk can be long.
+    // Not Math.min(...times): a head that grew during disk errors can be too long to spread.
     const fromMs = times.reduce((least, time) => Math.min(least, time), times[0] ?? 0)
     const toMs = times.reduce((most, time) => Math.max(most, time), times[0] ?? 0)
     this.db

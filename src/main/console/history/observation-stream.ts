@@ -1,26 +1,26 @@
-/** The observations of one member over time: as they are kept in a segment, and as they are read back. */
+/** Encodes and decodes the observations of one member, as stored in segments and head rows. */
 import { deflateSync, inflateSync } from 'node:zlib'
 import { applyPatch, fromJson, type Patch } from '../../../core/base'
 import type { GroupObservation, NodeObservation } from '../../../core/observation'
-import type { Recorded } from './crowd'
-import { pack, seal, unpack, unseal } from './sealed'
+import type { RecordedObservation } from './crowd'
+import { compress, addChecksum, decompress, verifyChecksum } from './sealed'
 
-/** One record: when it was said, and how it differs from the one before; '' where it does not. */
+/** One record: its timestamp, and its delta from the previous record ('' if unchanged). */
 export interface StoredRecord {
   readonly atMs: number
   readonly patch: string
 }
 
-/** Who said it and when is told by the stream and the record. */
-export type Body = Omit<NodeObservation, 'clusterId' | 'nodeId' | 'atMs'>
+/** An observation without identity and timestamp, which the stream and the record supply. */
+export type ObservationBody = Omit<NodeObservation, 'clusterId' | 'nodeId' | 'atMs'>
 
-export function bodyOf({ clusterId: _cluster, nodeId: _node, atMs: _at, ...body }: NodeObservation): Body {
+export function bodyOf({ clusterId: _cluster, nodeId: _node, atMs: _at, ...body }: NodeObservation): ObservationBody {
   return body
 }
 
 const SEGMENT_BYTES_MAX = 64 * 1024 * 1024
 
-/** zlib's own checksum guards a segment. */
+/** Encodes a segment. zlib's checksum protects it. */
 export function encodeSegment(records: readonly StoredRecord[]): Buffer {
   let before = 0
   const items = records.map(({ atMs, patch }) => {
@@ -31,23 +31,23 @@ export function encodeSegment(records: readonly StoredRecord[]): Buffer {
   return deflateSync(`[${items.join(',')}]`)
 }
 
-/** Compressing a single record shorter than this takes more time than it is worth. */
+/** A single record up to this length is not worth compressing. */
 const SHORT_CHARACTERS_MAX = 512
 
-/** A row of the head: the records of one flush. The row has the time of the first record in a column. */
+/** Encodes a head row: the records of one flush. The first record's timestamp is stored in a column of the row. */
 export function encodeHead(records: readonly StoredRecord[]): Buffer {
   const [only] = records
   if (records.length === 1 && only !== undefined && only.patch.length <= SHORT_CHARACTERS_MAX)
-    return seal(Buffer.from(only.patch))
-  return pack(records.map(({ atMs, patch }) => `${atMs} ${patch}`).join('\n'))
+    return addChecksum(Buffer.from(only.patch))
+  return compress(records.map(({ atMs, patch }) => `${atMs} ${patch}`).join('\n'))
 }
 
-/** Null if the row is damaged. */
+/** Returns null if the row is corrupt. */
 export function decodeHead(atMs: number, data: Uint8Array): readonly StoredRecord[] | null {
-  const single = unseal(data)
+  const single = verifyChecksum(data)
   if (single !== null) return [{ atMs, patch: Buffer.from(single).toString() }]
   return (
-    unpack(data)
+    decompress(data)
       ?.toString()
       .split('\n')
       .map((line) => ({ atMs: Number.parseInt(line), patch: line.slice(line.indexOf(' ') + 1) })) ?? null
@@ -57,8 +57,8 @@ export function decodeHead(atMs: number, data: Uint8Array): readonly StoredRecor
 const INTEGER = /^-?\d{1,40}$/
 
 /**
- * What core/base `fromJson` does, in place and without a callback per value, which would take most of the time of a
- * read.
+ * Equivalent to `fromJson` of core/base, but in place and without a callback per value, which would dominate the read
+ * time.
  */
 function revive(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
@@ -75,8 +75,8 @@ function revive(value: unknown): unknown {
   return value
 }
 
-/** Enough of a check to trust the rest: what passed a checksum is what was written. */
-function isBody(value: unknown): value is Body {
+/** A shallow check is enough, because the data has passed a checksum. */
+function isBody(value: unknown): value is ObservationBody {
   return (
     typeof value === 'object' &&
     value !== null &&
@@ -86,27 +86,24 @@ function isBody(value: unknown): value is Body {
   )
 }
 
-/**
- * Groups did not always state their rule. Until they did, those with views were Byzantine and all others went by
- * majority.
- */
-const statingRule = (group: GroupObservation): GroupObservation =>
+/** Older records have no quorum rule. In those, groups with views are Byzantine, and all others use a majority. */
+const withDefaultQuorumRule = (group: GroupObservation): GroupObservation =>
   group.rule === undefined && 'kind' in group.fence && group.fence.kind === 'view'
     ? { ...group, rule: 'byzantine' }
     : group
 
-export class Replay {
+export class DeltaDecoder {
   private readonly clusterId: string
   private readonly nodeId: string
-  private body: Body | null
+  private body: ObservationBody | null
 
-  constructor(clusterId: string, nodeId: string, body: Body | null = null) {
+  constructor(clusterId: string, nodeId: string, body: ObservationBody | null = null) {
     this.clusterId = clusterId
     this.nodeId = nodeId
     this.body = body
   }
 
-  /** The observation after one more record; null where there is nothing sound to build on. */
+  /** Applies one record and returns the observation, or null if there is no valid base. */
   next(atMs: number, patch: Patch | null): NodeObservation | null {
     const body: unknown = patch === null ? this.body : applyPatch(this.body, patch)
     this.body = isBody(body) ? body : null
@@ -117,12 +114,12 @@ export class Replay {
           nodeId: this.nodeId,
           atMs,
           ...this.body,
-          groups: this.body.groups.map(statingRule),
+          groups: this.body.groups.map(withDefaultQuorumRule),
         }
   }
 }
 
-/** The observations of a segment, oldest first; as many as are sound. */
+/** Returns the valid observations of a segment, oldest first. */
 export function decodeSegment(clusterId: string, nodeId: string, data: unknown): NodeObservation[] {
   if (!(data instanceof Uint8Array)) return []
   let items: unknown
@@ -132,7 +129,7 @@ export function decodeSegment(clusterId: string, nodeId: string, data: unknown):
     return []
   }
   if (!Array.isArray(items)) return []
-  const replay = new Replay(clusterId, nodeId)
+  const replay = new DeltaDecoder(clusterId, nodeId)
   let atMs = 0
   return (items as unknown[]).flatMap((item) => {
     if (!Array.isArray(item) || typeof item[0] !== 'number') return []
@@ -142,24 +139,24 @@ export function decodeSegment(clusterId: string, nodeId: string, data: unknown):
 }
 
 /**
- * True where more than figures changed: what no thinned recording may leave out. Unchanged parts of a replay are
- * identical.
+ * Returns true if more than metrics changed, in which case downsampling must retain the observation. Compares by
+ * identity, because decoding shares unchanged parts.
  */
-export function isTurn(before: Recorded, after: Recorded): boolean {
+export function isStateChange(before: RecordedObservation, after: RecordedObservation): boolean {
   if (before.crowd !== after.crowd) return true
   if (before.reachability !== after.reachability || before.alarms !== after.alarms || before.version !== after.version)
     return true
   if (before.groups.length !== after.groups.length || before.links.length !== after.links.length) return true
   const groups = after.groups.some((group, i) => {
-    const was = before.groups[i]
-    if (was === undefined || was === group) return was === undefined
+    const previous = before.groups[i]
+    if (previous === undefined || previous === group) return previous === undefined
     return (
-      was.role !== group.role ||
-      was.fence !== group.fence ||
-      was.leaderId !== group.leaderId ||
-      was.members !== group.members ||
-      was.placement?.table !== group.placement?.table ||
-      was.shard?.preparedCount !== group.shard?.preparedCount
+      previous.role !== group.role ||
+      previous.fence !== group.fence ||
+      previous.leaderId !== group.leaderId ||
+      previous.members !== group.members ||
+      previous.placement?.table !== group.placement?.table ||
+      previous.shard?.preparedCount !== group.shard?.preparedCount
     )
   })
   return groups || after.links.some((link, i) => link.connected !== before.links[i]?.connected)

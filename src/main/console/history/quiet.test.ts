@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { decodeHead } from './observation-stream'
-import { observed, scratch, START, type Said, type Scratch } from './recorded.fixture'
-import { seal } from './sealed'
+import { observed, createTempHistory, START, type ObservationOverrides, type TempHistory } from './recorded.fixture'
+import { addChecksum } from './sealed'
 
-let place: Scratch
+let place: TempHistory
 beforeEach(() => {
   vi.useFakeTimers({ now: START })
-  place = scratch()
+  place = createTempHistory()
 })
 afterEach(() => {
   place.dispose()
@@ -15,7 +15,7 @@ afterEach(() => {
 
 test('a quiet cluster is written twice a minute, and a write or an election within a second', () => {
   const history = place.open({ now: Date.now, flushEveryMs: 1_000 })
-  const secondsWithWrites = (seconds: number, said: Said): number =>
+  const secondsWithWrites = (seconds: number, said: ObservationOverrides): number =>
     Array.from({ length: seconds }).filter((_, i) => {
       const before = history.bytes()
       history.record(observed('n1', Date.now(), { ...said, rttMs: 1 + i }))
@@ -35,5 +35,5 @@ test('a quiet cluster is written twice a minute, and a write or an election with
 })
 
 test('a row that an older version wrote is still read', () => {
-  expect(decodeHead(7, seal(Buffer.from('{"rttMs":[2]}')))).toEqual([{ atMs: 7, patch: '{"rttMs":[2]}' }])
+  expect(decodeHead(7, addChecksum(Buffer.from('{"rttMs":[2]}')))).toEqual([{ atMs: 7, patch: '{"rttMs":[2]}' }])
 })

@@ -10,7 +10,7 @@ import type { History, HistoryOptions } from './history'
 import { openHistory } from './history'
 
 export const START = 1_700_000_000_000
-export const QUIET = { info: () => undefined, warn: () => undefined, error: () => undefined }
+export const NOOP_LOG = { info: () => undefined, warn: () => undefined, error: () => undefined }
 export const ALL_EVENTS: EventFilter = {
   clusterId: null,
   nodeIds: [],
@@ -21,7 +21,7 @@ export const ALL_EVENTS: EventFilter = {
   toMs: null,
 }
 
-export interface Scratch {
+export interface TempHistory {
   readonly folder: string
   readonly file: string
   readonly clock: { nowMs: number }
@@ -29,7 +29,7 @@ export interface Scratch {
   dispose(): void
 }
 
-export function scratch(): Scratch {
+export function createTempHistory(): TempHistory {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-history-'))
   const file = join(folder, 'history.db')
   const clock = { nowMs: START }
@@ -39,7 +39,7 @@ export function scratch(): Scratch {
     file,
     clock,
     open: (options = {}) => {
-      const result = openHistory({ file, now: () => clock.nowMs, log: QUIET, flushEveryMs: null, ...options })
+      const result = openHistory({ file, now: () => clock.nowMs, log: NOOP_LOG, flushEveryMs: null, ...options })
       const history = present(result.ok ? result.value : null, 'the database module loads here')
       opened.push(history)
       return history
@@ -51,7 +51,7 @@ export function scratch(): Scratch {
   }
 }
 
-export interface Said {
+export interface ObservationOverrides {
   readonly role?: Role
   readonly term?: number
   readonly index?: number
@@ -62,7 +62,7 @@ export interface Said {
 export function observed(
   nodeId: string,
   atMs: number,
-  { role = 'follower', term = 1, index = 10, rttMs = 1.25, reachability = 'ok' }: Said = {},
+  { role = 'follower', term = 1, index = 10, rttMs = 1.25, reachability = 'ok' }: ObservationOverrides = {},
 ): NodeObservation {
   const at = { unit: 'entries' as const, lineage: 'c1', value: BigInt(index) }
   const group = {

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { present } from '../../../core/base'
 import { openDatabase, type Sqlite } from './database'
-import { scratch, START, type Scratch } from './recorded.fixture'
+import { createTempHistory, START, type TempHistory } from './recorded.fixture'
 import { SampleStore } from './sample-store'
 
-let place: Scratch
+let place: TempHistory
 let db: Sqlite
 beforeEach(() => {
-  place = scratch()
+  place = createTempHistory()
   const opened = openDatabase(place.file, null, START)
   db = present(opened.ok ? opened.value.db : null, 'a new file can be opened')
 })

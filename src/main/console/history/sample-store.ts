@@ -1,6 +1,6 @@
 /**
- * Samples: heads in memory with a write-ahead table beside them, sealed into compressed chunks per series. Series
- * sampled at the same times share one column of times.
+ * Stores samples: in-memory heads backed by a write-ahead table, sealed into compressed chunks per series. Series
+ * sampled at the same times share one timestamp column.
  */
 import type { Metric, SeriesPoints } from '../../../contract/history'
 import type { Sample } from '../../../core/observe'
@@ -16,7 +16,7 @@ import {
 } from '../../../core/series'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
-import { pack, seal, unpack, unseal } from './sealed'
+import { compress, addChecksum, decompress, verifyChecksum } from './sealed'
 
 interface Series {
   readonly id: number
@@ -30,7 +30,7 @@ interface Series {
 interface Cluster {
   readonly series: Map<string, Series>
   readonly byId: Map<number, Series>
-  /** Triples of series, time and value that are not in the file yet. */
+  /** Triples of series ID, time and value that are not yet in the file. */
   pending: number[]
   headSamples: number
   headSinceMs: number | null
@@ -58,7 +58,7 @@ interface ChunkRow {
   data: Uint8Array
 }
 
-/** A hole of more than this many sampling intervals is a gap. */
+/** More than this many sampling intervals without a sample count as a gap. */
 const GAP_INTERVALS = 2.5
 
 const median = (values: readonly number[]): number =>
@@ -80,41 +80,41 @@ export class SampleStore {
     this.load()
   }
 
-  /** Takes a sample into memory; `flush` brings it to the file. */
+  /** Buffers samples in memory until `flush`. */
   append(clusterId: string, samples: readonly Sample[]): void {
     const cluster = this.clusterOf(clusterId)
     for (const { nodeId, metric, peerId, atMs, value } of samples) {
       const at = Math.round(atMs)
       if (!Number.isSafeInteger(at) || Number.isNaN(value)) continue
       const series = this.seriesOf(cluster, nodeId, metric, peerId ?? '')
-      this.grow(cluster, series, at, value)
+      this.appendToHead(cluster, series, at, value)
       cluster.pending.push(series.id, at, value)
     }
   }
 
   /**
-   * Writes what is pending, and seals heads that are full or old. Call inside a transaction; call `written` once it is
-   * committed.
+   * Writes pending samples, and seals heads that are full or old. Call inside a transaction, and call the returned
+   * function after the commit.
    */
   flush(nowMs: number): () => void {
-    const done: (() => void)[] = []
+    const commitActions: (() => void)[] = []
     for (const [clusterId, cluster] of this.clusters) {
-      const fresh = [...cluster.series.values()].filter((series) => !series.stored)
-      for (const series of fresh) this.insertSeries(clusterId, series)
-      if (fresh.length > 0) done.push(() => fresh.forEach((series) => (series.stored = true)))
+      const unsaved = [...cluster.series.values()].filter((series) => !series.stored)
+      for (const series of unsaved) this.insertSeries(clusterId, series)
+      if (unsaved.length > 0) commitActions.push(() => unsaved.forEach((series) => (series.stored = true)))
       if (this.isFull(cluster, nowMs)) {
-        done.push(this.sealCluster(clusterId, cluster))
+        commitActions.push(this.sealCluster(clusterId, cluster))
       } else if (cluster.pending.length > 0) {
         const { buffer } = Float64Array.from(cluster.pending)
-        this.insertHead.run(clusterId, pack(new Uint8Array(buffer)))
+        this.insertHead.run(clusterId, compress(new Uint8Array(buffer)))
         const taken = cluster.pending.length
-        done.push(() => (cluster.pending = cluster.pending.slice(taken)))
+        commitActions.push(() => (cluster.pending = cluster.pending.slice(taken)))
       }
     }
-    return () => done.forEach((each) => each())
+    return () => commitActions.forEach((each) => each())
   }
 
-  /** Points of every matching series that has any in the range. */
+  /** Returns the points of every matching series that has data in the range. */
   query({ clusterId, metrics, nodeIds, fromMs, toMs, pointsMax }: SeriesQuery): SeriesPoints[] {
     const cluster = this.clusters.get(clusterId)
     if (cluster === undefined || toMs < fromMs) return []
@@ -147,9 +147,9 @@ export class SampleStore {
     return found
   }
 
-  /** Deletes chunks that ended before the time; true when there may be more. */
+  /** Deletes chunks that ended before the cutoff. Returns true if there may be more. */
   dropBefore(cutoffMs: number, rowsMax: number): boolean {
-    // CROSS JOIN makes SQLite go through the series, and look up the old chunks of each in the index.
+    // CROSS JOIN makes SQLite scan the series and find the old chunks of each through the index.
     const drop = this.db.prepare(
       'DELETE FROM chunk WHERE id IN (SELECT chunk.id FROM series CROSS JOIN chunk ON chunk.series_id = series.id AND to_ms < ? LIMIT ?)',
     )
@@ -189,13 +189,13 @@ export class SampleStore {
       .prepare<[], { cluster_id: string; data: Uint8Array }>('SELECT cluster_id, data FROM sample_head ORDER BY id')
       .iterate()) {
       // Older versions did not compress these rows.
-      const bytes = unseal(data) ?? unpack(data)
+      const bytes = verifyChecksum(data) ?? decompress(data)
       if (bytes === null || bytes.length % 24 !== 0) continue
       const triples = new Float64Array(new Uint8Array(bytes).buffer)
       const cluster = this.clusterOf(cluster_id)
       for (let i = 0; i < triples.length; i += 3) {
         const series = cluster.byId.get(triples[i] ?? -1)
-        if (series !== undefined) this.grow(cluster, series, triples[i + 1] ?? 0, triples[i + 2] ?? Number.NaN)
+        if (series !== undefined) this.appendToHead(cluster, series, triples[i + 1] ?? 0, triples[i + 2] ?? Number.NaN)
       }
     }
   }
@@ -221,8 +221,8 @@ export class SampleStore {
     return series
   }
 
-  private grow(cluster: Cluster, series: Series, atMs: number, value: number): void {
-    // While the disk refuses, nothing can be sealed: start over rather than grow without end.
+  private appendToHead(cluster: Cluster, series: Series, atMs: number, value: number): void {
+    // Nothing can be sealed during disk errors, so the heads are discarded to bound memory.
     if (cluster.headSamples >= HISTORY_LIMITS.headSamplesMax * 2) {
       for (const each of cluster.series.values()) each.head = new ChunkWriter()
       Object.assign(cluster, { pending: [], headSamples: 0, headSinceMs: null, largestHead: 0 })
@@ -258,7 +258,7 @@ export class SampleStore {
       const bytes = Buffer.from(encodeTimes(times))
       const [fromMs, toMs] = [times[0] ?? 0, times[times.length - 1] ?? 0]
       const name = bytes.toString('latin1')
-      const timesId = shared.get(name) ?? Number(insertTimes.run(toMs, seal(bytes)).lastInsertRowid)
+      const timesId = shared.get(name) ?? Number(insertTimes.run(toMs, addChecksum(bytes)).lastInsertRowid)
       shared.set(name, timesId)
       const sum = aggregateOf(times, values)
       insertChunk.run(
@@ -271,7 +271,7 @@ export class SampleStore {
         sum?.last ?? null,
         sum?.sum ?? null,
         timesId,
-        seal(encodeValues(values)),
+        addChecksum(encodeValues(values)),
       )
       sealed.push(series)
     }
@@ -300,7 +300,7 @@ export class SampleStore {
       }
       const at = times.has(row.times_id) ? times.get(row.times_id) : this.readTimes(row.times_id)
       times.set(row.times_id, at ?? null)
-      const bytes = unseal(row.data)
+      const bytes = verifyChecksum(row.data)
       const values = bytes === null ? null : decodeValues(bytes)
       if (at !== null && at !== undefined && values !== null && at.length === values.length)
         addInRange(buckets, at, values, fromMs, toMs)
@@ -308,7 +308,7 @@ export class SampleStore {
   }
 
   private readTimes(id: number): Float64Array | null {
-    const bytes = unseal(this.db.prepare('SELECT data FROM times WHERE id = ?').pluck().get(id))
+    const bytes = verifyChecksum(this.db.prepare('SELECT data FROM times WHERE id = ?').pluck().get(id))
     return bytes === null ? null : decodeTimes(bytes)
   }
 }

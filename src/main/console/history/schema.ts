@@ -1,7 +1,7 @@
-/** "QRTE": tells our files from other SQLite databases. */
+/** "QRTE": distinguishes Quorate's files from other SQLite databases. */
 export const APPLICATION_ID = 0x51525445
 
-/** Each entry takes the file from the version that is its index to the next. Never change one that was released. */
+/** Entry N migrates the file from version N to N + 1. Never change a released migration. */
 export const MIGRATIONS: readonly string[] = [
   `
   CREATE TABLE document (scope TEXT NOT NULL, key TEXT NOT NULL, value TEXT NOT NULL, PRIMARY KEY (scope, key)) WITHOUT ROWID;
@@ -45,5 +45,5 @@ export const MIGRATIONS: readonly string[] = [
   `,
 ]
 
-/** Tables that hold rows of one cluster directly. */
+/** Tables with a `cluster_id` column. */
 export const CLUSTER_TABLES = ['sample_head', 'expected', 'event', 'alert', 'incident', 'series', 'stream'] as const

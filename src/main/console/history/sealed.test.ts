@@ -2,7 +2,7 @@ import zlib from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { crc32 } from '../../../core/base'
-import { seal, unseal } from './sealed'
+import { addChecksum, verifyChecksum } from './sealed'
 
 test('both ways of counting the checksum agree', () => {
   fc.assert(
@@ -17,12 +17,12 @@ test('both ways of counting the checksum agree', () => {
 test('what was sealed comes back, and any flipped bit is found', () => {
   fc.assert(
     fc.property(fc.uint8Array({ minLength: 1 }), fc.nat(), fc.integer({ min: 0, max: 7 }), (bytes, place, bit) => {
-      const sealed = seal(bytes)
-      expect(new Uint8Array(unseal(sealed) ?? [])).toEqual(bytes)
+      const sealed = addChecksum(bytes)
+      expect(new Uint8Array(verifyChecksum(sealed) ?? [])).toEqual(bytes)
       const at = place % sealed.length
       sealed[at] = (sealed[at] ?? 0) ^ (1 << bit)
-      expect(unseal(sealed)).toBeNull()
+      expect(verifyChecksum(sealed)).toBeNull()
     }),
   )
-  expect([unseal(null), unseal('text'), unseal(new Uint8Array(3))]).toEqual([null, null, null])
+  expect([verifyChecksum(null), verifyChecksum('text'), verifyChecksum(new Uint8Array(3))]).toEqual([null, null, null])
 })

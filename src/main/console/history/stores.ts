@@ -1,4 +1,4 @@
-/** The stores over one open file, and what is done to all of them together. */
+/** The stores of one open database, and the operations that span all of them. */
 import { AlertStore } from './alert-store'
 import type { Sqlite } from './database'
 import { EventStore } from './event-store'
@@ -26,16 +26,16 @@ export class Stores {
   }
 
   /**
-   * Brings samples and observations to the file. A crash of the machine may lose the last of it, a crash of the console
-   * does not.
+   * Writes samples and observations to the file. The latest data survives a crash of the console, but not necessarily
+   * of the machine.
    */
   flush(nowMs: number): void {
     const committed = this.db.transaction(() => [this.samples.flush(nowMs), this.observations.flush(nowMs)])()
     for (const done of committed) done()
   }
 
-  /** Runs the writes in one transaction that is on the disk when this returns. */
-  durably(writes: readonly ((stores: Stores) => void)[]): void {
+  /** Runs the writes in one transaction, which is on disk when this returns. */
+  writeDurably(writes: readonly ((stores: Stores) => void)[]): void {
     this.db.pragma('synchronous = FULL')
     try {
       this.db.transaction(() => writes.forEach((write) => write(this)))()
@@ -44,7 +44,7 @@ export class Stores {
     }
   }
 
-  /** Drops a portion of what is older, and gives its space back; true when there is more to drop. */
+  /** Deletes a batch of data older than the cutoff and reclaims its space. Returns true if there is more to delete. */
   dropBefore(cutoffMs: number): boolean {
     const rows = HISTORY_LIMITS.deletedRowsMax
     const more = this.db.transaction(() =>

@@ -1,139 +1,137 @@
 /**
- * A machine that members of clusters run on. Clusters and nodes know a machine only by this interface, so that it may
- * as well be far away: whatever is asked of it may take long, may fail with a code, and never throws.
+ * A machine that runs cluster members. Clusters and nodes use a machine only through this interface, so it can be
+ * remote: any call may be slow or fail with an error code, and none throws.
  */
 import type { Result } from '../../../core/base'
 import type { FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
-import { REJECTED_CODES, type RejectedCode, type RouteBreak } from '../../../contract/reach'
+import { SSH_REJECTED_CODES, type SshRejectedCode, type SshRouteFailure } from '../../../contract/reach'
 
-/** It was not reached, or it let nobody in. */
-export type OutOfReach = 'unreachable' | RejectedCode
-export const isOutOfReach = (code: string): code is OutOfReach =>
-  code === 'unreachable' || (REJECTED_CODES as readonly string[]).includes(code)
+/** The host was unreachable or rejected the login. */
+export type HostAccessCode = 'unreachable' | SshRejectedCode
+export const isHostAccessError = (code: string): code is HostAccessCode =>
+  code === 'unreachable' || (SSH_REJECTED_CODES as readonly string[]).includes(code)
 
-/** Why a host did not do what it was asked. */
-export type HostCode = 'port-in-use' | 'no-space' | 'start-failed' | OutOfReach
+/** Error codes of host calls. */
+export type HostCode = 'port-in-use' | 'no-space' | 'start-failed' | HostAccessCode
 
-/** Names are `<cluster>`, or `<cluster>/<member>`. */
+/** Folder and agent names have the form `<cluster>` or `<cluster>/<member>`. */
 export interface Host {
-  /** What people call it. */
+  /** Display name. */
   readonly name: string
-  /** Where its members listen, and where other members and clients find them. */
+  /** Address that its members listen on and advertise to peers and clients. */
   readonly address: string
-  /** How its members are asked, as observations tell it. */
+  /** Transport used to poll its members, as recorded in observations. */
   readonly via: 'process' | 'ssh'
-  /**
-   * Agents go on after the console has ended, and `start` takes them up again. Otherwise they are stopped with the
-   * console.
-   */
+  /** True if agents outlive the console, in which case `start` adopts them. Otherwise they stop with the console. */
   readonly keepsAgents: boolean
-  /** Left out by the console's own machine. */
+  /** Absent for the local host. */
   readonly route?: Route
   folder(name: string): Folder
-  /** Returns the names of the clusters that have a folder here. */
+  /** Lists the clusters that have a folder on this host. */
   folders(): Promise<Result<readonly string[], HostCode>>
-  /** One console at a time changes a cluster. Returns false if another one does. With `isHeld` false the claim ends. */
-  claim(name: string, isHeld: boolean): Promise<boolean>
-  /** Returns a port that nobody listens on and that is not in `taken`. */
+  /**
+   * Acquires the lock that lets one console at a time change a cluster, or releases it if `isHeld` is false. Returns
+   * false if another console holds it.
+   */
+  setLock(name: string, isHeld: boolean): Promise<boolean>
+  /** Returns an unused port that is not in `taken`. */
   freePort(taken: ReadonlySet<number>): Promise<Result<number, HostCode>>
-  /** Returns who listens on a port, as "process 12 (nginx)"; null if the host does not tell. */
+  /** Returns the process listening on a port, as "process 12 (nginx)", or null if unknown. */
   portOwner(port: number): Promise<string | null>
-  tryReach(address: string, port: number): Promise<Tried>
-  /** Listens on a port, for other hosts to try, until it is called with false. */
+  checkReachability(address: string, port: number): Promise<ReachabilityResult>
+  /** Listens on a port so that other hosts can test connectivity, until called with `isHeld` false. */
   holdPort(port: number, isHeld: boolean): Promise<Result<null, HostCode>>
   /**
-   * Starts an agent. People see `name` in a list of processes. `program`: the version to start, where a host has
-   * several; left out: its own.
+   * Starts an agent. `name` appears in the process list. `program` selects the version if the host has several; it
+   * defaults to the host's own.
    */
-  start(name: string, program?: string): Promise<Result<Agent, 'start-failed' | OutOfReach>>
+  start(name: string, program?: string): Promise<Result<Agent, 'start-failed' | HostAccessCode>>
   /**
-   * Returns the agent that runs, and leaves it as it is; fails with the reason if none runs. Only hosts that keep
-   * agents have this.
+   * Returns the running agent without changing it, or fails with the reason it is down. Only on hosts with
+   * `keepsAgents`.
    */
   find?(name: string): ReturnType<Host['start']>
-  /** Stops every agent of a cluster or member, whichever console started it. Only hosts that keep agents have this. */
+  /** Stops all agents of a cluster or member, whichever console started them. Only on hosts with `keepsAgents`. */
   stopAgents?(name: string): Promise<Result<null, HostCode>>
-  /** No cluster of this console has anything on the host any longer: what was put there for them goes. */
-  leave(): Promise<void>
-  /** Ends what the host itself needed. Called once no agent is wanted any longer. */
+  /** Removes what was installed on the host. Called when no cluster of this console uses it any more. */
+  uninstall(): Promise<void>
+  /** Releases the host's own resources. Called when no more agents are needed. */
   close(): void
 }
 
-/** The way from the console to another host. */
+/** The network route from the console to a remote host. */
 export interface Route {
   /**
-   * When the present connection was made, by `performance.now()`; -Infinity before the first. What was asked before is
-   * never answered.
+   * When the current connection was established (`performance.now()`), or -Infinity before the first. Requests sent
+   * earlier never get a response.
    */
   readonly connectedAtMs: number
-  /** Returns null if the host answers within `ms`. */
-  findBreak(ms: number): Promise<RouteBreak | null>
+  /** Returns where the route is broken, or null if the host responds within `ms`. */
+  findBreak(ms: number): Promise<SshRouteFailure | null>
 }
 
-/** How a connection to an address went. */
-export interface Tried {
-  /** Why it failed; null if it stood. */
+/** Result of a TCP connection check. */
+export interface ReachabilityResult {
+  /** Failure reason, or null on success. */
   readonly why: string | null
-  /** The shortest time that a connection took: about one round trip. */
+  /** Shortest connect time, roughly one RTT. */
   readonly tookMs: number
 }
 
-/** A folder on a host that only its owner may enter. The first file written makes it. */
+/** An owner-only folder on a host, created by the first write. */
 export interface Folder {
-  /** Returns the path of the folder, or of a file in it, in the notation of its host. */
+  /** Returns the path of the folder, or of a file in it, in the host's path syntax. */
   path(file?: string): string
-  /**
-   * Returns the text of a file; null if the file is missing, cannot be read, or could be read by others than its owner.
-   */
+  /** Returns the file's content, or null if it is missing, unreadable, or readable by other users. */
   readPrivate(file: string): Promise<string | null>
   /**
-   * Replaces a file, for its owner alone to read. The text is durable when this returns; a crash leaves the old file or
-   * the new one.
+   * Atomically replaces a file, with owner-only permissions. The content is durable on return; a crash leaves either
+   * the old or the new file.
    */
   write(file: string, text: string): Promise<Result<null, HostCode>>
   /**
-   * Returns the public half of the key pair in `file` (SPKI, base64). The pair is made if there is none that only its
-   * owner can read; the private half never leaves the host.
+   * Returns the public key of the key pair in `file` (SPKI, base64). Generates the pair if there is no owner-only one.
+   * The private key never leaves the host.
    */
   makeKey(file: string, type: KeyType): Promise<Result<string, HostCode>>
-  /** Closes a file to everybody but its owner, if possible, and returns how it was before. */
+  /** Restricts a file to its owner, if possible, and returns its previous state. */
   protect(file: string): Promise<Result<'missing' | 'private' | 'open', HostCode>>
-  /** Removes the folder with everything in it, but for the files in `kept`. */
-  remove(kept?: readonly string[]): Promise<Result<null, HostCode>>
+  /** Removes the folder recursively, apart from the files in `except`. */
+  remove(except?: readonly string[]): Promise<Result<null, HostCode>>
 }
 
-/** Ed25519 signs what members of PBFT say; P-256 is for certificates, because every TLS library takes it. */
+/** Ed25519 signs PBFT messages. P-256 is used for certificates because every TLS library supports it. */
 export type KeyType = 'ed25519' | 'p256'
 
-/** A running process of a node or of a load generator. */
+/** A running node or load generator process. */
 export interface Agent {
-  /** Process id on its own host: for people to read, never for signals. */
+  /** Process id on its host. For display only, never for sending signals. */
   readonly pid: number
-  /** An earlier console started it, with another version of the program than this one would. */
+  /** True if an earlier console started it with a different program version than this console's. */
   readonly isOutdated?: boolean
-  /** The build of its program, if that is newer than this console's. */
+  /** The build it runs, if newer than this console's. */
   readonly newerBuild?: string | null
-  /** Why the process before this one ended, unless it was told to. */
+  /** Why the previous process exited, unless it was stopped on request. */
   readonly whyDown?: string | null
-  /** An earlier console started it, with this. Null: it waits for its first message. */
+  /** The start message sent by an earlier console, or null if it is still waiting for one. */
   readonly startedWith: NodeStart | null
-  /** Sends a message; does nothing once the process has ended. */
+  /** Sends a message. Does nothing after the process has exited. */
   post(message: ToAgent): void
-  /** Messages have been parsed. */
+  /** Subscribes to its messages, which are already parsed. */
   onMessage(listener: (message: FromAgent) => void): void
-  /** Called if another console has started it again after its end: `start` takes it up. */
-  onReturn?(listener: () => void): void
-  /** Called once, also if the process has ended already. */
+  /** Fires if another console restarts the agent after it exited. `start` then adopts it. */
+  onExternalRestart?(listener: () => void): void
+  /** Fires once, even if the process has already exited. */
   onExit(listener: (exit: AgentExit) => void): void
-  /** Fails with `wrong-state` if the process has ended already. */
+  /** Fails with `wrong-state` if the process has already exited. */
   signal(signal: AgentSignal): Promise<Result<null, 'wrong-state' | 'unsupported'>>
 }
 
 export interface AgentExit {
   readonly code: number | null
-  /** The signal that ended the process, if the host can tell. */
+  /** The signal that terminated the process, if known. */
   readonly signal: string | null
-  /** Set if the process ended because its whole host did: it is to be started again. */
+  /** Set if the process died with its whole host, in which case it should be restarted. */
   readonly why?: string
 }
 

@@ -1,73 +1,73 @@
-/** The machines that clusters run on: the console's own, and others that are reached over SSH. */
+/** Registry of the hosts that run clusters: the local machine and remote ones reached over SSH. */
 import { ok, type Result } from '../../../core/base'
-import type { EnterCode, ReachCode, ReachStep } from '../../../contract/reach'
-import { stepOf, type Network } from '../../ssh'
+import type { BootstrapErrorCode, SshErrorCode, SshConnectionStep } from '../../../contract/reach'
+import { traceStep, type SshConnectionPool } from '../../ssh'
 import type { Host } from './host'
-import { enterHost, readPrograms, type Entered, type Programs } from './remote/enter'
-import { keeperChannel } from './remote/lines'
+import { connectDaemon, readPrograms, type DaemonConnection, type Programs } from './remote/enter'
+import { daemonChannel } from './remote/lines'
 import { RemoteHost } from './remote/remote-host'
 
-/** What is remembered of another host, so that its members are known before it is reached. */
-export interface Place {
-  /** Its name in the SSH configuration. */
+/** Stored description of a remote host, so that its members are known before it is connected. */
+export interface HostSpec {
+  /** Host alias in the SSH configuration. */
   readonly name: string
-  /** Where its members listen: the address that hosts use among themselves. */
+  /** Address that its members listen on, used for traffic between hosts. */
   readonly address: string
-  /** Where it keeps the folders of clusters. */
+  /** Directory that holds the cluster folders. */
   readonly directory: string
-  /** The SSH configuration that knows the name; left out: the user's own. */
+  /** SSH configuration file that defines the alias. Defaults to the user's own. */
   readonly config?: string
 }
 
 export interface HostsOptions {
   readonly local: Host
-  /** The network as an SSH configuration describes it. */
-  readonly network: (config: string | null, agreed: Agreed) => Network
-  /** The folder with the built programs that other hosts need. */
+  /** Creates the network described by an SSH configuration. */
+  readonly network: (config: string | null, consent: SshConsent) => SshConnectionPool
+  /** Folder with the built programs to install on remote hosts. */
   readonly programs: string
-  /** The release of this console. */
+  /** Release version of this console. */
   readonly version: string
-  /** Returns the Node that the user has named for hosts without one, or nothing. */
+  /** Returns the user-supplied Node file for hosts without Node, or '' if there is none. */
   readonly nodeFile: () => string
   readonly log: { warn(text: string): void }
-  /** Hears how the last step to a host ended: Quorate itself works there, or not. */
-  readonly tell: (host: string, step: ReachStep<FindCode>) => void
+  /** Receives the result of the last step of a connection trace: whether Quorate itself runs on the host. */
+  readonly onStep: (host: string, step: SshConnectionStep<HostConnectCode>) => void
 }
 
-/** What somebody has said yes to before it is asked. */
-export interface Agreed {
+/** SSH prompts that the user has approved in advance. */
+export interface SshConsent {
   readonly acceptNew: boolean
   readonly allowCommands: boolean
 }
 
-export interface FindOptions extends Agreed {
-  /** Null: the one that SSH connects to. */
+export interface ResolveOptions extends SshConsent {
+  /** Null to use the address that SSH connects to. */
   readonly address: string | null
   readonly config: string | null
 }
 
-export type FindCode = ReachCode | EnterCode
+export type HostConnectCode = SshErrorCode | BootstrapErrorCode
 
 export class Hosts {
   private readonly options: HostsOptions
-  private readonly others = new Map<string, RemoteHost>()
-  private readonly networks = new Map<string | null, Network>()
+  private readonly remoteHosts = new Map<string, RemoteHost>()
+  private readonly networks = new Map<string | null, SshConnectionPool>()
   private programs: Promise<Programs> | null = null
 
   constructor(options: HostsOptions) {
     this.options = options
   }
 
-  /** Returns the host of a member. Without a place it runs here. */
-  of(place: Place | undefined): Host {
-    return place === undefined ? this.options.local : this.remote(place)
+  /** Returns a member's host: the local one if `spec` is undefined. */
+  of(spec: HostSpec | undefined): Host {
+    return spec === undefined ? this.options.local : this.remote(spec)
   }
 
-  remote(place: Place): RemoteHost {
-    const key = JSON.stringify([place.config, place.name, place.address, place.directory])
-    const known = this.others.get(key)
+  remote(spec: HostSpec): RemoteHost {
+    const key = JSON.stringify([spec.config, spec.name, spec.address, spec.directory])
+    const known = this.remoteHosts.get(key)
     if (known !== undefined) return known
-    const { name, address, directory, config = null } = place
+    const { name, address, directory, config = null } = spec
     const host = new RemoteHost({
       name,
       address,
@@ -76,31 +76,34 @@ export class Hosts {
       program: async () => (await this.readPrograms()).wanted.version,
       build: async () => (await this.readPrograms()).build,
       findBreak: (ms) => this.network(config).findBreak(name, ms),
-      enter: async () => {
-        const entered = await this.enter(name, this.network(config))
-        return entered.ok ? ok(keeperChannel(entered.value.stream)) : entered
+      connectDaemon: async () => {
+        const connected = await this.connectDaemon(name, this.network(config))
+        return connected.ok ? ok(daemonChannel(connected.value.stream)) : connected
       },
     })
-    this.others.set(key, host)
+    this.remoteHosts.set(key, host)
     return host
   }
 
-  /** Goes to a host for the first time, and learns what has to be remembered of it. */
-  async find(name: string, { address, config, ...agreed }: FindOptions): Promise<Result<Place, FindCode>> {
-    const isAlone = agreed.acceptNew || agreed.allowCommands
-    const network = isAlone ? this.options.network(config, agreed) : this.network(config)
-    const entered = await this.enter(name, network)
-    if (isAlone) network.close()
-    if (!entered.ok) return entered
-    const { stream, address: reachedAt, directory } = entered.value
+  /** Connects to a host for the first time and returns the spec to store for it. */
+  async resolve(
+    name: string,
+    { address, config, ...consent }: ResolveOptions,
+  ): Promise<Result<HostSpec, HostConnectCode>> {
+    const needsOwnNetwork = consent.acceptNew || consent.allowCommands
+    const network = needsOwnNetwork ? this.options.network(config, consent) : this.network(config)
+    const connected = await this.connectDaemon(name, network)
+    if (needsOwnNetwork) network.close()
+    if (!connected.ok) return connected
+    const { stream, address: reachedAt, directory } = connected.value
     stream.destroy()
     return ok({ name, address: address ?? reachedAt, directory, ...(config !== null && { config }) })
   }
 
-  /** Ends connections that no longer answer, and tries every host again. */
+  /** Closes unresponsive connections and retries every host. */
   async check(): Promise<void> {
     const retry = (): void => {
-      for (const each of this.others.values()) each.retry()
+      for (const each of this.remoteHosts.values()) each.retry()
     }
     retry()
     await Promise.all([...this.networks.values()].map((each) => each.check()))
@@ -108,13 +111,13 @@ export class Hosts {
   }
 
   close(): void {
-    for (const each of this.others.values()) each.close()
+    for (const each of this.remoteHosts.values()) each.close()
     for (const each of this.networks.values()) each.close()
     this.options.local.close()
   }
 
-  /** The connections that everything shares which goes to other machines. */
-  network(config: string | null): Network {
+  /** Returns the shared connections for all traffic to remote machines. */
+  network(config: string | null): SshConnectionPool {
     const network =
       this.networks.get(config) ?? this.options.network(config, { acceptNew: false, allowCommands: false })
     this.networks.set(config, network)
@@ -125,19 +128,22 @@ export class Hosts {
     return (this.programs ??= readPrograms(this.options.programs, this.options.version))
   }
 
-  private async enter(name: string, network: Network): Promise<Result<Entered, FindCode>> {
+  private async connectDaemon(
+    name: string,
+    network: SshConnectionPool,
+  ): Promise<Result<DaemonConnection, HostConnectCode>> {
     const connection = await network.connect(name)
-    const tell = (text: string, share: number): void =>
-      this.options.tell(name, { ...stepOf('channel', ok(null), text), share })
+    const reportProgress = (text: string, share: number): void =>
+      this.options.onStep(name, { ...traceStep('channel', ok(null), text), share })
     const found = connection.ok
-      ? await enterHost(connection.value, await this.readPrograms(), tell, this.options.nodeFile())
+      ? await connectDaemon(connection.value, await this.readPrograms(), reportProgress, this.options.nodeFile())
       : connection
-    // What goes wrong on a host does not name it.
-    const entered =
+    // Errors raised on the host do not include its name.
+    const connected =
       found.ok || !connection.ok
         ? found
         : { ...found, error: { ...found.error, message: `${name}: ${found.error.message}` } }
-    this.options.tell(name, stepOf('channel', entered, 'Quorate works there.'))
-    return entered
+    this.options.onStep(name, traceStep('channel', connected, 'Quorate works there.'))
+    return connected
   }
 }

@@ -1,5 +1,5 @@
 export {
-  isOutOfReach,
+  isHostAccessError,
   type Agent,
   type AgentExit,
   type AgentSignal,
@@ -12,8 +12,8 @@ export { childProcesses } from './local/child-process'
 export { localFolder } from './local/folder'
 export { localHost, type ForkAgent, type ForkedProcess } from './local/local-host'
 export { portOwner } from './local/ports'
-export { Hosts, type Place } from './hosts'
-export { HostReader } from './reader'
-export { followNetworks, type Roaming } from './roaming'
+export { Hosts, type HostSpec } from './hosts'
+export { HostMetricsReader } from './reader'
+export { watchNetworkChanges, type Roaming } from './roaming'
 export { BACKLOG_LIMITS } from './remote/backlog'
 export type { RemoteHost } from './remote/remote-host'

@@ -1,70 +1,75 @@
-/** Asks one host what its kernel says. No program is left there: one script answers as long as its connection lasts. */
+/**
+ * Polls kernel metrics from one host. Nothing is installed there: a single script responds for as long as its
+ * connection lasts.
+ */
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
-import type { ReachCode } from '../../../contract/reach'
+import type { SshErrorCode } from '../../../contract/reach'
 import type { Result } from '../../../core/base'
 import { figuresOf, frameReader, hostScript, type Frame, type HostFigures } from '../../../core/host'
 import type { Connection } from '../../ssh'
 
-export interface HostReaderOptions {
-  readonly connect: () => Promise<Result<Connection, ReachCode>>
-  /** Console clock, milliseconds since 1970. */
+export interface HostMetricsReaderOptions {
+  readonly connect: () => Promise<Result<Connection, SshErrorCode>>
+  /** Console clock, in Unix milliseconds. */
   readonly nowMs: () => number
-  /** The connection began or ended, or the host has said something. */
+  /** Called when the connection opens or closes, or new metrics arrive. */
   readonly onChange: () => void
-  readonly onFigures: (figures: HostFigures, atMs: number) => void
+  readonly onMetrics: (figures: HostFigures, atMs: number) => void
 }
 
-/** After a failure the host is left alone for this long, then for twice as long, and so on. */
-const PAUSE = { msMin: 5_000, msMax: 60_000 } as const
+/** Exponential backoff after a failure. */
+const BACKOFF = { msMin: 5_000, msMax: 60_000 } as const
 
-export class HostReader {
-  /** As `Connection` names it; null if the host is not connected. */
+export class HostMetricsReader {
+  /** Transport name from `Connection`, or null while disconnected. */
   transport: string | null = null
-  heardAtMs: number | null = null
-  figures: HostFigures | null = null
-  private readonly options: HostReaderOptions
+  lastSeenAtMs: number | null = null
+  metrics: HostFigures | null = null
+  private readonly options: HostMetricsReaderOptions
   private stream: Duplex | null = null
-  private begins = false
+  private isConnecting = false
   private closed = false
-  private pauseMs: number = PAUSE.msMin
-  private nextTryMs = 0
-  private questions = 0
-  /** Null: the last question was answered. */
-  private askedAtMs: number | null = null
-  private before: Frame | null = null
-  private wantedSinceMs: number | null = null
+  private backoffMs: number = BACKOFF.msMin
+  private nextAttemptAtMs = 0
+  private requestCount = 0
+  /** Null if no request is pending. */
+  private requestedAtMs: number | null = null
+  private previousFrame: Frame | null = null
+  private pollingSinceMs: number | null = null
 
-  constructor(options: HostReaderOptions) {
+  constructor(options: HostMetricsReaderOptions) {
     this.options = options
   }
 
-  /** Since its last word, or since somebody wants one again. */
-  get silentForMs(): number {
-    return this.wantedSinceMs === null ? 0 : this.options.nowMs() - Math.max(this.wantedSinceMs, this.heardAtMs ?? 0)
+  /** Time since the last response or since polling resumed, whichever is later. */
+  get unresponsiveForMs(): number {
+    return this.pollingSinceMs === null
+      ? 0
+      : this.options.nowMs() - Math.max(this.pollingSinceMs, this.lastSeenAtMs ?? 0)
   }
 
-  /** Nobody wants to hear the host for now. */
-  rest(): void {
-    this.wantedSinceMs = null
+  /** Marks polling as suspended until the next `poll`. */
+  suspend(): void {
+    this.pollingSinceMs = null
   }
 
-  /** A question that was not answered is not repeated: answers would pile up on a host that hangs. */
-  ask(): void {
+  /** Requests metrics, unless a request is pending: responses would pile up on a hung host. */
+  poll(): void {
     if (this.closed) return
-    this.wantedSinceMs ??= this.options.nowMs()
+    this.pollingSinceMs ??= this.options.nowMs()
     if (this.stream === null) {
-      if (!this.begins && this.options.nowMs() >= this.nextTryMs) void this.begin()
-    } else if (this.askedAtMs === null) {
-      this.questions += 1
-      this.askedAtMs = this.options.nowMs()
-      this.stream.write(`${this.questions}\n`)
+      if (!this.isConnecting && this.options.nowMs() >= this.nextAttemptAtMs) void this.connect()
+    } else if (this.requestedAtMs === null) {
+      this.requestCount += 1
+      this.requestedAtMs = this.options.nowMs()
+      this.stream.write(`${this.requestCount}\n`)
     }
   }
 
   retry(): void {
-    this.nextTryMs = 0
-    this.ask()
+    this.nextAttemptAtMs = 0
+    this.poll()
   }
 
   close(): void {
@@ -72,45 +77,45 @@ export class HostReader {
     this.stream?.destroy()
   }
 
-  private async begin(): Promise<void> {
-    this.begins = true
-    const mark = randomBytes(16).toString('hex')
+  private async connect(): Promise<void> {
+    this.isConnecting = true
+    const marker = randomBytes(16).toString('hex')
     const connection = await this.options.connect()
-    const process = connection.ok ? await connection.value.run(hostScript(mark)) : connection
-    this.begins = false
-    if (!connection.ok || !process.ok) return this.pause()
+    const process = connection.ok ? await connection.value.run(hostScript(marker)) : connection
+    this.isConnecting = false
+    if (!connection.ok || !process.ok) return this.backOff()
     const { stream } = process.value
     if (this.closed) return void stream.destroy()
-    const isRead = frameReader(mark, (frame) => this.heard(frame))
+    const parseChunk = frameReader(marker, (frame) => this.handleFrame(frame))
     stream
       .setEncoding('utf8')
-      .on('data', (text: string) => void (isRead(text, this.options.nowMs()) || stream.destroy()))
-      .once('close', () => this.ended())
+      .on('data', (text: string) => void (parseChunk(text, this.options.nowMs()) || stream.destroy()))
+      .once('close', () => this.handleClose())
     this.stream = stream
     this.transport = connection.value.transport
     this.options.onChange()
-    this.ask()
+    this.poll()
   }
 
-  private heard(frame: Frame): void {
-    if (this.askedAtMs === null || frame.asked !== String(this.questions)) return
-    this.figures = figuresOf(frame, this.before, this.askedAtMs)
-    this.heardAtMs = frame.heardAtMs
-    this.before = frame
-    this.askedAtMs = null
-    this.pauseMs = PAUSE.msMin
-    this.options.onFigures(this.figures, frame.heardAtMs)
+  private handleFrame(frame: Frame): void {
+    if (this.requestedAtMs === null || frame.asked !== String(this.requestCount)) return
+    this.metrics = figuresOf(frame, this.previousFrame, this.requestedAtMs)
+    this.lastSeenAtMs = frame.heardAtMs
+    this.previousFrame = frame
+    this.requestedAtMs = null
+    this.backoffMs = BACKOFF.msMin
+    this.options.onMetrics(this.metrics, frame.heardAtMs)
     this.options.onChange()
   }
 
-  private ended(): void {
-    this.stream = this.transport = this.askedAtMs = this.before = null
-    this.pause()
+  private handleClose(): void {
+    this.stream = this.transport = this.requestedAtMs = this.previousFrame = null
+    this.backOff()
     if (!this.closed) this.options.onChange()
   }
 
-  private pause(): void {
-    this.nextTryMs = this.options.nowMs() + this.pauseMs
-    this.pauseMs = Math.min(2 * this.pauseMs, PAUSE.msMax)
+  private backOff(): void {
+    this.nextAttemptAtMs = this.options.nowMs() + this.backoffMs
+    this.backoffMs = Math.min(2 * this.backoffMs, BACKOFF.msMax)
   }
 }

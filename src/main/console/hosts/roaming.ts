@@ -1,13 +1,10 @@
-/**
- * A machine that slept or has come into another network: its hosts are asked at once whether they still answer, and
- * reached again.
- */
+/** Checks host connections immediately and reconnects after this machine wakes from sleep or changes networks. */
 import { networkInterfaces } from 'node:os'
 
-/** One look takes a tenth of a millisecond. */
-const LOOK_EVERY_MS = 1_000
+/** One check takes about 0.1 ms. */
+const CHECK_INTERVAL_MS = 1_000
 
-const ownAddresses = (): string =>
+const localAddresses = (): string =>
   Object.values(networkInterfaces())
     .flatMap((each = []) => each.flatMap(({ address, internal }) => (internal ? [] : [address])))
     .sort()
@@ -18,11 +15,11 @@ export interface Roaming {
   readonly close: () => void
 }
 
-/** Reconnects whenever this machine gets other addresses. */
-export function followNetworks(
+/** Reconnects whenever this machine's addresses change. */
+export function watchNetworkChanges(
   hosts: { check(): Promise<void> },
   readers: { retryAll(): void },
-  addresses = ownAddresses,
+  addresses = localAddresses,
 ): Roaming {
   const reconnect = async (): Promise<void> => {
     readers.retryAll()
@@ -35,6 +32,6 @@ export function followNetworks(
     if (now === before) return
     before = now
     void reconnect()
-  }, LOOK_EVERY_MS)
+  }, CHECK_INTERVAL_MS)
   return { reconnect, close: () => clearInterval(timer) }
 }

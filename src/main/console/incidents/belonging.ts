@@ -1,199 +1,234 @@
-/** Decides which incident a sign belongs to. Pure. */
-import { isOutage, type Case, type Family, type Head } from './case'
+/** Correlates symptoms: decides which incident each belongs to. Pure. */
+import { isOutage, type IncidentRecord, type Family, type IncidentDiagnosis } from './case'
 import { INCIDENT_LIMITS } from './limits'
-import { isCause, isWarning, NOT_OBSERVED, type Sign } from './signs'
+import { isCause, isWarning, NOT_OBSERVED, type Symptom } from './signs'
 
-/** An incident with the signs that it has got at this moment. */
-export interface Holder {
-  readonly kept: Case
-  readonly signs: Sign[]
+/** An incident record (`kept`) with its current symptoms (`signs`). */
+export interface TrackedIncident {
+  readonly kept: IncidentRecord
+  readonly signs: Symptom[]
 }
 
-/** Families that cost the group votes, so that elections and waiting writes may follow. */
-const DISTURBING: readonly Family[] = ['member', 'lie', 'network', 'effect', 'planned']
+/** Families that cost the group votes, so that elections and blocked writes may follow. */
+const DISRUPTIVE_FAMILIES: readonly Family[] = ['member', 'lie', 'network', 'effect', 'planned']
 /** Families that have one remedy for all members. */
-export const SHARED: readonly Family[] = ['space', 'certificate']
+export const SHARED_REMEDY_FAMILIES: readonly Family[] = ['space', 'certificate']
 /**
- * What a member that was away or lied brings with it. A flush that a hanging member had begun looks like a slow disk.
+ * Families that accompany a failed or misbehaving member. A flush that a hung member had started looks like a slow
+ * disk.
  */
-const OF_A_MEMBER: readonly Family[] = ['member', 'lie', 'network', 'disk', 'planned']
-/** Blindness without a cause on the console's side. */
-const MERELY_SILENT = ['issue.not-observed.unreachable', 'issue.not-observed.unread']
+const MEMBER_FAILURE_FAMILIES: readonly Family[] = ['member', 'lie', 'network', 'disk', 'planned']
+/** Message keys for an unobserved member with no cause on the console's side. */
+const UNEXPLAINED_UNOBSERVED_KEYS = ['issue.not-observed.unreachable', 'issue.not-observed.unread']
 
 export const DEPENDENCY_DOWN = 'dependency-down'
 
-export const isBlind = ({ cause }: Pick<Head, 'cause'>): boolean => cause === NOT_OBSERVED
-const isDisturbing = ({ family, cause, stopsWrites }: Head | Sign): boolean =>
-  DISTURBING.includes(family) || stopsWrites === true || cause === DEPENDENCY_DOWN
-/** A member that is out of sight may well have failed. Of a whole cluster that is, nothing is known. */
-export const disturbs = ({ kept, signs }: Holder): boolean =>
-  isBlind(kept.head) ? kept.blindness?.isWhole !== true : [kept.head, ...signs].some(isDisturbing)
-export const hasCause = ({ signs }: Holder): boolean => signs.some((sign) => sign.isPresent && isCause(sign))
-export const isAbout = ({ kept, signs }: Holder, nodeIds: readonly string[]): boolean =>
-  [kept.head, ...signs.filter(isCause)].some((each) => each.nodeIds.some((id) => nodeIds.includes(id)))
+export const isUnobserved = ({ cause }: Pick<IncidentDiagnosis, 'cause'>): boolean => cause === NOT_OBSERVED
+const isDisruptive = ({ family, cause, stopsWrites }: IncidentDiagnosis | Symptom): boolean =>
+  DISRUPTIVE_FAMILIES.includes(family) || stopsWrites === true || cause === DEPENDENCY_DOWN
+/** An unobserved member may have failed. If the whole cluster is unobserved, nothing is known. */
+export const disruptsQuorum = ({ kept: record, signs: symptoms }: TrackedIncident): boolean =>
+  isUnobserved(record.head) ? record.blindness?.isWhole !== true : [record.head, ...symptoms].some(isDisruptive)
+export const hasActiveCause = ({ signs: symptoms }: TrackedIncident): boolean =>
+  symptoms.some((symptom) => symptom.isPresent && isCause(symptom))
+export const involvesMembers = (
+  { kept: record, signs: symptoms }: TrackedIncident,
+  nodeIds: readonly string[],
+): boolean => [record.head, ...symptoms.filter(isCause)].some((each) => each.nodeIds.some((id) => nodeIds.includes(id)))
 
-/** Only warnings are left of it, so anything graver is another disturbance. */
-const isSpent = ({ kept }: Holder, sign: Sign): boolean =>
-  kept.wellSinceMs === null &&
-  !isWarning(sign) &&
-  sign.sinceMs - (kept.graveAtMs ?? kept.sinceMs) > INCIDENT_LIMITS.aftermathMs
+/** True if the incident has only warnings left, so that a more severe symptom is a separate incident. */
+const hasOnlyWarningsLeft = ({ kept: record }: TrackedIncident, symptom: Symptom): boolean =>
+  record.wellSinceMs === null &&
+  !isWarning(symptom) &&
+  symptom.sinceMs - (record.graveAtMs ?? record.sinceMs) > INCIDENT_LIMITS.aftermathMs
 
-/** What the other members notice of one member at the time when it goes out of sight. */
-function goesWithBlindness(holder: Holder, sign: Sign): boolean {
-  const isWhole = isBlind(sign) ? sign.alert?.severity === 'critical' : !disturbs(holder)
+/** True if the symptom and the incident concern the same member, at about the time when it became unobserved. */
+function coincidesWithUnobserved(incident: TrackedIncident, symptom: Symptom): boolean {
+  const isWhole = isUnobserved(symptom) ? symptom.alert?.severity === 'critical' : !disruptsQuorum(incident)
   return (
     !isWhole &&
-    isAbout(holder, sign.nodeIds) &&
-    Math.abs(sign.sinceMs - holder.kept.sinceMs) <= INCIDENT_LIMITS.aftermathMs
+    involvesMembers(incident, symptom.nodeIds) &&
+    Math.abs(symptom.sinceMs - incident.kept.sinceMs) <= INCIDENT_LIMITS.aftermathMs
   )
 }
 
-/** A frozen member is only out of sight until the others give it up. */
-const confirmsFailure = (holder: Holder, sign: Sign): boolean =>
-  sign.family === 'member' &&
-  MERELY_SILENT.includes(holder.kept.head.sentence.key) &&
-  disturbs(holder) &&
-  isAbout(holder, sign.nodeIds)
+/** A frozen member is only unobserved until its peers declare it failed. */
+const confirmsFailure = (incident: TrackedIncident, symptom: Symptom): boolean =>
+  symptom.family === 'member' &&
+  UNEXPLAINED_UNOBSERVED_KEYS.includes(incident.kept.head.sentence.key) &&
+  disruptsQuorum(incident) &&
+  involvesMembers(incident, symptom.nodeIds)
 
-/** A member that was away has come back: what fails on it now is another disturbance. */
-function isBeyond({ kept: { head, wellSinceMs, faultIds }, signs }: Holder, sign: Sign): boolean {
+/** True if the failed member has recovered, so that a new failure on it is a separate incident. */
+function isAfterRecovery(
+  { kept: { head, wellSinceMs, faultIds }, signs: symptoms }: TrackedIncident,
+  symptom: Symptom,
+): boolean {
   if (
     head.family !== 'member' ||
-    sign.faultId !== undefined ||
-    signs.some(({ isPresent, family }) => isPresent && family === 'member')
+    symptom.faultId !== undefined ||
+    symptoms.some(({ isPresent, family }) => isPresent && family === 'member')
   )
     return false
-  return sign.family === 'member'
-    ? wellSinceMs !== null && (sign.cause !== head.cause || faultIds.length > 0)
-    : sign.isSure
+  return symptom.family === 'member'
+    ? wellSinceMs !== null && (symptom.cause !== head.cause || faultIds.length > 0)
+    : symptom.isSure
 }
 
-/** True if a cause is the same disturbance as the incident. */
-function sharesCause(holder: Holder, sign: Sign): boolean {
-  const { head, struckAtMs, faultIds, isDraft } = holder.kept
-  const isTogether = Math.abs(sign.sinceMs - struckAtMs) <= INCIDENT_LIMITS.togetherMs
-  const isSameMember = isAbout(holder, sign.nodeIds)
-  if (sign.faultId !== undefined)
-    return faultIds.length > 0 && head.cause === sign.cause && isTogether && hasCause(holder)
-  if (isBlind(head))
+/** True if a causal symptom is part of the same failure as the incident. */
+function sharesCause(incident: TrackedIncident, symptom: Symptom): boolean {
+  const { head, struckAtMs, faultIds, isDraft } = incident.kept
+  const isSimultaneous = Math.abs(symptom.sinceMs - struckAtMs) <= INCIDENT_LIMITS.togetherMs
+  const isSameMember = involvesMembers(incident, symptom.nodeIds)
+  if (symptom.faultId !== undefined)
+    return faultIds.length > 0 && head.cause === symptom.cause && isSimultaneous && hasActiveCause(incident)
+  if (isUnobserved(head))
     return (
-      isBlind(sign) || (sign.family === 'network' && goesWithBlindness(holder, sign)) || confirmsFailure(holder, sign)
+      isUnobserved(symptom) ||
+      (symptom.family === 'network' && coincidesWithUnobserved(incident, symptom)) ||
+      confirmsFailure(incident, symptom)
     )
-  if (isBlind(sign))
+  if (isUnobserved(symptom))
     return (
       (head.family === 'effect' || head.family === 'network' || head.cause === 'silent') &&
-      goesWithBlindness(holder, sign)
+      coincidesWithUnobserved(incident, symptom)
     )
-  if (head.family === 'planned') return sign.family === 'network' && isSameMember
-  // The Lab damages no data.
-  if (sign.cause === 'member-damaged' && faultIds.length > 0) return false
-  if ((head.family === 'member' || head.family === 'lie') && isSameMember && OF_A_MEMBER.includes(sign.family))
-    return true
-  if (sign.family === 'planned') return false
-  const isSoonAfter = sign.sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs
-  // An engine may refuse writes because members are missing, and may have several reasons at once.
+  if (head.family === 'planned') return symptom.family === 'network' && isSameMember
+  // Lab faults never damage data.
+  if (symptom.cause === 'member-damaged' && faultIds.length > 0) return false
   if (
-    sign.stopsWrites &&
-    disturbs(holder) &&
-    (isOutage(holder.kept) || (isSoonAfter && isCause(head) && hasCause(holder)))
+    (head.family === 'member' || head.family === 'lie') &&
+    isSameMember &&
+    MEMBER_FAILURE_FAMILIES.includes(symptom.family)
   )
     return true
-  if (head.stopsWrites && isCause(head) && isTogether && isDisturbing(sign)) return true
-  // The effect was noticed first.
+  if (symptom.family === 'planned') return false
+  const isSoonAfter = symptom.sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs
+  // An engine may refuse writes because members are missing, and for several reasons at the same time.
+  if (
+    symptom.stopsWrites &&
+    disruptsQuorum(incident) &&
+    (isOutage(incident.kept) || (isSoonAfter && isCause(head) && hasActiveCause(incident)))
+  )
+    return true
+  if (head.stopsWrites && isCause(head) && isSimultaneous && isDisruptive(symptom)) return true
+  // The effect was detected before its cause.
   if (head.family === 'effect')
     return (
-      isDisturbing(sign) &&
+      isDisruptive(symptom) &&
       isSoonAfter &&
-      (isSameMember || isOutage(holder.kept) || (isDraft && head.nodeIds.length === 0))
+      (isSameMember || isOutage(incident.kept) || (isDraft && head.nodeIds.length === 0))
     )
-  // The others miss a member that hangs before the console does.
-  if (head.family === 'network' && sign.family === 'member') return isSameMember && isTogether && faultIds.length === 0
-  if (head.family !== sign.family) return isSameMember && head.cause === 'disk-full' && sign.cause === 'ended'
-  if (sign.family === 'other') return head.sentence.key === sign.sentence.key && isTogether
-  if (sign.cause === 'partition' && faultIds.length === 0 && sign.sinceMs - struckAtMs > INCIDENT_LIMITS.aftermathMs)
+  // Peers detect a hung member before the console does.
+  if (head.family === 'network' && symptom.family === 'member')
+    return isSameMember && isSimultaneous && faultIds.length === 0
+  if (head.family !== symptom.family) return isSameMember && head.cause === 'disk-full' && symptom.cause === 'ended'
+  if (symptom.family === 'other') return head.sentence.key === symptom.sentence.key && isSimultaneous
+  if (
+    symptom.cause === 'partition' &&
+    faultIds.length === 0 &&
+    symptom.sinceMs - struckAtMs > INCIDENT_LIMITS.aftermathMs
+  )
     return false
-  return SHARED.includes(sign.family) || isSameMember || (isTogether && faultIds.length === 0)
+  return SHARED_REMEDY_FAMILIES.includes(symptom.family) || isSameMember || (isSimultaneous && faultIds.length === 0)
 }
 
 /**
- * True if an effect may follow from the incident. An effect on certain members needs a cause that touches them, or one
- * that has just come or gone.
+ * True if the incident can explain an effect. An effect on specific members needs a cause that involves them, or one
+ * that has just started or ended.
  */
-function explains(holder: Holder, sign: Sign): boolean {
-  const { nodeIds, sinceMs, cause } = sign
-  const { head, struckAtMs } = holder.kept
-  if (sinceMs < holder.kept.sinceMs - INCIDENT_LIMITS.togetherMs) return false
-  if (isBlind(head)) return isOutage(holder.kept) || goesWithBlindness(holder, sign)
-  if (!disturbs(holder)) return head.family === 'disk' && isAbout(holder, nodeIds)
-  // A store that is down explains everything. A refusal that an engine calls an effect follows from a member that has
-  // been missing for long.
-  if (head.cause === DEPENDENCY_DOWN || (sign.stopsWrites && (cause !== 'canary-refused' || isOutage(holder.kept))))
+function explains(incident: TrackedIncident, symptom: Symptom): boolean {
+  const { nodeIds, sinceMs, cause } = symptom
+  const { head, struckAtMs } = incident.kept
+  if (sinceMs < incident.kept.sinceMs - INCIDENT_LIMITS.togetherMs) return false
+  if (isUnobserved(head)) return isOutage(incident.kept) || coincidesWithUnobserved(incident, symptom)
+  if (!disruptsQuorum(incident)) return head.family === 'disk' && involvesMembers(incident, nodeIds)
+  // An unavailable coordination store explains every effect. A write refusal that the engine marks as an effect follows
+  // from a member that has been missing for a long time.
+  if (
+    head.cause === DEPENDENCY_DOWN ||
+    (symptom.stopsWrites && (cause !== 'canary-refused' || isOutage(incident.kept)))
+  )
     return true
-  if (nodeIds.length === 0 || isAbout(holder, nodeIds) || head.cause === cause) return true
+  if (nodeIds.length === 0 || involvesMembers(incident, nodeIds) || head.cause === cause) return true
   return (
     head.family !== 'planned' &&
-    (!holder.kept.isDraft || head.cause === 'partition') &&
-    (sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs || !hasCause(holder))
+    (!incident.kept.isDraft || head.cause === 'partition') &&
+    (sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs || !hasActiveCause(incident))
   )
 }
 
-const knows = ({ kept }: Holder, { key }: Sign): boolean => kept.keys.includes(key)
+const hasSeenSymptom = ({ kept: record }: TrackedIncident, { key }: Symptom): boolean => record.keys.includes(key)
 
-/** A link continues its last incident. Anything else does so from its third failure on: twice may be chance. */
-function repeated(holders: readonly Holder[], sign: Sign): Holder | undefined {
-  const ended = holders.filter(
+/**
+ * Returns the ended incident to reopen. A link failure reopens its last incident. Other failures do so from the third
+ * occurrence on, since two may be coincidence.
+ */
+function findRecurringIncident(incidents: readonly TrackedIncident[], symptom: Symptom): TrackedIncident | undefined {
+  const ended = incidents.filter(
     (each) =>
       each.kept.untilMs !== null &&
-      knows(each, sign) &&
-      each.kept.head.family === sign.family &&
-      each.kept.faultIds.length > 0 === (sign.faultId !== undefined),
+      hasSeenSymptom(each, symptom) &&
+      each.kept.head.family === symptom.family &&
+      each.kept.faultIds.length > 0 === (symptom.faultId !== undefined),
   )
-  if (sign.family === 'network') return ended.findLast((each) => isAbout(each, sign.nodeIds))
-  const alike = ended.filter(({ kept }) => sign.faultId === undefined && kept.head.cause === sign.cause)
-  return alike.reduce((sum, { kept }) => sum + kept.times, 1) >= INCIDENT_LIMITS.flapsSure ? alike.at(-1) : undefined
+  if (symptom.family === 'network') return ended.findLast((each) => involvesMembers(each, symptom.nodeIds))
+  const sameCause = ended.filter(
+    ({ kept: record }) => symptom.faultId === undefined && record.head.cause === symptom.cause,
+  )
+  return sameCause.reduce((sum, { kept: record }) => sum + record.times, 1) >= INCIDENT_LIMITS.flapsSure
+    ? sameCause.at(-1)
+    : undefined
 }
 
-/** The newest cause that lasts gets an effect. A time without writes stays with the cause that began it. */
-function holderOfEffect(open: readonly Holder[], sign: Sign): Holder | undefined {
-  const fitting = open.filter((each) => knows(each, sign) || explains(each, sign))
-  const isCredible = ({ kept }: Holder): boolean =>
-    !kept.isDraft ||
-    kept.head.family === 'planned' ||
-    Math.abs(kept.sinceMs - sign.sinceMs) <= INCIDENT_LIMITS.togetherMs
-  // A link that fails again explains the election that was noticed before it.
-  const again = fitting.findLast((each) => each.kept.times > 1 && hasCause(each) && isAbout(each, sign.nodeIds))
+/** Assigns an effect to the newest active cause. A write outage stays with the cause that started it. */
+function findIncidentForEffect(open: readonly TrackedIncident[], symptom: Symptom): TrackedIncident | undefined {
+  const candidates = open.filter((each) => hasSeenSymptom(each, symptom) || explains(each, symptom))
+  const isCredible = ({ kept: record }: TrackedIncident): boolean =>
+    !record.isDraft ||
+    record.head.family === 'planned' ||
+    Math.abs(record.sinceMs - symptom.sinceMs) <= INCIDENT_LIMITS.togetherMs
+  // A recurring link failure explains the election that was detected before it.
+  const recurring = candidates.findLast(
+    (each) => each.kept.times > 1 && hasActiveCause(each) && involvesMembers(each, symptom.nodeIds),
+  )
   return (
-    again ??
-    fitting.findLast(
-      (each) => isOutage(each.kept) || (hasCause(each) && isCredible(each)) || (!sign.alert && knows(each, sign)),
+    recurring ??
+    candidates.findLast(
+      (each) =>
+        isOutage(each.kept) ||
+        (hasActiveCause(each) && isCredible(each)) ||
+        (!symptom.alert && hasSeenSymptom(each, symptom)),
     ) ??
-    fitting.findLast(({ kept }) => !kept.isDraft) ??
-    fitting.at(-1)
+    candidates.findLast(({ kept: record }) => !record.isDraft) ??
+    candidates.at(-1)
   )
 }
 
-/** `holders` are oldest first. Returns undefined if the sign is a disturbance of its own. */
-export function holderOf(holders: readonly Holder[], sign: Sign): Holder | undefined {
-  const open = holders.filter((each) => each.kept.untilMs === null && !isSpent(each, sign))
-  if (!sign.isPresent) return open.findLast((each) => knows(each, sign))
-  if (!isCause(sign)) return holderOfEffect(open, sign)
-  const fitting = open.filter((each) => !isBeyond(each, sign) && (knows(each, sign) || sharesCause(each, sign)))
-  // An incident whose cause is over hands on what a lasting cause explains as well.
-  const own = fitting.filter(
+/** `incidents` are ordered oldest first. Returns undefined if the symptom starts a new incident. */
+export function findIncidentFor(incidents: readonly TrackedIncident[], symptom: Symptom): TrackedIncident | undefined {
+  const open = incidents.filter((each) => each.kept.untilMs === null && !hasOnlyWarningsLeft(each, symptom))
+  if (!symptom.isPresent) return open.findLast((each) => hasSeenSymptom(each, symptom))
+  if (!isCause(symptom)) return findIncidentForEffect(open, symptom)
+  const candidates = open.filter(
+    (each) => !isAfterRecovery(each, symptom) && (hasSeenSymptom(each, symptom) || sharesCause(each, symptom)),
+  )
+  // Prefer an incident with an active cause over one whose cause has ended.
+  const own = candidates.filter(
     (each) =>
-      hasCause(each) ||
-      (knows(each, sign) &&
-        each.kept.head.cause === sign.cause &&
+      hasActiveCause(each) ||
+      (hasSeenSymptom(each, symptom) &&
+        each.kept.head.cause === symptom.cause &&
         each.kept.wellSinceMs === null &&
         !each.kept.isDraft),
   )
-  const best = own.length > 0 ? own : fitting
+  const best = own.length > 0 ? own : candidates
   return (
-    best.findLast((each) => knows(each, sign)) ??
-    best.findLast(({ kept }) => !kept.isDraft) ??
-    repeated(
-      holders.filter(({ kept }) => !kept.isDraft || best.length === 0),
-      sign,
+    best.findLast((each) => hasSeenSymptom(each, symptom)) ??
+    best.findLast(({ kept: record }) => !record.isDraft) ??
+    findRecurringIncident(
+      incidents.filter(({ kept: record }) => !record.isDraft || best.length === 0),
+      symptom,
     ) ??
     best.at(-1)
   )

@@ -1,36 +1,44 @@
 /**
- * The incidents of one cluster. Time comes with each step, so a recording plays as it did live.
+ * Tracks the incidents of one cluster. Each step supplies the time, so a recording replays exactly as it ran live.
  *
- * Each sign goes to the incident that it belongs to, or opens a draft. A draft becomes an incident once one of its
- * signs is sure; until then it gathers what shows with it, so that the cause stands first although an effect may be
- * noticed earlier. An incident ends when it has no sign left that holds it open.
+ * Each symptom is assigned to its incident, or opens a draft. A draft becomes an incident once one of its symptoms is
+ * confirmed. Until then it collects related symptoms, so that the cause comes first even if an effect is detected
+ * earlier. An incident ends when no symptom holds it open.
  */
 import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
-import { isUnderWay } from '../../../contract/operations'
-import { groupsListed, leaderOf, OF_WRITERS, type ClusterEvent } from '../../../core/observe'
-import { disturbs, hasCause, holderOf, isAbout, isBlind, SHARED, type Holder } from './belonging'
-import { addOutcome, addPart, draftOf, note, words, type Case } from './case'
-import { Failovers, lossOf, type Failover } from './failovers'
-import { INCIDENT_LIMITS as LIMITS } from './limits'
-import { outcomeOf, Reigns, writersIn } from './reigns'
-import { endOutage, endVacancy, noteBlindness, noteRefusal } from './outages'
+import { isOperationInProgress } from '../../../contract/operations'
+import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '../../../core/observe'
 import {
-  headOf,
+  disruptsQuorum,
+  hasActiveCause,
+  findIncidentFor,
+  involvesMembers,
+  isUnobserved,
+  SHARED_REMEDY_FAMILIES,
+  type TrackedIncident,
+} from './belonging'
+import { addOutcome, addPart, createDraftRecord, addUnique, incidentMessage, type IncidentRecord } from './case'
+import { FailoverTracker, assessLostWrites, type Failover } from './failovers'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import { describeOutcome, LeaderTermTracker, countWritableGroups } from './reigns'
+import { endOutage, endLeaderlessPeriod, recordUnobservedTime, recordWriteRefusal } from './outages'
+import {
+  toDiagnosis,
   isCause,
   isWarning,
-  PARTITION,
+  PARTITION_KEY_PREFIX,
   rankOf,
-  signsOf,
-  startingIn,
+  collectSymptoms,
+  startingMemberIds,
   stopsWrites,
-  unobservedIn,
-  widened,
-  type Scene,
-  type Sign,
+  unobservedMemberIds,
+  extendDiagnosis,
+  type IncidentSnapshot,
+  type Symptom,
 } from './signs'
 
-const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
+const PART_KIND_BY_EVENT: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
   'node-down': 'member',
   'node-up': 'member',
   'leader-elected': 'election',
@@ -38,52 +46,55 @@ const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
   'link-up': 'link',
 }
 
-const isStopped = ({ lab }: Scene): boolean => lab?.phase === 'stopped' || lab?.phase === 'stopping'
+const isStopped = ({ lab }: IncidentSnapshot): boolean => lab?.phase === 'stopped' || lab?.phase === 'stopping'
 
-/** Quorate itself starts, stops or changes something. */
-const isBeingChanged = ({ lab, derivation }: Scene): boolean =>
+/** True while Quorate itself is starting, stopping or changing something. */
+const isBeingChanged = ({ lab, derivation }: IncidentSnapshot): boolean =>
   lab !== null &&
   (lab.phase !== 'running' ||
-    isUnderWay(lab.operation) ||
-    startingIn(lab).length > 0 ||
+    isOperationInProgress(lab.operation) ||
+    startingMemberIds(lab).length > 0 ||
     lab.faults.some(({ fault, sinceMs }) => fault.kind === 'stopped' && derivation.atMs - sinceMs < LIMITS.togetherMs))
 
-export class Book {
-  /** Oldest first: drafts, open incidents, and those that ended so lately that their cause may come again. */
-  holders: Holder[]
+export class IncidentTracker {
+  /** Drafts, open incidents, and recently ended ones whose cause may recur. Oldest first. */
+  incidents: TrackedIncident[]
   private readonly clusterId: string
-  private readonly reigns = new Reigns()
-  private readonly failovers = new Failovers()
-  /** The incident in which another leader last took over. */
-  private takeover: { readonly kept: Case; readonly leaderId: string | null; readonly atMs: number } | null = null
+  private readonly leaderTerms = new LeaderTermTracker()
+  private readonly failovers = new FailoverTracker()
+  /** The incident of the last leader change. */
+  private takeover: { readonly kept: IncidentRecord; readonly leaderId: string | null; readonly atMs: number } | null =
+    null
   private lastStepMs: number | null
   private isResumed: boolean
   private settledAtMs = 0
   private plannedAtMs: number | null = null
-  /** How the cluster needs somebody, and since when; null if it does not. */
-  private needy: { readonly isAtEdge: boolean; readonly sinceMs: number } | null = null
-  private drafts = 0
+  /** Since when the cluster has needed attention, and whether its margin is exactly zero; null if it needs none. */
+  private attentionState: { readonly isAtEdge: boolean; readonly sinceMs: number } | null = null
+  private draftCount = 0
 
-  /** `open` are the incidents that an earlier console left, which watched until `seenUntilMs`. */
-  constructor(clusterId: string, open: readonly Case[] = [], seenUntilMs: number | null = null) {
+  /**
+   * `open` holds the incidents left open by the previous console run, which observed the cluster until `seenUntilMs`.
+   */
+  constructor(clusterId: string, open: readonly IncidentRecord[] = [], seenUntilMs: number | null = null) {
     this.clusterId = clusterId
-    this.holders = open.map((kept) => ({ kept, signs: [] }))
+    this.incidents = open.map((record) => ({ kept: record, signs: [] }))
     this.isResumed = open.length > 0
     this.lastStepMs = this.isResumed ? Math.max(seenUntilMs ?? 0, ...open.map(({ causeAtMs }) => causeAtMs)) : null
   }
 
-  /** The user has changed the cluster through Quorate. */
-  planned(atMs: number): void {
+  /** Records that the user has changed the cluster through Quorate. */
+  recordPlannedChange(atMs: number): void {
     this.plannedAtMs = atMs
   }
 
   /**
-   * Charges the newest disturbance with what the load has met, and each draft: any of them may turn out to be the
-   * cause.
+   * Adds the load's delayed and failed requests to the newest disruptive incident, and to each draft, since any draft
+   * may turn out to be the cause.
    */
-  counted({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
-    const open = this.open().filter((each) => disturbs(each) || each.kept.head.family === 'disk')
-    const newest = open.findLast(({ kept }) => !kept.isDraft)
+  recordLoadSample({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
+    const open = this.open().filter((each) => disruptsQuorum(each) || each.kept.head.family === 'disk')
+    const newest = open.findLast(({ kept: record }) => !record.isDraft)
     for (const {
       kept: { cost },
     } of open.filter((each) => each === newest || each.kept.isDraft)) {
@@ -95,71 +106,76 @@ export class Book {
     }
   }
 
-  step(scene: Scene): void {
-    const { atMs } = scene.derivation
-    const previousMs = this.watchedUntil(atMs)
-    const isPlanned = this.isPlanned(scene)
-    this.holders = this.holders.flatMap(({ kept }) =>
-      kept.untilMs === null ||
-      (atMs - kept.untilMs < LIMITS.flapMs && (!kept.isDraft || (kept.head.family === 'network' && !isPlanned)))
-        ? [{ kept, signs: [] }]
+  step(snapshot: IncidentSnapshot): void {
+    const { atMs } = snapshot.derivation
+    const previousMs = this.handleObservationGap(atMs)
+    const isPlanned = this.isPlanned(snapshot)
+    this.incidents = this.incidents.flatMap(({ kept: record }) =>
+      record.untilMs === null ||
+      (atMs - record.untilMs < LIMITS.flapMs && (!record.isDraft || (record.head.family === 'network' && !isPlanned)))
+        ? [{ kept: record, signs: [] }]
         : [],
     )
-    if (isStopped(scene)) this.reigns.forget()
+    if (isStopped(snapshot)) this.leaderTerms.reset()
     else {
-      // What follows from a planned change is expected. A member that fails meanwhile is not.
-      for (const sign of signsOf(scene))
-        this.place(
-          isPlanned && sign.alert && ['effect', 'network'].includes(sign.family) ? { ...sign, isSure: false } : sign,
-          scene,
+      // The effects of a planned change are expected. A member failure during it is not.
+      for (const symptom of collectSymptoms(snapshot))
+        this.assignSymptom(
+          isPlanned && symptom.alert && ['effect', 'network'].includes(symptom.family)
+            ? { ...symptom, isSure: false }
+            : symptom,
+          snapshot,
         )
-      this.followLeader(scene, isPlanned || scene.switchover === 'on-time')
-      for (const event of scene.events) this.fold(event)
+      this.trackLeader(snapshot, isPlanned || snapshot.switchover === 'on-time')
+      for (const event of snapshot.events) this.attachEvent(event)
     }
-    for (const holder of this.open()) this.weigh(holder, scene, previousMs)
-    this.failovers.step(scene)
-    for (const failover of this.failovers.recent) this.noteLoss(failover, scene)
-    this.judgeNeed(scene)
+    for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)
+    this.failovers.step(snapshot)
+    for (const failover of this.failovers.recent) this.recordLostWrites(failover, snapshot)
+    this.updateAttention(snapshot)
   }
 
   /** Ends the open incidents, and returns them. */
-  detach(atMs: number): Case[] {
-    const open = this.open().flatMap(({ kept }) => (kept.isDraft ? [] : [kept]))
-    for (const kept of open) {
-      endOutage(kept, atMs)
-      if (kept.wellSinceMs === null) kept.isDetached = true
-      kept.untilMs = Math.max(kept.sinceMs, kept.wellSinceMs ?? atMs)
+  detach(atMs: number): IncidentRecord[] {
+    const open = this.open().flatMap(({ kept: record }) => (record.isDraft ? [] : [record]))
+    for (const record of open) {
+      endOutage(record, atMs)
+      if (record.wellSinceMs === null) record.isDetached = true
+      record.untilMs = Math.max(record.sinceMs, record.wellSinceMs ?? atMs)
     }
     return open
   }
 
-  private open(): Holder[] {
-    return this.holders.filter(({ kept }) => kept.untilMs === null)
+  private open(): TrackedIncident[] {
+    return this.incidents.filter(({ kept: record }) => record.untilMs === null)
   }
 
-  /** Returns the time of the last step, or null if nobody watched since then; the open incidents say so. */
-  private watchedUntil(atMs: number): number | null {
+  /**
+   * Returns the time of the last step. After a gap in observation, records the gap in the open incidents and returns
+   * null.
+   */
+  private handleObservationGap(atMs: number): number | null {
     const { lastStepMs, isResumed } = this
     this.lastStepMs = atMs
     this.isResumed = false
     if (lastStepMs === null || (!isResumed && Math.abs(atMs - lastStepMs) <= LIMITS.gapMs)) return lastStepMs
     const forMs = Math.max(0, atMs - lastStepMs)
-    this.reigns.forget()
-    this.needy = null
+    this.leaderTerms.reset()
+    this.attentionState = null
     this.settledAtMs = atMs + LIMITS.settleMs
-    for (const { kept } of this.open()) {
-      endOutage(kept, lastStepMs)
-      if (kept.graveAtMs !== undefined) kept.graveAtMs += forMs
-      else kept.graveAtMs = atMs
-      kept.unseenMs += forMs
-      addPart(kept, { atMs: lastStepMs, kind: 'unseen', sentence: words('incident.unseen', { forMs }) })
+    for (const { kept: record } of this.open()) {
+      endOutage(record, lastStepMs)
+      if (record.graveAtMs !== undefined) record.graveAtMs += forMs
+      else record.graveAtMs = atMs
+      record.unseenMs += forMs
+      addPart(record, { atMs: lastStepMs, kind: 'unseen', sentence: incidentMessage('incident.unseen', { forMs }) })
     }
     return null
   }
 
-  private isPlanned(scene: Scene): boolean {
-    const { atMs, state } = scene.derivation
-    if (isBeingChanged(scene)) this.plannedAtMs = atMs
+  private isPlanned(snapshot: IncidentSnapshot): boolean {
+    const { atMs, state } = snapshot.derivation
+    if (isBeingChanged(snapshot)) this.plannedAtMs = atMs
     else if (
       this.plannedAtMs !== null &&
       Math.abs(atMs - this.plannedAtMs) > (state === 'quorate' ? LIMITS.plannedMinMs : LIMITS.plannedMaxMs)
@@ -168,266 +184,297 @@ export class Book {
     return this.plannedAtMs !== null
   }
 
-  private place(sign: Sign, scene: Scene): Holder | undefined {
-    const holder = holderOf(this.holders, sign) ?? this.begin(sign, scene.derivation.atMs)
-    if (holder === undefined) return undefined
-    const { kept, signs } = holder
-    const { alert, faultId, sinceMs, sentence } = sign
-    signs.push(sign)
-    kept.untilMs = null
-    if (note(kept.keys, sign.key) && sign.cause === kept.head.cause)
-      kept.struckAtMs = Math.max(kept.struckAtMs, sinceMs)
-    if (faultId !== undefined && note(kept.faultIds, faultId)) addPart(kept, { atMs: sinceMs, kind: 'fault', sentence })
-    if (alert?.phase === 'firing' && note(kept.alertIds, alert.id))
-      addPart(kept, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
-    if (!sign.isPresent || kept.head.family === 'planned') return holder
-    // A member that was only out of sight has failed after all. What follows belongs to that failure.
-    if (isBlind(kept.head) && sign.family === 'member') Object.assign(kept, { head: headOf(sign), struckAtMs: sinceMs })
-    else if (rankOf(sign) < kept.head.rank) kept.head = headOf(sign)
-    else if (rankOf(sign) === kept.head.rank && (sign.cause === kept.head.cause || sign.family === 'member'))
-      kept.head = widened(scene, kept.head, sign)
-    return holder
+  private assignSymptom(symptom: Symptom, snapshot: IncidentSnapshot): TrackedIncident | undefined {
+    const incident = findIncidentFor(this.incidents, symptom) ?? this.openDraft(symptom, snapshot.derivation.atMs)
+    if (incident === undefined) return undefined
+    const { kept: record, signs: symptoms } = incident
+    const { alert, faultId, sinceMs, sentence } = symptom
+    symptoms.push(symptom)
+    record.untilMs = null
+    if (addUnique(record.keys, symptom.key) && symptom.cause === record.head.cause)
+      record.struckAtMs = Math.max(record.struckAtMs, sinceMs)
+    if (faultId !== undefined && addUnique(record.faultIds, faultId))
+      addPart(record, { atMs: sinceMs, kind: 'fault', sentence })
+    if (alert?.phase === 'firing' && addUnique(record.alertIds, alert.id))
+      addPart(record, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
+    if (!symptom.isPresent || record.head.family === 'planned') return incident
+    // An unobserved member turned out to have failed. Later symptoms belong to that failure.
+    if (isUnobserved(record.head) && symptom.family === 'member')
+      Object.assign(record, { head: toDiagnosis(symptom), struckAtMs: sinceMs })
+    else if (rankOf(symptom) < record.head.rank) record.head = toDiagnosis(symptom)
+    else if (
+      rankOf(symptom) === record.head.rank &&
+      (symptom.cause === record.head.cause || symptom.family === 'member')
+    )
+      record.head = extendDiagnosis(snapshot, record.head, symptom)
+    return incident
   }
 
-  private begin(sign: Sign, atMs: number): Holder | undefined {
-    if (!sign.isPresent || this.open().length >= LIMITS.openMax) return undefined
-    // An alert that another incident has had is older than this disturbance.
-    const sinceMs = Math.round(sign.alert ? atMs : sign.sinceMs)
-    const holder = {
-      kept: draftOf(
-        `${this.clusterId}-${sinceMs.toString(36)}-${++this.drafts}`,
+  private openDraft(symptom: Symptom, atMs: number): TrackedIncident | undefined {
+    if (!symptom.isPresent || this.open().length >= LIMITS.openMax) return undefined
+    // An alert may come from an earlier incident and predate this one, so its start time is not used.
+    const sinceMs = Math.round(symptom.alert ? atMs : symptom.sinceMs)
+    const incident = {
+      kept: createDraftRecord(
+        `${this.clusterId}-${sinceMs.toString(36)}-${++this.draftCount}`,
         this.clusterId,
         sinceMs,
-        headOf(sign),
+        toDiagnosis(symptom),
       ),
       signs: [],
     }
-    this.holders.push(holder)
-    return holder
+    this.incidents.push(incident)
+    return incident
   }
 
-  private followLeader(scene: Scene, isPlanned: boolean): void {
-    const { atMs } = scene.derivation
-    const sign = this.reigns.step(scene, isPlanned)
-    const { vacancy } = this.reigns
-    if (scene.derivation.state === 'unknown') for (const { kept } of this.open()) endVacancy(kept, atMs)
-    if (sign === null || vacancy === null) return
-    const holder = this.place(sign, scene)
-    if (holder === undefined) return this.reigns.forget()
-    const { kept } = holder
-    for (const other of this.holders) other.kept.cost.leaderlessSinceMs = null
-    // Of a fault of the Lab the very moment is known, unless the next leader was heard of first.
-    const isStruck =
-      kept.outcome === null &&
-      kept.cost.leaderlessMs === 0 &&
-      !vacancy.isPartlySeen &&
-      kept.faultIds.length > 0 &&
-      isAbout(holder, [vacancy.from?.leaderId ?? '']) &&
-      vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
+  private trackLeader(snapshot: IncidentSnapshot, isPlanned: boolean): void {
+    const { atMs } = snapshot.derivation
+    const symptom = this.leaderTerms.step(snapshot, isPlanned)
+    const { leaderlessPeriod: leaderless } = this.leaderTerms
+    if (snapshot.derivation.state === 'unknown')
+      for (const { kept: record } of this.open()) endLeaderlessPeriod(record, atMs)
+    if (symptom === null || leaderless === null) return
+    const incident = this.assignSymptom(symptom, snapshot)
+    if (incident === undefined) return this.leaderTerms.reset()
+    const { kept: record } = incident
+    for (const other of this.incidents) other.kept.cost.leaderlessSinceMs = null
+    // The exact time of a lab fault is known. Use it, unless the next leader was seen before that time.
+    const hasDirectCause =
+      record.outcome === null &&
+      record.cost.leaderlessMs === 0 &&
+      !leaderless.isPartlySeen &&
+      record.faultIds.length > 0 &&
+      involvesMembers(incident, [leaderless.from?.leaderId ?? '']) &&
+      leaderless.sinceMs - record.struckAtMs <= LIMITS.aftermathMs
     const sinceMs =
-      isStruck && kept.struckAtMs < (vacancy.filled?.atMs ?? Infinity)
-        ? Math.min(kept.struckAtMs, vacancy.sinceMs)
-        : vacancy.missedSinceMs
-    if (scene.switchover === 'overdue') kept.isOverdue = true
-    if (vacancy.filled === null) return void (kept.cost.leaderlessSinceMs = sinceMs)
-    if (note(kept.keys, `${sign.key}:filled`)) {
-      kept.cost.leaderlessSinceMs = sinceMs
-      endVacancy(kept, vacancy.filled.atMs)
+      hasDirectCause && record.struckAtMs < (leaderless.filled?.atMs ?? Infinity)
+        ? Math.min(record.struckAtMs, leaderless.sinceMs)
+        : leaderless.missedSinceMs
+    if (snapshot.switchover === 'overdue') record.isOverdue = true
+    if (leaderless.filled === null) return void (record.cost.leaderlessSinceMs = sinceMs)
+    if (addUnique(record.keys, `${symptom.key}:filled`)) {
+      record.cost.leaderlessSinceMs = sinceMs
+      endLeaderlessPeriod(record, leaderless.filled.atMs)
       const [{ by }, afterMs] = [
-        vacancy.filled,
-        vacancy.isPartlySeen ? 0 : Math.round(vacancy.countedMs + vacancy.filled.atMs - sinceMs),
+        leaderless.filled,
+        leaderless.isPartlySeen ? 0 : Math.round(leaderless.countedMs + leaderless.filled.atMs - sinceMs),
       ]
-      // A member that returns may force an election that changes nothing.
-      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs)
-        addOutcome(kept, outcomeOf(scene, vacancy, by, afterMs))
-      if (by.leaderId !== vacancy.from?.leaderId) this.takeover = { kept, leaderId: by.leaderId, atMs }
+      // A returning member may force an election that changes nothing.
+      if (record.outcome === null || by.leaderId !== leaderless.from?.leaderId || afterMs >= LIMITS.needMs)
+        addOutcome(record, describeOutcome(snapshot, leaderless, by, afterMs))
+      if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { kept: record, leaderId: by.leaderId, atMs }
     }
-    // It is over, and stays only to wait for its cause.
-    holder.signs.splice(-1, 1, {
-      ...sign,
+    // The leaderless period is over. Its symptom remains only to wait for the cause.
+    incident.signs.splice(-1, 1, {
+      ...symptom,
       isPresent: false,
-      isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1),
+      isSure: symptom.isSure || (!leaderless.isPlanned && record.counts.election > 1),
     })
-    if (!kept.isDraft || vacancy.isPlanned || atMs - vacancy.sinceMs >= LIMITS.causeWaitMs) this.reigns.vacancy = null
+    if (!record.isDraft || leaderless.isPlanned || atMs - leaderless.sinceMs >= LIMITS.causeWaitMs)
+      this.leaderTerms.leaderlessPeriod = null
   }
 
-  /** A finding only ever grows. While two primaries take writes it is renewed each time that it doubles. */
-  private noteLoss(failover: Failover, scene: Scene): void {
+  /**
+   * Records the lost writes of a failover. A finding only grows. While two primaries accept writes, it is updated each
+   * time it doubles.
+   */
+  private recordLostWrites(failover: Failover, snapshot: IncidentSnapshot): void {
     const { groupId, from, toId, atMs } = failover
-    const isIt = (loss: NonNullable<Case['losses']>[number]): boolean =>
+    const isSameFailover = (loss: NonNullable<IncidentRecord['losses']>[number]): boolean =>
       loss.atMs === atMs && loss.finding.groupId === groupId
-    const incidents = this.holders.filter(
-      ({ kept }) => !kept.isDraft && (kept.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
+    const incidents = this.incidents.filter(
+      ({ kept: record }) => !record.isDraft && (record.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
     )
     const takeover =
       this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.kept : null
-    // Of several groups no vacancy is followed: the failover belongs to the failure of the former primary.
-    const isOfFormer = (each: Holder): boolean =>
-      writersIn(scene.derivation) > 1 &&
+    // With several groups, leaderless periods are not tracked, so the failover belongs to the failure of the former
+    // primary.
+    const involvesFormerPrimary = (each: TrackedIncident): boolean =>
+      countWritableGroups(snapshot.derivation) > 1 &&
       each.kept.sinceMs <= atMs + LIMITS.causeWaitMs &&
       ['member', 'network'].includes(each.kept.head.family) &&
-      isAbout(each, [from?.nodeId ?? ''])
-    const isSplit = (each: Holder): boolean =>
-      each.kept.head.cause === 'two-primaries' && isAbout(each, [from?.nodeId ?? ''])
+      involvesMembers(each, [from?.nodeId ?? ''])
+    const isSplit = (each: TrackedIncident): boolean =>
+      each.kept.head.cause === 'two-primaries' && involvesMembers(each, [from?.nodeId ?? ''])
     const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
-    const { kept } =
+    const { kept: record } =
       incidents.findLast(
         (each) =>
-          each.kept.losses?.some(isIt) === true ||
-          (isLatest && (each.kept === takeover || isOfFormer(each) || isSplit(each))),
+          each.kept.losses?.some(isSameFailover) === true ||
+          (isLatest && (each.kept === takeover || involvesFormerPrimary(each) || isSplit(each))),
       ) ?? {}
-    const loss = kept && lossOf(scene, failover)
-    if (!kept || !loss) return
-    const known = kept.losses?.find(isIt)
-    if (known === undefined) kept.losses = [...(kept.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
+    const loss = record && assessLostWrites(snapshot, failover)
+    if (!record || !loss) return
+    const known = record.losses?.find(isSameFailover)
+    if (known === undefined) record.losses = [...(record.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
     else if ((loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1))
       Object.assign(known, loss)
   }
 
-  private fold({ kind, atMs, nodeId, sentence }: ClusterEvent): void {
-    const part = PART_OF[kind]
+  private attachEvent({ kind, atMs, nodeId, sentence }: ClusterEvent): void {
+    const part = PART_KIND_BY_EVENT[kind]
     if (part === undefined) return
-    const open = this.open().filter(disturbs)
-    const holder =
+    const open = this.open().filter(disruptsQuorum)
+    const incident =
       part === 'member'
-        ? open.findLast((each) => isAbout(each, [nodeId ?? '']))
-        : (open.find(({ signs }) => part === 'election' && signs.some(({ cause }) => cause === 'stepped-down')) ??
-          open.findLast(({ kept }) => !kept.isDraft) ??
+        ? open.findLast((each) => involvesMembers(each, [nodeId ?? '']))
+        : (open.find(
+            ({ signs: symptoms }) => part === 'election' && symptoms.some(({ cause }) => cause === 'stepped-down'),
+          ) ??
+          open.findLast(({ kept: record }) => !record.isDraft) ??
           open.at(-1))
-    if (holder !== undefined) addPart(holder.kept, { atMs, kind: part, sentence })
+    if (incident !== undefined) addPart(incident.kept, { atMs, kind: part, sentence })
   }
 
-  /** Makes an incident of a draft, or ends either. */
-  private weigh(holder: Holder, scene: Scene, previousMs: number | null): void {
-    const { kept, signs } = holder
-    const { atMs } = scene.derivation
+  /** Promotes a draft to an incident, or ends either. */
+  private updateLifecycle(incident: TrackedIncident, snapshot: IncidentSnapshot, previousMs: number | null): void {
+    const { kept: record, signs: symptoms } = incident
+    const { atMs } = snapshot.derivation
     const isSettled = atMs >= this.settledAtMs
-    const isStruck = signs.some(
-      (sign) =>
-        sign.isPresent &&
-        sign.family === kept.head.family &&
-        isCause(sign) &&
-        (kept.faultIds.length === 0 || sign.faultId !== undefined),
+    const hasDirectCause = symptoms.some(
+      (symptom) =>
+        symptom.isPresent &&
+        symptom.family === record.head.family &&
+        isCause(symptom) &&
+        (record.faultIds.length === 0 || symptom.faultId !== undefined),
     )
     if (
-      isStruck &&
+      hasDirectCause &&
       isSettled &&
       previousMs !== null &&
-      kept.causeAtMs < previousMs &&
-      kept.sinceMs < kept.causeAtMs &&
-      (kept.wellSinceMs !== null || kept.faultIds.length > 0)
+      record.causeAtMs < previousMs &&
+      record.sinceMs < record.causeAtMs &&
+      (record.wellSinceMs !== null || record.faultIds.length > 0)
     ) {
-      kept.times += 1
-      kept.pauseMs = Math.max(kept.pauseMs, atMs - kept.causeAtMs)
+      record.times += 1
+      record.pauseMs = Math.max(record.pauseMs, atMs - record.causeAtMs)
     }
-    if (isStruck) kept.causeAtMs = Math.max(atMs, kept.sinceMs + 1)
-    if (kept.isDraft && kept.head.family !== 'planned')
-      kept.isDraft =
-        kept.times < LIMITS.flapsSure && !signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert))
-    if (waitsWithoutElection(scene)) kept.cost.hasNoElections = true
-    if (scene.derivation.rule === 'primary') kept.cost.hasPrimary = true
-    keepTrue(holder)
-    noteStoppedGroups(holder, scene)
-    noteRefusal(holder, scene, this.reigns.vacancy?.filled === null)
-    noteBlindness(holder, scene, previousMs)
-    const present = signs.filter(({ isPresent }) => isPresent)
-    const isUnseen = !kept.isDraft && isHidden(kept, scene)
-    if (isUnseen || !present.every(isWarning)) kept.graveAtMs = atMs
-    if (isUnseen || present.some((sign) => holdsOpen(kept, sign))) return void (kept.wellSinceMs = null)
-    if (kept.wellSinceMs === null) kept.isCutShort = isStopped(scene)
-    kept.wellSinceMs ??= atMs
-    const calmMs = Math.min(LIMITS.flapMs, LIMITS.calmMs + 2 * kept.pauseMs)
-    const wellForMs = Math.abs(atMs - kept.wellSinceMs)
-    const isClear = signs.every((sign) => !holdsOpen(kept, sign) && wellForMs >= LIMITS.aftermathMs)
-    const mayEnd = kept.isDraft ? signs.every(({ alert }) => alert) : isClear && isSettled && wellForMs >= calmMs
+    if (hasDirectCause) record.causeAtMs = Math.max(atMs, record.sinceMs + 1)
+    if (record.isDraft && record.head.family !== 'planned')
+      record.isDraft =
+        record.times < LIMITS.flapsSure &&
+        !symptoms.some((symptom) => symptom.isSure && (symptom.isPresent || !symptom.alert))
+    if (stallsWithoutElection(snapshot)) record.cost.hasNoElections = true
+    if (snapshot.derivation.rule === 'primary') record.cost.hasPrimary = true
+    refreshDiagnosis(incident)
+    recordStoppedGroups(incident, snapshot)
+    recordWriteRefusal(incident, snapshot, this.leaderTerms.leaderlessPeriod?.filled === null)
+    recordUnobservedTime(incident, snapshot, previousMs)
+    const present = symptoms.filter(({ isPresent }) => isPresent)
+    const isMasked = !record.isDraft && isRecoveryUnknown(record, snapshot)
+    if (isMasked || !present.every(isWarning)) record.graveAtMs = atMs
+    if (isMasked || present.some((symptom) => holdsOpen(record, symptom))) return void (record.wellSinceMs = null)
+    if (record.wellSinceMs === null) record.isCutShort = isStopped(snapshot)
+    record.wellSinceMs ??= atMs
+    const quietPeriodMs = Math.min(LIMITS.flapMs, LIMITS.calmMs + 2 * record.pauseMs)
+    const healthyForMs = Math.abs(atMs - record.wellSinceMs)
+    const isClear = symptoms.every((symptom) => !holdsOpen(record, symptom) && healthyForMs >= LIMITS.aftermathMs)
+    const mayEnd = record.isDraft
+      ? symptoms.every(({ alert }) => alert)
+      : isClear && isSettled && healthyForMs >= quietPeriodMs
     if (!mayEnd) return
-    endOutage(kept, kept.wellSinceMs)
-    kept.untilMs = Math.max(kept.sinceMs, kept.wellSinceMs)
+    endOutage(record, record.wellSinceMs)
+    record.untilMs = Math.max(record.sinceMs, record.wellSinceMs)
   }
 
-  /** Of several disturbances the newest is the one that took the cluster to the edge, or over it. */
-  private judgeNeed({ derivation: { atMs, need, margin, state } }: Scene): void {
-    const open = this.open().filter(({ kept }) => !kept.isDraft)
-    for (const { kept, signs } of open)
-      kept.needsYou ||= signs.some(
-        (sign) =>
-          stopsWrites(sign) || (sign.isPresent && sign.alert?.phase === 'firing' && sign.alert.severity === 'critical'),
+  /**
+   * Marks the incidents that need attention. Of several, the newest is the one that used up the margin or lost the
+   * quorum.
+   */
+  private updateAttention({ derivation: { atMs, need, margin, state } }: IncidentSnapshot): void {
+    const open = this.open().filter(({ kept: record }) => !record.isDraft)
+    for (const { kept: record, signs: symptoms } of open)
+      record.needsYou ||= symptoms.some(
+        (symptom) =>
+          stopsWrites(symptom) ||
+          (symptom.isPresent && symptom.alert?.phase === 'firing' && symptom.alert.severity === 'critical'),
       )
-    const isAtEdge = margin.canLose === 0
-    const isOutOfSight = state === 'unknown' && this.open().some(({ signs }) => signs.some(isBlind))
-    if (need !== 'needs-you' || isOutOfSight || (margin.canLose ?? 0) > 0) this.needy = null
-    else if (this.needy?.isAtEdge !== isAtEdge) this.needy = { isAtEdge, sinceMs: atMs }
-    if (this.needy === null || atMs - this.needy.sinceMs < LIMITS.needMs) return
-    const lasting = open.filter((each) => disturbs(each) && each.kept.wellSinceMs === null)
-    const newest = lasting.findLast(hasCause) ?? lasting.at(-1)
-    if (newest !== undefined && (!isAtEdge || !lasting.some(({ kept }) => kept.needsYou))) newest.kept.needsYou = true
+    const hasNoMargin = margin.canLose === 0
+    const isClusterUnobserved =
+      state === 'unknown' && this.open().some(({ signs: symptoms }) => symptoms.some(isUnobserved))
+    if (need !== 'needs-you' || isClusterUnobserved || (margin.canLose ?? 0) > 0) this.attentionState = null
+    else if (this.attentionState?.isAtEdge !== hasNoMargin)
+      this.attentionState = { isAtEdge: hasNoMargin, sinceMs: atMs }
+    if (this.attentionState === null || atMs - this.attentionState.sinceMs < LIMITS.needMs) return
+    const ongoing = open.filter((each) => disruptsQuorum(each) && each.kept.wellSinceMs === null)
+    const newest = ongoing.findLast(hasActiveCause) ?? ongoing.at(-1)
+    if (newest !== undefined && (!hasNoMargin || !ongoing.some(({ kept: record }) => record.needsYou)))
+      newest.kept.needsYou = true
   }
 }
 
 /**
- * A warning that outlasts an outage or its cause becomes an incident of its own. Only where writes never stopped do the
- * warnings about the failed member stay with its failure.
+ * A warning that outlasts an outage or its cause becomes a separate incident. Warnings about the failed member stay
+ * with its failure only if writes never stopped.
  */
-function holdsOpen({ head, isDraft, outcome, refusal, cost }: Case, sign: Sign): boolean {
-  if (isDraft || !isWarning(sign)) return true
+function holdsOpen({ head, isDraft, outcome, refusal, cost }: IncidentRecord, symptom: Symptom): boolean {
+  if (isDraft || !isWarning(symptom)) return true
   if (outcome !== null || refusal !== undefined || cost.leaderlessMs > 0) return false
   return isCause(head)
-    ? sign.nodeIds.some((id) => head.nodeIds.includes(id))
+    ? symptom.nodeIds.some((id) => head.nodeIds.includes(id))
     : head.cause !== 'quorum-lost' && head.cause !== 'no-leader'
 }
 
-/** Nobody is ever elected in the cluster, or its writes have stopped under a primary that stays. */
-const waitsWithoutElection = ({ moment, derivation }: Scene): boolean =>
+/** True if the cluster has no elections, or its writes have stopped while the primary remains. */
+const stallsWithoutElection = ({ moment, derivation }: IncidentSnapshot): boolean =>
   (derivation.configuration ?? derivation.store) !== undefined ||
   moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view') ||
   (derivation.state === 'no-quorum' && leaderOf(derivation) !== null)
 
-const outageIn = (signs: readonly Sign[]): Sign | undefined =>
-  signs.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
+const findOutageSymptom = (symptoms: readonly Symptom[]): Symptom | undefined =>
+  symptoms.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
 
-/** `Reigns` follows one group. Of several, the alert tells in which writes have stopped. */
-function noteStoppedGroups({ kept, signs }: Holder, { derivation }: Scene): void {
-  if (writersIn(derivation) < 2 || !isCause(kept.head)) return
-  const outage = outageIn(signs.filter(({ key, isSure }) => isSure && key.endsWith(OF_WRITERS)))
+/**
+ * `LeaderTermTracker` tracks a single group. With several, the alert identifies the groups in which writes have
+ * stopped.
+ */
+function recordStoppedGroups(
+  { kept: record, signs: symptoms }: TrackedIncident,
+  { derivation }: IncidentSnapshot,
+): void {
+  if (countWritableGroups(derivation) < 2 || !isCause(record.head)) return
+  const outage = findOutageSymptom(symptoms.filter(({ key, isSure }) => isSure && key.endsWith(WRITABLE_GROUPS_SUFFIX)))
   const groups = derivation.issues.find(({ key }) => key === outage?.key)?.groups
-  if (groups === undefined || groups.count <= (kept.stoppedGroups ?? 0)) return
-  kept.stoppedGroups = groups.count
-  kept.outcome = words('incident.outage.groups', { groups: groupsListed(groups.worst, groups.count) })
+  if (groups === undefined || groups.count <= (record.stoppedGroups ?? 0)) return
+  record.stoppedGroups = groups.count
+  record.outcome = incidentMessage('incident.outage.groups', { groups: formatGroupNames(groups.worst, groups.count) })
 }
 
-/** Silence is no recovery: a member that does not answer, or a partition, hides whether the cause is over. */
-function isHidden({ head, faultIds }: Case, scene: Scene): boolean {
-  const { state, topology, issues } = scene.derivation
-  if (isStopped(scene) || isBlind(head)) return false
+/** Missing data is not a recovery: an unreachable member or a partition hides whether the cause has ended. */
+function isRecoveryUnknown({ head, faultIds }: IncidentRecord, snapshot: IncidentSnapshot): boolean {
+  const { state, topology, issues } = snapshot.derivation
+  if (isStopped(snapshot) || isUnobserved(head)) return false
   const members = topology.nodes.filter(({ id }) => head.nodeIds.includes(id))
-  if (state === 'unknown' || members.some(({ id, stale }) => stale || unobservedIn(scene).includes(id))) return true
+  if (state === 'unknown' || members.some(({ id, stale }) => stale || unobservedMemberIds(snapshot).includes(id)))
+    return true
   if (faultIds.length > 0 || !['network', 'disk', 'clock'].includes(head.family)) return false
   return (
     members.some(({ reachability }) => reachability !== 'ok') ||
-    (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION)))
+    (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION_KEY_PREFIX)))
   )
 }
 
 /**
- * A card that is open for long speaks of what is wrong now: the certificate that is left, the proof that outlasts a
- * lie.
+ * Updates a long-running incident to describe what is wrong now, such as the remaining certificate, or the evidence
+ * left after misbehaviour.
  */
-function keepTrue({ kept, signs }: Holder): void {
-  const { head } = kept
-  const present = signs.filter(({ isPresent, isSure, family }) => isPresent && isSure && family === head.family)
+function refreshDiagnosis({ kept: record, signs: symptoms }: TrackedIncident): void {
+  const { head } = record
+  const present = symptoms.filter(({ isPresent, isSure, family }) => isPresent && isSure && family === head.family)
   const worst =
     present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
   if (worst === undefined) return
   if (head.family === 'lie') head.advice = worst.advice
-  // Whether a member of such a cluster may simply be started again depends on who is primary by now.
+  // In a primary-standby cluster, whether a member can simply be restarted depends on which one is primary now.
   if (
-    kept.cost.hasPrimary &&
+    record.cost.hasPrimary &&
     head.family === 'member' &&
     head.advice !== 'advice.check-shared' &&
-    kept.faultIds.length === 0
+    record.faultIds.length === 0
   )
-    head.advice = (outageIn(signs) ?? worst).advice
+    head.advice = (findOutageSymptom(symptoms) ?? worst).advice
   const isSame =
     worst.sentence.key === head.sentence.key && worst.sentence.parameters['name'] === head.sentence.parameters['name']
-  if (SHARED.includes(head.family) && worst.cause === head.cause && !isSame) head.sentence = worst.sentence
+  if (SHARED_REMEDY_FAMILIES.includes(head.family) && worst.cause === head.cause && !isSame)
+    head.sentence = worst.sentence
 }

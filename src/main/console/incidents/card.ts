@@ -1,51 +1,59 @@
-/** What the card of an incident says. */
+/** Builds the card of an incident from its record. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '../../../contract/incidents'
-import type { Sentence } from '../../../core/observe'
-import { words, type Case, type OwnCase } from './case'
+import type { LocalizedMessage } from '../../../core/observe'
+import { incidentMessage, type IncidentRecord, type BaseIncidentRecord } from './case'
 import { INCIDENT_LIMITS } from './limits'
 
-/** While it lasts, a card changes only this often for the time that passes. */
-const COARSE_MS = { below: 120_000, fine: 10_000, coarse: 60_000 } as const
+/** The durations of an open incident are rounded to these steps, so that its card does not change constantly. */
+const DURATION_ROUNDING_MS = { below: 120_000, fine: 10_000, coarse: 60_000 } as const
 
-function requestsInWords({ requests }: Case['cost']): Sentence | null {
+function describeRequests({ requests }: IncidentRecord['cost']): LocalizedMessage | null {
   if (requests === null) return null
   const { writesWaited: count, writesFailed: failed } = requests
-  return words(failed > 0 ? 'incident.cost.failed' : count > 0 ? 'incident.cost.waited' : 'incident.cost.none', {
-    count,
-    failed,
-  })
+  return incidentMessage(
+    failed > 0 ? 'incident.cost.failed' : count > 0 ? 'incident.cost.waited' : 'incident.cost.none',
+    { count, failed },
+  )
 }
 
-function refusalInWords({ refusal, head }: OwnCase): (Sentence | null)[] {
+function describeRefusal({ refusal, head }: BaseIncidentRecord): (LocalizedMessage | null)[] {
   if (refusal === undefined) return []
   const { sentence, sinceMs, forMs, isWhole } = refusal
   const key = `incident.refusal.${isWhole ? 'all' : 'some'}` as const
-  return [head.stopsWrites ? null : sentence, sinceMs === null ? words(`${key}.over`, { forMs }) : words(key)]
+  return [
+    head.stopsWrites ? null : sentence,
+    sinceMs === null ? incidentMessage(`${key}.over`, { forMs }) : incidentMessage(key),
+  ]
 }
 
-function blindnessInWords({ blindness, wellSinceMs }: OwnCase): Sentence | null {
-  if (blindness === undefined) return null
-  const stepMs = wellSinceMs !== null ? 1 : blindness.forMs < COARSE_MS.below ? COARSE_MS.fine : COARSE_MS.coarse
-  const forMs = blindness.forMs - (blindness.forMs % stepMs)
+function describeUnobservedTime({ blindness: unobserved, wellSinceMs }: BaseIncidentRecord): LocalizedMessage | null {
+  if (unobserved === undefined) return null
+  const stepMs =
+    wellSinceMs !== null
+      ? 1
+      : unobserved.forMs < DURATION_ROUNDING_MS.below
+        ? DURATION_ROUNDING_MS.fine
+        : DURATION_ROUNDING_MS.coarse
+  const forMs = unobserved.forMs - (unobserved.forMs % stepMs)
   return forMs === 0
     ? null
-    : blindness.isWhole
-      ? words('incident.not-observed', { forMs })
-      : words('incident.not-observed.members', { ...blindness.members, forMs })
+    : unobserved.isWhole
+      ? incidentMessage('incident.not-observed', { forMs })
+      : incidentMessage('incident.not-observed.members', { ...unobserved.members, forMs })
 }
 
-/** What became of writes, in the order in which it happened. */
-function writesInWords(kept: OwnCase): (Sentence | null)[] {
-  const { cost, outcome, laterOutcomes = [], losses = [] } = kept
+/** Describes the impact on writes, in chronological order. */
+function describeWrites(record: BaseIncidentRecord): (LocalizedMessage | null)[] {
+  const { cost, outcome, laterOutcomes = [], losses = [] } = record
   const isLeaderless = cost.leaderlessSinceMs !== null
   return [
     (!isLeaderless || outcome !== null) && cost.leaderlessMs >= INCIDENT_LIMITS.needMs
-      ? words('incident.outage')
+      ? incidentMessage('incident.outage')
       : null,
     outcome,
     ...laterOutcomes,
     isLeaderless
-      ? words(
+      ? incidentMessage(
           cost.hasNoElections
             ? 'incident.waiting'
             : cost.hasPrimary
@@ -53,12 +61,12 @@ function writesInWords(kept: OwnCase): (Sentence | null)[] {
               : 'incident.leaderless',
         )
       : null,
-    ...refusalInWords(kept),
+    ...describeRefusal(record),
     ...losses.map(({ sentence }) => sentence),
   ]
 }
 
-function costOf({ cost, refusal }: OwnCase): IncidentCost {
+function costOf({ cost, refusal }: BaseIncidentRecord): IncidentCost {
   const copy = { ...cost, requests: cost.requests && { ...cost.requests } }
   if (refusal?.isWhole !== true) return copy
   return {
@@ -69,29 +77,29 @@ function costOf({ cost, refusal }: OwnCase): IncidentCost {
   }
 }
 
-const lostWritesOf = ({ losses }: OwnCase): Pick<Incident, 'lostWrites'> =>
+const lostWritesOf = ({ losses }: BaseIncidentRecord): Pick<Incident, 'lostWrites'> =>
   losses === undefined ? {} : { lostWrites: losses.map(({ finding }) => finding) }
 
-const byCluster = ({ dependents = [] }: Case) =>
-  [...new Set(dependents.map(({ kept }) => kept.clusterId))].map(
-    (id) => [id, dependents.filter(({ kept }) => kept.clusterId === id)] as const,
+const dependentsByCluster = ({ dependents = [] }: IncidentRecord) =>
+  [...new Set(dependents.map(({ kept: record }) => record.clusterId))].map(
+    (id) => [id, dependents.filter(({ kept: record }) => record.clusterId === id)] as const,
   )
 
-function dependentsInWords(owner: Case): Sentence[] {
-  return byCluster(owner).flatMap(([, all]) => {
+function describeDependents(owner: IncidentRecord): LocalizedMessage[] {
+  return dependentsByCluster(owner).flatMap(([, all]) => {
     const names = { cluster: all[0]?.name ?? '', store: all[0]?.storeName ?? '' }
-    const [first, ...rest] = all.flatMap(({ kept }) => writesInWords(kept)).filter((each) => each !== null)
+    const [first, ...rest] = all.flatMap(({ kept: record }) => describeWrites(record)).filter((each) => each !== null)
     return first === undefined
-      ? [words('incident.dependent', names)]
-      : [words('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
+      ? [incidentMessage('incident.dependent', names)]
+      : [incidentMessage('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
   })
 }
 
-function dependentsOf(owner: Case): Pick<Incident, 'dependents'> {
-  const entries = byCluster(owner).map(([clusterId, all]) => {
-    const costs = all.map(({ kept }) => costOf(kept))
+function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
+  const entries = dependentsByCluster(owner).map(([clusterId, all]) => {
+    const costs = all.map(({ kept: record }) => costOf(record))
     const leaderlessSinceMs = costs.find((each) => each.leaderlessSinceMs !== null)?.leaderlessSinceMs ?? null
-    const lostWrites = all.flatMap(({ kept }) => lostWritesOf(kept).lostWrites ?? [])
+    const lostWrites = all.flatMap(({ kept: record }) => lostWritesOf(record).lostWrites ?? [])
     return {
       clusterId,
       leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0),
@@ -103,27 +111,30 @@ function dependentsOf(owner: Case): Pick<Incident, 'dependents'> {
 }
 
 /**
- * A case changes in place, so the card gets copies of what may change. It lasts as long as any of its dependents does.
+ * A record is mutated in place, so the card gets copies of its mutable fields. The incident stays open as long as any
+ * of its dependents does.
  */
-export function cardOf(kept: Case): Incident {
-  const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf } = kept
-  const others = kept.dependents?.map((each) => each.kept) ?? []
-  const all = [kept, ...others]
+export function toIncidentCard(record: IncidentRecord): Incident {
+  const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf } = record
+  const others = record.dependents?.map((each) => each.kept) ?? []
+  const all = [record, ...others]
   const what = [
     head.sentence,
-    times > 1 ? words(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times }) : null,
-    kept.isOverdue ? words('incident.switchover-overdue') : null,
-    ...writesInWords(kept),
-    requestsInWords(cost),
-    blindnessInWords(kept),
-    ...dependentsInWords(kept),
-    unseenMs > 0 ? words('incident.unseen', { forMs: unseenMs }) : null,
-    kept.isCutShort && kept.untilMs !== null ? words('incident.cut-short') : null,
-    kept.isDetached ? words('incident.detached') : null,
+    times > 1
+      ? incidentMessage(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times })
+      : null,
+    record.isOverdue ? incidentMessage('incident.switchover-overdue') : null,
+    ...describeWrites(record),
+    describeRequests(cost),
+    describeUnobservedTime(record),
+    ...describeDependents(record),
+    unseenMs > 0 ? incidentMessage('incident.unseen', { forMs: unseenMs }) : null,
+    record.isCutShort && record.untilMs !== null ? incidentMessage('incident.cut-short') : null,
+    record.isDetached ? incidentMessage('incident.detached') : null,
   ]
   const untilMs = Math.max(...all.map((each) => each.untilMs ?? Infinity))
   const parts = [
-    ...kept.parts,
+    ...record.parts,
     ...others.flatMap((each) => each.parts.map((part) => ({ ...part, clusterId: each.clusterId }))),
   ]
   return {
@@ -138,15 +149,17 @@ export function cardOf(kept: Case): Incident {
     alertIds: all.flatMap(({ alertIds }) => alertIds),
     what: what.filter((each) => each !== null),
     likelyCause: head.likelyCause,
-    advice: kept.losses?.some(({ finding }) => finding.verdict === 'lost') ? 'advice.save-former-primary' : head.advice,
-    cost: costOf(kept),
+    advice: record.losses?.some(({ finding }) => finding.verdict === 'lost')
+      ? 'advice.save-former-primary'
+      : head.advice,
+    cost: costOf(record),
     parts: parts.sort((one, other) => one.atMs - other.atMs),
     isSilenced: all.every(({ isSilenced }) => isSilenced),
     counts: Object.fromEntries(
       INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)]),
     ) as Incident['counts'],
-    ...lostWritesOf(kept),
-    ...dependentsOf(kept),
+    ...lostWritesOf(record),
+    ...dependentsOf(record),
     ...(partOf !== undefined && { partOf }),
   }
 }

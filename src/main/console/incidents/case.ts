@@ -1,13 +1,14 @@
-/** What the console keeps of an incident, in memory and in the history. */
+/** The record of an incident, in memory and in the history. */
 import * as v from 'valibot'
 import { INCIDENT_PART_KINDS, type IncidentPart } from '../../../contract/incidents'
-import type { ConsoleSentenceKey } from '../../../contract/console-sentences'
-import type { Sentence } from '../../../core/observe'
+import type { ConsoleMessageKey } from '../../../contract/console-sentences'
+import type { LocalizedMessage } from '../../../core/observe'
 import { INCIDENT_LIMITS } from './limits'
 
 /**
- * What fails. Where two of these strike one member together, the earlier one is taken for the cause. `effect` follows
- * from any other, and is a cause only where no other shows. `planned` is a member that the user stopped or starts.
+ * The kinds of failure. If two affect one member at the same time, the earlier one in this list is taken as the cause.
+ * `lie` is Byzantine misbehaviour. `effect` follows from any other, and is the cause only if no other is present.
+ * `planned` is a member that the user stopped or is starting.
  */
 export const FAMILIES = [
   'space',
@@ -38,14 +39,14 @@ const lostWrites = v.object({
   seenBeforeMs: v.nullable(number),
 })
 
-const ownSchema = v.object({
+const baseRecordSchema = v.object({
   id: v.string(),
   clusterId: v.string(),
   sinceMs: number,
   untilMs: v.nullable(number),
-  /** Nobody is told of a draft. It goes without a trace unless one of its signs becomes sure. */
+  /** A draft is not published. It is discarded unless one of its symptoms is confirmed. */
   isDraft: v.boolean(),
-  /** The best explanation so far; a lower rank is a better one. */
+  /** The best diagnosis so far. A lower rank is better. */
   head: v.object({
     rank: number,
     family: v.picklist(FAMILIES),
@@ -56,34 +57,34 @@ const ownSchema = v.object({
     advice: v.string(),
     stopsWrites: flag,
   }),
-  /** The signs, alerts and faults that it has had. */
+  /** The symptom keys, alerts and faults that the incident has had. */
   keys: texts,
   alertIds: texts,
   faultIds: texts,
-  /** When a cause last began, and when one was last seen. */
+  /** When a cause last started, and when one was last seen. */
   struckAtMs: number,
   causeAtMs: number,
-  /** When it last showed anything graver than a warning that is an effect. */
+  /** When it last had a symptom more severe than a warning-level effect. */
   graveAtMs: v.exactOptional(number),
-  /** Null while anything shows that holds it open. */
+  /** Since when it has been healthy; null while any symptom holds it open. */
   wellSinceMs: v.nullable(number),
-  /** How often its cause has come, and the longest pause between two times. */
+  /** How often its cause has occurred, and the longest interval between two occurrences. */
   times: number,
   pauseMs: number,
   outcome: v.nullable(sentence),
   laterOutcomes: v.exactOptional(v.array(sentence)),
-  /** In how many groups the outcome says that writes stopped. */
+  /** The number of groups in which writes stopped, according to the outcome. */
   stoppedGroups: v.exactOptional(number),
   /**
-   * Writes that a leader refused: why, since when (null if it is over), for how long before that, and whether all of
-   * them.
+   * Writes that a leader refused: the reason, since when (null if it has ended), the earlier duration, and whether all
+   * writes were refused.
    */
   refusal: v.exactOptional(v.object({ sentence, sinceMs: v.nullable(number), forMs: number, isWhole: v.boolean() })),
-  /** How long members were out of the console's sight, and whether all were. */
+  /** How long members were unobserved, and whether all of them were. */
   blindness: v.exactOptional(v.object({ forMs: number, isWhole: v.boolean(), members: sentence.entries.parameters })),
-  /** One for each failover. `atMs` is when the new primary was first seen. */
+  /** The lost writes of each failover. `atMs` is when the new primary was first seen. */
   losses: v.exactOptional(v.array(v.object({ atMs: number, finding: lostWrites, sentence }))),
-  /** It began as a planned switchover. */
+  /** The incident started as a planned switchover that became overdue. */
   isOverdue: flag,
   cost: v.object({
     leaderlessMs: number,
@@ -104,26 +105,37 @@ const ownSchema = v.object({
   needsYou: v.boolean(),
   isSilenced: v.boolean(),
   isNotified: v.boolean(),
-  /** Its last notification said that writes go on. */
+  /** Its last notification reported that writes continue. */
   hasReassured: v.boolean(),
-  /** The id of the incident, of the store that this cluster depends on, whose card shows this one. */
+  /**
+   * The id of the parent incident, whose card includes this one. It belongs to the coordination store that this cluster
+   * depends on.
+   */
   partOf: v.exactOptional(v.string()),
 })
-export const caseSchema = v.object({
-  ...ownSchema.entries,
-  /** The incidents that are part of this one. `name` is that of their cluster, `storeName` that of this one. */
-  dependents: v.exactOptional(v.array(v.object({ name: v.string(), storeName: v.string(), kept: ownSchema }))),
+export const incidentRecordSchema = v.object({
+  ...baseRecordSchema.entries,
+  /**
+   * The child incidents. `name` is the name of their cluster, `storeName` that of this cluster, and `kept` their
+   * record.
+   */
+  dependents: v.exactOptional(v.array(v.object({ name: v.string(), storeName: v.string(), kept: baseRecordSchema }))),
 })
-export type OwnCase = v.InferOutput<typeof ownSchema>
-export type Case = v.InferOutput<typeof caseSchema>
-export type Head = Case['head']
+export type BaseIncidentRecord = v.InferOutput<typeof baseRecordSchema>
+export type IncidentRecord = v.InferOutput<typeof incidentRecordSchema>
+export type IncidentDiagnosis = IncidentRecord['head']
 
-export const words = (key: ConsoleSentenceKey, parameters: Sentence['parameters'] = {}): Sentence => ({
-  key,
-  parameters,
-})
+export const incidentMessage = (
+  key: ConsoleMessageKey,
+  parameters: LocalizedMessage['parameters'] = {},
+): LocalizedMessage => ({ key, parameters })
 
-export const draftOf = (id: string, clusterId: string, sinceMs: number, head: Head): Case => ({
+export const createDraftRecord = (
+  id: string,
+  clusterId: string,
+  sinceMs: number,
+  head: IncidentDiagnosis,
+): IncidentRecord => ({
   id,
   clusterId,
   sinceMs,
@@ -150,25 +162,25 @@ export const draftOf = (id: string, clusterId: string, sinceMs: number, head: He
   hasReassured: false,
 })
 
-/** Returns false if the list has the item already. The oldest item makes room. */
-export function note(list: string[], item: string): boolean {
+/** Returns false if the list already has the item. Evicts the oldest item if the list is full. */
+export function addUnique(list: string[], item: string): boolean {
   if (list.includes(item)) return false
   if (list.push(item) > INCIDENT_LIMITS.keysMax) list.shift()
   return true
 }
 
-export function addPart({ parts, counts }: Case, part: IncidentPart): void {
+export function addPart({ parts, counts }: IncidentRecord, part: IncidentPart): void {
   counts[part.kind] += 1
   if (part.kind === 'link' && counts.link > INCIDENT_LIMITS.linkPartsMax) return
   if (parts.push(part) > INCIDENT_LIMITS.partsMax) parts.splice(INCIDENT_LIMITS.partsMax / 2, 1)
 }
 
-/** Writes have stopped now, for want of a leader or because they are refused. */
-export const isOutage = ({ cost, refusal }: OwnCase): boolean =>
+/** True if writes are stopped now, because there is no leader or because they are refused. */
+export const isOutage = ({ cost, refusal }: BaseIncidentRecord): boolean =>
   (cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null) !== null
 
-/** What was recorded stays: a further outcome follows the first. */
-export function addOutcome(kept: Case, outcome: Sentence): void {
-  if (kept.outcome === null) kept.outcome = outcome
-  else kept.laterOutcomes = [...(kept.laterOutcomes ?? []), outcome].slice(0, INCIDENT_LIMITS.laterOutcomesMax)
+/** Appends an outcome. The first one is never overwritten. */
+export function addOutcome(record: IncidentRecord, outcome: LocalizedMessage): void {
+  if (record.outcome === null) record.outcome = outcome
+  else record.laterOutcomes = [...(record.laterOutcomes ?? []), outcome].slice(0, INCIDENT_LIMITS.laterOutcomesMax)
 }

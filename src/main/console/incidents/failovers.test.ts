@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import type { GroupObservation, NodeObservation, Position } from '../../../core/observation'
 import { derive } from '../../../core/observe'
-import { answered, expecting, momentOf, NOW, silent } from '../../../core/observe/cluster.fixture'
-import { Book } from './book'
-import { cardOf } from './card'
-import { missingAt } from './failovers'
+import { responding, expectedMembers, momentOf, NOW, unreachable } from '../../../core/observe/cluster.fixture'
+import { IncidentTracker } from './book'
+import { toIncidentCard } from './card'
+import { lostAmount } from './failovers'
 
 const gtids = (counts: Record<string, bigint>): Position => ({
   unit: 'entries',
@@ -14,14 +14,14 @@ const gtids = (counts: Record<string, bigint>): Position => ({
 })
 
 test('what is missing is summed by stream', () => {
-  expect(missingAt(gtids({ 0: 7n, 1: 50n }), gtids({ 0: 10n, 1: 20n, 2: 4n }))).toBe(7n)
-  expect(missingAt({ ...gtids({ 0: 7n }), unit: 'bytes' }, gtids({ 0: 10n }))).toBeNull()
+  expect(lostAmount(gtids({ 0: 7n, 1: 50n }), gtids({ 0: 10n, 1: 20n, 2: 4n }))).toBe(7n)
+  expect(lostAmount({ ...gtids({ 0: 7n }), unit: 'bytes' }, gtids({ 0: 10n }))).toBeNull()
 })
 
 test('each shard has its own failover', () => {
   const at = (value: bigint): Position => ({ unit: 'entries', lineage: 'c1', value })
   const member = (id: string, primary: string, more: Partial<GroupObservation> = {}): NodeObservation => {
-    const said = answered(id, {
+    const said = responding(id, {
       groupId: id[0] ?? '',
       rule: 'primary',
       role: id === primary ? 'primary' : 'replica',
@@ -31,12 +31,12 @@ test('each shard has its own failover', () => {
     return { ...said, groups: said.groups.map((group) => ({ ...group, kind: 'shard', ...more })) }
   }
   const others = [member('b1', 'b1'), member('b2', 'b1')]
-  const book = new Book('c1')
+  const book = new IncidentTracker('c1')
   for (const step of [
     [member('a1', 'a1'), member('a2', 'a1')],
-    [silent('a1', 'refused'), member('a2', 'a2', { forkedAt: at(97n) })],
+    [unreachable('a1', 'refused'), member('a2', 'a2', { forkedAt: at(97n) })],
   ]) {
-    const moment = momentOf([...step, ...others], expecting(['a1', 'a2', 'b1', 'b2']))
+    const moment = momentOf([...step, ...others], expectedMembers(['a1', 'a2', 'b1', 'b2']))
     const derivation = derive(moment, NOW)
     const alerts = derivation.issues.map((issue) => ({
       ...issue,
@@ -49,7 +49,7 @@ test('each shard has its own failover', () => {
     }))
     book.step({ moment, derivation, events: [], alerts: alerts as never, lab: null })
   }
-  expect(book.holders.map(({ kept }) => cardOf(kept).lostWrites)).toMatchObject([
+  expect(book.incidents.map(({ kept }) => toIncidentCard(kept).lostWrites)).toMatchObject([
     [{ groupId: 'a', formerPrimaryId: 'a1', newPrimaryId: 'a2', verdict: 'lost', atLeast: 3 }],
   ])
 })

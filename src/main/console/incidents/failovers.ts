@@ -1,6 +1,6 @@
 /**
- * Whether a failover lost writes: compares the last seen position of the former primary with the fork point of the new
- * one. Pure.
+ * Determines whether a failover lost writes, by comparing the last seen position of the former primary with the fork
+ * point of the new one. Pure.
  */
 import type { LostWrites } from '../../../contract/incidents'
 import {
@@ -10,23 +10,23 @@ import {
   type NodeObservation,
   type Position,
 } from '../../../core/observation'
-import { bytesInWords, takesWrites, type Sentence } from '../../../core/observe'
-import { words } from './case'
+import { formatBytes, isWritableKind, type LocalizedMessage } from '../../../core/observe'
+import { incidentMessage } from './case'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
-import { nameIn, type Scene } from './signs'
+import { memberName, type IncidentSnapshot } from './signs'
 
 /** A member as it was last seen while it was primary. */
 interface Primary {
   readonly nodeId: string
   position: Position | null
   seenAtMs: number
-  /** When it was first found silent or demoted; null while it answers as primary. */
+  /** When it was first seen unreachable or demoted; null while it responds as primary. */
   failedAtMs: number | null
 }
 
 export interface Failover {
   readonly groupId: string
-  /** Null if the console never saw it. */
+  /** The former primary; null if the console never saw it. */
   readonly from: Primary | null
   readonly toId: string
   readonly atMs: number
@@ -34,48 +34,57 @@ export interface Failover {
 }
 
 interface Group {
-  /** The member that became primary last. */
+  /** The member that most recently became primary. */
   primary: Primary | null
   readonly standbys: Set<string>
 }
 
-/** Null if the two cannot be compared. A stream in which the new primary is ahead makes up for no other. */
-export function missingAt(fork: Position, had: Position): bigint | null {
+/**
+ * Returns how far `lastPosition` is beyond the fork point; null if they are not comparable. A stream in which the new
+ * primary is ahead does not offset another.
+ */
+export function lostAmount(fork: Position, lastPosition: Position): bigint | null {
   if (
-    fork.unit !== had.unit ||
-    fork.lineage !== had.lineage ||
-    (fork.streams === undefined) !== (had.streams === undefined)
+    fork.unit !== lastPosition.unit ||
+    fork.lineage !== lastPosition.lineage ||
+    (fork.streams === undefined) !== (lastPosition.streams === undefined)
   )
     return null
   const gaps =
-    had.streams === undefined
-      ? [had.value - fork.value]
-      : Object.entries(had.streams.counts).map(([stream, count]) => count - (fork.streams?.counts[stream] ?? 0n))
+    lastPosition.streams === undefined
+      ? [lastPosition.value - fork.value]
+      : Object.entries(lastPosition.streams.counts).map(
+          ([stream, count]) => count - (fork.streams?.counts[stream] ?? 0n),
+        )
   return gaps.reduce((sum, gap) => (gap > 0n ? sum + gap : sum), 0n)
 }
 
 const positionIn = ({ log }: GroupObservation): Position | null =>
   isUnknown(log.committed) ? knownOr(log.last, null) : log.committed
 const hasPrimary = ({ rule, kind = 'data', route }: GroupObservation): boolean =>
-  rule === 'primary' && route === undefined && takesWrites(kind)
+  rule === 'primary' && route === undefined && isWritableKind(kind)
 
-export class Failovers {
-  /** Those whose fork point may still come, or whose former primary still takes writes. Oldest first. */
+export class FailoverTracker {
+  /**
+   * The failovers whose fork point may still be reported, or whose former primary still accepts writes. Oldest first.
+   */
   recent: Failover[] = []
   private readonly groups = new Map<string, Group>()
 
-  step({ moment: { observations }, derivation: { atMs, rule } }: Scene): void {
+  step({ moment: { observations }, derivation: { atMs, rule } }: IncidentSnapshot): void {
     if (rule !== 'primary' && this.groups.size === 0) return
     this.recent = this.recent.filter(
       ({ from, atMs: promotedAtMs }) =>
         atMs - Math.max(promotedAtMs, from === null ? 0 : (from.failedAtMs ?? atMs)) < LIMITS.forkWaitMs,
     )
-    for (const [groupId, { primary }] of this.groups) if (primary !== null) follow(primary, groupId, observations)
-    for (const { from, groupId } of this.recent) if (from !== null) follow(from, groupId, observations)
-    for (const said of observations) for (const group of said.groups) if (hasPrimary(group)) this.note(said, group)
+    for (const [groupId, { primary }] of this.groups)
+      if (primary !== null) updatePrimary(primary, groupId, observations)
+    for (const { from, groupId } of this.recent) if (from !== null) updatePrimary(from, groupId, observations)
+    for (const observation of observations)
+      for (const group of observation.groups) if (hasPrimary(group)) this.recordRole(observation, group)
   }
 
-  private note({ nodeId, atMs }: NodeObservation, group: GroupObservation): void {
+  private recordRole({ nodeId, atMs }: NodeObservation, group: GroupObservation): void {
     const { groupId, role, forkedAt } = group
     const known = this.groups.get(groupId) ?? { primary: null, standbys: new Set() }
     this.groups.set(groupId, known)
@@ -84,7 +93,7 @@ export class Failovers {
     const from = known.primary
     const isPromoted = known.standbys.delete(nodeId) && from?.nodeId !== nodeId
     if (isPromoted) this.recent.push({ groupId, from, toId: nodeId, atMs, forkedAt: null })
-    // A former primary that comes back beside the new one is no promotion.
+    // A former primary that returns alongside the new one is not a promotion.
     if (isPromoted || from === null || (from.failedAtMs !== null && from.failedAtMs <= atMs)) {
       known.primary = { nodeId, position: positionIn(group), seenAtMs: atMs, failedAtMs: null }
     }
@@ -94,55 +103,61 @@ export class Failovers {
 }
 
 /**
- * What a member writes after a restart, such as a checkpoint, is no lost write. So its position stays as it was before
- * its first failure.
+ * Freezes the position at the first failure: what a member writes after a restart, such as a checkpoint, is not a lost
+ * write.
  */
-function follow(primary: Primary, groupId: string, observations: readonly NodeObservation[]): void {
-  const said = observations.find(({ nodeId }) => nodeId === primary.nodeId)
-  if (said === undefined || primary.failedAtMs !== null) return
-  const group = said.groups.find((each) => each.groupId === groupId)
-  if (group?.role !== 'primary') return void (primary.failedAtMs = said.atMs)
+function updatePrimary(primary: Primary, groupId: string, observations: readonly NodeObservation[]): void {
+  const observation = observations.find(({ nodeId }) => nodeId === primary.nodeId)
+  if (observation === undefined || primary.failedAtMs !== null) return
+  const group = observation.groups.find((each) => each.groupId === groupId)
+  if (group?.role !== 'primary') return void (primary.failedAtMs = observation.atMs)
   const position = positionIn(group)
-  if (position !== null) Object.assign(primary, { position, seenAtMs: said.atMs })
+  if (position !== null) Object.assign(primary, { position, seenAtMs: observation.atMs })
 }
 
 /**
- * Null while it is too early to say: the fork point is still expected, or the former primary has lost nothing yet and
- * still takes writes.
+ * Returns null while it is too early to decide: the fork point is still expected, or the former primary still accepts
+ * writes and has lost none yet.
  */
-export function lossOf(
-  scene: Scene,
+export function assessLostWrites(
+  snapshot: IncidentSnapshot,
   { groupId, from, toId, atMs, forkedAt }: Failover,
-): { finding: LostWrites; sentence: Sentence } | null {
-  const had = from?.position ?? null
-  const missing = had && forkedAt && missingAt(forkedAt, had)
-  if (missing === null && had !== null && scene.derivation.atMs - atMs < LIMITS.forkExpectedMs) return null
+): { finding: LostWrites; sentence: LocalizedMessage } | null {
+  const lastPosition = from?.position ?? null
+  const missing = lastPosition && forkedAt && lostAmount(forkedAt, lastPosition)
+  if (missing === null && lastPosition !== null && snapshot.derivation.atMs - atMs < LIMITS.forkExpectedMs) return null
   const ids = { groupId, formerPrimaryId: from?.nodeId ?? null, newPrimaryId: toId }
-  const leader = nameIn(scene, toId)
-  if (from === null || had === null || missing === null) {
+  const leader = memberName(snapshot, toId)
+  if (from === null || lastPosition === null || missing === null) {
     const finding = { ...ids, verdict: 'unknown', atLeast: null, unit: null, seenBeforeMs: null } as const
     return {
       finding,
-      sentence: words(had === null ? 'incident.loss.unknown.position' : 'incident.loss.unknown.fork', { leader }),
+      sentence: incidentMessage(
+        lastPosition === null ? 'incident.loss.unknown.position' : 'incident.loss.unknown.fork',
+        { leader },
+      ),
     }
   }
-  // A primary that hangs may be replaced before the console's request times out.
+  // A hung primary may be replaced before the console's request times out.
   const beforeMs = Math.round(
     Math.min(from.failedAtMs ?? Math.max(atMs, from.seenAtMs), from.seenAtMs > atMs ? Infinity : atMs) - from.seenAtMs,
   )
-  const [count, name] = [Number(missing), nameIn(scene, from.nodeId)]
+  const [count, name] = [Number(missing), memberName(snapshot, from.nodeId)]
   const finding = {
     ...ids,
     verdict: count > 0 ? 'lost' : 'none-known',
     atLeast: count,
-    unit: had.unit,
+    unit: lastPosition.unit,
     seenBeforeMs: beforeMs,
   } as const
   if (count === 0)
     return from.failedAtMs === null
       ? null
-      : { finding, sentence: words('incident.loss.none', { leader, name, beforeMs }) }
+      : { finding, sentence: incidentMessage('incident.loss.none', { leader, name, beforeMs }) }
   const seenKey = from.seenAtMs > atMs ? 'incident.loss.seen-after' : 'incident.loss.seen-before'
-  const amount = had.unit === 'bytes' ? { amount: bytesInWords(count) } : { count }
-  return { finding, sentence: words(`incident.loss.${had.unit}`, { ...amount, leader, name, seenKey, beforeMs }) }
+  const amount = lastPosition.unit === 'bytes' ? { amount: formatBytes(count) } : { count }
+  return {
+    finding,
+    sentence: incidentMessage(`incident.loss.${lastPosition.unit}`, { ...amount, leader, name, seenKey, beforeMs }),
+  }
 }

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { WIRE_LIMITS } from '../../../wire/messages'
-import { addPart, draftOf, words } from './case'
+import { addPart, createDraftRecord, incidentMessage } from './case'
 import { Incidents } from './incidents'
 
 test('the longest list fits into one message, and a damaged row is left out', () => {
-  const sentence = words('incident.silent', { names: 'a member with a long name '.repeat(4) })
+  const sentence = incidentMessage('incident.silent', { names: 'a member with a long name '.repeat(4) })
   const rows = Array.from({ length: INCIDENTS_LISTED_MAX }, (_, i) => {
-    const kept = draftOf(`i${i}`, 'c1', i, {
+    const kept = createDraftRecord(`i${i}`, 'c1', i, {
       rank: 0,
       family: 'member',
       cause: 'silent',

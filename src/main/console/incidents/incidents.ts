@@ -1,18 +1,18 @@
-/** Incidents of all clusters: the book of each, the calls of a window, what is kept and what is notified. */
+/** The incidents of all clusters: a tracker for each, the contract handlers, persistence and notifications. */
 import * as v from 'valibot'
 import type { InputOf } from '../../../contract/define'
-import { clustersOf, type Incident, type incidentsContract } from '../../../contract/incidents'
+import { affectedClusterIds, type Incident, type incidentsContract } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
 import { fail, ok, type Result } from '../../../core/base'
-import type { Sentence } from '../../../core/observe'
+import type { LocalizedMessage } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
-import type { Holder } from './belonging'
-import { Book } from './book'
-import { cardOf } from './card'
-import { caseSchema, words, type Case } from './case'
+import type { TrackedIncident } from './belonging'
+import { IncidentTracker } from './book'
+import { toIncidentCard } from './card'
+import { incidentRecordSchema, incidentMessage, type IncidentRecord } from './case'
 import { INCIDENT_LIMITS } from './limits'
-import { isCause, stopsWrites, type Scene } from './signs'
-import { Stacks } from './stacks'
+import { isCause, stopsWrites, type IncidentSnapshot } from './signs'
+import { DependencyCorrelator } from './stacks'
 
 type Query = InputOf<(typeof incidentsContract)['incidents.list']>
 
@@ -22,26 +22,27 @@ export interface IncidentPorts {
     open(): readonly unknown[]
     list(query: Query): readonly unknown[]
     get?(id: string): unknown
-    save(kept: Case): unknown
+    save(record: IncidentRecord): unknown
   } | null
-  /** When an earlier console last recorded anything of the cluster. */
+  /** Returns when the previous console run last recorded anything for the cluster. */
   readonly seenUntilMs: (clusterId: string) => number | null
   readonly nameOf?: (clusterId: string) => string | undefined
   readonly isSilenced: (clusterId: string, nodeId: string | null) => boolean
-  /** Whether the rule of this code asks for notifications. */
+  /** Whether the rule with this code has notifications enabled. */
   readonly notifies: (clusterId: string, code: string) => boolean
-  /** An incident needs somebody, or one that did is over. */
-  readonly notify: (incident: Incident, sentences: readonly Sentence[]) => void
+  /** Called when an incident needs attention, and when such an incident ends. */
+  readonly notify: (incident: Incident, sentences: readonly LocalizedMessage[]) => void
 }
 
-/** A row that was damaged is left out. */
-const casesIn = (rows: readonly unknown[] = []): Case[] => rows.filter((row) => v.is(caseSchema, row))
+/** Skips corrupt rows. */
+const parseRecords = (rows: readonly unknown[] = []): IncidentRecord[] =>
+  rows.filter((row) => v.is(incidentRecordSchema, row))
 
-/** The history of its store was deleted. */
-const alone = ({ partOf: _partOf, ...kept }: Case): Case => kept
+/** For a record whose parent was deleted with the history of its coordination store. */
+const withoutParent = ({ partOf: _partOf, ...record }: IncidentRecord): IncidentRecord => record
 
-/** In a long list the older incidents come without their details. */
-function inOneMessage(newestFirst: readonly Incident[]): Incident[] {
+/** Drops the details of the older incidents in a long list, so that it fits into one message. */
+function fitIntoMessage(newestFirst: readonly Incident[]): Incident[] {
   let bytes = 0
   return newestFirst.map((incident) => {
     bytes += Buffer.byteLength(JSON.stringify(incident))
@@ -53,64 +54,68 @@ function inOneMessage(newestFirst: readonly Incident[]): Incident[] {
 
 export class Incidents {
   private readonly ports: IncidentPorts
-  private readonly books = new Map<string, Book>()
-  /** What was last told of each incident, as text. */
-  private readonly told = new WeakMap<Case, string>()
-  private ended: Case[] = []
-  private readonly stacks = new Stacks()
-  /** The incident that one is part of. */
-  private readonly owners = new WeakMap<Case, Case>()
-  /** The latest of each cluster. */
-  private readonly summaries = new Map<string, Sentence>()
+  private readonly trackers = new Map<string, IncidentTracker>()
+  /** The last published state of each incident, serialized. */
+  private readonly lastPublished = new WeakMap<IncidentRecord, string>()
+  private ended: IncidentRecord[] = []
+  private readonly dependencies = new DependencyCorrelator()
+  /** The parent of each incident that is part of another. */
+  private readonly parents = new WeakMap<IncidentRecord, IncidentRecord>()
+  /** The latest summary of each cluster. */
+  private readonly summaries = new Map<string, LocalizedMessage>()
   private readonly listeners = new Set<(incident: Incident) => void>()
 
-  /** Takes up the incidents that were open when a console last ran. */
+  /** Restores the incidents that were open when the console last ran. */
   constructor(ports: IncidentPorts) {
     this.ports = ports
-    const open = casesIn(ports.store?.open())
+    const open = parseRecords(ports.store?.open())
     for (const id of new Set(open.map(({ clusterId }) => clusterId)))
-      this.books.set(
+      this.trackers.set(
         id,
-        new Book(
+        new IncidentTracker(
           id,
           open.filter(({ clusterId }) => clusterId === id),
           ports.seenUntilMs(id),
         ),
       )
-    for (const kept of open) this.told.set(kept, '')
-    for (const kept of open) {
-      const owner = this.remembered().find(({ id }) => id === kept.partOf) ?? this.stored(kept.partOf ?? '')
-      const entry = owner?.dependents?.find((each) => each.kept.id === kept.id)
-      if (owner === undefined || entry === undefined) delete kept.partOf
-      else this.owners.set((entry.kept = kept), owner)
+    for (const record of open) this.lastPublished.set(record, '')
+    for (const record of open) {
+      const parent =
+        this.recordsInMemory().find(({ id }) => id === record.partOf) ?? this.loadRecord(record.partOf ?? '')
+      const entry = parent?.dependents?.find((each) => each.kept.id === record.id)
+      if (parent === undefined || entry === undefined) delete record.partOf
+      else this.parents.set((entry.kept = record), parent)
     }
   }
 
   readonly handlers = {
-    'incidents.list': (query) => ok(inOneMessage(this.list(query))),
+    'incidents.list': (query) => ok(fitIntoMessage(this.list(query))),
     'incidents.get': ({ incidentId }) => this.find(incidentId),
     'incidents.watch': (_input, sink) => {
       const push = (incident: Incident): void => sink.push(incident, incident.id)
-      for (const kept of new Set(this.open().map((each) => this.owners.get(each) ?? each))) push(cardOf(kept))
+      for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each)))
+        push(toIncidentCard(record))
       this.listeners.add(push)
       return ok(() => void this.listeners.delete(push))
     },
   } satisfies Partial<Handlers<typeof incidentsContract>>
 
-  /** An incident that is part of another is listed as that one. */
+  /** An incident that is part of another is listed as its parent. */
   list(query: Query): Incident[] {
     const { clusterId, fromMs, toMs, limit } = query
     const latest = new Map(
-      [...casesIn(this.ports.store?.list(query)), ...this.remembered()].map((kept) => [kept.id, kept]),
+      [...parseRecords(this.ports.store?.list(query)), ...this.recordsInMemory()].map((record) => [record.id, record]),
     )
-    const owners = [...latest.values()].map((kept) =>
-      kept.partOf === undefined ? kept : (latest.get(kept.partOf) ?? this.stored(kept.partOf) ?? alone(kept)),
+    const parentRecords = [...latest.values()].map((record) =>
+      record.partOf === undefined
+        ? record
+        : (latest.get(record.partOf) ?? this.loadRecord(record.partOf) ?? withoutParent(record)),
     )
-    return [...new Map(owners.map((kept) => [kept.id, kept])).values()]
-      .map(cardOf)
+    return [...new Map(parentRecords.map((record) => [record.id, record])).values()]
+      .map(toIncidentCard)
       .filter(
         (card) =>
-          (clusterId === null || clustersOf(card).includes(clusterId)) &&
+          (clusterId === null || affectedClusterIds(card).includes(clusterId)) &&
           (card.untilMs ?? Infinity) >= fromMs &&
           card.sinceMs <= (toMs ?? Infinity),
       )
@@ -119,167 +124,180 @@ export class Incidents {
   }
 
   find(id: string): Result<Incident, 'not-found'> {
-    const byId = (wanted?: string): Case | undefined =>
-      this.remembered().findLast((each) => each.id === wanted) ?? this.stored(wanted ?? '')
-    const kept = byId(id)
-    if (kept === undefined)
+    const byId = (recordId?: string): IncidentRecord | undefined =>
+      this.recordsInMemory().findLast((each) => each.id === recordId) ?? this.loadRecord(recordId ?? '')
+    const record = byId(id)
+    if (record === undefined)
       return fail(
         'not-found',
         'There is no incident with this id.',
         '`quorate incidents` lists them. Old ones leave with the history.',
       )
-    return ok(cardOf(byId(kept.partOf) ?? alone(kept)))
+    return ok(toIncidentCard(byId(record.partOf) ?? withoutParent(record)))
   }
 
-  observe(scene: Scene): void {
-    const { clusterId, atMs } = scene.derivation
-    const book = this.books.get(clusterId) ?? new Book(clusterId)
-    this.books.set(clusterId, book)
-    this.summaries.set(clusterId, scene.derivation.sentence)
-    book.step(scene)
-    this.stacks.step(scene, book.holders)
-    for (const id of [clusterId, ...this.stacks.dependentsOf(clusterId)])
-      for (const { kept } of this.books.get(id)?.holders ?? []) this.link(kept, atMs)
-    for (const holder of book.holders) {
-      const { kept } = holder
-      if (!kept.isDraft && (this.told.has(kept) || this.owners.has(kept) || !this.stacks.awaitsCause(kept, atMs)))
-        this.publish(holder, scene)
+  observe(snapshot: IncidentSnapshot): void {
+    const { clusterId, atMs } = snapshot.derivation
+    const tracker = this.trackers.get(clusterId) ?? new IncidentTracker(clusterId)
+    this.trackers.set(clusterId, tracker)
+    this.summaries.set(clusterId, snapshot.derivation.sentence)
+    tracker.step(snapshot)
+    this.dependencies.step(snapshot, tracker.incidents)
+    for (const id of [clusterId, ...this.dependencies.dependentsOf(clusterId)])
+      for (const { kept: record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
+    for (const tracked of tracker.incidents) {
+      const { kept: record } = tracked
+      if (
+        !record.isDraft &&
+        (this.lastPublished.has(record) || this.parents.has(record) || !this.dependencies.awaitsCause(record, atMs))
+      )
+        this.publish(tracked, snapshot)
     }
   }
 
-  /** The user has changed the cluster through Quorate: the election that goes with that is no incident. */
-  planned(clusterId: string, atMs: number): void {
-    this.books.get(clusterId)?.planned(atMs)
+  /**
+   * Records that the user has changed the cluster through Quorate, so that the resulting election is not an incident.
+   */
+  recordPlannedChange(clusterId: string, atMs: number): void {
+    this.trackers.get(clusterId)?.recordPlannedChange(atMs)
   }
 
-  counted(clusterId: string, sample: LoadSample): void {
-    this.books.get(clusterId)?.counted(sample)
+  recordLoadSample(clusterId: string, sample: LoadSample): void {
+    this.trackers.get(clusterId)?.recordLoadSample(sample)
   }
 
-  /** Ends the incidents of every cluster that is not named. */
-  keepOnly(clusterIds: readonly string[], nowMs: number): void {
-    for (const clusterId of [...this.books.keys()]) if (!clusterIds.includes(clusterId)) this.detach(clusterId, nowMs)
+  /** Ends the incidents of all other clusters. */
+  retainOnly(clusterIds: readonly string[], nowMs: number): void {
+    for (const clusterId of [...this.trackers.keys()])
+      if (!clusterIds.includes(clusterId)) this.detach(clusterId, nowMs)
   }
 
-  /** Ends the open incidents of a cluster, and notifies nobody of that. */
+  /** Ends the open incidents of a cluster, without a notification. */
   detach(clusterId: string, nowMs: number): void {
-    for (const kept of this.books.get(clusterId)?.detach(nowMs) ?? []) {
-      kept.isNotified = false
-      this.tell(kept)
-      const owner = this.owners.get(kept)
-      if (owner !== undefined) this.tell(owner)
+    for (const record of this.trackers.get(clusterId)?.detach(nowMs) ?? []) {
+      record.isNotified = false
+      this.saveAndPublish(record)
+      const parent = this.parents.get(record)
+      if (parent !== undefined) this.saveAndPublish(parent)
     }
-    this.books.delete(clusterId)
+    this.trackers.delete(clusterId)
     this.summaries.delete(clusterId)
-    this.stacks.forget(clusterId)
+    this.dependencies.forget(clusterId)
   }
 
   /** Call it before the history of the cluster is deleted. */
   forget(clusterId: string, nowMs: number): void {
     this.detach(clusterId, nowMs)
-    for (const kept of this.open()) if (this.owners.get(kept)?.clusterId === clusterId) this.unlink(kept, nowMs)
-    this.ended = this.ended.filter((kept) => kept.clusterId !== clusterId)
+    for (const record of this.open()) if (this.parents.get(record)?.clusterId === clusterId) this.unlink(record, nowMs)
+    this.ended = this.ended.filter((record) => record.clusterId !== clusterId)
   }
 
-  private open(): Case[] {
-    return [...this.books.values()].flatMap(({ holders }) =>
-      holders.flatMap(({ kept }) => (kept.untilMs === null && this.told.has(kept) ? [kept] : [])),
+  private open(): IncidentRecord[] {
+    return [...this.trackers.values()].flatMap(({ incidents: trackedIncidents }) =>
+      trackedIncidents.flatMap(({ kept: record }) =>
+        record.untilMs === null && this.lastPublished.has(record) ? [record] : [],
+      ),
     )
   }
 
-  /** The later of two with one id is the newer. */
-  private remembered(): Case[] {
-    return [...this.ended, ...this.open().flatMap((kept) => [kept, this.owners.get(kept) ?? kept])]
+  /** Of two records with the same id, the later in the list is the newer. */
+  private recordsInMemory(): IncidentRecord[] {
+    return [...this.ended, ...this.open().flatMap((record) => [record, this.parents.get(record) ?? record])]
   }
 
-  private stored(id: string): Case | undefined {
-    return casesIn([this.ports.store?.get?.(id)])[0]
+  private loadRecord(id: string): IncidentRecord | undefined {
+    return parseRecords([this.ports.store?.get?.(id)])[0]
   }
 
-  /** Makes an incident part of that of its store, for as long as it follows from that. */
-  private link(kept: Case, atMs: number): void {
-    if (kept.isDraft || kept.untilMs !== null || kept.dependents !== undefined) return
-    const linked = this.owners.get(kept)
-    if (linked !== undefined) return this.stacks.outlasts(kept, linked, atMs) ? this.unlink(kept, atMs) : undefined
-    const cause = this.stacks.causeOf(kept)
+  /** Links an incident to that of its coordination store, for as long as it results from that one. */
+  private link(record: IncidentRecord, atMs: number): void {
+    if (record.isDraft || record.untilMs !== null || record.dependents !== undefined) return
+    const linked = this.parents.get(record)
+    if (linked !== undefined)
+      return this.dependencies.outlasts(record, linked, atMs) ? this.unlink(record, atMs) : undefined
+    const cause = this.dependencies.causeOf(record)
     if (cause === null) return
-    const owner = this.owners.get(cause.kept) ?? cause.kept
-    const { dependents = [] } = owner
+    const parent = this.parents.get(cause.kept) ?? cause.kept
+    const { dependents = [] } = parent
     if (
-      owner.clusterId === kept.clusterId ||
+      parent.clusterId === record.clusterId ||
       dependents.length >= INCIDENT_LIMITS.dependentsMax ||
-      dependents.some((each) => each.kept.id === kept.id)
+      dependents.some((each) => each.kept.id === record.id)
     )
       return
-    owner.dependents = [
+    parent.dependents = [
       ...dependents,
-      { name: this.ports.nameOf?.(kept.clusterId) ?? kept.clusterId, storeName: cause.storeName, kept },
+      { name: this.ports.nameOf?.(record.clusterId) ?? record.clusterId, storeName: cause.storeName, kept: record },
     ]
-    owner.isNotified ||= kept.isNotified
-    Object.assign(kept, { partOf: owner.id, isNotified: false })
-    this.owners.set(kept, owner)
-    this.tell(kept)
-    this.tell(owner)
+    parent.isNotified ||= record.isNotified
+    Object.assign(record, { partOf: parent.id, isNotified: false })
+    this.parents.set(record, parent)
+    this.saveAndPublish(record)
+    this.saveAndPublish(parent)
   }
 
-  /** The store's card keeps what it has shown so far. */
-  private unlink(kept: Case, atMs: number): void {
-    const owner = this.owners.get(kept)
-    for (const each of owner?.dependents ?? [])
-      if (each.kept === kept) each.kept = { ...structuredClone(kept), untilMs: atMs }
-    this.owners.delete(kept)
-    delete kept.partOf
-    if (owner !== undefined) this.tell(owner)
+  /** The parent's card retains a copy of what it has shown so far. */
+  private unlink(record: IncidentRecord, atMs: number): void {
+    const parent = this.parents.get(record)
+    for (const each of parent?.dependents ?? [])
+      if (each.kept === record) each.kept = { ...structuredClone(record), untilMs: atMs }
+    this.parents.delete(record)
+    delete record.partOf
+    if (parent !== undefined) this.saveAndPublish(parent)
   }
 
-  private publish(holder: Holder, { derivation }: Scene): void {
-    const { kept, signs } = holder
-    const owner = this.owners.get(kept) ?? kept
-    if (signs.length > 0) kept.isSilenced = this.isSilenced(holder, derivation.atMs)
-    // Who was told that writes go on has to hear that they no longer do.
+  private publish(tracked: TrackedIncident, { derivation }: IncidentSnapshot): void {
+    const { kept: record, signs: symptoms } = tracked
+    const parent = this.parents.get(record) ?? record
+    if (symptoms.length > 0) record.isSilenced = this.isSilenced(tracked, derivation.atMs)
+    // A user who was notified that writes continue must be notified when they stop.
     const hasWorsened =
-      kept.hasReassured &&
-      (derivation.atMs - (kept.cost.leaderlessSinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs ||
-        signs.some((sign) => sign.stopsWrites && stopsWrites(sign)))
-    const rings =
-      kept.untilMs === null &&
-      kept.needsYou &&
-      (!owner.isNotified || hasWorsened) &&
-      !kept.isSilenced &&
-      signs.some(
+      record.hasReassured &&
+      (derivation.atMs - (record.cost.leaderlessSinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs ||
+        symptoms.some((symptom) => symptom.stopsWrites && stopsWrites(symptom)))
+    const shouldNotify =
+      record.untilMs === null &&
+      record.needsYou &&
+      (!parent.isNotified || hasWorsened) &&
+      !record.isSilenced &&
+      symptoms.some(
         ({ alert, isPresent }) =>
-          isPresent && alert?.phase === 'firing' && this.ports.notifies(kept.clusterId, alert.code),
+          isPresent && alert?.phase === 'firing' && this.ports.notifies(record.clusterId, alert.code),
       )
-    const hasStopped = derivation.state === 'no-quorum' || signs.some((sign) => sign.isPresent && sign.stopsWrites)
-    if (rings) Object.assign(owner, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
-    if (owner !== kept) this.tell(kept)
-    this.tell(owner, rings)
+    const hasStopped =
+      derivation.state === 'no-quorum' || symptoms.some((symptom) => symptom.isPresent && symptom.stopsWrites)
+    if (shouldNotify) Object.assign(parent, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
+    if (parent !== record) this.saveAndPublish(record)
+    this.saveAndPublish(parent, shouldNotify)
   }
 
-  /** Saves and sends what has changed, and notifies of an incident that `rings`, or that rang and is over. */
-  private tell(kept: Case, rings = false): void {
-    const incident = cardOf(kept)
+  /**
+   * Saves and publishes a changed record. Notifies if `shouldNotify` is set, or if an incident that was notified has
+   * ended.
+   */
+  private saveAndPublish(record: IncidentRecord, shouldNotify = false): void {
+    const incident = toIncidentCard(record)
     const { sinceMs, untilMs } = incident
-    const isOver = untilMs !== null && kept.isNotified
-    if (isOver) kept.isNotified = false
-    const text = JSON.stringify([incident, kept.isNotified, kept.hasReassured, kept.keys.length, kept.untilMs])
-    if (text === this.told.get(kept)) return
-    this.told.set(kept, text)
-    this.ports.store?.save(kept)
-    if (kept.untilMs !== null)
-      this.ended = [...this.ended.filter((each) => each !== kept).slice(1 - INCIDENT_LIMITS.rememberedMax), kept]
+    const isOver = untilMs !== null && record.isNotified
+    if (isOver) record.isNotified = false
+    const text = JSON.stringify([incident, record.isNotified, record.hasReassured, record.keys.length, record.untilMs])
+    if (text === this.lastPublished.get(record)) return
+    this.lastPublished.set(record, text)
+    this.ports.store?.save(record)
+    if (record.untilMs !== null)
+      this.ended = [...this.ended.filter((each) => each !== record).slice(1 - INCIDENT_LIMITS.rememberedMax), record]
     for (const listener of this.listeners) listener(incident)
-    const sentences = [kept.head.sentence, this.summaries.get(kept.clusterId)].filter((each) => each !== undefined)
-    if (rings) this.ports.notify(incident, sentences)
+    const sentences = [record.head.sentence, this.summaries.get(record.clusterId)].filter((each) => each !== undefined)
+    if (shouldNotify) this.ports.notify(incident, sentences)
     if (isOver && !incident.isSilenced)
-      this.ports.notify(incident, [words('incident.over', { forMs: untilMs - sinceMs }), ...sentences])
+      this.ports.notify(incident, [incidentMessage('incident.over', { forMs: untilMs - sinceMs }), ...sentences])
   }
 
-  /** An effect that is still pending does not count: it would break the silence for the length of each election. */
-  private isSilenced({ kept: { clusterId, head }, signs }: Holder, atMs: number): boolean {
-    const alerts = signs.flatMap((sign) =>
-      sign.alert && (sign.alert.phase === 'firing' || (isCause(sign) && sign.family === head.family))
-        ? [sign.alert]
+  /** Pending effects are ignored, because they would interrupt the silence during each election. */
+  private isSilenced({ kept: { clusterId, head }, signs: symptoms }: TrackedIncident, atMs: number): boolean {
+    const alerts = symptoms.flatMap((symptom) =>
+      symptom.alert && (symptom.alert.phase === 'firing' || (isCause(symptom) && symptom.family === head.family))
+        ? [symptom.alert]
         : [],
     )
     if (alerts.length > 0) return alerts.every(({ silencedUntilMs }) => (silencedUntilMs ?? 0) > atMs)

@@ -1,3 +1,3 @@
 export { Incidents } from './incidents'
-export { startingIn, type Scene } from './signs'
-export { Switchovers, type CompletedSwitchover } from './switchover'
+export { startingMemberIds, type IncidentSnapshot } from './signs'
+export { SwitchoverTracker, type CompletedSwitchover } from './switchover'

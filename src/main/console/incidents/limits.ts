@@ -1,42 +1,42 @@
 export const INCIDENT_LIMITS = {
-  /** Failures of one kind that follow each other this closely have one cause. */
+  /** Failures of one kind within this time of each other share a cause. */
   togetherMs: 3_000,
-  /** How long after a failure, or after its end, an election or a lag still counts as its effect. */
+  /** How long after a failure, or after its end, an election or lag still counts as its effect. */
   aftermathMs: 10_000,
-  /** An election waits this long for its cause to show: silence takes time to be noticed. */
+  /** How long an election waits for its cause to appear. An unresponsive member takes time to detect. */
   causeWaitMs: 3_000,
-  /** A shorter silence of a leader is the time between two heartbeats. */
+  /** A shorter time without contact to a leader is just the interval between two heartbeats. */
   missedAfterMs: 150,
-  /** After this long every member that is connected has been heard naming a new leader. */
+  /** Within this time every connected member has reported a new leader. */
   newsMs: 1_200,
-  /** An incident ends after this long without a sign. The last sample of the load arrives meanwhile. */
+  /** An incident ends after this long without a symptom. The last load sample arrives meanwhile. */
   calmMs: 1_500,
-  /** A link that fails again within this time continues its incident. */
+  /** A link that fails again within this time reopens its incident. */
   flapMs: 60_000,
   /** A link that fails this often is an incident, however short each failure is. */
   flapsSure: 3,
-  /** A cluster must need somebody for this long before anybody is told: an election is over sooner. */
+  /** How long a cluster must need attention before a notification is sent. An election ends sooner. */
   needMs: 2_000,
-  /** After a change through Quorate the cluster gets this long to become whole again. */
+  /** The grace period in which a cluster may recover after a change through Quorate. */
   plannedMinMs: 1_000,
   plannedMaxMs: 15_000,
-  /** A planned switchover has this long until writes go on, and as long again until the other members follow. */
+  /** The time a planned switchover has until writes resume. The other members get the same time again to follow. */
   switchoverMs: 30_000,
-  /** A new primary reports its fork point within the first of these times, if at all within the second. */
+  /** A new primary normally reports its fork point within the first of these times, and never after the second. */
   forkExpectedMs: 5_000,
   forkWaitMs: 55_000,
   /**
-   * A cluster reacts this soon to the failure of its store, and to its return: the default lifetime of Patroni's leader
-   * lock.
+   * A cluster reacts to the failure or recovery of its coordination store within this time: the default TTL of
+   * Patroni's leader lock.
    */
   stackMs: 30_000,
-  /** While its store is in trouble, an incident waits this long for the store's to begin. */
+  /** While the coordination store is unhealthy, an incident waits this long for the store's own incident to open. */
   storeWaitMs: 5_000,
-  /** Steps further apart than this mean that nobody was watching. */
+  /** A longer interval between two steps is a gap in observation. */
   gapMs: 5_000,
-  /** After such a gap no incident ends for this long: connections are being made again. */
+  /** No incident ends for this long after a gap, while connections are re-established. */
   settleMs: 3_000,
-  /** Of one incident. */
+  /** Limits per incident. */
   partsMax: 32,
   linkPartsMax: 6,
   laterOutcomesMax: 3,
@@ -44,10 +44,10 @@ export const INCIDENT_LIMITS = {
   dependentsMax: 50,
   keysMax: 1_000,
   namesShownMax: 7,
-  /** Of one cluster; further signs wait. */
+  /** Per cluster. Further symptoms wait. */
   openMax: 50,
-  /** Of a list: half of what one message may hold. */
+  /** Per list: half the size limit of one message. */
   detailedBytesMax: 2 * 1024 * 1024,
-  /** Incidents that stay in memory, for the time in which the history cannot be written. */
+  /** How many incidents stay in memory, in case the history cannot be written. */
   rememberedMax: 200,
 } as const

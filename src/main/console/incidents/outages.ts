@@ -1,51 +1,60 @@
-/** The times that an incident counts: without a leader, with writes refused, and out of the console's sight. Pure. */
-import { isBlind, type Holder } from './belonging'
-import type { Case } from './case'
-import { headOf, named, NOT_OBSERVED, type Scene } from './signs'
+/** The durations that an incident accumulates: without a leader, with writes refused, and unobserved. Pure. */
+import { isUnobserved, type TrackedIncident } from './belonging'
+import type { IncidentRecord } from './case'
+import { toDiagnosis, memberNameParameters, NOT_OBSERVED, type IncidentSnapshot } from './signs'
 
-const between = (sinceMs: number | null, untilMs: number): number =>
+const elapsedMs = (sinceMs: number | null, untilMs: number): number =>
   Math.max(0, Math.round(untilMs - (sinceMs ?? untilMs)))
 
-export function endVacancy({ cost }: Case, atMs: number): void {
-  cost.leaderlessMs += between(cost.leaderlessSinceMs, atMs)
+export function endLeaderlessPeriod({ cost }: IncidentRecord, atMs: number): void {
+  cost.leaderlessMs += elapsedMs(cost.leaderlessSinceMs, atMs)
   cost.leaderlessSinceMs = null
 }
 
-function endRefusal({ refusal }: Case, atMs: number): void {
+function endRefusal({ refusal }: IncidentRecord, atMs: number): void {
   if (refusal === undefined) return
-  refusal.forMs += between(refusal.sinceMs, atMs)
+  refusal.forMs += elapsedMs(refusal.sinceMs, atMs)
   refusal.sinceMs = null
 }
 
-export function endOutage(kept: Case, atMs: number): void {
-  endVacancy(kept, atMs)
-  endRefusal(kept, atMs)
+export function endOutage(record: IncidentRecord, atMs: number): void {
+  endLeaderlessPeriod(record, atMs)
+  endRefusal(record, atMs)
 }
 
-/** While `isVacant`, the time counts as one without a leader. */
-export function noteRefusal({ kept, signs }: Holder, { derivation: { atMs, writes } }: Scene, isVacant: boolean): void {
-  const reason = signs.find(({ isPresent, stopsWrites }) => isPresent && stopsWrites)
-  if (reason === undefined || isVacant || (writes !== 'refused' && writes !== 'partial')) return endRefusal(kept, atMs)
-  kept.refusal ??= { sentence: reason.sentence, sinceMs: null, forMs: 0, isWhole: false }
-  kept.refusal.sinceMs ??= atMs
-  kept.refusal.isWhole ||= writes === 'refused'
+/** While `isLeaderless`, the time counts as leaderless rather than as refusal. */
+export function recordWriteRefusal(
+  { kept: record, signs: symptoms }: TrackedIncident,
+  { derivation: { atMs, writes } }: IncidentSnapshot,
+  isLeaderless: boolean,
+): void {
+  const reason = symptoms.find(({ isPresent, stopsWrites }) => isPresent && stopsWrites)
+  if (reason === undefined || isLeaderless || (writes !== 'refused' && writes !== 'partial'))
+    return endRefusal(record, atMs)
+  record.refusal ??= { sentence: reason.sentence, sinceMs: null, forMs: 0, isWhole: false }
+  record.refusal.sinceMs ??= atMs
+  record.refusal.isWhole ||= writes === 'refused'
 }
 
-/** `previousMs` is null if nobody watched since the last step. */
-export function noteBlindness({ kept, signs }: Holder, scene: Scene, previousMs: number | null): void {
-  const sign = signs.find(({ alert }) => alert?.code === NOT_OBSERVED)
-  if (sign === undefined) return
-  // The step that sees the members again ends the last stretch.
-  if (kept.blindness !== undefined && kept.wellSinceMs === null)
-    kept.blindness.forMs += between(previousMs, scene.derivation.atMs)
-  if (!sign.isPresent) return
-  const blindness = (kept.blindness ??= { forMs: 0, isWhole: false, members: { count: 0 } })
+/** `previousMs` is null after a gap in observation. */
+export function recordUnobservedTime(
+  { kept: record, signs: symptoms }: TrackedIncident,
+  snapshot: IncidentSnapshot,
+  previousMs: number | null,
+): void {
+  const symptom = symptoms.find(({ alert }) => alert?.code === NOT_OBSERVED)
+  if (symptom === undefined) return
+  // The step that observes the members again adds the last interval.
+  if (record.blindness !== undefined && record.wellSinceMs === null)
+    record.blindness.forMs += elapsedMs(previousMs, snapshot.derivation.atMs)
+  if (!symptom.isPresent) return
+  const unobserved = (record.blindness ??= { forMs: 0, isWhole: false, members: { count: 0 } })
   if (
-    sign.nodeIds.length <= Number(blindness.members['count']) &&
-    (blindness.isWhole || sign.alert?.severity !== 'critical')
+    symptom.nodeIds.length <= Number(unobserved.members['count']) &&
+    (unobserved.isWhole || symptom.alert?.severity !== 'critical')
   )
     return
-  blindness.members = named(scene, sign.nodeIds)
-  blindness.isWhole ||= sign.alert?.severity === 'critical'
-  if (isBlind(kept.head)) kept.head = headOf(sign)
+  unobserved.members = memberNameParameters(snapshot, symptom.nodeIds)
+  unobserved.isWhole ||= symptom.alert?.severity === 'critical'
+  if (isUnobserved(record.head)) record.head = toDiagnosis(symptom)
 }

@@ -1,43 +1,43 @@
 import { expect, test } from 'vitest'
-import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
+import { CONSOLE_MESSAGES } from '../../../contract/console-sentences'
 import type { AlertState } from '../../../contract/health'
 import {
   knownOr,
   unknown,
-  type Fence,
+  type Epoch,
   type GroupObservation,
   type Measured,
   type NodeObservation,
 } from '../../../core/observation'
-import { derive, eventsBetween, say, type HealthIssue } from '../../../core/observe'
-import { answered, expecting, momentOf, NOW, silent } from '../../../core/observe/cluster.fixture'
-import { broker, BROKERS, queueWord } from '../../../core/observe/groups.fixture'
-import { Book } from './book'
-import { cardOf } from './card'
+import { derive, eventsBetween, renderMessage, type HealthIssue } from '../../../core/observe'
+import { responding, expectedMembers, momentOf, NOW, unreachable } from '../../../core/observe/cluster.fixture'
+import { broker, BROKERS, queueReport } from '../../../core/observe/groups.fixture'
+import { IncidentTracker } from './book'
+import { toIncidentCard } from './card'
 
 const UNTOLD = unknown('not-reported')
-const epoch = (value: bigint): Fence => ({ kind: 'redis-epoch', value })
-const writer = (value: bigint): Fence => ({ kind: 'writer', value })
+const epoch = (value: bigint): Epoch => ({ kind: 'redis-epoch', value })
+const writer = (value: bigint): Epoch => ({ kind: 'writer', value })
 
 function member(
   id: string,
   follows: string,
-  fence: Measured<Fence>,
+  fence: Measured<Epoch>,
   more: Partial<GroupObservation> = {},
 ): NodeObservation {
-  const said = answered(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows })
+  const said = responding(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows })
   return { ...said, groups: said.groups.map((group) => ({ ...group, members: UNTOLD, fence, ...more })) }
 }
 
 /** How each incident ended that these moments have opened. */
 function outcomesOf(...steps: NodeObservation[][]): (string | null)[] {
-  const book = new Book('c')
+  const book = new IncidentTracker('c')
   for (const moment of steps.map((step) => momentOf(step)))
     book.step({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null })
-  return book.holders.map(({ kept }) => kept.outcome && say(kept.outcome, CONSOLE_SENTENCES))
+  return book.incidents.map(({ kept }) => kept.outcome && renderMessage(kept.outcome, CONSOLE_MESSAGES))
 }
 
-const allIn = (fence: Measured<Fence>) => ['n1', 'n2', 'n3'].map((id) => member(id, 'n1', fence))
+const allIn = (fence: Measured<Epoch>) => ['n1', 'n2', 'n3'].map((id) => member(id, 'n1', fence))
 
 test('a primary has not stepped down because its epoch becomes known, or because it writes for the first time', () => {
   expect(outcomesOf(allIn(UNTOLD), allIn(epoch(0n)), allIn(UNTOLD))).toEqual([])
@@ -47,7 +47,11 @@ test('a primary has not stepped down because its epoch becomes known, or because
 
 test('a new primary that does not know its epoch yet is not given that of a standby', () => {
   expect(
-    outcomesOf(allIn(epoch(0n)), [silent('n1', 'refused'), member('n2', 'n2', UNTOLD), member('n3', 'n1', epoch(0n))]),
+    outcomesOf(allIn(epoch(0n)), [
+      unreachable('n1', 'refused'),
+      member('n2', 'n2', UNTOLD),
+      member('n3', 'n1', epoch(0n)),
+    ]),
   ).toEqual(['n2 took over.'])
 })
 
@@ -69,15 +73,15 @@ const firing = ({ key, code, severity, nodeId, sentence, cause, advice }: Health
 
 /** The first card after each step but the first. Each issue fires at once. */
 function cardsOf(...steps: NodeObservation[][]) {
-  const book = new Book('c')
+  const book = new IncidentTracker('c')
   return steps
     .map((step) => {
-      const moment = momentOf(step, expecting(step.map(({ nodeId }) => nodeId)))
+      const moment = momentOf(step, expectedMembers(step.map(({ nodeId }) => nodeId)))
       const derivation = derive(moment, NOW)
       book.step({ moment, derivation, events: [], alerts: derivation.issues.map(firing), lab: null })
-      return book.holders
-        .map(({ kept }) => cardOf(kept))
-        .map(({ what, advice }) => [what.map((each) => say(each, CONSOLE_SENTENCES)).join(' '), advice])[0]
+      return book.incidents
+        .map(({ kept }) => toIncidentCard(kept))
+        .map(({ what, advice }) => [what.map((each) => renderMessage(each, CONSOLE_MESSAGES)).join(' '), advice])[0]
     })
     .slice(1)
 }
@@ -87,7 +91,7 @@ test('a card does not say that there is no primary while its commits wait for a 
   const [n2, n3] = [member('n2', 'n1', epoch(1n)), member('n3', 'n1', epoch(1n))]
   const [during, after] = cardsOf(
     [primary('n2'), n2, n3],
-    [primary(), silent('n2', 'timeout'), n3],
+    [primary(), unreachable('n2', 'timeout'), n3],
     [primary('n2'), n2, n3],
   )
   expect(during).toEqual(['n2 went silent. Writes wait.', 'advice.restore-standbys'])
@@ -97,7 +101,7 @@ test('a card does not say that there is no primary while its commits wait for a 
 test('a card advises a promotion while there is no primary, and warns against the old one afterwards', () => {
   const manual = (id: string, follows: string, fence: bigint) =>
     member(id, follows, epoch(fence), { failover: 'manual' })
-  const gone = silent('n1', 'refused')
+  const gone = unreachable('n1', 'refused')
   expect(
     cardsOf(
       [manual('n1', 'n1', 1n), manual('n2', 'n1', 1n)],
@@ -114,12 +118,12 @@ test('a card names the groups whose writes a failed member has stopped', () => {
   // Only mq1 and mq2 hold q0.
   const wordsOf = (id: string) =>
     [0, 1, 2]
-      .map((at) => queueWord(id, at))
+      .map((at) => queueReport(id, at))
       .flatMap((word, at) =>
         at > 0 ? [word] : id === 'mq3' ? [] : [{ ...word, members: knownOr(word.members, []).slice(0, 2) }],
       )
   const all = BROKERS.map((id) => broker(id, wordsOf(id)))
-  expect(cardsOf(all, [silent('mq1', 'refused'), ...all.slice(1)])[0]?.[0]).toBe(
+  expect(cardsOf(all, [unreachable('mq1', 'refused'), ...all.slice(1)])[0]?.[0]).toBe(
     'mq1 began to refuse connections. Writes stopped in q0.',
   )
 })
@@ -127,10 +131,10 @@ test('a card names the groups whose writes a failed member has stopped', () => {
 test('a primary of one group among several that learns its epoch late has taken over once', () => {
   const withWatchers = (...data: NodeObservation[]) =>
     momentOf(
-      [...data, broker('s1', [{ ...queueWord('s1', 0), groupId: 'sentinels', kind: 'watchers', members: UNTOLD }])],
-      expecting(['n1', 'n2', 's1']),
+      [...data, broker('s1', [{ ...queueReport('s1', 0), groupId: 'sentinels', kind: 'watchers', members: UNTOLD }])],
+      expectedMembers(['n1', 'n2', 's1']),
     )
-  const ledBy = (id: string, fence: Measured<Fence>) =>
+  const ledBy = (id: string, fence: Measured<Epoch>) =>
     withWatchers(member('n1', id, id === 'n1' ? fence : epoch(0n)), member('n2', id, fence))
   const [first, unfenced, fenced] = [ledBy('n1', epoch(0n)), ledBy('n2', UNTOLD), ledBy('n2', epoch(1n))]
   expect(

@@ -1,108 +1,114 @@
-/** Follows who leads a cluster: a time without a leader, and an election, are signs. Pure. */
-import { isOrdered, leaderOf, takesWrites, type Sentence } from '../../../core/observe'
-import { words } from './case'
+/** Tracks the leader of a cluster, and reports leaderless periods and elections as symptoms. Pure. */
+import { isOrderedEpoch, leaderOf, isWritableKind, type LocalizedMessage } from '../../../core/observe'
+import { incidentMessage } from './case'
 import { INCIDENT_LIMITS } from './limits'
-import { nameIn, type Scene, type Sign } from './signs'
+import { memberName, type IncidentSnapshot, type Symptom } from './signs'
 
-/** A time in which writes go on. */
-interface Reign {
+/** A period in which writes are accepted under one leader. */
+interface LeaderTerm {
   /** Null if the cluster needs no leader. */
   readonly leaderId: string | null
   readonly fenceKey: string
-  /** Empty if it is not known, or does not tell reigns apart. */
+  /** The epoch. Empty if it is unknown or does not distinguish terms. */
   readonly fence: string
 }
 
-/** From the end of one reign to the beginning of the next. */
-export interface Vacancy {
-  /** Null if the console did not see it end. */
-  readonly from: Reign | null
+/** The time from the end of one leader term to the start of the next. */
+export interface LeaderlessPeriod {
+  /** The previous term; null if the console did not see it end. */
+  readonly from: LeaderTerm | null
   readonly sinceMs: number
   /**
-   * When the other members last heard the old leader: one that hangs or is cut off is of no use long before they give
-   * it up.
+   * When the other members last had contact with the old leader. A hung or partitioned leader is unavailable long
+   * before they declare it failed.
    */
   missedSinceMs: number
-  /** Its time before the state was last unknown. `missedSinceMs` then is when the state was known again. */
+  /**
+   * The duration accumulated before the state was last unknown. `missedSinceMs` is then when the state became known
+   * again.
+   */
   countedMs: number
-  /** The state was unknown for so long that nobody can say how long it lasted. */
+  /** The state was unknown for so long that the duration cannot be determined. */
   isPartlySeen: boolean
-  /** Null while nobody leads. */
-  filled: { readonly by: Reign; readonly atMs: number } | null
-  /** The user asked for it, or for what led to it. */
+  /** The next term and its start; null while there is no leader. */
+  filled: { readonly by: LeaderTerm; readonly atMs: number } | null
+  /** The user requested it, or the change that caused it. */
   isPlanned: boolean
-  /** The primary stayed, and its commits waited for standbys. */
+  /** The primary remained, and its commits waited for standbys. */
   isWait: boolean
 }
 
-function reignIn({ derivation }: Scene): Reign | null {
+function currentTerm({ derivation }: IncidentSnapshot): LeaderTerm | null {
   const { fence, store, margin } = derivation
   if (store !== undefined && (margin.canLose ?? -1) >= 0)
     return { leaderId: null, fenceKey: 'fence.unknown', fence: '' }
   const leaderId = leaderOf(derivation)
   if (leaderId === null) return null
-  return 'value' in fence && isOrdered(fence.value)
+  return 'value' in fence && isOrderedEpoch(fence.value)
     ? { leaderId, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) }
     : { leaderId, fenceKey: 'fence.unknown', fence: '' }
 }
 
-function lastHeard(
-  { moment, derivation: { atMs } }: Scene,
+function leaderLastSeenMs(
+  { moment, derivation: { atMs } }: IncidentSnapshot,
   nodeId: string | null | undefined,
   isReplaced: boolean,
 ): number {
-  const links = moment.observations.flatMap((said) =>
-    said.links.flatMap(({ peerId, connected, silentForMs }) =>
+  const links = moment.observations.flatMap((observation) =>
+    observation.links.flatMap(({ peerId, connected, silentForMs }) =>
       peerId === nodeId && typeof silentForMs === 'number'
-        ? [{ connected, silentForMs, heardAtMs: said.atMs - silentForMs }]
+        ? [{ connected, silentForMs, heardAtMs: observation.atMs - silentForMs }]
         : [],
     ),
   )
   const agoMs = atMs - Math.max(...links.map(({ heardAtMs }) => heardAtMs))
   if (agoMs > INCIDENT_LIMITS.missedAfterMs) return agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
-  // A killed leader may be replaced between two looks of the console. On a closed link even a short silence counts.
+  // A killed leader may be replaced between two polls. On a closed link, even a short time without contact counts.
   const closedMs = Math.min(
     ...links.flatMap(({ connected, silentForMs }) => (connected === false ? [silentForMs] : [])),
   )
   return isReplaced && closedMs < INCIDENT_LIMITS.newsMs ? atMs - closedMs : atMs
 }
 
-/** Such a reign lasts through configurations: members come and go, and writes wait for them, while the first stays. */
-const isAppointed = ({ fenceKey }: Reign): boolean => fenceKey === 'fence.configuration'
-const isSame = (one: Reign | null, other: Reign): boolean =>
+/**
+ * An appointed leader's term spans configurations: members join and leave, and writes wait for them, while the leader
+ * stays the same.
+ */
+const isAppointed = ({ fenceKey }: LeaderTerm): boolean => fenceKey === 'fence.configuration'
+const isSameTerm = (one: LeaderTerm | null, other: LeaderTerm): boolean =>
   one?.leaderId === other.leaderId &&
   (one.fence === other.fence || one.fence === '' || other.fence === '' || isAppointed(other))
 
-/** How many groups take writes. */
-export const writersIn = ({ totals }: Scene['derivation']): number =>
-  totals?.kinds.filter(({ kind }) => takesWrites(kind)).reduce((sum, { total }) => sum + total, 0) ?? 1
+/** Returns the number of groups that accept writes. */
+export const countWritableGroups = ({ totals }: IncidentSnapshot['derivation']): number =>
+  totals?.kinds.filter(({ kind }) => isWritableKind(kind)).reduce((sum, { total }) => sum + total, 0) ?? 1
 
-export class Reigns {
-  vacancy: Vacancy | null = null
-  private last: Reign | null = null
+export class LeaderTermTracker {
+  leaderlessPeriod: LeaderlessPeriod | null = null
+  private last: LeaderTerm | null = null
   private unknownSinceMs: number | null = null
 
-  /** What happened while nobody looked is not known. */
-  forget(): void {
-    this.vacancy = this.last = null
+  /** Discards the state, because events during a gap in observation are unknown. */
+  reset(): void {
+    this.leaderlessPeriod = this.last = null
   }
 
-  /** Returns the sign of the vacancy that lasts, or that still waits for its cause. */
-  step(scene: Scene, isPlanned: boolean): Sign | null {
-    const { atMs, state } = scene.derivation
-    // Of several groups the derivation names the leader of the worst, which may be another group at any time.
-    if (writersIn(scene.derivation) !== 1) return null
+  /** Returns the symptom of a leaderless period that is ongoing or still waits for its cause. */
+  step(snapshot: IncidentSnapshot, isPlanned: boolean): Symptom | null {
+    const { atMs, state } = snapshot.derivation
+    // With several groups, the derivation names the leader of the worst group, which may change at any time.
+    if (countWritableGroups(snapshot.derivation) !== 1) return null
     if (state === 'unknown') {
       this.unknownSinceMs ??= atMs
-      if ((this.vacancy?.filled ?? null) === null) return null
+      if ((this.leaderlessPeriod?.filled ?? null) === null) return null
     }
-    const [before, named] = [this.last, reignIn(scene)]
-    const now = state === 'no-quorum' ? null : named
+    const [before, reportedTerm] = [this.last, currentTerm(snapshot)]
+    const now = state === 'no-quorum' ? null : reportedTerm
     this.last = now ?? before
-    const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSame(before, now)
-    if (hasEnded && this.vacancy?.filled !== null) {
-      const missedSinceMs = lastHeard(scene, before?.leaderId, now !== null)
-      this.vacancy = {
+    const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSameTerm(before, now)
+    if (hasEnded && this.leaderlessPeriod?.filled !== null) {
+      const missedSinceMs = leaderLastSeenMs(snapshot, before?.leaderId, now !== null)
+      this.leaderlessPeriod = {
         from: before,
         sinceMs: atMs,
         missedSinceMs,
@@ -113,17 +119,19 @@ export class Reigns {
         isWait: false,
       }
     }
-    if (state !== 'unknown') this.leaveOutUnknown(now, atMs)
-    const { vacancy } = this
-    if (vacancy === null) return null
-    if (vacancy.filled === null)
-      vacancy.isWait =
-        named !== null && (now === null || vacancy.isWait) && (vacancy.from ?? named).leaderId === named.leaderId
-    if (now !== null) vacancy.filled ??= { by: now, atMs }
-    const { from, sinceMs, filled } = vacancy
+    if (state !== 'unknown') this.excludeUnknownTime(now, atMs)
+    const { leaderlessPeriod: period } = this
+    if (period === null) return null
+    if (period.filled === null)
+      period.isWait =
+        reportedTerm !== null &&
+        (now === null || period.isWait) &&
+        (period.from ?? reportedTerm).leaderId === reportedTerm.leaderId
+    if (now !== null) period.filled ??= { by: now, atMs }
+    const { from, sinceMs, filled } = period
     const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
-    const hasPrimary = scene.derivation.rule === 'primary'
-    const why = hasPrimary
+    const hasPrimary = snapshot.derivation.rule === 'primary'
+    const causeAndAdvice = hasPrimary
       ? { likelyCause: 'cause.primary-gone', advice: 'advice.promote' }
       : { likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
     const outage = {
@@ -131,34 +139,36 @@ export class Reigns {
       cause: 'quorum-lost',
       nodeIds: [],
       isSure: false,
-      sentence: words('incident.outage'),
+      sentence: incidentMessage('incident.outage'),
       likelyCause: 'cause.several-down',
       advice: 'advice.restore-members',
     }
-    if (vacancy.isWait) return outage
+    if (period.isWait) return outage
     if (from === null)
       return {
         ...common,
         cause: 'no-leader',
         nodeIds: [],
         isSure: false,
-        sentence: words(hasPrimary ? 'incident.found-leaderless.primary' : 'incident.found-leaderless'),
-        ...why,
+        sentence: incidentMessage(hasPrimary ? 'incident.found-leaderless.primary' : 'incident.found-leaderless'),
+        ...causeAndAdvice,
       }
-    vacancy.isPlanned ||=
+    period.isPlanned ||=
       isPlanned ||
-      (filled !== null && filled.by.leaderId !== from.leaderId && filled.by.leaderId === scene.lab?.options.prefer?.[0])
-    if (from.leaderId === null || (isAppointed(from) && (filled === null || isSame(from, filled.by)))) return outage
+      (filled !== null &&
+        filled.by.leaderId !== from.leaderId &&
+        filled.by.leaderId === snapshot.lab?.options.prefer?.[0])
+    if (from.leaderId === null || (isAppointed(from) && (filled === null || isSameTerm(from, filled.by)))) return outage
     return {
       ...common,
       cause: 'stepped-down',
-      nodeIds: isShortOfVoters(scene) ? [] : [from.leaderId],
+      nodeIds: isShortOfVoters(snapshot) ? [] : [from.leaderId],
       isSure:
-        !vacancy.isPlanned &&
+        !period.isPlanned &&
         atMs - sinceMs >= INCIDENT_LIMITS.causeWaitMs &&
-        (filled === null || !isSame(from, filled.by)),
-      sentence: words(hasPrimary ? 'incident.stepped-down.primary' : 'incident.stepped-down', {
-        name: nameIn(scene, from.leaderId),
+        (filled === null || !isSameTerm(from, filled.by)),
+      sentence: incidentMessage(hasPrimary ? 'incident.stepped-down.primary' : 'incident.stepped-down', {
+        name: memberName(snapshot, from.leaderId),
       }),
       ...(hasPrimary
         ? { likelyCause: 'cause.stepped-down.primary', advice: 'advice.watch-primary' }
@@ -166,32 +176,37 @@ export class Reigns {
     }
   }
 
-  /** A time in which the state was unknown is no time without a leader. */
-  private leaveOutUnknown(now: Reign | null, atMs: number): void {
-    const { vacancy, unknownSinceMs } = this
+  /** Time in which the state was unknown does not count as leaderless. */
+  private excludeUnknownTime(now: LeaderTerm | null, atMs: number): void {
+    const { leaderlessPeriod: period, unknownSinceMs } = this
     this.unknownSinceMs = null
-    if (unknownSinceMs === null || vacancy?.filled !== null) return
-    if (vacancy.sinceMs < unknownSinceMs) vacancy.countedMs += Math.max(0, unknownSinceMs - vacancy.missedSinceMs)
-    vacancy.missedSinceMs = atMs
-    vacancy.isPartlySeen ||= atMs - unknownSinceMs > INCIDENT_LIMITS.aftermathMs
-    // The same leader is back in sight, and may never have been away.
+    if (unknownSinceMs === null || period?.filled !== null) return
+    if (period.sinceMs < unknownSinceMs) period.countedMs += Math.max(0, unknownSinceMs - period.missedSinceMs)
+    period.missedSinceMs = atMs
+    period.isPartlySeen ||= atMs - unknownSinceMs > INCIDENT_LIMITS.aftermathMs
+    // The same leader is observed again, and may never have been down.
     if (
       now !== null &&
-      isSame(vacancy.from, now) &&
-      (vacancy.isPartlySeen || vacancy.countedMs < INCIDENT_LIMITS.needMs)
+      isSameTerm(period.from, now) &&
+      (period.isPartlySeen || period.countedMs < INCIDENT_LIMITS.needMs)
     )
-      this.vacancy = null
+      this.leaderlessPeriod = null
   }
 }
 
-const isShortOfVoters = ({ derivation: { margin } }: Scene): boolean => margin.answering < margin.needed
+const isShortOfVoters = ({ derivation: { margin } }: IncidentSnapshot): boolean => margin.answering < margin.needed
 
-/** `afterMs` is 0 if the console saw no time without a leader, or not all of it. */
-export function outcomeOf(scene: Scene, { from, isWait, isPartlySeen }: Vacancy, by: Reign, afterMs: number): Sentence {
-  if (isWait || by.leaderId === null || (isAppointed(by) && isSame(from, by)))
-    return words(isPartlySeen ? 'incident.went-on.unseen' : 'incident.went-on', { afterMs })
-  const parameters = { leader: nameIn(scene, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
+/** `afterMs` is 0 if the console observed no leaderless period, or only part of it. */
+export function describeOutcome(
+  snapshot: IncidentSnapshot,
+  { from, isWait, isPartlySeen }: LeaderlessPeriod,
+  by: LeaderTerm,
+  afterMs: number,
+): LocalizedMessage {
+  if (isWait || by.leaderId === null || (isAppointed(by) && isSameTerm(from, by)))
+    return incidentMessage(isPartlySeen ? 'incident.went-on.unseen' : 'incident.went-on', { afterMs })
+  const parameters = { leader: memberName(snapshot, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
   const how =
     `${by.leaderId === from?.leaderId ? 'led-again' : 'took-over'}${by.fence === '' ? '.unfenced' : ''}` as const
-  return words(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
+  return incidentMessage(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
 }

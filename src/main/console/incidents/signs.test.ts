@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import type { AlertState } from '../../../contract/health'
 import { derive } from '../../../core/observe'
-import { answered, leader, momentOf, NOW } from '../../../core/observe/cluster.fixture'
-import { signsOf } from './signs'
+import { responding, leader, momentOf, NOW } from '../../../core/observe/cluster.fixture'
+import { collectSymptoms } from './signs'
 
 test('an alert that only informs is no sign of an incident', () => {
-  const moment = momentOf([answered('n1'), leader('n2'), answered('n3')])
+  const moment = momentOf([responding('n1'), leader('n2'), responding('n3')])
   const alert = (code: string, severity: AlertState['severity']): AlertState => ({
     id: code,
     clusterId: 'c1',
@@ -26,7 +26,7 @@ test('an alert that only informs is no sign of an incident', () => {
     acknowledged: null,
     silencedUntilMs: null,
   })
-  const signs = signsOf({
+  const signs = collectSymptoms({
     moment,
     derivation: derive(moment, NOW),
     events: [],

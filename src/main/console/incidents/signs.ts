@@ -1,31 +1,31 @@
-/** A sign is one thing that is wrong with a cluster now: a fault of the Lab, or an open alert. Pure. */
+/** A symptom is one current problem of a cluster: a lab fault or an open alert. Pure. */
 import type { AlertState } from '../../../contract/health'
-import type { FaultInForce, SandboxState } from '../../../contract/sandbox'
+import type { ActiveFault, ManagedClusterState } from '../../../contract/sandbox'
 import type { ClusterMoment } from '../../../core/observation'
-import type { ClusterDerivation, ClusterEvent, Sentence } from '../../../core/observe'
-import { FAMILIES, words, type Family, type Head } from './case'
+import type { ClusterDerivation, ClusterEvent, LocalizedMessage } from '../../../core/observe'
+import { FAMILIES, incidentMessage, type Family, type IncidentDiagnosis } from './case'
 import { INCIDENT_LIMITS } from './limits'
 
-/** A cluster at one moment. */
-export interface Scene {
+/** The state of a cluster at one moment, as input to incident tracking. */
+export interface IncidentSnapshot {
   readonly moment: ClusterMoment
   readonly derivation: ClusterDerivation
   readonly events: readonly ClusterEvent[]
   /** Pending and firing. */
   readonly alerts: readonly AlertState[]
-  /** Null if others run the cluster. */
-  readonly lab: Pick<SandboxState, 'phase' | 'nodes' | 'faults' | 'operation' | 'options'> | null
-  /** Of a switchover that the engine marks as planned. */
+  /** Null for an attached cluster. */
+  readonly lab: Pick<ManagedClusterState, 'phase' | 'nodes' | 'faults' | 'operation' | 'options'> | null
+  /** The phase of a switchover that the engine marks as planned. */
   readonly switchover?: 'on-time' | 'overdue' | null
 }
 
-export interface Sign extends Omit<Head, 'rank'> {
-  /** The same for as long as it lasts, and when it comes again. */
+export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
+  /** Stable while the symptom lasts, and across recurrences. */
   readonly key: string
   readonly sinceMs: number
-  /** It is enough for an incident. */
+  /** The symptom is confirmed, which is enough to open an incident. */
   readonly isSure: boolean
-  /** False if it is gone, and its alert waits whether it stays away. */
+  /** False if the issue is gone and its alert has not resolved yet. */
   readonly isPresent: boolean
   readonly alert?: AlertState
   readonly faultId?: string
@@ -54,60 +54,66 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'cannot-take-over': 'effect',
   'canary-refused': 'effect',
 }
-/** What the key of that issue begins with. */
-export const PARTITION = 'link-failed:partition'
+/** The key prefix of partition issues. */
+export const PARTITION_KEY_PREFIX = 'link-failed:partition'
 const NO_SPACE = /^(no-?space|disk-nearly-full)$/i
 
-export const isCause = ({ family }: Pick<Sign, 'family'>): boolean => family !== 'effect'
+export const isCause = ({ family }: Pick<Symptom, 'family'>): boolean => family !== 'effect'
 
 export const NOT_OBSERVED = 'not-observed'
 
-/** An effect that leaves writes alone, such as a lag. */
-export const isWarning = (sign: Sign): boolean =>
-  !isCause(sign) && sign.alert !== undefined && sign.alert.severity !== 'critical' && !sign.stopsWrites
+/** True for an effect that does not stop writes, such as lag. */
+export const isWarning = (symptom: Symptom): boolean =>
+  !isCause(symptom) && symptom.alert !== undefined && symptom.alert.severity !== 'critical' && !symptom.stopsWrites
 
-/** Its alert fires, and says that writes have stopped. */
-export const stopsWrites = ({ alert, isPresent, stopsWrites: refuses }: Sign): boolean =>
+/** True if the symptom's alert is firing and means that writes have stopped. */
+export const stopsWrites = ({ alert, isPresent, stopsWrites: refuses }: Symptom): boolean =>
   isPresent &&
   alert?.phase === 'firing' &&
   (refuses === true || alert.code === 'quorum-lost' || alert.code === 'no-leader')
 
-export const unobservedIn = ({ derivation }: Scene): readonly string[] =>
+export const unobservedMemberIds = ({ derivation }: IncidentSnapshot): readonly string[] =>
   derivation.issues.find(({ code }) => code === NOT_OBSERVED)?.nodeIds ?? []
 
-/** Members whose start is under way and has met no trouble. */
-export const startingIn = (lab: Scene['lab']): string[] =>
+/** Returns the members that are starting and have had no error. */
+export const startingMemberIds = (lab: IncidentSnapshot['lab']): string[] =>
   (lab?.nodes ?? []).flatMap(({ nodeId, state, reason }) =>
     state === 'starting' && reason === undefined ? [nodeId] : [],
   )
 
-export const nameIn = ({ derivation }: Scene, nodeId: string): string =>
+export const memberName = ({ derivation }: IncidentSnapshot, nodeId: string): string =>
   derivation.topology.nodes.find(({ id }) => id === nodeId)?.name ?? nodeId
 
-export function named(scene: Scene, nodeIds: readonly string[]): Sentence['parameters'] {
+export function memberNameParameters(
+  snapshot: IncidentSnapshot,
+  nodeIds: readonly string[],
+): LocalizedMessage['parameters'] {
   const { namesShownMax } = INCIDENT_LIMITS
   const names = nodeIds
     .slice(0, namesShownMax)
-    .map((id) => nameIn(scene, id))
+    .map((id) => memberName(snapshot, id))
     .sort()
   return { names: [...names, ...(nodeIds.length > namesShownMax ? ['…'] : [])].join(', '), count: nodeIds.length }
 }
 
-function faultInWords(
-  scene: Scene,
-  { fault }: FaultInForce,
-): Pick<Sign, 'family' | 'cause' | 'nodeIds' | 'sentence'> | null {
+function describeFault(
+  snapshot: IncidentSnapshot,
+  { fault }: ActiveFault,
+): Pick<Symptom, 'family' | 'cause' | 'nodeIds' | 'sentence'> | null {
   if (fault.kind === 'link') {
     const cause = fault.cut ? 'link-cut' : 'link-degraded'
     return {
       family: 'network',
       cause,
       nodeIds: [fault.from, fault.to].sort(),
-      sentence: words(`incident.lab.${cause}.${fault.bothWays ? 'both' : 'one'}`, { from: fault.from, to: fault.to }),
+      sentence: incidentMessage(`incident.lab.${cause}.${fault.bothWays ? 'both' : 'one'}`, {
+        from: fault.from,
+        to: fault.to,
+      }),
     }
   }
   if (fault.kind === 'partition') {
-    const alone = scene.moment.expected.flatMap(({ id }) => (fault.groups.flat().includes(id) ? [] : [[id]]))
+    const alone = snapshot.moment.expected.flatMap(({ id }) => (fault.groups.flat().includes(id) ? [] : [[id]]))
     const [most = [], ...others] = [...fault.groups, ...alone].sort((one, other) => other.length - one.length)
     const nodeIds = others.flat().sort()
     return nodeIds.length === 0
@@ -116,32 +122,32 @@ function faultInWords(
           family: 'network',
           cause: 'partition',
           nodeIds,
-          sentence: words('incident.lab.partition', { cut: nodeIds.join(', '), rest: most.join(', ') }),
+          sentence: incidentMessage('incident.lab.partition', { cut: nodeIds.join(', '), rest: most.join(', ') }),
         }
   }
-  // A process that ended without the Lab has a reason, and an alert tells of it.
+  // A process that exited without a lab fault has a reason, and an alert reports it.
   if (
     fault.kind === 'stopped' ||
-    (fault.kind === 'killed' && scene.lab?.nodes.find(({ nodeId }) => nodeId === fault.nodeId)?.reason !== undefined)
+    (fault.kind === 'killed' && snapshot.lab?.nodes.find(({ nodeId }) => nodeId === fault.nodeId)?.reason !== undefined)
   )
     return null
   return {
     family: fault.kind === 'lying' ? 'lie' : 'member',
     cause: fault.kind,
     nodeIds: [fault.nodeId],
-    sentence: words(`incident.lab.${fault.kind}`, named(scene, [fault.nodeId])),
+    sentence: incidentMessage(`incident.lab.${fault.kind}`, memberNameParameters(snapshot, [fault.nodeId])),
   }
 }
 
-function faultSigns(scene: Scene): Sign[] {
-  return (scene.lab?.faults ?? []).flatMap((each) => {
-    const told = faultInWords(scene, each)
-    return told === null
+function faultSymptoms(snapshot: IncidentSnapshot): Symptom[] {
+  return (snapshot.lab?.faults ?? []).flatMap((each) => {
+    const described = describeFault(snapshot, each)
+    return described === null
       ? []
       : [
           {
-            ...told,
-            key: `lab:${told.cause}:${told.nodeIds.join()}`,
+            ...described,
+            key: `lab:${described.cause}:${described.nodeIds.join()}`,
             faultId: each.id,
             sinceMs: each.sinceMs,
             isSure: true,
@@ -153,51 +159,51 @@ function faultSigns(scene: Scene): Sign[] {
   })
 }
 
-/** Says how a member fails. One that is known not to run needs no second look. */
-function memberSign(scene: Scene, sign: Sign, nodeId: string): Sign {
-  const said = scene.moment.observations.find((each) => each.nodeId === nodeId)
-  const process = scene.lab?.nodes.find((each) => each.nodeId === nodeId)
-  const as = (cause: 'killed' | 'ended' | 'refused' | 'silent', isSure: boolean): Sign => ({
-    ...sign,
+/** Classifies a member failure. A member that is known not to run is confirmed immediately. */
+function memberSymptom(snapshot: IncidentSnapshot, symptom: Symptom, nodeId: string): Symptom {
+  const observation = snapshot.moment.observations.find((each) => each.nodeId === nodeId)
+  const process = snapshot.lab?.nodes.find((each) => each.nodeId === nodeId)
+  const withCause = (cause: 'killed' | 'ended' | 'refused' | 'silent', isConfirmed: boolean): Symptom => ({
+    ...symptom,
     cause,
-    isSure,
-    sentence: words(`incident.${cause}`, {
-      ...named(scene, [nodeId]),
-      ...(cause === 'ended' && { reason: said?.reason ?? '' }),
+    isSure: isConfirmed,
+    sentence: incidentMessage(`incident.${cause}`, {
+      ...memberNameParameters(snapshot, [nodeId]),
+      ...(cause === 'ended' && { reason: observation?.reason ?? '' }),
     }),
   })
-  if (!sign.isPresent) return sign
-  const isAwaited = said?.reachability === 'unknown' && process !== undefined && process.reason === undefined
-  if (said?.reachability === 'stopped' || isAwaited)
-    return { ...sign, key: `planned:${nodeId}`, family: 'planned', isSure: false }
-  if (said?.reachability === 'ended') return as(process?.state === 'killed' ? 'killed' : 'ended', true)
-  if (said?.reachability === 'refused') return as('refused', true)
-  return said?.reachability === 'timeout' ? as('silent', sign.isSure) : sign
+  if (!symptom.isPresent) return symptom
+  const isAwaited = observation?.reachability === 'unknown' && process !== undefined && process.reason === undefined
+  if (observation?.reachability === 'stopped' || isAwaited)
+    return { ...symptom, key: `planned:${nodeId}`, family: 'planned', isSure: false }
+  if (observation?.reachability === 'ended') return withCause(process?.state === 'killed' ? 'killed' : 'ended', true)
+  if (observation?.reachability === 'refused') return withCause('refused', true)
+  return observation?.reachability === 'timeout' ? withCause('silent', symptom.isSure) : symptom
 }
 
-/** Where members measure no links, a partition shows only as members that answer and do not follow. */
-const isLeftOut = ({ moment }: Scene, { nodeIds }: Sign): boolean =>
+/** If members report no links, a partition shows only as members that respond but do not follow the leader. */
+const looksPartitioned = ({ moment }: IncidentSnapshot, { nodeIds }: Symptom): boolean =>
   nodeIds.length > 0 && moment.observations.every(({ links }) => links.length === 0)
 
 /**
- * Each leader change has had its own incident, and members disagree for a moment after each. An alert that only informs
- * is no disturbance.
+ * Each leader change already has its own incident, and members disagree briefly after each. Informational alerts are
+ * not symptoms.
  */
-const isSign = ({ moment }: Scene, { code, severity, sinceMs }: AlertState): boolean =>
+const isSymptom = ({ moment }: IncidentSnapshot, { code, severity, sinceMs }: AlertState): boolean =>
   severity !== 'info' &&
   code !== 'leader-changes' &&
   (code !== 'members-disagree' || moment.atMs - sinceMs >= INCIDENT_LIMITS.newsMs)
 
-function alertSign(scene: Scene, alert: AlertState): Sign {
+function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
   const { code, issueKey: key, nodeId, peerId, sentence, sinceMs, advice } = alert
-  const issue = scene.derivation.issues.find((each) => each.key === key)
+  const issue = snapshot.derivation.issues.find((each) => each.key === key)
   const onHost = code.startsWith('host-')
-    ? scene.moment.expected.filter(({ host }) => host === sentence.parameters['name']).map(({ id }) => id)
+    ? snapshot.moment.expected.filter(({ host }) => host === sentence.parameters['name']).map(({ id }) => id)
     : null
   const isFull =
     (code === 'engine-alarm' && NO_SPACE.test(String(sentence.parameters['alarm']))) ||
     (code === 'quota' && issue?.severity === 'critical')
-  const sign: Sign = {
+  const symptom: Symptom = {
     key,
     alert,
     sentence: issue?.sentence ?? sentence,
@@ -205,83 +211,91 @@ function alertSign(scene: Scene, alert: AlertState): Sign {
     advice,
     likelyCause: alert.cause,
     family: isFull ? 'space' : issue?.isEffect ? 'effect' : (FAMILY_OF[code] ?? 'other'),
-    cause: isFull ? 'disk-full' : key.startsWith(PARTITION) ? 'partition' : code,
+    cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
     isSure: alert.phase === 'firing',
     isPresent: issue !== undefined,
     ...((issue?.stopsWrites ?? (issue?.stopsSomeWrites && issue.severity === 'critical')) && { stopsWrites: true }),
   }
-  if (code === 'host-away' && sign.nodeIds.some((id) => unobservedIn(scene).includes(id)))
-    return { ...sign, family: 'other', cause: NOT_OBSERVED }
-  if (code === 'members-disagree' && isLeftOut(scene, sign)) {
+  if (code === 'host-away' && symptom.nodeIds.some((id) => unobservedMemberIds(snapshot).includes(id)))
+    return { ...symptom, family: 'other', cause: NOT_OBSERVED }
+  if (code === 'members-disagree' && looksPartitioned(snapshot, symptom)) {
     return {
-      ...sign,
+      ...symptom,
       family: 'network',
       cause: 'partition',
-      sentence: words(
-        scene.derivation.rule === 'primary' ? 'incident.left-out.primary' : 'incident.left-out',
-        named(scene, sign.nodeIds),
+      sentence: incidentMessage(
+        snapshot.derivation.rule === 'primary' ? 'incident.left-out.primary' : 'incident.left-out',
+        memberNameParameters(snapshot, symptom.nodeIds),
       ),
       likelyCause: 'cause.network-cut-both',
       advice: 'advice.check-network',
     }
   }
-  return code === 'node-failed' && nodeId !== null ? memberSign(scene, sign, nodeId) : sign
+  return code === 'node-failed' && nodeId !== null ? memberSymptom(snapshot, symptom, nodeId) : symptom
 }
 
-/** Causes before effects. */
-export function signsOf(scene: Scene): Sign[] {
-  const alerts = scene.alerts.filter((alert) => isSign(scene, alert)).map((alert) => alertSign(scene, alert))
-  const order = ({ family, alert }: Sign): number => (alert?.code === NOT_OBSERVED ? -1 : FAMILIES.indexOf(family))
-  return [...faultSigns(scene), ...alerts.sort((one, other) => order(one) - order(other))]
+/** Returns the symptoms, causes before effects. */
+export function collectSymptoms(snapshot: IncidentSnapshot): Symptom[] {
+  const alerts = snapshot.alerts
+    .filter((alert) => isSymptom(snapshot, alert))
+    .map((alert) => alertSymptom(snapshot, alert))
+  const order = ({ family, alert }: Symptom): number => (alert?.code === NOT_OBSERVED ? -1 : FAMILIES.indexOf(family))
+  return [...faultSymptoms(snapshot), ...alerts.sort((one, other) => order(one) - order(other))]
 }
 
-/** Causes that say more than the others of their family. */
-const TELLING = ['disk-full', 'member-damaged', 'host-away', 'partition', 'stepped-down', 'dependency-down']
+/** Causes that are more specific than the others of their family. */
+const SPECIFIC_CAUSES = ['disk-full', 'member-damaged', 'host-away', 'partition', 'stepped-down', 'dependency-down']
 
-export function rankOf({ faultId, family, cause, isSure }: Sign): number {
+export function rankOf({ faultId, family, cause, isSure: isConfirmed }: Symptom): number {
   if (faultId !== undefined) return 0
-  const isWeak = !isSure || family === 'effect'
-  return 2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) - Number(TELLING.includes(cause))
+  const isWeak = !isConfirmed || family === 'effect'
+  return 2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) - Number(SPECIFIC_CAUSES.includes(cause))
 }
 
-export function headOf(sign: Sign): Head {
-  const { family, cause, nodeIds, sentence, likelyCause, advice } = sign
+export function toDiagnosis(symptom: Symptom): IncidentDiagnosis {
+  const { family, cause, nodeIds, sentence, likelyCause, advice } = symptom
   return {
-    rank: rankOf(sign),
+    rank: rankOf(symptom),
     family,
     cause,
     nodeIds,
     sentence,
     likelyCause,
     advice,
-    ...(sign.stopsWrites && { stopsWrites: true }),
+    ...(symptom.stopsWrites && { stopsWrites: true }),
   }
 }
 
-/** The head with further members that fail with the first. Members that make up a host or a zone are named by it. */
-export function widened(scene: Scene, head: Head, { nodeIds: more, cause }: Sign): Head {
+/**
+ * Adds further members that failed together with the first. If they make up a whole host or zone, the message names it.
+ */
+export function extendDiagnosis(
+  snapshot: IncidentSnapshot,
+  head: IncidentDiagnosis,
+  { nodeIds: more, cause }: Symptom,
+): IncidentDiagnosis {
   const nodeIds = [...new Set([...head.nodeIds, ...more])].sort()
   if (nodeIds.length === head.nodeIds.length) return head
   if (!head.sentence.key.startsWith('incident.') || !('names' in head.sentence.parameters)) return { ...head, nodeIds }
-  const { expected } = scene.moment
+  const { expected } = snapshot.moment
   const place = (['host', 'domain'] as const).flatMap((kind) => {
     const name = expected.find(({ id }) => id === nodeIds[0])?.[kind]
     return name !== undefined && expected.every((member) => (member[kind] === name) === nodeIds.includes(member.id))
       ? [name]
       : []
   })[0]
-  const parameters = { ...head.sentence.parameters, ...named(scene, nodeIds) }
+  const parameters = { ...head.sentence.parameters, ...memberNameParameters(snapshot, nodeIds) }
   if (cause !== head.cause)
-    return { ...head, nodeIds, sentence: words('incident.gone', parameters), advice: 'advice.check-shared' }
+    return { ...head, nodeIds, sentence: incidentMessage('incident.gone', parameters), advice: 'advice.check-shared' }
   if (head.cause !== 'silent') return { ...head, nodeIds, sentence: { key: head.sentence.key, parameters } }
   return {
     ...head,
     nodeIds,
     sentence:
       place === undefined
-        ? words('incident.silent', parameters)
-        : words('incident.silent-place', { ...parameters, place }),
+        ? incidentMessage('incident.silent', parameters)
+        : incidentMessage('incident.silent-place', { ...parameters, place }),
     advice: 'advice.check-shared',
   }
 }

@@ -1,15 +1,15 @@
 /**
- * Gathers the clusters that have news. Deriving several in one go takes less processor time, and delays no answer that
- * is on its way.
+ * Batches clusters with new observations. Deriving several together uses less CPU time, and does not delay responses
+ * that are in flight.
  */
 
 /**
- * A batch ends this long after its last cluster has joined. Observations that arrive within this time are told as one
- * moment.
+ * A batch is flushed this long after its last cluster joined. Observations that arrive within this time are published
+ * as one moment.
  */
-const GATHER_MS = 40
+const DEBOUNCE_MS = 40
 /** Clusters can join a batch for this long. */
-const OPEN_MS = 110
+const JOIN_WINDOW_MS = 110
 
 interface Batch {
   readonly sinceMs: number
@@ -27,10 +27,11 @@ export class Batches<Item> {
     this.#onDue = onDue
   }
 
-  /** If the news is urgent, no later cluster joins the batch, and so none delays it. */
+  /** Adds an item. An urgent item closes the batch to later clusters, so that none delays it. */
   add(item: Item, isUrgent = false): void {
     if (!this.has(item)) {
-      if (this.#open !== null && Math.abs(this.#nowMs() - this.#open.sinceMs) < OPEN_MS) this.#open.timer.refresh()
+      if (this.#open !== null && Math.abs(this.#nowMs() - this.#open.sinceMs) < JOIN_WINDOW_MS)
+        this.#open.timer.refresh()
       else this.#open = this.#begin()
       this.#waiting.set(item, this.#open)
     }
@@ -52,7 +53,7 @@ export class Batches<Item> {
   }
 
   #begin(): Batch {
-    const batch = { sinceMs: this.#nowMs(), timer: setTimeout(() => this.#end(batch), GATHER_MS) }
+    const batch = { sinceMs: this.#nowMs(), timer: setTimeout(() => this.#end(batch), DEBOUNCE_MS) }
     return batch
   }
 

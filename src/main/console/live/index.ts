@@ -1,2 +1,2 @@
-export { createLive, createReplay, type Live, type Settled } from './live'
-export { watchForSleep, type SleepWatch } from './sleep'
+export { createLive, createReplay, type Live, type ClusterUpdate } from './live'
+export { createSleepDetector, type SleepDetector } from './sleep'

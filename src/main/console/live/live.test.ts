@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { ViewChange } from '../../../contract/clusters'
 import { applyPatch } from '../../../core/base'
-import { silentObservation, unknown, type NodeObservation } from '../../../core/observation'
+import { unreachableObservation, unknown, type NodeObservation } from '../../../core/observation'
 import { DEFAULT_THRESHOLDS, thresholdsFor } from '../../../core/observe'
-import { createLive, type Live, type Settled } from './live'
+import { createLive, type Live, type ClusterUpdate } from './live'
 
 const none = unknown('not-measured')
 const says = (nodeId: string, leaderId: string, term: bigint): NodeObservation => ({
-  ...silentObservation(
+  ...unreachableObservation(
     { clusterId: 'c', nodeId, name: nodeId, atMs: Date.now(), source: { endpoint: nodeId, path: 'simulated' } },
     'unknown',
     '',
@@ -27,7 +27,7 @@ const says = (nodeId: string, leaderId: string, term: bigint): NodeObservation =
 })
 
 let live: Live
-let settled: Settled[]
+let settled: ClusterUpdate[]
 let delayMs: number
 beforeEach(() => {
   vi.useFakeTimers()
@@ -37,7 +37,7 @@ beforeEach(() => {
     nowMs: Date.now,
     delayMs: () => delayMs,
     thresholds: () => DEFAULT_THRESHOLDS,
-    onSettled: (each) => settled.push(each),
+    onUpdate: (each) => settled.push(each),
   })
   live.expected(
     'c',
@@ -49,7 +49,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 const round = (leaderId: string, term: bigint): void => {
-  for (const id of ['n1', 'n2', 'n3']) live.observed(says(id, leaderId, term))
+  for (const id of ['n1', 'n2', 'n3']) live.observe(says(id, leaderId, term))
   vi.advanceTimersByTime(100)
 }
 
@@ -85,7 +85,7 @@ describe('live', () => {
   it('derives clusters that answer one after the other in one go, and lets none wait long however many follow', () => {
     const beganMs = Date.now()
     for (let i = 0; i < 30; i++) {
-      live.observed({ ...says('n1', 'n1', 1n), clusterId: `c${i}` })
+      live.observe({ ...says('n1', 'n1', 1n), clusterId: `c${i}` })
       if (i === 3) live.remove('c2')
       vi.advanceTimersByTime(10)
     }
@@ -99,9 +99,9 @@ describe('live', () => {
 
   it('lets a new leader wait for no other cluster', () => {
     round('n1', 1n)
-    live.observed(says('n1', 'n2', 2n))
+    live.observe(says('n1', 'n2', 2n))
     for (let i = 0; i < 4; i++) {
-      live.observed({ ...says('n1', 'n1', 1n), clusterId: `c${i}` })
+      live.observe({ ...says('n1', 'n1', 1n), clusterId: `c${i}` })
       vi.advanceTimersByTime(10)
     }
     expect(settled.map(({ moment }) => moment.clusterId)).toEqual(['c', 'c'])
@@ -113,7 +113,7 @@ describe('live', () => {
     const stop = live.watch((change) => changes.push(change))
     let view = applyPatch(undefined, changes[0]?.patch ?? {})
     expect(view).toMatchObject({ moment: settled.at(-1)?.moment, derivation: settled.at(-1)?.derivation })
-    live.observed(says('n3', 'n1', 1n))
+    live.observe(says('n3', 'n1', 1n))
     vi.advanceTimersByTime(100)
     view = applyPatch(view, changes[1]?.patch ?? {})
     expect(view).toMatchObject({ moment: settled.at(-1)?.moment, derivation: settled.at(-1)?.derivation })
@@ -126,7 +126,7 @@ describe('live', () => {
 
   it('tells a round of many members in pieces, which together give the view', () => {
     const answer = (term: bigint): void => {
-      for (let i = 1; i <= 250; i++) live.observed(says(`n${i}`, 'n1', term))
+      for (let i = 1; i <= 250; i++) live.observe(says(`n${i}`, 'n1', term))
       vi.advanceTimersByTime(100)
     }
     answer(1n)
@@ -156,7 +156,7 @@ describe('live', () => {
       nowMs: Date.now,
       delayMs: () => 0,
       thresholds: () => thresholdsFor(5_000),
-      onSettled: (each) => settled.push(each),
+      onUpdate: (each) => settled.push(each),
     })
     live.expected(
       'c',
@@ -183,7 +183,7 @@ describe('live', () => {
       nowMs: Date.now,
       delayMs: () => 0,
       thresholds: () => thresholds,
-      onSettled: (each) => settled.push(each),
+      onUpdate: (each) => settled.push(each),
     })
     live.expected(
       'c',
@@ -218,8 +218,8 @@ describe('live', () => {
     })
     // The deadlines of questions that could not be read in time.
     for (const id of ['n1', 'n2', 'n3']) {
-      live.observed(
-        silentObservation(
+      live.observe(
+        unreachableObservation(
           { clusterId: 'c', nodeId: id, name: id, atMs: Date.now(), source: { endpoint: id, path: 'simulated' } },
           'timeout',
           '',
@@ -237,7 +237,7 @@ describe('live', () => {
 
   it('finds no events across a time that nobody saw', () => {
     round('n1', 1n)
-    live.forgetBefore()
+    live.resetBaseline()
     round('n2', 2n)
     expect(settled.at(-1)?.events).toEqual([])
   })
@@ -258,10 +258,10 @@ it('an answer counts as proof of what was committed, though it is replaced withi
     return { ...said, groups: said.groups.map((group) => ({ ...group, log })) }
   }
   const last = holding('n1', 1n, 60n)
-  live.observed(last)
-  live.observed(silentObservation(last, 'ended', 'The process was killed.'))
+  live.observe(last)
+  live.observe(unreachableObservation(last, 'ended', 'The process was killed.'))
   vi.advanceTimersByTime(100)
-  live.observed(holding('n2', 2n, 5n))
+  live.observe(holding('n2', 2n, 5n))
   vi.advanceTimersByTime(100)
   expect(settled.at(-1)?.derivation.issues).toContainEqual(expect.objectContaining({ code: 'data-lost', nodeId: 'n1' }))
 })

@@ -1,154 +1,160 @@
 import { AGENT_LIMITS } from '../../../contract/agent'
 import { viewChanges, type ClusterView, type ViewChange } from '../../../contract/clusters'
-import type { WholeMoment } from '../../../contract/groups'
+import type { DerivationInput } from '../../../contract/groups'
 import { diff } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import {
   applyChange,
   derive,
   eventsBetween,
-  NOTHING_EARLIER,
-  remember,
+  INITIAL_DERIVATION_STATE,
+  advanceDerivationState,
   withPlannedChange,
   withShownGroups,
   type ClusterDerivation,
   type ClusterEvent,
-  type Earlier,
+  type DerivationState,
   type Thresholds,
 } from '../../../core/observe'
 import { Batches } from './batches'
 
 /**
- * A view is derived again without a new answer only at this age. At the usual poll interval the next answers come
- * sooner.
+ * Without new observations, a view is derived again only at this age. At the default poll interval, new observations
+ * arrive sooner.
  */
-const RENEW_AFTER_MS = 1_050
+const REFRESH_AFTER_MS = 1_050
 /**
- * The same for a cluster that is well and rarely asked. Alerts and incidents take 5 s without a view for a time in
- * which nobody watched.
+ * The same for a healthy, rarely polled cluster. Alerts and incidents treat 5 s without a view as a gap in observation.
  */
-const RENEW_CALM_AFTER_MS = 2_600
-/** Up to this age, the view of such a cluster is passed on to them as it is. */
-const CALM_HOLDS_MS = 10_000
-/** An observation that is dated further ahead than this shows that the clock was set back. */
-const AHEAD_MS_MAX = 1_000
+const STABLE_REFRESH_AFTER_MS = 2_600
+/** Up to this age, the view of such a cluster is passed to alerts and incidents unchanged. */
+const STABLE_REUSE_MS_MAX = 10_000
+/** An observation dated further in the future than this means that the clock was set back. */
+const CLOCK_ROLLBACK_TOLERANCE_MS = 1_000
 
-export interface Settled {
+export interface ClusterUpdate {
   readonly moment: ClusterMoment
-  /** What was said since the last time, in order. Empty where only time has passed. */
+  /** Observations received since the last update, in order. Empty if only time has passed. */
   readonly observations: readonly NodeObservation[]
   readonly events: readonly ClusterEvent[]
-  /** Something was said, or other members are expected; not merely that time passed. */
+  /** True if observations were received or the expected members changed; false if only time has passed. */
   readonly changed: boolean
   readonly derivation: ClusterDerivation
 }
 
 export interface LiveOptions {
   readonly nowMs: () => number
-  /** How late this process is with reading what members say. */
+  /** Returns how far this process lags in reading member responses. */
   readonly delayMs: () => number
   readonly thresholds: (clusterId: string) => Thresholds
-  /** The zones that the user gave to members, by their ids. */
+  /** Returns the zones that the user assigned, by member ID. */
   readonly zonesOf?: (clusterId: string) => ReadonlyMap<string, string>
-  readonly onSettled: (settled: Settled) => void
+  readonly onUpdate: (update: ClusterUpdate) => void
 }
 
 interface Entry {
   moment: ClusterMoment
-  /** The members to expect, without the zones of the user. */
+  /** The expected members, without user-assigned zones. */
   members?: readonly ExpectedMember[]
-  /** The moment told last. */
-  told: ClusterMoment | null
+  /** The last published moment. */
+  lastPublished: ClusterMoment | null
   pending: NodeObservation[]
   changed: boolean
-  /** The last view came of new answers. */
-  isAnswered?: boolean
-  /** When the cluster was last passed to `onSettled`. */
-  settledAtMs: number
-  earlier: Earlier
-  /** As it was last told to those who watch; null if it was not told yet. */
+  /** True if the last view was derived from new observations. */
+  hadObservations?: boolean
+  /** When the cluster was last passed to `onUpdate`. */
+  publishedAtMs: number
+  earlier: DerivationState
+  /** The view last published to subscribers, or null if there is none yet. */
   view: ClusterView | null
 }
 
-const unheard = (clusterId: string, atMs: number): Entry => ({
+const emptyEntry = (clusterId: string, atMs: number): Entry => ({
   moment: { clusterId, atMs, expected: [], observations: [] },
-  told: null,
+  lastPublished: null,
   pending: [],
   changed: false,
-  settledAtMs: atMs,
-  earlier: NOTHING_EARLIER,
+  publishedAtMs: atMs,
+  earlier: INITIAL_DERIVATION_STATE,
   view: null,
 })
 
-/** As far as the members were heard: what they say now may still wait to be read. */
-const wholeOf = (
+/** Returns the moment as of the last processed responses. Newer ones may still be queued. */
+const fullMomentOf = (
   { moment, earlier }: Entry,
-  { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onSettled'>,
-): WholeMoment => ({
+  { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onUpdate'>,
+): DerivationInput => ({
   moment: { ...moment, atMs: nowMs() - delayMs() },
   thresholds: thresholds(moment.clusterId),
   earlier,
 })
 
-const lastJudged = (whole: WholeMoment): WholeMoment => ({
+const withLastRankedMoment = (whole: DerivationInput): DerivationInput => ({
   ...whole,
   moment: whole.earlier.census?.moment ?? whole.moment,
 })
 
-function viewOf({ moment, thresholds, earlier }: WholeMoment, nowMs: number): ClusterView {
+function viewOf({ moment, thresholds, earlier }: DerivationInput, nowMs: number): ClusterView {
   const derivation = derive(moment, nowMs, thresholds, earlier)
   return { moment: withShownGroups(moment, derivation), derivation, thresholds }
 }
 
-/** Derives what follows from everything heard so far, and starts the next moment. */
-function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled {
-  const { told, pending: observations, changed, earlier } = entry
-  const whole = wholeOf(entry, options)
+/** Derives an update from everything received so far, and starts the next moment. */
+function deriveUpdate(entry: Entry, options: Omit<LiveOptions, 'onUpdate'>): ClusterUpdate {
+  const { lastPublished, pending: observations, changed, earlier } = entry
+  const whole = fullMomentOf(entry, options)
   const { moment, thresholds } = whole
   const view = viewOf(whole, options.nowMs())
-  const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
+  const events = observations.length > 0 ? eventsBetween(lastPublished, moment, thresholds, earlier) : []
   Object.assign(entry, {
     pending: [],
     changed: false,
-    isAnswered: observations.length > 0,
-    settledAtMs: moment.atMs,
-    earlier: remember(earlier, moment, thresholds),
+    hadObservations: observations.length > 0,
+    publishedAtMs: moment.atMs,
+    earlier: advanceDerivationState(earlier, moment, thresholds),
     view,
-    told: observations.length > 0 ? moment : told,
+    lastPublished: observations.length > 0 ? moment : lastPublished,
   } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation: view.derivation }
 }
 
-/** Time alone changes nothing of a cluster without issues until an answer grows stale. */
-function isCalm({ moment, derivation: { state, issues }, thresholds }: ClusterView, nowMs: number): boolean {
+/**
+ * Returns whether the passage of time cannot change the view: the cluster has no issues, and no observation is about to
+ * become stale.
+ */
+function isStable({ moment, derivation: { state, issues }, thresholds }: ClusterView, nowMs: number): boolean {
   return (
     state === 'quorate' &&
     issues.length === 0 &&
-    moment.observations.every((each) => nowMs + 2 * RENEW_CALM_AFTER_MS - each.atMs < thresholds.staleAfterMs)
+    moment.observations.every((each) => nowMs + 2 * STABLE_REFRESH_AFTER_MS - each.atMs < thresholds.staleAfterMs)
   )
 }
 
-function isDue({ view, isAnswered, settledAtMs }: Entry, nowMs: number): boolean {
+function isDue({ view, hadObservations, publishedAtMs }: Entry, nowMs: number): boolean {
   if (view === null) return true
-  const isRarelyAsked = view.thresholds.staleAfterMs > 3 * RENEW_CALM_AFTER_MS
+  const isRarelyPolled = view.thresholds.staleAfterMs > 3 * STABLE_REFRESH_AFTER_MS
   return (
-    Math.abs(nowMs - settledAtMs) >=
-    (isCalm(view, nowMs) ? RENEW_CALM_AFTER_MS : isAnswered === true || isRarelyAsked ? RENEW_AFTER_MS : 0)
+    Math.abs(nowMs - publishedAtMs) >=
+    (isStable(view, nowMs)
+      ? STABLE_REFRESH_AFTER_MS
+      : hadObservations === true || isRarelyPolled
+        ? REFRESH_AFTER_MS
+        : 0)
   )
 }
 
-/** Passes the last view on as of now. Returns false if deriving it again might give another. */
-function passesOn(entry: Entry, options: LiveOptions): boolean {
+/** Republishes the last view with the current time. Returns false if a new derivation might differ. */
+function republishIfStable(entry: Entry, options: LiveOptions): boolean {
   const { view } = entry
-  const { moment, thresholds } = wholeOf(entry, options)
+  const { moment, thresholds } = fullMomentOf(entry, options)
   if (
     view?.thresholds !== thresholds ||
-    !isCalm(view, options.nowMs()) ||
-    Math.abs(moment.atMs - view.moment.atMs) >= CALM_HOLDS_MS
+    !isStable(view, options.nowMs()) ||
+    Math.abs(moment.atMs - view.moment.atMs) >= STABLE_REUSE_MS_MAX
   )
     return false
-  entry.settledAtMs = moment.atMs
-  options.onSettled({
+  entry.publishedAtMs = moment.atMs
+  options.onUpdate({
     moment,
     observations: [],
     events: [],
@@ -169,7 +175,7 @@ function expectMembers(
     return domain === undefined ? member : { ...member, domain }
   })
   entry.members = members
-  // A member that is not expected and has not spoken as itself lately would be shown forever.
+  // A member that is neither expected nor reachable is dropped; it would otherwise be shown forever.
   entry.moment = {
     ...entry.moment,
     expected,
@@ -177,8 +183,8 @@ function expectMembers(
   }
 }
 
-/** A member has begun or ceased to answer, or follows another leader. */
-function isUrgentNews({ observations }: ClusterMoment, { nodeId, reachability, groups }: NodeObservation): boolean {
+/** Returns whether a member's reachability or leader has changed. */
+function isUrgentChange({ observations }: ClusterMoment, { nodeId, reachability, groups }: NodeObservation): boolean {
   const before = observations.find((each) => each.nodeId === nodeId)
   return (
     before !== undefined &&
@@ -187,16 +193,16 @@ function isUrgentNews({ observations }: ClusterMoment, { nodeId, reachability, g
 }
 
 /**
- * If the clock was set back, old observations would pass for the newest and never grow stale. So they move back with
- * it, and other times are forgotten.
+ * Shifts observations back with a clock that was set back; they would otherwise look newest and never become stale.
+ * Other timestamps are discarded.
  */
-function followClock(entry: Entry, nowMs: number): void {
+function handleClockRollback(entry: Entry, nowMs: number): void {
   const {
     moment,
     earlier: { words, lost, everLed, linked, groupId, census, vitals },
   } = entry
   const backMs = moment.atMs - nowMs
-  if (backMs <= AHEAD_MS_MAX) return
+  if (backMs <= CLOCK_ROLLBACK_TOLERANCE_MS) return
   const movedBack = <Dated extends { readonly atMs: number }>(dated: Dated): Dated => ({
     ...dated,
     atMs: dated.atMs - backMs,
@@ -204,33 +210,33 @@ function followClock(entry: Entry, nowMs: number): void {
   entry.moment = { ...movedBack(moment), observations: moment.observations.map(movedBack) }
   entry.pending = entry.pending.map(movedBack)
   entry.earlier = {
-    ...NOTHING_EARLIER,
+    ...INITIAL_DERIVATION_STATE,
     words,
     lost,
     everLed,
     linked,
     groupId,
     census,
-    vitals: { ...NOTHING_EARLIER.vitals, answers: vitals.answers },
+    vitals: { ...INITIAL_DERIVATION_STATE.vitals, answers: vitals.answers },
   }
 }
 
-function hear(entry: Entry, observation: NodeObservation): void {
+function addObservation(entry: Entry, observation: NodeObservation): void {
   entry.moment = applyChange(entry.moment, observation)
   entry.pending.push(observation)
 }
 
-/** Derives from observations of the past, given oldest first, what would have followed from them live. */
+/** Returns a function that derives updates from past observations, given oldest first, as if they were live. */
 export function createReplay(
   clusterId: string,
   expected: readonly ExpectedMember[],
   thresholds: Thresholds,
-): (observation: NodeObservation) => Settled {
-  const entry = unheard(clusterId, 0)
+): (observation: NodeObservation) => ClusterUpdate {
+  const entry = emptyEntry(clusterId, 0)
   entry.moment = { ...entry.moment, expected }
   return (observation) => {
-    hear(entry, observation)
-    return settle(entry, { nowMs: () => observation.atMs, delayMs: () => 0, thresholds: () => thresholds })
+    addObservation(entry, observation)
+    return deriveUpdate(entry, { nowMs: () => observation.atMs, delayMs: () => 0, thresholds: () => thresholds })
   }
 }
 
@@ -242,75 +248,77 @@ export function createLive(options: LiveOptions) {
   let closed = false
 
   const entryOf = (clusterId: string): Entry => {
-    const entry = entries.get(clusterId) ?? unheard(clusterId, options.nowMs())
+    const entry = entries.get(clusterId) ?? emptyEntry(clusterId, options.nowMs())
     entries.set(clusterId, entry)
     return entry
   }
-  const wholeNow = (clusterId: string): WholeMoment =>
-    wholeOf(entries.get(clusterId) ?? unheard(clusterId, options.nowMs()), options)
-  const tell = (entry: Entry): void => {
+  const currentFullMoment = (clusterId: string): DerivationInput =>
+    fullMomentOf(entries.get(clusterId) ?? emptyEntry(clusterId, options.nowMs()), options)
+  const publish = (entry: Entry): void => {
     const before = entry.view
-    const settled = settle(entry, options)
+    const update = deriveUpdate(entry, options)
     const changes = listeners.size > 0 && entry.view !== null ? viewChanges(before, entry.view) : []
     for (const listener of [...listeners]) for (const change of changes) listener(change)
-    options.onSettled(settled)
+    options.onUpdate(update)
   }
-  const batches = new Batches(options.nowMs, tell)
-  const soon = (entry: Entry, isUrgent = false): void => {
+  const batches = new Batches(options.nowMs, publish)
+  const schedule = (entry: Entry, isUrgent = false): void => {
     entry.changed = true
     batches.add(entry, isUrgent)
   }
 
   return {
-    observed: (observation: NodeObservation): void => {
-      // That a member was not heard in time says nothing where it is the console that did not listen.
-      const isSilence = observation.reachability === 'timeout' || observation.reachability === 'tunnel-down'
-      if (closed || (isSilence && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
+    observe: (observation: NodeObservation): void => {
+      // A timeout is ignored if it is the console that was too late to read the response.
+      const isUnreachable = observation.reachability === 'timeout' || observation.reachability === 'tunnel-down'
+      if (closed || (isUnreachable && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
-      followClock(entry, options.nowMs())
-      // Every answer counts: it may be the only proof of what was committed. So it is derived from before it is
-      // replaced.
+      handleClockRollback(entry, options.nowMs())
+      // Any response may be the only evidence of a commit, so it is published before the next one replaces it.
       if (entry.pending.some(({ nodeId, reachability }) => nodeId === observation.nodeId && reachability === 'ok'))
-        tell(entry)
-      soon(entry, isUrgentNews(entry.moment, observation))
-      hear(entry, observation)
+        publish(entry)
+      schedule(entry, isUrgentChange(entry.moment, observation))
+      addObservation(entry, observation)
     },
-    /** Without `members`: the same members, whose zones have changed. */
+    /** Sets the expected members. Without `members`, reapplies the zones to the current ones. */
     expected: (clusterId: string, members?: readonly ExpectedMember[]): void => {
       if (closed) return
       const entry = entryOf(clusterId)
       expectMembers(entry, options.zonesOf?.(clusterId), members)
-      soon(entry)
+      schedule(entry)
     },
-    /** Derives the view from everything heard until now. Watchers get the same once its batch ends. */
-    view: (clusterId: string): ClusterView => viewOf(wholeNow(clusterId), options.nowMs()),
-    /** With all groups. Several groups are as they were told last, which costs nothing to ask for. */
-    whole: (clusterId: string): WholeMoment => lastJudged(wholeNow(clusterId)),
-    /** As it was told last. */
-    told: (clusterId: string): ClusterDerivation | null => entries.get(clusterId)?.view?.derivation ?? null,
-    /** The same with what the members said. */
-    toldView: (clusterId: string): ClusterView | null => entries.get(clusterId)?.view ?? null,
-    /** The user changes the cluster through Quorate, or just has. */
-    planned: (clusterId: string): void => {
+    /** Derives the view from everything received so far. Subscribers get the same view when its batch is flushed. */
+    view: (clusterId: string): ClusterView => viewOf(currentFullMoment(clusterId), options.nowMs()),
+    /**
+     * Returns the moment with all groups. For a multi-group cluster this is the last published moment, which needs no
+     * computation.
+     */
+    whole: (clusterId: string): DerivationInput => withLastRankedMoment(currentFullMoment(clusterId)),
+    /** Returns the last published derivation, or null if there is none. */
+    lastPublished: (clusterId: string): ClusterDerivation | null => entries.get(clusterId)?.view?.derivation ?? null,
+    /** Returns the last published view, including its observations, or null if there is none. */
+    lastPublishedView: (clusterId: string): ClusterView | null => entries.get(clusterId)?.view ?? null,
+    /** Notes that the user is changing the cluster through Quorate, or has just done so. */
+    markPlannedChange: (clusterId: string): void => {
       const entry = entries.get(clusterId)
       if (entry) entry.earlier = { ...entry.earlier, vitals: withPlannedChange(entry.earlier.vitals, options.nowMs()) }
     },
-    /** Tells the listener every cluster as it is, then each change. Returns the function that ends it. */
+    /** Sends the listener the current view of every cluster, then each change. Returns the unsubscribe function. */
     watch: (listener: (change: ViewChange) => void): (() => void) => {
       for (const [clusterId, { view }] of entries) if (view !== null) listener({ clusterId, patch: [view] })
       listeners.add(listener)
       return () => void listeners.delete(listener)
     },
-    /** Time passed: what nobody renewed gets older. */
+    /** Refreshes the views that received no observations, so that their age increases. */
     tick: (): void => {
-      for (const entry of entries.values()) followClock(entry, options.nowMs())
+      for (const entry of entries.values()) handleClockRollback(entry, options.nowMs())
       for (const entry of entries.values())
-        if (!batches.has(entry) && isDue(entry, options.nowMs()) && !passesOn(entry, options)) tell(entry)
+        if (!batches.has(entry) && isDue(entry, options.nowMs()) && !republishIfStable(entry, options)) publish(entry)
     },
-    /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
-    forgetBefore: (): void => {
+    /** Discards the baseline for each cluster's next events, after a period that was not observed. */
+    resetBaseline: (): void => {
       for (const entry of entries.values()) {
-        entry.told = null
+        entry.lastPublished = null
         entry.pending = []
       }
     },

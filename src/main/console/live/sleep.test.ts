@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { SLEEP_LIMITS, watchForSleep } from './sleep'
+import { SLEEP_LIMITS, createSleepDetector } from './sleep'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -8,9 +8,9 @@ it('notices that the process did not run', () => {
   const gaps: number[] = []
   const beats: number[] = []
   let nowMs = 0
-  const sleep = watchForSleep({
+  const sleep = createSleepDetector({
     nowMs: () => nowMs,
-    onBeat: () => void beats.push(nowMs),
+    onTick: () => void beats.push(nowMs),
     onGap: (from, to) => gaps.push(to - from),
   })
   for (const stepMs of [500, 600, 3_600_000, 500]) {
@@ -25,7 +25,7 @@ it('notices that the process did not run', () => {
 
 it('measures how late it is, until the answers that waited can have been read', () => {
   let nowMs = 0
-  const sleep = watchForSleep({ nowMs: () => nowMs, onBeat: () => {}, onGap: () => {} })
+  const sleep = createSleepDetector({ nowMs: () => nowMs, onTick: () => {}, onGap: () => {} })
   const beat = (afterMs: number): number => {
     nowMs += afterMs
     vi.advanceTimersToNextTimer()

@@ -4,9 +4,9 @@ import { expect, it } from 'vitest'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { NodeObservation } from '../../../core/observation'
 import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
-import { answered, leader, momentOf, NOW, peer, silent } from '../../../core/observe/cluster.fixture'
-import { familiesOf, GROUPS_MAX } from './families'
-import { exposition, formatFor } from './text'
+import { responding, leader, momentOf, NOW, peer, unreachable } from '../../../core/observe/cluster.fixture'
+import { metricFamilies, GROUPS_MAX } from './families'
+import { exposition, negotiateFormat } from './text'
 
 const INFO: ClusterInfo = {
   id: 'c1',
@@ -19,12 +19,12 @@ const INFO: ClusterInfo = {
   createdAtMs: 0,
   paused: false,
 }
-const FAMILIES = familiesOf([], '1', NOW)
+const FAMILIES = metricFamilies([], '1', NOW)
 
 function scrape(observations: readonly NodeObservation[], afterMs = 0): string {
   const moment = momentOf(observations)
   return exposition(
-    familiesOf(
+    metricFamilies(
       [{ info: INFO, alerts: [], view: { moment, derivation: derive(moment, NOW), thresholds: DEFAULT_THRESHOLDS } }],
       '1',
       NOW + afterMs,
@@ -37,14 +37,14 @@ const linesWith = (part: string, text: string): string[] =>
 
 it('tells what members say, and leaves out what is unknown or stale', () => {
   const n1 = {
-    ...answered('n1'),
-    storage: { ...answered('n1').storage, usedBytes: 2n ** 60n + 1n },
+    ...responding('n1'),
+    storage: { ...responding('n1').storage, usedBytes: 2n ** 60n + 1n },
     vitals: { 'flush-p99-ms': 12 },
   }
   const text = scrape([
     n1,
     leader('n2', { peers: [peer('n1', 4), { ...peer('n3', 9), lag: { ...peer('n3', 9).lag, silentForMs: 60_000 } }] }),
-    silent('n3'),
+    unreachable('n3'),
   ])
   expect(text.split('\n')).toEqual(
     expect.arrayContaining([
@@ -60,25 +60,27 @@ it('tells what members say, and leaves out what is unknown or stale', () => {
   )
   expect(linesWith('"n3"', text)).toEqual(['quorate_member_up{cluster="shop",member="n3",member_id="n3"} 0'])
   expect(text).not.toMatch(/lag_seconds|quota/)
-  expect(linesWith('"n1"', scrape([answered('n1', { atMs: NOW - 60_000 }), leader('n2'), answered('n3')]))).toEqual([])
+  expect(linesWith('"n1"', scrape([responding('n1', { atMs: NOW - 60_000 }), leader('n2'), responding('n3')]))).toEqual(
+    [],
+  )
 })
 
 it('does not guess how many voters a decision takes while nobody tells the rule', () => {
-  expect(linesWith('voters_needed', scrape([answered('n1'), silent('n2'), silent('n3')]))).toEqual([
+  expect(linesWith('voters_needed', scrape([responding('n1'), unreachable('n2'), unreachable('n3')]))).toEqual([
     'quorate_group_voters_needed{cluster="shop"} 2',
   ])
-  expect(linesWith('voters_needed', scrape([silent('n1'), silent('n2'), silent('n3')]))).toEqual([])
+  expect(linesWith('voters_needed', scrape([unreachable('n1'), unreachable('n2'), unreachable('n3')]))).toEqual([])
 })
 
 it('says nothing of the members while the console is behind', () => {
-  const lines = linesWith('"shop"', scrape([answered('n1'), leader('n2'), answered('n3')], 60_000))
+  const lines = linesWith('"shop"', scrape([responding('n1'), leader('n2'), responding('n3')], 60_000))
   expect(lines.filter((line) => !/_info|_state.* 0$/.test(line))).toEqual([
     'quorate_cluster_state{cluster="shop",state="behind"} 1',
   ])
 })
 
 it('lets no name break out of its label', () => {
-  const text = scrape([{ ...answered('n1'), version: 'a"} 1\nevil{b="\\\r\0\ud800' }])
+  const text = scrape([{ ...responding('n1'), version: 'a"} 1\nevil{b="\\\r\0\ud800' }])
   expect(linesWith('version="a', text)).toEqual([
     'quorate_member_info{cluster="shop",member="n1",member_id="n1",version="a\\"} 1\\nevil{b=\\"\\\\\uFFFD\uFFFD\uFFFD"} 1',
   ])
@@ -104,9 +106,9 @@ it('counts all of many groups, and names the worst few', () => {
   const groupIds = Array.from({ length: 300 }, (_, i) => `q${i}`)
   const text = scrape(
     ['n1', 'n2', 'n3'].map((id) => ({
-      ...answered(id),
+      ...responding(id),
       groups: groupIds.flatMap((groupId) =>
-        groupId === 'q250' && id === 'n3' ? [] : (id === 'n2' ? leader : answered)(id, { groupId }).groups,
+        groupId === 'q250' && id === 'n3' ? [] : (id === 'n2' ? leader : responding)(id, { groupId }).groups,
       ),
     })),
   )
@@ -133,7 +135,7 @@ it.each([
   ['application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5,*/*;q=0.1', 'open'],
   ['application/openmetrics-text; q=0', 'text'],
   ['text/plain, application/openmetrics-text;q=0.4', 'text'],
-])('answers the Accept header %s with the format %s', (accept, format) => expect(formatFor(accept)).toBe(format))
+])('answers the Accept header %s with the format %s', (accept, format) => expect(negotiateFormat(accept)).toBe(format))
 
 it('exports each metric that the dashboard uses, and the documents list them all', () => {
   const namesIn = (file: string): string[] =>

@@ -1,61 +1,62 @@
-/** The metrics of Quorate, as a table. What is unknown or stale is left out. Pure. */
+/** The Prometheus metrics that Quorate exports, as a table. Unknown and stale values are omitted. Pure. */
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { AlertState } from '../../../contract/health'
 import {
   isUnknown,
   knownOr,
-  VITAL_NAMES,
+  MEMBER_METRIC_NAMES,
   type Measured,
   type NodeObservation,
-  type VitalName,
+  type MemberMetricName,
 } from '../../../core/observation'
 import {
-  asOf,
-  isMoveOver,
-  isSagaOver,
+  withStaleness,
+  isMoveFinished,
+  isSagaFinished,
   WORST_FIRST,
   type ClusterDerivation,
   type FollowerLag,
-  type GroupBrief,
+  type GroupOverview,
   type GroupDerivation,
   type GroupTotals,
   type ShardGroup,
   type ShardsDerivation,
 } from '../../../core/observe'
-import type { Family, Labels, Line } from './text'
+import type { MetricFamily, Labels, MetricSample } from './text'
 
-export interface Scraped {
+export interface ScrapeInput {
   readonly info: ClusterInfo
-  /** Null if nothing was derived yet. */
+  /** Null if nothing has been derived yet. */
   readonly view: ClusterView | null
   readonly alerts: readonly AlertState[]
 }
 
-/** Groups of one cluster that get series of their own, the worst first. The others are only counted. */
+/** Groups per cluster that get their own series, worst first. The others are only counted. */
 export const GROUPS_MAX = 10
 
-type Value = Line[1]
+type Value = MetricSample[1]
 type Group = Pick<GroupDerivation, 'groupId' | 'leader' | 'fence' | 'margin' | 'positions' | 'lag'> &
   Pick<ClusterDerivation, 'state'>
 
-interface Cluster extends Pick<Scraped, 'info' | 'alerts'> {
+interface Cluster extends Pick<ScrapeInput, 'info' | 'alerts'> {
   readonly state: ClusterDerivation['state']
-  /** Null while the console knows nothing of the present. */
+  /** The current derivation, or null if the console has none or lags behind. */
   readonly now: ClusterDerivation | null
   readonly groups: readonly Group[]
-  /** By id: the members that were asked lately. */
-  readonly asked: ReadonlyMap<string, NodeObservation>
+  /** Observations that are not stale, by member ID. */
+  readonly recent: ReadonlyMap<string, NodeObservation>
   readonly staleAfterMs: number
 }
 
-function clusterOf({ info, view, alerts }: Scraped, nowMs: number): Cluster {
-  const derivation = view && asOf(view.derivation, nowMs, view.thresholds)
+function clusterOf({ info, view, alerts }: ScrapeInput, nowMs: number): Cluster {
+  const derivation = view && withStaleness(view.derivation, nowMs, view.thresholds)
   const now = derivation?.state === 'behind' ? null : derivation
   const staleAfterMs = view?.thresholds.staleAfterMs ?? 0
-  const asked = now === null ? [] : (view?.moment.observations ?? []).filter(({ atMs }) => nowMs - atMs <= staleAfterMs)
-  const withPositions = (brief: GroupBrief): Group => ({
+  const recent =
+    now === null ? [] : (view?.moment.observations ?? []).filter(({ atMs }) => nowMs - atMs <= staleAfterMs)
+  const withPositions = (brief: GroupOverview): Group => ({
     ...brief,
-    positions: asked.flatMap(({ nodeId, name, groups }) =>
+    positions: recent.flatMap(({ nodeId, name, groups }) =>
       groups.filter(({ groupId }) => groupId === brief.groupId).map(({ log }) => ({ nodeId, name, ...log })),
     ),
   })
@@ -71,7 +72,7 @@ function clusterOf({ info, view, alerts }: Scraped, nowMs: number): Cluster {
     state: derivation?.state ?? 'unknown',
     now,
     groups,
-    asked: new Map(asked.map((each) => [each.nodeId, each])),
+    recent: new Map(recent.map((each) => [each.nodeId, each])),
     staleAfterMs,
   }
 }
@@ -80,30 +81,30 @@ const memberLabels = ({ nodeId, name }: Pick<NodeObservation, 'nodeId' | 'name'>
   member: name,
   member_id: nodeId,
 })
-const answers = ({ asked }: Cluster, nodeId: string): boolean => asked.get(nodeId)?.reachability === 'ok'
+const isUp = ({ recent }: Cluster, nodeId: string): boolean => recent.get(nodeId)?.reachability === 'ok'
 const inSeconds = (ms: Measured<number> | undefined): Value => (typeof ms === 'number' ? ms / 1_000 : null)
-const oneOf = (label: string, all: readonly string[], chosen: string): Line[] =>
+const oneOf = (label: string, all: readonly string[], chosen: string): MetricSample[] =>
   all.map((each) => [{ [label]: each }, each === chosen])
-const under = (labels: Labels, lines: readonly Line[]): Line[] =>
+const withLabels = (labels: Labels, lines: readonly MetricSample[]): MetricSample[] =>
   lines.map(([own, value]) => [{ ...labels, ...own }, value])
-const isHeard = ({ state }: Pick<Cluster, 'state'>): boolean =>
+const isQuorumKnown = ({ state }: Pick<Cluster, 'state'>): boolean =>
   state === 'quorate' || state === 'at-risk' || state === 'no-quorum'
 
-type Read = (cluster: Cluster) => readonly Line[]
+type Read = (cluster: Cluster) => readonly MetricSample[]
 
 const ofCluster =
   (read: (now: ClusterDerivation) => Value): Read =>
   ({ now }) =>
     now === null ? [] : [[{}, read(now)]]
 const ofGroups =
-  (read: (group: Group, cluster: Cluster) => readonly Line[]): Read =>
+  (read: (group: Group, cluster: Cluster) => readonly MetricSample[]): Read =>
   (cluster) =>
-    cluster.groups.flatMap((group) => under({ group: group.groupId }, read(group, cluster)))
+    cluster.groups.flatMap((group) => withLabels({ group: group.groupId }, read(group, cluster)))
 const ofMembers =
-  (read: (said: NodeObservation) => Value): Read =>
-  ({ asked }) =>
-    [...asked.values()].flatMap((said): Line[] =>
-      said.reachability === 'ok' ? [[memberLabels(said), read(said)]] : [],
+  (read: (observation: NodeObservation) => Value): Read =>
+  ({ recent }) =>
+    [...recent.values()].flatMap((observation): MetricSample[] =>
+      observation.reachability === 'ok' ? [[memberLabels(observation), read(observation)]] : [],
     )
 
 const ofShares =
@@ -115,26 +116,26 @@ const ofShares =
     })(cluster)
 
 const ofShards =
-  (read: (shards: ShardsDerivation) => readonly Line[]): Read =>
+  (read: (shards: ShardsDerivation) => readonly MetricSample[]): Read =>
   ({ now }) =>
     now?.shards === undefined || now.shards.isStale ? [] : read(now.shards)
 const ofShardGroups = (read: (group: ShardGroup) => Value): Read =>
   ofShards(({ groups }) => groups.map((group) => [{ group: String(group.id) }, read(group)]))
 
-/** Of a silent follower its leader repeats what it knew last. */
+/** Excludes unreachable followers, for which the leader repeats the last known value. */
 const ofLag = (read: (lag: FollowerLag) => Value): Read =>
   ofGroups(({ lag }, cluster) =>
     lag
-      .filter(({ by, silentForMs }) => answers(cluster, by) && knownOr(silentForMs, 0) <= cluster.staleAfterMs)
+      .filter(({ by, silentForMs }) => isUp(cluster, by) && knownOr(silentForMs, 0) <= cluster.staleAfterMs)
       .map((each) => [{ ...memberLabels(each), stage: each.stage }, read(each)]),
   )
 
 const ofPositions = (unit: 'entries' | 'bytes'): Read =>
   ofGroups(({ positions }, cluster) =>
     positions
-      .filter(({ nodeId }) => answers(cluster, nodeId))
+      .filter(({ nodeId }) => isUp(cluster, nodeId))
       .flatMap((each) =>
-        (['last', 'persisted', 'committed', 'applied'] as const).map((stage): Line => {
+        (['last', 'persisted', 'committed', 'applied'] as const).map((stage): MetricSample => {
           const position = each[stage]
           return [
             { ...memberLabels(each), stage },
@@ -144,7 +145,7 @@ const ofPositions = (unit: 'entries' | 'bytes'): Read =>
       ),
   )
 
-function alertLines({ alerts }: Cluster): Line[] {
+function alertSamples({ alerts }: Cluster): MetricSample[] {
   const firing = alerts.filter(({ phase }) => phase === 'firing')
   return firing.map(({ code, severity }) => [
     { rule: code, severity },
@@ -152,8 +153,8 @@ function alertLines({ alerts }: Cluster): Line[] {
   ])
 }
 
-/** A name that ends in `_seconds` is of a vital in milliseconds. */
-const OF_VITALS: Readonly<Record<VitalName, readonly [name: string, help: string]>> = {
+/** Exported names of the member metrics. A name that ends in `_seconds` is converted from milliseconds. */
+const MEMBER_METRICS: Readonly<Record<MemberMetricName, readonly [name: string, help: string]>> = {
   'flush-p50-ms': ['flush_p50_seconds', 'The median time of its recent flushes.'],
   'flush-p99-ms': ['flush_p99_seconds', 'The 99th percentile of its recent flushes.'],
   'flush-sustained-ms': ['flush_sustained_seconds', 'What most of its flushes have taken for seconds on end.'],
@@ -173,7 +174,7 @@ const OF_VITALS: Readonly<Record<VitalName, readonly [name: string, help: string
   'snapshot-taken-at': ['snapshot_timestamp_seconds', 'When it took its last snapshot.'],
 }
 
-const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
+const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] = [
   [
     'cluster_info',
     'A cluster of this console.',
@@ -188,7 +189,7 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   [
     'cluster_has_quorum',
     '1 if the cluster has a quorum, 0 if it has lost it. Of several groups the worst counts.',
-    ofCluster((now) => (isHeard(now) ? now.state !== 'no-quorum' : null)),
+    ofCluster((now) => (isQuorumKnown(now) ? now.state !== 'no-quorum' : null)),
   ],
   [
     'cluster_writes',
@@ -210,11 +211,11 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
     'How many groups are in each condition. A group can be in several.',
     ({ now }) => Object.entries(now?.totals?.conditions ?? {}).map(([condition, count]) => [{ condition }, count]),
   ],
-  ['cluster_alerts_firing', 'How many alerts of a rule fire, silenced ones included.', alertLines],
+  ['cluster_alerts_firing', 'How many alerts of a rule fire, silenced ones included.', alertSamples],
   [
     'cluster_moving_slots',
     'How many slots of a sharded cluster move, or wait for their move.',
-    ofShards(({ moves }) => [[{}, moves.reduce((sum, move) => sum + (isMoveOver(move) ? 0 : move.slotCount), 0)]]),
+    ofShards(({ moves }) => [[{}, moves.reduce((sum, move) => sum + (isMoveFinished(move) ? 0 : move.slotCount), 0)]]),
   ],
   [
     'cluster_transactions_in_doubt',
@@ -225,7 +226,7 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
     'cluster_unfinished_sagas',
     'How many sagas at least run or turn back.',
     ofShards(({ sagas, sagasLeftOut }) => [
-      [{}, sagas.filter((saga) => !isSagaOver(saga)).length + sagasLeftOut.unfinished],
+      [{}, sagas.filter((saga) => !isSagaFinished(saga)).length + sagasLeftOut.unfinished],
     ]),
   ],
   ['group_slots', 'How many slots a group of a sharded cluster owns.', ofShardGroups(({ slotCount }) => slotCount)],
@@ -244,7 +245,7 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   [
     'group_voters_agreeing',
     'How many voters answer, and agree on the leader and the epoch.',
-    ofGroups((group) => [[{}, isHeard(group) ? group.margin.agreeing : null]]),
+    ofGroups((group) => [[{}, isQuorumKnown(group) ? group.margin.agreeing : null]]),
   ],
   [
     'group_voters_needed',
@@ -254,22 +255,23 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   [
     'group_epoch',
     'The term, timeline or epoch of the group.',
-    ofGroups(({ fence }, cluster) => [
-      [{}, isUnknown(fence) || !answers(cluster, fence.by) ? null : fence.value.value],
+    ofGroups(({ fence: epoch }, cluster) => [
+      [{}, isUnknown(epoch) || !isUp(cluster, epoch.by) ? null : epoch.value.value],
     ]),
   ],
   [
     'member_up',
     '1 if the member answered when it was asked last, else 0.',
-    ({ asked }) => [...asked.values()].map((said) => [memberLabels(said), said.reachability === 'ok']),
+    ({ recent }) =>
+      [...recent.values()].map((observation) => [memberLabels(observation), observation.reachability === 'ok']),
   ],
   [
     'member_info',
     'A member that answers, and its version.',
-    ({ asked }) =>
-      [...asked.values()]
+    ({ recent }) =>
+      [...recent.values()]
         .filter(({ reachability }) => reachability === 'ok')
-        .map((said) => [{ ...memberLabels(said), version: knownOr(said.version, '') }, 1]),
+        .map((observation) => [{ ...memberLabels(observation), version: knownOr(observation.version, '') }, 1]),
   ],
   [
     'member_leads',
@@ -278,7 +280,7 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
       isUnknown(leader)
         ? []
         : positions
-            .filter(({ nodeId }) => answers(cluster, nodeId))
+            .filter(({ nodeId }) => isUp(cluster, nodeId))
             .map((each) => [memberLabels(each), each.nodeId === leader.value]),
     ),
   ],
@@ -299,29 +301,36 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   [
     'member_engine_metric',
     'A metric that its engine declares. Durations are in milliseconds, and shares run from 0 to 1.',
-    ({ asked }) =>
-      [...asked.values()].flatMap((said) =>
-        Object.entries(said.metrics ?? {}).map(([metric, value]): Line => [{ ...memberLabels(said), metric }, value]),
+    ({ recent }) =>
+      [...recent.values()].flatMap((observation) =>
+        Object.entries(observation.metrics ?? {}).map(([metric, value]): MetricSample => [
+          { ...memberLabels(observation), metric },
+          value,
+        ]),
       ),
   ],
-  ...VITAL_NAMES.map((vital) => {
-    const [name, help] = OF_VITALS[vital]
+  ...MEMBER_METRIC_NAMES.map((metricName) => {
+    const [name, help] = MEMBER_METRICS[metricName]
     return [
       `member_${name}`,
       help,
-      ofMembers(({ vitals }) => (name.endsWith('_seconds') ? inSeconds(vitals?.[vital]) : vitals?.[vital])),
+      ofMembers(({ vitals }) => (name.endsWith('_seconds') ? inSeconds(vitals?.[metricName]) : vitals?.[metricName])),
     ] as const
   }),
 ]
 
-export function familiesOf(scraped: readonly Scraped[], version: string, nowMs: number): readonly Family[] {
+export function metricFamilies(
+  scraped: readonly ScrapeInput[],
+  version: string,
+  nowMs: number,
+): readonly MetricFamily[] {
   const clusters = scraped.map((each) => clusterOf(each, nowMs))
   return [
     { name: 'quorate_build_info', help: 'The version of Quorate.', lines: [[{ version }, 1]] },
-    ...TABLE.map(([name, help, read]) => ({
+    ...FAMILIES.map(([name, help, read]) => ({
       name: `quorate_${name}`,
       help,
-      lines: clusters.flatMap((cluster) => under({ cluster: cluster.info.name }, read(cluster))),
+      lines: clusters.flatMap((cluster) => withLabels({ cluster: cluster.info.name }, read(cluster))),
     })),
   ]
 }

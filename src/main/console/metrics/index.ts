@@ -1,1 +1,1 @@
-export { asksForMetrics, Metrics } from './metrics'
+export { isMetricsRequest, MetricsEndpoint } from './metrics'

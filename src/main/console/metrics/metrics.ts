@@ -1,4 +1,4 @@
-/** The metrics behind their token, and the port that the settings open for them. */
+/** The token-protected metrics endpoint, and the port that the settings open for it. */
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { hostname } from 'node:os'
@@ -7,21 +7,21 @@ import { METRICS_PATH, type MetricsAccess, type metricsContract } from '../../..
 import type { Settings } from '../../../contract/system'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
-import { guardRequests, listen, newToken, sameToken, type Listening } from '../../listening'
+import { createRequestGuard, listen, newToken, tokensEqual, type HttpListener } from '../../listening'
 import { replaceFile, type DataDirectory } from '../data-directory'
-import { familiesOf, type Scraped } from './families'
-import { CONTENT_TYPES, exposition, formatFor } from './text'
+import { metricFamilies, type ScrapeInput } from './families'
+import { CONTENT_TYPES, exposition, negotiateFormat } from './text'
 
-export interface MetricsPorts {
+export interface MetricsEndpointOptions {
   readonly version: string
-  /** A console that lives for one command opens no port. */
+  /** True for a console that runs for a single command, which opens no port. */
   readonly onlyHosts?: boolean
   readonly onlyRecords?: boolean
   readonly directory: Pick<DataDirectory, 'file'>
   readonly nowMs: () => number
   readonly clusters: () => readonly ClusterInfo[]
-  readonly viewOf: (clusterId: string) => Scraped['view']
-  readonly alertsOf: (clusterId: string) => Scraped['alerts']
+  readonly viewOf: (clusterId: string) => ScrapeInput['view']
+  readonly alertsOf: (clusterId: string) => ScrapeInput['alerts']
   readonly portOwner: (port: number) => Promise<string | null>
   readonly notices: {
     raise(id: string, severity: 'warning', key: string, parameters: Readonly<Record<string, string>>): void
@@ -32,8 +32,8 @@ export interface MetricsPorts {
 const NOTICE = 'notice.metrics-port'
 const TOKEN = /^[\w-]{43}$/
 
-/** Prometheus may be told to add parameters. */
-export const asksForMetrics = ({ url = '' }: IncomingMessage): boolean => url.split('?')[0] === METRICS_PATH
+/** Ignores the query string, because Prometheus may be configured to add parameters. */
+export const isMetricsRequest = ({ url = '' }: IncomingMessage): boolean => url.split('?')[0] === METRICS_PATH
 
 function reply(
   response: ServerResponse,
@@ -52,8 +52,8 @@ function reply(
     .end(text)
 }
 
-/** Null if the file is missing, or holds something that is easier to guess than a token. */
-function tokenIn(file: string): string | null {
+/** Returns null if the file is missing or does not hold a well-formed token, which might be guessable. */
+function readToken(file: string): string | null {
   try {
     return TOKEN.exec(readFileSync(file, 'utf8').trim())?.[0] ?? null
   } catch {
@@ -61,17 +61,17 @@ function tokenIn(file: string): string | null {
   }
 }
 
-export class Metrics {
+export class MetricsEndpoint {
   readonly tokenFile: string
-  readonly #ports: MetricsPorts
+  readonly #ports: MetricsEndpointOptions
   #token: string | null = null
-  #open: { readonly address: string; readonly listening: Listening } | null = null
+  #open: { readonly address: string; readonly listening: HttpListener } | null = null
   #failure: Failure | null = null
-  /** Ports are opened and closed one after the other. */
+  /** Serializes opening and closing the port. */
   #changing = Promise.resolve()
   #wanted: Settings['metrics'] = null
 
-  constructor(ports: MetricsPorts) {
+  constructor(ports: MetricsEndpointOptions) {
     this.#ports = ports
     this.tokenFile = ports.directory.file('metrics-token')
   }
@@ -81,16 +81,16 @@ export class Metrics {
     'metrics.renewToken': () => this.#access(this.#renew()),
   } satisfies Handlers<typeof metricsContract>
 
-  /** Makes the token when it is first needed. */
+  /** Returns the token, creating it on first use. */
   token(): Result<string, 'internal'> {
-    this.#token ??= tokenIn(this.tokenFile)
+    this.#token ??= readToken(this.tokenFile)
     return this.#token === null ? this.#renew() : ok(this.#token)
   }
 
-  /** Answers a request for the metrics whose Host and Origin were checked. */
-  readonly answer = ({ method, headers }: IncomingMessage, response: ServerResponse): void => {
+  /** Handles a metrics request whose Host and Origin have been checked. */
+  readonly handleRequest = ({ method, headers }: IncomingMessage, response: ServerResponse): void => {
     const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? ''
-    if (this.#token === null || !sameToken(given, this.#token)) {
+    if (this.#token === null || !tokensEqual(given, this.#token)) {
       return reply(response, 401, 'Send the token of the file metrics-token as a bearer token.\n', {
         'WWW-Authenticate': 'Bearer realm="Quorate metrics"',
       })
@@ -98,38 +98,38 @@ export class Metrics {
     if (method !== 'GET' && method !== 'HEAD')
       return reply(response, 405, 'Only GET and HEAD are answered.\n', { Allow: 'GET, HEAD' })
     const { clusters, viewOf, alertsOf, version, nowMs } = this.#ports
-    const families = familiesOf(
+    const families = metricFamilies(
       clusters().map((info) => ({ info, view: viewOf(info.id), alerts: alertsOf(info.id) })),
       version,
       nowMs(),
     )
-    const format = formatFor(headers.accept)
+    const format = negotiateFormat(headers.accept)
     reply(response, 200, exposition(families, format), { 'Content-Type': CONTENT_TYPES[format] })
   }
 
-  /** Opens, moves or closes the port. One that had failed is tried again. */
-  follow(wanted: Settings['metrics']): void {
-    const isSame = wanted?.host === this.#wanted?.host && wanted?.port === this.#wanted?.port
+  /** Opens, moves or closes the port. A port that failed to open is retried. */
+  applySettings(desired: Settings['metrics']): void {
+    const isSame = desired?.host === this.#wanted?.host && desired?.port === this.#wanted?.port
     if (this.#ports.onlyHosts === true || this.#ports.onlyRecords === true || (isSame && this.#failure === null)) return
-    this.#wanted = wanted
+    this.#wanted = desired
     this.#changing = this.#changing.then(async () => {
       this.#open?.listening.server.close().closeAllConnections()
       this.#open = null
-      this.#failure = wanted && (await this.#listen(wanted))
-      if (wanted === null || this.#failure === null) this.#ports.notices.withdraw(NOTICE)
+      this.#failure = desired && (await this.#listen(desired))
+      if (desired === null || this.#failure === null) this.#ports.notices.withdraw(NOTICE)
       else
         this.#ports.notices.raise(NOTICE, 'warning', NOTICE, {
-          address: `${wanted.host}:${wanted.port}`,
+          address: `${desired.host}:${desired.port}`,
           reason: this.#failure.message,
         })
     })
   }
 
   close(): void {
-    this.follow(null)
+    this.applySettings(null)
   }
 
-  /** Null if the port is open. */
+  /** Opens the port. Returns null on success. */
   async #listen({ host, port }: NonNullable<Settings['metrics']>): Promise<Failure | null> {
     const token = this.token()
     if (!token.ok) return token.error
@@ -145,11 +145,11 @@ export class Metrics {
       const owner = await this.#ports.portOwner(port)
       return { code: 'port-in-use', message: `Port ${port} is in use${owner === null ? '' : ` by ${owner}`}.`, hint }
     }
-    const judge = guardRequests(host, port)
+    const checkRequest = createRequestGuard(host, port)
     listening.onRequest((request, response) => {
-      const verdict = judge(request)
+      const verdict = checkRequest(request)
       if (verdict.status !== 200) reply(response, verdict.status, `${verdict.reason}\n`)
-      else if (asksForMetrics(request)) this.answer(request, response)
+      else if (isMetricsRequest(request)) this.handleRequest(request, response)
       else reply(response, 404, `This port has only ${METRICS_PATH}.\n`)
     })
     this.#open = { address: `${host === '0.0.0.0' ? hostname() : host}:${port}`, listening }

@@ -1,17 +1,17 @@
 /**
- * Prometheus' text format 0.0.4 and OpenMetrics 1.0.0. Every metric is a gauge, so the two differ only in their end.
- * Pure.
+ * The Prometheus text format 0.0.4 and OpenMetrics 1.0.0. Every metric is a gauge, so the two differ only in the EOF
+ * marker. Pure.
  */
 import { isUnknown, type Measured } from '../../../core/observation'
 
 export type Labels = Readonly<Record<string, string>>
-/** A value that is not known gives no line. */
-export type Line = readonly [labels: Labels, value: Measured<number | bigint | boolean> | null | undefined]
+/** One sample. An unknown value is omitted from the output. */
+export type MetricSample = readonly [labels: Labels, value: Measured<number | bigint | boolean> | null | undefined]
 
-export interface Family {
+export interface MetricFamily {
   readonly name: string
   readonly help: string
-  readonly lines: readonly Line[]
+  readonly lines: readonly MetricSample[]
 }
 
 export const CONTENT_TYPES = {
@@ -22,8 +22,8 @@ export type Format = keyof typeof CONTENT_TYPES
 
 const LABEL_CHARACTERS_MAX = 300
 
-/** OpenMetrics if the client names it, and likes the text format no better. */
-export function formatFor(accept = ''): Format {
+/** Chooses OpenMetrics if the client accepts it with at least the weight of the text format. */
+export function negotiateFormat(accept = ''): Format {
   const weightOf = (type: RegExp): number =>
     Math.max(
       0,
@@ -37,21 +37,21 @@ export function formatFor(accept = ''): Format {
   return open > 0 && open >= weightOf(/^\s*text\/plain\s*(;|$)/) ? 'open' : 'text'
 }
 
-/** Control characters and halves of characters would end a scrape; the formats can escape only the line feed. */
-const escaped = (text: string): string =>
+/** Control characters and lone surrogates would fail a scrape, and the formats can escape only the line feed. */
+const escapeLabel = (text: string): string =>
   text
     .slice(0, LABEL_CHARACTERS_MAX)
     .replace(/["\\]/g, '\\$&')
     .replaceAll('\n', '\\n')
     .replace(/[\p{Cc}\p{Cs}]/gu, '\uFFFD')
 
-function textOf({ name, help, lines }: Family): string {
-  // One series twice would fail the whole scrape, and members choose their own names.
+function formatFamily({ name, help, lines }: MetricFamily): string {
+  // A duplicate series would fail the whole scrape, and members choose their own names.
   const series = new Map<string, string>()
   for (const [labels, value] of lines) {
     if (value === null || value === undefined || isUnknown(value) || !Number.isFinite(Number(value))) continue
     const key = Object.entries(labels)
-      .flatMap(([label, text]) => (text === '' ? [] : `${label}="${escaped(text)}"`))
+      .flatMap(([label, text]) => (text === '' ? [] : `${label}="${escapeLabel(text)}"`))
       .join(',')
     if (!series.has(key))
       series.set(key, `${name}${key === '' ? '' : `{${key}}`} ${typeof value === 'boolean' ? Number(value) : value}\n`)
@@ -59,5 +59,5 @@ function textOf({ name, help, lines }: Family): string {
   return series.size === 0 ? '' : `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${[...series.values()].join('')}`
 }
 
-export const exposition = (families: readonly Family[], format: Format): string =>
-  families.map(textOf).join('') + (format === 'open' ? '# EOF\n' : '')
+export const exposition = (families: readonly MetricFamily[], format: Format): string =>
+  families.map(formatFamily).join('') + (format === 'open' ? '# EOF\n' : '')

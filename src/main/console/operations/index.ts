@@ -1,1 +1,1 @@
-export { Runner, type Step, type Watch, type Work } from './runner'
+export { OperationRunner, type OperationStep, type ProgressWatcher, type OperationSpec } from './runner'

@@ -1,4 +1,4 @@
-/** The operation under way on a cluster, as `operation.json` in the cluster's folder. */
+/** Journal of the operation in progress on a cluster: `operation.json` in the cluster's folder. */
 import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { operationSchema } from '../../../contract/operations'
@@ -7,24 +7,24 @@ import type { Folder, HostCode } from '../hosts'
 const schema = v.object({
   version: v.literal(1),
   operation: operationSchema,
-  /** False while the part is under way without which nothing has begun. */
+  /** False until the operation's `begin` has succeeded. */
   isBegun: v.boolean(),
-  /** It was to end before its time. */
+  /** True if cancellation was requested. */
   isCancelled: v.exactOptional(v.boolean()),
-  /** What was asked for. The operation itself checks it. */
+  /** The request's parameters, validated by the operation itself. */
   data: v.unknown(),
 })
 export type JournalEntry = Omit<v.InferOutput<typeof schema>, 'version'>
 
 const FILE = 'operation.json'
 
-/** Null if nothing is under way. Durable when this returns. */
+/** Writes the journal durably. `entry` is null if no operation is in progress. */
 export const writeJournal = (folder: Folder, entry: JournalEntry | null): Promise<Result<null, HostCode>> =>
   folder.write(FILE, `${JSON.stringify(entry && { version: 1, ...entry }, null, 2)}\n`)
 
-/** Returns null if nothing is under way. `unreadable`: something may have been, and what it was cannot be told. */
+/** Reads the journal. Returns null if no operation is in progress, or `unreadable` if an unknown one may have been. */
 export async function readJournal(folder: Folder): Promise<JournalEntry | 'unreadable' | null> {
-  // A file that was restored from a backup may have lost its mode: nothing in it is secret.
+  // A file restored from a backup may have lost its mode. It holds no secrets.
   const found = await folder.protect(FILE)
   if (found.ok && found.value === 'missing') return null
   try {

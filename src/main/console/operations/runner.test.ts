@@ -4,7 +4,7 @@ import path from 'node:path'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { fail, ok } from '../../../core/base'
 import { localFolder } from '../hosts'
-import { Runner, type Work } from './runner'
+import { OperationRunner, type OperationSpec } from './runner'
 
 let folder = ''
 beforeEach(() => {
@@ -14,15 +14,15 @@ beforeEach(() => {
 
 const journal = (): string => path.join(folder, 'operation.json')
 /** It is closed before its folder goes: it shows an end before it has written it down. */
-function runner(): Runner {
-  const made = new Runner({ folder: localFolder(folder), nowMs: Date.now, onChange: () => {} })
+function runner(): OperationRunner {
+  const made = new OperationRunner({ folder: localFolder(folder), nowMs: Date.now, onChange: () => {} })
   onTestFinished(() => made.close())
   return made
 }
-const nothing: Work = { kind: 'recover', begin: async () => ok(null) }
+const nothing: OperationSpec = { kind: 'recover', begin: async () => ok(null) }
 
 /** Replaces n2 by n4, which catches up until it is told that it has. */
-function replacing(done: string[], hasCaughtUp = (): boolean => true): Work {
+function replacing(done: string[], hasCaughtUp = (): boolean => true): OperationSpec {
   return {
     kind: 'replace',
     data: { by: 'n4' },
@@ -36,7 +36,7 @@ function replacing(done: string[], hasCaughtUp = (): boolean => true): Work {
 }
 
 /** A console that ends while n4 catches up. */
-async function interrupted(meanwhile: (console: Runner) => Promise<unknown> = async () => {}): Promise<void> {
+async function interrupted(meanwhile: (console: OperationRunner) => Promise<unknown> = async () => {}): Promise<void> {
   const first = runner()
   await first.start(replacing([], () => false))
   await vi.waitFor(() => expect(JSON.parse(readFileSync(journal(), 'utf8'))).toMatchObject({ isBegun: true }))

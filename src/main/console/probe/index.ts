@@ -1,2 +1,2 @@
-export { Probes } from './probes'
-export type { Target } from './target'
+export { ConsistencyTests } from './probes'
+export type { ConsistencyTestTarget } from './target'

@@ -1,39 +1,44 @@
-/** The newest probe of each cluster, and the handlers of contract/probe.ts. */
+/** Holds the latest consistency test of each cluster and implements the `probe.*` calls. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isUnderWay } from '../../../contract/operations'
-import type { probeContract, ProbeRefusal, ProbeRun, ProbeWanted } from '../../../contract/probe'
+import { isOperationInProgress } from '../../../contract/operations'
+import type {
+  consistencyTestContract,
+  ConsistencyTestErrorCode,
+  ConsistencyTestRun as ProbeRun,
+  ConsistencyTestInput,
+} from '../../../contract/probe'
 import { fail, ok, type Result } from '../../../core/base'
 import { offersLevel, PROTOCOLS } from '../../../core/protocols'
 import type { Handlers } from '../../../wire/handlers'
-import { Run } from './run'
-import type { Target } from './target'
+import { ConsistencyTestRun } from './run'
+import type { ConsistencyTestTarget } from './target'
 
-/** How long a console that ends waits for its probes to undo their faults. */
+/** How long shutdown waits for running tests to remove their faults. */
 const CLOSE_TIMEOUT_MS = 1_500
 
-export interface ProbesOptions {
-  readonly target: (clusterId: string) => Target | null
+export interface ConsistencyTestsOptions {
+  readonly target: (clusterId: string) => ConsistencyTestTarget | null
   readonly nowMs: () => number
-  /** Called when a probe begins. What it returns is called when the probe is done. */
+  /** Called when a test starts. The returned function is called when it finishes. */
   readonly onStart: (run: ProbeRun) => (run: ProbeRun) => void
 }
 
-export class Probes {
-  private readonly options: ProbesOptions
-  private readonly runs = new Map<string, Run>()
+export class ConsistencyTests {
+  private readonly options: ConsistencyTestsOptions
+  private readonly runs = new Map<string, ConsistencyTestRun>()
   private readonly watchers = new Set<{ readonly clusterId: string; readonly push: (run: ProbeRun) => void }>()
 
-  constructor(options: ProbesOptions) {
+  constructor(options: ConsistencyTestsOptions) {
     this.options = options
   }
 
-  readonly handlers: Handlers<typeof probeContract> = {
-    'probe.start': (wanted) => {
-      const run = this.start(wanted)
+  readonly handlers: Handlers<typeof consistencyTestContract> = {
+    'probe.start': (request) => {
+      const run = this.start(request)
       return run.ok ? ok(null) : run
     },
-    'probe.run': async (wanted, { signal }) => {
-      const run = this.start(wanted)
+    'probe.run': async (request, { signal }) => {
+      const run = this.start(request)
       if (!run.ok) return run
       signal.addEventListener('abort', () => run.value.cancel())
       return ok(await run.value.ended)
@@ -58,7 +63,11 @@ export class Probes {
     ])
   }
 
-  private start({ clusterId, settings, isConfirmed }: ProbeWanted): Result<Run, ProbeRefusal> {
+  private start({
+    clusterId,
+    settings,
+    isConfirmed,
+  }: ConsistencyTestInput): Result<ConsistencyTestRun, ConsistencyTestErrorCode> {
     const { nowMs, onStart } = this.options
     const target = this.options.target(clusterId)
     if (target === null)
@@ -79,7 +88,7 @@ export class Probes {
     const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
     if (!offered.ok) return offered
     if (phase !== 'running') return fail('not-running', `The cluster is ${phase}.`, 'Probe it once it runs.')
-    if (isUnderWay(operation))
+    if (isOperationInProgress(operation))
       return fail('wrong-state', 'The cluster is being changed.', 'Probe it once that is done.')
     if ((this.runs.get(clusterId)?.state.phase ?? 'done') !== 'done')
       return fail('wrong-state', 'A probe of this cluster runs already.', 'Wait for it, or cancel it.')
@@ -92,14 +101,14 @@ export class Probes {
       )
     }
     for (const known of this.runs.keys()) if (this.options.target(known) === null) this.runs.delete(known)
-    const run = new Run(target, settings, nowMs, (state) => this.tell(state))
+    const run = new ConsistencyTestRun(target, settings, nowMs, (state) => this.publish(state))
     this.runs.set(clusterId, run)
-    this.tell(run.state)
+    this.publish(run.state)
     void run.ended.then(onStart(run.state))
     return ok(run)
   }
 
-  private tell(run: ProbeRun): void {
+  private publish(run: ProbeRun): void {
     for (const { clusterId, push } of this.watchers) if (clusterId === run.clusterId) push(run)
   }
 }

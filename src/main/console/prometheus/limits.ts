@@ -4,24 +4,24 @@ export const LIMITS = {
   queryTimeoutMs: 20_000,
   answerBytesMax: 8 * 1024 * 1024,
   seriesPerAnswerMax: 1_000,
-  /** Time is cut into tiles of this many points, so that a chart that moves asks the same questions again. */
+  /** Time is split into tiles of this many points, so that a scrolling chart repeats the same, cacheable queries. */
   tilePoints: 1_000,
-  /** Of one server. */
+  /** Cache limits per server. */
   tilesKeptMax: 120,
   pointsKeptMax: 1_000_000,
-  /** A tile that ends before the present changes no more, unless Prometheus is filled afterwards. */
+  /** The TTL of a tile that ends in the past. It no longer changes, unless Prometheus is backfilled. */
   tileKeptMs: 10 * 60_000,
-  /** A tile that reaches the present, and a failure. */
+  /** The TTL of a tile that reaches the present, and of a failure. */
   openTileKeptMs: 30_000,
-  /** Of all series of one answer to a window. */
+  /** Across all series of one response to the renderer. */
   pointsMax: 40_000,
-  /** A shorter hole in the console's own history is a late answer, and no time in which it was away. */
+  /** A shorter gap in the console's history is a late response, not downtime of the console. */
   holeMsMin: 30_000,
-  /** Or it is only the distance between points that history has thinned. */
+  /** A gap of fewer points is only the spacing of downsampled history. */
   holePointsMin: 3,
-  /** A rate needs two scrapes, and Prometheus' default is one each minute. */
+  /** A rate needs two scrapes, and Prometheus' default scrape interval is one minute. */
   rateWindowMsMin: 150_000,
-  /** How far back the check looks, and with which step. Prometheus allows 11,000 points. */
+  /** The lookback and step of the coverage check. Prometheus allows 11,000 points. */
   checkBackMs: 400 * DAY_MS,
   checkStepMs: DAY_MS,
   textCharactersMax: 200,

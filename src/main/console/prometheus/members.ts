@@ -1,18 +1,27 @@
-/** Whose values the rows of an answer are. Pure. */
+/** Assigns the series of a Prometheus response to members. Pure. */
 import type { ExpectedMember } from '../../../core/observation'
-import { aliasesOf, type Subject } from './queries'
+import { aliasesOf, type QueryScope } from './queries'
 import type { Row } from './server'
 
-/** The rows of one member. A row that two members could claim is nobody's. */
-export function rowsOf(member: ExpectedMember, rows: readonly Row[], { exported, members }: Subject): readonly Row[] {
-  const isOf = ({ labels }: Row, each: ExpectedMember): boolean =>
+/** Returns the rows of one member. A row that matches two members is assigned to neither. */
+export function rowsForMember(
+  member: ExpectedMember,
+  rows: readonly Row[],
+  { exported, members }: QueryScope,
+): readonly Row[] {
+  const belongsTo = ({ labels }: Row, each: ExpectedMember): boolean =>
     exported.identity.labels.some((label) => aliasesOf(each).includes(labels[label] ?? ''))
-  return rows.filter((row) => isOf(row, member) && !members.some((other) => other !== member && isOf(row, other)))
+  return rows.filter(
+    (row) => belongsTo(row, member) && !members.some((other) => other !== member && belongsTo(row, other)),
+  )
 }
 
-/** By time. Null where two targets speak for the member at once: one of them may be a namesake in another cluster. */
-export function valuesOf(rows: readonly Row[]): ReadonlyMap<number, number | null> {
-  const [values, speakers] = [new Map<number, number | null>(), new Map<number, string | undefined>()]
+/**
+ * A value is null where two targets match the member at the same time: one may be a member of the same name in another
+ * cluster.
+ */
+export function valuesByTime(rows: readonly Row[]): ReadonlyMap<number, number | null> {
+  const [values, instances] = [new Map<number, number | null>(), new Map<number, string | undefined>()]
   for (const {
     labels: { instance },
     points,
@@ -20,8 +29,8 @@ export function valuesOf(rows: readonly Row[]): ReadonlyMap<number, number | nul
     for (const [atMs, value] of points) {
       if (!values.has(atMs)) {
         values.set(atMs, value)
-        speakers.set(atMs, instance)
-      } else if (speakers.get(atMs) !== instance) values.set(atMs, null)
+        instances.set(atMs, instance)
+      } else if (instances.get(atMs) !== instance) values.set(atMs, null)
     }
   }
   return values

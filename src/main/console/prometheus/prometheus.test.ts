@@ -5,11 +5,11 @@ import type { AddressInfo } from 'node:net'
 import * as v from 'valibot'
 import { expect, it, onTestFinished } from 'vitest'
 import type { SeriesPoints } from '../../../contract/history'
-import { sourceSchema, type Source } from '../../../contract/prometheus'
+import { prometheusSourceSchema, type PrometheusSource } from '../../../contract/prometheus'
 import { ok } from '../../../core/base'
 import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
-import { expecting, momentOf, NOW } from '../../../core/observe/cluster.fixture'
-import { borrow } from './borrow'
+import { expectedMembers, momentOf, NOW } from '../../../core/observe/cluster.fixture'
+import { backfillSeries } from './borrow'
 import { Prometheus, type PrometheusPorts } from './prometheus'
 import { identityQuery } from './queries'
 
@@ -22,7 +22,7 @@ const QUERY = {
   toMs: NOW,
   pointsMax: 100,
 }
-const SOURCE: Source = { url: 'http://127.0.0.1:9090', selector: '', isThroughHost: false, user: '', ca: '' }
+const SOURCE: PrometheusSource = { url: 'http://127.0.0.1:9090', selector: '', isThroughHost: false, user: '', ca: '' }
 
 function always(response: ServerResponse, asked: URLSearchParams): void {
   const [start = 0, end = 0, step = 1] = ['start', 'end', 'step'].map((name) => Number(asked.get(name)))
@@ -150,9 +150,9 @@ it('takes lag from the member that led at each time', async () => {
         ? { 'n1:1': [100, 200, 0], 'n2:1': [0, 0, 300] }
         : { 'n1:1': [0, 0, 250], 'n2:1': [90, 210, 0] },
     )
-  const { series } = await borrow(
-    { tiled },
-    { exported, members: expecting(['n1', 'n2']), selector: '' },
+  const { series } = await backfillSeries(
+    { queryRangeCached: tiled },
+    { exported, members: expectedMembers(['n1', 'n2']), selector: '' },
     { ...QUERY, metrics: ['lag-bytes'], fromMs: 0, toMs: 2_000 },
     [{ fromMs: 0, toMs: 2_000 }],
   )
@@ -163,7 +163,7 @@ it('takes lag from the member that led at each time', async () => {
 })
 
 it('lets neither a selector nor the name of a member write PromQL', () => {
-  const passes = (change: Partial<Source>): boolean => v.is(sourceSchema, { ...SOURCE, ...change })
+  const passes = (change: Partial<PrometheusSource>): boolean => v.is(prometheusSourceSchema, { ...SOURCE, ...change })
   expect(['a="b"', '{a=~"b\\"c", d!=""}'].map((selector) => passes({ selector }))).toEqual([true, true])
   expect(
     [

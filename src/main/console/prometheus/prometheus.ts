@@ -1,34 +1,39 @@
-/** The Prometheus that the user has named for each cluster, and the calls of a window. */
+/** The Prometheus server that the user has configured for each cluster, and the contract handlers. */
 import * as v from 'valibot'
 import type { ClusterView } from '../../../contract/clusters'
 import type { Target } from '../../../contract/engines'
 import { clusterId as clusterIdSchema } from '../../../contract/fields'
 import type { SeriesPoints, SeriesQuery } from '../../../contract/history'
 import type { SecretStore } from '../../../contract/ports'
-import { sourceSchema, type NamedSource, type prometheusContract, type Source } from '../../../contract/prometheus'
+import {
+  prometheusSourceSchema,
+  type ConfiguredPrometheusSource,
+  type prometheusContract,
+  type PrometheusSource,
+} from '../../../contract/prometheus'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { tunnelsTo, type EnginesPorts } from '../engines/ports'
 import { engineOf, ENGINES } from '../engines/table'
-import { borrow, holesIn, NOTHING } from './borrow'
-import { check } from './check'
+import { backfillSeries, findHistoryGaps, EMPTY_BACKFILL } from './borrow'
+import { checkMemberCoverage } from './check'
 import { LIMITS } from './limits'
-import type { Subject } from './queries'
-import { Server } from './server'
+import type { QueryScope } from './queries'
+import { PrometheusClient } from './server'
 
-/** `sealed` is null if the system keeps no secrets, and empty if there is none to keep. */
+/** `sealed` is the encrypted secret: null if the system has no secret store, empty if there is no secret. */
 export const sourcesSchema = v.array(
-  v.object({ clusterId: clusterIdSchema, source: sourceSchema, sealed: v.nullable(v.string()) }),
+  v.object({ clusterId: clusterIdSchema, source: prometheusSourceSchema, sealed: v.nullable(v.string()) }),
 )
-type Kept = v.InferOutput<typeof sourcesSchema>[number]
+type StoredSource = v.InferOutput<typeof sourcesSchema>[number]
 
 export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'nowMs'> {
   readonly secrets: SecretStore
-  readonly kept: { get(): readonly Kept[]; set(all: Kept[]): Result<null> }
+  readonly kept: { get(): readonly StoredSource[]; set(all: StoredSource[]): Result<null> }
   /** Null if the cluster is not attached. */
   readonly targetOf: (clusterId: string) => Target | null
   readonly viewOf: (clusterId: string) => ClusterView | null
-  /** The console's own history. */
+  /** Queries the console's own history. */
   readonly recorded: (query: SeriesQuery) => readonly SeriesPoints[]
 }
 
@@ -45,8 +50,8 @@ const NOT_EXPORTED = fail(
 
 export class Prometheus {
   readonly #ports: PrometheusPorts
-  readonly #servers = new Map<string, Server>()
-  /** By cluster: those that were given or unsealed in this run. */
+  readonly #servers = new Map<string, PrometheusClient>()
+  /** By cluster: the secrets that were entered or decrypted in this run. */
   readonly #secrets = new Map<string, string>()
   readonly #watchers = new Set<() => void>()
   #isClosed = false
@@ -57,55 +62,58 @@ export class Prometheus {
 
   readonly handlers = {
     'prometheus.watch': (_input, sink) => {
-      const tell = (): void =>
+      const publish = (): void =>
         sink.push({
-          sources: this.#ports.kept.get().map((each) => this.#named(each)),
+          sources: this.#ports.kept.get().map((each) => this.#toNamedSource(each)),
           engines: ENGINES.flatMap(({ id, exported }) => (exported ? [id] : [])),
         })
-      tell()
-      this.#watchers.add(tell)
-      return ok(() => void this.#watchers.delete(tell))
+      publish()
+      this.#watchers.add(publish)
+      return ok(() => void this.#watchers.delete(publish))
     },
     'prometheus.check': async ({ clusterId, source, secret }) => {
-      const [held, subject] = [secret ?? (await this.#secretFor(clusterId, source)), this.#subjectOf(clusterId, source)]
-      if (subject === null) return NOT_EXPORTED
-      if (held === null) return NO_SECRET
-      const server = this.#connect(clusterId, source, held)
-      return check(server, subject, this.#ports.nowMs()).finally(() => server.close())
+      const [resolvedSecret, scope] = [
+        secret ?? (await this.#secretFor(clusterId, source)),
+        this.#scopeOf(clusterId, source),
+      ]
+      if (scope === null) return NOT_EXPORTED
+      if (resolvedSecret === null) return NO_SECRET
+      const server = this.#connect(clusterId, source, resolvedSecret)
+      return checkMemberCoverage(server, scope, this.#ports.nowMs()).finally(() => server.close())
     },
     'prometheus.set': async ({ clusterId, source, secret }) => {
-      const held = secret ?? (await this.#secretFor(clusterId, source))
-      if (held === null) return NO_SECRET
-      const sealed = held === '' ? '' : await this.#ports.secrets.seal(held)
-      return this.#subjectOf(clusterId, source) === null
+      const resolvedSecret = secret ?? (await this.#secretFor(clusterId, source))
+      if (resolvedSecret === null) return NO_SECRET
+      const sealed = resolvedSecret === '' ? '' : await this.#ports.secrets.seal(resolvedSecret)
+      return this.#scopeOf(clusterId, source) === null
         ? NOT_EXPORTED
-        : this.#keep(clusterId, { source, sealed, secret: held })
+        : this.#save(clusterId, { source, sealed, secret: resolvedSecret })
     },
-    'prometheus.remove': ({ clusterId }) => this.#keep(clusterId, null),
+    'prometheus.remove': ({ clusterId }) => this.#save(clusterId, null),
     'prometheus.series': async (query) => {
       const { clusterId, fromMs } = query
       const toMs = Math.min(query.toMs, this.#ports.nowMs())
-      const kept = this.#keptOf(clusterId)
-      const subject = kept && this.#subjectOf(clusterId, kept.source)
-      if (!kept || !subject) return ok(NOTHING)
-      const asked = { clusterId, metrics: ['up' as const], nodeIds: null, fromMs, toMs, pointsMax: LIMITS.tilePoints }
-      const holes = holesIn(
-        asked,
-        this.#ports.recorded(asked),
+      const stored = this.#findStored(clusterId)
+      const scope = stored && this.#scopeOf(clusterId, stored.source)
+      if (!stored || !scope) return ok(EMPTY_BACKFILL)
+      const upQuery = { clusterId, metrics: ['up' as const], nodeIds: null, fromMs, toMs, pointsMax: LIMITS.tilePoints }
+      const gaps = findHistoryGaps(
+        upQuery,
+        this.#ports.recorded(upQuery),
         this.#ports.viewOf(clusterId)?.thresholds.staleAfterMs ?? 0,
       )
-      if (holes.length === 0) return ok(NOTHING)
-      const secret = await this.#secretFor(clusterId, kept.source)
-      if (this.#isClosed || this.#keptOf(clusterId) !== kept) return ok(NOTHING)
-      if (secret === null) return ok({ ...NOTHING, failure: NO_SECRET.error })
-      const server = this.#servers.get(clusterId) ?? this.#connect(clusterId, kept.source, secret)
+      if (gaps.length === 0) return ok(EMPTY_BACKFILL)
+      const secret = await this.#secretFor(clusterId, stored.source)
+      if (this.#isClosed || this.#findStored(clusterId) !== stored) return ok(EMPTY_BACKFILL)
+      if (secret === null) return ok({ ...EMPTY_BACKFILL, failure: NO_SECRET.error })
+      const server = this.#servers.get(clusterId) ?? this.#connect(clusterId, stored.source, secret)
       this.#servers.set(clusterId, server)
-      return ok(await borrow(server, subject, query, holes))
+      return ok(await backfillSeries(server, scope, query, gaps))
     },
   } satisfies Handlers<typeof prometheusContract>
 
   forget(clusterId: string): void {
-    if (this.#keptOf(clusterId) !== undefined) this.#keep(clusterId, null)
+    if (this.#findStored(clusterId) !== undefined) this.#save(clusterId, null)
   }
 
   close(): void {
@@ -113,11 +121,11 @@ export class Prometheus {
     for (const server of this.#servers.values()) server.close()
   }
 
-  #keptOf(clusterId: string): Kept | undefined {
+  #findStored(clusterId: string): StoredSource | undefined {
     return this.#ports.kept.get().find((each) => each.clusterId === clusterId)
   }
 
-  #named({ clusterId, source, sealed }: Kept): NamedSource {
+  #toNamedSource({ clusterId, source, sealed }: StoredSource): ConfiguredPrometheusSource {
     return {
       ...source,
       clusterId,
@@ -126,14 +134,14 @@ export class Prometheus {
     }
   }
 
-  #subjectOf(clusterId: string, { selector }: Source): Subject | null {
+  #scopeOf(clusterId: string, { selector }: PrometheusSource): QueryScope | null {
     const target = this.#ports.targetOf(clusterId)
     const exported = target && engineOf(target)?.exported
     return exported ? { exported, selector, members: this.#ports.viewOf(clusterId)?.moment.expected ?? [] } : null
   }
 
-  #connect(clusterId: string, source: Source, secret: string): Server {
-    return new Server(
+  #connect(clusterId: string, source: PrometheusSource, secret: string): PrometheusClient {
+    return new PrometheusClient(
       source,
       secret,
       source.isThroughHost ? tunnelsTo(this.#ports.targetOf(clusterId) ?? {}, this.#ports) : null,
@@ -141,31 +149,31 @@ export class Prometheus {
     )
   }
 
-  /** Null if it is lost, or was given for another server: no page can send a secret elsewhere. */
-  async #secretFor(clusterId: string, { url, user, isThroughHost, ca }: Source): Promise<string | null> {
-    const kept = this.#keptOf(clusterId)
-    if (kept === undefined || kept.sealed === '') return ''
+  /** Returns null if the secret is lost or was given for a different server, so that no page can send it elsewhere. */
+  async #secretFor(clusterId: string, { url, user, isThroughHost, ca }: PrometheusSource): Promise<string | null> {
+    const stored = this.#findStored(clusterId)
+    if (stored === undefined || stored.sealed === '') return ''
     if (
-      kept.source.url !== url ||
-      kept.source.user !== user ||
-      kept.source.isThroughHost !== isThroughHost ||
-      kept.source.ca !== ca
+      stored.source.url !== url ||
+      stored.source.user !== user ||
+      stored.source.isThroughHost !== isThroughHost ||
+      stored.source.ca !== ca
     )
       return null
     const secret =
       this.#secrets.get(clusterId) ??
-      (kept.sealed === null ? null : await this.#ports.secrets.unseal(kept.sealed).catch(() => null))
-    if (secret !== null && this.#keptOf(clusterId) === kept) this.#secrets.set(clusterId, secret)
+      (stored.sealed === null ? null : await this.#ports.secrets.unseal(stored.sealed).catch(() => null))
+    if (secret !== null && this.#findStored(clusterId) === stored) this.#secrets.set(clusterId, secret)
     return secret
   }
 
-  #keep(
+  #save(
     clusterId: string,
-    next: (Omit<Kept, 'clusterId'> & { readonly secret: string }) | null,
+    next: (Omit<StoredSource, 'clusterId'> & { readonly secret: string }) | null,
   ): Result<null, 'internal'> {
-    const { kept } = this.#ports
-    const written = kept.set([
-      ...kept.get().filter((each) => each.clusterId !== clusterId),
+    const { kept: stored } = this.#ports
+    const written = stored.set([
+      ...stored.get().filter((each) => each.clusterId !== clusterId),
       ...(next === null ? [] : [{ clusterId, source: next.source, sealed: next.sealed }]),
     ])
     if (!written.ok) return fail('internal', written.error.message, written.error.hint)
@@ -173,7 +181,7 @@ export class Prometheus {
     this.#servers.delete(clusterId)
     if (next === null) this.#secrets.delete(clusterId)
     else this.#secrets.set(clusterId, next.secret)
-    for (const tell of this.#watchers) tell()
+    for (const publish of this.#watchers) publish()
     return ok(null)
   }
 }

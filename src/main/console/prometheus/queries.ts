@@ -1,18 +1,18 @@
-/** PromQL for what an engine's members export. Pure. */
+/** Builds PromQL for the metrics that an engine's members export. Pure. */
 import type { ExpectedMember } from '../../../core/observation'
-import type { Exported, ExportedFigure } from '../engines/exported'
+import type { PrometheusMapping, PrometheusMetric } from '../engines/exported'
 import { LIMITS } from './limits'
 
-/** What is asked about: these members of this engine, among the series that the selector picks. */
-export interface Subject {
-  readonly exported: Exported
+/** The scope of a query: these members of this engine, among the series that the selector matches. */
+export interface QueryScope {
+  readonly exported: PrometheusMapping
   readonly members: readonly ExpectedMember[]
   readonly selector: string
 }
 
 const TARGET = 'job, instance'
 
-/** What a label may call the member. */
+/** Returns the label values that may identify the member. */
 export const aliasesOf = ({ id, name, endpoint }: ExpectedMember): readonly string[] =>
   [
     ...new Set([
@@ -24,61 +24,61 @@ export const aliasesOf = ({ id, name, endpoint }: ExpectedMember): readonly stri
     ]),
   ].filter((each) => each !== '')
 
-const picked = (metric: string, { selector }: Subject, where = ''): string =>
+const seriesSelector = (metric: string, { selector }: QueryScope, where = ''): string =>
   `${metric}{${[selector.replace(/^\{|\}$/g, ''), where].filter((each) => each !== '').join(',')}}`
 const duration = (ms: number): string => `[${Math.ceil(ms / 1_000)}s]`
 
-/** 1 for each target that is a member. With `overMs`: that was one at some time of so long a stretch. */
-export function identityQuery(subject: Subject, overMs = 0): string {
-  const { metric, labels } = subject.exported.identity
-  // Members choose their names, so each character that means something to RE2 or to PromQL is escaped.
+/** Returns a query that yields 1 for each target that is a member, or that was one within the last `overMs`. */
+export function identityQuery(scope: QueryScope, overMs = 0): string {
+  const { metric, labels } = scope.exported.identity
+  // Members choose their own names, so every character that is special in RE2 or PromQL is escaped.
   const pattern = JSON.stringify(
-    subject.members
+    scope.members
       .flatMap(aliasesOf)
       .map((each) => each.replace(/\p{Cs}/gu, '\uFFFD').replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
       .join('|'),
   )
   const each = labels
-    .map((label) => picked(metric, subject, `${label}=~${pattern}`))
+    .map((label) => seriesSelector(metric, scope, `${label}=~${pattern}`))
     .map((series) => (overMs > 0 ? `last_over_time(${series}${duration(overMs)})` : series))
   return `group by (${[...new Set(['job', 'instance', ...labels])].join(', ')}) (${each.join(' or ')})`
 }
 
 /**
- * Prometheus joins values and members itself. So the answer holds no other cluster, and a member may have moved to
- * another address.
+ * Joins values with members inside Prometheus, so the response contains no other cluster, and a member may have changed
+ * its address.
  */
-const ofMembers = (values: string, subject: Subject, overMs = 0): string =>
-  `(${values}) * on (${TARGET}) group_right () ${identityQuery(subject, overMs)}`
+const joinWithMembers = (values: string, scope: QueryScope, overMs = 0): string =>
+  `(${values}) * on (${TARGET}) group_right () ${identityQuery(scope, overMs)}`
 
 /**
- * The peak of each step, as the console's own charts show it. With `isInstant` a gauge is read at the step, so that two
- * gauges can be compared.
+ * Returns a query for the peak of each step, as the console's own charts show it. With `isInstant` a gauge is sampled
+ * at the step, so that two gauges can be compared.
  */
-export function figureQuery(
-  { metric, where, as }: ExportedFigure,
-  subject: Subject,
+export function metricQuery(
+  { metric, where, as }: PrometheusMetric,
+  scope: QueryScope,
   stepMs: number,
   isInstant = false,
 ): string {
-  const series = picked(metric, subject, where)
+  const series = seriesSelector(metric, scope, where)
   const window = duration(Math.max(stepMs, LIMITS.rateWindowMsMin))
   if (typeof as === 'object')
-    return ofMembers(
+    return joinWithMembers(
       `1000 * histogram_quantile(${as.percentile}, sum by (${TARGET}, le) (rate(${series}${window})))`,
-      subject,
+      scope,
     )
   const gauge = isInstant || stepMs < LIMITS.rateWindowMsMin ? series : `max_over_time(${series}${window})`
-  return ofMembers(
+  return joinWithMembers(
     `sum by (${TARGET}) (${as === undefined ? gauge : as === 'per-second' ? `rate(${series}${window})` : `round(increase(${series}[1h]))`})`,
-    subject,
+    scope,
   )
 }
 
-/** A series for each member that has exported the metric in the last `overMs`. */
-export const presenceQuery = ({ metric, where }: ExportedFigure, subject: Subject, overMs: number): string =>
-  ofMembers(
-    `group by (${TARGET}) (last_over_time(${picked(metric, subject, where)}${duration(overMs)}))`,
-    subject,
+/** Returns a query with a series for each member that has exported the metric in the last `overMs`. */
+export const presenceQuery = ({ metric, where }: PrometheusMetric, scope: QueryScope, overMs: number): string =>
+  joinWithMembers(
+    `group by (${TARGET}) (last_over_time(${seriesSelector(metric, scope, where)}${duration(overMs)}))`,
+    scope,
     overMs,
   )

@@ -1,12 +1,12 @@
-/** One Prometheus, asked over its HTTP API. What it says is as little trusted as what a member says. */
+/** Client for the HTTP API of one Prometheus server. Its responses are as untrusted as those of a member. */
 import * as v from 'valibot'
-import type { PrometheusCode, Source } from '../../../contract/prometheus'
+import type { PrometheusCode, PrometheusSource } from '../../../contract/prometheus'
 import { fail, ok, type Result } from '../../../core/base'
-import { PageReader, type Page } from '../engines/http'
+import { HttpClient, type HttpResponse } from '../engines/http'
 import { loadTls } from '../engines/pem'
 import type { Tunnel, Tunnels } from '../engines/ports'
 import { splitEndpoint } from '../engines/transport'
-import { TroubleError } from '../engines/trouble'
+import { DriverError } from '../engines/trouble'
 import { LIMITS } from './limits'
 
 export interface Row {
@@ -16,7 +16,7 @@ export interface Row {
 }
 export type Rows = Result<readonly Row[], PrometheusCode>
 
-const answerSchema = v.variant('status', [
+const responseSchema = v.variant('status', [
   v.object({ status: v.literal('error'), error: v.string() }),
   v.object({
     status: v.literal('success'),
@@ -33,7 +33,7 @@ const answerSchema = v.variant('status', [
     }),
   }),
 ])
-const parsedSchema = v.pipe(v.string(), v.parseJson(), answerSchema)
+const parsedSchema = v.pipe(v.string(), v.parseJson(), responseSchema)
 
 interface Tile {
   readonly rows: Promise<Rows>
@@ -41,18 +41,18 @@ interface Tile {
   points: number
 }
 
-export class Server {
-  readonly #source: Source
+export class PrometheusClient {
+  readonly #source: PrometheusSource
   readonly #url: URL
   readonly #secret: string
   readonly #nowMs: () => number
   readonly #tunnels: Tunnels | null
-  /** By query and time; the one that was used last comes last. */
+  /** An LRU cache by query and time. The most recently used tile is last. */
   readonly #tiles = new Map<string, Tile>()
-  #way: { readonly pages: PageReader; readonly tunnel: Tunnel | null } | null = null
+  #connection: { readonly pages: HttpClient; readonly tunnel: Tunnel | null } | null = null
   #isClosed = false
 
-  constructor(source: Source, secret: string, tunnels: Tunnels | null, nowMs: () => number) {
+  constructor(source: PrometheusSource, secret: string, tunnels: Tunnels | null, nowMs: () => number) {
     this.#source = source
     this.#url = new URL(source.url)
     this.#secret = secret
@@ -60,8 +60,8 @@ export class Server {
     this.#nowMs = nowMs
   }
 
-  /** At least the points from `fromMs` to `toMs`, at multiples of `stepMs`. A series may come in several rows. */
-  async tiled(query: string, fromMs: number, toMs: number, stepMs: number): Promise<Rows> {
+  /** Returns at least the points from `fromMs` to `toMs`, at multiples of `stepMs`. A series may span several rows. */
+  async queryRangeCached(query: string, fromMs: number, toMs: number, stepMs: number): Promise<Rows> {
     const lengthMs = stepMs * LIMITS.tilePoints
     const first = Math.floor(fromMs / lengthMs)
     const tiles = await Promise.all(
@@ -73,38 +73,38 @@ export class Server {
   }
 
   /** Never rejects. */
-  async range(query: string, fromMs: number, toMs: number, stepMs: number): Promise<Rows> {
+  async queryRange(query: string, fromMs: number, toMs: number, stepMs: number): Promise<Rows> {
     const { host, pathname, protocol } = this.#url
     const seconds = (ms: number): string => String(ms / 1_000)
-    const asked = new URLSearchParams({
+    const parameters = new URLSearchParams({
       query,
       start: seconds(fromMs),
       end: seconds(toMs),
       step: seconds(stepMs),
       timeout: seconds(LIMITS.queryTimeoutMs),
     })
-    if (this.#way === null) {
+    if (this.#connection === null) {
       const tls = await loadTls(
         protocol === 'https:' ? { ca: this.#source.ca || null, certificate: null, key: null, serverName: null } : null,
         this.#nowMs(),
       )
       if (!tls.ok) return fail('prometheus-unreachable', tls.error.message, tls.error.hint)
-      if (!this.#isClosed) this.#way ??= this.#open(tls.value)
+      if (!this.#isClosed) this.#connection ??= this.#open(tls.value)
     }
-    const way = this.#way
-    if (way === null) return fail('prometheus-unreachable', `${host} is no longer asked.`)
+    const connection = this.#connection
+    if (connection === null) return fail('prometheus-unreachable', `${host} is no longer asked.`)
     try {
-      return this.#rowsOf(
-        await way.pages.get(
-          `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${asked.toString()}`,
+      return this.#parseResponse(
+        await connection.pages.get(
+          `${pathname.replace(/\/+$/, '')}/api/v1/query_range?${parameters.toString()}`,
           LIMITS.queryTimeoutMs,
         ),
       )
     } catch (error) {
       const { code = 'the connection ended', name } = error as NodeJS.ErrnoException
-      if (way.tunnel?.failure)
-        return fail('prometheus-unreachable', way.tunnel.failure.message, way.tunnel.failure.hint)
-      if (error instanceof TroubleError || code === 'ERR_BUFFER_TOO_LARGE')
+      if (connection.tunnel?.failure)
+        return fail('prometheus-unreachable', connection.tunnel.failure.message, connection.tunnel.failure.hint)
+      if (error instanceof DriverError || code === 'ERR_BUFFER_TOO_LARGE')
         return fail('prometheus-strange', `The answer of ${host} is too large.`, 'Narrow the label selector.')
       if (code === 'ERR_INVALID_CHAR')
         return fail('prometheus-refused', 'The token holds characters that HTTP cannot carry.', 'Paste it again.')
@@ -126,21 +126,21 @@ export class Server {
 
   close(): void {
     this.#isClosed = true
-    this.#way?.pages.close()
-    this.#way?.tunnel?.close()
-    this.#way = null
+    this.#connection?.pages.close()
+    this.#connection?.tunnel?.close()
+    this.#connection = null
   }
 
-  #open(tls: ConstructorParameters<typeof PageReader>[1]['tls']) {
+  #open(tls: ConstructorParameters<typeof HttpClient>[1]['tls']) {
     const endpoint = `${this.#url.hostname}:${this.#url.port || (tls === null ? 80 : 443)}`
     const tunnel = this.#tunnels?.open(splitEndpoint(endpoint)) ?? null
     const { user } = this.#source
     const login =
       user !== '' ? { auth: { user, password: this.#secret } } : this.#secret === '' ? {} : { token: this.#secret }
-    return { tunnel, pages: new PageReader(endpoint, { tls, tunnel }, { bytesMax: LIMITS.answerBytesMax, ...login }) }
+    return { tunnel, pages: new HttpClient(endpoint, { tls, tunnel }, { bytesMax: LIMITS.answerBytesMax, ...login }) }
   }
 
-  #rowsOf({ status, text }: Page): Rows {
+  #parseResponse({ status, text }: HttpResponse): Rows {
     const { host } = this.#url
     if (status === 401 || status === 403)
       return fail(
@@ -156,10 +156,10 @@ export class Server {
         'Give the address of its web page, with the path if it has one.',
       )
     if (parsed.output.status === 'error') {
-      const said = this.#secret === '' ? parsed.output.error : parsed.output.error.replaceAll(this.#secret, '…')
+      const errorText = this.#secret === '' ? parsed.output.error : parsed.output.error.replaceAll(this.#secret, '…')
       return fail(
         'prometheus-strange',
-        `${host} says: ${said.slice(0, LIMITS.textCharactersMax)}`,
+        `${host} says: ${errorText.slice(0, LIMITS.textCharactersMax)}`,
         'Check the label selector, or choose a shorter time.',
       )
     }
@@ -179,18 +179,18 @@ export class Server {
       this.#nowMs(),
       fromMs + (LIMITS.tilePoints - 1) * stepMs,
     ]
-    const kept = this.#tiles.get(key)
+    const cached = this.#tiles.get(key)
     const tile =
-      kept !== undefined && nowMs < kept.untilMs
-        ? kept
+      cached !== undefined && nowMs < cached.untilMs
+        ? cached
         : {
-            rows: this.range(query, fromMs, Math.max(fromMs, Math.min(lastMs, nowMs)), stepMs),
+            rows: this.queryRange(query, fromMs, Math.max(fromMs, Math.min(lastMs, nowMs)), stepMs),
             untilMs: Infinity,
             points: 0,
           }
     this.#tiles.delete(key)
     this.#tiles.set(key, tile)
-    if (tile !== kept)
+    if (tile !== cached)
       void tile.rows.then((rows) => {
         tile.untilMs =
           this.#nowMs() +
@@ -198,12 +198,12 @@ export class Server {
             ? LIMITS.tileKeptMs
             : Math.max(LIMITS.openTileKeptMs, rows.ok ? Math.min(stepMs, LIMITS.tileKeptMs) : 0))
         tile.points = rows.ok ? rows.value.reduce((sum, { points }) => sum + points.length, 0) : 0
-        this.#trim()
+        this.#evictTiles()
       })
     return tile.rows
   }
 
-  #trim(): void {
+  #evictTiles(): void {
     let points = [...this.#tiles.values()].reduce((sum, tile) => sum + tile.points, 0)
     for (const [key, tile] of this.#tiles) {
       if (this.#tiles.size <= LIMITS.tilesKeptMax && points <= LIMITS.pointsKeptMax && this.#nowMs() < tile.untilMs)

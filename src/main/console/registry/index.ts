@@ -1,7 +1,7 @@
 export {
   createRegistry,
   detachedSchema,
-  oldRecordsSchema,
+  legacyRecordsSchema,
   registrySchema,
   type Registry,
   type RegistryContent,

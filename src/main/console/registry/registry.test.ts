@@ -52,7 +52,7 @@ describe('the registry', () => {
 
   it('marks and pauses, and tells of changes only', () => {
     changes = 0
-    registry.mark('a', true)
+    registry.setCritical('a', true)
     registry.pause('a', true)
     registry.pause('a', true)
     expect(registry.get('a')).toMatchObject({ critical: true, paused: true })

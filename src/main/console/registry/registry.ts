@@ -6,7 +6,7 @@ import type { ClusterInfo } from '../../../contract/clusters'
 import { clusterId, clusterName, nodeId } from '../../../contract/fields'
 import { zoneName } from '../../../contract/system'
 
-/** Where the list is kept; the data directory's document fits. */
+/** Storage for the cluster list. A data directory document satisfies it. */
 export interface RegistryDocument<Content = RegistryContent> {
   get(): Content
   set(content: Content): Result<null, string>
@@ -23,12 +23,12 @@ const clusterFields = {
   critical: v.boolean(),
   group: v.nullable(v.pipe(v.string(), v.maxLength(60))),
   createdAtMs: v.number(),
-  /** The zones that the user gave to members. */
+  /** The zones that the user assigned to members. */
   zones: v.exactOptional(v.array(v.tuple([nodeId, zoneName]))),
 }
 
 export const registrySchema = v.object({
-  /** Version 1 had no records: those of attached clusters lay in a file of their own. */
+  /** Version 1 had no records: those of attached clusters were in a separate file. */
   version: v.pipe(
     v.picklist([1, 2]),
     v.transform(() => 2 as const),
@@ -37,14 +37,14 @@ export const registrySchema = v.object({
     v.array(
       v.object({
         ...clusterFields,
-        /** What the engine keeps of the cluster, and parses itself. */
+        /** The engine's own record of the cluster, which the engine parses. */
         record: v.exactOptional(v.unknown()),
       }),
     ),
     v.maxLength(1_000),
   ),
 })
-/** `detached.json`: clusters whose history waits for them to be attached again. */
+/** `detached.json`: detached clusters whose history is retained in case they are attached again. */
 export const detachedSchema = v.array(
   v.object({
     ...clusterFields,
@@ -57,7 +57,7 @@ export const detachedSchema = v.array(
 )
 type Detached = v.InferOutput<typeof detachedSchema>[number]
 /** `engines.json` of version 0.1.0. */
-export const oldRecordsSchema = v.object({
+export const legacyRecordsSchema = v.object({
   engines: v.pipe(
     v.array(
       v.looseObject({
@@ -71,7 +71,7 @@ export const oldRecordsSchema = v.object({
   ),
 })
 export type RegistryContent = v.InferOutput<typeof registrySchema>
-type Kept = RegistryContent['clusters'][number]
+type StoredCluster = RegistryContent['clusters'][number]
 
 type Outcome<Code extends string = never> = Result<null, 'internal' | Code>
 
@@ -84,102 +84,106 @@ function inMemory(): RegistryDocument<Detached[]> {
 
 export function createRegistry(document: RegistryDocument, onChange: () => void, detachedDocument = inMemory()) {
   const paused = new Set<string>()
-  const known = (): readonly Kept[] => document.get().clusters
-  let index = { of: [] as readonly Kept[], byId: new Map<string, Kept>() }
-  /** Each round of each cluster looks it up several times. */
-  const find = (id: string): Kept | undefined => {
-    if (index.of !== known()) index = { of: known(), byId: new Map(known().map((each) => [each.id, each])) }
+  const storedClusters = (): readonly StoredCluster[] => document.get().clusters
+  let index = { of: [] as readonly StoredCluster[], byId: new Map<string, StoredCluster>() }
+  /** Indexed, because every poll of every cluster needs several lookups. */
+  const find = (id: string): StoredCluster | undefined => {
+    if (index.of !== storedClusters())
+      index = { of: storedClusters(), byId: new Map(storedClusters().map((each) => [each.id, each])) }
     return index.byId.get(id)
   }
-  const info = ({ record, zones: _zones, ...kept }: Kept): ClusterInfo => ({
-    ...kept,
+  const info = ({ record, zones: _zones, ...stored }: StoredCluster): ClusterInfo => ({
+    ...stored,
     isManaged: record === undefined,
-    paused: paused.has(kept.id),
+    paused: paused.has(stored.id),
   })
-  const plain = (name: string): string => name.normalize('NFC').trim().toLowerCase()
-  /** Names are compared as people read them: without regard to case. */
+  const normalizeName = (name: string): string => name.normalize('NFC').trim().toLowerCase()
+  /** Names are compared case-insensitively. */
   const nameTaken = (name: string, exceptId?: string): boolean =>
-    known().some((each) => each.id !== exceptId && plain(each.name) === plain(name))
+    storedClusters().some((each) => each.id !== exceptId && normalizeName(each.name) === normalizeName(name))
 
-  const keep = (clusters: readonly Kept[]): Outcome => {
+  const save = (clusters: readonly StoredCluster[]): Outcome => {
     const written = document.set({ version: 2, clusters: [...clusters] })
     if (!written.ok) return fail('internal', written.error.message, written.error.hint)
     onChange()
     return ok(null)
   }
-  const change = (id: string, edit: (kept: Kept) => Kept): Outcome<'not-found'> =>
+  const change = (id: string, edit: (stored: StoredCluster) => StoredCluster): Outcome<'not-found'> =>
     find(id)
-      ? keep(known().map((each) => (each.id === id ? edit(each) : each)))
+      ? save(storedClusters().map((each) => (each.id === id ? edit(each) : each)))
       : fail('not-found', 'There is no such cluster.')
-  /** The file still has the entry of a cluster that was attached again. */
+  /** Returns the detached clusters. The file may still list one that was attached again. */
   const detached = (): Detached[] => detachedDocument.get().filter(({ id }) => find(id) === undefined)
-  const keepDetached = (clusters: Detached[]): Outcome => {
+  const saveDetached = (clusters: Detached[]): Outcome => {
     const written = detachedDocument.set(clusters)
     return written.ok ? written : fail('internal', written.error.message, written.error.hint)
   }
-  const unlist = (id: string): Outcome => {
+  const unregister = (id: string): Outcome => {
     paused.delete(id)
-    return find(id) ? keep(known().filter((each) => each.id !== id)) : ok(null)
+    return find(id) ? save(storedClusters().filter((each) => each.id !== id)) : ok(null)
   }
 
   return {
     nameTaken,
     detached,
-    /** Returns the ids of the detached clusters that had to make room. */
+    /** Detaches a cluster. Returns the IDs of the detached clusters that were evicted to make room. */
     detach: (id: string, identity: Detached['identity']): Result<readonly string[], 'internal'> => {
-      const leaving = known().flatMap(({ record: _record, ...kept }) => (kept.id === id ? [{ ...kept, identity }] : []))
+      const leaving = storedClusters().flatMap(({ record: _record, ...stored }) =>
+        stored.id === id ? [{ ...stored, identity }] : [],
+      )
       const all = [...detached(), ...leaving]
-      const remembered = keepDetached(all.slice(-DETACHED_MAX))
-      const removed = remembered.ok ? unlist(id) : remembered
+      const saved = saveDetached(all.slice(-DETACHED_MAX))
+      const removed = saved.ok ? unregister(id) : saved
       return removed.ok ? ok(all.slice(0, -DETACHED_MAX).map((each) => each.id)) : removed
     },
-    list: (): readonly ClusterInfo[] => known().map(info),
+    list: (): readonly ClusterInfo[] => storedClusters().map(info),
     get: (id: string): ClusterInfo | null => {
-      const kept = find(id)
-      return kept ? info(kept) : null
+      const stored = find(id)
+      return stored ? info(stored) : null
     },
     /**
-     * A cluster that is listed already keeps its name and its place; its engine and its record are brought up to date.
-     * A detached one gets its marks back.
+     * Adds a cluster. A registered one retains its name and position, and only its engine and record are updated. A
+     * detached one gets its earlier settings back.
      */
     add: ({ id, name, kind, engine, critical, group, createdAtMs }: ClusterInfo, record?: unknown): Outcome => {
       const existing = find(id)
-      // A member tells the version. With one that is too long, the whole list would be set aside at the next start.
-      const fresh = { engine: engine.slice(0, ENGINE_CHARACTERS_MAX), ...(record === undefined ? {} : { record }) }
+      // The version comes from a member. An overlong one would fail validation at the next start, and the whole list
+      // would be moved aside.
+      const updates = { engine: engine.slice(0, ENGINE_CHARACTERS_MAX), ...(record === undefined ? {} : { record }) }
       if (existing === undefined) {
         const { identity: _identity, ...former } = detached().find((each) => each.id === id) ?? { identity: null }
-        return keep([...known(), { id, kind, critical, group, createdAtMs, ...former, name, ...fresh }])
+        return save([...storedClusters(), { id, kind, critical, group, createdAtMs, ...former, name, ...updates }])
       }
-      return isDeepStrictEqual(existing, { ...existing, ...fresh })
+      return isDeepStrictEqual(existing, { ...existing, ...updates })
         ? ok(null)
-        : keep(known().map((each) => (each.id === id ? { ...each, ...fresh } : each)))
+        : save(storedClusters().map((each) => (each.id === id ? { ...each, ...updates } : each)))
     },
-    /** Null if nothing is kept of it. */
+    /** Returns the engine's record of a cluster, or null if there is none. */
     recordOf: (id: string): unknown => find(id)?.record ?? null,
-    /** Also from the detached clusters. */
+    /** Removes a cluster, also from the detached clusters. */
     remove: (id: string): Outcome => {
       const others = detachedDocument.get().filter((each) => each.id !== id)
-      const dropped = others.length < detachedDocument.get().length ? keepDetached(others) : ok(null)
-      return dropped.ok ? unlist(id) : dropped
+      const dropped = others.length < detachedDocument.get().length ? saveDetached(others) : ok(null)
+      return dropped.ok ? unregister(id) : dropped
     },
     rename: (id: string, name: string): Outcome<'not-found' | 'name-taken'> => {
       if (nameTaken(name, id)) return fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
-      return change(id, (kept) => ({ ...kept, name }))
+      return change(id, (stored) => ({ ...stored, name }))
     },
-    group: (id: string, group: string | null) => change(id, (kept) => ({ ...kept, group })),
-    mark: (id: string, critical: boolean) => change(id, (kept) => ({ ...kept, critical })),
+    group: (id: string, group: string | null) => change(id, (stored) => ({ ...stored, group })),
+    setCritical: (id: string, critical: boolean) => change(id, (stored) => ({ ...stored, critical })),
     zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
     zone: (id: string, member: string, zone: string | null) =>
-      change(id, (kept) => {
-        const others = (kept.zones ?? []).filter(([each]) => each !== member)
-        return { ...kept, zones: zone === null ? others : [...others, [member, zone]] }
+      change(id, (stored) => {
+        const others = (stored.zones ?? []).filter(([each]) => each !== member)
+        return { ...stored, zones: zone === null ? others : [...others, [member, zone]] }
       }),
-    /** Ids left out keep their order, after those named. */
+    /** Reorders the clusters. Omitted IDs follow the given ones, in their current order. */
     order: (ids: readonly string[]): Outcome => {
       const first = [...new Set(ids)].flatMap((id) => find(id) ?? [])
-      return keep([...first, ...known().filter((each) => !first.includes(each))])
+      return save([...first, ...storedClusters().filter((each) => !first.includes(each))])
     },
-    /** Stopped on purpose; not kept. */
+    /** Marks a cluster as deliberately stopped. Not persisted. */
     pause: (id: string, value: boolean): void => {
       if (paused.has(id) === value) return
       if (value) paused.add(id)

@@ -1,16 +1,22 @@
-/** What the history holds of one cluster around an incident. */
+/** Reads the history of one cluster around an incident. */
 import type { EngineMetric } from '../../../contract/engines'
 import type { SeriesPoints } from '../../../contract/history'
 import type { Incident } from '../../../contract/incidents'
 import { isUnknown, type ClusterMoment } from '../../../core/observation'
-import { derive, NOTHING_EARLIER, remember, type ClusterDerivation, type Thresholds } from '../../../core/observe'
+import {
+  derive,
+  INITIAL_DERIVATION_STATE,
+  advanceDerivationState,
+  type ClusterDerivation,
+  type Thresholds,
+} from '../../../core/observe'
 
-/** A moment costs about one unit for each group of each member, and the console waits meanwhile. */
+/** Deriving a moment costs about one unit of the budget per group and member, and blocks the console. */
 const SAMPLES = { min: 8, max: 160, budget: 1_000 } as const
 const MARGIN_MS_MIN = 15_000
 const POINTS_MAX = 240
 const CHARTS_MAX = 8
-const SHARED = {
+const COMMON_METRICS = {
   'committed-index': 'count',
   'lag-bytes': 'bytes',
   'lag-entries': 'count',
@@ -41,12 +47,12 @@ export interface Sample {
 }
 
 export interface Chart {
-  readonly title: keyof typeof SHARED | EngineMetric['words']
+  readonly title: keyof typeof COMMON_METRICS | EngineMetric['words']
   readonly unit: EngineMetric['unit']
   readonly series: readonly SeriesPoints[]
 }
 
-/** The incident with some time before and after it. */
+/** Returns the time range of the incident, with padding before and after. */
 export function spanOf({ sinceMs, untilMs }: Incident, nowMs: number): Span {
   const marginMs = Math.max(MARGIN_MS_MIN, ((untilMs ?? nowMs) - sinceMs) / 4)
   return {
@@ -55,7 +61,10 @@ export function spanOf({ sinceMs, untilMs }: Incident, nowMs: number): Span {
   }
 }
 
-/** At even steps, and just before and at each thing that happened. Empty if nothing was recorded. */
+/**
+ * Samples the history at even intervals, at the start of the incident and at each of its events. Empty if nothing was
+ * recorded.
+ */
 export function samplesOf(cluster: RecordedCluster, { sinceMs, parts }: Incident, { fromMs, toMs }: Span): Sample[] {
   const size =
     cluster.moment(sinceMs)?.observations.reduce((sum, { groups }) => sum + Math.max(1, groups.length), 0) ?? 0
@@ -66,35 +75,39 @@ export function samplesOf(cluster: RecordedCluster, { sinceMs, parts }: Incident
       .map(Math.ceil)
       .filter((atMs) => atMs >= fromMs && atMs <= toMs),
   )
-  let earlier = NOTHING_EARLIER
+  let derivationState = INITIAL_DERIVATION_STATE
   const samples = [...times]
     .sort((one, other) => one - other)
     .flatMap((atMs) => {
       const moment = cluster.moment(atMs)
       if (moment === null || moment.observations.length === 0) return []
-      const derivation = derive(moment, atMs, cluster.thresholds, earlier)
-      earlier = remember(earlier, moment, cluster.thresholds)
+      const derivation = derive(moment, atMs, cluster.thresholds, derivationState)
+      derivationState = advanceDerivationState(derivationState, moment, cluster.thresholds)
       return [{ moment, derivation }]
     })
   return samples.some(({ derivation }) => derivation.topology.nodes.some(({ stale }) => !stale)) ? samples : []
 }
 
-/** Positions are large numbers that move little. */
-function aboveLowest(series: readonly SeriesPoints[]): SeriesPoints[] {
+/** Positions are large numbers that change little, so they are drawn relative to their minimum. */
+function subtractMinimum(series: readonly SeriesPoints[]): SeriesPoints[] {
   const lowest = Math.min(...series.map(({ maximum }) => Math.min(...maximum)))
   return series.map((each) => ({ ...each, maximum: each.maximum.map((value) => value - lowest) }))
 }
 
 export function chartsOf(cluster: RecordedCluster, samples: readonly Sample[], span: Span): Chart[] {
-  const all = cluster.series([...Object.keys(SHARED), ...cluster.metrics.map(({ name }) => name)], span, POINTS_MAX)
+  const all = cluster.series(
+    [...Object.keys(COMMON_METRICS), ...cluster.metrics.map(({ name }) => name)],
+    span,
+    POINTS_MAX,
+  )
   const of = (metric: string): SeriesPoints[] => all.filter(({ key }) => key.metric === metric)
   const isInBytes = samples.some(({ derivation }) =>
     derivation.positions.some(({ committed }) => !isUnknown(committed) && committed.unit === 'bytes'),
   )
-  const shared = (Object.keys(SHARED) as (keyof typeof SHARED)[]).map((title): Chart =>
+  const shared = (Object.keys(COMMON_METRICS) as (keyof typeof COMMON_METRICS)[]).map((title): Chart =>
     title === 'committed-index'
-      ? { title, unit: isInBytes ? 'bytes' : 'count', series: aboveLowest(of(title)) }
-      : { title, unit: SHARED[title], series: of(title) },
+      ? { title, unit: isInBytes ? 'bytes' : 'count', series: subtractMinimum(of(title)) }
+      : { title, unit: COMMON_METRICS[title], series: of(title) },
   )
   const own = cluster.metrics.map(({ name, unit, words }): Chart => ({ title: words, unit, series: of(name) }))
   return [...shared, ...own].filter(({ series }) => series.length > 0).slice(0, CHARTS_MAX)

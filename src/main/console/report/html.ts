@@ -1,4 +1,4 @@
-/** Markup in which every interpolated value is text, unless it is markup itself. */
+/** HTML templates that escape every interpolated value, unless it is `Markup` itself. */
 export class Markup {
   readonly text: string
 
@@ -9,13 +9,16 @@ export class Markup {
 
 type Value = Markup | string | number | null | false | readonly Value[]
 
-/** Members choose their names and messages. Control characters go too: they could reorder what the reader sees. */
-const escaped = (text: string): string =>
-  text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ').replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`)
+/**
+ * Member names and messages are untrusted. Control characters are replaced too, because they could reorder the
+ * displayed text.
+ */
+const escapeHtml = (text: string): string =>
+  text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ').replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)
 
 function textOf(value: Value): string {
   if (value instanceof Markup) return value.text
-  if (typeof value === 'string') return escaped(value)
+  if (typeof value === 'string') return escapeHtml(value)
   if (typeof value === 'number') return String(Math.round(value * 10) / 10)
   return value === null || value === false ? '' : value.map(textOf).join('')
 }

@@ -1,12 +1,12 @@
-/** An incident as one self-contained HTML file. */
+/** Renders an incident as one self-contained HTML file. */
 import type { Incident, ReportLanguage } from '../../../contract/incidents'
 import { CHINESE } from '../../../contract/zh-CN'
-import { durationInWords, timeInWords, type Sentence } from '../../../core/observe'
-import { chart, lanes, legend, MEMBERS_DRAWN_MAX, topology, type Canvas } from './drawings'
+import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../core/observe'
+import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './drawings'
 import { chartsOf, samplesOf, spanOf, type RecordedCluster, type Sample } from './evidence'
 import { html, type Markup } from './html'
 import { STYLE } from './style'
-import { WORDS } from './words'
+import { REPORT_MESSAGES } from './words'
 
 export type { RecordedCluster } from './evidence'
 
@@ -15,7 +15,7 @@ export interface ReportInput {
   /** The incident's own cluster first, then those that depend on it. */
   readonly clusters: readonly RecordedCluster[]
   readonly language: ReportLanguage
-  readonly say: (sentences: readonly Sentence[]) => string
+  readonly say: (sentences: readonly LocalizedMessage[]) => string
   readonly version: string
   readonly nowMs: number
 }
@@ -29,15 +29,15 @@ interface Section {
 const CLUSTERS_DRAWN_MAX = 4
 const MINUTE_MS = 60_000
 
-const dated = (atMs: number): string =>
+const formatDateTime = (atMs: number): string =>
   new Date(atMs - new Date(atMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19).replace('T', ' ')
 const zoneAt = (atMs: number): string =>
   `UTC${new Date(atMs)
     .toTimeString()
     .slice(12, 17)
     .replace(/(\d\d)$/, ':$1')}`
-const spanInWords = (ms: number, language: ReportLanguage): string =>
-  durationInWords(ms, language === 'en' ? undefined : CHINESE.units)
+const formatSpan = (ms: number, language: ReportLanguage): string =>
+  formatDuration(ms, language === 'en' ? undefined : CHINESE.units)
 
 function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }: ReportInput): Section {
   const span = spanOf(incident, nowMs)
@@ -45,13 +45,13 @@ function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }:
   const all = [
     ...new Map(samples.flatMap(({ derivation }) => derivation.topology.nodes).map((node) => [node.id, node])).values(),
   ]
-  // Of a large cluster, those that the incident is about and those that led.
+  // In a large cluster, prefer the members involved in the incident and those that were leader.
   const leaders = new Set(samples.flatMap(({ derivation: { leader } }) => ('value' in leader ? [leader.value] : [])))
   const weight = (id: string): number => 2 * Number(incident.nodeIds.includes(id)) + Number(leaders.has(id))
   const drawn = new Set(all.toSorted((one, other) => weight(other.id) - weight(one.id)).slice(0, MEMBERS_DRAWN_MAX))
   const canvas = {
-    words: WORDS[language],
-    say: (sentence: Sentence) => say([sentence]),
+    words: REPORT_MESSAGES[language],
+    say: (sentence: LocalizedMessage) => say([sentence]),
     span,
     members: all.filter((node) => drawn.has(node)),
     incident: { fromMs: incident.sinceMs, toMs: incident.untilMs ?? span.toMs },
@@ -59,9 +59,9 @@ function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }:
   return { cluster, samples, canvas }
 }
 
-function facts({ incident, clusters, language, say }: ReportInput): Markup {
+function renderFacts({ incident, clusters, language, say }: ReportInput): Markup {
   const { sinceMs, untilMs, cost, likelyCause, advice, dependents = [] } = incident
-  const words = WORDS[language]
+  const words = REPORT_MESSAGES[language]
   const outages = [{ clusterId: incident.clusterId, ...cost }, ...dependents].filter(
     ({ leaderlessMs, leaderlessSinceMs }) => leaderlessMs > 0 && leaderlessSinceMs === null,
   )
@@ -69,11 +69,14 @@ function facts({ incident, clusters, language, say }: ReportInput): Markup {
     clusters.length > 1 ? `${clusters.find((each) => each.id === id)?.name ?? id}: ` : ''
   const rows: [string, string][] = [
     [words.cluster, clusters.map(({ name, engine }) => `${name} (${engine})`).join(', ')],
-    [words.began, `${dated(sinceMs)} ${zoneAt(sinceMs)}`],
-    [words.ended, untilMs === null ? words.open : `${dated(untilMs)} (${spanInWords(untilMs - sinceMs, language)})`],
+    [words.began, `${formatDateTime(sinceMs)} ${zoneAt(sinceMs)}`],
+    [
+      words.ended,
+      untilMs === null ? words.open : `${formatDateTime(untilMs)} (${formatSpan(untilMs - sinceMs, language)})`,
+    ],
     [
       words.withoutWrites,
-      outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + spanInWords(leaderlessMs, language)).join(', '),
+      outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + formatSpan(leaderlessMs, language)).join(', '),
     ],
     [words.cause, say([{ key: likelyCause, parameters: {} }])],
     [words.advice, say([{ key: advice, parameters: {} }])],
@@ -81,35 +84,40 @@ function facts({ incident, clusters, language, say }: ReportInput): Markup {
   return html`<dl>${rows.map(([name, text]) => text !== '' && html`<dt>${name}</dt><dd>${text}</dd>`)}</dl>`
 }
 
-function course({ incident: { parts, counts, clusterId }, clusters, language, say }: ReportInput): Markup | null {
-  const words = WORDS[language]
-  const leftOut = Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
-  const isStack = clusters.length > 1
+function renderEventTable({
+  incident: { parts, counts, clusterId },
+  clusters,
+  language,
+  say,
+}: ReportInput): Markup | null {
+  const words = REPORT_MESSAGES[language]
+  const omitted = Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
+  const hasDependents = clusters.length > 1
   const rows = parts.map(
-    (part) => html`<tr><td>${timeInWords(part.atMs)}.${Math.floor((part.atMs % 1_000) / 100)}</td>
-    ${isStack && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${say([part.sentence])}</td></tr>`,
+    (part) => html`<tr><td>${formatTimeOfDay(part.atMs)}.${Math.floor((part.atMs % 1_000) / 100)}</td>
+    ${hasDependents && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${say([part.sentence])}</td></tr>`,
   )
   return parts.length === 0
     ? null
-    : html`<table><thead><tr><th>${words.time}</th>${isStack && html`<th>${words.cluster}</th>`}<th>${words.what}</th></tr></thead><tbody>${rows}</tbody></table>
-    ${leftOut > 0 && html`<p class="note">${words.leftOut}${leftOut}</p>`}`
+    : html`<table><thead><tr><th>${words.time}</th>${hasDependents && html`<th>${words.cluster}</th>`}<th>${words.what}</th></tr></thead><tbody>${rows}</tbody></table>
+    ${omitted > 0 && html`<p class="note">${words.leftOut}${omitted}</p>`}`
 }
 
-function timeline({ samples, canvas }: Section, language: ReportLanguage): Markup {
+function renderTimeline({ samples, canvas }: Section, language: ReportLanguage): Markup {
   const stepMs = Math.max(0, ...samples.slice(1).map(({ moment }, at) => moment.atMs - (samples[at]?.moment.atMs ?? 0)))
   const hidden = Math.max(...samples.map(({ derivation }) => derivation.topology.nodes.length)) - canvas.members.length
-  return html`${lanes(samples, canvas)}<p class="note">${canvas.words.resolution}${spanInWords(stepMs, language)}${hidden > 0 && html` · ${canvas.words.moreMembers}${hidden}`}</p>`
+  return html`${drawLanes(samples, canvas)}<p class="note">${canvas.words.resolution}${formatSpan(stepMs, language)}${hidden > 0 && html` · ${canvas.words.moreMembers}${hidden}`}</p>`
 }
 
-const troubleOf = ({ derivation: { writes, issues } }: Sample): number =>
+const severityOf = ({ derivation: { writes, issues } }: Sample): number =>
   ['accepted', 'unknown', 'partial', 'refused'].indexOf(writes) * 2 + Math.min(1, issues.length)
 
-function topologies({ samples, canvas }: Section, isOver: boolean): Markup {
+function renderTopologies({ samples, canvas }: Section, isOver: boolean): Markup {
   const { words, incident, say } = canvas
   const within = samples.filter(({ moment: { atMs } }) => atMs >= incident.fromMs && atMs <= incident.toMs)
-  const gravest = Math.max(...within.map(troubleOf))
-  const worst = within.filter((each) => troubleOf(each) === gravest)
-  // Members fall silent some time before that is noticed.
+  const maxSeverity = Math.max(...within.map(severityOf))
+  const worst = within.filter((each) => severityOf(each) === maxSeverity)
+  // Members stop responding some time before this is detected.
   const before = samples.filter(({ moment }) => moment.atMs < incident.fromMs)
   const shown = [
     [words.before, before[Math.floor(before.length / 2)]],
@@ -119,36 +127,36 @@ function topologies({ samples, canvas }: Section, isOver: boolean): Markup {
   return html`<div class="figures topologies">${shown.map(
     ([label, sample]) =>
       sample !== undefined &&
-      html`<figure><figcaption>${label} · ${timeInWords(sample.moment.atMs)}</figcaption>${topology(sample, canvas, label)}<p>${say(sample.derivation.sentence)}</p></figure>`,
+      html`<figure><figcaption>${label} · ${formatTimeOfDay(sample.moment.atMs)}</figcaption>${drawTopology(sample, canvas, label)}<p>${say(sample.derivation.sentence)}</p></figure>`,
   )}</div>`
 }
 
-function charts({ cluster, samples, canvas }: Section, language: ReportLanguage): Markup {
+function renderCharts({ cluster, samples, canvas }: Section, language: ReportLanguage): Markup {
   const figures = chartsOf(cluster, samples, canvas.span).map((each) => {
     const title = typeof each.title === 'string' ? canvas.words[each.title] : each.title[language].title
-    return html`<figure><figcaption>${title}</figcaption>${chart(each, canvas, title)}</figure>`
+    return html`<figure><figcaption>${title}</figcaption>${drawChart(each, canvas, title)}</figure>`
   })
-  return html`${legend(canvas)}<div class="figures charts">${figures}</div>`
+  return html`${drawLegend(canvas)}<div class="figures charts">${figures}</div>`
 }
 
-export function reportOf(input: ReportInput): string {
+export function renderIncidentReport(input: ReportInput): string {
   const { incident, clusters, language, say, version } = input
-  const words = WORDS[language]
+  const words = REPORT_MESSAGES[language]
   const sections = clusters.slice(0, CLUSTERS_DRAWN_MAX).map((cluster) => sectionOf(cluster, input))
   const forEach = (draw: (section: Section) => Markup): Markup[] =>
     sections.map(
       (section) =>
         html`${sections.length > 1 && html`<h3>${section.cluster.name}</h3>`}${section.samples.length === 0 ? html`<p class="note">${words.notRecorded}</p>` : draw(section)}`,
     )
-  const head = say(incident.what.slice(0, 1))
+  const headline = say(incident.what.slice(0, 1))
   return html`<!doctype html>
 <html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${clusters[0]?.name ?? ''}: ${head}</title><style>${STYLE}</style></head>
-<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${head}</h1><p class="summary">${say(incident.what.slice(1))}</p>${facts(input)}
-<h2>${words.timeline}</h2>${forEach((section) => timeline(section, language))}${course(input)}
-<h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => topologies(section, incident.untilMs !== null))}
-<h2>${words.charts}</h2><p class="note">${words.shaded}</p>${forEach((section) => charts(section, language))}</main>
+<title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
+<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${say(incident.what.slice(1))}</p>${renderFacts(input)}
+<h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
+<h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}
+<h2>${words.charts}</h2><p class="note">${words.shaded}</p>${forEach((section) => renderCharts(section, language))}</main>
 <footer>${words.made} ${version} · ${words.zone} ${zoneAt(incident.sinceMs)}</footer></body></html>
 `.text
 }

@@ -41,9 +41,9 @@ const en = {
   'commit-p99-ms': 'Commit time, 99th percentile',
 }
 
-export type ReportWords = Readonly<Record<keyof typeof en, string>>
+export type ReportMessages = Readonly<Record<keyof typeof en, string>>
 
-export const WORDS = {
+export const REPORT_MESSAGES = {
   en,
   'zh-CN': {
     title: '事故报告',
@@ -87,4 +87,4 @@ export const WORDS = {
     'requests-per-second': '每秒请求数',
     'commit-p99-ms': '提交耗时（第 99 百分位）',
   },
-} as const satisfies Record<string, ReportWords>
+} as const satisfies Record<string, ReportMessages>

@@ -1,31 +1,31 @@
-/** A host and its agents, made up for the tests of this folder. Folders are real, ports are not. */
+/** Fake host and agents for the tests in this folder. Folders are real, ports are not. */
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fail, ok, type Result } from '../../../core/base'
 import type { FromAgent, ToAgent } from '../../../contract/agent'
 import type { ControlOutcome, MemberKind, ProtocolName } from '../../../core/machine'
-import { silentObservation, unknown, type NodeObservation } from '../../../core/observation'
+import { unreachableObservation, unknown, type NodeObservation } from '../../../core/observation'
 import type { ProtocolOptions } from '../../../core/protocols'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import { localFolder, type Agent, type AgentExit, type AgentSignal, type Host } from '../hosts'
-import type { SandboxOptions } from './owner'
-import { Sandbox } from './sandbox'
+import type { ManagedClustersOptions } from './owner'
+import { ManagedClusters } from './sandbox'
 
-/** A process made up in memory: it does what its behaviour says, and keeps what was said to it. */
+/** An in-memory process with configurable behaviour. Records the messages it receives. */
 export class FakeAgent implements Agent {
   readonly startedWith = null
   readonly pid: number
   readonly name: string
-  readonly heard: ToAgent[] = []
+  readonly received: ToAgent[] = []
   readonly signals: AgentSignal[] = []
-  answers = true
+  responds = true
   startsWith: FromAgent | null = { kind: 'ready', port: 1, recoveredEntries: 0 }
-  stopsWhenAsked = true
-  /** What it answers to a control; null for nothing. */
+  stopsOnRequest = true
+  /** Its response to a control request, or null for no response. */
   outcome: ControlOutcome | null = { kind: 'done' }
-  /** What it says of itself when observed. */
-  word: NodeObservation = said
+  /** Its response to an observe request. */
+  observation: NodeObservation = baseObservation
   alive = true
   private readonly listeners: ((message: FromAgent) => void)[] = []
   private readonly exitListeners: ((exit: AgentExit) => void)[] = []
@@ -37,7 +37,7 @@ export class FakeAgent implements Agent {
 
   post(message: ToAgent): void {
     if (!this.alive) return
-    this.heard.push(message)
+    this.received.push(message)
     setImmediate(() => this.react(message))
   }
 
@@ -56,7 +56,7 @@ export class FakeAgent implements Agent {
     return ok(null)
   }
 
-  say(message: FromAgent): void {
+  emit(message: FromAgent): void {
     for (const listener of this.listeners) listener(message)
   }
 
@@ -69,18 +69,18 @@ export class FakeAgent implements Agent {
   private react(message: ToAgent): void {
     if (!this.alive) return
     if (message.kind === 'start-node' && this.startsWith) {
-      this.say(this.startsWith)
+      this.emit(this.startsWith)
       if (this.startsWith.kind === 'failed') this.end({ code: 1, signal: null })
-    } else if (message.kind === 'observe' && this.answers)
-      this.say({ kind: 'observation', id: message.id, observation: this.word })
+    } else if (message.kind === 'observe' && this.responds)
+      this.emit({ kind: 'observation', id: message.id, observation: this.observation })
     else if (message.kind === 'control' && this.outcome)
-      this.say({ kind: 'control-outcome', id: message.id, outcome: this.outcome })
-    else if (message.kind === 'stop' && this.stopsWhenAsked) this.end({ code: 0, signal: null })
+      this.emit({ kind: 'control-outcome', id: message.id, outcome: this.outcome })
+    else if (message.kind === 'stop' && this.stopsOnRequest) this.end({ code: 0, signal: null })
   }
 }
 
-export const said: NodeObservation = {
-  ...silentObservation(
+export const baseObservation: NodeObservation = {
+  ...unreachableObservation(
     { clusterId: 'other', nodeId: 'other', name: 'other', atMs: 0, source: { endpoint: 'none', path: 'simulated' } },
     'unknown',
     '',
@@ -88,7 +88,7 @@ export const said: NodeObservation = {
   reachability: 'ok',
 }
 
-export function madeUpHost(directory: string, start: Host['start'], change: Partial<Host> = {}): Host {
+export function fakeHost(directory: string, start: Host['start'], change: Partial<Host> = {}): Host {
   let port = 20_000
   return {
     name: 'nowhere',
@@ -97,9 +97,9 @@ export function madeUpHost(directory: string, start: Host['start'], change: Part
     keepsAgents: false,
     start,
     close: () => {},
-    claim: async () => true,
-    leave: async () => {},
-    tryReach: async () => ({ why: null, tookMs: 0 }),
+    setLock: async () => true,
+    uninstall: async () => {},
+    checkReachability: async () => ({ why: null, tookMs: 0 }),
     holdPort: async () => ok(null),
     portOwner: async () => null,
     folder: (name) => localFolder(path.join(directory, name)),
@@ -109,8 +109,8 @@ export function madeUpHost(directory: string, start: Host['start'], change: Part
   }
 }
 
-/** What a member of a Raft group says while 100 entries are committed. */
-export function wordOf(
+/** Returns the observation of a Raft member with 100 committed entries. */
+export function raftObservation(
   nodeId: string,
   leaderId: string | null,
   members: Iterable<readonly [string, MemberKind]>,
@@ -119,7 +119,7 @@ export function wordOf(
   const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
   const none = unknown('not-reported')
   return {
-    ...said,
+    ...baseObservation,
     nodeId,
     groups: [
       {
@@ -141,13 +141,13 @@ export function wordOf(
   }
 }
 
-/** The local clusters of a console that hears only what is named in `heard`. */
-export const sandboxIn = (
+/** Creates `ManagedClusters` whose callbacks are no-ops unless given in `overrides`. */
+export const managedClustersIn = (
   directory: string,
-  hostOf: SandboxOptions['hostOf'],
-  heard: Partial<SandboxOptions> = {},
-): Sandbox =>
-  new Sandbox({
+  hostOf: ManagedClustersOptions['hostOf'],
+  overrides: Partial<ManagedClustersOptions> = {},
+): ManagedClusters =>
+  new ManagedClusters({
     directory,
     hostOf,
     zoneOf: () => null,
@@ -158,25 +158,25 @@ export const sandboxIn = (
     onMembers: () => {},
     onLoadState: () => {},
     onLoadSample: () => {},
-    ...heard,
+    ...overrides,
   })
 
-/** Does something at the end of a test: `onTestFinished` of vitest. */
+/** Registers a cleanup function: vitest's `onTestFinished`. */
 type AtEnd = (end: () => Promise<void> | void) => void
 
-/** The same, asked in rounds for as long as the test takes. */
-export function askedSandbox(atEnd: AtEnd, ...given: Parameters<typeof sandboxIn>): Sandbox {
-  const sandbox = sandboxIn(...given)
-  const rounds = setInterval(() => sandbox.ask(), 20)
+/** Like `managedClustersIn`, but polled until the test ends. */
+export function polledManagedClusters(atEnd: AtEnd, ...given: Parameters<typeof managedClustersIn>): ManagedClusters {
+  const clusters = managedClustersIn(...given)
+  const rounds = setInterval(() => clusters.poll(), 20)
   atEnd(async () => {
     clearInterval(rounds)
-    await sandbox.close()
+    await clusters.close()
   })
-  return sandbox
+  return clusters
 }
 
-/** A folder and a host that go with the test. `agents` are the processes that the host has started. */
-export function madeUpHome<Made extends FakeAgent>(
+/** Creates a temporary folder and a fake host for one test. `agents` lists the processes that the host has started. */
+export function fakeEnvironment<Made extends FakeAgent>(
   atEnd: AtEnd,
   make: (pid: number, name: string) => Made,
   onStart: (agent: Made) => void = () => {},
@@ -184,7 +184,7 @@ export function madeUpHome<Made extends FakeAgent>(
   const directory = mkdtempSync(path.join(tmpdir(), 'quorate-sandbox-'))
   atEnd(() => rmSync(directory, { recursive: true, force: true }))
   const agents: FakeAgent[] = []
-  const host = madeUpHost(directory, async (name) => {
+  const host = fakeHost(directory, async (name) => {
     const agent = make(agents.length, name)
     agents.push(agent)
     onStart(agent)
@@ -194,19 +194,19 @@ export function madeUpHome<Made extends FakeAgent>(
 }
 
 export async function startCluster(
-  sandbox: Sandbox,
+  clusters: ManagedClusters,
   protocol: ProtocolName = 'raft',
   nodes = 3,
   options?: ProtocolOptions,
 ): Promise<string> {
-  const created = await sandbox.create('Story', nodes, protocol, options)
-  const started = created.ok ? await sandbox.start(created.value.clusterId) : created
+  const created = await clusters.create('Story', nodes, protocol, options)
+  const started = created.ok ? await clusters.start(created.value.clusterId) : created
   if (!created.ok || !started.ok) throw new Error(JSON.stringify(started))
   return created.value.clusterId
 }
 
-export function stateIn(sandbox: Sandbox, clusterId: string): SandboxState {
-  const state = sandbox.state(clusterId)
+export function stateIn(clusters: ManagedClusters, clusterId: string): ManagedClusterState {
+  const state = clusters.state(clusterId)
   if (!state.ok) throw new Error(state.error.message)
   return state.value
 }

@@ -1,30 +1,30 @@
 /**
- * Changes of members in a cluster with a configuration group, whose voters follow the members. The data group is
- * changed first: a member that leaves needs the configuration group to hand over. Either half may be asked for again,
- * so an interrupted change can go on.
+ * Membership changes in a cluster with a configuration group, whose voters mirror the members. The data group changes
+ * first, because a departing member needs the configuration group to hand over. Both halves are idempotent, so an
+ * interrupted change can be resumed.
  */
 import { fail, ok, type Result } from '../../../core/base'
 import type { Control, MemberChange } from '../../../core/machine'
 import type { GroupControl } from '../../../contract/agent'
 import type { ClusterFileMember } from './cluster-file'
-import { patiently, type ControlCode } from './controls'
+import { withRetries, type ControlCode } from './controls'
 
-type Asked = Result<null, ControlCode>
+type ControlResult = Result<null, ControlCode>
 
-export interface BothGroups {
+export interface TwoGroupContext {
   readonly nodes: readonly Pick<ClusterFileMember, 'nodeId' | 'member'>[]
-  readonly answers: (nodeId: string) => boolean
-  readonly ask: (request: GroupControl) => Promise<Asked>
+  readonly isResponding: (nodeId: string) => boolean
+  readonly send: (request: GroupControl) => Promise<ControlResult>
 }
 
 export async function changeBothGroups(
   control: Extract<Control, { kind: 'change-members' }>,
-  { nodes, answers, ask }: BothGroups,
-): Promise<Asked> {
-  const staying = nodes.filter(
+  { nodes, isResponding, send }: TwoGroupContext,
+): Promise<ControlResult> {
+  const remaining = nodes.filter(
     ({ nodeId }) => !control.changes.some(({ kind, id }) => kind === 'remove' && id === nodeId),
   )
-  if (staying.filter(({ nodeId }) => answers(nodeId)).length * 2 <= staying.length) {
+  if (remaining.filter(({ nodeId }) => isResponding(nodeId)).length * 2 <= remaining.length) {
     return fail(
       'group-refused',
       'Too few members would be left to agree on who belongs.',
@@ -33,11 +33,11 @@ export async function changeBothGroups(
   }
   const isWitness = (id: string): boolean => nodes.some(({ nodeId, member }) => nodeId === id && member === 'witness')
   for (const change of control.changes.filter(({ id }) => !isWitness(id))) {
-    const changed = await patiently(() => ask({ control: { ...control, mode: 'auto', changes: [asVoter(change)] } }))
+    const changed = await withRetries(() => send({ control: { ...control, mode: 'auto', changes: [asVoter(change)] } }))
     if (!isDone(changed)) return changed
   }
   const changes = control.changes.map((change) => (isWitness(change.id) ? asVoter(change) : change))
-  const followed = await patiently(() => ask({ group: 'configuration', control: { ...control, changes } }))
+  const followed = await withRetries(() => send({ group: 'configuration', control: { ...control, changes } }))
   return followed.ok || isDone(followed)
     ? ok(null)
     : fail(
@@ -50,5 +50,5 @@ export async function changeBothGroups(
 const asVoter = (change: MemberChange): MemberChange =>
   change.kind === 'set' ? { ...change, member: 'voter', promote: false } : change
 
-/** A member that a group does not know has left it before. */
-const isDone = (asked: Asked): boolean => asked.ok || asked.error.code === 'no-such-member'
+/** A member unknown to the group has already left it. */
+const isDone = (result: ControlResult): boolean => result.ok || result.error.code === 'no-such-member'

@@ -1,7 +1,7 @@
-/** What a change of the options of a cluster would do, and whether it can be done now. Changes nothing. */
+/** Plans a change of cluster options: its effects, and whether it is allowed now. Has no side effects. */
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
-import { derive, leaderOf, say, type ClusterDerivation } from '../../../core/observe'
+import { derive, leaderOf, renderMessage, type ClusterDerivation } from '../../../core/observe'
 import {
   changedOptions,
   checkShape,
@@ -12,29 +12,29 @@ import {
   type OptionChange,
   type ProtocolOptions,
 } from '../../../core/protocols'
-import { areOptionsOf, type OptionsPlan, type OptionsRefusal } from '../../../contract/sandbox'
+import { protocolHasOptions, type OptionsPlan, type OptionsErrorCode } from '../../../contract/sandbox'
 import { checkShardOptions } from '../../../contract/shards'
 import type { Cluster } from './cluster'
-import type { LifeCode } from './node'
-import { leaderLast, votes } from './rollout-rules'
+import type { LifecycleCode } from './node'
+import { leaderLast, isVoter } from './rollout-rules'
 import { groupsIn } from './shards/groups'
-import { steadyMoment } from './steady-moment'
+import { stableMoment } from './steady-moment'
 
 export type PlanCode = 'protocol-unsupported' | 'invalid-input'
-export type OptionsCode = PlanCode | OptionsRefusal | LifeCode
+export type OptionsCode = PlanCode | OptionsErrorCode | LifecycleCode
 
 export interface PlannedOptions {
   readonly plan: OptionsPlan
-  /** As they are to be remembered. */
+  /** The options to store. */
   readonly options: ProtocolOptions
 }
 
 export async function planOptions(
   cluster: Cluster,
-  wanted: ProtocolOptions,
+  requested: ProtocolOptions,
 ): Promise<Result<PlannedOptions, PlanCode>> {
   const { protocol } = cluster
-  if (!areOptionsOf(protocol, wanted)) {
+  if (!protocolHasOptions(protocol, requested)) {
     const name = PROTOCOLS[protocol].title
     return fail(
       'protocol-unsupported',
@@ -44,17 +44,17 @@ export async function planOptions(
         .join(', ')}.`,
     )
   }
-  const possible = checkShape({ protocol, nodes: cluster.file.nodes.length, options: wanted })
+  const possible = checkShape({ protocol, nodes: cluster.file.nodes.length, options: requested })
   if (!possible.ok) return possible
-  const sharded = cluster.file.shards === undefined ? ok() : checkShardOptions(wanted)
+  const sharded = cluster.file.shards === undefined ? ok() : checkShardOptions(requested)
   if (!sharded.ok) return sharded
   const before = cluster.file.options ?? {}
-  // Options with their default value need no remembering.
-  const options = changedOptions(protocol, {}, { ...before, ...wanted })
+  // Options at their default value are not stored.
+  const options = changedOptions(protocol, {}, { ...before, ...requested })
   const changes = optionChanges(protocol, before, options)
   const outdated = cluster.outdated(options)
   const isRunning = cluster.phase === 'running'
-  const derivation = isRunning && outdated.length > 0 ? await look(cluster) : null
+  const derivation = isRunning && outdated.length > 0 ? await deriveStable(cluster) : null
   const leaders = derivation === null ? [] : leadersIn(cluster, derivation)
   const plan: OptionsPlan = {
     changes,
@@ -66,41 +66,44 @@ export async function planOptions(
       ? cluster.file.nodes.flatMap(({ nodeId }) => (cluster.node(nodeId)?.runsWith === null ? [nodeId] : []))
       : [],
     canLose: derivation?.margin.canLose ?? null,
-    refused: strangersIn(cluster, wanted) ?? refusalOf(cluster, changes, outdated, derivation),
+    refused: unknownMembersRefusal(cluster, requested) ?? refusalOf(cluster, changes, outdated, derivation),
   }
   return ok({ plan, options })
 }
 
-/** The leader of each group. The first one is restarted last. */
+/** Returns the leader of each group. The first is restarted last. */
 export const leadersIn = (cluster: Cluster, derivation: ClusterDerivation): readonly (string | null)[] =>
   cluster.file.shards === undefined
     ? [leaderOf(derivation)]
     : groupsIn(cluster.moment().observations).map(({ leaderId }) => leaderId)
 
-export async function look(cluster: Cluster): Promise<ClusterDerivation> {
-  const moment = await steadyMoment(cluster)
+export async function deriveStable(cluster: Cluster): Promise<ClusterDerivation> {
+  const moment = await stableMoment(cluster)
   return derive(moment, moment.atMs)
 }
 
-const refused = (code: OptionsRefusal, message: string, hint: string): Failure<OptionsRefusal> => ({
+const refused = (code: OptionsErrorCode, message: string, hint: string): Failure<OptionsErrorCode> => ({
   code,
   message,
   hint,
 })
-const THEN_START = 'Stop the cluster, change the options, and start it again.'
+const STOP_FIRST_HINT = 'Stop the cluster, change the options, and start it again.'
 
-/** A list may name members that went or are to come. One without any member would restart all of them for nothing. */
-function strangersIn({ file }: Cluster, wanted: ProtocolOptions): Failure<OptionsRefusal> | null {
+/**
+ * Rejects a member list with no current member, which would restart all members to no effect. A list may otherwise name
+ * former or future members.
+ */
+function unknownMembersRefusal({ file }: Cluster, requested: ProtocolOptions): Failure<OptionsErrorCode> | null {
   const members = file.nodes.map(({ nodeId }) => nodeId)
-  const strangers = Object.values(wanted).find(
+  const unknownMembers = Object.values(requested).find(
     (value): value is string[] =>
       Array.isArray(value) && value.length > 0 && !value.some((each) => members.includes(each as string)),
   )
-  return strangers === undefined
+  return unknownMembers === undefined
     ? null
     : refused(
         'wrong-state',
-        `${strangers.join(' and ')} ${strangers.length === 1 ? 'is no member' : 'are no members'} of this cluster.`,
+        `${unknownMembers.join(' and ')} ${unknownMembers.length === 1 ? 'is no member' : 'are no members'} of this cluster.`,
         `Its members are: ${members.join(', ')}.`,
       )
 }
@@ -110,14 +113,14 @@ function refusalOf(
   changes: readonly OptionChange[],
   outdated: readonly string[],
   derivation: ClusterDerivation | null,
-): Failure<OptionsRefusal> | null {
-  if (cluster.operations.refusal !== null) return cluster.operations.refusal
+): Failure<OptionsErrorCode> | null {
+  if (cluster.operations.busyError !== null) return cluster.operations.busyError
   if (changes.length === 0 && outdated.length === 0)
     return refused('nothing-to-do', 'The options are like that already.', 'Choose other values.')
   if (cluster.phase === 'stopped') return null
   if (cluster.phase !== 'running')
     return (
-      cluster.unseen()?.error ??
+      cluster.unknownStateError()?.error ??
       refused('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs, or once it has stopped.')
     )
   const together = changes.find(({ option }) => OPTIONS[option].changes === 'stopped')?.option
@@ -125,36 +128,36 @@ function refusalOf(
     return refused(
       'needs-stop',
       'How reads are answered changes on all members together, while none runs: a leader may rely on its lease only where every voter keeps the promise behind it.',
-      THEN_START,
+      STOP_FIRST_HINT,
     )
   }
   if (together !== undefined)
     return refused(
       'needs-stop',
       `The option ${OPTIONS[together].notation} changes on all members together, while none runs.`,
-      THEN_START,
+      STOP_FIRST_HINT,
     )
   return derivation === null ? null : quorumRefusal(outdated, derivation)
 }
 
-/** Why no member can be restarted now; null if one can. */
+/** Returns why no member can be restarted now, or null if one can. */
 export function quorumRefusal(
   outdated: readonly string[],
   derivation: ClusterDerivation,
-): Failure<OptionsRefusal> | null {
+): Failure<OptionsErrorCode> | null {
   const { voters, needed, canLose } = derivation.margin
   if (canLose !== null && canLose >= 1) return null
-  if (canLose === 0 && !outdated.some((nodeId) => votes(derivation, nodeId))) return null
+  if (canLose === 0 && !outdated.some((nodeId) => isVoter(derivation, nodeId))) return null
   if ((derivation.configuration?.canLoseAsBuilt ?? voters - needed) < 1) {
     return refused(
       'would-lose-quorum',
       `With ${voters === 1 ? 'one voter' : `${String(voters)} voters`} there is no quorum while one is restarted.`,
-      THEN_START,
+      STOP_FIRST_HINT,
     )
   }
   return refused(
     'would-lose-quorum',
-    `The cluster cannot spare a member now. ${say(derivation.sentence)}`,
+    `The cluster cannot spare a member now. ${renderMessage(derivation.sentence)}`,
     'Bring back the members that do not answer, and try again.',
   )
 }

@@ -4,18 +4,18 @@ import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { ok } from '../../../core/base'
 import type { Host } from '../hosts'
-import { FakeAgent, madeUpHome, sandboxIn } from './agents.fixture'
+import { FakeAgent, fakeEnvironment, managedClustersIn } from './agents.fixture'
 
 const PLACE = { name: 'db1', address: '10.0.0.1', directory: '/clusters' }
 
 test.each(['start', 'remove'] as const)('no folder and no process is left if the %s comes first', async (first) => {
-  const { directory, host, agents } = madeUpHome(onTestFinished, (pid, name) => new FakeAgent(pid, name))
+  const { directory, host, agents } = fakeEnvironment(onTestFinished, (pid, name) => new FakeAgent(pid, name))
   const holders = new Map<string, string>()
   const consoleOf = (caller: string) => {
     const kept: Host = {
       ...host,
       keepsAgents: true,
-      claim: async (name, isHeld) => {
+      setLock: async (name, isHeld) => {
         if ((holders.get(name) ?? caller) !== caller) return false
         if (isHeld) holders.set(name, caller)
         else holders.delete(name)
@@ -26,7 +26,7 @@ test.each(['start', 'remove'] as const)('no folder and no process is left if the
         return ok(null)
       },
     }
-    const sandbox = sandboxIn(path.join(directory, 'consoles', caller), () => kept)
+    const sandbox = managedClustersIn(path.join(directory, 'consoles', caller), () => kept)
     onTestFinished(() => sandbox.close())
     return sandbox
   }
@@ -35,7 +35,7 @@ test.each(['start', 'remove'] as const)('no folder and no process is left if the
   const clusterId = created.ok ? created.value.clusterId : ''
   await one.start(clusterId)
   await one.stop(clusterId)
-  await other.attach(PLACE, null)
+  await other.adoptFromHost(PLACE, null)
 
   const done = await Promise.all([one[first](clusterId), other[first === 'start' ? 'remove' : 'start'](clusterId)])
   expect(done.map((each) => each.ok)).toEqual([true, first === 'start'])

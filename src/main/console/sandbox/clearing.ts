@@ -1,47 +1,54 @@
-/** Leaves no process and no file on the hosts, or tells on which of them something may be left. */
+/** Removes a cluster's processes and files from its hosts, or reports the hosts where some may remain. */
 import { fail, ok, type Result } from '../../../core/base'
-import { hasOutsideMarks, markFolderOf } from '../../../contract/agent'
-import type { HostCode, Place } from '../hosts'
-import { orAfter } from '../time/or-after'
-import { homeOf, hostsOf, type ClusterFile, type HostOf, type Placed } from './cluster-file'
-import { hostAt, placesOf } from './copies'
-import { SANDBOX_LIMITS } from './limits'
-import type { SandboxOptions } from './owner'
+import { hasLogMarkFolder, logMarkFolderOf } from '../../../contract/agent'
+import type { HostCode, HostSpec } from '../hosts'
+import { withTimeoutOr } from '../time/or-after'
+import { clusterFolder, hostsOf, type ClusterFile, type HostOf, type PlacedMember } from './cluster-file'
+import { hostForSpec, remoteHostsOf } from './copies'
+import { MANAGED_LIMITS } from './limits'
+import type { ManagedClustersOptions } from './owner'
 
-type Cleared = Result<null, HostCode>
+type CleanupResult = Result<null, HostCode>
 
-const inTime = (name: string, work: Promise<Cleared>): Promise<Cleared> =>
-  orAfter<Cleared>(work, SANDBOX_LIMITS.clearTimeoutMs, fail('unreachable', `${name} did not answer in time.`))
+const withCleanupTimeout = (name: string, work: Promise<CleanupResult>): Promise<CleanupResult> =>
+  withTimeoutOr<CleanupResult>(
+    work,
+    MANAGED_LIMITS.clearTimeoutMs,
+    fail('unreachable', `${name} did not answer in time.`),
+  )
 
-/** Hosts that still have a member which the cluster has let go. */
-export const formerPlaces = ({ unreached = [], nodes }: ClusterFile): readonly Place[] =>
+/** Returns the hosts that still hold a member removed from the cluster. */
+export const formerHostsOf = ({ unreached = [], nodes }: ClusterFile): readonly HostSpec[] =>
   unreached.filter(({ name }) => !nodes.some(({ host }) => host?.name === name))
 
-/** Removes what a member left on its host. `file` no longer has the member. */
-export async function clearMember(file: ClusterFile, member: Placed, hostOf: HostOf): Promise<Cleared> {
+/** Removes a member's files from its host. `file` no longer lists the member. */
+export async function cleanUpMember(file: ClusterFile, member: PlacedMember, hostOf: HostOf): Promise<CleanupResult> {
   const host = hostOf(member)
   const isLast = host.keepsAgents && !hostsOf(file, hostOf).includes(host)
-  const own = `${file.clusterId}/${member.nodeId}`
-  const gone = await host.folder(isLast ? file.clusterId : own).remove()
-  if (gone.ok && isLast) await host.leave()
-  else if (gone.ok && hasOutsideMarks(file)) return host.folder(markFolderOf(own)).remove()
-  return gone
+  const memberPath = `${file.clusterId}/${member.nodeId}`
+  const deleted = await host.folder(isLast ? file.clusterId : memberPath).remove()
+  if (deleted.ok && isLast) await host.uninstall()
+  else if (deleted.ok && hasLogMarkFolder(file)) return host.folder(logMarkFolderOf(memberPath)).remove()
+  return deleted
 }
 
 /**
- * Stops the members on other hosts, also those that this console has not found. Returns the hosts on which that failed.
+ * Stops the members on remote hosts, including those this console has not adopted. Returns the hosts where that failed.
  */
 export async function stopOnHosts(
   file: ClusterFile,
   hostOf: HostOf,
-): Promise<{ readonly unreached: readonly Place[]; readonly stopped: Cleared }> {
-  const places = placesOf(file)
+): Promise<{ readonly unreached: readonly HostSpec[]; readonly stopped: CleanupResult }> {
+  const specs = remoteHostsOf(file)
   const results = await Promise.all(
-    places.map((place) =>
-      inTime(place.name, hostAt(hostOf, place).stopAgents?.(file.clusterId) ?? Promise.resolve(ok(null))),
+    specs.map((spec) =>
+      withCleanupTimeout(
+        spec.name,
+        hostForSpec(hostOf, spec).stopAgents?.(file.clusterId) ?? Promise.resolve(ok(null)),
+      ),
     ),
   )
-  const unreached = places.filter((_, i) => results[i]?.ok === false)
+  const unreached = specs.filter((_, i) => results[i]?.ok === false)
   const failed = results.find((each) => !each.ok)
   const message = `Members on ${unreached.map(({ name }) => name).join(', ')} may still run. ${failed?.error.message}`
   return {
@@ -54,13 +61,21 @@ export async function stopOnHosts(
 }
 
 /**
- * Removes the folders of a cluster on every host, then here. A host that is out of reach holds up no other one; the
- * cluster stays listed until it is back. A former host is tried too, but may be gone for good.
+ * Removes a cluster's folders from every host, then locally. An unreachable host does not block the others, but the
+ * cluster stays listed until it is back. Former hosts are cleaned up on a best-effort basis, since they may be gone
+ * permanently.
  */
-export async function clearCluster(file: ClusterFile, { directory, hostOf }: SandboxOptions): Promise<Cleared> {
+export async function cleanUpCluster(
+  file: ClusterFile,
+  { directory, hostOf }: ManagedClustersOptions,
+): Promise<CleanupResult> {
   const [removed] = await Promise.all([
-    Promise.all(hostsOf(file, hostOf).map((host) => inTime(host.name, host.folder(file.clusterId).remove()))),
-    ...formerPlaces(file).map((host) => inTime(host.name, clearMember(file, { nodeId: '', host }, hostOf))),
+    Promise.all(
+      hostsOf(file, hostOf).map((host) => withCleanupTimeout(host.name, host.folder(file.clusterId).remove())),
+    ),
+    ...formerHostsOf(file).map((host) =>
+      withCleanupTimeout(host.name, cleanUpMember(file, { nodeId: '', host }, hostOf)),
+    ),
   ])
-  return removed.find((each) => !each.ok) ?? homeOf(directory, file.clusterId).remove()
+  return removed.find((each) => !each.ok) ?? clusterFolder(directory, file.clusterId).remove()
 }

@@ -1,4 +1,4 @@
-/** What is remembered of a local cluster: `<sandboxes>/<id>/cluster.json`, replaced as a whole. */
+/** Stored state of a managed cluster: `sandboxes/<id>/cluster.json`, always replaced as a whole. */
 import { readFile, readdir, stat } from 'node:fs/promises'
 import path from 'node:path'
 import * as v from 'valibot'
@@ -7,81 +7,81 @@ import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { PROTOCOL_NAMES, type ProtocolOptions } from '../../../core/protocols'
 import { SHARDED_PROTOCOL } from '../../../core/wire'
-import { clusterId, clusterName, memberPort, protocolOptions, sandboxNodeId } from '../../../contract/fields'
+import { clusterId, clusterName, memberPort, protocolOptions, managedNodeId } from '../../../contract/fields'
 import { shardTableSchema } from '../../../contract/shard-schemas'
 import { shardGroupId } from '../../../contract/shards'
 import { localFolder, type Folder, type Host, type HostCode } from '../hosts'
 import type { MemberFolder } from './credentials'
-import { SANDBOX_LIMITS } from './limits'
+import { MANAGED_LIMITS } from './limits'
 
 const text = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
-/** `address` is the one that the hosts use among themselves. */
-export const placeSchema = v.object({ name: text, address: text, directory: text, config: v.exactOptional(text) })
+/** `address` is used for traffic between hosts. */
+export const hostSpecSchema = v.object({ name: text, address: text, directory: text, config: v.exactOptional(text) })
 const node = v.object({
-  nodeId: sandboxNodeId,
+  nodeId: managedNodeId,
   port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535)),
-  /** Absent where it runs on the console's machine. */
-  host: v.exactOptional(placeSchema),
+  /** Absent if it runs on the local machine. */
+  host: v.exactOptional(hostSpecSchema),
 })
 const member = v.object({ ...node.entries, member: v.picklist(MEMBER_KINDS) })
 const NODES_MAX = 64
 const members = v.pipe(v.array(member), v.minLength(1), v.maxLength(NODES_MAX))
 const common = {
   clusterId,
-  /** As it was created; the console's list holds its name of today. */
+  /** The name at creation. The console's cluster list holds the current name. */
   name: clusterName,
   createdAtMs: v.number(),
-  /** It ran when this was written: it is started again with the console. */
+  /** True if it was running when the file was written, so it starts with the console. */
   running: v.boolean(),
 }
 const schema = v.object({
   ...common,
   version: v.literal(2),
-  /** Counts the changes of a cluster on other hosts, where several consoles may have it. */
+  /** Change counter of a cluster on remote hosts, which several consoles may manage. */
   revision: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(0))),
   protocol: v.picklist(PROTOCOL_NAMES),
-  /** Between two ticks, where its hosts are far apart; left out: the usual time. */
+  /** Tick interval for hosts with high latency. Absent for the default. */
   tickMs: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000))),
-  /** The port of the first member on each host, also for members that join later; left out: any free ports. */
+  /** Port of the first member on each host, including members added later. Absent to use any free port. */
   port: v.exactOptional(memberPort),
-  /** Hosts that were out of reach when a member there was stopped or removed: it may still run. */
-  unreached: v.exactOptional(v.pipe(v.array(placeSchema), v.maxLength(NODES_MAX))),
-  /** What its nodes run with; absent where it was created with none. */
+  /** Hosts that were unreachable when a member on them was stopped or removed. That member may still be running. */
+  unreached: v.exactOptional(v.pipe(v.array(hostSpecSchema), v.maxLength(NODES_MAX))),
+  /** Protocol options of its nodes. Absent if it was created with none. */
   options: v.exactOptional(protocolOptions),
-  /** How many forced recoveries were begun. Each one ends the sessions of clients; left out: none. */
+  /** Number of forced recoveries started; absent if none. Each one invalidates client sessions. */
   recoveries: v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
-  /** Left out unless it is sharded. Its nodes are then the voters and learners of the configuration group. */
+  /** Present only if it is sharded. Its nodes are then the voters and learners of the configuration group. */
   shards: v.exactOptional(
     v.object({
-      /** The members keep the table of today. */
+      /** The initial shard table. The members hold the current one. */
       firstTable: shardTableSchema,
-      /** How many forced recoveries were begun in each group that has had any. */
+      /** Number of forced recoveries started, for each group that has had any. */
       recoveries: v.exactOptional(
         v.array(v.object({ group: shardGroupId, count: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) })),
       ),
     }),
   ),
-  /** The members that it was created with: what a log begins with. */
+  /** The initial members: the configuration that the log starts with. */
   founders: members,
   nodes: v.pipe(
     v.array(
       v.object({
         ...member.entries,
-        /** It has run. Without this, a folder that was emptied would pass for that of a new node. */
+        /** Set once the node has run. Without it, a wiped folder would be mistaken for a new node's. */
         lived: v.exactOptional(v.literal(true)),
         /**
-         * Where members are fixed: it lost its log and comes back under its own name; until it says that it votes
-         * again.
+         * Rebuilding, with static membership: the node lost its log and rejoins under the same name. Set until it
+         * reports that it votes again.
          */
         refills: v.exactOptional(v.literal(true)),
-        /** It was given up: the others go on without it, so it must not start again. */
+        /** Declared lost: the others continue without it, so it must not start again. */
         lost: v.exactOptional(v.literal(true)),
         /**
-         * A later leader that lacked what it had committed. So its data is not that of the others, until it is
+         * A later leader that lacked entries this node had committed. Its data diverges from the others' until it is
          * replaced.
          */
         lackedBy: v.exactOptional(node.entries.nodeId),
-        /** The members there were when it joined, itself included; absent of a founder. */
+        /** The members at the time it joined, itself included. Absent for an initial member. */
         among: v.exactOptional(members),
       }),
     ),
@@ -89,8 +89,8 @@ const schema = v.object({
     v.maxLength(NODES_MAX),
   ),
   /**
-   * The number of the next node: a node that was removed does not come back under its name, for what the group has of
-   * it (a witness has no data) would be untrue.
+   * Number of the next node. Names of removed nodes are never reused, because the group's record of them (a witness has
+   * no data) would be wrong.
    */
   nextNode: v.pipe(v.number(), v.integer(), v.minValue(2)),
   /** PBFT: every member's public key. */
@@ -100,9 +100,9 @@ const schema = v.object({
       v.maxLength(NODES_MAX),
     ),
   ),
-  /** PBFT: the public key of its clients; absent of a cluster that was created before they signed. */
+  /** PBFT: the clients' public key. Absent in clusters created before clients signed requests. */
   clientKey: v.exactOptional(v.pipe(v.string(), v.maxLength(256))),
-  /** PBFT: what the members proved of each other, until an operator trusts them again. */
+  /** PBFT: proofs of misbehaviour against members, retained until an operator trusts the member again. */
   proofs: v.exactOptional(
     v.pipe(
       v.array(
@@ -119,7 +119,7 @@ const schema = v.object({
 export type ClusterFile = v.InferOutput<typeof schema>
 export type ClusterFileMember = v.InferOutput<typeof member>
 
-/** Before there was a choice of protocols, every cluster was one of Raft, and its members were for good. */
+/** Version 1 files: always Raft, with static membership. */
 const firstVersion = v.pipe(
   v.object({ ...common, version: v.literal(1), nodes: v.pipe(v.array(node), v.minLength(1), v.maxLength(NODES_MAX)) }),
   v.transform(({ nodes, ...rest }): ClusterFile => {
@@ -128,8 +128,8 @@ const firstVersion = v.pipe(
   }),
 )
 /**
- * A sharded cluster is stored as a kind of its own. So an older console names it and leaves it alone, and does not
- * start it as one Raft group.
+ * A sharded cluster is stored under its own protocol name, so that an older console lists it but does not start it as a
+ * single Raft group.
  */
 const sharded = v.pipe(
   v.object({ ...schema.entries, protocol: v.literal(SHARDED_PROTOCOL), shards: v.unwrap(schema.entries.shards) }),
@@ -140,22 +140,22 @@ export const asStored = (file: ClusterFile): object =>
 
 const anyVersion = v.union([schema, sharded, firstVersion])
 
-/** Returns null if this is no cluster file of any version. */
+/** Parses a cluster file of any version. Returns null if it is invalid. */
 export function parseClusterFile(content: unknown): ClusterFile | null {
   const parsed = v.safeParse(anyVersion, content)
   return parsed.success ? parsed.output : null
 }
 
-const ofAnyKind = v.object({ name: clusterName, protocol: v.pipe(v.string(), v.regex(/^[\w .+-]{1,64}$/)) })
+const anyKindSchema = v.object({ name: clusterName, protocol: v.pipe(v.string(), v.regex(/^[\w .+-]{1,64}$/)) })
 
-/** Names a cluster whose kind this console does not know; null if the content is anything else. */
-export function unknownKind(content: unknown): string | null {
-  const parsed = v.safeParse(ofAnyKind, content)
+/** Describes a cluster of a kind unknown to this console. Returns null for any other content. */
+export function unknownKindMessage(content: unknown): string | null {
+  const parsed = v.safeParse(anyKindSchema, content)
   if (!parsed.success || [...PROTOCOL_NAMES, SHARDED_PROTOCOL].includes(parsed.output.protocol)) return null
   return `${JSON.stringify(parsed.output.name)} is a cluster of the kind "${parsed.output.protocol}", which this console does not know. A newer Quorate made it.`
 }
 
-/** Marks exactly these members as given up. Giving up any begins a forced recovery. */
+/** Marks exactly these members as lost. A non-empty list starts a forced recovery. */
 export const withLost = (file: ClusterFile, nodeIds: readonly string[]): ClusterFile => ({
   ...file,
   ...(nodeIds.length > 0 && { recoveries: (file.recoveries ?? 0) + 1 }),
@@ -167,23 +167,23 @@ export const withOptions = ({ options: _, ...file }: ClusterFile, options: Proto
 
 const FILE = 'cluster.json'
 
-/** Where a member runs, as far as that is remembered. */
-export type Placed = Pick<ClusterFileMember, 'nodeId' | 'host'>
+/** A member and its stored host. */
+export type PlacedMember = Pick<ClusterFileMember, 'nodeId' | 'host'>
 
-/** Returns the machine on which a member runs. */
-export type HostOf = (member: Placed) => Host
+/** Returns the host that a member runs on. */
+export type HostOf = (member: PlacedMember) => Host
 
-/** Returns each machine of a cluster once. */
+/** Returns the distinct hosts of a cluster. */
 export const hostsOf = ({ nodes }: ClusterFile, hostOf: HostOf): readonly Host[] => [
   ...new Set(nodes.map((each) => hostOf(each))),
 ]
 
-/** Returns the cluster's own folder, on the console's machine. `sandboxes` holds the folders of all clusters. */
-export const homeOf = (sandboxes: string, clusterId: string): Folder => localFolder(path.join(sandboxes, clusterId))
+/** Returns the cluster's folder on the local machine. `root` is the parent of all cluster folders. */
+export const clusterFolder = (root: string, clusterId: string): Folder => localFolder(path.join(root, clusterId))
 
 export const memberFolder = (
   { clusterId }: Pick<ClusterFile, 'clusterId'>,
-  member: Placed,
+  member: PlacedMember,
   hostOf: HostOf,
 ): MemberFolder => ({ nodeId: member.nodeId, folder: hostOf(member).folder(`${clusterId}/${member.nodeId}`) })
 
@@ -192,21 +192,21 @@ export const writeClusterFile = (home: Folder, file: ClusterFile): Promise<Resul
 
 export interface FoundClusters {
   readonly files: readonly ClusterFile[]
-  /** Folders whose cluster.json cannot be used, and why; or the folder of them all. They are left as they are. */
+  /** Folders with an unusable cluster.json, or the root folder itself, with the reason. They are left untouched. */
   readonly unreadable: readonly { readonly directory: string; readonly reason: string }[]
 }
 
-export async function readClusterFiles(sandboxes: string): Promise<FoundClusters> {
+export async function readClusterFiles(root: string): Promise<FoundClusters> {
   const files: ClusterFile[] = []
   const unreadable: { directory: string; reason: string }[] = []
-  const entries = await readdir(sandboxes, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
-    // A folder that is out of reach is not an empty one.
+  const entries = await readdir(root, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
+    // An unreadable folder must not be treated as empty.
     if (error.code !== 'ENOENT')
-      unreadable.push({ directory: sandboxes, reason: `The folder could not be read: ${error.code ?? error.message}.` })
+      unreadable.push({ directory: root, reason: `The folder could not be read: ${error.code ?? error.message}.` })
     return []
   })
   for (const entry of entries.filter((each) => each.isDirectory())) {
-    const directory = path.join(sandboxes, entry.name)
+    const directory = path.join(root, entry.name)
     const read = await readClusterFile(directory)
     if (!read.ok) unreadable.push({ directory, reason: read.error.message })
     else if (read.value.clusterId !== entry.name)
@@ -219,11 +219,11 @@ export async function readClusterFiles(sandboxes: string): Promise<FoundClusters
 async function readClusterFile(directory: string): Promise<Result<ClusterFile, 'unreadable'>> {
   try {
     const file = path.join(directory, FILE)
-    if ((await stat(file)).size > SANDBOX_LIMITS.clusterFileBytesMax) return fail('unreadable', `${FILE} is too large.`)
+    if ((await stat(file)).size > MANAGED_LIMITS.clusterFileBytesMax) return fail('unreadable', `${FILE} is too large.`)
     const content: unknown = JSON.parse(await readFile(file, 'utf8'))
     const parsed = parseClusterFile(content)
     return parsed === null
-      ? fail('unreadable', unknownKind(content) ?? `${FILE} does not hold what is expected.`)
+      ? fail('unreadable', unknownKindMessage(content) ?? `${FILE} does not hold what is expected.`)
       : ok(parsed)
   } catch (error) {
     return fail(

@@ -1,21 +1,21 @@
-/** Where the load generator of a cluster and the clients of its probes run, and with which keys. */
-import type { ProbePlan } from '../../../contract/probe'
+/** Chooses the host and credentials for a cluster's load generator and consistency test clients. */
+import type { ConsistencyTestPlan } from '../../../contract/probe'
 import { ok, type Result } from '../../../core/base'
 import type { Agent } from '../hosts'
 import type { Cluster } from './cluster'
-import { CLIENT_KEY_FILE, CREDENTIALS_FILE, makeLoadCredentials } from './credentials'
-import { Load } from './load'
-import type { SandboxOptions } from './owner'
+import { CLIENT_KEY_FILE, CREDENTIALS_FILE, ensureLoadCredentials } from './credentials'
+import { LoadGenerator } from './load'
+import type { ManagedClustersOptions } from './owner'
 
-function clientsOf(cluster: Cluster) {
+function clientConfigOf(cluster: Cluster) {
   const {
     file: { clusterId, protocol, nodes, clientKey, shards },
     options: { home, hostOf },
   } = cluster
-  // Near the members: other hosts may be out of reach from here.
-  const [{ host: place } = {}] = nodes
-  const host = hostOf({ nodeId: 'load', ...(place && { host: place }) })
-  const clients = place === undefined ? home : host.folder(`${clusterId}/load`)
+  // Run next to the members: remote hosts may not be directly reachable from here.
+  const [{ host: spec } = {}] = nodes
+  const host = hostOf({ nodeId: 'load', ...(spec && { host: spec }) })
+  const clients = spec === undefined ? home : host.folder(`${clusterId}/load`)
   return {
     clusterId,
     host,
@@ -23,13 +23,16 @@ function clientsOf(cluster: Cluster) {
     ...(shards !== undefined && { isSharded: true }),
     credentialsFile: clients.path(CREDENTIALS_FILE),
     ...(clientKey !== undefined && { clientKeyFile: clients.path(CLIENT_KEY_FILE) }),
-    prepare: () => (place === undefined ? Promise.resolve(ok(null)) : makeLoadCredentials(home, clusterId, clients)),
+    prepare: () => (spec === undefined ? Promise.resolve(ok(null)) : ensureLoadCredentials(home, clusterId, clients)),
   }
 }
 
-export function loadFor(cluster: Cluster, { log, nowMs, onLoadState, onLoadSample }: SandboxOptions): Load {
-  return new Load({
-    ...clientsOf(cluster),
+export function createLoadGenerator(
+  cluster: Cluster,
+  { log, nowMs, onLoadState, onLoadSample }: ManagedClustersOptions,
+): LoadGenerator {
+  return new LoadGenerator({
+    ...clientConfigOf(cluster),
     members: () => cluster.members,
     log,
     nowMs,
@@ -38,10 +41,10 @@ export function loadFor(cluster: Cluster, { log, nowMs, onLoadState, onLoadSampl
   })
 }
 
-export async function startProbeClients(cluster: Cluster, plan: ProbePlan): Promise<Result<Agent>> {
-  const { clusterId, host, prepare, ...start } = clientsOf(cluster)
+export async function startConsistencyTestClients(cluster: Cluster, plan: ConsistencyTestPlan): Promise<Result<Agent>> {
+  const { clusterId, host, prepare, ...start } = clientConfigOf(cluster)
   const prepared = await prepare()
-  // A host would hand out the process of an earlier probe under the same name.
+  // Use a unique name, or the host would return the process of an earlier test.
   const started = prepared.ok
     ? await host.start(`${clusterId}/probe-${cluster.options.nowMs().toString(36)}`)
     : prepared

@@ -1,27 +1,28 @@
-/** A cluster as the window and the command line are told of it. */
+/** Builds the cluster state shown in the window and the CLI. */
 import type { NodeObservation } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
-import type { FaultInForce, SandboxNode, SandboxState } from '../../../contract/sandbox'
-import type { Runner } from '../operations'
-import { formerPlaces } from './clearing'
+import type { ActiveFault, ManagedNode, ManagedClusterState } from '../../../contract/sandbox'
+import type { OperationRunner } from '../operations'
+import { formerHostsOf } from './clearing'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE } from './credentials'
 import type { Node } from './node'
 import { timingOf } from './node-start'
-import type { OwnedCluster } from './owner'
+import type { ClusterContext } from './owner'
 
-interface Described extends OwnedCluster, Pick<SandboxState, 'phase'> {
-  readonly operations: Runner
+interface DescribableCluster extends ClusterContext, Pick<ManagedClusterState, 'phase'> {
+  readonly operations: OperationRunner
   observation(nodeId: string): NodeObservation | undefined
 }
 
-export const isSilent = (observation: NodeObservation | undefined): boolean =>
+export const isUnresponsive = (observation: NodeObservation | undefined): boolean =>
   observation?.reachability === 'timeout' || observation?.reachability === 'tunnel-down'
 
 /**
- * A host that dies does not report that its processes have ended: only an answer shows that a member there still runs.
+ * Marks an unresponsive remote member as unknown. A host that dies reports no process exits, so only a response proves
+ * that the member is running.
  */
-function asHeard(node: SandboxNode, last: NodeObservation | undefined): SandboxNode {
-  if (node.host === undefined || node.state !== 'running' || !isSilent(last)) return node
+function withReachability(node: ManagedNode, last: NodeObservation | undefined): ManagedNode {
+  if (node.host === undefined || node.state !== 'running' || !isUnresponsive(last)) return node
   const reason =
     last?.unreachedHost === undefined
       ? `It does not answer on ${node.host}.`
@@ -29,25 +30,25 @@ function asHeard(node: SandboxNode, last: NodeObservation | undefined): SandboxN
   return { ...node, state: 'unknown', reason }
 }
 
-/** Returns why a member of a stopped cluster may still run; null if its host has confirmed the stop. */
+/** Returns why a member of a stopped cluster may still be running, or null if its host confirmed the stop. */
 export const unconfirmedStop = (
-  { file, phase }: Pick<Described, 'file' | 'phase'>,
+  { file, phase }: Pick<DescribableCluster, 'file' | 'phase'>,
   host: string | undefined,
 ): string | null =>
   phase === 'stopped' && file.unreached?.some(({ name }) => name === host)
     ? `It may still run: ${host} was out of reach when the cluster was stopped.`
     : null
 
-function asLeft(node: SandboxNode, cluster: Described): SandboxNode {
+function withUnconfirmedStop(node: ManagedNode, cluster: DescribableCluster): ManagedNode {
   const reason = unconfirmedStop(cluster, node.host)
   return reason === null ? node : { ...node, state: 'unknown', reason }
 }
 
 export function describeCluster(
-  cluster: Described,
+  cluster: DescribableCluster,
   nodes: readonly Node[],
-  faults: readonly FaultInForce[],
-): SandboxState {
+  faults: readonly ActiveFault[],
+): ManagedClusterState {
   const {
     file,
     phase,
@@ -59,11 +60,13 @@ export function describeCluster(
     ...(sshConfig !== undefined && { sshConfig }),
     ...(file.recoveries !== undefined && { recoveries: file.recoveries }),
     ...(file.shards && { shards: { commit: file.shards.firstTable.commit } }),
-    ...(formerPlaces(file).length > 0 && { formerHosts: formerPlaces(file).map(({ name }) => name) }),
+    ...(formerHostsOf(file).length > 0 && { formerHosts: formerHostsOf(file).map(({ name }) => name) }),
     clusterId,
     protocol,
     phase,
-    nodes: nodes.map((node) => asHeard(asLeft(node.describe(), cluster), cluster.observation(node.nodeId))),
+    nodes: nodes.map((node) =>
+      withReachability(withUnconfirmedStop(node.describe(), cluster), cluster.observation(node.nodeId)),
+    ),
     faults,
     credentialsFile: home.path(CREDENTIALS_FILE),
     options: optionsOf(protocol, options),

@@ -1,102 +1,104 @@
-/** A local cluster: its nodes, the faults in force, and their undo. */
+/** A managed cluster: its nodes, and the injection and removal of faults. */
 import { randomUUID } from 'node:crypto'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Control, ProtocolName } from '../../../core/machine'
 import { hasConfigurationGroup, optionChanges, PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
 import { AGENT_LIMITS, type Behaviour, type GroupControl, type PeerAddress } from '../../../contract/agent'
-import type { Fault, SandboxState } from '../../../contract/sandbox'
+import type { Fault, ManagedClusterState } from '../../../contract/sandbox'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import type { HostCode } from '../hosts'
-import { Runner } from '../operations'
-import { orAfter } from '../time/or-after'
+import { OperationRunner } from '../operations'
+import { withTimeoutOr } from '../time/or-after'
 import { changeBothGroups } from './both-groups'
-import { claimChange } from './claims'
-import { memberFolder, withLost, withOptions, type ClusterFile, type Placed } from './cluster-file'
-import { mostOf } from './copies'
+import { setOperationLock } from './claims'
+import { memberFolder, withLost, withOptions, type ClusterFile, type PlacedMember } from './cluster-file'
+import { awaitMajority } from './copies'
 import type { MemberFolder } from './credentials'
-import { clearMember, formerPlaces, stopOnHosts } from './clearing'
-import { describeCluster, isSilent, unconfirmedStop } from './cluster-state'
-import { Controls, type ControlCode } from './controls'
-import { Divergence } from './divergence'
+import { cleanUpMember, formerHostsOf, stopOnHosts } from './clearing'
+import { describeCluster, isUnresponsive, unconfirmedStop } from './cluster-state'
+import { ControlRequests, type ControlCode } from './controls'
+import { DivergenceTracker } from './divergence'
 import {
   faultsWithout,
-  LIE,
-  lieFaults,
-  NODE_FAULT,
+  BYZANTINE_FAULT_PREFIX,
+  byzantineFaults,
+  NODE_FAULT_PREFIX,
   nodeFaults,
-  type LieInForce,
-  type LinkFaultInForce,
+  type ActiveByzantineFault,
+  type ActiveLinkFault,
 } from './faults-in-force'
-import { asAnswered, leadershipOrder } from './leadership'
-import { SANDBOX_LIMITS } from './limits'
-import { namedIn, rulesFor } from './link-rules'
-import { Node, type LifeCode, type NodeActionCode } from './node'
-import { addressOf, nodeStart } from './node-start'
+import { reconcileNodes, leadershipOrder } from './leadership'
+import { MANAGED_LIMITS } from './limits'
+import { nodesInFault, linkRulesFor } from './link-rules'
+import { Node, type LifecycleCode, type NodeActionCode } from './node'
+import { addressOf, buildNodeStart } from './node-start'
 import type { ClusterOptions } from './owner'
-import { askRound, NodePoll } from './poll'
-import { Proofs } from './proofs'
+import { pollRound, NodePoller } from './poll'
+import { MisbehaviourProofs } from './proofs'
 import { groupIn } from './shards/groups'
-import { isUnreached, startMembers } from './starting'
+import { failedOnHostAccess, startMembers } from './starting'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
 
 type FileNode = ClusterFile['nodes'][number]
-type Refusal = ReturnType<typeof fail<'wrong-state'>>
+type WrongState = ReturnType<typeof fail<'wrong-state'>>
 
 export class Cluster {
   readonly options: ClusterOptions
-  readonly operations: Runner
-  readonly divergence: Divergence = new Divergence(this)
-  private remembered: ClusterFile
-  private readonly nodes = new Map<string, { readonly node: Node; readonly poll: NodePoll }>()
+  readonly operations: OperationRunner
+  readonly divergence: DivergenceTracker = new DivergenceTracker(this)
+  private stored: ClusterFile
+  private readonly nodes = new Map<string, { readonly node: Node; readonly poll: NodePoller }>()
   private readonly latest = new Map<string, NodeObservation>()
-  private readonly controls = new Controls()
-  private faults: readonly LinkFaultInForce[] = []
-  private readonly lies = new Map<string, LieInForce>()
-  private readonly proofs = new Proofs({
-    file: () => this.remembered,
-    remember: (file) => this.remember(file),
+  private readonly controls = new ControlRequests()
+  private faults: readonly ActiveLinkFault[] = []
+  private readonly lies = new Map<string, ActiveByzantineFault>()
+  private readonly proofs = new MisbehaviourProofs({
+    file: () => this.stored,
+    updateFile: (file) => this.updateFile(file),
     nowMs: () => this.options.nowMs(),
   })
-  private current: SandboxState['phase'] = 'stopped'
+  private currentPhase: ManagedClusterState['phase'] = 'stopped'
 
   constructor(options: ClusterOptions) {
     this.options = options
-    this.remembered = options.file
-    this.operations = new Runner({
+    this.stored = options.file
+    this.operations = new OperationRunner({
       folder: options.home,
       nowMs: options.nowMs,
       onChange: () => options.onState(options.file.clusterId),
-      claim: (isHeld) => claimChange(this, isHeld),
+      setLock: (isHeld) => setOperationLock(this, isHeld),
     })
-    for (const node of this.remembered.nodes) this.nodes.set(node.nodeId, this.createNode(node))
+    for (const node of this.stored.nodes) this.nodes.set(node.nodeId, this.createNode(node))
   }
 
   get file(): ClusterFile {
-    return this.remembered
+    return this.stored
   }
 
   get protocol(): ProtocolName {
-    return this.remembered.protocol
+    return this.stored.protocol
   }
 
-  /** A cluster that was left running on other hosts is not stopped while this console is on its way there. */
-  get phase(): SandboxState['phase'] {
-    return this.current === 'stopped' && [...this.nodes.values()].some(({ node }) => node.isUnseen)
+  /** A cluster left running on remote hosts counts as starting, not stopped, while this console connects to them. */
+  get phase(): ManagedClusterState['phase'] {
+    return this.currentPhase === 'stopped' && [...this.nodes.values()].some(({ node }) => node.isStateUnknown)
       ? 'starting'
-      : this.current
+      : this.currentPhase
   }
 
-  /** This console neither runs nor observes its members. */
+  /** True if this console neither runs nor observes the members. */
   get isIdle(): boolean {
-    return this.current === 'stopped'
+    return this.currentPhase === 'stopped'
   }
 
-  /** Returns a refusal if it is not known whether these members run; null if it is known. */
-  unseen(nodeIds: readonly string[] = [...this.nodes.keys()]): Refusal | null {
+  /** Returns an error if it is unknown whether these members are running, otherwise null. */
+  unknownStateError(nodeIds: readonly string[] = [...this.nodes.keys()]): WrongState | null {
     const nodes = nodeIds
       .flatMap((nodeId) => this.node(nodeId) ?? [])
-      .filter(({ nodeId, isUnseen }) => isUnseen || this.latest.get(nodeId)?.reachability === 'tunnel-down')
+      .filter(
+        ({ nodeId, isStateUnknown: isUnseen }) => isUnseen || this.latest.get(nodeId)?.reachability === 'tunnel-down',
+      )
     if (nodes.length === 0) return null
     const hosts = new Set(nodes.map(({ nodeId, host }) => this.latest.get(nodeId)?.unreachedHost ?? host.name))
     const message = `The state of ${nodes.map(({ nodeId }) => nodeId).join(', ')} is unknown: the console does not reach ${[...hosts].join(', ')}.`
@@ -108,65 +110,67 @@ export class Cluster {
   }
 
   /**
-   * Returns the refusal of a change while the phase is not 'running'. `hint` is for a cluster that is known not to run.
+   * Returns the error for a change requested while the phase is not 'running'. `hint` applies if the cluster is known
+   * not to be running.
    */
-  notRunning(hint = 'Start it first.'): Refusal {
+  notRunningError(hint = 'Start it first.'): WrongState {
     return (
-      (this.phase === 'starting' ? this.unseen() : null) ?? fail('wrong-state', 'The cluster is not running.', hint)
+      (this.phase === 'starting' ? this.unknownStateError() : null) ??
+      fail('wrong-state', 'The cluster is not running.', hint)
     )
   }
 
-  /** Where the nodes are now. */
+  /** Current addresses of the nodes. */
   get members(): readonly PeerAddress[] {
-    return this.remembered.nodes.map((each) => addressOf(each, this.options.hostOf))
+    return this.stored.nodes.map((each) => addressOf(each, this.options.hostOf))
   }
 
   folder(nodeId: string): MemberFolder {
-    return memberFolder(this.remembered, this.placed(nodeId), this.options.hostOf)
+    return memberFolder(this.stored, this.placementOf(nodeId), this.options.hostOf)
   }
 
-  private placed(nodeId: string): Placed {
-    return this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? { nodeId }
+  private placementOf(nodeId: string): PlacedMember {
+    return this.stored.nodes.find((each) => each.nodeId === nodeId) ?? { nodeId }
   }
 
-  state(): SandboxState {
+  state(): ManagedClusterState {
     const nodes = [...this.nodes.values()].map(({ node }) => node)
     return describeCluster(this, nodes, [
       ...this.faults,
-      ...lieFaults(this.lies),
-      ...(this.current === 'running' ? nodeFaults(nodes) : []),
+      ...byzantineFaults(this.lies),
+      ...(this.currentPhase === 'running' ? nodeFaults(nodes) : []),
     ])
   }
 
-  /** Those whose process runs with other options than these. */
-  outdated(options: ProtocolOptions = this.remembered.options ?? {}): readonly string[] {
+  /** Returns the nodes running with options that differ from these. */
+  outdated(options: ProtocolOptions = this.stored.options ?? {}): readonly string[] {
     const isOutdated = ({ runsWith }: Node): boolean =>
       runsWith !== null && optionChanges(this.protocol, runsWith, options).length > 0
     return [...this.nodes.values()].flatMap(({ node }) => (isOutdated(node) ? [node.nodeId] : []))
   }
 
-  /** Those whose process runs an older version of the program than this console brings. */
-  get onOtherProgram(): readonly string[] {
+  /** The nodes running an older program version than this console's. */
+  get upgradeCandidates(): readonly string[] {
     return [...this.nodes.values()].flatMap(({ node }) => (node.isOutdated ? [node.nodeId] : []))
   }
 
-  /** What every node is started with from now on. If the options cannot be written, everything is as before. */
-  async rememberOptions(options: ProtocolOptions): Promise<Result<null, LifeCode>> {
-    const before = this.remembered.options ?? {}
-    this.remembered = withOptions(this.remembered, options)
+  /** Saves the options used for all future node starts. Rolls back if the write fails. */
+  async saveOptions(options: ProtocolOptions): Promise<Result<null, LifecycleCode>> {
+    const before = this.stored.options ?? {}
+    this.stored = withOptions(this.stored, options)
     const written = await this.options.write()
-    if (!written.ok) this.remembered = withOptions(this.remembered, before)
+    if (!written.ok) this.stored = withOptions(this.stored, before)
     return written
   }
 
-  /** A node of a cluster that is stopped meanwhile stays stopped. */
+  /** Restarts a node, unless the cluster is stopped meanwhile. */
   async restartRunning(node: Node): Promise<Result<null, NodeActionCode>> {
     await node.stop()
-    return this.current === 'running' ? node.untilReady() : ok(null)
+    return this.currentPhase === 'running' ? node.untilReady() : ok(null)
   }
 
   expected(): readonly ExpectedMember[] {
-    return this.remembered.nodes.map((each) => ({
+    return this.stored.nodes.map((each) => ({
       id: each.nodeId,
       name: each.nodeId,
       endpoint: `${this.options.hostOf(each).address}:${each.port}`,
@@ -178,109 +182,118 @@ export class Cluster {
 
   moment(): ClusterMoment {
     return {
-      clusterId: this.remembered.clusterId,
+      clusterId: this.stored.clusterId,
       atMs: this.options.nowMs(),
       expected: this.expected(),
       observations: [...this.latest.values()],
     }
   }
 
-  /** Begins to tell what each node says. That all are stopped is told too: it is known, not stale. */
-  observe(): void {
+  /** Starts publishing observations of each node. Stopped nodes are reported too: their state is known, not stale. */
+  startPolling(): void {
     for (const { poll } of this.nodes.values()) poll.start()
   }
 
-  unobserve(): void {
+  stopPolling(): void {
     for (const { poll } of this.nodes.values()) poll.stop()
   }
 
-  /** One round of the console. */
-  ask(): void {
-    askRound([...this.nodes.values()].map(({ poll }) => poll))
+  /** Runs one poll round. */
+  poll(): void {
+    pollRound([...this.nodes.values()].map(({ poll }) => poll))
   }
 
-  /** All nodes at once. Where one cannot start the others stay as they are: that is for the operator to see. */
-  async start(): Promise<Result<null, LifeCode>> {
-    this.enter('starting')
-    this.proofs.check()
-    // A cluster that runs must not seem free while an interrupted operation is still being read.
+  /** Starts all nodes concurrently. If one fails, the others are left as they are for the operator to inspect. */
+  async start(): Promise<Result<null, LifecycleCode>> {
+    this.setPhase('starting')
+    this.proofs.dropInvalid()
+    // A running cluster must not appear free for operations while the journal of an interrupted one is still being
+    // read.
     const [results] = await Promise.all([
       startMembers(
         this,
         [...this.nodes.values()].map(({ node }) => node),
       ),
-      this.operations.readLeft(),
+      this.operations.readInterrupted(),
     ])
     if (this.phase !== 'starting') return fail('start-failed', 'The cluster was stopped while it started.')
     const failed = results.find((result) => !result.ok)
-    if (failed && results.every((result) => !result.ok) && !results.some(isUnreached)) {
+    if (failed && results.every((result) => !result.ok) && !results.some(failedOnHostAccess)) {
       await this.stop()
       return failed
     }
-    this.enter('running')
+    this.setPhase('running')
     return failed ?? ok(null)
   }
 
-  /** Observes the members that run on other hosts. Starts none, and changes nothing in them. */
-  async look(): Promise<void> {
-    this.enter('starting')
-    this.proofs.check()
-    await mostOf([...this.nodes.values()].map(({ node }) => node.start('look')))
-    if (this.phase === 'starting') this.enter('running')
+  /** Observes the members running on remote hosts, without starting or changing any. */
+  async attachReadOnly(): Promise<void> {
+    this.setPhase('starting')
+    this.proofs.dropInvalid()
+    await awaitMajority([...this.nodes.values()].map(({ node }) => node.start('look')))
+    if (this.phase === 'starting') this.setPhase('running')
   }
 
-  /** The console ends: what runs on other hosts goes on. */
-  async leave(withinMs: number): Promise<void> {
-    await Promise.all([...this.nodes.values()].flatMap(({ node }) => (node.goesOn ? [] : [node.stop(withinMs)])))
+  /** Stops the local nodes at console shutdown. Remote nodes keep running. */
+  async detach(withinMs: number): Promise<void> {
+    await Promise.all(
+      [...this.nodes.values()].flatMap(({ node }) => (node.outlivesConsole ? [] : [node.stop(withinMs)])),
+    )
   }
 
   async stop(): Promise<void> {
-    this.enter('stopping')
+    this.setPhase('stopping')
     await Promise.all([...this.nodes.values()].map(({ node }) => node.stop()))
     this.faults = []
     this.lies.clear()
-    this.enter('stopped')
+    this.setPhase('stopped')
   }
 
-  /** Stops the cluster, and has each host confirm it. */
+  /** Stops the cluster and has each host confirm it. */
   async stopEverywhere(): Promise<Result<null, HostCode>> {
     const [, { unreached, stopped }] = await Promise.all([
-      orAfter(this.stop(), SANDBOX_LIMITS.clearTimeoutMs, undefined),
-      stopOnHosts(this.remembered, this.options.hostOf),
+      withTimeoutOr(this.stop(), MANAGED_LIMITS.clearTimeoutMs, undefined),
+      stopOnHosts(this.stored, this.options.hostOf),
     ])
-    if (unreached.length > 0 || this.remembered.unreached)
-      this.remember({ ...this.remembered, unreached: [...formerPlaces(this.remembered), ...unreached] })
+    if (unreached.length > 0 || this.stored.unreached)
+      this.updateFile({ ...this.stored, unreached: [...formerHostsOf(this.stored), ...unreached] })
     return stopped
   }
 
   async act(nodeId: string, action: NodeAction): Promise<Result<null, NodeActionCode | 'not-found'>> {
     const node = this.nodes.get(nodeId)?.node
     if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
-    if (this.current !== 'running' && this.current !== 'starting') return this.notRunning('Start the cluster first.')
-    const unseen = action === 'start' ? null : this.unseen([nodeId])
-    if (unseen !== null) return unseen
+    if (this.currentPhase !== 'running' && this.currentPhase !== 'starting')
+      return this.notRunningError('Start the cluster first.')
+    const unknownState = action === 'start' ? null : this.unknownStateError([nodeId])
+    if (unknownState !== null) return unknownState
     if (action === 'start' && node.state === 'paused') return node.resume()
     return node[action]()
   }
 
   addFault(fault: Fault): Result<{ readonly faultId: string }, 'too-many' | 'not-found' | 'invalid-input'> {
-    if (this.faults.length >= SANDBOX_LIMITS.faultsMax) {
+    if (this.faults.length >= MANAGED_LIMITS.faultsMax) {
       return fail(
         'too-many',
-        `${SANDBOX_LIMITS.faultsMax} link faults are in force already.`,
+        `${MANAGED_LIMITS.faultsMax} link faults are in force already.`,
         'Undo some of them first.',
       )
     }
-    const stranger = namedIn(fault).find((each) => !this.nodes.has(each))
-    if (stranger !== undefined) return fail('not-found', `There is no node ${stranger} in this cluster.`)
+    const unknownNode = nodesInFault(fault).find((each) => !this.nodes.has(each))
+    if (unknownNode !== undefined) return fail('not-found', `There is no node ${unknownNode} in this cluster.`)
     if (fault.kind === 'link' && fault.from === fault.to) return fail('invalid-input', 'A link has two different ends.')
-    const inForce: LinkFaultInForce = { id: `fault-${randomUUID()}`, fault, sinceMs: this.options.nowMs() }
-    this.setFaults([...this.faults, inForce])
-    return ok({ faultId: inForce.id })
+    const active: ActiveLinkFault = { id: `fault-${randomUUID()}`, fault, sinceMs: this.options.nowMs() }
+    this.setFaults([...this.faults, active])
+    return ok({ faultId: active.id })
   }
 
-  /** From now on, over restarts too, until it is honest again or the cluster is stopped. */
-  lie(nodeId: string, behaviour: Behaviour): Result<null, 'not-found' | 'protocol-unsupported' | 'wrong-state'> {
+  /**
+   * Sets a node's Byzantine behaviour. It persists across restarts, until reset to `honest` or the cluster is stopped.
+   */
+  setBehaviour(
+    nodeId: string,
+    behaviour: Behaviour,
+  ): Result<null, 'not-found' | 'protocol-unsupported' | 'wrong-state'> {
     const node = this.nodes.get(nodeId)?.node
     if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
     if (!PROTOCOLS[this.protocol].mayLie)
@@ -289,15 +302,15 @@ export class Cluster {
         'Only members of a PBFT cluster can be made to lie: the other protocols assume that nobody does.',
         'Create a PBFT cluster to see lies tolerated.',
       )
-    if (this.current !== 'running') return this.notRunning('Start the cluster first.')
+    if (this.currentPhase !== 'running') return this.notRunningError('Start the cluster first.')
     if (behaviour === 'honest') this.lies.delete(nodeId)
     else this.lies.set(nodeId, { lie: behaviour, sinceMs: this.options.nowMs() })
     node.applyBehaviour()
-    this.options.onState(this.remembered.clusterId)
+    this.options.onState(this.stored.clusterId)
     return ok(null)
   }
 
-  /** Forgets what was proved of it: it was repaired, or its key is in the right hands again. */
+  /** Discards the proofs against a node, after it was repaired or its key is no longer compromised. */
   trust(nodeId: string): Result<null, 'not-found' | 'wrong-state'> {
     if (!this.nodes.has(nodeId)) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
     if (this.lies.has(nodeId))
@@ -306,50 +319,51 @@ export class Cluster {
     if (!trusted.ok) return trusted
     for (const { node, poll } of this.nodes.values()) {
       node.trust(nodeId)
-      poll.askSoon()
+      poll.pollSoon()
     }
     return trusted
   }
 
-  async removeFault(faultId: string): Promise<Result<null, LifeCode | 'not-found'>> {
-    if (faultId.startsWith(NODE_FAULT)) return this.undoNodeFault(faultId.slice(NODE_FAULT.length))
-    const liar = faultId.startsWith(LIE) ? faultId.slice(LIE.length) : null
+  async removeFault(faultId: string): Promise<Result<null, LifecycleCode | 'not-found'>> {
+    if (faultId.startsWith(NODE_FAULT_PREFIX)) return this.undoNodeFault(faultId.slice(NODE_FAULT_PREFIX.length))
+    const liar = faultId.startsWith(BYZANTINE_FAULT_PREFIX) ? faultId.slice(BYZANTINE_FAULT_PREFIX.length) : null
     if (liar !== null && this.lies.has(liar)) {
-      this.lie(liar, 'honest')
+      this.setBehaviour(liar, 'honest')
       return ok(null)
     }
-    const left = this.faults.filter((each) => each.id !== faultId)
-    if (left.length === this.faults.length) return fail('not-found', 'This fault is not in force any more.')
-    this.setFaults(left)
+    const remaining = this.faults.filter((each) => each.id !== faultId)
+    if (remaining.length === this.faults.length) return fail('not-found', 'This fault is not in force any more.')
+    this.setFaults(remaining)
     return ok(null)
   }
 
-  /** Links are restored, liars made honest, paused nodes resumed, and nodes that are down started. */
-  async healAll(): Promise<Result<null, LifeCode>> {
-    // A cluster that was stopped on purpose is not broken.
-    if (this.current === 'stopped') return ok(null)
-    for (const liar of [...this.lies.keys()]) this.lie(liar, 'honest')
+  /** Restores links, ends Byzantine behaviour, resumes paused nodes and starts nodes that are down. */
+  async healAll(): Promise<Result<null, LifecycleCode>> {
+    // A deliberately stopped cluster needs no healing.
+    if (this.currentPhase === 'stopped') return ok(null)
+    for (const liar of [...this.lies.keys()]) this.setBehaviour(liar, 'honest')
     this.setFaults([])
     const down = [...this.nodes.values()].filter(({ node }) => node.state !== 'running' && node.state !== 'starting')
     const results = await Promise.all(down.map(({ node }) => this.revive(node)))
     return results.find((result) => !result.ok) ?? ok(null)
   }
 
-  /** Put to whoever leads. */
+  /** Sends a control request to the current leader. */
   control(control: Control): Promise<Result<null, ControlCode>> {
-    if (control.kind !== 'change-members' || !hasConfigurationGroup(this.protocol)) return this.askLeader({ control })
+    if (control.kind !== 'change-members' || !hasConfigurationGroup(this.protocol))
+      return this.sendToLeader({ control })
     return changeBothGroups(control, {
-      nodes: this.remembered.nodes,
-      answers: (nodeId) => this.node(nodeId)?.state === 'running' && !isSilent(this.latest.get(nodeId)),
-      ask: (request) => this.askLeader(request),
+      nodes: this.stored.nodes,
+      isResponding: (nodeId) => this.node(nodeId)?.state === 'running' && !isUnresponsive(this.latest.get(nodeId)),
+      send: (request) => this.sendToLeader(request),
     })
   }
 
-  askLeader(request: GroupControl): Promise<Result<null, ControlCode>> {
-    const asked = (all: readonly NodeObservation[]) =>
+  sendToLeader(request: GroupControl): Promise<Result<null, ControlCode>> {
+    const inGroup = (all: readonly NodeObservation[]) =>
       typeof request.group === 'number' ? groupIn(all, request.group).words : all
-    return this.controls.askLeader(request, () =>
-      leadershipOrder(asked([...this.latest.values()]))
+    return this.controls.sendToLeader(request, () =>
+      leadershipOrder(inGroup([...this.latest.values()]))
         .flatMap((nodeId) => this.node(nodeId) ?? [])
         .filter(({ state }) => state === 'running'),
     )
@@ -359,14 +373,14 @@ export class Cluster {
     return this.nodes.get(nodeId)?.node
   }
 
-  /** What the nodes say from now on, as far as they answer in time. */
-  async observeAnew(): Promise<ClusterMoment> {
+  /** Polls all nodes now and returns the moment once they have responded or timed out. */
+  async refresh(): Promise<ClusterMoment> {
     const sinceMs = this.options.nowMs()
-    for (const { poll } of this.nodes.values()) poll.askSoon()
-    const endMs = performance.now() + AGENT_LIMITS.observeTimeoutMs + SANDBOX_LIMITS.ownDelayMs
+    for (const { poll } of this.nodes.values()) poll.pollSoon()
+    const endMs = performance.now() + AGENT_LIMITS.observeTimeoutMs + MANAGED_LIMITS.ownDelayMs
     const isFresh = (nodeId: string): boolean => (this.latest.get(nodeId)?.atMs ?? 0) > sinceMs
     while (performance.now() < endMs && ![...this.nodes.keys()].every(isFresh))
-      await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.changedObserveEveryMs))
+      await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.changedObserveEveryMs))
     return this.moment()
   }
 
@@ -374,9 +388,9 @@ export class Cluster {
     return this.latest.get(nodeId)
   }
 
-  /** A node more, not started yet. */
+  /** Adds a node without starting it. */
   addNode(added: FileNode, nextNode: number): Node {
-    this.remembered = { ...this.remembered, nodes: [...this.remembered.nodes, added], nextNode }
+    this.stored = { ...this.stored, nodes: [...this.stored.nodes, added], nextNode }
     const created = this.createNode(added)
     this.nodes.set(added.nodeId, created)
     created.poll.start()
@@ -384,48 +398,51 @@ export class Cluster {
     return created.node
   }
 
-  /** Stops its process and removes its folder. */
+  /** Stops a node's process and removes its folder. */
   async removeNode(nodeId: string): Promise<Result<null, HostCode>> {
     const removed = this.nodes.get(nodeId)
     if (!removed) return ok(null)
-    const member = this.placed(nodeId)
+    const member = this.placementOf(nodeId)
     await removed.node.stop()
     removed.poll.stop()
     this.nodes.delete(nodeId)
     this.latest.delete(nodeId)
     this.lies.delete(nodeId)
     this.faults = faultsWithout(this.faults, nodeId)
-    this.remembered = { ...this.remembered, nodes: this.remembered.nodes.filter((each) => each.nodeId !== nodeId) }
+    this.stored = { ...this.stored, nodes: this.stored.nodes.filter((each) => each.nodeId !== nodeId) }
     this.nodesChanged()
-    const cleared = await clearMember(this.remembered, member, this.options.hostOf)
-    if (member.host === undefined || !isUnreached(cleared)) return cleared
-    // The group has let it go, so its host holds up nothing.
-    this.remember({
-      ...this.remembered,
-      unreached: [...formerPlaces(this.remembered).slice(-SANDBOX_LIMITS.nodesMax), member.host],
+    const cleanedUp = await cleanUpMember(this.stored, member, this.options.hostOf)
+    if (member.host === undefined || !failedOnHostAccess(cleanedUp)) return cleanedUp
+    // The group has already removed the member, so an unreachable host does not block this.
+    this.updateFile({
+      ...this.stored,
+      unreached: [...formerHostsOf(this.stored).slice(-MANAGED_LIMITS.nodesMax), member.host],
     })
     return ok(null)
   }
 
-  /** Those that were given up. */
+  /** The nodes declared lost. */
   get lost(): readonly string[] {
-    return this.remembered.nodes.flatMap((each) => (each.lost ? [each.nodeId] : []))
+    return this.stored.nodes.flatMap((each) => (each.lost ? [each.nodeId] : []))
   }
 
-  /** On disk when this returns. With an empty list nobody is given up after all. */
-  giveUp(nodeIds: readonly string[]): Promise<Result<null, LifeCode>> {
-    this.remember(withLost(this.remembered, nodeIds))
+  /** Declares exactly these nodes lost, durably. An empty list clears all marks. */
+  markLost(nodeIds: readonly string[]): Promise<Result<null, LifecycleCode>> {
+    this.updateFile(withLost(this.stored, nodeIds))
     return this.options.write()
   }
 
-  /** The group may say otherwise than what is remembered, and is right. Who has answered has run. */
-  private rememberAnswers(): void {
-    const nodes = asAnswered(this.remembered.nodes, this.latest)
-    if (nodes !== this.remembered.nodes) this.remember({ ...this.remembered, nodes: [...nodes] })
+  /**
+   * Updates the stored nodes from observations. The group is authoritative for member kinds, and a node that responded
+   * has run.
+   */
+  private syncNodesFromObservations(): void {
+    const nodes = reconcileNodes(this.stored.nodes, this.latest)
+    if (nodes !== this.stored.nodes) this.updateFile({ ...this.stored, nodes: [...nodes] })
   }
 
-  remember(file: ClusterFile): void {
-    this.remembered = file
+  updateFile(file: ClusterFile): void {
+    this.stored = file
     this.options.onNodes()
     this.options.onState(file.clusterId)
   }
@@ -435,82 +452,88 @@ export class Cluster {
       node.applyAddresses()
       node.applyLinkRules()
     }
-    this.remember(this.remembered)
+    this.updateFile(this.stored)
   }
 
-  private createNode(created: FileNode): { readonly node: Node; readonly poll: NodePoll } {
+  private createNode(created: FileNode): { readonly node: Node; readonly poll: NodePoller } {
     const { hostOf, log, nowMs } = this.options
-    const [{ clusterId }, { nodeId }] = [this.remembered, created]
+    const [{ clusterId }, { nodeId }] = [this.stored, created]
     const node: Node = new Node({
       host: hostOf(created),
       log,
       nowMs,
       wasRunning: this.options.file.running,
       start: () =>
-        nodeStart(this.remembered, this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? created, hostOf),
-      member: () => this.remembered.nodes.find((each) => each.nodeId === nodeId)?.member ?? created.member,
+        buildNodeStart(this.stored, this.stored.nodes.find((each) => each.nodeId === nodeId) ?? created, hostOf),
+      member: () => this.stored.nodes.find((each) => each.nodeId === nodeId)?.member ?? created.member,
       onState: () => {
-        if (node.state !== 'running' && node.state !== 'paused') this.controls.lost(nodeId)
+        if (node.state !== 'running' && node.state !== 'paused') this.controls.handleNodeExit(nodeId)
         this.options.onState(clusterId)
         poll.stateChanged()
       },
       onMessage: (message) => {
-        if (message.kind === 'control-outcome') this.controls.received(message.id, message.outcome)
+        if (message.kind === 'control-outcome') this.controls.handleOutcome(message.id, message.outcome)
         else poll.receive(message)
       },
       linkRules: () =>
-        rulesFor(
+        linkRulesFor(
           nodeId,
-          this.remembered.nodes.map((each) => each.nodeId),
+          this.stored.nodes.map((each) => each.nodeId),
           this.faults.map((each) => each.fault),
         ),
       behaviour: () => this.lies.get(nodeId)?.lie ?? 'honest',
       addresses: () => ({
         members: this.members,
-        recoveries: this.remembered.recoveries ?? 0,
+        recoveries: this.stored.recoveries ?? 0,
         ...(this.file.shards?.recoveries && { groupRecoveries: this.file.shards.recoveries }),
       }),
       isLost: () => this.lost.includes(nodeId),
-      mayReturn: async () => !(await this.options.follow()),
+      mayRestart: async () => !(await this.options.syncFromManifests()),
     })
-    const poll = new NodePoll({ clusterId, node, nowMs, onObservation: (observation) => this.observed(observation) })
+    const poll = new NodePoller({
+      clusterId,
+      node,
+      nowMs,
+      onObservation: (observation) => this.handleObservation(observation),
+    })
     return { node, poll }
   }
 
-  private observed(said: NodeObservation): void {
-    if (!this.nodes.has(said.nodeId)) return
-    const observation = this.divergence.judged(
-      said.alarms.length === 0 ? said : { ...said, alarms: this.proofs.judged(said) },
+  private handleObservation(reported: NodeObservation): void {
+    if (!this.nodes.has(reported.nodeId)) return
+    const observation = this.divergence.annotate(
+      reported.alarms.length === 0 ? reported : { ...reported, alarms: this.proofs.verifyAlarms(reported) },
     )
-    const wasSilent = isSilent(this.latest.get(said.nodeId))
+    const wasUnresponsive = isUnresponsive(this.latest.get(reported.nodeId))
     this.latest.set(observation.nodeId, observation)
-    if (wasSilent !== isSilent(said)) this.options.onState(this.remembered.clusterId)
-    const doubt = said.reachability === 'stopped' ? unconfirmedStop(this, this.placed(said.nodeId).host?.name) : null
+    if (wasUnresponsive !== isUnresponsive(reported)) this.options.onState(this.stored.clusterId)
+    const unconfirmedReason =
+      reported.reachability === 'stopped' ? unconfirmedStop(this, this.placementOf(reported.nodeId).host?.name) : null
     this.options.onObservation(
-      doubt === null ? observation : { ...observation, reachability: 'unknown', reason: doubt },
+      unconfirmedReason === null ? observation : { ...observation, reachability: 'unknown', reason: unconfirmedReason },
     )
-    this.rememberAnswers()
+    this.syncNodesFromObservations()
   }
 
-  private enter(phase: SandboxState['phase']): void {
-    this.current = phase
-    this.options.onState(this.remembered.clusterId)
+  private setPhase(phase: ManagedClusterState['phase']): void {
+    this.currentPhase = phase
+    this.options.onState(this.stored.clusterId)
   }
 
-  private setFaults(faults: readonly LinkFaultInForce[]): void {
+  private setFaults(faults: readonly ActiveLinkFault[]): void {
     this.faults = faults
     for (const { node } of this.nodes.values()) node.applyLinkRules()
-    this.options.onState(this.remembered.clusterId)
+    this.options.onState(this.stored.clusterId)
   }
 
-  private async undoNodeFault(nodeId: string): Promise<Result<null, LifeCode | 'not-found'>> {
+  private async undoNodeFault(nodeId: string): Promise<Result<null, LifecycleCode | 'not-found'>> {
     const node = this.nodes.get(nodeId)?.node
-    if (!node || this.current !== 'running') return fail('not-found', 'This fault is not in force any more.')
+    if (!node || this.currentPhase !== 'running') return fail('not-found', 'This fault is not in force any more.')
     return this.revive(node)
   }
 
-  private async revive(node: Node): Promise<Result<null, LifeCode>> {
-    // A node that ended between the look and the touch is down like the others: it is started.
+  private async revive(node: Node): Promise<Result<null, LifecycleCode>> {
+    // A node that exited between the check and the signal is down like any other, so start it.
     if (node.state === 'paused' && (await node.resume()).ok) return ok(null)
     return node.start()
   }

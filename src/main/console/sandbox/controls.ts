@@ -1,78 +1,81 @@
-/** Puts what an operator asks to the member that leads, follows it where leadership went, and tells how it ended. */
+/** Sends an operator's control request to the leader, follows leader changes, and reports the outcome. */
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { ControlOutcome } from '../../../core/machine'
 import { AGENT_LIMITS, type GroupControl } from '../../../contract/agent'
-import { SANDBOX_LIMITS } from './limits'
+import { MANAGED_LIMITS } from './limits'
 
 export type ControlCode = 'group-refused' | 'no-such-member' | 'unknown-outcome' | 'no-leader'
 
 const TRY_AGAIN = 'Try again in a moment.'
-/** The same may be done when it is asked again. */
-export const mayPass = ({ code, hint }: Failure): boolean =>
-  code === 'unknown-outcome' || code === 'no-leader' || hint === TRY_AGAIN
+/** Returns true if the same request may succeed on retry. */
+export const isRetryable = ({ code, hint: leaderHint }: Failure): boolean =>
+  code === 'unknown-outcome' || code === 'no-leader' || leaderHint === TRY_AGAIN
 
-/** Asks again while what stands in the way may pass. */
-export async function patiently<Value, Code extends string>(
-  ask: () => Promise<Result<Value, Code>>,
+/** Retries while the error is retryable, up to a timeout. */
+export async function withRetries<Value, Code extends string>(
+  attempt: () => Promise<Result<Value, Code>>,
 ): Promise<Result<Value, Code>> {
-  const endMs = performance.now() + SANDBOX_LIMITS.replaceChangeTimeoutMs
+  const endMs = performance.now() + MANAGED_LIMITS.replaceChangeTimeoutMs
   for (;;) {
-    const asked = await ask()
-    if (asked.ok || !mayPass(asked.error) || performance.now() >= endMs) return asked
-    await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.leaderSearchEveryMs))
+    const result = await attempt()
+    if (result.ok || !isRetryable(result.error) || performance.now() >= endMs) return result
+    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
   }
 }
 
-/** A node as far as it is asked here. */
-export interface Askable {
+/** The part of a node that receives control requests. */
+export interface ControlTarget {
   readonly nodeId: string
-  /** False where there is no process that could hear. */
+  /** Returns false if there is no process to receive the message. */
   post(message: { readonly kind: 'control'; readonly id: number } & GroupControl): boolean
 }
 
-interface Pending {
+interface PendingRequest {
   readonly nodeId: string
   settle(outcome: ControlOutcome): void
 }
 
-const WHY: Readonly<Record<Extract<ControlOutcome, { kind: 'unknown' }>['why'], string>> = {
+const UNKNOWN_REASONS: Readonly<Record<Extract<ControlOutcome, { kind: 'unknown' }>['why'], string>> = {
   'leadership-lost': 'leadership was lost meanwhile',
   stopped: 'the process ended meanwhile',
   'timed-out': 'no answer came in time',
 }
 
-export class Controls {
-  private readonly pending = new Map<number, Pending>()
+export class ControlRequests {
+  private readonly pending = new Map<number, PendingRequest>()
   private nextId = 1
 
-  received(id: number, outcome: ControlOutcome): void {
+  handleOutcome(id: number, outcome: ControlOutcome): void {
     this.pending.get(id)?.settle(outcome)
   }
 
-  /** The process of this node is gone: what it was asked may have been done. */
-  lost(nodeId: string): void {
+  /** Marks the node's pending requests as having an unknown outcome, after its process exited. */
+  handleNodeExit(nodeId: string): void {
     for (const each of [...this.pending.values()])
       if (each.nodeId === nodeId) each.settle({ kind: 'unknown', why: 'stopped' })
   }
 
   /**
-   * Asks one candidate after the other until one leads. `candidates` gives them best first, and is asked anew while
-   * nobody leads: an election may be under way.
+   * Tries each candidate until one is the leader. `candidates` returns the most likely first, and is called again while
+   * there is no leader, since an election may be in progress.
    */
-  async askLeader(request: GroupControl, candidates: () => readonly Askable[]): Promise<Result<null, ControlCode>> {
+  async sendToLeader(
+    request: GroupControl,
+    candidates: () => readonly ControlTarget[],
+  ): Promise<Result<null, ControlCode>> {
     const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
     for (;;) {
-      let hint: string | null = null
+      let leaderHint: string | null = null
       for (const candidate of candidates()) {
-        const outcome = await this.ask(candidate, request, endMs - performance.now())
-        const settled = outcome === null ? null : settledAs(outcome, request.control)
+        const outcome = await this.send(candidate, request, endMs - performance.now())
+        const settled = outcome === null ? null : toResult(outcome, request.control)
         if (settled !== null) return settled
-        if (outcome?.kind === 'not-leader' && outcome.leaderId !== null) hint = outcome.leaderId
+        if (outcome?.kind === 'not-leader' && outcome.leaderId !== null) leaderHint = outcome.leaderId
       }
-      const named = hint === null ? undefined : candidates().find(({ nodeId }) => nodeId === hint)
-      const outcome = named === undefined ? null : await this.ask(named, request, endMs - performance.now())
-      const settled = outcome === null ? null : settledAs(outcome, request.control)
+      const hinted = leaderHint === null ? undefined : candidates().find(({ nodeId }) => nodeId === leaderHint)
+      const outcome = hinted === undefined ? null : await this.send(hinted, request, endMs - performance.now())
+      const settled = outcome === null ? null : toResult(outcome, request.control)
       if (settled !== null) return settled
       if (performance.now() >= endMs) {
         return fail(
@@ -81,12 +84,12 @@ export class Controls {
           'Wait until a leader is elected, or bring members back.',
         )
       }
-      await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.leaderSearchEveryMs))
+      await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
     }
   }
 
-  /** Null where it could not be asked. */
-  private ask(node: Askable, request: GroupControl, withinMs: number): Promise<ControlOutcome | null> {
+  /** Sends the request to one node. Resolves with null if it could not be sent. */
+  private send(node: ControlTarget, request: GroupControl, withinMs: number): Promise<ControlOutcome | null> {
     const id = this.nextId
     this.nextId += 1
     return new Promise((resolve) => {
@@ -102,12 +105,12 @@ export class Controls {
   }
 }
 
-function settledAs(outcome: ControlOutcome, { kind }: GroupControl['control']): Result<null, ControlCode> | null {
+function toResult(outcome: ControlOutcome, { kind }: GroupControl['control']): Result<null, ControlCode> | null {
   switch (outcome.kind) {
     case 'done':
       return ok(null)
     case 'refused':
-      // The members are as asked: an earlier console may have asked for the same.
+      // The membership is already as requested; an earlier console may have made the same request.
       if (outcome.code === 'nothing-to-do' && kind === 'change-members') return ok(null)
       if (outcome.code === 'no-such-member')
         return fail('no-such-member', outcome.message, 'Look at who the members are.')
@@ -119,7 +122,7 @@ function settledAs(outcome: ControlOutcome, { kind }: GroupControl['control']): 
     case 'unknown':
       return fail(
         'unknown-outcome',
-        `It was begun, and how it ended is not known: ${WHY[outcome.why]}.`,
+        `It was begun, and how it ended is not known: ${UNKNOWN_REASONS[outcome.why]}.`,
         'Look at what the members say before you try again.',
       )
     case 'not-leader':

@@ -3,18 +3,22 @@ import os from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { fail } from '../../../core/base'
-import { localFolder, type Host, type Place } from '../hosts'
-import { madeUpHost, sandboxIn } from './agents.fixture'
+import { localFolder, type Host, type HostSpec } from '../hosts'
+import { fakeHost, managedClustersIn } from './agents.fixture'
 import type { ClusterFile } from './cluster-file'
-import { Copies, findLeft } from './copies'
+import { ManifestStore, findAdoptable } from './copies'
 import { AUTHORITY_FILE, CLIENT_KEY_FILE } from './credentials'
 
 let directory: string
 let hosts: Map<string, Host>
 const NAMES = ['a', 'b', 'c']
-const place = (name: string): Place => ({ name, address: `10.0.0.${NAMES.indexOf(name) + 1}`, directory: '/clusters' })
-const hostOf = ({ host }: { readonly host?: Place }): Host =>
-  hosts.get(host?.name ?? '') ?? madeUpHost(directory, unused)
+const place = (name: string): HostSpec => ({
+  name,
+  address: `10.0.0.${NAMES.indexOf(name) + 1}`,
+  directory: '/clusters',
+})
+const hostOf = ({ host }: { readonly host?: HostSpec }): Host =>
+  hosts.get(host?.name ?? '') ?? fakeHost(directory, unused)
 const unused: Host['start'] = () => Promise.resolve(fail('start-failed', 'Nothing is started here.'))
 const home = () => localFolder(path.join(directory, 'home'))
 
@@ -40,20 +44,20 @@ const clusterOn = (names: readonly string[], name = 'west'): ClusterFile => {
 
 async function leave(file: ClusterFile, secret = 'the authority'): Promise<void> {
   await home().write(AUTHORITY_FILE, secret)
-  const copies = new Copies({ home: home(), hostOf, log: { warn: () => undefined } })
-  await copies.leave(file)
-  await copies.settled()
+  const copies = new ManifestStore({ home: home(), hostOf, log: { warn: () => undefined } })
+  await copies.publish(file)
+  await copies.flushed()
 }
 const copyOn = (name: string): string => path.join(directory, name, 'sandbox-1', 'takeover.json')
 const lose = (name: string): void =>
   void hosts.set(
     name,
-    madeUpHost(directory, unused, { folders: () => Promise.resolve(fail('unreachable', `${name} does not answer.`)) }),
+    fakeHost(directory, unused, { folders: () => Promise.resolve(fail('unreachable', `${name} does not answer.`)) }),
   )
 
 beforeEach(() => {
   directory = mkdtempSync(path.join(os.tmpdir(), 'quorate-copies-'))
-  hosts = new Map(NAMES.map((name) => [name, madeUpHost(path.join(directory, name), unused)]))
+  hosts = new Map(NAMES.map((name) => [name, fakeHost(path.join(directory, name), unused)]))
 })
 afterEach(() => {
   rmSync(directory, { recursive: true, force: true })
@@ -63,7 +67,7 @@ test('two of three hosts give back all that a console needs, from whichever is n
   await home().write(CLIENT_KEY_FILE, 'the key of the clients')
   await leave(clusterOn(NAMES))
   lose('b')
-  const found = await findLeft({ ...place('c'), config: '/here/ssh_config' }, null, hostOf)
+  const found = await findAdoptable({ ...place('c'), config: '/here/ssh_config' }, null, hostOf)
   expect(found).toMatchObject({
     ok: true,
     value: { secrets: { [AUTHORITY_FILE]: 'the authority', [CLIENT_KEY_FILE]: 'the key of the clients' } },
@@ -75,7 +79,7 @@ test('two of three hosts give back all that a console needs, from whichever is n
     '/here/ssh_config',
   ])
   lose('a')
-  expect(await findLeft(place('c'), null, hostOf)).toMatchObject({
+  expect(await findAdoptable(place('c'), null, hostOf)).toMatchObject({
     ok: false,
     error: { code: 'too-few-hosts', message: expect.stringContaining('a does not answer') as string },
   })
@@ -84,22 +88,22 @@ test('two of three hosts give back all that a console needs, from whichever is n
 
 test('a single host gives the cluster back, until the cluster has grown', async () => {
   await leave(clusterOn(['a', 'a', 'a']))
-  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({
+  expect(await findAdoptable(place('a'), null, hostOf)).toMatchObject({
     ok: true,
     value: { secrets: { [AUTHORITY_FILE]: 'the authority' } },
   })
   await leave(clusterOn(['a', 'a', 'a', 'b']))
   lose('b')
-  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
+  expect(await findAdoptable(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
 })
 
 test('a single host gets no key to members elsewhere, and cannot send a console to another host', async () => {
   const file = clusterOn(['a'])
   await leave({ ...file, nodes: [...file.nodes, { nodeId: 'n2', port: 4_001, member: 'voter' }] })
-  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'not-found' } })
+  expect(await findAdoptable(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'not-found' } })
   await leave(file)
   renameSync(path.join(directory, 'a'), path.join(directory, 'b'))
-  expect(await findLeft(place('b'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
+  expect(await findAdoptable(place('b'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
 })
 
 test('a host that changed its part, or left a newer cluster of its own making, is passed over', async () => {
@@ -108,17 +112,17 @@ test('a host that changed its part, or left a newer cluster of its own making, i
   await leave(clusterOn(['b', 'c']), 'an authority of b')
   writeFileSync(copyOn('a'), genuine)
   writeFileSync(copyOn('c'), genuine.replace(/"part":"[^"]+"/, `"part":"${Buffer.alloc(33, 7).toString('base64')}"`))
-  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
+  expect(await findAdoptable(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
   await leave(clusterOn(NAMES))
   writeFileSync(
     copyOn('c'),
     readFileSync(copyOn('c'), 'utf8').replace(/"part":"[^"]+"/, `"part":"${Buffer.alloc(33, 7).toString('base64')}"`),
   )
-  expect(await findLeft(place('a'), 'west', hostOf)).toMatchObject({
+  expect(await findAdoptable(place('a'), 'west', hostOf)).toMatchObject({
     ok: true,
     value: { secrets: { [AUTHORITY_FILE]: 'the authority' } },
   })
-  expect(await findLeft(place('a'), 'east', hostOf)).toMatchObject({
+  expect(await findAdoptable(place('a'), 'east', hostOf)).toMatchObject({
     ok: false,
     error: { code: 'not-found', hint: 'There are: west.' },
   })
@@ -127,19 +131,19 @@ test('a host that changed its part, or left a newer cluster of its own making, i
 test("a running console believes a newer copy only if it has the authority's key, and sees that a cluster was removed", async () => {
   const file = { ...clusterOn(NAMES), revision: 4 }
   await leave(file)
-  const copies = new Copies({ home: home(), hostOf, log: { warn: () => undefined } })
-  expect(await copies.look(file)).toBeNull()
+  const copies = new ManifestStore({ home: home(), hostOf, log: { warn: () => undefined } })
+  expect(await copies.fetchNewer(file)).toBeNull()
   const forged = path.join(directory, 'forged')
-  const elsewhere = new Copies({ home: localFolder(forged), hostOf, log: { warn: () => undefined } })
+  const elsewhere = new ManifestStore({ home: localFolder(forged), hostOf, log: { warn: () => undefined } })
   await localFolder(forged).write(AUTHORITY_FILE, 'an authority of c')
-  await elsewhere.leave({ ...clusterOn(['b', 'c']), revision: 1_000 })
-  await elsewhere.settled()
-  expect(await copies.look(file)).toBeNull()
+  await elsewhere.publish({ ...clusterOn(['b', 'c']), revision: 1_000 })
+  await elsewhere.flushed()
+  expect(await copies.fetchNewer(file)).toBeNull()
   await leave({ ...file, name: 'renamed', revision: 5 })
   lose('b')
-  expect(await copies.look(file)).toMatchObject({ file: { name: 'renamed', revision: 5 } })
+  expect(await copies.fetchNewer(file)).toMatchObject({ file: { name: 'renamed', revision: 5 } })
   for (const name of NAMES) rmSync(path.join(directory, name, 'sandbox-1'), { recursive: true })
-  expect(await copies.look(file)).toBe('removed')
+  expect(await copies.fetchNewer(file)).toBe('removed')
 })
 
 test.each([
@@ -152,9 +156,11 @@ test.each([
     for (const name of NAMES)
       hosts.set(
         name,
-        madeUpHost(path.join(directory, name), unused, { tryReach: () => Promise.resolve({ why: null, tookMs }) }),
+        fakeHost(path.join(directory, name), unused, {
+          checkReachability: () => Promise.resolve({ why: null, tookMs }),
+        }),
       )
-    const sandbox = sandboxIn(path.join(directory, 'console'), hostOf)
+    const sandbox = managedClustersIn(path.join(directory, 'console'), hostOf)
     const created = await sandbox.create('west', 3, 'raft', undefined, { places: NAMES.map(place) })
     expect(created.ok && sandbox.state(created.value.clusterId)).toMatchObject({
       ok: true,

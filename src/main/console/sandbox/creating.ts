@@ -1,45 +1,45 @@
-/** A new cluster: where its members run, and the files that they need. */
+/** Creates a cluster: places its members and writes the files they need. */
 import { randomUUID } from 'node:crypto'
 import { fail, ok, type Result } from '../../../core/base'
 import type { ProtocolName } from '../../../core/machine'
 import type { ShardTable } from '../../../core/observation'
 import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
 import { firstTable } from '../../../core/shards'
-import type { Place } from '../hosts'
-import { homeOf, memberFolder, writeClusterFile, type ClusterFile } from './cluster-file'
-import { makeCredentials, makeSigningKeys } from './credentials'
-import { hearEachOther } from './hearing'
-import type { LifeCode } from './node'
+import type { HostSpec } from '../hosts'
+import { clusterFolder, memberFolder, writeClusterFile, type ClusterFile } from './cluster-file'
+import { ensureCredentials, generateSigningKeys } from './credentials'
+import { checkConnectivity } from './hearing'
+import type { LifecycleCode } from './node'
 import { tickFor } from './node-start'
-import type { SandboxOptions } from './owner'
+import type { ManagedClustersOptions } from './owner'
 import { choosePort } from './ports'
-import { votersAmong } from './shards/voters'
+import { selectVoters } from './shards/voters'
 
 export interface Placement {
-  /** The members are dealt out to these hosts in turn; none: this machine. */
-  readonly places?: readonly Place[]
-  /** The port of the first member on each host; left out: any free ports. */
+  /** Hosts that members are assigned to round-robin. Empty for the local machine. */
+  readonly places?: readonly HostSpec[]
+  /** Port of the first member on each host. Absent to use any free port. */
   readonly port?: number | undefined
-  /** How many members that only vote follow those with data. */
+  /** Number of witnesses (voters without data), numbered after the data members. */
   readonly witnesses?: number | undefined
-  /** How many groups hold the data at first; left out: it is not sharded. */
+  /** Initial number of data groups. Absent if it is not sharded. */
   readonly shards?: number | undefined
   readonly commit?: ShardTable['commit'] | undefined
 }
 
-interface Wanted extends Placement {
+interface ClusterRequest extends Placement {
   readonly name: string
   readonly count: number
   readonly protocol: ProtocolName
   readonly options: ProtocolOptions | undefined
 }
 
-/** Changes nothing. */
+/** Plans the cluster file without changing anything. */
 export async function planCluster(
-  { name, count, protocol, options, places = [], port: first, witnesses = 0, shards, commit }: Wanted,
-  { hostOf, zoneOf, nowMs }: SandboxOptions,
+  { name, count, protocol, options, places = [], port: first, witnesses = 0, shards, commit }: ClusterRequest,
+  { hostOf, zoneOf, nowMs }: ManagedClustersOptions,
   clusters: readonly ClusterFile[],
-): Promise<Result<ClusterFile, LifeCode>> {
+): Promise<Result<ClusterFile, LifecycleCode>> {
   const founders: ClusterFile['founders'] = []
   const fixed = first === undefined ? {} : { port: first }
   for (let i = 1; i <= count + witnesses; i += 1) {
@@ -49,8 +49,8 @@ export async function planCluster(
     if (!port.ok) return port
     founders.push({ ...member, port: port.value, member: i <= count ? 'voter' : 'witness' })
   }
-  const heard = places.length > 1 ? await hearEachOther(founders, hostOf) : ok(0)
-  if (!heard.ok) return heard
+  const connectivity = places.length > 1 ? await checkConnectivity(founders, hostOf) : ok(0)
+  if (!connectivity.ok) return connectivity
   const file: ClusterFile = {
     version: 2,
     clusterId: `sandbox-${randomUUID().slice(0, 8)}`,
@@ -63,11 +63,11 @@ export async function planCluster(
     nodes: founders,
     nextNode: founders.length + 1,
     ...fixed,
-    ...tickFor(heard.value),
+    ...tickFor(connectivity.value),
   }
   if (shards === undefined) return ok(file)
   const nodes = founders.map((each) => ({ id: each.nodeId, zone: zoneOf(file.clusterId, each) }))
-  const [table, voters] = [firstTable(shards, nodes, commit), votersAmong(nodes)]
+  const [table, voters] = [firstTable(shards, nodes, commit), selectVoters(nodes)]
   const members = founders.map((each) =>
     voters.includes(each.nodeId) ? each : { ...each, member: 'learner' as const },
   )
@@ -76,21 +76,21 @@ export async function planCluster(
     : fail('start-failed', table.error.message, table.error.hint)
 }
 
-export async function makeFiles(
+export async function provisionCluster(
   file: ClusterFile,
-  { directory, hostOf }: SandboxOptions,
-): Promise<Result<ClusterFile, LifeCode>> {
-  const home = homeOf(directory, file.clusterId)
-  // Comes first: if the console ends in the middle, the next one lists the cluster, and what lies on the hosts can be
+  { directory, hostOf }: ManagedClustersOptions,
+): Promise<Result<ClusterFile, LifecycleCode>> {
+  const home = clusterFolder(directory, file.clusterId)
+  // Written first: if the console exits midway, the next one lists the cluster and its files on the hosts can be
   // removed.
-  const begun = await writeClusterFile(home, file)
-  if (!begun.ok) return begun
+  const recorded = await writeClusterFile(home, file)
+  if (!recorded.ok) return recorded
   const folders = file.founders.map((each) => memberFolder(file, each, hostOf))
-  const proven = await makeCredentials(home, file.clusterId, folders)
-  if (!proven.ok) return proven
-  const keys = PROTOCOLS[file.protocol].mayLie ? await makeSigningKeys(home, folders) : null
+  const credentials = await ensureCredentials(home, file.clusterId, folders)
+  if (!credentials.ok) return credentials
+  const keys = PROTOCOLS[file.protocol].mayLie ? await generateSigningKeys(home, folders) : null
   if (keys !== null && !keys.ok) return keys
-  const whole = keys === null ? file : { ...file, ...keys.value }
-  const written = await writeClusterFile(home, whole)
-  return written.ok ? ok(whole) : written
+  const complete = keys === null ? file : { ...file, ...keys.value }
+  const written = await writeClusterFile(home, complete)
+  return written.ok ? ok(complete) : written
 }

@@ -4,7 +4,7 @@ import path from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { readCredentials } from '../../../runtime/trust'
 import { localFolder } from '../hosts'
-import { CREDENTIALS_FILE, makeCredentials, makeMemberCredentials, type MemberFolder } from './credentials'
+import { CREDENTIALS_FILE, ensureCredentials, ensureMemberCredentials, type MemberFolder } from './credentials'
 
 const ID = 'sandbox-1'
 const MEMBERS = ['n1', 'n2']
@@ -23,7 +23,7 @@ async function made(): Promise<{
     rmSync(folder, { recursive: true, force: true })
   })
   const make = () =>
-    makeCredentials(
+    ensureCredentials(
       localFolder(path.join(folder, ID)),
       ID,
       MEMBERS.map((nodeId) => memberIn(folder, nodeId)),
@@ -54,13 +54,13 @@ test('what is missing or damaged is made again at the next start, and belongs to
   expect(files.every((file) => readCredentials(file).ok)).toBe(true)
   expect(authoritiesOf(files).size).toBe(1)
   writeFileSync(path.join(folder, ID, 'authority.pem'), 'rubbish')
-  expect(await makeMemberCredentials(localFolder(path.join(folder, ID)), ID, memberIn(folder, 'n3'))).toMatchObject({
+  expect(await ensureMemberCredentials(localFolder(path.join(folder, ID)), ID, memberIn(folder, 'n3'))).toMatchObject({
     error: { code: 'start-failed' },
   })
   await make()
   expect(authoritiesOf(files).size).toBe(1)
   expect(contents([clients])).not.toEqual(kept)
-  expect(await makeMemberCredentials(localFolder(path.join(folder, ID)), ID, memberIn(folder, 'n3'))).toMatchObject({
+  expect(await ensureMemberCredentials(localFolder(path.join(folder, ID)), ID, memberIn(folder, 'n3'))).toMatchObject({
     ok: true,
   })
   expect(authoritiesOf([...files, path.join(folder, ID, 'n3', CREDENTIALS_FILE)]).size).toBe(1)

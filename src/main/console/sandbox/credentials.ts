@@ -1,8 +1,8 @@
 /**
- * What the members and clients of a cluster prove with who they are, and the keys that a PBFT cluster signs with. The
- * authority's own key and what the clients use stay in the cluster's folder on the console's machine: no member gets
- * them. Credentials that are missing or cannot be used, as in a cluster of an earlier version, are made as the cluster
- * starts. Signing keys are made once, as it is created: the others know a member by its key.
+ * Certificates that authenticate a cluster's members and clients, and the signing keys of a PBFT cluster. The CA key
+ * and the client credentials stay in the cluster's folder on the console's machine; no member gets them. Missing or
+ * unusable credentials, as in a cluster from an earlier version, are issued at cluster start. Signing keys are
+ * generated once, at creation, because peers identify a member by its key.
  */
 import type { Result } from '../../../core/base'
 import { fail, ok, present } from '../../../core/base'
@@ -10,13 +10,13 @@ import { KEY_FILE, newAuthority, parseCredentials, readAuthority, type Authority
 import type { Folder, HostCode } from '../hosts'
 
 export const AUTHORITY_FILE = 'authority.pem'
-/** In the folder of a member, and for the clients in that of the cluster. */
+/** Stored in each member's folder, and in the cluster's folder for clients. */
 export const CREDENTIALS_FILE = 'credentials.json'
-/** PBFT: in the folder of a member. */
+/** PBFT: stored in each member's folder. */
 export const SIGNING_KEY_FILE = 'signing-key.pem'
-/** PBFT: in the folder of the cluster. */
+/** PBFT: stored in the cluster's folder. */
 export const CLIENT_KEY_FILE = 'client-key.pem'
-/** The clients of a cluster share their credentials, as they share what the cluster holds. */
+/** All clients of a cluster share one identity, as they share its data. */
 const CLIENTS = 'clients'
 
 export interface MemberFolder {
@@ -25,10 +25,10 @@ export interface MemberFolder {
 }
 
 /**
- * For a cluster none of whose members runs: all get credentials that belong together. `home` is the cluster's own
- * folder.
+ * Ensures that all members and clients have credentials from the same CA. For a cluster with no running members. `home`
+ * is the cluster's folder.
  */
-export async function makeCredentials(
+export async function ensureCredentials(
   home: Folder,
   clusterId: string,
   members: readonly MemberFolder[],
@@ -47,8 +47,8 @@ export async function makeCredentials(
   return issued.find((each) => !each.ok) ?? ok(null)
 }
 
-/** For a node that joins members that run: the authority has to be theirs. */
-export async function makeMemberCredentials(
+/** Issues credentials to a node joining running members, which requires their existing CA. */
+export async function ensureMemberCredentials(
   home: Folder,
   clusterId: string,
   member: MemberFolder,
@@ -68,10 +68,10 @@ export async function findAuthority(home: Folder): Promise<Authority | null> {
 }
 
 /**
- * For a load generator on another host. Its own key is made there; the one that clients of PBFT sign with is theirs
- * together.
+ * Issues credentials to a load generator on a remote host. Its own key is generated there; the PBFT client signing key
+ * is shared and is copied.
  */
-export async function makeLoadCredentials(
+export async function ensureLoadCredentials(
   home: Folder,
   clusterId: string,
   folder: Folder,
@@ -88,7 +88,10 @@ export async function makeLoadCredentials(
   return written.ok ? certify(authority, clusterId, 'client', { nodeId: CLIENTS, folder }) : written
 }
 
-/** The key is made where it is used and never leaves that host. Only its public half comes here. */
+/**
+ * Issues a certificate. The private key is generated on the host that uses it and never leaves; only the public key is
+ * sent here.
+ */
 async function certify(
   authority: Authority,
   clusterId: string,
@@ -102,17 +105,17 @@ async function certify(
   return folder.write(CREDENTIALS_FILE, authority.certify({ clusterId, kind, name }, key.value))
 }
 
-/** One file holds all that a client needs, so that people can take it to where their programs are. */
+/** Issues the client credentials as one self-contained file that users can copy to their applications. */
 async function issueToClients(authority: Authority, clusterId: string, home: Folder): Promise<Result<null, HostCode>> {
   const text = await home.readPrivate(CREDENTIALS_FILE)
   const found = text === null ? null : parseCredentials(text)
-  const isTheirs =
+  const isValid =
     found?.ok === true &&
     found.value.clusterId === clusterId &&
     found.value.kind === 'client' &&
     found.value.name === CLIENTS &&
     authority.hasIssued(found.value)
-  return isTheirs
+  return isValid
     ? ok(null)
     : home.write(CREDENTIALS_FILE, authority.issue({ clusterId, kind: 'client', name: CLIENTS }))
 }
@@ -123,8 +126,8 @@ export interface PublicKeys {
   readonly clientKey: string
 }
 
-/** Makes the key pair of each member, and the one that the clients share. */
-export async function makeSigningKeys(
+/** Generates a key pair for each member, and one shared by the clients. */
+export async function generateSigningKeys(
   home: Folder,
   members: readonly MemberFolder[],
 ): Promise<Result<PublicKeys, HostCode>> {
@@ -138,17 +141,15 @@ export async function makeSigningKeys(
   return clients.ok ? ok({ publicKeys, clientKey: clients.value }) : clients
 }
 
-/**
- * Closes key files that others than their owner may read, and returns their paths: somebody may have copied the keys.
- */
-export async function closeSigningKeys(home: Folder, members: readonly MemberFolder[]): Promise<readonly string[]> {
-  const open: string[] = []
+/** Restricts key files that other users could read, and returns their paths, since the keys may have been copied. */
+export async function protectSigningKeys(home: Folder, members: readonly MemberFolder[]): Promise<readonly string[]> {
+  const exposed: string[] = []
   for (const [folder, file] of [
     [home, CLIENT_KEY_FILE] as const,
     ...members.map((member) => [member.folder, SIGNING_KEY_FILE] as const),
   ]) {
     const found = await folder.protect(file)
-    if (found.ok && found.value === 'open') open.push(folder.path(file))
+    if (found.ok && found.value === 'open') exposed.push(folder.path(file))
   }
-  return open
+  return exposed
 }

@@ -1,43 +1,46 @@
 /**
- * A member that has committed what a later leader lacks holds other data than the rest. The logs show that only until
- * the leader has written past it, so the proof is kept in the cluster's file, and told with the member's word until the
- * member is replaced.
+ * Tracks diverged members: those that committed entries which a later leader lacks. The logs show this only until the
+ * leader has written past those entries, so the evidence is stored in the cluster file and added to the member's
+ * observations until it is replaced.
  */
 import type { ClusterMoment, NodeObservation } from '../../../core/observation'
-import { knownData, NOTHING_EARLIER, type KnownData } from '../../../core/observe'
+import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '../../../core/observe'
 import type { ClusterFile } from './cluster-file'
 
 type FileNode = ClusterFile['nodes'][number]
 
-export interface DivergenceHost {
+export interface DivergenceContext {
   readonly file: ClusterFile
   moment(): ClusterMoment
-  remember(file: ClusterFile): void
+  updateFile(file: ClusterFile): void
 }
 
 const without = <Value>(known: ReadonlyMap<string, Value>, nodeId: string): ReadonlyMap<string, Value> =>
   new Map([...known].filter(([id]) => id !== nodeId))
 
-export class Divergence {
-  readonly #host: DivergenceHost
-  #known: KnownData = NOTHING_EARLIER
+export class DivergenceTracker {
+  readonly #host: DivergenceContext
+  #known: DataLossState = INITIAL_DERIVATION_STATE
 
-  constructor(host: DivergenceHost) {
+  constructor(host: DivergenceContext) {
     this.#host = host
   }
 
   /**
-   * Returns the word with what is proved of its member. Members of a sharded cluster find such a loss by themselves,
-   * group by group.
+   * Returns the observation with any proven divergence added. Members of a sharded cluster detect this themselves, per
+   * group.
    */
-  judged(said: NodeObservation): NodeObservation {
-    if (this.#host.file.shards !== undefined || said.reachability !== 'ok') return said
+  annotate(observation: NodeObservation): NodeObservation {
+    if (this.#host.file.shards !== undefined || observation.reachability !== 'ok') return observation
     const moment = this.#host.moment()
-    const { words, lost } = knownData({ ...moment, observations: [...moment.observations, said] }, this.#known)
-    // A member whose own disk forgot no longer holds what it once said.
-    const hasForgotten = lost.get(said.nodeId)?.leaderId === null
-    this.#known = hasForgotten
-      ? { words: without(words, said.nodeId), lost: without(lost, said.nodeId) }
+    const { words, lost } = advanceDataLossState(
+      { ...moment, observations: [...moment.observations, observation] },
+      this.#known,
+    )
+    // A member whose own disk lost data no longer holds what it reported earlier.
+    const hasLostOwnData = lost.get(observation.nodeId)?.leaderId === null
+    this.#known = hasLostOwnData
+      ? { words: without(words, observation.nodeId), lost: without(lost, observation.nodeId) }
       : { words, lost }
     this.#mark(({ nodeId, lackedBy }) => {
       const proved = lost.get(nodeId)
@@ -47,24 +50,27 @@ export class Divergence {
           : (lackedBy ?? proved.leaderId)
         : lackedBy
     })
-    const lackedBy = this.lackedBy(said.nodeId)
+    const lackedBy = this.lackedBy(observation.nodeId)
     return lackedBy === undefined
-      ? said
-      : { ...said, groups: said.groups.map((group) => (group.purpose === undefined ? { ...group, lackedBy } : group)) }
+      ? observation
+      : {
+          ...observation,
+          groups: observation.groups.map((group) => (group.purpose === undefined ? { ...group, lackedBy } : group)),
+        }
   }
 
-  /** Returns the leader that lacked what this member holds; undefined if nothing is proved of it. */
+  /** Returns the leader that lacked this member's entries, or undefined if no divergence is proven. */
   lackedBy(nodeId: string): string | undefined {
     return this.#host.file.nodes.find((each) => each.nodeId === nodeId)?.lackedBy
   }
 
   /**
-   * A forced recovery goes on with the data of this member, and so with that of all who hold what the same leader
-   * lacked.
+   * Clears the mark after a forced recovery continues from this member's data, also on all members that diverged from
+   * the same leader.
    */
-  prevails(nodeId: string): void {
+  markAuthoritative(nodeId: string): void {
     const cleared = this.lackedBy(nodeId)
-    this.#known = NOTHING_EARLIER
+    this.#known = INITIAL_DERIVATION_STATE
     this.#mark(({ lackedBy }) => (lackedBy === cleared ? undefined : lackedBy))
   }
 
@@ -75,6 +81,6 @@ export class Divergence {
       const [{ lackedBy: _, ...node }, lackedBy] = [each, markOf(each)]
       return lackedBy === undefined ? node : { ...node, lackedBy }
     })
-    this.#host.remember({ ...file, nodes })
+    this.#host.updateFile({ ...file, nodes })
   }
 }

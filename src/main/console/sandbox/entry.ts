@@ -1,46 +1,49 @@
-/** What the domain keeps of each cluster. */
+/** The state that `ManagedClusters` holds for each cluster. */
 import path from 'node:path'
 import { fail, type Result } from '../../../core/base'
 import type { HostCode } from '../hosts'
-import { orAfter } from '../time/or-after'
+import { withTimeoutOr } from '../time/or-after'
 import type { Cluster } from './cluster'
 import type { FoundClusters } from './cluster-file'
-import type { Copies } from './copies'
-import { SANDBOX_LIMITS } from './limits'
-import type { Load } from './load'
+import type { ManifestStore } from './copies'
+import { MANAGED_LIMITS } from './limits'
+import type { LoadGenerator } from './load'
 
-export interface Entry {
+export interface ClusterEntry {
   readonly cluster: Cluster
-  readonly load: Load
-  /** For other consoles, on its hosts. */
-  readonly copies: Copies
-  /** The last change that this console knows of. */
+  readonly load: LoadGenerator
+  /** Its manifests, stored on its hosts for other consoles. */
+  readonly copies: ManifestStore
+  /** Latest revision known to this console. */
   revision: number
-  /** Another console has removed it from its hosts. */
+  /** True if another console has removed it from its hosts. */
   isGone: boolean
-  /** When it was looked at what other consoles have made of it. */
+  /** When the manifests were last checked for changes by other consoles. */
   lookedAtMs: number
   following: Promise<boolean> | null
-  /** This console has just made it, or has taken it up: until it is started no other one has changed it. */
+  /** True if this console has just created or adopted it, so no other console has changed it before its start. */
   isNew: boolean
-  /** The last write of its file. */
+  /** The latest write of its cluster file. */
   writing: Promise<Result<null, HostCode>>
 }
 
-/** Resolves once the other consoles can see what was changed, or after a while. */
-export const published = ({ writing, copies }: Entry): Promise<void> =>
-  orAfter(
-    writing.then(() => copies.settled()),
-    SANDBOX_LIMITS.claimTimeoutMs,
+/** Resolves once the changes are visible to other consoles, or after a timeout. */
+export const awaitPublished = ({ writing, copies }: ClusterEntry): Promise<void> =>
+  withTimeoutOr(
+    writing.then(() => copies.flushed()),
+    MANAGED_LIMITS.claimTimeoutMs,
     undefined,
   )
 
-export const ending = () => fail('start-failed', 'The console is being stopped.')
+export const shuttingDownError = () => fail('start-failed', 'The console is being stopped.')
 
-export type Missing = 'not-a-sandbox'
+export type NotManagedCode = 'not-a-sandbox'
 
-/** Says why a cluster has no entry. */
-export function notHere(clusterId: string, unreadable: FoundClusters['unreadable']): Result<never, Missing> {
+/** Returns the error that explains why a cluster has no entry. */
+export function notManagedError(
+  clusterId: string,
+  unreadable: FoundClusters['unreadable'],
+): Result<never, NotManagedCode> {
   const found = unreadable.find(({ directory }) => path.basename(directory) === clusterId)
   return found
     ? fail('not-a-sandbox', found.reason, `Use a console that can read ${found.directory}. Nothing there was changed.`)

@@ -1,44 +1,41 @@
-/**
- * The faults in force: those of links, and those that lie in the members themselves, each with the id that undoes it.
- * Pure.
- */
-import type { Fault, FaultInForce, Lie } from '../../../contract/sandbox'
-import { withoutNode } from './link-rules'
+/** Active link, process and Byzantine faults, each with the id that removes it. Pure. */
+import type { Fault, ActiveFault, ByzantineBehaviour } from '../../../contract/sandbox'
+import { faultWithoutNode } from './link-rules'
 import type { Node } from './node'
 
-/** What the ids begin with; the id of the node follows. */
-export const NODE_FAULT = 'node:'
-export const LIE = 'lie:'
+/** Fault id prefixes, followed by the node id. */
+export const NODE_FAULT_PREFIX = 'node:'
+export const BYZANTINE_FAULT_PREFIX = 'lie:'
 
-export interface LinkFaultInForce extends FaultInForce {
+export interface ActiveLinkFault extends ActiveFault {
   readonly fault: Fault
 }
 
-/** What is left of them once a node has gone. */
-export function faultsWithout(faults: readonly LinkFaultInForce[], nodeId: string): readonly LinkFaultInForce[] {
+/** Returns the faults that remain after a node is removed. */
+export function faultsWithout(faults: readonly ActiveLinkFault[], nodeId: string): readonly ActiveLinkFault[] {
   return faults.flatMap((each) => {
-    const fault = withoutNode(each.fault, nodeId)
+    const fault = faultWithoutNode(each.fault, nodeId)
     return fault === null ? [] : [{ ...each, fault }]
   })
 }
 
-export interface LieInForce {
-  readonly lie: Lie
+export interface ActiveByzantineFault {
+  readonly lie: ByzantineBehaviour
   readonly sinceMs: number
 }
 
-export function lieFaults(lies: ReadonlyMap<string, LieInForce>): readonly FaultInForce[] {
+export function byzantineFaults(lies: ReadonlyMap<string, ActiveByzantineFault>): readonly ActiveFault[] {
   return [...lies].map(([nodeId, { lie, sinceMs }]) => ({
-    id: `${LIE}${nodeId}`,
+    id: `${BYZANTINE_FAULT_PREFIX}${nodeId}`,
     fault: { kind: 'lying', nodeId, lie },
     sinceMs,
   }))
 }
 
-export function nodeFaults(nodes: readonly Pick<Node, 'nodeId' | 'state' | 'sinceMs'>[]): readonly FaultInForce[] {
-  return nodes.flatMap(({ nodeId, state, sinceMs }): FaultInForce[] =>
+export function nodeFaults(nodes: readonly Pick<Node, 'nodeId' | 'state' | 'sinceMs'>[]): readonly ActiveFault[] {
+  return nodes.flatMap(({ nodeId, state, sinceMs }): ActiveFault[] =>
     state === 'paused' || state === 'killed' || state === 'stopped'
-      ? [{ id: `${NODE_FAULT}${nodeId}`, fault: { kind: state, nodeId }, sinceMs }]
+      ? [{ id: `${NODE_FAULT_PREFIX}${nodeId}`, fault: { kind: state, nodeId }, sinceMs }]
       : [],
   )
 }

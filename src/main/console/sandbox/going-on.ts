@@ -1,36 +1,36 @@
-/** What a console continues after it has started a cluster. */
+/** Resumes interrupted work after a console has started a cluster. */
 import * as v from 'valibot'
 import type { Cluster } from './cluster'
-import { changeSchema, memberChange } from './membership'
-import { handToPreferred } from './preferred-leader'
-import { helpRefill } from './refill'
-import { replacement, swapSchema } from './replacement'
-import { rollout, rolloutSchema, upgrade, upgradeSchema } from './rollout'
-import { watchedSchema, watching } from './shards/change'
-import { nodeChange, nodeChangeSchema } from './shards/members'
+import { memberChangeSchema, memberChangeOperation } from './membership'
+import { transferToPreferredLeader } from './preferred-leader'
+import { forceViewChangesForRebuild } from './refill'
+import { replacementOperation, swapSchema } from './replacement'
+import { rolloutOperation, rolloutSchema, upgradeOperation, upgradeSchema } from './rollout'
+import { shardOperationSchema, shardOperation } from './shards/change'
+import { nodeChangeOperation, nodeChangeSchema } from './shards/members'
 
-/** An earlier console may have ended in the middle of something. */
-export async function goOn(cluster: Cluster): Promise<void> {
+/** Resumes whatever an earlier console left unfinished. */
+export async function resumeInterrupted(cluster: Cluster): Promise<void> {
   if (cluster.phase !== 'running') return
-  for (const { nodeId, refills } of cluster.file.nodes) if (refills) void helpRefill(cluster, nodeId)
-  void handToPreferred(
+  for (const { nodeId, refills } of cluster.file.nodes) if (refills) void forceViewChangesForRebuild(cluster, nodeId)
+  void transferToPreferredLeader(
     cluster,
-    () => cluster.operations.operation?.kind !== 'options' || cluster.operations.refusal === null,
+    () => cluster.operations.operation?.kind !== 'options' || cluster.operations.busyError === null,
   )
   await cluster.operations.resume((kind, data) => {
-    const [nodes, watched] = [v.safeParse(nodeChangeSchema, data), v.safeParse(watchedSchema, data)]
-    if (kind === 'shards') return watched.success ? watching(cluster, watched.output) : null
+    const [nodes, watched] = [v.safeParse(nodeChangeSchema, data), v.safeParse(shardOperationSchema, data)]
+    if (kind === 'shards') return watched.success ? shardOperation(cluster, watched.output) : null
     if (cluster.file.shards !== undefined && ['add', 'remove', 'replace'].includes(kind))
-      return nodes.success ? nodeChange(cluster, nodes.output, true) : null
+      return nodes.success ? nodeChangeOperation(cluster, nodes.output, true) : null
     const [swap, options, upgraded, change] = [
       v.safeParse(swapSchema, data),
       v.safeParse(rolloutSchema, data),
       v.safeParse(upgradeSchema, data),
-      v.safeParse(changeSchema, data),
+      v.safeParse(memberChangeSchema, data),
     ]
-    if (change.success && change.output.kind === kind) return memberChange(cluster, change.output, true)
-    if (kind === 'upgrade' && upgraded.success) return upgrade(cluster, upgraded.output)
-    if (kind === 'replace' && swap.success) return replacement(cluster, swap.output, true)
-    return kind === 'options' && options.success ? rollout(cluster, options.output) : null
+    if (change.success && change.output.kind === kind) return memberChangeOperation(cluster, change.output, true)
+    if (kind === 'upgrade' && upgraded.success) return upgradeOperation(cluster, upgraded.output)
+    if (kind === 'replace' && swap.success) return replacementOperation(cluster, swap.output, true)
+    return kind === 'options' && options.success ? rolloutOperation(cluster, options.output) : null
   })
 }

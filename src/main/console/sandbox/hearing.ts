@@ -1,16 +1,16 @@
 /**
- * Before members start on several hosts, each host tries each other: a firewall between two of them would otherwise
- * look like a broken cluster.
+ * Checks connectivity between all hosts before members start on them. A firewall between two hosts would otherwise look
+ * like a broken cluster.
  */
 import { fail, ok, type Result } from '../../../core/base'
 import type { HostCode } from '../hosts'
 import type { ClusterFileMember, HostOf } from './cluster-file'
 
 /**
- * Returns the longest round trip in milliseconds. Fails with each way that is blocked, and its direction. `running`:
- * members that the new ones join.
+ * Returns the highest RTT in milliseconds, or fails with every blocked route and its direction. `running` lists the
+ * existing members that the new ones join.
  */
-export async function hearEachOther(
+export async function checkConnectivity(
   members: readonly ClusterFileMember[],
   hostOf: HostOf,
   running: readonly ClusterFileMember[] = [],
@@ -20,19 +20,24 @@ export async function hearEachOther(
     const taken = held.find((each) => !each.ok)
     if (taken !== undefined) return taken
     const all = [...members, ...running]
-    const ways = all.flatMap((from) =>
+    const routes = all.flatMap((from) =>
       all
         .filter((to) => hostOf(to) !== hostOf(from) && (members.includes(from) || members.includes(to)))
         .map((to) => ({ from: hostOf(from), to: hostOf(to), port: to.port })),
     )
-    const tried = await Promise.all(
-      ways.map(async ({ from, to, port }) => ({ from, to, port, ...(await from.tryReach(to.address, port)) })),
+    const results = await Promise.all(
+      routes.map(async ({ from, to, port }) => ({
+        from,
+        to,
+        port,
+        ...(await from.checkReachability(to.address, port)),
+      })),
     )
-    const blocked = tried
+    const blocked = results
       .filter(({ why }) => why !== null)
       .map(({ from, to, port, why }) => `${from.name} to ${to.name} (${to.address} port ${port}): ${why}`)
     return blocked.length === 0
-      ? ok(Math.max(0, ...tried.map(({ tookMs }) => tookMs)))
+      ? ok(Math.max(0, ...results.map(({ tookMs }) => tookMs)))
       : fail(
           'unreachable',
           `These hosts do not reach each other. ${blocked.join('; ')}.`,

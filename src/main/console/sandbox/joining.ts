@@ -1,48 +1,47 @@
-/** A node is started for a group and joins it, or leaves it and is removed. */
+/** Starts a node and adds it to the group, or removes it from the group and deletes it. */
 import type { Result } from '../../../core/base'
 import { fail, ok, present } from '../../../core/base'
 import type { MemberChange, MemberKind } from '../../../core/machine'
 import { PROTOCOLS, soleHolders } from '../../../core/protocols'
 import type { Cluster } from './cluster'
 import type { ClusterFile, ClusterFileMember } from './cluster-file'
-import { patiently, type ControlCode } from './controls'
-import { makeMemberCredentials } from './credentials'
-import { hearEachOther } from './hearing'
-import { SANDBOX_LIMITS } from './limits'
-import type { LifeCode } from './node'
+import { withRetries, type ControlCode } from './controls'
+import { ensureMemberCredentials } from './credentials'
+import { checkConnectivity } from './hearing'
+import { MANAGED_LIMITS } from './limits'
+import type { LifecycleCode } from './node'
 import { choosePort } from './ports'
 
 export type MemberCode =
   | ControlCode
-  | LifeCode
+  | LifecycleCode
   | 'protocol-unsupported'
   | 'wrong-state'
   | 'too-many'
   | 'not-caught-up'
   | 'may-lose-writes'
   | 'not-found'
-export type Changed = Result<{ readonly nodeId: string }, MemberCode>
+export type MemberChangeResult = Result<{ readonly nodeId: string }, MemberCode>
 
 /**
- * Starts a node that the group has not heard of, unless an earlier console has started it. The group does not have to
- * wait for a node that runs.
+ * Starts a node that the group does not know yet, unless an earlier console already has. Starting it first means the
+ * group need not wait for it.
  */
-export async function startJoining(
+export async function startJoiningNode(
   cluster: Cluster,
   nodeId: string,
   kind: MemberKind,
   place?: Pick<ClusterFileMember, 'host'>,
-): Promise<Changed> {
+): Promise<MemberChangeResult> {
   const { file, options } = cluster
   if (cluster.node(nodeId) !== undefined) return ok({ nodeId })
-  if (file.nodes.length >= SANDBOX_LIMITS.nodesMax)
-    return fail('too-many', `A local cluster has at most ${SANDBOX_LIMITS.nodesMax} nodes.`, 'Remove one first.')
-  if (nodeId !== nextNode(cluster)) return fail('wrong-state', `${nodeId} was taken back.`, 'Ask for another node.')
-  const { host } = place ?? emptiestPlace(file.nodes)
+  if (file.nodes.length >= MANAGED_LIMITS.nodesMax)
+    return fail('too-many', `A local cluster has at most ${MANAGED_LIMITS.nodesMax} nodes.`, 'Remove one first.')
+  if (nodeId !== nextNodeId(cluster)) return fail('wrong-state', `${nodeId} was taken back.`, 'Ask for another node.')
+  const { host } = place ?? leastLoadedHost(file.nodes)
   const port = await choosePort({ nodeId, ...(host && { host }) }, file, options.clusters(), options.hostOf)
   if (!port.ok) return port
-  // A voter catches up as a learner first. A witness has nothing to catch up with but terms, and never changes its
-  // kind.
+  // A voter catches up as a learner first. A witness only needs the terms, and never changes its kind.
   const joining = {
     nodeId,
     port: port.value,
@@ -50,16 +49,16 @@ export async function startJoining(
     ...(host && { host }),
   }
   const isNewHost = host !== undefined && !file.nodes.some((each) => options.hostOf(each) === options.hostOf(joining))
-  // A firewall that lets the fixed port through may block the next one.
-  const heard =
+  // A firewall that allows the fixed port may block the next one.
+  const connectivity =
     isNewHost || file.port !== undefined
-      ? await hearEachOther(
+      ? await checkConnectivity(
           [joining],
           options.hostOf,
           file.nodes.filter((each) => cluster.observation(each.nodeId)?.reachability === 'ok'),
         )
       : ok(0)
-  if (!heard.ok) return heard
+  if (!connectivity.ok) return connectivity
   const among = [
     ...file.nodes.map((each) => ({
       nodeId: each.nodeId,
@@ -69,32 +68,32 @@ export async function startJoining(
     })),
     joining,
   ]
-  // In a kind without learners nobody stays one: a member counts once it has caught up.
+  // In a protocol without learners, a member becomes a voter once it has caught up.
   const member =
     joining.member === 'learner' && !PROTOCOLS[cluster.protocol].members.includes('learner') ? 'voter' : joining.member
   const node = cluster.addNode({ ...joining, member, among }, file.nextNode + 1)
-  const proven = await makeMemberCredentials(options.home, file.clusterId, cluster.folder(nodeId))
-  const started = proven.ok ? await node.untilReady() : proven
-  // A name that the group has heard must not be given again, whatever becomes of the console.
-  const remembered = started.ok ? await options.write() : started
-  if (remembered.ok) return ok({ nodeId })
+  const credentials = await ensureMemberCredentials(options.home, file.clusterId, cluster.folder(nodeId))
+  const started = credentials.ok ? await node.untilReady() : credentials
+  // A name known to the group must never be reused, even if the console crashes.
+  const saved = started.ok ? await options.write() : started
+  if (saved.ok) return ok({ nodeId })
   await cluster.removeNode(nodeId)
-  return remembered
+  return saved
 }
 
-/** The host of the cluster that has the fewest members of it: the loss of a host should cost as few as possible. */
-function emptiestPlace(nodes: ClusterFile['nodes']): Pick<ClusterFileMember, 'host'> {
+/** Returns the cluster's host with the fewest members, to minimize the impact of losing a host. */
+function leastLoadedHost(nodes: ClusterFile['nodes']): Pick<ClusterFileMember, 'host'> {
   const membersOn = ({ host }: ClusterFileMember): number =>
     nodes.filter((each) => each.host?.name === host?.name).length
   return nodes.reduce((best, each) => (membersOn(each) < membersOn(best) ? each : best))
 }
 
-/** The name of the node that is added next. */
-export const nextNode = ({ file }: Cluster): string => `n${file.nextNode}`
+/** Returns the id of the next node to be added. */
+export const nextNodeId = ({ file }: Cluster): string => `n${file.nextNode}`
 
 interface AddOptions {
   readonly place?: Pick<ClusterFileMember, 'host'> | undefined
-  /** An earlier console may have asked for it: it is asked for again while the group finds itself. */
+  /** True if an earlier console may have sent the request. It is then retried while the group stabilizes. */
   readonly isResumed: boolean
 }
 
@@ -103,12 +102,12 @@ export async function addMember(
   nodeId: string,
   kind: MemberKind,
   { place, isResumed }: AddOptions,
-): Promise<Changed> {
+): Promise<MemberChangeResult> {
   const isNew = cluster.node(nodeId) === undefined
-  const started = await startJoining(cluster, nodeId, kind, place)
+  const started = await startJoiningNode(cluster, nodeId, kind, place)
   if (!started.ok) return started
   const member = kind === 'witness' ? kind : 'learner'
-  const ask = () =>
+  const request = () =>
     cluster.control({
       kind: 'change-members',
       mode: 'auto',
@@ -116,14 +115,14 @@ export async function addMember(
         { kind: 'set', id: nodeId, address: memberAddress(cluster, nodeId), member, promote: kind === 'voter' },
       ],
     })
-  const added = await (isResumed ? patiently(ask) : ask())
+  const added = await (isResumed ? withRetries(request) : request())
   if (added.ok) return started
-  // If nobody knows whether it is a member, its process stays, for the group may count on it.
+  // If the outcome is unknown, leave the process running: the group may depend on it.
   if (isNew && added.error.code !== 'unknown-outcome') await cluster.removeNode(nodeId)
   return added
 }
 
-/** Where the group finds it. */
+/** Returns the member's peer address as `host:port`. */
 export function memberAddress(cluster: Cluster, nodeId: string): string {
   const { host, port } = present(
     cluster.members.find((each) => each.nodeId === nodeId),
@@ -133,7 +132,7 @@ export function memberAddress(cluster: Cluster, nodeId: string): string {
 }
 
 /**
- * Returns the members that may be the only holders of acknowledged writes that this one cannot hand on; none if no
+ * Returns the members that may hold the only copies of acknowledged writes that this one cannot hand off. Empty if no
  * write is at risk.
  */
 export function holdersAtRisk(cluster: Cluster, nodeId: string): readonly string[] {
@@ -151,29 +150,32 @@ export function holdersAtRisk(cluster: Cluster, nodeId: string): readonly string
 
 export const risksWrites = (cluster: Cluster, nodeId: string): boolean => holdersAtRisk(cluster, nodeId).length > 0
 
-/** Without `acceptLoss` a member that dies meanwhile counts as running, so the group keeps it. */
+/**
+ * Builds the change that removes a member. Without `acceptLoss`, a member that dies meanwhile counts as running, so the
+ * group retains it.
+ */
 export const removalOf = (cluster: Cluster, id: string, acceptLoss = false): MemberChange => ({
   kind: 'remove',
   id,
   ...(PROTOCOLS[cluster.protocol].leaderless === true && { isRunning: !(acceptLoss && risksWrites(cluster, id)) }),
 })
 
-export async function removeMember(cluster: Cluster, nodeId: string, acceptLoss = false): Promise<Changed> {
+export async function removeMember(cluster: Cluster, nodeId: string, acceptLoss = false): Promise<MemberChangeResult> {
   if (cluster.file.nodes.length === 1)
     return fail('group-refused', 'The only node cannot be removed.', 'Delete the cluster instead.')
-  const ask = async (): Promise<Result<null, ControlCode>> => {
-    const asked = await cluster.control({
+  const request = async (): Promise<Result<null, ControlCode>> => {
+    const result = await cluster.control({
       kind: 'change-members',
       mode: 'auto',
       changes: [removalOf(cluster, nodeId, acceptLoss)],
     })
-    // What the group does not know any more has gone before, unheard: only what is left of it here goes now.
-    return !asked.ok && asked.error.code === 'no-such-member' ? ok(null) : asked
+    // A member unknown to the group was already removed without confirmation; only the cleanup remains.
+    return !result.ok && result.error.code === 'no-such-member' ? ok(null) : result
   }
-  // Without a leader, the member first hands on the writes that it took.
-  const removed = await (PROTOCOLS[cluster.protocol].leaderless === true ? patiently(ask) : ask())
-  // Where an election came in between, the next leader knows how it ended.
-  if (!removed.ok && (removed.error.code !== 'unknown-outcome' || !(await ask()).ok)) return removed
-  const gone = await cluster.removeNode(nodeId)
-  return gone.ok ? ok({ nodeId }) : gone
+  // In a leaderless cluster, the member first hands off the writes that it accepted.
+  const removed = await (PROTOCOLS[cluster.protocol].leaderless === true ? withRetries(request) : request())
+  // If an election intervened, the next leader knows the outcome.
+  if (!removed.ok && (removed.error.code !== 'unknown-outcome' || !(await request()).ok)) return removed
+  const deleted = await cluster.removeNode(nodeId)
+  return deleted.ok ? ok({ nodeId }) : deleted
 }

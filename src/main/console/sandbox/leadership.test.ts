@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { unknown, type NodeObservation } from '../../../core/observation'
-import { said } from './agents.fixture'
-import { fullestFirst } from './leadership'
+import { baseObservation } from './agents.fixture'
+import { mostUpToDateFirst } from './leadership'
 
 const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
 const none = unknown('not-reported')
 const word = (nodeId: string, lastTerm: number | null, last: bigint, committed: bigint): NodeObservation => ({
-  ...said,
+  ...baseObservation,
   nodeId,
   extras: lastTerm === null ? {} : { lastTerm },
   groups: [
@@ -21,7 +21,7 @@ const word = (nodeId: string, lastTerm: number | null, last: bigint, committed: 
     },
   ],
 })
-const order = (...words: NodeObservation[]): string[] => fullestFirst(words).map(({ nodeId }) => nodeId)
+const order = (...words: NodeObservation[]): string[] => mostUpToDateFirst(words).map(({ nodeId }) => nodeId)
 
 it('of the survivors the one with the later last term goes on, then the one with the longer log', () => {
   // n1 has much of a leader that nobody heard of again; n3 lacks what n2 acknowledged last.
@@ -30,5 +30,5 @@ it('of the survivors the one with the later last term goes on, then the one with
 
 it('of the survivors one that was started again is not left behind for what it does not know to be committed', () => {
   expect(order(word('n1', 3, 10n, 10n), word('n2', 3, 15n, 4n))).toEqual(['n2', 'n1'])
-  expect(fullestFirst([word('n2', 3, 15n, 4n)])).toEqual([{ nodeId: 'n2', lastIndex: 15n }])
+  expect(mostUpToDateFirst([word('n2', 3, 15n, 4n)])).toEqual([{ nodeId: 'n2', lastIndex: 15n }])
 })

@@ -1,4 +1,4 @@
-/** Who leads, and who is a member of which kind, by the members' own words. Pure. */
+/** Determines the leader and the member kinds from the members' observations. Pure. */
 import type { MemberKind } from '../../../core/machine'
 import { isUnknown, type GroupObservation, type NodeObservation } from '../../../core/observation'
 import type { ClusterFile } from './cluster-file'
@@ -8,13 +8,13 @@ const groupOf = (observation: NodeObservation): GroupObservation | undefined =>
 
 const leads = (group: GroupObservation): boolean => group.role === 'leader' || group.role === 'primary'
 
-const fenceOf = (group: GroupObservation | undefined): bigint =>
+const epochOf = (group: GroupObservation | undefined): bigint =>
   group === undefined || isUnknown(group.fence) ? -1n : group.fence.value
 
 export function leadersFirst(observations: readonly NodeObservation[]): NodeObservation[] {
   const rank = (observation: NodeObservation): readonly [number, bigint] => {
     const group = groupOf(observation)
-    return [group !== undefined && leads(group) ? 0 : 1, -fenceOf(group)]
+    return [group !== undefined && leads(group) ? 0 : 1, -epochOf(group)]
   }
   return [...observations].sort((left, right) => {
     const [a, b] = [rank(left), rank(right)]
@@ -22,13 +22,11 @@ export function leadersFirst(observations: readonly NodeObservation[]): NodeObse
   })
 }
 
-/** Whoever says that it leads in the highest epoch comes first. */
+/** Returns the node ids, starting with the member that claims leadership in the highest epoch. */
 export const leadershipOrder = (observations: readonly NodeObservation[]): readonly string[] =>
   leadersFirst(observations).map(({ nodeId }) => nodeId)
 
-/**
- * The end of the log that says who belongs, by the member's own word: the term of its last entry, and where that lies.
- */
+/** Returns the term and index of the last entry in the log that holds the membership, as reported by the member. */
 function logEnd(observation: NodeObservation): readonly [bigint, bigint] {
   const last = (observation.groups.find(({ purpose }) => purpose === 'configuration') ?? groupOf(observation))?.log.last
   const { lastTerm } = observation.extras
@@ -39,11 +37,10 @@ function logEnd(observation: NodeObservation): readonly [bigint, bigint] {
 }
 
 /**
- * Whoever holds most comes first, as in an election of Raft (section 5.4.1): the later last term, then the longer log.
- * What a member knows to be committed says nothing: one that was started again knows of little, and may be the only one
- * that holds the rest.
+ * Sorts by most up-to-date log, as in a Raft election (section 5.4.1): higher last term, then longer log. The commit
+ * index is ignored: a restarted member reports a low one, yet may be the only one holding the later entries.
  */
-export function fullestFirst(
+export function mostUpToDateFirst(
   observations: readonly NodeObservation[],
 ): readonly { readonly nodeId: string; readonly lastIndex: bigint }[] {
   const ends = observations.map((observation) => ({ nodeId: observation.nodeId, end: logEnd(observation) }))
@@ -52,8 +49,8 @@ export function fullestFirst(
 }
 
 /**
- * What each member is by the word of whoever leads; empty where nobody does. A member that a configuration leaves out
- * stays what it is.
+ * Returns each member's kind as reported by the leader, or an empty map if there is no leader. A member excluded from a
+ * configuration retains its kind.
  */
 export function membersByLeader(observations: readonly NodeObservation[]): ReadonlyMap<string, MemberKind> {
   const [first] = leadersFirst(observations)
@@ -67,22 +64,22 @@ export function membersByLeader(observations: readonly NodeObservation[]): Reado
 type FileNode = ClusterFile['nodes'][number]
 
 /**
- * What is remembered of the nodes, brought up to date: the group is right about who is what, who has answered has run,
- * and who says that it votes again after a refill is a member like the others. The same list where nothing is new.
+ * Updates the stored nodes from observations: the group is authoritative for member kinds, a node that responded has
+ * run, and one that votes again after a rebuild is a regular member. Returns the same array if nothing changed.
  */
-export function asAnswered(
+export function reconcileNodes(
   nodes: readonly FileNode[],
   latest: ReadonlyMap<string, NodeObservation>,
 ): readonly FileNode[] {
   const kinds = membersByLeader([...latest.values()])
   const updated = nodes.map((each) => {
     const { refills, ...node } = each
-    const said = latest.get(each.nodeId)
+    const observation = latest.get(each.nodeId)
     const member = kinds.get(each.nodeId) ?? each.member
-    const isNew = each.lived !== true && said?.reachability === 'ok'
-    const isRefilled = refills === true && said?.groups.some(({ refill }) => refill === undefined) === true
-    if (member === each.member && !isNew && !isRefilled) return each
-    return { ...(isRefilled ? node : each), member, ...(isNew ? { lived: true as const } : {}) }
+    const isNew = each.lived !== true && observation?.reachability === 'ok'
+    const isRebuilt = refills === true && observation?.groups.some(({ refill }) => refill === undefined) === true
+    if (member === each.member && !isNew && !isRebuilt) return each
+    return { ...(isRebuilt ? node : each), member, ...(isNew ? { lived: true as const } : {}) }
   })
   return updated.every((each, i) => each === nodes[i]) ? nodes : updated
 }

@@ -1,74 +1,68 @@
-export const SANDBOX_LIMITS = {
+export const MANAGED_LIMITS = {
   clustersMax: 16,
   faultsMax: 64,
-  /** Nodes of one cluster, those that were added included. */
+  /** Nodes per cluster, including those added later. */
   nodesMax: 9,
-  /** A start that takes longer is answered; the state of the nodes tells how it goes on. */
+  /** A slower start returns anyway; the node states report further progress. */
   startAnswerMs: 10_000,
-  /**
-   * A process that ends while it starts, and says no reason, is started again after this long; each further time after
-   * twice as long.
-   */
+  /** Initial backoff, doubled each time, for a process that exits during startup without reporting a reason. */
   startRetryFirstMs: 1_000,
   startRetryMaxMs: 60_000,
-  /** A node whose host was out of reach is tried again after so long. */
+  /** Retry interval for a node whose host was unreachable. */
   unreachedRetryMs: 15_000,
-  /** A console that starts has this long to connect to a host, before its members count as out of sight. */
+  /** Time for a starting console to connect to a host before its members are reported as unknown. */
   connectGraceMs: 5_000,
-  /** A cluster that ran already waits at most this long for a host. Its members are taken up once it answers. */
+  /** Maximum wait for a host of an already running cluster. Its members are adopted once it responds. */
   takeUpTimeoutMs: 3_000,
-  /** Between the kill and the end of a process. */
+  /** Maximum wait for a process to exit after SIGKILL. */
   killTimeoutMs: 3_000,
-  /** While nobody leads, members are asked again this often. */
+  /** Poll interval while there is no leader. */
   leaderSearchEveryMs: 100,
-  /** Before a change is decided, an election or a late member is waited for so long. */
+  /** Maximum wait for an election or a slow member before deciding on a change. */
   steadyTimeoutMs: 3_000,
-  /** For each node when the console ends: the whole of it must be over in five seconds. */
+  /** Per-node stop timeout at console shutdown, which must finish within five seconds. */
   closeTimeoutMs: 3_000,
-  /** A request that a node never answered is repeated after this long. */
+  /** A request without a response is resent after this long. */
   observeRepeatAfterMs: 10_000,
-  /**
-   * On a busy machine a node answers late. The next answer is waited for twice as long as the last one took, but no
-   * longer than this.
-   */
+  /** Cap on the poll timeout, which is twice the last response time because nodes respond late on a busy machine. */
   observePatienceMaxMs: 3_000,
-  /** A deadline found this late says more of the console than of the node. */
+  /** A timer that fires this late indicates a stalled console, not a slow node. */
   ownDelayMs: 250,
-  /** Observations asked for because a node said `changed` are at least this far apart. */
+  /** Minimum interval between polls triggered by a node's `changed` message. */
   changedObserveEveryMs: 50,
-  /** A member that the cluster cannot spare for so long is not restarted. */
+  /** Maximum wait until a member can be restarted without losing quorum. After that it is not restarted. */
   rolloutSpareTimeoutMs: 30_000,
-  /** A member that was restarted has so long to catch up. */
+  /** Time for a restarted member to catch up. */
   rolloutCatchUpTimeoutMs: 60_000,
   /**
-   * After a start, or new options, the first choice is handed leadership within so long; then the first that answers is
-   * asked once more.
+   * Time to transfer leadership to the first preferred member after a start or options change. After that, the first
+   * one that responds gets one attempt.
    */
   preferredLeadTimeoutMs: 5_000,
-  /** A node that is to replace a member has so long to catch up. */
+  /** Time for a replacement node to catch up. */
   replaceCatchUpTimeoutMs: 60_000,
-  /** A swap of members that was put off, or whose end is not known, is asked for again for so long. */
+  /** Retry period for a member swap that was deferred or has an unknown outcome. */
   replaceChangeTimeoutMs: 30_000,
-  /** After the swap it is waited for so long until the leader says what the new member is. */
+  /** Maximum wait after a swap for the leader to report the new member's kind. */
   replaceToldTimeoutMs: 1_000,
-  /** A group of a sharded cluster has so long to copy its data to a new member. */
+  /** Time for a shard group to copy its data to a new member. */
   replicaCopyTimeoutMs: 30 * 60_000,
-  /** After a start, the groups of a sharded cluster have so long to elect their leaders. */
+  /** Time for the groups of a sharded cluster to elect leaders after a start. */
   groupsLedTimeoutMs: 15_000,
-  /** After a balance, the preferred leaders have so long to take over. */
+  /** Time for the preferred leaders to take over after a rebalance. */
   spreadLeadersTimeoutMs: 15_000,
-  /** While a replica of PBFT is refilled: how often it is looked at whether it waits for another view. */
+  /** Interval for checking whether a rebuilding PBFT replica is waiting for a view change. */
   refillLookEveryMs: 1_000,
-  /** Other hosts have so long to say whether another console changes the cluster. */
+  /** Time for remote hosts to respond to a lock request. */
   claimTimeoutMs: 3_000,
-  /** A host has this long to stop or remove its members. */
+  /** Time for a host to stop or remove its members. */
   clearTimeoutMs: 12_000,
-  /** A start or a removal waits at most so long for that of another console. */
+  /** Maximum wait of a start or removal for another console's lifecycle lock. */
   turnTimeoutMs: 15_000,
   turnRetryMaxMs: 200,
-  /** How often it is looked at whether another console has changed a cluster on other hosts. */
+  /** Interval for checking whether another console has changed a remote cluster. */
   copyLookEveryMs: 5_000,
-  /** So long most hosts of a cluster have to say what another console has made of it, and the others after them. */
+  /** Time for a majority of hosts to return their manifests, then the grace period for the rest. */
   copyTimeoutMs: 15_000,
   copyGraceMs: 500,
   copyRetryMs: 5_000,

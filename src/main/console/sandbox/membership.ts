@@ -1,6 +1,4 @@
-/**
- * Changes who the members of a running cluster are: the group decides, and processes are started and stopped to follow.
- */
+/** Membership changes of a running cluster. The group decides, and processes are started and stopped to match. */
 import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
@@ -8,95 +6,102 @@ import { MEMBER_KINDS } from '../../../core/machine'
 import { derive, leaderOf } from '../../../core/observe'
 import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../core/protocols'
 import { CONFIGURATION_GROUP } from '../../../core/shards'
-import { acceptLoss, sandboxNodeId } from '../../../contract/fields'
-import type { SandboxMemberChange } from '../../../contract/sandbox'
-import type { Work } from '../operations'
-import type { Place } from '../hosts'
+import { acceptLoss, managedNodeId } from '../../../contract/fields'
+import type { ManagedMemberChange } from '../../../contract/sandbox'
+import type { OperationSpec } from '../operations'
+import type { HostSpec } from '../hosts'
 import type { Cluster } from './cluster'
-import { placeSchema } from './cluster-file'
-import { patiently, type ControlCode } from './controls'
+import { hostSpecSchema } from './cluster-file'
+import { withRetries, type ControlCode } from './controls'
 import {
   addMember,
   holdersAtRisk,
   memberAddress,
-  nextNode,
+  nextNodeId,
   removeMember,
-  type Changed,
+  type MemberChangeResult,
   type MemberCode,
 } from './joining'
-import { refillInPlace } from './refill'
-import { replacement, swapOf } from './replacement'
-import { committedAmong, hasCaughtUp } from './rollout-rules'
+import { rebuildInPlace } from './refill'
+import { replacementOperation, swapOf } from './replacement'
+import { highestCommitted, hasCaughtUp } from './rollout-rules'
 import { transferInGroup } from './shards/leaders'
 import { changeShardMembers } from './shards/members'
-import { steadyMoment } from './steady-moment'
+import { stableMoment } from './steady-moment'
 
 export type TransferCode = ControlCode | 'protocol-unsupported' | 'wrong-state' | 'not-found'
 
-/** `host`: where a new node runs, if that was asked for. */
-export async function changeMembers(cluster: Cluster, change: SandboxMemberChange, host?: Place): Promise<Changed> {
+/** Starts a membership change. `host` is the requested host for a new node, if any. */
+export async function changeMembers(
+  cluster: Cluster,
+  change: ManagedMemberChange,
+  host?: HostSpec,
+): Promise<MemberChangeResult> {
   const changeable = supported(cluster.protocol, 'change-members')
   if (!changeable.ok && change.kind !== 'refill') return changeable
-  if (cluster.phase !== 'running') return cluster.notRunning()
+  if (cluster.phase !== 'running') return cluster.notRunningError()
   if (change.kind !== 'add' && cluster.node(change.nodeId) === undefined)
     return fail('not-found', `There is no node ${change.nodeId} in this cluster.`)
   if (cluster.file.shards !== undefined)
     return change.kind === 'refill' && !isDamaged(cluster, change.nodeId)
-      ? notDamaged(change.nodeId)
+      ? notDamagedError(change.nodeId)
       : changeShardMembers(cluster, change, host)
-  const possible = hasKindFor(cluster, change)
+  const possible = checkMemberKind(cluster, change)
   if (!possible.ok) return possible
-  const decided = change.kind === 'refill' ? await mayRefill(cluster, change.nodeId) : await mayDecide(cluster)
-  if (!decided.ok) return decided
+  const checked = change.kind === 'refill' ? await checkRebuild(cluster, change.nodeId) : await checkQuorum(cluster)
+  if (!checked.ok) return checked
   const holders =
     change.kind === 'add' || change.kind === 'promote' || change.acceptLoss === true
       ? []
       : holdersAtRisk(cluster, change.nodeId)
-  if (holders.length > 0) return mayLoseWrites(holders)
+  if (holders.length > 0) return writeLossError(holders)
   if (change.kind === 'replace' || (change.kind === 'refill' && changeable.ok))
     return cluster.operations.start(
-      replacement(cluster, { ...swapOf(cluster, change.nodeId, host), ...(change.acceptLoss && { acceptLoss: true }) }),
+      replacementOperation(cluster, {
+        ...swapOf(cluster, change.nodeId, host),
+        ...(change.acceptLoss && { acceptLoss: true }),
+      }),
     )
   if (change.kind === 'add')
     return cluster.operations.start(
-      memberChange(cluster, {
+      memberChangeOperation(cluster, {
         kind: 'add',
-        by: nextNode(cluster),
+        by: nextNodeId(cluster),
         member: change.member ?? 'voter',
         ...(host && { host }),
       }),
     )
-  if (change.kind === 'remove') return cluster.operations.start(memberChange(cluster, change))
+  if (change.kind === 'remove') return cluster.operations.start(memberChangeOperation(cluster, change))
   return cluster.operations.start({
     kind: change.kind,
     begin: () =>
-      change.kind === 'promote' ? promoteMember(cluster, change.nodeId) : refillInPlace(cluster, change.nodeId),
+      change.kind === 'promote' ? promoteMember(cluster, change.nodeId) : rebuildInPlace(cluster, change.nodeId),
   })
 }
 
-/** `by` is the name of the node that is added. */
-export const changeSchema = v.variant('kind', [
+/** `by` is the id of the node to add. */
+export const memberChangeSchema = v.variant('kind', [
   v.object({
     kind: v.literal('add'),
-    by: sandboxNodeId,
+    by: managedNodeId,
     member: v.picklist(MEMBER_KINDS),
-    host: v.exactOptional(placeSchema),
+    host: v.exactOptional(hostSpecSchema),
   }),
-  v.object({ kind: v.literal('remove'), nodeId: sandboxNodeId, acceptLoss }),
+  v.object({ kind: v.literal('remove'), nodeId: managedNodeId, acceptLoss }),
 ])
 
 /**
- * Asked for again it does what is left to do. `isResumed`: an earlier console may have done some of it, and a leader
- * may have to be elected first.
+ * Returns an idempotent add or remove operation. With `isResumed`, an earlier console may have done part of it, and a
+ * leader may have to be elected first.
  */
-export function memberChange(
+export function memberChangeOperation(
   cluster: Cluster,
-  change: v.InferOutput<typeof changeSchema>,
+  change: v.InferOutput<typeof memberChangeSchema>,
   isResumed = false,
-): Work<{ readonly nodeId: string }, MemberCode> {
+): OperationSpec<{ readonly nodeId: string }, MemberCode> {
   if (change.kind === 'remove') {
     const remove = () => removeMember(cluster, change.nodeId, change.acceptLoss)
-    return { kind: 'remove', data: change, begin: () => (isResumed ? patiently(remove) : remove()) }
+    return { kind: 'remove', data: change, begin: () => (isResumed ? withRetries(remove) : remove()) }
   }
   const { by, member, host } = change
   return {
@@ -107,7 +112,7 @@ export function memberChange(
   }
 }
 
-function hasKindFor({ protocol }: Cluster, change: SandboxMemberChange): Result<null, 'protocol-unsupported'> {
+function checkMemberKind({ protocol }: Cluster, change: ManagedMemberChange): Result<null, 'protocol-unsupported'> {
   const { title, members } = PROTOCOLS[protocol]
   const kind = change.kind === 'promote' ? 'learner' : change.kind === 'add' ? change.member : undefined
   if (kind === undefined || members.includes(kind)) return ok(null)
@@ -118,17 +123,21 @@ function hasKindFor({ protocol }: Cluster, change: SandboxMemberChange): Result<
   return fail('protocol-unsupported', `${title} has no ${why}.`, `Add a ${members.join(' or a ')}.`)
 }
 
-/** Else a node would be started that nobody can let in. */
-async function mayDecide(cluster: Cluster): Promise<Result<null, MemberCode>> {
-  const moment = await steadyMoment(cluster)
+/** Requires a quorum; without one, a node would be started that cannot be added. */
+async function checkQuorum(cluster: Cluster): Promise<Result<null, MemberCode>> {
+  const moment = await stableMoment(cluster)
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
-  return fail('no-leader', 'The cluster has no quorum, so nobody can decide who its members are.', bringBack(cluster))
+  return fail(
+    'no-leader',
+    'The cluster has no quorum, so nobody can decide who its members are.',
+    restoreQuorumHint(cluster),
+  )
 }
 
-const bringBack = ({ protocol }: Cluster): string =>
+const restoreQuorumHint = ({ protocol }: Cluster): string =>
   `Bring members back until a majority answers${hasConfigurationGroup(protocol) ? ', with one that was not left out' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost for good, `quorate cluster recover NAME --accept-loss` goes on with what is left.' : ''}`
 
-const mayLoseWrites = (holders: readonly string[]) =>
+const writeLossError = (holders: readonly string[]) =>
   holders.length === 1
     ? fail(
         'may-lose-writes',
@@ -142,33 +151,33 @@ const mayLoseWrites = (holders: readonly string[]) =>
       )
 
 const isDamaged = (cluster: Cluster, nodeId: string): boolean => cluster.node(nodeId)?.state === 'damaged'
-const notDamaged = (nodeId: string) =>
+const notDamagedError = (nodeId: string) =>
   fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
 
 /**
- * The group itself lets the new node in and the damaged one go, which takes a quorum without the damaged one: a process
- * that does not run has no voice.
+ * Checks that a member can be rebuilt. The group adds the new node and removes the damaged one, which needs a quorum
+ * without the damaged member, since it cannot vote.
  */
-async function mayRefill(cluster: Cluster, nodeId: string): Promise<Result<null, MemberCode>> {
-  if (!isDamaged(cluster, nodeId)) return notDamaged(nodeId)
+async function checkRebuild(cluster: Cluster, nodeId: string): Promise<Result<null, MemberCode>> {
+  if (!isDamaged(cluster, nodeId)) return notDamagedError(nodeId)
   if (PROTOCOLS[cluster.protocol].leaderless === true) {
-    // Nobody has to let it in. Whether writes are at risk depends on what the others say now.
-    await cluster.observeAnew()
-    return isDamaged(cluster, nodeId) ? ok(null) : notDamaged(nodeId)
+    // No quorum is needed. Whether writes are at risk depends on the current state of the others.
+    await cluster.refresh()
+    return isDamaged(cluster, nodeId) ? ok(null) : notDamagedError(nodeId)
   }
-  const moment = await steadyMoment(cluster)
+  const moment = await stableMoment(cluster)
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail(
     'no-leader',
     `${nodeId} cannot be refilled: the others are no quorum, and none of them alone is sure to hold everything.`,
-    bringBack(cluster),
+    restoreQuorumHint(cluster),
   )
 }
 
-/** A voter that is far behind can stop the writes until it has caught up. */
-async function promoteMember(cluster: Cluster, nodeId: string): Promise<Changed> {
-  const committed = committedAmong((await cluster.observeAnew()).observations)
-  const moment = await cluster.observeAnew()
+/** Promotes a learner only if it has caught up: a lagging voter can stall writes. */
+async function promoteMember(cluster: Cluster, nodeId: string): Promise<MemberChangeResult> {
+  const committed = highestCommitted((await cluster.refresh()).observations)
+  const moment = await cluster.refresh()
   if (
     committed === null ||
     !hasCaughtUp(cluster.observation(nodeId), leaderOf(derive(moment, moment.atMs)), committed)
@@ -187,7 +196,7 @@ async function promoteMember(cluster: Cluster, nodeId: string): Promise<Changed>
   return promoted.ok ? ok({ nodeId }) : promoted
 }
 
-/** `to` null: to the most up-to-date voter. `group`: of a sharded cluster. */
+/** Transfers leadership to `to`, or to the most up-to-date voter if it is null. `group` applies to sharded clusters. */
 export async function transferLeadership(
   cluster: Cluster,
   to: string | null,
@@ -195,7 +204,7 @@ export async function transferLeadership(
 ): Promise<Result<null, TransferCode>> {
   const transferable = supported(cluster.protocol, 'transfer-leadership')
   if (!transferable.ok) return transferable
-  if (cluster.phase !== 'running') return cluster.notRunning()
+  if (cluster.phase !== 'running') return cluster.notRunningError()
   if (to !== null && cluster.node(to) === undefined) return fail('not-found', `There is no node ${to} in this cluster.`)
   if (to !== null && cluster.divergence.lackedBy(to) !== undefined)
     return fail(

@@ -1,21 +1,21 @@
-/** What a node of a local cluster is started with. Pure. */
+/** Builds the start message of a managed node. Pure. */
 import { optionsOf } from '../../../core/protocols'
-import { SANDBOX_TIMING, type NodeStart, type PeerAddress } from '../../../contract/agent'
+import { LOOPBACK_TIMING, type NodeStart, type PeerAddress } from '../../../contract/agent'
 import { memberFolder, type ClusterFile, type ClusterFileMember, type HostOf } from './cluster-file'
 import { CREDENTIALS_FILE, SIGNING_KEY_FILE } from './credentials'
 
-/** Round trips in a tick: heartbeats come every 3 ticks, and an election begins after 10 to 20. */
-const TRIPS_PER_TICK = 2
+/** Heartbeats are sent every 3 ticks, and an election starts after 10 to 20. */
+const RTTS_PER_TICK = 2
 const TICK_MS_MAX = 1_000
 
-/** Members that are far apart wait longer for each other before they elect another leader. */
+/** Scales the tick, and with it the election timeout, to the RTT between members. */
 export function tickFor(roundTripMs: number): Pick<ClusterFile, 'tickMs'> {
-  const tickMs = Math.min(Math.ceil(roundTripMs * TRIPS_PER_TICK), TICK_MS_MAX)
-  return tickMs > SANDBOX_TIMING.tickMs ? { tickMs } : {}
+  const tickMs = Math.min(Math.ceil(roundTripMs * RTTS_PER_TICK), TICK_MS_MAX)
+  return tickMs > LOOPBACK_TIMING.tickMs ? { tickMs } : {}
 }
 
-export const timingOf = ({ tickMs = SANDBOX_TIMING.tickMs }: Pick<ClusterFile, 'tickMs'>): NodeStart['timing'] => ({
-  ...SANDBOX_TIMING,
+export const timingOf = ({ tickMs = LOOPBACK_TIMING.tickMs }: Pick<ClusterFile, 'tickMs'>): NodeStart['timing'] => ({
+  ...LOOPBACK_TIMING,
   tickMs,
 })
 
@@ -25,7 +25,7 @@ export const addressOf = (member: ClusterFileMember, hostOf: HostOf): PeerAddres
   port: member.port,
 })
 
-export function nodeStart(file: ClusterFile, node: ClusterFile['nodes'][number], hostOf: HostOf): NodeStart {
+export function buildNodeStart(file: ClusterFile, node: ClusterFile['nodes'][number], hostOf: HostOf): NodeStart {
   const { clusterId, protocol, options, founders, publicKeys, clientKey, proofs } = file
   const { nodeId, port, among, lived, refills } = node
   const { folder } = memberFolder(file, node, hostOf)

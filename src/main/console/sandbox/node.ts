@@ -1,20 +1,20 @@
-/** One node of a local cluster: its process, what state it is in, and why. */
+/** One node of a managed cluster: its process, its state and the reason for that state. */
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
 import type { AgentFailureCode, FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
-import type { NodeProcessState, SandboxNode } from '../../../contract/sandbox'
+import type { NodeProcessState, ManagedNode } from '../../../contract/sandbox'
 import type { NodeObservation } from '../../../core/observation'
-import { isOutOfReach, type Agent, type AgentExit, type Host, type HostCode } from '../hosts'
-import { orAfter } from '../time/or-after'
-import { SANDBOX_LIMITS } from './limits'
+import { isHostAccessError, type Agent, type AgentExit, type Host, type HostCode } from '../hosts'
+import { withTimeoutOr } from '../time/or-after'
+import { MANAGED_LIMITS } from './limits'
 import type { NodeOptions } from './owner'
 
-export type LifeCode = HostCode | 'log-corrupt' | 'wrong-folder'
-export type NodeActionCode = LifeCode | 'wrong-state' | 'unsupported'
+export type LifecycleCode = HostCode | 'log-corrupt' | 'wrong-folder'
+export type NodeActionCode = LifecycleCode | 'wrong-state' | 'unsupported'
 
-const LIFE_CODE: Readonly<Record<AgentFailureCode, LifeCode>> = {
+const LIFECYCLE_CODES: Readonly<Record<AgentFailureCode, LifecycleCode>> = {
   'port-in-use': 'port-in-use',
   'no-space': 'no-space',
   'wrong-folder': 'wrong-folder',
@@ -24,36 +24,37 @@ const LIFE_CODE: Readonly<Record<AgentFailureCode, LifeCode>> = {
   'bad-start': 'start-failed',
 }
 
-const stateAfter = ({ code }: Failure<LifeCode>): NodeProcessState => (code === 'log-corrupt' ? 'damaged' : 'failed')
+const stateAfter = ({ code }: Failure<LifecycleCode>): NodeProcessState =>
+  code === 'log-corrupt' ? 'damaged' : 'failed'
 
-/** `look`: the process is observed if it runs, and is left as it is. */
+/** `look` means read-only: observe the process if it is running, without changing it. */
 type Intent = 'run' | 'look' | 'stop' | 'kill'
 
 export class Node {
   readonly nodeId: string
   readonly port: number
   private readonly options: NodeOptions
-  /** As it was started last; before that, as it would be. */
+  /** The last start message, or before the first start, the one that would be sent. */
   private startedWith: NodeStart
   private process: Agent | null = null
   private current: NodeProcessState
   private changedAtMs: number
-  private why: string | null = null
+  private stateReason: string | null = null
   private restarts = 0
   private starts = 0
   private intent: Intent = 'stop'
-  /** Why the process says that it cannot go on: starting it again does not heal that. */
-  failure: Failure<LifeCode> | null = null
-  /** The process was ended because it said nothing while it started. */
+  /** The fatal error reported by the process. A restart does not fix it. */
+  failure: Failure<LifecycleCode> | null = null
+  /** True if the process was killed for sending nothing during startup. */
   private isStuck = false
-  /** For the next start only. */
+  /** Applies to the next start only. */
   private forced: Pick<NodeStart, 'forced' | 'shards'> | null = null
   private restartedTerm: number | null = null
-  private starting: Promise<Result<null, LifeCode>> | null = null
-  /** Settles the start under way. */
-  private started: ((result: Result<null, LifeCode>) => void) | null = null
-  /** Ends the wait before the next try. */
-  private tryNow: (() => void) | null = null
+  private starting: Promise<Result<null, LifecycleCode>> | null = null
+  /** Resolves the start in progress. */
+  private resolveStart: ((result: Result<null, LifecycleCode>) => void) | null = null
+  /** Ends the backoff before the next attempt. */
+  private skipBackoff: (() => void) | null = null
   private readonly exitWaiters: (() => void)[] = []
 
   constructor(options: NodeOptions) {
@@ -62,45 +63,45 @@ export class Node {
     this.nodeId = this.startedWith.nodeId
     this.port = this.startedWith.listen.port
     this.changedAtMs = options.nowMs()
-    this.current = options.wasRunning && this.goesOn ? 'unknown' : 'stopped'
+    this.current = options.wasRunning && this.outlivesConsole ? 'unknown' : 'stopped'
   }
 
   get state(): NodeProcessState {
     return this.current
   }
 
-  /** When the present state began. */
+  /** When the current state was entered. */
   get sinceMs(): number {
     return this.changedAtMs
   }
 
   get reason(): string | null {
-    return this.why
+    return this.stateReason
   }
 
-  /** Where its word comes from. */
+  /** The source recorded in its observations. */
   get source(): NodeObservation['source'] {
     const { address, via } = this.options.host
     return { endpoint: `${address}:${this.port}`, path: via }
   }
 
-  /** What its process was started with; null where none runs. */
+  /** The options of the running process, or null if there is none. */
   get runsWith(): ProtocolOptions | null {
     return this.process === null ? null : this.startedWith.options
   }
 
-  /** It runs an older program than this console would start. */
+  /** True if it runs an older program version than this console's. */
   get isOutdated(): boolean {
     return this.process?.isOutdated === true && this.newerBuild === null
   }
 
-  /** The build of its program; null unless that is newer than this console's. */
+  /** The build it runs if that is newer than this console's, otherwise null. */
   get newerBuild(): string | null {
     return this.process?.newerBuild ?? null
   }
 
-  /** It may run on its host, and this console has not got there. */
-  get isUnseen(): boolean {
+  /** True if it may be running on a host that this console has not reached. */
+  get isStateUnknown(): boolean {
     return this.current === 'unknown'
   }
 
@@ -108,17 +109,17 @@ export class Node {
     return this.options.host
   }
 
-  /** Its process does not end with the console. */
-  get goesOn(): boolean {
+  /** True if its process keeps running after the console exits. */
+  get outlivesConsole(): boolean {
     return this.options.host.keepsAgents
   }
 
-  describe(): SandboxNode {
+  describe(): ManagedNode {
     const { nodeId, port, runsWith } = this
     const all = {
       nodeId,
       member: this.options.member(),
-      ...(this.goesOn && { host: this.options.host.name }),
+      ...(this.outlivesConsole && { host: this.options.host.name }),
       ...(this.isOutdated && { isOutdated: true as const }),
       address: this.options.host.address,
       port,
@@ -128,10 +129,10 @@ export class Node {
       restarts: this.restarts,
       runsWith,
     }
-    return this.why === null ? all : { ...all, reason: this.why }
+    return this.stateReason === null ? all : { ...all, reason: this.stateReason }
   }
 
-  /** Asks the process something. False where there is none to ask. */
+  /** Sends a request to the process. Returns false if none is ready. */
   post(message: Extract<ToAgent, { kind: 'observe' | 'control' }>): boolean {
     if (!this.process || this.current === 'starting') return false
     this.process.post(message)
@@ -156,26 +157,26 @@ export class Node {
   }
 
   /**
-   * Ready, or the reason why not; after a while it answers although the node is still starting: `state` and `reason`
-   * tell how it goes on.
+   * Starts the node and resolves when it is ready or has failed. After a timeout it succeeds while the node is still
+   * starting; `state` and `reason` report further progress.
    */
-  async start(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifeCode>> {
-    return orAfter(this.untilReady(intent), SANDBOX_LIMITS.startAnswerMs, ok(null))
+  async start(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifecycleCode>> {
+    return withTimeoutOr(this.untilReady(intent), MANAGED_LIMITS.startAnswerMs, ok(null))
   }
 
   /**
-   * Ready, or the reason why not. Running already is fine. It takes as long as the process goes on reading its log, and
-   * a process that ends without giving a reason is started again.
+   * Starts the node unless it is running, and resolves when it is ready or has failed. Waits as long as the process
+   * keeps reading its log, and restarts a process that exits without reporting a reason.
    */
-  async untilReady(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifeCode>> {
+  async untilReady(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifecycleCode>> {
     if (this.options.isLost())
       return fail(
         'start-failed',
         `${this.nodeId} was given up, and the others may go on without it.`,
         'Recover the cluster again.',
       )
-    // Asked for again, it is tried now.
-    this.tryNow?.()
+    // A repeated request skips the backoff.
+    this.skipBackoff?.()
     if (this.starting) return this.starting
     if (this.current === 'running' || this.current === 'paused') return ok(null)
     this.starting = this.launch(intent)
@@ -186,23 +187,23 @@ export class Node {
     }
   }
 
-  /** Lets it finish what is under way; after the time given it is killed. */
+  /** Stops the node gracefully, and kills it after `withinMs`. */
   async stop(withinMs: number = AGENT_LIMITS.stopTimeoutMs): Promise<Result<null, NodeActionCode>> {
     this.intent = 'stop'
     const { process } = this
     if (!process) {
-      // It may just be being forked; what comes of that is ended at once.
-      this.tryNow?.()
+      // A fork may be in progress; the resulting process is killed immediately.
+      this.skipBackoff?.()
       await this.starting
-      this.become('stopped', null)
+      this.setState('stopped', null)
       return ok(null)
     }
-    // A paused process cannot hear, whoever paused it.
+    // A paused process cannot receive the stop message, whoever paused it.
     void process.signal('SIGCONT')
     process.post({ kind: 'stop' })
-    if (!(await this.exited(withinMs))) {
+    if (!(await this.waitForExit(withinMs))) {
       this.options.log.warn(`Node ${this.nodeId} did not stop within ${withinMs} ms and was killed.`)
-      return this.end(process)
+      return this.forceKill(process)
     }
     return ok(null)
   }
@@ -211,13 +212,13 @@ export class Node {
     const { process } = this
     if (!process) return fail('wrong-state', `Node ${this.nodeId} is not running.`)
     this.intent = 'kill'
-    return this.end(process)
+    return this.forceKill(process)
   }
 
-  private async end(process: Agent): Promise<Result<null, NodeActionCode>> {
+  private async forceKill(process: Agent): Promise<Result<null, NodeActionCode>> {
     const killed = await process.signal('SIGKILL')
-    // A process that could not be killed because it had ended is gone in a moment.
-    return (await this.exited(SANDBOX_LIMITS.killTimeoutMs)) ? ok(null) : killed
+    // If the kill failed because the process had already exited, its exit event follows shortly.
+    return (await this.waitForExit(MANAGED_LIMITS.killTimeoutMs)) ? ok(null) : killed
   }
 
   async restart(): Promise<Result<null, NodeActionCode>> {
@@ -225,15 +226,15 @@ export class Node {
     return this.start()
   }
 
-  /** Restarted to go on without the majority. */
-  async restartForced(forced: Pick<NodeStart, 'forced' | 'shards'>): Promise<Result<null, LifeCode>> {
+  /** Restarts the node for a forced recovery without the majority. */
+  async restartForced(forced: Pick<NodeStart, 'forced' | 'shards'>): Promise<Result<null, LifecycleCode>> {
     await this.stop()
     this.forced = forced
     return this.untilReady()
   }
 
-  /** Started again with terms that go on after `term`. It has been stopped. */
-  startAfter(term: number): Promise<Result<null, LifeCode>> {
+  /** Starts a stopped node with its terms continuing after `term`. */
+  startAfter(term: number): Promise<Result<null, LifecycleCode>> {
     this.restartedTerm = term
     return this.start()
   }
@@ -255,62 +256,62 @@ export class Node {
     if (this.current !== from || !process)
       return fail('wrong-state', `Node ${this.nodeId} is ${this.current}, not ${from}.`)
     const sent = await process.signal(signal)
-    // Meanwhile the process may have ended.
-    if (sent.ok && this.process === process && this.current === from) this.become(to, null)
+    // The process may have exited meanwhile.
+    if (sent.ok && this.process === process && this.current === from) this.setState(to, null)
     return sent
   }
 
-  private become(state: NodeProcessState, why: string | null): void {
-    if (state === this.current && why === this.why) return
+  private setState(state: NodeProcessState, why: string | null): void {
+    if (state === this.current && why === this.stateReason) return
     if (state !== this.current) this.changedAtMs = this.options.nowMs()
     this.current = state
-    this.why = why
+    this.stateReason = why
     this.options.onState()
   }
 
-  private async launch(intent: Intent): Promise<Result<null, LifeCode>> {
-    if (this.process) await this.exited(AGENT_LIMITS.stopTimeoutMs)
+  private async launch(intent: Intent): Promise<Result<null, LifecycleCode>> {
+    if (this.process) await this.waitForExit(AGENT_LIMITS.stopTimeoutMs)
     this.intent = intent
-    // What an operator forced is done once: whether it was done is for the operator to see.
+    // A forced start is attempted only once; the operator must check whether it took effect.
     const isForced = this.forced !== null
     for (
-      let waitMs: number = SANDBOX_LIMITS.startRetryFirstMs;
+      let waitMs: number = MANAGED_LIMITS.startRetryFirstMs;
       ;
-      waitMs = Math.min(waitMs * 2, SANDBOX_LIMITS.startRetryMaxMs)
+      waitMs = Math.min(waitMs * 2, MANAGED_LIMITS.startRetryMaxMs)
     ) {
-      if (!this.isUnseen) this.become('starting', null)
+      if (!this.isStateUnknown) this.setState('starting', null)
       const outcome = await this.attempt()
-      if (outcome.ok || isForced || !this.endedWithoutReason()) return outcome
-      this.become('starting', `${outcome.error.message} It is started again in ${waitMs / 1000} s.`)
+      if (outcome.ok || isForced || !this.exitedWithoutReason()) return outcome
+      this.setState('starting', `${outcome.error.message} It is started again in ${waitMs / 1000} s.`)
       await this.waitToRetry(waitMs)
-      if (!this.isWanted()) return this.stoppedEarly()
+      if (!this.shouldRun()) return this.stoppedEarly()
     }
   }
 
-  private isWanted(): boolean {
+  private shouldRun(): boolean {
     return this.intent === 'run'
   }
 
-  private endedWithoutReason(): boolean {
-    return this.isWanted() && this.failure === null
+  private exitedWithoutReason(): boolean {
+    return this.shouldRun() && this.failure === null
   }
 
-  private stoppedEarly(): Result<null, LifeCode> {
+  private stoppedEarly(): Result<null, LifecycleCode> {
     return fail('start-failed', `Node ${this.nodeId} was stopped before it ran.`)
   }
 
   private async waitToRetry(waitMs: number): Promise<void> {
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, waitMs)
-      this.tryNow = () => {
+      this.skipBackoff = () => {
         clearTimeout(timer)
         resolve()
       }
     })
-    this.tryNow = null
+    this.skipBackoff = null
   }
 
-  private async attempt(): Promise<Result<null, LifeCode>> {
+  private async attempt(): Promise<Result<null, LifecycleCode>> {
     this.failure = null
     this.isStuck = false
     const [{ host }, name] = [this.options, `${this.startedWith.clusterId}/${this.nodeId}`]
@@ -319,58 +320,60 @@ export class Node {
       : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error
-      const isUnreached = isOutOfReach(forked.error.code)
-      this.become(isUnreached && this.goesOn ? 'unknown' : 'failed', forked.error.message)
-      if (isUnreached) setTimeout(() => this.comeBack(), SANDBOX_LIMITS.unreachedRetryMs).unref()
+      const isUnreached = isHostAccessError(forked.error.code)
+      this.setState(isUnreached && this.outlivesConsole ? 'unknown' : 'failed', forked.error.message)
+      if (isUnreached) setTimeout(() => this.retryAfterHostOutage(), MANAGED_LIMITS.unreachedRetryMs).unref()
       return forked
     }
-    this.become('starting', null)
+    this.setState('starting', null)
     return this.awaitReady(forked.value)
   }
 
-  /** Its host was out of reach, or ended. */
-  private comeBack(): void {
-    void this.options.mayReturn().then((may) => {
+  /** Starts or adopts the node again after its host was unreachable or went down. */
+  private retryAfterHostOutage(): void {
+    void this.options.mayRestart().then((isAllowed) => {
       const { intent } = this
-      return may && this.process === null && (intent === 'run' || intent === 'look') ? this.untilReady(intent) : null
+      return isAllowed && this.process === null && (intent === 'run' || intent === 'look')
+        ? this.untilReady(intent)
+        : null
     })
   }
 
-  private async awaitReady(process: Agent): Promise<Result<null, LifeCode>> {
+  private async awaitReady(process: Agent): Promise<Result<null, LifecycleCode>> {
     if (this.intent === 'stop' || this.intent === 'kill') {
       void process.signal('SIGKILL')
       return this.stoppedEarly()
     }
     if (process.whyDown && this.starts === 0 && this.options.wasRunning) {
-      // No console saw it end: the events get the reason now.
-      this.become('failed', process.whyDown)
-      this.become('starting', null)
+      // No console observed the exit, so record its reason in the events now.
+      this.setState('failed', process.whyDown)
+      this.setState('starting', null)
     }
     this.process = process
     // An earlier console may have started it.
     this.startedWith = process.startedWith ?? this.options.start()
     this.starts += 1
     if (this.starts > 1) this.restarts += 1
-    const outcome = new Promise<Result<null, LifeCode>>((resolve) => (this.started = resolve))
-    const silence = this.watchSilence(process)
+    const outcome = new Promise<Result<null, LifecycleCode>>((resolve) => (this.resolveStart = resolve))
+    const watchdog = this.startWatchdog(process)
     process.onMessage((message) => {
-      silence.heard()
+      watchdog.reset()
       this.receive(process, message)
     })
     process.onMessage(this.options.onMessage)
-    process.onExit((exit) => this.ended(process, exit))
-    process.onReturn?.(() => {
-      if (this.process === null && this.isWanted()) void this.untilReady()
+    process.onExit((exit) => this.handleExit(process, exit))
+    process.onExternalRestart?.(() => {
+      if (this.process === null && this.shouldRun()) void this.untilReady()
     })
     if (this.intent !== 'look') this.configure(process)
     const result = await outcome
-    silence.close()
-    this.started = null
+    watchdog.close()
+    this.resolveStart = null
     if (result.ok || result.error.code !== 'port-in-use') return result
     const { host } = this.options
     const owner = await host.portOwner(this.port)
     const message = `Port ${this.port} on ${host.address} is in use${owner === null ? '' : ` by ${owner}`}.`
-    this.become('failed', message)
+    this.setState('failed', message)
     return fail(
       'port-in-use',
       message,
@@ -388,65 +391,69 @@ export class Node {
       })
     this.forced = null
     this.restartedTerm = null
-    // Before it opens a socket: faults that are in force hold from its first message on.
+    // Sent before it opens a socket, so that active faults apply from its first message.
     this.applyLinkRules()
     this.applyBehaviour()
     this.applyAddresses()
   }
 
-  /** Counted in beats: the time in which this console did not run itself does not count. */
-  private watchSilence(process: Agent): { heard(): void; close(): void } {
-    let silentMs = 0
+  /**
+   * Kills a process that sends nothing during startup. Counts timer ticks, so time during which the console itself was
+   * suspended is excluded.
+   */
+  private startWatchdog(process: Agent): { reset(): void; close(): void } {
+    let idleMs = 0
     const timer = setInterval(() => {
-      silentMs += AGENT_LIMITS.progressEveryMs
-      if (silentMs < AGENT_LIMITS.startSilenceMs) return
+      idleMs += AGENT_LIMITS.progressEveryMs
+      if (idleMs < AGENT_LIMITS.startSilenceMs) return
       clearInterval(timer)
       if (this.intent === 'look') return
       this.isStuck = true
       void process.signal('SIGKILL')
     }, AGENT_LIMITS.progressEveryMs)
-    return { heard: () => void (silentMs = 0), close: () => clearInterval(timer) }
+    return { reset: () => void (idleMs = 0), close: () => clearInterval(timer) }
   }
 
   private receive(process: Agent, message: FromAgent): void {
     if (this.process !== process) return
     if (message.kind === 'ready') {
-      if (this.current === 'starting') this.become('running', null)
-      this.started?.(ok(null))
+      if (this.current === 'starting') this.setState('running', null)
+      this.resolveStart?.(ok(null))
     } else if (message.kind === 'failed') {
-      this.failure = { code: LIFE_CODE[message.code], message: message.message, hint: message.hint }
-      this.become(stateAfter(this.failure), message.message)
+      this.failure = { code: LIFECYCLE_CODES[message.code], message: message.message, hint: message.hint }
+      this.setState(stateAfter(this.failure), message.message)
     } else if (message.kind === 'log') {
       this.options.log[message.level](`${this.startedWith.clusterId}/${this.nodeId}: ${message.text}`)
     }
   }
 
-  private ended(process: Agent, exit: AgentExit): void {
+  private handleExit(process: Agent, exit: AgentExit): void {
     if (this.process !== process) return
     this.process = null
-    if (this.intent === 'stop') this.become('stopped', null)
-    else if (this.intent === 'kill') this.become('killed', null)
-    else if (this.failure) this.become(stateAfter(this.failure), this.failure.message)
+    if (this.intent === 'stop') this.setState('stopped', null)
+    else if (this.intent === 'kill') this.setState('killed', null)
+    else if (this.failure) this.setState(stateAfter(this.failure), this.failure.message)
     else if (this.isStuck)
-      this.become(
+      this.setState(
         'failed',
         `The process said nothing for ${AGENT_LIMITS.startSilenceMs / 1000} s while it started, and was ended.`,
       )
-    else if (exit.why !== undefined) this.become('failed', exit.why)
-    else if (this.goesOn && exit.code === 0) this.become('stopped', 'Another console has stopped it.')
-    else if (exit.signal === 'SIGKILL') this.become('killed', 'The process was killed from outside (SIGKILL).')
-    else this.become('failed', `The process ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`)
+    else if (exit.why !== undefined) this.setState('failed', exit.why)
+    else if (this.outlivesConsole && exit.code === 0) this.setState('stopped', 'Another console has stopped it.')
+    else if (exit.signal === 'SIGKILL') this.setState('killed', 'The process was killed from outside (SIGKILL).')
+    else
+      this.setState('failed', `The process ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`)
     const failure = this.failure ?? {
       code: 'start-failed',
-      message: this.why ?? `Node ${this.nodeId} was ${this.current} while it started.`,
+      message: this.stateReason ?? `Node ${this.nodeId} was ${this.current} while it started.`,
     }
-    this.started?.({ ok: false, error: failure })
+    this.resolveStart?.({ ok: false, error: failure })
     for (const waiter of this.exitWaiters.splice(0)) waiter()
-    if (exit.why !== undefined && this.intent === 'run') this.comeBack()
+    if (exit.why !== undefined && this.intent === 'run') this.retryAfterHostOutage()
   }
 
-  /** True once the process is gone; false after the time given. */
-  private exited(withinMs: number): Promise<boolean> {
+  /** Resolves with true once the process has exited, or false after `withinMs`. */
+  private waitForExit(withinMs: number): Promise<boolean> {
     if (!this.process) return Promise.resolve(true)
     return new Promise((resolve) => {
       const timer = setTimeout(() => resolve(false), withinMs)

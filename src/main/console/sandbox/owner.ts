@@ -1,29 +1,29 @@
-/** What the domain, each cluster in it, and each node is given by its owner. */
+/** The dependencies that `ManagedClusters`, each cluster and each node receive from their owner. */
 import type { Behaviour, FromAgent, LinkRule, NodeStart, ToAgent } from '../../../contract/agent'
 import type { LoadSample, LoadState } from '../../../contract/load'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import type { Log } from '../../../contract/ports'
 import type { Result } from '../../../core/base'
 import type { MemberKind } from '../../../core/machine'
 import type { NodeObservation } from '../../../core/observation'
 import type { Folder, Host, HostCode } from '../hosts'
-import type { ClusterFile, HostOf, Placed } from './cluster-file'
+import type { ClusterFile, HostOf, PlacedMember } from './cluster-file'
 
-/** Returns the name of what a member fails together with; null if there is nothing. */
-type ZoneOf = (clusterId: string, member: Placed) => string | null
+/** Returns a member's failure domain, or null if it has none. */
+type ZoneOf = (clusterId: string, member: PlacedMember) => string | null
 
-export interface SandboxOptions {
-  /** Holds one folder for each cluster. */
+export interface ManagedClustersOptions {
+  /** Parent directory of the cluster folders. */
   readonly directory: string
   readonly hostOf: HostOf
   readonly zoneOf: ZoneOf
   readonly log: Log
-  /** Console clock, milliseconds since 1970. */
+  /** Console clock, in Unix milliseconds. */
   readonly nowMs: () => number
-  /** One node's word, or its silence. */
+  /** Receives each observation of a node, including failed polls. */
   readonly onObservation: (observation: NodeObservation) => void
-  readonly onState: (state: SandboxState) => void
-  /** Nodes came or went. */
+  readonly onState: (state: ManagedClusterState) => void
+  /** Called when nodes are added or removed. */
   readonly onMembers: (clusterId: string) => void
   readonly onLoadState: (state: LoadState) => void
   readonly onLoadSample: (clusterId: string, sample: LoadSample) => void
@@ -31,7 +31,7 @@ export interface SandboxOptions {
 
 export interface ClusterOptions {
   readonly file: ClusterFile
-  /** The cluster's own folder, on the console's machine. */
+  /** The cluster's folder on the local machine. */
   readonly home: Folder
   readonly hostOf: HostOf
   readonly zoneOf: ZoneOf
@@ -39,47 +39,47 @@ export interface ClusterOptions {
   readonly nowMs: () => number
   readonly onState: (clusterId: string) => void
   readonly onObservation: (observation: NodeObservation) => void
-  /** Nodes came or went, or are members of another kind: the file is to be written. */
+  /** Called when nodes are added, removed or change kind, so the cluster file must be written. */
   readonly onNodes: () => void
-  /** Writes the file as it is now. */
+  /** Writes the current cluster file. */
   readonly write: () => Promise<Result<null, HostCode>>
-  /** Takes over what another console has made of the cluster. Returns whether there was anything. */
-  readonly follow: () => Promise<boolean>
-  /** Resolves once the other consoles can see what was changed, or after a while. */
-  readonly published: () => Promise<void>
+  /** Applies changes made by another console. Returns true if there were any. */
+  readonly syncFromManifests: () => Promise<boolean>
+  /** Resolves once the changes are visible to other consoles, or after a timeout. */
+  readonly awaitPublished: () => Promise<void>
   /** Returns all clusters of this console. */
   readonly clusters: () => readonly ClusterFile[]
 }
 
 export interface NodeOptions {
-  /** What it is started with; asked for at every start. Who and where it is stays the same. */
+  /** Returns the start message. Called on every start; the node's id and address never change. */
   readonly start: () => NodeStart
-  /** Where it runs. */
+  /** The host that it runs on. */
   readonly host: Host
   readonly log: Log
   readonly nowMs: () => number
-  /** Its cluster was running when this console found it. */
+  /** True if its cluster was running when this console loaded it. */
   readonly wasRunning: boolean
-  /** The state, the pid or the reason changed. */
+  /** Called when the state, PID or reason changes. */
   readonly onState: () => void
-  /** Every message of its process. */
+  /** Receives every message from its process. */
   readonly onMessage: (message: FromAgent) => void
-  /** What kind of member it is, as far as is remembered. */
+  /** Returns its stored member kind. */
   readonly member: () => MemberKind
-  /** The rules that hold for it now; asked for at every start. */
+  /** Returns its current link rules. Called on every start. */
   readonly linkRules: () => readonly LinkRule[]
-  /** What it does to the others, where it may lie; asked for at every start. */
+  /** Returns its Byzantine behaviour, in protocols that support it. Called on every start. */
   readonly behaviour: () => Behaviour
-  /** The others go on without it: it must not start again. */
+  /** Returns true if it was declared lost and must not start again. */
   readonly isLost: () => boolean
-  /** Its host ended and is back. Returns whether the node is still wanted there. */
-  readonly mayReturn: () => Promise<boolean>
-  /** Where the members of the cluster are now; asked for at every start. */
+  /** Returns true if the node should still run after its host has come back from an outage. */
+  readonly mayRestart: () => Promise<boolean>
+  /** Returns the current member addresses. Called on every start. */
   readonly addresses: () => Omit<Extract<ToAgent, { kind: 'members' }>, 'kind'>
 }
 
-export interface OwnedCluster {
-  /** As it is now; `options.file` is how it was found. */
+export interface ClusterContext {
+  /** The current cluster file. `options.file` is the one originally loaded. */
   readonly file: ClusterFile
   readonly options: ClusterOptions
 }

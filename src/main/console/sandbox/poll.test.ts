@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { RouteBreak } from '../../../contract/reach'
-import { silentObservation, type NodeObservation, type Vitals } from '../../../core/observation'
+import type { SshRouteFailure } from '../../../contract/reach'
+import { unreachableObservation, type NodeObservation, type MemberMetrics } from '../../../core/observation'
 import { DEFAULT_THRESHOLDS } from '../../../core/observe'
 import type { Node } from './node'
-import { askRound, NodePoll } from './poll'
+import { pollRound, NodePoller } from './poll'
 
 it('a quiet node is asked in every second round, until it has a request', async () => {
   vi.useFakeTimers()
@@ -15,17 +15,17 @@ it('a quiet node is asked in every second round, until it has a request', async 
     atMs: 0,
     source: { endpoint: 'n1', path: 'process' },
   } as const
-  let vitals: Vitals = { 'requests-per-second': 0 }
+  let vitals: MemberMetrics = { 'requests-per-second': 0 }
   const post = ({ id }: { id: number }) =>
     setTimeout(() =>
       poll.receive({
         kind: 'observation',
         id,
-        observation: { ...silentObservation(about, 'unknown', ''), reachability: 'ok', vitals },
+        observation: { ...unreachableObservation(about, 'unknown', ''), reachability: 'ok', vitals },
       }),
     )
   const onObservation = vi.fn()
-  const poll: NodePoll = new NodePoll({
+  const poll: NodePoller = new NodePoller({
     clusterId: 'c',
     node: { ...about, state: 'running', host: {}, post } as unknown as Node,
     nowMs: Date.now,
@@ -34,7 +34,7 @@ it('a quiet node is asked in every second round, until it has a request', async 
   async function answersIn(rounds: number, everyMs: number): Promise<number> {
     onObservation.mockClear()
     for (let round = 0; round < rounds; round++) {
-      askRound([poll])
+      pollRound([poll])
       await vi.advanceTimersByTimeAsync(everyMs)
     }
     return onObservation.mock.calls.length
@@ -51,8 +51,8 @@ it('a lost route is reported before the last answer of a quiet node is stale, an
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const about = { clusterId: 'c', nodeId: 'n1', name: 'n1', atMs: 0, source: { endpoint: 'n1', path: 'ssh' } } as const
-  const observation: NodeObservation = { ...silentObservation(about, 'unknown', ''), reachability: 'ok' }
-  let lost: RouteBreak | null = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
+  const observation: NodeObservation = { ...unreachableObservation(about, 'unknown', ''), reachability: 'ok' }
+  let lost: SshRouteFailure | null = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
   const post = ({ id }: { id: number }) =>
     lost !== null || setTimeout(() => poll.receive({ kind: 'observation', id, observation }))
   const route = {
@@ -62,7 +62,7 @@ it('a lost route is reported before the last answer of a quiet node is stale, an
   }
   const seen: NodeObservation[] = []
   const node = { ...about, state: 'running', host: { route }, post } as unknown as Node
-  const poll: NodePoll = new NodePoll({
+  const poll: NodePoller = new NodePoller({
     clusterId: 'c',
     node,
     nowMs: Date.now,
@@ -73,6 +73,6 @@ it('a lost route is reported before the last answer of a quiet node is stale, an
   await vi.advanceTimersByTimeAsync(DEFAULT_THRESHOLDS.staleAfterMs - 1_000)
   expect(seen).toMatchObject([{ reachability: 'tunnel-down', unreachedHost: 'jump1' }])
   lost = null
-  poll.ask()
+  poll.poll()
   await vi.waitFor(() => expect(seen.map(({ reachability }) => reachability)).toEqual(['tunnel-down', 'ok']))
 })

@@ -1,279 +1,283 @@
-/** Asks one node over its control channel what it says, and never waits for another node. */
+/** Polls one node over its control channel, independently of all other nodes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FromAgent } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
-import type { RouteBreak } from '../../../contract/reach'
+import type { SshRouteFailure } from '../../../contract/reach'
 import { diff } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
-import { NO_SPACE, silentObservation } from '../../../core/observation'
+import { NO_SPACE, unreachableObservation } from '../../../core/observation'
 import { provenOffsetMs } from '../../../core/series'
 import type { Route } from '../hosts'
-import { SANDBOX_LIMITS } from './limits'
+import { MANAGED_LIMITS } from './limits'
 import type { Node } from './node'
 
-export interface PollOptions {
+export interface NodePollerOptions {
   readonly clusterId: string
   readonly node: Node
   readonly nowMs: () => number
   readonly onObservation: (observation: NodeObservation) => void
 }
 
-interface Asked {
+interface PendingPoll {
   readonly id: number
-  /** performance.now() */
+  /** From `performance.now()`. */
   readonly sentAtMs: number
   deadline: NodeJS.Timeout
-  /** The deadline passed: silence was reported. */
+  /** True once the deadline has passed and the missing response was reported. */
   late: boolean
 }
 
 /**
- * A node is quiet after this time without a request or a change. A round is left out only where rounds are at most
+ * A node is quiet after `afterMs` without a client request or state change. Rounds are skipped only if they are at most
  * `roundMsMax` apart.
  */
 const QUIET = { afterMs: 10_000, roundMsMax: 750 } as const
 
 /**
- * The share of a node's time to answer that its host gets afterwards. Both together stay below the age at which answers
- * are stale.
+ * Timeout of the route check, as a fraction of the poll timeout. Their sum stays below the age at which observations
+ * become stale.
  */
 const ROUTE_SHARE = 0.75
 const CONNECTING = 'The console is connecting to its host.'
 
 /**
- * One round of a cluster. While all its nodes are quiet, every second round is left out: answering is most of what they
- * cost.
+ * Runs one poll round for a cluster. While all nodes are quiet, every other round is skipped, because responding is
+ * most of their cost.
  */
-export function askRound(polls: readonly NodePoll[]): void {
-  const isLeftOut = polls.every((poll) => poll.mayWait())
-  for (const poll of polls) {
-    poll.hasWaited = isLeftOut
-    if (!isLeftOut) poll.ask()
+export function pollRound(pollers: readonly NodePoller[]): void {
+  const isSkipped = pollers.every((poller) => poller.canSkipRound())
+  for (const poller of pollers) {
+    poller.skippedLastRound = isSkipped
+    if (!isSkipped) poller.poll()
   }
 }
 
-export class NodePoll {
-  /** The last round was left out. */
-  hasWaited = false
-  /** The last answer without its figures, and since when it has been the same (performance.now()). */
-  private same: { readonly gist: unknown; readonly sinceMs: number } | null = null
-  private readonly options: PollOptions
-  private isOn = false
-  private soon: NodeJS.Timeout | null = null
-  private asked: Asked | null = null
+export class NodePoller {
+  skippedLastRound = false
+  /** The last response without its metrics, and since when it has been unchanged (`performance.now()`). */
+  private unchanged: { readonly gist: unknown; readonly sinceMs: number } | null = null
+  private readonly options: NodePollerOptions
+  private isActive = false
+  private scheduledPoll: NodeJS.Timeout | null = null
+  private pending: PendingPoll | null = null
   private sequence = 0
-  /** What was last found wrong with the route to its host; null once the node is asked over a working one. */
-  private lastBreak: RouteBreak | null = null
+  /** The last route failure to its host. Null once the node is polled over a working route. */
+  private lastBreak: SshRouteFailure | null = null
   private isChecking = false
   /**
-   * Until then a node that was left running is not reported as unknown: its first answer would look like a change. By
-   * `performance.now()`.
+   * Until this time (`performance.now()`), a node left running is not reported as unknown, since its first response
+   * would look like a state change.
    */
   private graceEndsAtMs: number
-  private lastAskedAtMs = -Infinity
-  /** How long an answer may take before silence is reported: longer for a node that has just answered slowly. */
-  private patienceMs: number = AGENT_LIMITS.observeTimeoutMs
+  private lastPolledAtMs = -Infinity
+  /** Current poll timeout. Longer after a slow response. */
+  private timeoutMs: number = AGENT_LIMITS.observeTimeoutMs
 
-  constructor(options: PollOptions) {
+  constructor(options: NodePollerOptions) {
     this.options = options
-    this.graceEndsAtMs = options.node.isUnseen ? performance.now() + SANDBOX_LIMITS.connectGraceMs : 0
+    this.graceEndsAtMs = options.node.isStateUnknown ? performance.now() + MANAGED_LIMITS.connectGraceMs : 0
   }
 
   start(): void {
-    this.isOn = true
-    this.ask()
+    this.isActive = true
+    this.poll()
   }
 
   stop(): void {
-    this.isOn = false
-    if (this.soon) clearTimeout(this.soon)
-    if (this.asked) clearTimeout(this.asked.deadline)
-    this.soon = this.asked = null
+    this.isActive = false
+    if (this.scheduledPoll) clearTimeout(this.scheduledPoll)
+    if (this.pending) clearTimeout(this.pending.deadline)
+    this.scheduledPoll = this.pending = null
   }
 
-  /** The state of the process changed: what was asked of the old process is void, and what is known is told at once. */
+  /** Handles a process state change: drops the request to the old process and reports the new state immediately. */
   stateChanged(): void {
-    if (!this.isOn) return
-    if (this.options.node.state !== 'paused' && this.asked) {
-      clearTimeout(this.asked.deadline)
-      this.asked = null
+    if (!this.isActive) return
+    if (this.options.node.state !== 'paused' && this.pending) {
+      clearTimeout(this.pending.deadline)
+      this.pending = null
     }
-    this.ask()
+    this.poll()
   }
 
   receive(message: FromAgent): void {
-    if (!this.isOn) return
-    if (message.kind === 'changed') this.askSoon()
-    else if (message.kind === 'observation') this.answered(message.id, message.observation)
+    if (!this.isActive) return
+    if (message.kind === 'changed') this.pollSoon()
+    else if (message.kind === 'observation') this.handleResponse(message.id, message.observation)
   }
 
-  /** As soon as the answer under way, if there is one, has come. */
-  askSoon(): void {
-    if (this.soon) return
-    const waitMs = Math.max(0, this.lastAskedAtMs + SANDBOX_LIMITS.changedObserveEveryMs - performance.now())
-    this.soon = setTimeout(() => {
-      this.soon = null
-      // An answer under way may be older than the change.
-      if (this.asked && !this.asked.late) this.askSoon()
-      else this.ask()
+  /** Polls as soon as any pending response has arrived. */
+  pollSoon(): void {
+    if (this.scheduledPoll) return
+    const waitMs = Math.max(0, this.lastPolledAtMs + MANAGED_LIMITS.changedObserveEveryMs - performance.now())
+    this.scheduledPoll = setTimeout(() => {
+      this.scheduledPoll = null
+      // A pending response may predate the change.
+      if (this.pending && !this.pending.late) this.pollSoon()
+      else this.poll()
     }, waitMs || 1)
   }
 
-  mayWait(): boolean {
+  canSkipRound(): boolean {
     const nowMs = performance.now()
     const isQuiet =
-      this.same !== null && nowMs - this.same.sinceMs >= QUIET.afterMs && this.options.node.state === 'running'
-    return isQuiet && !this.hasWaited && this.asked === null && nowMs - this.lastAskedAtMs <= QUIET.roundMsMax
+      this.unchanged !== null &&
+      nowMs - this.unchanged.sinceMs >= QUIET.afterMs &&
+      this.options.node.state === 'running'
+    return isQuiet && !this.skippedLastRound && this.pending === null && nowMs - this.lastPolledAtMs <= QUIET.roundMsMax
   }
 
-  /** One that is still being asked is not asked again. */
-  ask(): void {
+  /** Polls the node, unless a request is still pending. */
+  poll(): void {
     const { node } = this.options
-    if (node.isUnseen) return this.tellUnseen()
-    if (node.state !== 'running' && node.state !== 'paused') return this.tellAbsence()
-    if (this.asked) {
-      if (!this.asked.late) return
-      // One unread request at most: a paused process must not find a pipe full of them.
-      this.tellSilence()
-      if (performance.now() - this.asked.sentAtMs < SANDBOX_LIMITS.observeRepeatAfterMs) return
+    if (node.isStateUnknown) return this.reportNotConnected()
+    if (node.state !== 'running' && node.state !== 'paused') return this.reportNotRunning()
+    if (this.pending) {
+      if (!this.pending.late) return
+      // At most one pending request, so that a paused process does not resume to a full pipe.
+      this.reportNoResponse()
+      if (performance.now() - this.pending.sentAtMs < MANAGED_LIMITS.observeRepeatAfterMs) return
     }
     this.sequence += 1
     const id = this.sequence
     if (!node.post({ kind: 'observe', id })) return
-    this.lastAskedAtMs = performance.now()
-    this.asked = { id, sentAtMs: this.lastAskedAtMs, deadline: this.deadline(id), late: this.asked?.late ?? false }
+    this.lastPolledAtMs = performance.now()
+    this.pending = { id, sentAtMs: this.lastPolledAtMs, deadline: this.deadline(id), late: this.pending?.late ?? false }
   }
 
   private deadline(id: number): NodeJS.Timeout {
-    const dueAtMs = performance.now() + this.patienceMs
+    const dueAtMs = performance.now() + this.timeoutMs
     return setTimeout(() => {
-      const { asked } = this
-      if (asked?.id !== id) return
-      // It is the console that did not run meanwhile: the answer may be there, unread.
-      if (performance.now() - dueAtMs > SANDBOX_LIMITS.ownDelayMs) {
-        asked.deadline = this.deadline(id)
+      const { pending } = this
+      if (pending?.id !== id) return
+      // The console itself was stalled, so the response may be waiting unread.
+      if (performance.now() - dueAtMs > MANAGED_LIMITS.ownDelayMs) {
+        pending.deadline = this.deadline(id)
         return
       }
-      // An answer that has arrived is read after the timers of this turn.
+      // A response that has already arrived is read after this event loop iteration's timers.
       setImmediate(() => {
-        if (this.asked !== asked) return
-        asked.late = true
-        this.tellSilence()
+        if (this.pending !== pending) return
+        pending.late = true
+        this.reportNoResponse()
       })
-    }, this.patienceMs)
+    }, this.timeoutMs)
   }
 
-  private answered(id: number, said: NodeObservation): void {
-    const { asked } = this
-    if (asked?.id !== id) return
-    clearTimeout(asked.deadline)
-    this.asked = this.lastBreak = null
+  private handleResponse(id: number, reported: NodeObservation): void {
+    const { pending } = this
+    if (pending?.id !== id) return
+    clearTimeout(pending.deadline)
+    this.pending = this.lastBreak = null
     this.graceEndsAtMs = 0
-    const waitedMs = performance.now() - asked.sentAtMs
-    this.patienceMs = Math.min(
+    const waitedMs = performance.now() - pending.sentAtMs
+    this.timeoutMs = Math.min(
       Math.max(AGENT_LIMITS.observeTimeoutMs, 2 * waitedMs),
-      SANDBOX_LIMITS.observePatienceMaxMs,
+      MANAGED_LIMITS.observePatienceMaxMs,
     )
-    // It was paused and lives again: how long that took is no round trip.
-    if (asked.late && waitedMs > SANDBOX_LIMITS.observePatienceMaxMs) return this.ask()
-    const gist = [
-      said.groups.map(({ role, fence, log }) => [role, fence, log]),
-      said.links.map(({ connected }) => connected),
+    // The node was paused and has resumed, so this wait is not an RTT.
+    if (pending.late && waitedMs > MANAGED_LIMITS.observePatienceMaxMs) return this.poll()
+    const fingerprint = [
+      reported.groups.map(({ role, fence, log }) => [role, fence, log]),
+      reported.links.map(({ connected }) => connected),
     ]
-    if (said.vitals?.['requests-per-second'] !== 0 || diff(this.same?.gist, gist) !== undefined)
-      this.same = { gist, sinceMs: performance.now() }
+    if (reported.vitals?.['requests-per-second'] !== 0 || diff(this.unchanged?.gist, fingerprint) !== undefined)
+      this.unchanged = { gist: fingerprint, sinceMs: performance.now() }
     const rttMs = Math.round(waitedMs * 1000) / 1000
-    const about = this.about()
-    // The node read its clock at some time of the wait, which includes the console's own delay.
-    const aheadMs = said.atMs - about.atMs
-    const vitals = said.vitals && { ...said.vitals, 'clock-offset-ms': provenOffsetMs(aheadMs, aheadMs + waitedMs + 1) }
-    this.options.onObservation({ ...said, ...about, rttMs, ...(vitals && { vitals }) })
+    const about = this.identity()
+    // The node read its clock at some point during the wait, which includes the console's own delay.
+    const aheadMs = reported.atMs - about.atMs
+    const vitals = reported.vitals && {
+      ...reported.vitals,
+      'clock-offset-ms': provenOffsetMs(aheadMs, aheadMs + waitedMs + 1),
+    }
+    this.options.onObservation({ ...reported, ...about, rttMs, ...(vitals && { vitals }) })
   }
 
-  private about(): Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'> {
+  private identity(): Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'> {
     const { clusterId, node, nowMs } = this.options
     return { clusterId, nodeId: node.nodeId, name: node.nodeId, atMs: nowMs(), source: node.source }
   }
 
-  /** On another host, silence counts against the node only if the host answers meanwhile. */
-  private tellSilence(): void {
+  /** Reports a missing response. On a remote host it counts against the node only if the host itself responds. */
+  private reportNoResponse(): void {
     const route = this.options.node.host.route
-    if (route === undefined) this.tellTimeout()
-    else void this.explainSilence(route)
+    if (route === undefined) this.reportTimeout()
+    else void this.diagnoseNoResponse(route)
   }
 
-  private async explainSilence(route: Route): Promise<void> {
+  private async diagnoseNoResponse(route: Route): Promise<void> {
     const found = await this.checkRoute(route)
-    const { asked } = this
-    if (found === undefined || asked?.late !== true) return
-    if (found !== null) return this.tellBreak(found)
-    if (this.lastBreak === null && route.connectedAtMs <= asked.sentAtMs) return this.tellTimeout()
-    // The route is back, and the request may have been lost with it.
-    clearTimeout(asked.deadline)
-    this.asked = this.lastBreak = null
-    this.ask()
+    const { pending } = this
+    if (found === undefined || pending?.late !== true) return
+    if (found !== null) return this.reportRouteFailure(found)
+    if (this.lastBreak === null && route.connectedAtMs <= pending.sentAtMs) return this.reportTimeout()
+    // The route has recovered, and the request may have been lost while it was down.
+    clearTimeout(pending.deadline)
+    this.pending = this.lastBreak = null
+    this.poll()
   }
 
-  /** Returns undefined if a check is under way already, or nobody waits for it any longer. */
-  private async checkRoute(route: Route): Promise<RouteBreak | null | undefined> {
+  /** Checks the route. Returns undefined if a check is already running or the poller has stopped. */
+  private async checkRoute(route: Route): Promise<SshRouteFailure | null | undefined> {
     if (this.isChecking) return undefined
     this.isChecking = true
-    const found = await route.findBreak(ROUTE_SHARE * this.patienceMs)
-    // After a short break the host's reply overtakes that of the node.
-    if (found === null) await sleep(SANDBOX_LIMITS.changedObserveEveryMs)
+    const found = await route.findBreak(ROUTE_SHARE * this.timeoutMs)
+    // After a brief outage, the host's response arrives before the node's.
+    if (found === null) await sleep(MANAGED_LIMITS.changedObserveEveryMs)
     this.isChecking = false
-    return this.isOn ? found : undefined
+    return this.isActive ? found : undefined
   }
 
-  private tellTimeout(): void {
+  private reportTimeout(): void {
     const paused = this.options.node.state === 'paused'
     const reason = paused
       ? 'The process is paused and does not answer.'
-      : `It did not answer within ${Math.round(this.patienceMs)} ms.`
-    this.options.onObservation(silentObservation(this.about(), 'timeout', reason))
+      : `It did not answer within ${Math.round(this.timeoutMs)} ms.`
+    this.options.onObservation(unreachableObservation(this.identity(), 'timeout', reason))
   }
 
-  private tellBreak(found: RouteBreak): void {
+  private reportRouteFailure(found: SshRouteFailure): void {
     this.lastBreak = found
     this.options.onObservation({
-      ...silentObservation(this.about(), 'tunnel-down', found.message),
+      ...unreachableObservation(this.identity(), 'tunnel-down', found.message),
       unreachedHost: found.host,
     })
   }
 
-  private tellUnseen(): void {
+  private reportNotConnected(): void {
     const { node } = this.options
     const { route } = node.host
     if (route === undefined || (node.reason === null && performance.now() < this.graceEndsAtMs))
-      return this.tellUnknown(node.reason ?? CONNECTING)
+      return this.reportUnknown(node.reason ?? CONNECTING)
     void this.checkRoute(route).then((found) => {
-      if (found === undefined || !node.isUnseen) return
-      // The route may be back before the node is tried again.
+      if (found === undefined || !node.isStateUnknown) return
+      // The route may recover before the node is retried.
       const cause = found ?? this.lastBreak
-      if (cause === null) this.tellUnknown(node.reason ?? CONNECTING)
-      else this.tellBreak(cause)
+      if (cause === null) this.reportUnknown(node.reason ?? CONNECTING)
+      else this.reportRouteFailure(cause)
     })
   }
 
-  private tellUnknown(reason: string): void {
+  private reportUnknown(reason: string): void {
     if (performance.now() >= this.graceEndsAtMs || this.options.node.reason !== null)
-      this.options.onObservation(silentObservation(this.about(), 'unknown', reason))
+      this.options.onObservation(unreachableObservation(this.identity(), 'unknown', reason))
   }
 
-  private tellAbsence(): void {
+  private reportNotRunning(): void {
     const { node, onObservation } = this.options
-    if (node.goesOn && node.state === 'starting' && node.runsWith === null && node.reason === null)
-      this.tellUnknown(CONNECTING)
-    else if (node.state === 'starting') this.tellUnknown(node.reason ?? 'The process is starting.')
+    if (node.outlivesConsole && node.state === 'starting' && node.runsWith === null && node.reason === null)
+      this.reportUnknown(CONNECTING)
+    else if (node.state === 'starting') this.reportUnknown(node.reason ?? 'The process is starting.')
     else if (node.state === 'stopped')
-      onObservation(silentObservation(this.about(), 'stopped', node.reason ?? 'The process was stopped.'))
+      onObservation(unreachableObservation(this.identity(), 'stopped', node.reason ?? 'The process was stopped.'))
     else if (node.state === 'damaged')
-      onObservation(silentObservation(this.about(), 'damaged', node.reason ?? 'Its log is damaged.'))
+      onObservation(unreachableObservation(this.identity(), 'damaged', node.reason ?? 'Its log is damaged.'))
     else if (node.failure?.code === NO_SPACE)
       onObservation({
-        ...silentObservation(this.about(), 'ended', node.failure.message),
+        ...unreachableObservation(this.identity(), 'ended', node.failure.message),
         alarms: [{ code: NO_SPACE, text: node.failure.message }],
       })
-    else onObservation(silentObservation(this.about(), 'ended', node.reason ?? 'The process was killed.'))
+    else onObservation(unreachableObservation(this.identity(), 'ended', node.reason ?? 'The process was killed.'))
   }
 }

@@ -1,12 +1,12 @@
 import { expect, test, vi } from 'vitest'
 import { fail, ok } from '../../../core/base'
-import { madeUpHost, sandboxIn } from './agents.fixture'
+import { fakeHost, managedClustersIn } from './agents.fixture'
 import type { ClusterFile, ClusterFileMember, HostOf } from './cluster-file'
 import { choosePort } from './ports'
 
 const NGINX_PORT = 8_080
 const hostOf: HostOf = ({ host }) =>
-  madeUpHost('/nowhere', async () => fail('start-failed', 'Nothing is started here.'), {
+  fakeHost('/nowhere', async () => fail('start-failed', 'Nothing is started here.'), {
     ...host,
     portOwner: async () => 'process 12 (nginx)',
     holdPort: async (port) => (port === NGINX_PORT ? fail('port-in-use', 'listen EADDRINUSE') : ok(null)),
@@ -43,7 +43,7 @@ test.each([
 
 test('a cluster whose port is taken is not created, and its host is let go', async () => {
   const host = { ...hostOf(on('db1')), close: vi.fn() }
-  const created = await sandboxIn('/nowhere', () => host).create('west', 3, 'raft', undefined, {
+  const created = await managedClustersIn('/nowhere', () => host).create('west', 3, 'raft', undefined, {
     places: [{ name: 'db1', address: 'db1', directory: '/clusters' }],
     port: NGINX_PORT - 2,
   })

@@ -1,19 +1,19 @@
-/** Which port a new member listens on. */
+/** Chooses the port of a new member. */
 import { fail, ok, type Result } from '../../../core/base'
 import { PORT_MAX } from '../../../contract/fields'
 import type { HostCode } from '../hosts'
-import type { ClusterFile, ClusterFileMember, HostOf, Placed } from './cluster-file'
+import type { ClusterFile, ClusterFileMember, HostOf, PlacedMember } from './cluster-file'
 
-/** 0.0.0.0 and :: in every spelling that the system takes, such as 0x0. */
+/** Matches 0.0.0.0 and :: in every notation that the system accepts, such as 0x0. */
 const ALL_ADDRESSES = /^([0:]+ffff:)?(0x|[0.:])+(%.*)?$/i
 
 /**
- * Returns any free port, unless the cluster has a fixed one: then that one, or the next that none of its members has on
- * the same host.
- * @param clusters all of this console: a stopped member does not listen, and needs its port again
+ * Returns any free port or, if the cluster has a fixed port, the first from there that none of its members uses on the
+ * same host.
+ * @param clusters all clusters of this console: a stopped member is not listening but still needs its port
  */
 export async function choosePort(
-  member: Placed,
+  member: PlacedMember,
   cluster: Pick<ClusterFile, 'port' | 'nodes'>,
   clusters: readonly ClusterFile[],
   hostOf: HostOf,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { ClusterFile } from './cluster-file'
-import { Proofs } from './proofs'
+import { MisbehaviourProofs } from './proofs'
 
 it('what is in the file of a cluster and proves nothing is dropped', () => {
   let file = {
@@ -9,12 +9,12 @@ it('what is in the file of a cluster and proves nothing is dropped', () => {
     publicKeys: [],
     proofs: ['', 'AAAA', 'not base64'].map((proof, i) => ({ nodeId: `n${i + 1}`, text: 'It lied.', proof })),
   } as unknown as ClusterFile
-  new Proofs({
+  new MisbehaviourProofs({
     file: () => file,
-    remember: (next) => {
+    updateFile: (next) => {
       file = next
     },
     nowMs: () => 0,
-  }).check()
+  }).dropInvalid()
   expect(file.proofs).toBeUndefined()
 })

@@ -1,75 +1,75 @@
 /**
- * What members of a PBFT cluster proved of each other. A proof holds for ever, and not on the word of who shows it: it
- * is checked here with the keys of the cluster. What does not hold stays an accusation, which may be invented, and
- * fades.
+ * Proofs of misbehaviour among PBFT members. A proof never expires and does not depend on trusting its reporter: it is
+ * verified here with the cluster's keys. An alarm without a valid proof remains an accusation, which may be fabricated
+ * and expires.
  */
 import { createPublicKey, verify } from 'node:crypto'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Alarm, NodeObservation } from '../../../core/observation'
 import { provenLiar } from '../../../core/pbft'
-import { AGENT_LIMITS, type LieProof } from '../../../contract/agent'
+import { AGENT_LIMITS, type MisbehaviourProof } from '../../../contract/agent'
 import type { ClusterFile } from './cluster-file'
 
-/** More are not remembered to have been checked. */
-const CHECKED_MAX = 1024
+/** Maximum number of cached verification results. */
+const CACHE_SIZE_MAX = 1024
 
-export interface ProofsHost {
+export interface ProofsContext {
   readonly file: () => ClusterFile
-  readonly remember: (file: ClusterFile) => void
+  readonly updateFile: (file: ClusterFile) => void
   readonly nowMs: () => number
 }
 
-export class Proofs {
-  private readonly host: ProofsHost
-  private readonly checked = new Map<string, string | null>()
+export class MisbehaviourProofs {
+  private readonly context: ProofsContext
+  private readonly cache = new Map<string, string | null>()
   private readonly trustedAtMs = new Map<string, number>()
 
-  constructor(host: ProofsHost) {
-    this.host = host
+  constructor(host: ProofsContext) {
+    this.context = host
   }
 
-  /** What a member says of others, as far as it may be believed. A new proof is remembered. */
-  judged({ alarms, atMs }: NodeObservation): readonly Alarm[] {
-    const file = this.host.file()
-    // An answer may have been on its way when its subject was trusted again.
-    const isOld = ({ about = '' }: Alarm): boolean =>
+  /** Returns a member's alarms with invalid proofs stripped, and stores any new valid proof. */
+  verifyAlarms({ alarms, atMs }: NodeObservation): readonly Alarm[] {
+    const file = this.context.file()
+    // A response may have been in flight when the accused member was trusted again.
+    const isStale = ({ about = '' }: Alarm): boolean =>
       atMs - (this.trustedAtMs.get(about) ?? -Infinity) < AGENT_LIMITS.observeTimeoutMs
-    const held = this.held(file, alarms).filter((alarm) => !isOld(alarm))
+    const verified = this.stripInvalidProofs(file, alarms).filter((alarm) => !isStale(alarm))
     const known = file.proofs ?? []
-    const proofs = withProofs(known, held)
-    if (proofs !== known) this.host.remember({ ...file, proofs: [...proofs] })
-    return held
+    const proofs = withProofs(known, verified)
+    if (proofs !== known) this.context.updateFile({ ...file, proofs: [...proofs] })
+    return verified
   }
 
-  /** Drops what is remembered and does not hold: the file may have been changed. */
-  check(): void {
-    const { proofs, ...rest } = this.host.file()
-    const held = proofs?.filter(({ nodeId, proof }) => this.liarOf(this.host.file(), proof) === nodeId)
-    if (held?.length !== proofs?.length)
-      this.host.remember(held === undefined || held.length === 0 ? rest : { ...rest, proofs: held })
+  /** Drops stored proofs that fail verification, since the file may have been modified. */
+  dropInvalid(): void {
+    const { proofs, ...rest } = this.context.file()
+    const verified = proofs?.filter(({ nodeId, proof }) => this.culpritOf(this.context.file(), proof) === nodeId)
+    if (verified?.length !== proofs?.length)
+      this.context.updateFile(verified === undefined || verified.length === 0 ? rest : { ...rest, proofs: verified })
   }
 
   trust(nodeId: string): Result<null, 'wrong-state'> {
-    const { proofs = [], ...rest } = this.host.file()
-    const left = proofs.filter((proof) => proof.nodeId !== nodeId)
-    if (left.length === proofs.length) return fail('wrong-state', `Nothing is proved against ${nodeId}.`)
-    this.trustedAtMs.set(nodeId, this.host.nowMs())
-    this.host.remember(left.length === 0 ? rest : { ...rest, proofs: left })
+    const { proofs = [], ...rest } = this.context.file()
+    const remaining = proofs.filter((proof) => proof.nodeId !== nodeId)
+    if (remaining.length === proofs.length) return fail('wrong-state', `Nothing is proved against ${nodeId}.`)
+    this.trustedAtMs.set(nodeId, this.context.nowMs())
+    this.context.updateFile(remaining.length === 0 ? rest : { ...rest, proofs: remaining })
     return ok(null)
   }
 
-  /** Alarms with the proofs that hold, and no others. */
-  private held(file: ClusterFile, alarms: readonly Alarm[]): readonly Alarm[] {
+  /** Returns the alarms with only their valid proofs. */
+  private stripInvalidProofs(file: ClusterFile, alarms: readonly Alarm[]): readonly Alarm[] {
     return alarms.map((alarm) => {
       const { proof, ...accusation } = alarm
-      return proof === undefined || (alarm.about !== undefined && this.liarOf(file, proof) === alarm.about)
+      return proof === undefined || (alarm.about !== undefined && this.culpritOf(file, proof) === alarm.about)
         ? alarm
         : accusation
     })
   }
 
-  private liarOf({ clusterId, founders, publicKeys = [] }: ClusterFile, proof: string): string | null {
-    const known = this.checked.get(proof)
+  private culpritOf({ clusterId, founders, publicKeys = [] }: ClusterFile, proof: string): string | null {
+    const known = this.cache.get(proof)
     if (known !== undefined) return known
     const keys = new Map(publicKeys.map(({ nodeId, key }) => [nodeId, key]))
     const isSigned = (nodeId: string, bytes: Uint8Array, signature: Uint8Array): boolean => {
@@ -84,20 +84,22 @@ export class Proofs {
         )
       )
     }
-    const liar = provenLiar(
+    const culprit = provenLiar(
       clusterId,
       founders.map(({ nodeId }) => nodeId),
       isSigned,
       Buffer.from(proof, 'base64'),
     )
-    if (this.checked.size >= CHECKED_MAX) this.checked.clear()
-    this.checked.set(proof, liar)
-    return liar
+    if (this.cache.size >= CACHE_SIZE_MAX) this.cache.clear()
+    this.cache.set(proof, culprit)
+    return culprit
   }
 }
 
-/** One for each liar: `known` first, then what `alarms` add. The same list where they add nothing. */
-function withProofs(known: readonly LieProof[], alarms: readonly Alarm[]): readonly LieProof[] {
+/**
+ * Returns one proof per faulty member: `known`, then new ones from `alarms`. Returns the same array if there are none.
+ */
+function withProofs(known: readonly MisbehaviourProof[], alarms: readonly Alarm[]): readonly MisbehaviourProof[] {
   const added = alarms.flatMap(({ about, text, proof }) =>
     about === undefined || proof === undefined || known.some(({ nodeId }) => nodeId === about)
       ? []

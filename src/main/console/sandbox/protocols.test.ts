@@ -10,20 +10,28 @@ import { encodeStatement } from '../../../core/pbft/codec'
 import { Group } from '../../../core/pbft/group'
 import { proofOf, type SignedStatement } from '../../../core/pbft/proof'
 import type { Host } from '../hosts'
-import { askedSandbox, FakeAgent, madeUpHome, said, startCluster, stateIn, wordOf } from './agents.fixture'
-import type { Sandbox } from './sandbox'
+import {
+  polledManagedClusters,
+  FakeAgent,
+  fakeEnvironment,
+  baseObservation,
+  startCluster,
+  stateIn,
+  raftObservation,
+} from './agents.fixture'
+import type { ManagedClusters } from './sandbox'
 
 let directory: string
 let host: Host
-let sandbox: Sandbox
+let sandbox: ManagedClusters
 let agents: FakeAgent[]
 let logged: string[]
 let prepare: (agent: FakeAgent) => void
 let membersTold: number
 
 const log = (text: string): void => void logged.push(text)
-const make = (): Sandbox =>
-  askedSandbox(onTestFinished, directory, () => host, {
+const make = (): ManagedClusters =>
+  polledManagedClusters(onTestFinished, directory, () => host, {
     log: { info: log, warn: log, error: log },
     onMembers: () => void (membersTold += 1),
   })
@@ -32,7 +40,7 @@ beforeEach(() => {
   logged = []
   membersTold = 0
   prepare = () => {}
-  ;({ directory, host, agents } = madeUpHome(
+  ;({ directory, host, agents } = fakeEnvironment(
     onTestFinished,
     (pid, name) => new FakeAgent(pid, name),
     (agent) => prepare(agent),
@@ -43,7 +51,7 @@ beforeEach(() => {
 const running = (protocol: ProtocolName, nodes: number): Promise<string> => startCluster(sandbox, protocol, nodes)
 const agentOf = (nodeId: string): FakeAgent =>
   agents.findLast((agent) => agent.name.endsWith(`/${nodeId}`)) as FakeAgent
-const heard = (nodeId: string, kind: string) => agentOf(nodeId).heard.filter((message) => message.kind === kind)
+const heard = (nodeId: string, kind: string) => agentOf(nodeId).received.filter((message) => message.kind === kind)
 const fileOf = (clusterId: string): unknown =>
   JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))
 const stateOf = (clusterId: string) => stateIn(sandbox, clusterId)
@@ -53,12 +61,12 @@ const FOUR = ['n1', 'n2', 'n3', 'n4']
 async function leads(leader: string, voters: readonly string[], learners: readonly string[] = []): Promise<void> {
   for (const id of [...voters, ...learners]) {
     const agent = agentOf(id)
-    agent.word = wordOf(id, leader, [
+    agent.observation = raftObservation(id, leader, [
       ...voters.map((each) => [each, 'voter'] as const),
       ...learners.map((each) => [each, 'learner'] as const),
     ])
     agent.outcome = id === leader ? { kind: 'done' } : { kind: 'not-leader', leaderId: leader }
-    agent.say({ kind: 'changed' })
+    agent.emit({ kind: 'changed' })
   }
   await expect
     .poll(() => sandbox.expected([...new Set(agents.map(({ name }) => name.split('/')[0] ?? ''))][0] ?? '').length)
@@ -95,12 +103,12 @@ describe('a cluster as it is remembered', () => {
       },
     ])
     expect(await sandbox.start('sandbox-old')).toEqual(ok(null))
-    expect(agentOf('n2').heard[0]).toMatchObject({ kind: 'start-node', protocol: 'raft', keys: null, forced: null })
+    expect(agentOf('n2').received[0]).toMatchObject({ kind: 'start-node', protocol: 'raft', keys: null, forced: null })
   })
 
   it('keeps its protocol over a restart of the console', async () => {
     const clusterId = await running('paxos', 3)
-    expect(agentOf('n1').heard[0]).toMatchObject({ protocol: 'paxos', keys: null })
+    expect(agentOf('n1').received[0]).toMatchObject({ protocol: 'paxos', keys: null })
     await sandbox.close()
     sandbox = make()
     await sandbox.load()
@@ -119,22 +127,22 @@ describe('what the nodes of a cluster run with', () => {
     const { clusterId } = created.value
     await sandbox.start(clusterId)
     const options = { reads: 'lease', forwarding: true, snapshotAfterEntries: 500 }
-    for (const id of ['n1', 'n2', 'n3']) expect(agentOf(id).heard[0]).toMatchObject({ options })
+    for (const id of ['n1', 'n2', 'n3']) expect(agentOf(id).received[0]).toMatchObject({ options })
     await leads('n1', ['n1', 'n2', 'n3'])
     expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toEqual(ok({ nodeId: 'n4' }))
-    expect(agentOf('n4').heard[0]).toMatchObject({ options })
+    expect(agentOf('n4').received[0]).toMatchObject({ options })
     await sandbox.close()
     sandbox = make()
     expect((await sandbox.load()).files).toMatchObject([
       { version: 2, options: { reads: 'lease', forwarding: true, snapshotAfterEntries: 500 } },
     ])
     await sandbox.start(clusterId)
-    expect(agentOf('n2').heard[0]).toMatchObject({ options })
+    expect(agentOf('n2').received[0]).toMatchObject({ options })
   })
 
   it('is nothing in particular where nothing was asked for', async () => {
     const clusterId = await running('paxos', 3)
-    expect(agentOf('n1').heard[0]).toMatchObject({ options: optionsOf('paxos') })
+    expect(agentOf('n1').received[0]).toMatchObject({ options: optionsOf('paxos') })
     expect(fileOf(clusterId)).not.toHaveProperty('options')
   })
 
@@ -156,7 +164,7 @@ describe('what the nodes of a cluster run with', () => {
 describe('a PBFT cluster', () => {
   it('has a key pair for each node; the private half is for its owner alone and travels nowhere', async () => {
     const clusterId = await running('pbft', 4)
-    const start = agentOf('n3').heard[0]
+    const start = agentOf('n3').received[0]
     if (start?.kind !== 'start-node' || start.keys === null) throw new Error('it was started with keys')
     expect(start.keys.publicKeys.map(({ nodeId }) => nodeId)).toEqual(['n1', 'n2', 'n3', 'n4'])
     const file = path.join(directory, clusterId, 'n3', 'signing-key.pem')
@@ -174,7 +182,7 @@ describe('a PBFT cluster', () => {
         .toString('base64'),
     ).toBe(start.keys.clientKey)
     expect(stateOf(clusterId).clientKeyFile).toBe(clients)
-    const told = JSON.stringify([agents.map((agent) => agent.heard), fileOf(clusterId), stateOf(clusterId), logged])
+    const told = JSON.stringify([agents.map((agent) => agent.received), fileOf(clusterId), stateOf(clusterId), logged])
     for (const each of [secret, readFileSync(clients, 'utf8')])
       expect(told).not.toContain(each.split('\n')[1] ?? 'no key')
     expect(told).toContain(own)
@@ -183,8 +191,8 @@ describe('a PBFT cluster', () => {
   it('has liars on command, over restarts, each a fault in force that can be undone', async () => {
     const clusterId = await running('pbft', 4)
     expect(heard('n1', 'behave')).toEqual([{ kind: 'behave', behaviour: 'honest' }])
-    expect(sandbox.cluster(clusterId)?.lie('n1', 'equivocate')).toEqual(ok(null))
-    expect(sandbox.cluster(clusterId)?.lie('n2', 'silent')).toEqual(ok(null))
+    expect(sandbox.cluster(clusterId)?.setBehaviour('n1', 'equivocate')).toEqual(ok(null))
+    expect(sandbox.cluster(clusterId)?.setBehaviour('n2', 'silent')).toEqual(ok(null))
     expect(stateOf(clusterId).faults).toMatchObject([
       { id: 'lie:n1', fault: { kind: 'lying', nodeId: 'n1', lie: 'equivocate' } },
       { id: 'lie:n2' },
@@ -216,7 +224,11 @@ describe('a PBFT cluster', () => {
       Buffer.from(proofOf(0, sign(nodeId, 1), sign(nodeId, 2))).toString('base64')
     const says = (nodeId: string, proof: string): void => {
       const agent = agentOf(nodeId)
-      agent.word = { ...said, nodeId, alarms: [{ code: 'misbehaviour', text: 'It lied.', about: 'n1', proof }] }
+      agent.observation = {
+        ...baseObservation,
+        nodeId,
+        alarms: [{ code: 'misbehaviour', text: 'It lied.', about: 'n1', proof }],
+      }
     }
     const toldBy = (nodeId: string) =>
       sandbox
@@ -230,7 +242,7 @@ describe('a PBFT cluster', () => {
     await expect.poll(() => stateOf(clusterId).proven).toEqual(['n1'])
     await expect.poll(() => fileOf(clusterId)).toMatchObject({ proofs: [{ nodeId: 'n1', proof: proofBy('n1') }] })
     await sandbox.cluster(clusterId)?.act('n4', 'restart')
-    expect(agentOf('n4').heard[0]).toMatchObject({ proofs: [{ nodeId: 'n1', text: 'It lied.' }] })
+    expect(agentOf('n4').received[0]).toMatchObject({ proofs: [{ nodeId: 'n1', text: 'It lied.' }] })
 
     expect(sandbox.cluster(clusterId)?.trust('n1')).toEqual(ok(null))
     expect(heard('n2', 'trust')).toEqual([{ kind: 'trust', nodeId: 'n1' }])
@@ -250,7 +262,9 @@ describe('a PBFT cluster', () => {
 
 it('in a group that assumes honesty nobody can be made to lie', async () => {
   const clusterId = await running('raft', 3)
-  expect(sandbox.cluster(clusterId)?.lie('n1', 'forge')).toMatchObject({ error: { code: 'protocol-unsupported' } })
+  expect(sandbox.cluster(clusterId)?.setBehaviour('n1', 'forge')).toMatchObject({
+    error: { code: 'protocol-unsupported' },
+  })
   expect(heard('n1', 'behave')).toEqual([])
 })
 
@@ -261,7 +275,7 @@ describe('the members of a running cluster', () => {
     const clusterId = await running('raft', 3)
     await leads('n2', THREE)
     expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toEqual(ok({ nodeId: 'n4' }))
-    expect(agentOf('n4').heard[0]).toMatchObject({
+    expect(agentOf('n4').received[0]).toMatchObject({
       kind: 'start-node',
       members: [{ nodeId: 'n1', member: 'voter' }, {}, {}, { nodeId: 'n4', member: 'learner' }],
     })
@@ -282,14 +296,14 @@ describe('the members of a running cluster', () => {
     await expect.poll(() => fileOf(clusterId)).toMatchObject({ nodes: [{}, {}, {}, { member: 'voter' }] })
     // Founders are told what they were created with, for that is what their log begins with.
     await sandbox.cluster(clusterId)?.act('n1', 'restart')
-    expect(agentOf('n1').heard[0]).toMatchObject({ members: [{ nodeId: 'n1' }, { nodeId: 'n2' }, { nodeId: 'n3' }] })
+    expect(agentOf('n1').received[0]).toMatchObject({ members: [{ nodeId: 'n1' }, { nodeId: 'n2' }, { nodeId: 'n3' }] })
   })
 
   it('grow by a witness, which is one from the beginning and whose name is never given again', async () => {
     const clusterId = await running('raft', 3)
     await leads('n1', THREE)
     expect(await sandbox.changeMembers(clusterId, { kind: 'add', member: 'witness' })).toEqual(ok({ nodeId: 'n4' }))
-    expect(agentOf('n4').heard[0]).toMatchObject({ members: [{}, {}, {}, { nodeId: 'n4', member: 'witness' }] })
+    expect(agentOf('n4').received[0]).toMatchObject({ members: [{}, {}, {}, { nodeId: 'n4', member: 'witness' }] })
     expect(heard('n1', 'control')).toMatchObject([
       { control: { changes: [{ kind: 'set', id: 'n4', member: 'witness', promote: false }] } },
     ])

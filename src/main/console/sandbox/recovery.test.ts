@@ -1,13 +1,20 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { ok, present } from '../../../core/base'
-import { askedSandbox, FakeAgent, madeUpHome, startCluster, stateIn, wordOf } from './agents.fixture'
-import type { Sandbox } from './sandbox'
+import {
+  polledManagedClusters,
+  FakeAgent,
+  fakeEnvironment,
+  startCluster,
+  stateIn,
+  raftObservation,
+} from './agents.fixture'
+import type { ManagedClusters } from './sandbox'
 
 it('members that were given up never start again, though the console ends before the others go on: they could elect another leader', async () => {
   let members = ['n1', 'n2', 'n3']
   class Member extends FakeAgent {
     override post(message: Parameters<FakeAgent['post']>[0]): void {
-      this.word = wordOf(
+      this.observation = raftObservation(
         this.name.split('/')[1] ?? '',
         members.length === 1 ? 'n3' : null,
         members.map((id) => [id, 'voter']),
@@ -15,9 +22,9 @@ it('members that were given up never start again, though the console ends before
       super.post(message)
     }
   }
-  const { directory, host, agents } = madeUpHome(onTestFinished, (pid, name) => new Member(pid, name))
+  const { directory, host, agents } = fakeEnvironment(onTestFinished, (pid, name) => new Member(pid, name))
   const started = (): readonly string[] => agents.map(({ name }) => name.split('/')[1] ?? '')
-  const make = (): Sandbox => askedSandbox(onTestFinished, directory, () => host)
+  const make = (): ManagedClusters => polledManagedClusters(onTestFinished, directory, () => host)
   let sandbox = make()
   const clusterId = await startCluster(sandbox)
   for (const nodeId of ['n1', 'n2']) await sandbox.cluster(clusterId)?.act(nodeId, 'kill')
@@ -42,7 +49,7 @@ it('an election is waited for: it is no lost majority, and no reason to refuse a
   let leader: string | null = null
   class Member extends FakeAgent {
     override post(message: Parameters<FakeAgent['post']>[0]): void {
-      this.word = wordOf(
+      this.observation = raftObservation(
         this.name.split('/')[1] ?? '',
         leader,
         ['n1', 'n2', 'n3'].map((id) => [id, 'voter']),
@@ -51,13 +58,13 @@ it('an election is waited for: it is no lost majority, and no reason to refuse a
       super.post(message)
     }
   }
-  const { directory, host } = madeUpHome(onTestFinished, (pid, name) => new Member(pid, name))
-  const sandbox = askedSandbox(onTestFinished, directory, () => host)
+  const { directory, host } = fakeEnvironment(onTestFinished, (pid, name) => new Member(pid, name))
+  const sandbox = polledManagedClusters(onTestFinished, directory, () => host)
   const clusterId = await startCluster(sandbox)
   const cluster = present(sandbox.cluster(clusterId), 'the cluster')
-  const observeAnew = cluster.observeAnew.bind(cluster)
+  const observeAnew = cluster.refresh.bind(cluster)
   // The election ends after the first look at it.
-  cluster.observeAnew = () =>
+  cluster.refresh = () =>
     observeAnew().finally(() => {
       leader = 'n1'
     })

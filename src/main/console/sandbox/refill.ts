@@ -1,28 +1,28 @@
 /**
- * Where members are fixed, a damaged one comes back under its own name. A replica of PBFT votes again in a view after
- * all in which it may have spoken (src/core/pbft/refill.ts). In an idle group no view ends, so the console has the
- * primary hand over as long as the member waits for that.
+ * Rebuilds a damaged member under its own name, for protocols with static membership. A PBFT replica votes again only
+ * in a view later than any it may have sent messages in (see src/core/pbft). An idle group never changes views, so the
+ * console makes the primary hand over while the member waits for that.
  */
 import { fail, ok } from '../../../core/base'
 import { KEY_FILE } from '../../../runtime/trust'
 import type { Cluster } from './cluster'
 import type { ClusterFile } from './cluster-file'
-import { CREDENTIALS_FILE, makeMemberCredentials, SIGNING_KEY_FILE } from './credentials'
-import type { Changed } from './joining'
-import { SANDBOX_LIMITS } from './limits'
+import { CREDENTIALS_FILE, ensureMemberCredentials, SIGNING_KEY_FILE } from './credentials'
+import type { MemberChangeResult } from './joining'
+import { MANAGED_LIMITS } from './limits'
 
 type FileNode = ClusterFile['nodes'][number]
 
-/** Answers once it runs; what it says of itself tells the rest. */
-export async function refillInPlace(cluster: Cluster, nodeId: string): Promise<Changed> {
+/** Wipes the member's data and restarts it. Resolves once it is running; its observations report further progress. */
+export async function rebuildInPlace(cluster: Cluster, nodeId: string): Promise<MemberChangeResult> {
   const { folder } = cluster.folder(nodeId)
-  const kept = [...(cluster.file.publicKeys ? [SIGNING_KEY_FILE] : []), CREDENTIALS_FILE, KEY_FILE]
-  // Keys that sign cannot be made again; those that prove a name can.
-  const proven = cluster.file.publicKeys
+  const keyFiles = [...(cluster.file.publicKeys ? [SIGNING_KEY_FILE] : []), CREDENTIALS_FILE, KEY_FILE]
+  // Signing keys cannot be regenerated, but certificates can.
+  const credentials = cluster.file.publicKeys
     ? ok(null)
-    : await makeMemberCredentials(cluster.options.home, cluster.file.clusterId, { nodeId, folder })
-  if (!proven.ok) return proven
-  for (const file of kept) {
+    : await ensureMemberCredentials(cluster.options.home, cluster.file.clusterId, { nodeId, folder })
+  if (!credentials.ok) return credentials
+  for (const file of keyFiles) {
     const found = await folder.protect(file)
     if (!found.ok) return found
     if (found.value === 'missing')
@@ -32,28 +32,28 @@ export async function refillInPlace(cluster: Cluster, nodeId: string): Promise<C
         'Put them back, or create another cluster.',
       )
   }
-  // Its log is gone: it may start with none, and gets it from the others.
-  const refilled = ({ lived: _, ...node }: FileNode): FileNode => ({ ...node, refills: true })
-  cluster.remember({
+  // Its log is gone: allow it to start empty and fetch the log from its peers.
+  const markRebuilding = ({ lived: _, ...node }: FileNode): FileNode => ({ ...node, refills: true })
+  cluster.updateFile({
     ...cluster.file,
-    nodes: cluster.file.nodes.map((each) => (each.nodeId === nodeId ? refilled(each) : each)),
+    nodes: cluster.file.nodes.map((each) => (each.nodeId === nodeId ? markRebuilding(each) : each)),
   })
-  // First: with an empty log and without this it would pass for a new member, which has signed nothing.
+  // Written first: with an empty log and no mark, it would be mistaken for a new member that has signed nothing.
   const written = await cluster.options.write()
   if (!written.ok) return written
-  const emptied = await folder.remove(kept)
+  const emptied = await folder.remove(keyFiles)
   if (!emptied.ok) return emptied
-  void helpRefill(cluster, nodeId)
+  void forceViewChangesForRebuild(cluster, nodeId)
   const started = await cluster.node(nodeId)?.start()
   return started?.ok === false ? started : ok({ nodeId })
 }
 
-export async function helpRefill(cluster: Cluster, nodeId: string): Promise<void> {
+export async function forceViewChangesForRebuild(cluster: Cluster, nodeId: string): Promise<void> {
   while (cluster.phase === 'running' && cluster.file.nodes.some((each) => each.nodeId === nodeId && each.refills)) {
-    await cluster.observeAnew()
-    // Whether it was done shows at the next look.
+    await cluster.refresh()
+    // The next poll shows whether it worked.
     if (cluster.observation(nodeId)?.groups[0]?.refill === 'view')
       await cluster.control({ kind: 'transfer-leadership', to: null })
-    await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.refillLookEveryMs))
+    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.refillLookEveryMs))
   }
 }

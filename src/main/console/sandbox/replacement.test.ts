@@ -5,11 +5,18 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ok } from '../../../core/base'
 import type { Control, ControlOutcome, MemberKind, ProtocolName } from '../../../core/machine'
 import type { Operation } from '../../../contract/operations'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import type * as Limits from './limits'
 import type { Host } from '../hosts'
-import { askedSandbox, FakeAgent, madeUpHome, startCluster, stateIn, wordOf } from './agents.fixture'
-import type { Sandbox } from './sandbox'
+import {
+  polledManagedClusters,
+  FakeAgent,
+  fakeEnvironment,
+  startCluster,
+  stateIn,
+  raftObservation,
+} from './agents.fixture'
+import type { ManagedClusters } from './sandbox'
 
 /** Long enough for a busy machine, but where running out of it is the story. */
 const patience = vi.hoisted(() => ({ catchUpMs: 20_000, changeMs: 20_000 }))
@@ -18,7 +25,7 @@ vi.mock('./limits', async (original) => {
   return {
     ...actual,
     SANDBOX_LIMITS: {
-      ...actual.SANDBOX_LIMITS,
+      ...actual.MANAGED_LIMITS,
       get replaceChangeTimeoutMs() {
         return patience.changeMs
       },
@@ -31,7 +38,7 @@ vi.mock('./limits', async (original) => {
 
 let directory: string
 let host: Host
-let sandbox: Sandbox
+let sandbox: ManagedClusters
 let told: Operation[]
 /** Who the members are, by the word of the group; n1 leads it. */
 let members: Map<string, MemberKind>
@@ -63,7 +70,7 @@ function carryOut({ changes }: Extract<Control, { kind: 'change-members' }>): Co
 class Member extends FakeAgent {
   override post(message: Parameters<FakeAgent['post']>[0]): void {
     const nodeId = this.name.split('/')[1] ?? ''
-    this.word = wordOf(nodeId, 'n1', members, appliedBy(nodeId))
+    this.observation = raftObservation(nodeId, 'n1', members, appliedBy(nodeId))
     if (message.kind === 'control' && message.control.kind === 'change-members')
       this.outcome = nodeId === 'n1' ? change(message.control) : { kind: 'not-leader', leaderId: 'n1' }
     super.post(message)
@@ -83,18 +90,18 @@ beforeEach(() => {
   answer = () => null
   heard = 'answered'
   appliedBy = () => 100n
-  ;({ directory, host } = madeUpHome(onTestFinished, (pid, name) => new Member(pid, name)))
+  ;({ directory, host } = fakeEnvironment(onTestFinished, (pid, name) => new Member(pid, name)))
   sandbox = make()
 })
-const make = (): Sandbox =>
-  askedSandbox(onTestFinished, directory, () => host, {
+const make = (): ManagedClusters =>
+  polledManagedClusters(onTestFinished, directory, () => host, {
     onState: ({ operation }) => {
       if (operation?.kind === 'replace' && operation !== told.at(-1)) told.push(operation)
     },
   })
 
 const running = (protocol?: ProtocolName, nodes?: number): Promise<string> => startCluster(sandbox, protocol, nodes)
-const stateOf = (clusterId: string): SandboxState => stateIn(sandbox, clusterId)
+const stateOf = (clusterId: string): ManagedClusterState => stateIn(sandbox, clusterId)
 const nodesOf = (clusterId: string) => stateOf(clusterId).nodes.map(({ nodeId }) => nodeId)
 const ended = (clusterId: string, phase: 'done' | 'failed' | 'cancelled') =>
   expect.poll(() => stateOf(clusterId).operation?.phase).toBe(phase)

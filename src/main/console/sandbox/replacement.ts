@@ -1,59 +1,69 @@
 /**
- * A member is replaced by a new node: it joins as a learner and catches up, then the group swaps the two in one step,
- * so that at no time fewer failures are tolerated than before. Joint consensus in Raft; in Paxos both are changes of
- * one configuration. The member that goes may be down. Whatever fails before the swap leaves both as they are: the
- * member a member, the new one a learner.
+ * Replaces a member with a new node, which joins as a learner and catches up. The group then swaps the two atomically,
+ * so fault tolerance never drops: by joint consensus in Raft, and in a single configuration change in Paxos. The old
+ * member may be down. Any failure before the swap leaves the old node a member and the new one a learner.
  */
 import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS, type MemberChange } from '../../../core/machine'
 import { derive, leaderOf } from '../../../core/observe'
-import { acceptLoss, sandboxNodeId } from '../../../contract/fields'
+import { acceptLoss, managedNodeId } from '../../../contract/fields'
 import type { MemberStep } from '../../../contract/operations'
-import type { Step, Work } from '../operations'
-import type { Place } from '../hosts'
+import type { OperationStep, OperationSpec } from '../operations'
+import type { HostSpec } from '../hosts'
 import type { Cluster } from './cluster'
-import { placeSchema } from './cluster-file'
-import { mayPass } from './controls'
-import { addMember, memberAddress, nextNode, removalOf, removeMember, startJoining, type MemberCode } from './joining'
-import { SANDBOX_LIMITS } from './limits'
-import { committedAmong, hasCaughtUp } from './rollout-rules'
+import { hostSpecSchema } from './cluster-file'
+import { isRetryable } from './controls'
+import {
+  addMember,
+  memberAddress,
+  nextNodeId,
+  removalOf,
+  removeMember,
+  startJoiningNode,
+  type MemberCode,
+} from './joining'
+import { MANAGED_LIMITS } from './limits'
+import { highestCommitted, hasCaughtUp } from './rollout-rules'
 
-/** `by` takes the place of `old`, and is of its kind. */
+/** `by` replaces `old` and gets the same member kind. */
 export const swapSchema = v.object({
-  old: sandboxNodeId,
-  by: sandboxNodeId,
+  old: managedNodeId,
+  by: managedNodeId,
   kind: v.picklist(MEMBER_KINDS),
   acceptLoss,
-  /** Where `by` runs; left out: where `old` does. */ host: v.exactOptional(placeSchema),
+  /** Host of `by`. Defaults to the host of `old`. */ host: v.exactOptional(hostSpecSchema),
 })
 type Swap = v.InferOutput<typeof swapSchema>
 
-export const swapOf = (cluster: Cluster, old: string, host?: Place): Swap => ({
+export const swapOf = (cluster: Cluster, old: string, host?: HostSpec): Swap => ({
   old,
-  by: nextNode(cluster),
+  by: nextNodeId(cluster),
   kind: cluster.file.nodes.find(({ nodeId }) => nodeId === old)?.member ?? 'voter',
   ...(host && { host }),
 })
 
-/** Begun once the new node has joined. `isResumed`: an earlier console may have asked for the swap. */
-export function replacement(
+/**
+ * Returns the replacement operation, which has begun once the new node has joined. With `isResumed`, an earlier console
+ * may have requested the swap.
+ */
+export function replacementOperation(
   cluster: Cluster,
   swap: Swap,
   isResumed = false,
-): Work<{ readonly nodeId: string }, MemberCode> {
+): OperationSpec<{ readonly nodeId: string }, MemberCode> {
   const { old, by, kind } = swap
   const place = swap.host === undefined ? cluster.file.nodes.find(({ nodeId }) => nodeId === old) : { host: swap.host }
-  const [catchUp, exchange] = [catchingUp(cluster, swap), exchanging(cluster, swap, isResumed)]
+  const [catchUp, exchange] = [catchUpStep(cluster, swap), swapStep(cluster, swap, isResumed)]
   return {
     kind: 'replace',
     data: swap,
-    // A witness has nothing to catch up with: the group hears of it as the two are swapped.
+    // A witness has nothing to catch up on, so the group first learns of it in the swap.
     undo: () => removeMember(cluster, by, true),
     begin: () =>
       kind === 'witness'
-        ? startJoining(cluster, by, kind, place)
+        ? startJoiningNode(cluster, by, kind, place)
         : addMember(cluster, by, 'learner', { place, isResumed }),
     steps: [
       {
@@ -61,29 +71,26 @@ export function replacement(
         from: kind === 'witness' ? 'changing' : 'catching-up',
         run: (at, forMs) => (at === 'changing' ? exchange(at, forMs) : catchUp(at, forMs)),
       },
-      { nodeId: old, from: 'waiting', run: (_at, forMs) => remove(cluster, swap, forMs) },
+      { nodeId: old, from: 'waiting', run: (_at, forMs) => removeOldMember(cluster, swap, forMs) },
     ],
   }
 }
 
-const stays = ({ old, by }: Swap): string => `${by} stays a learner and ${old} a member.`
-const thenByHand = ({ old, by }: Swap): string =>
+const unchangedMessage = ({ old, by }: Swap): string => `${by} stays a learner and ${old} a member.`
+const manualStepsHint = ({ old, by }: Swap): string =>
   `promote ${by} and then remove ${old}; or remove ${by} and begin again.`
 
-/**
- * It has applied what was committed when the cluster was looked at the last time: it is no further behind than one
- * look.
- */
-function catchingUp(cluster: Cluster, swap: Swap): Step['run'] {
+/** Waits until the new node has applied what was committed at the previous poll, so it lags by at most one poll. */
+function catchUpStep(cluster: Cluster, swap: Swap): OperationStep['run'] {
   const { by } = swap
   let target: bigint | null = null
   return async (_at, forMs) => {
-    const moment = await cluster.observeAnew()
+    const moment = await cluster.refresh()
     if (cluster.phase !== 'running')
       return fail(
         'wrong-state',
-        `The cluster was stopped meanwhile. ${stays(swap)}`,
-        `Start the cluster. Then ${thenByHand(swap)}`,
+        `The cluster was stopped meanwhile. ${unchangedMessage(swap)}`,
+        `Start the cluster. Then ${manualStepsHint(swap)}`,
       )
     const { observations } = moment
     if (
@@ -94,28 +101,28 @@ function catchingUp(cluster: Cluster, swap: Swap): Step['run'] {
       )
     )
       return ok('changing')
-    target = committedAmong(observations)
-    if (forMs < SANDBOX_LIMITS.replaceCatchUpTimeoutMs) return ok('catching-up')
+    target = highestCommitted(observations)
+    if (forMs < MANAGED_LIMITS.replaceCatchUpTimeoutMs) return ok('catching-up')
     return fail(
       'not-caught-up',
-      `${by} has not caught up within ${SANDBOX_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${stays(swap)}`,
-      `Look at what it says, and at its links. Once it has caught up, ${thenByHand(swap)}`,
+      `${by} has not caught up within ${MANAGED_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${unchangedMessage(swap)}`,
+      `Look at what it says, and at its links. Once it has caught up, ${manualStepsHint(swap)}`,
     )
   }
 }
 
 /**
- * Asked again where its end is not known: the two are swapped together, so where the group does not know the old one
- * any more it is done.
+ * Swaps the members, and retries after an unknown outcome. The swap is atomic, so it is done if the group no longer
+ * knows the old member.
  */
-function exchanging(cluster: Cluster, swap: Swap, isResumed: boolean): Step['run'] {
+function swapStep(cluster: Cluster, swap: Swap, isResumed: boolean): OperationStep['run'] {
   const { old, by, kind } = swap
   let mayBeDone = isResumed
   return async (_at, forMs) => {
     if (cluster.node(by) === undefined)
       return fail('not-found', `${by} was taken back, and ${old} stays a member.`, 'Replace it again.')
     const changes: readonly MemberChange[] = [
-      // A learner stays one.
+      // A learner remains a learner.
       ...(kind === 'learner'
         ? []
         : [{ kind: 'set' as const, id: by, address: memberAddress(cluster, by), member: kind, promote: false }]),
@@ -129,34 +136,37 @@ function exchanging(cluster: Cluster, swap: Swap, isResumed: boolean): Step['run
     if (changed.ok || (mayBeDone && changed.error.code === 'no-such-member')) return ok('done')
     const { code, message, hint } = changed.error
     mayBeDone ||= code === 'unknown-outcome'
-    if (cluster.phase === 'running' && mayPass(changed.error) && forMs < SANDBOX_LIMITS.replaceChangeTimeoutMs)
+    if (cluster.phase === 'running' && isRetryable(changed.error) && forMs < MANAGED_LIMITS.replaceChangeTimeoutMs)
       return ok('changing')
-    // Whether it is a member is not known: its process stays, for the group may count on it.
+    // Its membership is unknown, so leave the process running: the group may depend on it.
     if (mayBeDone)
       return fail(
         'unknown-outcome',
         `Whether ${by} has taken the place of ${old} is not known. ${message}`,
-        `Look at who the members are. Where ${old} is none any more, remove it: only its process and folder go. Else ${thenByHand(swap)}`,
+        `Look at who the members are. Where ${old} is none any more, remove it: only its process and folder go. Else ${manualStepsHint(swap)}`,
       )
     if (kind !== 'witness')
       return fail(
         code,
-        `${by} has caught up and did not take the place of ${old}: ${message} ${stays(swap)}`,
-        `When that has changed, ${thenByHand(swap)}`,
+        `${by} has caught up and did not take the place of ${old}: ${message} ${unchangedMessage(swap)}`,
+        `When that has changed, ${manualStepsHint(swap)}`,
       )
     await cluster.removeNode(by)
     return fail(code, `${by} did not take the place of ${old}: ${message} ${by} was taken back.`, hint)
   }
 }
 
-/** Soon the leader says what the new one is, so that it is shown as such. Not waited for for long: it is done. */
-async function remove(cluster: Cluster, { old, by, kind }: Swap, forMs: number): Promise<Result<MemberStep>> {
-  const gone = await cluster.removeNode(old)
-  if (!gone.ok) return gone
-  await cluster.observeAnew()
+/**
+ * Removes the old node, then waits briefly for the leader to report the new member's kind. The wait is only for
+ * display, as the swap is complete.
+ */
+async function removeOldMember(cluster: Cluster, { old, by, kind }: Swap, forMs: number): Promise<Result<MemberStep>> {
+  const removed = await cluster.removeNode(old)
+  if (!removed.ok) return removed
+  await cluster.refresh()
   return ok(
     cluster.file.nodes.find(({ nodeId }) => nodeId === by)?.member === kind ||
-      forMs >= SANDBOX_LIMITS.replaceToldTimeoutMs
+      forMs >= MANAGED_LIMITS.replaceToldTimeoutMs
       ? 'done'
       : 'removing',
   )

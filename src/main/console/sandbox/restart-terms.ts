@@ -1,18 +1,18 @@
 /**
- * The way on for a cluster whose terms or ballots are used up, so that nobody can be elected: they begin again, above
- * those of all logs. What members have voted and promised is void then. So every member must be there, and none may run
- * while it is done.
+ * Recovers a cluster whose terms or ballots are exhausted, so that no leader can be elected. Terms restart above the
+ * highest in any log, which voids all votes and promises. Every member must therefore take part, and none may run
+ * meanwhile.
  */
 import { fail, ok, type Result } from '../../../core/base'
 import { EPOCH_END } from '../../../core/machine'
 import { isUnknown, type NodeObservation } from '../../../core/observation'
 import { supported } from '../../../core/protocols'
 import type { Cluster } from './cluster'
-import type { LifeCode } from './node'
+import type { LifecycleCode } from './node'
 
-export type RestartTermsCode = LifeCode | 'protocol-unsupported' | 'wrong-state' | 'nothing-to-do'
+export type RestartTermsCode = LifecycleCode | 'protocol-unsupported' | 'wrong-state' | 'nothing-to-do'
 
-/** Above all that was ever voted in but left no entry. */
+/** Margin above any term that had votes but left no log entry. */
 const TERM_STEP = 1_000_000
 
 interface Terms {
@@ -31,20 +31,20 @@ export async function restartTerms(cluster: Cluster): Promise<Result<null, Resta
       'If a group has used up its terms, create a new cluster and copy the data.',
     )
   if (cluster.phase !== 'running')
-    return cluster.notRunning('Start it first: every member must say where its log stands.')
-  const moment = await cluster.observeAnew()
+    return cluster.notRunningError('Start it first: every member must say where its log stands.')
+  const moment = await cluster.refresh()
   const members = cluster.file.nodes.map(({ nodeId }) => termsOf(nodeId, moment.observations))
-  const silent = cluster.file.nodes.filter((_, i) => members[i] === null).map(({ nodeId }) => nodeId)
-  if (silent.length > 0) {
+  const unresponsive = cluster.file.nodes.filter((_, i) => members[i] === null).map(({ nodeId }) => nodeId)
+  if (unresponsive.length > 0) {
     return fail(
       'wrong-state',
-      `${silent.join(' and ')} did not say where its log stands. Every member must take part, or two could lead in one term.`,
+      `${unresponsive.join(' and ')} did not say where its log stands. Every member must take part, or two could lead in one term.`,
       'Start it, then try again.',
     )
   }
   const all = members.filter((each) => each !== null)
-  const usedUp = all.filter(({ current }) => current > EPOCH_END)
-  if (usedUp.length === 0)
+  const exhausted = all.filter(({ current }) => current > EPOCH_END)
+  if (exhausted.length === 0)
     return fail('nothing-to-do', 'The terms of this cluster are not used up.', 'Nothing was changed.')
   const term =
     TERM_STEP +
@@ -57,7 +57,7 @@ export async function restartTerms(cluster: Cluster): Promise<Result<null, Resta
       'The logs themselves hold entries of the last terms, so there is no term after them.',
       'Create a new cluster and copy the data.',
     )
-  const nodes = usedUp.flatMap(({ nodeId }) => cluster.node(nodeId) ?? [])
+  const nodes = exhausted.flatMap(({ nodeId }) => cluster.node(nodeId) ?? [])
   await Promise.all(nodes.map((node) => node.stop()))
   const started = await Promise.all(nodes.map((node) => node.startAfter(term)))
   return started.find((each) => !each.ok) ?? ok(null)
@@ -65,9 +65,9 @@ export async function restartTerms(cluster: Cluster): Promise<Result<null, Resta
 
 function termsOf(nodeId: string, observations: readonly NodeObservation[]): Terms | null {
   const observation = observations.find((each) => each.nodeId === nodeId && each.reachability === 'ok')
-  const fence = observation?.groups[0]?.fence
+  const epoch = observation?.groups[0]?.fence
   const highestInLog = observation?.extras['highestTerm']
-  return fence === undefined || isUnknown(fence) || typeof highestInLog !== 'number'
+  return epoch === undefined || isUnknown(epoch) || typeof highestInLog !== 'number'
     ? null
-    : { nodeId, current: Number(fence.value), highestInLog }
+    : { nodeId, current: Number(epoch.value), highestInLog }
 }

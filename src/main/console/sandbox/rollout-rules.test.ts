@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { unknown, type NodeObservation, type Role } from '../../../core/observation'
-import { said } from './agents.fixture'
-import { canSpare, committedAmong, hasCaughtUp, leaderLast, preferredLeader } from './rollout-rules'
+import { baseObservation } from './agents.fixture'
+import { keepsQuorumWithout, highestCommitted, hasCaughtUp, leaderLast, preferredLeader } from './rollout-rules'
 
 const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
 const none = unknown('not-reported')
 const word = (role: Role, leaderId: string | null, committed: bigint, applied: bigint): NodeObservation => ({
-  ...said,
+  ...baseObservation,
   groups: [
     {
       groupId: 'g',
@@ -65,15 +65,15 @@ it('the first of those that are preferred that votes, keeps data and answers is 
 })
 
 describe('a member can be spared', () => {
-  it('where another voter may fail', () => expect(canSpare(cluster(1, { n1: true }), 'n1')).toBe(true))
-  it('not where a quorum needs it', () => expect(canSpare(cluster(0, { n1: true }), 'n1')).toBe(false))
+  it('where another voter may fail', () => expect(keepsQuorumWithout(cluster(1, { n1: true }), 'n1')).toBe(true))
+  it('not where a quorum needs it', () => expect(keepsQuorumWithout(cluster(0, { n1: true }), 'n1')).toBe(false))
   it('that does not vote, while there is a quorum', () => {
-    expect(canSpare(cluster(0, { n4: false }), 'n4')).toBe(true)
-    expect(canSpare(cluster(-1, { n4: false }), 'n4')).toBe(false)
+    expect(keepsQuorumWithout(cluster(0, { n4: false }), 'n4')).toBe(true)
+    expect(keepsQuorumWithout(cluster(-1, { n4: false }), 'n4')).toBe(false)
   })
   it('not while that is not known, nor where nobody says whether it votes', () => {
-    expect(canSpare(cluster(null, { n4: false }), 'n4')).toBe(false)
-    expect(canSpare(cluster(0, {}), 'n9')).toBe(false)
+    expect(keepsQuorumWithout(cluster(null, { n4: false }), 'n4')).toBe(false)
+    expect(keepsQuorumWithout(cluster(0, {}), 'n9')).toBe(false)
   })
 })
 
@@ -96,11 +96,11 @@ describe('a member that was restarted is back', () => {
 
 it('what is committed is the furthest that a member that answers says', () => {
   expect(
-    committedAmong([
+    highestCommitted([
       word('leader', 'n1', 9n, 9n),
       { ...word('follower', 'n1', 99n, 9n), reachability: 'timeout' },
       word('follower', 'n1', 7n, 7n),
     ]),
   ).toBe(9n)
-  expect(committedAmong([said])).toBe(null)
+  expect(highestCommitted([baseObservation])).toBe(null)
 })

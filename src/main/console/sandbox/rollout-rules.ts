@@ -1,26 +1,29 @@
-/** When a member may be restarted, which one is next, and when it is back. Pure. */
+/** Rules of a rolling restart: when a member may restart, which is next, and when it has caught up. Pure. */
 import { isUnknown, type NodeObservation } from '../../../core/observation'
 import type { ClusterDerivation } from '../../../core/observe'
 
-/** What the groups of a member make of its restart, at one moment. */
-export interface Restart {
-  /** It waits for the others, so that leadership moves once. */
+/** The effect of restarting a member on its groups, at one moment. */
+export interface RestartStatus {
+  /** True if it restarts last, so that leadership moves only once. */
   readonly comesLast: boolean
   readonly leads: boolean
-  /** Every group keeps its quorum without it. */
+  /** True if every group retains its quorum without it. */
   readonly isSpared: boolean
-  /** So that writes need not wait for an election. Whatever comes of it, the member can be restarted. */
-  readonly handOn: () => Promise<void>
-  /** It has applied what was committed when this was first asked. */
-  readonly isBack: () => boolean
+  /**
+   * Transfers its leadership so that writes need not wait for an election. The member can be restarted whatever the
+   * outcome.
+   */
+  readonly transferLeadership: () => Promise<void>
+  /** Returns true once it has applied what was committed at the first call. */
+  readonly isCaughtUp: () => boolean
 }
 
-/** Whoever leads comes last, so that leadership moves once. */
+/** Moves the leader to the end, so that leadership moves only once. */
 export function leaderLast(nodeIds: readonly string[], leader: string | null): readonly string[] {
   return [...nodeIds.filter((nodeId) => nodeId !== leader), ...nodeIds.filter((nodeId) => nodeId === leader)]
 }
 
-/** Those of the given that may lead, whether or not they answer: voters with data. */
+/** Returns the preferred members eligible to lead (voters with data), whether or not they respond. */
 export function electable(
   { topology }: Pick<ClusterDerivation, 'topology'>,
   prefer: readonly string[],
@@ -30,7 +33,7 @@ export function electable(
   )
 }
 
-/** The first of those that are preferred that can lead now. */
+/** Returns the first preferred member that can lead now. */
 export function preferredLeader(
   derivation: Pick<ClusterDerivation, 'topology'>,
   prefer: readonly string[],
@@ -42,30 +45,33 @@ export function preferredLeader(
   )
 }
 
-export function votes({ topology }: Pick<ClusterDerivation, 'topology'>, nodeId: string): boolean {
-  // A member that nobody has told about may be a voter.
+export function isVoter({ topology }: Pick<ClusterDerivation, 'topology'>, nodeId: string): boolean {
+  // An unreported member may be a voter.
   return topology.nodes.find(({ id }) => id === nodeId)?.voter ?? true
 }
 
-/** Without it a quorum of voters still agrees. What is not known is no. */
-export function canSpare(derivation: Pick<ClusterDerivation, 'topology' | 'margin'>, nodeId: string): boolean {
+/** Returns true if a quorum remains without this member. Unknown counts as false. */
+export function keepsQuorumWithout(
+  derivation: Pick<ClusterDerivation, 'topology' | 'margin'>,
+  nodeId: string,
+): boolean {
   const { canLose } = derivation.margin
-  return canLose !== null && canLose >= (votes(derivation, nodeId) ? 1 : 0)
+  return canLose !== null && canLose >= (isVoter(derivation, nodeId) ? 1 : 0)
 }
 
-/** The furthest that anybody says to be committed; null where nobody says. */
-export function committedAmong(observations: readonly NodeObservation[]): bigint | null {
-  return observations.reduce<bigint | null>((furthest, { reachability, groups }) => {
+/** Returns the highest commit index reported, or null if there is none. */
+export function highestCommitted(observations: readonly NodeObservation[]): bigint | null {
+  return observations.reduce<bigint | null>((highest, { reachability, groups }) => {
     const committed =
       reachability === 'ok' ? groups.find(({ purpose }) => purpose === undefined)?.log.committed : undefined
-    if (committed === undefined || isUnknown(committed)) return furthest
-    return furthest === null || committed.value > furthest ? committed.value : furthest
+    if (committed === undefined || isUnknown(committed)) return highest
+    return highest === null || committed.value > highest ? committed.value : highest
   }, null)
 }
 
 /**
- * It answers, follows whom the others follow or leads itself, and has applied everything up to `target`. A witness has
- * nothing to apply.
+ * Returns true if the member responds, follows the current leader or is the leader, and has applied everything up to
+ * `target`. A witness has nothing to apply.
  */
 export function hasCaughtUp(
   observation: NodeObservation | undefined,
@@ -74,12 +80,12 @@ export function hasCaughtUp(
 ): boolean {
   const group = observation?.reachability === 'ok' ? observation.groups[0] : undefined
   if (group === undefined) return false
-  // A store has no log to follow: it serves as soon as it hears another member.
+  // A leaderless member has no log to follow: it serves as soon as it is connected to a peer.
   if (group.store !== undefined)
     return group.refill === undefined && observation?.links.some(({ connected }) => connected === true) === true
   if (group.purpose === 'configuration') return typeof group.leaderId === 'string'
-  const isLeftOut = group.rule === 'all' && group.role === 'learner'
-  if (isLeftOut || leader === null || target === null || group.leaderId !== leader) return false
+  const isExcluded = group.rule === 'all' && group.role === 'learner'
+  if (isExcluded || leader === null || target === null || group.leaderId !== leader) return false
   const { applied } = group.log
   return group.role === 'witness' || (!isUnknown(applied) && applied.value >= target)
 }

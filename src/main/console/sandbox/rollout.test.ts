@@ -8,17 +8,24 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { ok } from '../../../core/base'
 import type { ProtocolName } from '../../../core/machine'
 import type { ProtocolOptions } from '../../../core/protocols'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import type { Host } from '../hosts'
-import { askedSandbox, FakeAgent, madeUpHome, startCluster, stateIn, wordOf } from './agents.fixture'
-import type { Sandbox } from './sandbox'
+import {
+  polledManagedClusters,
+  FakeAgent,
+  fakeEnvironment,
+  startCluster,
+  stateIn,
+  raftObservation,
+} from './agents.fixture'
+import type { ManagedClusters } from './sandbox'
 
 const VOTERS = ['n1', 'n2', 'n3']
 let directory: string
 let host: Host
-let sandbox: Sandbox
+let sandbox: ManagedClusters
 let agents: FakeAgent[]
-let states: SandboxState[]
+let states: ManagedClusterState[]
 let leader: string
 /** How far a member says that it has applied; 100 is committed. */
 let appliedBy: (nodeId: string) => bigint
@@ -37,13 +44,13 @@ class Member extends FakeAgent {
   }
 
   override post(message: Parameters<FakeAgent['post']>[0]): void {
-    this.word = wordOf(
+    this.observation = raftObservation(
       this.nodeId,
       leader,
       this.voters.map((id) => [id, 'voter']),
       appliedBy(this.nodeId),
     )
-    this.answers = answers(this.nodeId)
+    this.responds = answers(this.nodeId)
     if (message.kind === 'control') {
       this.outcome = this.nodeId === leader ? { kind: 'done' } : { kind: 'not-leader', leaderId: leader }
       if (this.nodeId === leader && message.control.kind === 'transfer-leadership')
@@ -54,8 +61,8 @@ class Member extends FakeAgent {
 }
 
 let voters: readonly string[]
-const make = (): Sandbox =>
-  askedSandbox(onTestFinished, directory, () => host, { onState: (state) => void states.push(state) })
+const make = (): ManagedClusters =>
+  polledManagedClusters(onTestFinished, directory, () => host, { onState: (state) => void states.push(state) })
 
 beforeEach(() => {
   states = []
@@ -64,7 +71,7 @@ beforeEach(() => {
   appliedBy = () => 100n
   answers = () => true
   onFork = () => {}
-  ;({ directory, host, agents } = madeUpHome(
+  ;({ directory, host, agents } = fakeEnvironment(
     onTestFinished,
     (pid, name) => new Member(pid, name, voters),
     (agent) => onFork(agent, agent.nodeId),
@@ -74,7 +81,7 @@ beforeEach(() => {
 
 const running = (options?: ProtocolOptions, protocol?: ProtocolName, nodes?: number): Promise<string> =>
   startCluster(sandbox, protocol, nodes, options)
-const stateOf = (clusterId: string): SandboxState => stateIn(sandbox, clusterId)
+const stateOf = (clusterId: string): ManagedClusterState => stateIn(sandbox, clusterId)
 const phaseOf = (clusterId: string) => stateOf(clusterId).operation?.phase
 const fileOf = (clusterId: string): unknown =>
   JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))
@@ -164,7 +171,7 @@ describe('an option that members may hold differently', () => {
     await sandbox.setOptions(clusterId, { forwarding: true })
     await expect.poll(() => stateOf(clusterId).operation?.steps[0]).toEqual({ nodeId: 'n2', step: 'catching-up' })
     await expect
-      .poll(() => agents.at(-1)?.heard.filter(({ kind }) => kind === 'observe').length ?? 0)
+      .poll(() => agents.at(-1)?.received.filter(({ kind }) => kind === 'observe').length ?? 0)
       .toBeGreaterThan(8)
     expect(forked(3)).toEqual(['n2'])
     isBehind = false
@@ -186,8 +193,8 @@ describe('an option that members may hold differently', () => {
         { nodeId: 'n3', step: 'awaiting-quorum' },
         { nodeId: 'n1', step: 'waiting' },
       ])
-    const heard = agents.at(-1)?.heard.length ?? 0
-    await expect.poll(() => agents.at(-1)?.heard.length ?? 0).toBeGreaterThan(heard + 10)
+    const heard = agents.at(-1)?.received.length ?? 0
+    await expect.poll(() => agents.at(-1)?.received.length ?? 0).toBeGreaterThan(heard + 10)
     expect(forked(3)).toEqual(['n2'])
     await sandbox.cluster(clusterId)?.act('n1', 'start')
     await expect.poll(() => phaseOf(clusterId)).toBe('done')
@@ -257,7 +264,7 @@ describe('an option that members may hold differently', () => {
   it('starts no member that was being restarted as the cluster was stopped', async () => {
     const clusterId = await running()
     const member = agents.find(({ name }) => name.endsWith('/n2'))
-    if (member) member.stopsWhenAsked = false
+    if (member) member.stopsOnRequest = false
     await sandbox.setOptions(clusterId, { snapshotAfterEntries: 500 })
     await expect.poll(() => stateOf(clusterId).operation?.steps[0]?.step).toBe('restarting')
     const stopped = sandbox.stop(clusterId)
@@ -281,7 +288,7 @@ describe('an option that members may hold differently', () => {
 
 describe('whom a cluster prefers to lead', () => {
   const handedTo = () =>
-    agents.flatMap(({ heard }) =>
+    agents.flatMap(({ received: heard }) =>
       heard.flatMap((message) =>
         message.kind === 'control' && message.control.kind === 'transfer-leadership' ? [message.control.to] : [],
       ),
@@ -337,9 +344,9 @@ describe('whom a cluster prefers to lead', () => {
     old.post = (message) => {
       if (message.kind !== 'control' || message.control.kind !== 'transfer-leadership' || message.control.to === null)
         return post(message)
-      old.heard.push(message)
+      old.received.push(message)
       setImmediate(() =>
-        old.say({
+        old.emit({
           kind: 'control-outcome',
           id: message.id,
           outcome: { kind: 'refused', code: 'not-ready', message: 'n3 did not catch up.' },

@@ -3,23 +3,23 @@ import path from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { fail, ok } from '../../../core/base'
 import { AGENT_LIMITS } from '../../../contract/agent'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import type { NodeObservation } from '../../../core/observation'
 import type { Host } from '../hosts'
-import { FakeAgent, madeUpHome, said, sandboxIn } from './agents.fixture'
-import { SANDBOX_LIMITS } from './limits'
-import type { Sandbox } from './sandbox'
+import { FakeAgent, fakeEnvironment, baseObservation, managedClustersIn } from './agents.fixture'
+import { MANAGED_LIMITS } from './limits'
+import type { ManagedClusters } from './sandbox'
 
 let directory: string
 let host: Host
-let sandbox: Sandbox
+let sandbox: ManagedClusters
 let agents: FakeAgent[]
 let prepare: (agent: FakeAgent) => void
 let observations: NodeObservation[]
-let states: SandboxState[]
+let states: ManagedClusterState[]
 
-const make = (): Sandbox =>
-  sandboxIn(directory, () => host, {
+const make = (): ManagedClusters =>
+  managedClustersIn(directory, () => host, {
     onObservation: (observation) => void observations.push(observation),
     onState: (state) => void states.push(state),
   })
@@ -29,13 +29,13 @@ beforeEach(() => {
   prepare = () => {}
   observations = []
   states = []
-  ;({ directory, host, agents } = madeUpHome(
+  ;({ directory, host, agents } = fakeEnvironment(
     onTestFinished,
     (pid, name) => new FakeAgent(pid, name),
     (agent) => prepare(agent),
   ))
   sandbox = make()
-  const rounds = setInterval(() => sandbox.ask(), 500)
+  const rounds = setInterval(() => sandbox.poll(), 500)
   onTestFinished(() => clearInterval(rounds))
 })
 afterEach(async () => {
@@ -51,7 +51,7 @@ const running = async (nodes = 3): Promise<string> => {
   const started = sandbox.start(created.value.clusterId)
   // Those that do not become ready are answered for after a while.
   while (agents.length < nodes) await turn()
-  if (agents.some((agent) => agent.startsWith === null)) await pass(SANDBOX_LIMITS.startAnswerMs)
+  if (agents.some((agent) => agent.startsWith === null)) await pass(MANAGED_LIMITS.startAnswerMs)
   expect(await started).toEqual(ok(null))
   return created.value.clusterId
 }
@@ -78,7 +78,7 @@ it('a node whose host was out of reach runs once the host is back', async () => 
   expect(await sandbox.start(clusterId)).toMatchObject({ ok: false, error: { code: 'unreachable' } })
   expect(nodeOf(clusterId, 'n1')?.state).toBe('failed')
   isAway = false
-  await pass(SANDBOX_LIMITS.unreachedRetryMs)
+  await pass(MANAGED_LIMITS.unreachedRetryMs)
   await vi.waitFor(async () => {
     await pass(100)
     expect(nodeOf(clusterId, 'n1')?.state).toBe('running')
@@ -102,15 +102,15 @@ describe('the nodes of a sandbox', () => {
         loss: 0,
         bytesPerSecondMax: null,
       })
-    expect(agents[0]?.heard.at(-1)).toEqual({ kind: 'link-rules', rules: [rules] })
+    expect(agents[0]?.received.at(-1)).toEqual({ kind: 'link-rules', rules: [rules] })
     await sandbox.cluster(clusterId)?.act('n1', 'restart')
-    expect(agents[3]?.heard.slice(0, 2)).toMatchObject([
+    expect(agents[3]?.received.slice(0, 2)).toMatchObject([
       { kind: 'start-node', nodeId: 'n1' },
       { kind: 'link-rules', rules: [rules] },
     ])
     expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'running', restarts: 1 })
     await sandbox.cluster(clusterId)?.healAll()
-    expect(agents[3]?.heard.at(-1)).toEqual({ kind: 'link-rules', rules: [] })
+    expect(agents[3]?.received.at(-1)).toEqual({ kind: 'link-rules', rules: [] })
   })
 
   it('that find no space stay down with their reason and are not started again', async () => {
@@ -133,10 +133,10 @@ describe('the nodes of a sandbox', () => {
     const clusterId = await running(1)
     for (let second = 0; second < 200; second += 1) {
       await pass(1_000)
-      if (second % 30 === 0) agents[0]?.say({ kind: 'progress' })
+      if (second % 30 === 0) agents[0]?.emit({ kind: 'progress' })
     }
     expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'starting' })
-    agents[0]?.say({ kind: 'ready', port: 1, recoveredEntries: 0 })
+    agents[0]?.emit({ kind: 'ready', port: 1, recoveredEntries: 0 })
     expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'running' })
     expect(agents).toHaveLength(1)
   })
@@ -168,7 +168,7 @@ describe('the nodes of a sandbox', () => {
   it('that say nothing at all while they start are ended, and started again', async () => {
     prepare = (agent) => void (agent.startsWith = agents.length === 1 ? null : agent.startsWith)
     const clusterId = await running(1)
-    await pass(AGENT_LIMITS.startSilenceMs - SANDBOX_LIMITS.startAnswerMs - 1_000)
+    await pass(AGENT_LIMITS.startSilenceMs - MANAGED_LIMITS.startAnswerMs - 1_000)
     expect(agents[0]?.signals).toEqual([])
     await pass(1_100)
     expect(agents[0]?.signals).toEqual(['SIGKILL'])
@@ -205,7 +205,7 @@ describe('the nodes of a sandbox', () => {
   it('that do not stop when asked are killed', async () => {
     const clusterId = await running(1)
     const agent = agents[0] as FakeAgent
-    agent.stopsWhenAsked = false
+    agent.stopsOnRequest = false
     const stopped = sandbox.stop(clusterId)
     await turn()
     await pass(AGENT_LIMITS.stopTimeoutMs + 10)
@@ -223,7 +223,7 @@ describe('what nodes say', () => {
     await pass(600)
     expect(lastOf('n1')).toMatchObject({ clusterId, nodeId: 'n1', reachability: 'ok', source: { path: 'process' } })
     const before = observations.length
-    agents[0]?.say({ kind: 'changed' })
+    agents[0]?.emit({ kind: 'changed' })
     await pass(100)
     expect(observations.slice(before).map((each) => each.nodeId)).toEqual(['n1'])
   })
@@ -232,16 +232,16 @@ describe('what nodes say', () => {
     const clusterId = await running()
     await pass(600)
     const hanging = agents[1] as FakeAgent
-    hanging.answers = false
-    const asked = hanging.heard.length
+    hanging.responds = false
+    const asked = hanging.received.length
     await pass(5_000)
     expect(lastOf('n2')).toMatchObject({ reachability: 'timeout' })
     expect(Date.now() - (lastOf('n2')?.atMs ?? 0)).toBeLessThan(1_000)
     expect(lastOf('n1')).toMatchObject({ reachability: 'ok' })
-    expect(hanging.heard.length - asked).toBe(1)
-    hanging.answers = true
-    const pending = hanging.heard.at(-1)
-    if (pending?.kind === 'observe') hanging.say({ kind: 'observation', id: pending.id, observation: said })
+    expect(hanging.received.length - asked).toBe(1)
+    hanging.responds = true
+    const pending = hanging.received.at(-1)
+    if (pending?.kind === 'observe') hanging.emit({ kind: 'observation', id: pending.id, observation: baseObservation })
     await pass(100)
     expect(lastOf('n2')).toMatchObject({ reachability: 'ok' })
     expect(Number(lastOf('n2')?.rttMs)).toBeLessThan(1_000)
@@ -254,16 +254,16 @@ describe('a console that did not run while it waited', () => {
     await running(1)
     await pass(600)
     const agent = agents[0] as FakeAgent
-    agent.answers = false
+    agent.responds = false
     await pass(500)
-    const pending = agent.heard.at(-1)
+    const pending = agent.received.at(-1)
     // Its own clock jumps: it was stopped, and the deadline comes far too late.
     const now = performance.now.bind(performance)
     vi.spyOn(performance, 'now').mockImplementation(() => now() + 8_000)
     await pass(AGENT_LIMITS.observeTimeoutMs)
     expect(lastOf('n1')).toMatchObject({ reachability: 'ok' })
-    if (pending?.kind === 'observe') agent.say({ kind: 'observation', id: pending.id, observation: said })
-    agent.answers = true
+    if (pending?.kind === 'observe') agent.emit({ kind: 'observation', id: pending.id, observation: baseObservation })
+    agent.responds = true
     await pass(1_200)
     expect(observations.filter((each) => each.reachability === 'timeout')).toEqual([])
   })

@@ -1,4 +1,4 @@
 export { createNotices, type Notices } from './notices'
 export { createSettings, type SettingsStore } from './settings'
-export { Updates } from './updates'
-export { holdYoungHeap } from './young-heap'
+export { UpdateChecker } from './updates'
+export { limitHeapGrowth } from './young-heap'

@@ -1,6 +1,6 @@
 import type { SystemNotice } from '../../../contract/system'
 
-/** Older ones give way: a console that runs for months must not collect them without end. */
+/** The oldest notices are evicted, to bound memory in a console that runs for months. */
 const NOTICES_MAX = 50
 
 type Parameters = SystemNotice['sentence']['parameters']
@@ -15,7 +15,7 @@ export function createNotices(nowMs: () => number, onChange: () => void) {
   }
   return {
     list: (): readonly SystemNotice[] => notices,
-    /** One and the same id replaces the earlier notice. */
+    /** Raises a notice, replacing any earlier one with the same ID. */
     raise: (
       id: string,
       severity: SystemNotice['severity'],
@@ -26,11 +26,11 @@ export function createNotices(nowMs: () => number, onChange: () => void) {
       const notice: SystemNotice = { id, atMs: nowMs(), severity, sentence: { key, parameters }, dismissible }
       replace([...notices.filter((each) => each.id !== id), notice].slice(-NOTICES_MAX))
     },
-    /** The reason has gone. */
+    /** Removes a notice whose cause has cleared. */
     withdraw: (id: string): void => {
       if (notices.some((each) => each.id === id)) replace(notices.filter((each) => each.id !== id))
     },
-    /** By the user; false where there is none, or it may not be dismissed. */
+    /** Dismisses a notice for the user. Returns false if it does not exist or is not dismissible. */
     dismiss: (id: string): boolean => {
       const found = notices.find((each) => each.id === id)
       if (!found?.dismissible) return false

@@ -2,7 +2,7 @@ import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { Settings } from '../../../contract/system'
 
-/** Where they are kept; the data directory's document fits. */
+/** Storage for the settings. A data directory document satisfies it. */
 export interface SettingsDocument {
   get(): Settings
   set(settings: Settings): Result<null, string>
@@ -13,7 +13,7 @@ export type SettingsStore = ReturnType<typeof createSettings>
 export function createSettings(document: SettingsDocument, onChange: (settings: Settings) => void) {
   return {
     get: (): Settings => document.get(),
-    /** Fields left out, or undefined, stay as they are. */
+    /** Updates the settings. Omitted or undefined fields stay unchanged. */
     change: (change: { readonly [Field in keyof Settings]?: Settings[Field] | undefined }): Result<
       Settings,
       'internal'

@@ -2,7 +2,7 @@ import * as v from 'valibot'
 import { afterEach, expect, it, vi } from 'vitest'
 import { SETTINGS_DEFAULTS, settingsSchema } from '../../../contract/system'
 import { createNotices } from './notices'
-import { Updates } from './updates'
+import { UpdateChecker } from './updates'
 
 const [updatesUrl, url] = ['https://example.org/latest.json', 'https://example.org/releases']
 afterEach(() => void vi.restoreAllMocks())
@@ -13,10 +13,10 @@ async function told(answer: object, running = '1.9.0', settings = { updatesUrl }
     () => 0,
     () => undefined,
   )
-  const updates = new Updates(running, notices)
-  await updates.follow(settings)
+  const updates = new UpdateChecker(running, notices)
+  await updates.applySettings(settings)
   const sentences = notices.list().map(({ sentence }) => sentence)
-  await updates.follow(SETTINGS_DEFAULTS)
+  await updates.applySettings(SETTINGS_DEFAULTS)
   expect(notices.list()).toEqual([])
   return sentences
 }

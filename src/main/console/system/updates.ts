@@ -1,4 +1,7 @@
-/** Looks for a newer version, if the user wants that, and tells of it. Downloads and installs nothing (ADR 25). */
+/**
+ * Checks for a newer version, if the user has enabled that, and raises a notice. Downloads and installs nothing (ADR
+ * 25).
+ */
 import * as v from 'valibot'
 import type { Settings } from '../../../contract/system'
 import type { Notices } from './notices'
@@ -11,7 +14,7 @@ const releaseSchema = v.object({
   url: v.pipe(v.string(), v.maxLength(LIMITS.linkCharactersMax), v.regex(/^https:\/\/[\w.:-]+(\/[!-~]*)?$/)),
 })
 
-/** A release is also newer than its own previews, such as 1.2.0-rc.1. */
+/** A release is also newer than its own prereleases, such as 1.2.0-rc.1. */
 function isNewer(release: string, running: string): boolean {
   const [numbers = '', preview] = running.split('-')
   const order = release.localeCompare(numbers, 'en', { numeric: true })
@@ -19,7 +22,7 @@ function isNewer(release: string, running: string): boolean {
 }
 
 async function readRelease(address: string, stop: AbortSignal): Promise<v.InferOutput<typeof releaseSchema>> {
-  // A redirect could lead away from https.
+  // A redirect could downgrade from HTTPS.
   const response = await fetch(address, {
     redirect: 'error',
     signal: AbortSignal.any([stop, AbortSignal.timeout(LIMITS.timeoutMs)]),
@@ -32,7 +35,7 @@ async function readRelease(address: string, stop: AbortSignal): Promise<v.InferO
   return v.parse(releaseSchema, JSON.parse(content.toString()))
 }
 
-export class Updates {
+export class UpdateChecker {
   private readonly version: string
   private readonly notices: Notices
   private address = ''
@@ -44,16 +47,16 @@ export class Updates {
     this.notices = notices
   }
 
-  /** Looks now and then once a day, unless the address is the same as before. Never rejects. */
-  async follow({ updatesUrl }: Pick<Settings, 'updatesUrl'>): Promise<void> {
+  /** Checks now and then daily. Does nothing if the URL is unchanged. Never rejects. */
+  async applySettings({ updatesUrl }: Pick<Settings, 'updatesUrl'>): Promise<void> {
     if (updatesUrl === this.address) return
     this.close()
     this.notices.withdraw(NOTICE)
     this.address = updatesUrl
     if (updatesUrl === '') return
     this.stop = new AbortController()
-    this.timer = setInterval(() => void this.look(), LIMITS.everyMs).unref()
-    await this.look()
+    this.timer = setInterval(() => void this.check(), LIMITS.everyMs).unref()
+    await this.check()
   }
 
   close(): void {
@@ -61,7 +64,7 @@ export class Updates {
     this.stop.abort()
   }
 
-  private async look(): Promise<void> {
+  private async check(): Promise<void> {
     const {
       address,
       notices,

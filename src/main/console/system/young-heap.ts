@@ -1,31 +1,31 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
 /**
- * Of one half, less a little for headers. Left alone, V8 lets both grow beyond 100 MB while many members answer, and
- * the console gains no speed by that.
+ * Size of one semi-space, minus a little for headers. By default V8 grows both beyond 100 MB when many members are
+ * polled, with no gain in speed.
  */
-const YOUNG_HALF_BYTES_MAX = 15.5 * 1024 * 1024
+const SEMI_SPACE_BYTES_MAX = 15.5 * 1024 * 1024
 /**
- * Old objects are collected once they take this much more than after the last collection. On a large machine V8 would
+ * The old generation is collected once it has grown this much since the last collection. On a large machine V8 would
  * wait for four times as much.
  */
 const OLD_GROWTH_PERCENT = 100
-let isHeld: boolean | null = null
+let isCapped: boolean | null = null
 
 /**
- * Keeps V8's heap near what the console needs. Call it each second. The flags for its sizes work only on the command
- * line, which a package does not have.
+ * Keeps V8's heap close to what the console needs. Call it every second. The heap size flags work only on the command
+ * line, which a packaged app cannot set.
  */
-export function holdYoungHeap(): void {
+export function limitHeapGrowth(): void {
   const isFull = getHeapSpaceStatistics().some(
     (space) =>
-      space.space_name === 'new_space' && space.space_used_size + space.space_available_size >= YOUNG_HALF_BYTES_MAX,
+      space.space_name === 'new_space' && space.space_used_size + space.space_available_size >= SEMI_SPACE_BYTES_MAX,
   )
-  // V8 shrinks the space in a calm time. It may grow again then. A space so small costs less time to collect on one
+  // V8 shrinks the space while idle, after which it may grow again. Such a small space is collected faster on one
   // thread than on several.
-  if (isFull !== isHeld)
+  if (isFull !== isCapped)
     setFlagsFromString(
       `--semi-space-growth-factor=${isFull ? 1 : 2} --heap-growing-percent=${OLD_GROWTH_PERCENT} --no-parallel-scavenge`,
     )
-  isHeld = isFull
+  isCapped = isFull
 }

@@ -1,5 +1,5 @@
 /**
- * The cluster of a scratch console, seen through the console's streams. Runs that need the same kind of cluster share
+ * The cluster of a scratch console, observed through the console's streams. Runs that need the same cluster shape share
  * it.
  */
 import { rmSync } from 'node:fs'
@@ -8,25 +8,25 @@ import type { ClusterView } from '../../../contract/clusters'
 import type { ConsoleContract } from '../../../contract/console'
 import type { CallName, InputOf, OutputOf } from '../../../contract/define'
 import type { RecordedEvent } from '../../../contract/history'
-import type { SandboxState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/sandbox'
 import { applyPatch, present } from '../../../core/base'
 import type { ClusterMoment } from '../../../core/observation'
 import { localSocketOf } from '../../../runtime/trust'
 import { isIn, type Awaited, type ClusterShape, type RunRecord, type Sight } from '../../../theory'
 import type { ConsoleClient } from '../../../wire/client'
 
-export const BENCH_LIMITS = {
-  /** The shortest that a console takes. */
+export const TEST_CLUSTER_LIMITS = {
+  /** The shortest interval that a console accepts. */
   pollIntervalMs: 200,
-  /** For a state, for a call that is put off, and for a client's request. */
+  /** Timeout for reaching a state, for retrying a call, and for a client request. */
   patienceMs: 60_000,
   lookEveryMs: 20,
   retryEveryMs: 200,
 } as const
 
 const NAME = 'Theory'
-/** An election or another change is in the way. */
-const PASSING: readonly string[] = [
+/** Transient errors, caused by an election or another change in progress. */
+const RETRYABLE_CODES: readonly string[] = [
   'no-leader',
   'group-refused',
   'wrong-state',
@@ -36,13 +36,13 @@ const PASSING: readonly string[] = [
   'cancelled',
 ]
 
-/** A step cannot be carried out, or the run was cancelled. */
-export class Halt extends Error {}
+/** A step cannot be executed, or the run was cancelled. */
+export class RunAbortedError extends Error {}
 
-export class Bench {
+export class TestCluster {
   readonly client: ConsoleClient
   clusterId = ''
-  /** These three begin again with each run. */
+  /** These three are reset for each run. */
   events: RecordedEvent[] = []
   lists: RunRecord['lists'][number][] = []
   readonly changedRules = new Set<string>()
@@ -50,9 +50,9 @@ export class Bench {
   private signal = new AbortController().signal
   private onView = (): void => undefined
   private shape = ''
-  private closers: (() => void)[] = []
+  private unsubscribers: (() => void)[] = []
   private view: ClusterView | null = null
-  private supervised: SandboxState | null = null
+  private managedState: ManagedClusterState | null = null
   private alerts: readonly string[] = []
   private hasLoad = false
 
@@ -64,21 +64,21 @@ export class Bench {
     return this.view?.moment ?? null
   }
 
-  get state(): SandboxState {
-    return present(this.supervised, 'the cluster exists')
+  get state(): ManagedClusterState {
+    return present(this.managedState, 'the cluster exists')
   }
 
   get stop(): AbortSignal {
     return this.signal
   }
 
-  attend(signal: AbortSignal, onView: () => void): void {
+  bindRun(signal: AbortSignal, onView: () => void): void {
     this.signal = signal
     this.onView = onView
   }
 
   /**
-   * A member that was killed leaves its local socket among the temporary files. Call it after the console has stopped.
+   * Removes the local sockets that killed members leave in the temporary folder. Call it after the console has stopped.
    */
   removeSockets(): void {
     for (const socket of this.sockets) if (socket !== null) rmSync(socket, { force: true })
@@ -99,12 +99,12 @@ export class Bench {
 
   async pause(ms: number): Promise<void> {
     await sleep(ms)
-    if (this.signal.aborted) throw new Halt('It was cancelled.')
+    if (this.signal.aborted) throw new RunAbortedError('It was cancelled.')
   }
 
   /**
-   * Calls again while the refusal may pass. A call is never cancelled: it would go on writing into a folder that is
-   * being removed.
+   * Calls the console, retrying transient errors. A call is never cancelled: it would continue writing to a folder that
+   * is being removed.
    */
   async call<Name extends CallName<ConsoleContract>>(
     name: Name,
@@ -112,32 +112,33 @@ export class Bench {
     isDone = (): boolean => false,
   ): Promise<OutputOf<ConsoleContract[Name]> | null> {
     for (
-      const endMs = performance.now() + BENCH_LIMITS.patienceMs;
+      const endMs = performance.now() + TEST_CLUSTER_LIMITS.patienceMs;
       !isDone();
-      await this.pause(BENCH_LIMITS.retryEveryMs)
+      await this.pause(TEST_CLUSTER_LIMITS.retryEveryMs)
     ) {
-      const answer = await this.client.call(name, input)
-      if (answer.ok) return answer.value
-      if (!PASSING.includes(answer.error.code) || performance.now() > endMs) throw new Halt(answer.error.message)
+      const response = await this.client.call(name, input)
+      if (response.ok) return response.value
+      if (!RETRYABLE_CODES.includes(response.error.code) || performance.now() > endMs)
+        throw new RunAbortedError(response.error.message)
     }
     return null
   }
 
-  /** Returns false if it did not happen within the patience. */
-  async until(isSo: () => boolean): Promise<boolean> {
-    for (const endMs = performance.now() + BENCH_LIMITS.patienceMs; performance.now() < endMs;) {
-      await this.pause(BENCH_LIMITS.lookEveryMs)
-      if (isSo()) return true
+  /** Waits for a condition. Returns false on timeout. */
+  async waitUntil(condition: () => boolean): Promise<boolean> {
+    for (const endMs = performance.now() + TEST_CLUSTER_LIMITS.patienceMs; performance.now() < endMs;) {
+      await this.pause(TEST_CLUSTER_LIMITS.lookEveryMs)
+      if (condition()) return true
     }
     return false
   }
 
   /**
-   * Waits until the states hold and there have been so many rounds. In a round every process that runs and is not
-   * `frozen` answers once. The first answer may have been asked for earlier, so two rounds prove that the members have
-   * read what was sent to them before.
+   * Waits until the states hold and `roundsMin` poll rounds have passed. In a round, every running process that is not
+   * `frozen` responds once. The first response may belong to an earlier request, so two rounds prove that the members
+   * have processed what was sent to them before.
    */
-  async look(
+  async waitForStates(
     states: readonly Awaited[],
     roundsMin: number,
     first: Sight | null,
@@ -145,31 +146,31 @@ export class Bench {
   ): Promise<{ sight: Sight; afterMs: number | null; isReached: boolean }> {
     let [rounds, sinceMs] = [0, Date.now()]
     let afterMs: number | null = null
-    const isReached = await this.until(() => {
-      if (this.view === null || this.supervised === null) return false
+    const isReached = await this.waitUntil(() => {
+      if (this.view === null || this.managedState === null) return false
       const sight = this.sight()
-      const hasAnswered = (id: string): boolean =>
+      const hasResponded = (id: string): boolean =>
         sight.moment.observations.some(
           ({ nodeId, reachability, atMs }) => nodeId === id && reachability === 'ok' && atMs > sinceMs,
         )
       if (
-        sight.processes.every(({ nodeId, state }) => state !== 'running' || frozen.has(nodeId) || hasAnswered(nodeId))
+        sight.processes.every(({ nodeId, state }) => state !== 'running' || frozen.has(nodeId) || hasResponded(nodeId))
       )
         [rounds, sinceMs] = [rounds + 1, Date.now()]
       const held = states.map((state) => isIn(state, sight, first ?? sight))
-      if (held[0] === true) afterMs ??= rounds * BENCH_LIMITS.pollIntervalMs
+      if (held[0] === true) afterMs ??= rounds * TEST_CLUSTER_LIMITS.pollIntervalMs
       return rounds >= roundsMin && held.every(Boolean)
     })
     return { sight: this.sight(), afterMs, isReached }
   }
 
-  /** Returns the sight of a whole cluster of this shape, without faults and without load. */
+  /** Prepares a healthy cluster of this shape, without faults or load, and returns a snapshot of it. */
   async prepare(shape: ClusterShape): Promise<Sight> {
     if (JSON.stringify(shape) === this.shape) await this.restore(shape)
     else await this.create(shape)
-    const { sight, isReached } = await this.look([{ is: 'whole' }], 1, null)
+    const { sight, isReached } = await this.waitForStates([{ is: 'whole' }], 1, null)
     if (!isReached)
-      throw new Halt(
+      throw new RunAbortedError(
         this.state.nodes.find(({ reason }) => reason !== undefined)?.reason ?? 'The members did not find each other.',
       )
     this.events = []
@@ -194,24 +195,27 @@ export class Bench {
   }
 
   private async create(shape: ClusterShape): Promise<void> {
-    for (const close of this.closers) close()
-    this.view = this.supervised = null
+    for (const close of this.unsubscribers) close()
+    this.view = this.managedState = null
     this.changedRules.clear()
     if (this.clusterId === '')
-      await this.call('system.setSettings', { pollIntervalMs: BENCH_LIMITS.pollIntervalMs, notifications: false })
+      await this.call('system.setSettings', {
+        pollIntervalMs: TEST_CLUSTER_LIMITS.pollIntervalMs,
+        notifications: false,
+      })
     else await this.call('sandbox.delete', { clusterId: this.clusterId, name: NAME })
     const { id: clusterId } = present(await this.call('sandbox.create', { name: NAME, ...shape }), 'it was created')
     const filter = { clusterId, nodeIds: [], kinds: [], severities: [], text: '', fromMs: null, toMs: null }
     this.clusterId = clusterId
     this.shape = JSON.stringify(shape)
-    this.closers = [
+    this.unsubscribers = [
       this.client.open('clusters.views', {}, (change) => {
         if (change.clusterId !== clusterId) return
         this.view = applyPatch(this.view, change.patch) as ClusterView
         this.onView()
       }),
       this.client.open('sandbox.watch', { clusterId }, (state) => {
-        this.supervised = state
+        this.managedState = state
         for (const { nodeId, address, port } of state.nodes)
           this.sockets.add(localSocketOf({ clusterId, nodeId, host: address, port }))
         this.lists.push({ atMs: Date.now(), processes: state.nodes })
@@ -226,17 +230,17 @@ export class Bench {
         this.hasLoad = running
       }),
     ]
-    await this.started()
+    await this.waitForStart()
   }
 
   /**
-   * The members start after the cluster was created. If none could, the cluster stops, and starting it again fails with
-   * the reason.
+   * Waits for the members, which start after the cluster is created. If none starts, the cluster stops, and starting it
+   * again fails with the reason.
    */
-  private async started(): Promise<void> {
-    await this.until(() => this.supervised?.phase === 'running' || this.supervised?.phase === 'stopped')
+  private async waitForStart(): Promise<void> {
+    await this.waitUntil(() => this.managedState?.phase === 'running' || this.managedState?.phase === 'stopped')
     if (this.state.phase === 'stopped') await this.call('sandbox.start', { clusterId: this.clusterId })
     const failed = this.state.nodes.find(({ state }) => state === 'failed')
-    if (failed) throw new Halt(failed.reason ?? `${failed.nodeId} did not start.`)
+    if (failed) throw new RunAbortedError(failed.reason ?? `${failed.nodeId} did not start.`)
   }
 }

@@ -1,4 +1,4 @@
-/** The clients of one run: they ask the cluster as those of a probe do, and keep the history. */
+/** The clients of one run. They send requests as those of a consistency test do, and record the operation history. */
 import { randomBytes } from 'node:crypto'
 import { HistoryRecorder, type Value } from '../../../core/checker'
 import { SessionPositions, type Level } from '../../../core/machine'
@@ -7,22 +7,22 @@ import type { Reply } from '../../../core/statemachine'
 import { atLevel, connectCluster, operateOnce, query, type OperationClient } from '../../../runtime/client'
 import { readCredentials } from '../../../runtime/trust'
 import { SHORT_PATIENCE_MS, type Ask, type RealOperation } from '../../../theory'
-import { BENCH_LIMITS, Halt, type Bench } from './bench'
+import { TEST_CLUSTER_LIMITS, RunAbortedError, type TestCluster } from './bench'
 
-/** Between two requests of a client that repeats them. */
-const PAUSE_MS = 50
+/** Delay between repeated requests of a client. */
+const RETRY_DELAY_MS = 50
 
-/** Null for a key that holds nothing, and a list for siblings. */
+/** Returns null for a key without a value, and a list for siblings. */
 function valueOf(reply: Reply): Value {
   const number = (bytes: Uint8Array | null): Value => bytes && Number(Buffer.from(bytes).toString())
   if (reply.kind === 'versions') return reply.versions.map(({ value }) => number(value))
   return reply.kind === 'value' ? number(reply.value) : null
 }
 
-export class Clients {
-  private readonly bench: Bench
+export class ScenarioClients {
+  private readonly bench: TestCluster
   private readonly cluster: OperationClient
-  private readonly strongest: Level
+  private readonly strongestLevel: Level
   private readonly startedAtMs: number
   /** Runs that share a cluster do not see each other's keys. */
   private readonly prefix = `${randomBytes(4).toString('hex')}/`
@@ -31,13 +31,13 @@ export class Clients {
   private readonly sessions = new Map<string, SessionPositions>()
   private written = 0
 
-  constructor(bench: Bench, startedAtMs: number) {
+  constructor(bench: TestCluster, startedAtMs: number) {
     const { nodes, protocol, options, credentialsFile } = bench.state
     const credentials = readCredentials(credentialsFile)
-    if (!credentials.ok) throw new Halt(credentials.error.message)
+    if (!credentials.ok) throw new RunAbortedError(credentials.error.message)
     this.bench = bench
     this.startedAtMs = startedAtMs
-    this.strongest = levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'
+    this.strongestLevel = levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'
     this.cluster = connectCluster({
       credentials: credentials.value,
       protocol,
@@ -51,36 +51,36 @@ export class Clients {
       .operations.map((operation) => ({ ...operation, node: this.nodes[operation.index] ?? '?' }))
   }
 
-  /** Ends the requests that are under way. */
+  /** Aborts the requests in flight. */
   close(): void {
     this.cluster.close()
   }
 
-  /** A request that has to be answered is repeated if it was not, for example because an election came between. */
-  async ask(ask: Ask): Promise<void> {
-    for (const key of ask.keys) {
+  /** Sends the requests of a step. One that must succeed is retried, for example after an election. */
+  async runRequestStep(step: Ask): Promise<void> {
+    for (const key of step.keys) {
       for (
-        const endMs = performance.now() + BENCH_LIMITS.patienceMs;
+        const endMs = performance.now() + TEST_CLUSTER_LIMITS.patienceMs;
         performance.now() < endMs;
-        await this.bench.pause(PAUSE_MS)
+        await this.bench.pause(RETRY_DELAY_MS)
       ) {
-        const value = await this.request(ask, key)
-        if (ask.mayFail === true || (value !== undefined && (value !== null || ask.untilFound !== true))) break
+        const value = await this.request(step, key)
+        if (step.mayFail === true || (value !== undefined && (value !== null || step.untilFound !== true))) break
       }
     }
   }
 
-  /** Writes one value after the other. No write is repeated. */
-  async writeWhile(goesOn: () => boolean): Promise<void> {
-    while (goesOn()) {
+  /** Writes one value after another. No write is retried. */
+  async writeWhile(shouldContinue: () => boolean): Promise<void> {
+    while (shouldContinue()) {
       await this.request({ do: 'ask', client: 'Ann', f: 'write', keys: [] }, 'x')
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS))
+      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS))
     }
   }
 
-  /** Returns undefined if no answer came. */
+  /** Returns undefined if there was no response. */
   private async request(
-    { client, f, at, level = this.strongest, hasSession = true, mayFail = false }: Ask,
+    { client, f, at, level = this.strongestLevel, hasSession = true, mayFail = false }: Ask,
     key: string,
   ): Promise<Value | undefined> {
     const positions = (hasSession && this.sessions.get(client)) || new SessionPositions()
@@ -96,7 +96,7 @@ export class Clients {
         this.nodes[index] = by.join(', ')
       },
     })
-    const deadlineMs = view.nowMs() + (mayFail ? SHORT_PATIENCE_MS : BENCH_LIMITS.patienceMs)
+    const deadlineMs = view.nowMs() + (mayFail ? SHORT_PATIENCE_MS : TEST_CLUSTER_LIMITS.patienceMs)
     const outcome =
       input === null
         ? await query(
@@ -110,8 +110,8 @@ export class Clients {
             deadlineMs,
           )
     const value = outcome.kind === 'answered' ? valueOf(outcome.reply) : undefined
-    const ending = value !== undefined ? 'ok' : input === null || outcome.kind === 'failed' ? 'fail' : 'info'
-    this.recorder.complete(index, ending, input === null ? value : null, Date.now() - this.startedAtMs)
+    const completion = value !== undefined ? 'ok' : input === null || outcome.kind === 'failed' ? 'fail' : 'info'
+    this.recorder.complete(index, completion, input === null ? value : null, Date.now() - this.startedAtMs)
     return value
   }
 }

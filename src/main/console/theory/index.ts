@@ -1,6 +1,6 @@
-/** The window's runs on real processes. Each gets a scratch console in a folder of its own. */
+/** Runs theory scenarios on real processes for the window. Each run gets a scratch console in its own folder. */
 import { rm } from 'node:fs/promises'
-import type { theoryContract, TheoryRun, TheoryWanted } from '../../../contract/theory'
+import type { theoryContract, TheoryRun, TheoryRunInput } from '../../../contract/theory'
 import { fail, ok, type Result } from '../../../core/base'
 import type { ConsoleClient } from '../../../wire/client'
 import type { Handlers } from '../../../wire/handlers'
@@ -9,36 +9,36 @@ export type OpenScratch = () => Promise<
   Result<{ readonly client: ConsoleClient; readonly release: () => Promise<void> }>
 >
 
-const NOTHING_YET: TheoryRun = { steps: [], leftMs: null, moment: null, verdict: null, failure: null }
+const INITIAL_RUN: TheoryRun = { steps: [], leftMs: null, moment: null, verdict: null, failure: null }
 
 export class TheoryRuns {
   readonly handlers: Handlers<typeof theoryContract> = {
-    'theory.run': (wanted, sink) => ok(this.start(wanted, sink.push)),
+    'theory.run': (request, sink) => ok(this.start(request, sink.push)),
   }
   private readonly folder: string
   private readonly open: OpenScratch
-  /** Null once the run has its result or was cancelled. */
+  /** Null once the run has finished or was cancelled. */
   private running: AbortController | null = null
-  /** Resolves when the last run has left nothing. */
-  private cleared: Promise<void>
+  /** Resolves when the last run has been cleaned up. */
+  private cleanedUp: Promise<void>
 
   constructor(folder: string, open: OpenScratch) {
     this.folder = folder
     this.open = open
-    // A console that crashed leaves the folder.
-    this.cleared = this.clear()
+    // A crashed console leaves the folder behind.
+    this.cleanedUp = this.removeScratchFolder()
   }
 
   close(): Promise<void> {
     this.running?.abort()
-    return this.cleared
+    return this.cleanedUp
   }
 
   /** Returns the function that cancels the run. */
-  private start(wanted: TheoryWanted, push: (run: TheoryRun) => void): () => void {
+  private start(request: TheoryRunInput, push: (run: TheoryRun) => void): () => void {
     if (this.running?.signal.aborted === false) {
       push({
-        ...NOTHING_YET,
+        ...INITIAL_RUN,
         failure: {
           code: 'wrong-state',
           message: 'Another scenario is running on real processes.',
@@ -48,15 +48,15 @@ export class TheoryRuns {
       return () => undefined
     }
     const running = new AbortController()
-    let latest = NOTHING_YET
+    let latest = INITIAL_RUN
     this.running = running
-    this.cleared = this.cleared.then(async () => {
-      const ended = await this.run(wanted, running.signal, (run) => {
+    this.cleanedUp = this.cleanedUp.then(async () => {
+      const result = await this.run(request, running.signal, (run) => {
         push((latest = run))
       }).catch((error: unknown) => fail('internal', `The run failed: ${String(error)}`))
-      await this.clear()
+      await this.removeScratchFolder()
       if (this.running === running) this.running = null
-      push({ ...latest, leftMs: null, ...(ended.ok ? { verdict: ended.value } : { failure: ended.error }) })
+      push({ ...latest, leftMs: null, ...(result.ok ? { verdict: result.value } : { failure: result.error }) })
     })
     return () => {
       running.abort()
@@ -64,15 +64,13 @@ export class TheoryRuns {
   }
 
   private async run(
-    { id, ...question }: TheoryWanted,
+    { id, ...question }: TheoryRunInput,
     signal: AbortSignal,
     onProgress: (run: TheoryRun) => void,
   ): Promise<Result<unknown>> {
-    // Most consoles never need the scenarios and their checkers.
-    const [{ canRunOnProcesses, Inquiry, scenarioOf }, { Bench, concludeOnProcesses }] = await Promise.all([
-      import('../../../theory'),
-      import('./run'),
-    ])
+    // Loaded lazily, because most consoles never need the scenarios and their checkers.
+    const [{ canRunOnProcesses, Inquiry, scenarioOf }, { TestCluster: Bench, runOnProcesses: concludeOnProcesses }] =
+      await Promise.all([import('../../../theory'), import('./run')])
     const scenario = scenarioOf(id)
     if (scenario === null) return fail('not-found', 'There is no such scenario.')
     const inquiry = new Inquiry(scenario, question, 'processes')
@@ -89,7 +87,7 @@ export class TheoryRuns {
       })
   }
 
-  private clear(): Promise<void> {
+  private removeScratchFolder(): Promise<void> {
     return rm(this.folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined)
   }
 }

@@ -1,18 +1,17 @@
-/** Runs the sides of a scenario one after the other, and has their records judged. */
+/** Runs the sides of a scenario in sequence, and passes their records to the checkers. */
 import type { TheoryRun } from '../../../contract/theory'
 import { fail, ok, present, type Result } from '../../../core/base'
 import { judgeRecords, procedureOf, stagesOf, type Inquiry, type RunRecord, type Verdict } from '../../../theory'
-import { Halt, type Bench } from './bench'
+import { RunAbortedError, type TestCluster } from './bench'
 import { SideRun } from './steps'
 
-export { Bench } from './bench'
+export { TestCluster } from './bench'
 
 /**
- * The scenario must be able to run on processes. `onProgress` is called at each step, and whenever the members have
- * answered.
+ * Runs a scenario, which must support real processes. `onProgress` is called at each step and after each view update.
  */
-export async function concludeOnProcesses(
-  bench: Bench,
+export async function runOnProcesses(
+  bench: TestCluster,
   inquiry: Inquiry,
   signal: AbortSignal,
   onProgress: (run: TheoryRun) => void = () => undefined,
@@ -20,7 +19,7 @@ export async function concludeOnProcesses(
   const procedure = present(procedureOf(inquiry.scenario, inquiry.settings), 'the scenario runs on processes')
   const stages = stagesOf(procedure.sides)
   let [at, sinceMs] = [-1, 0]
-  const tell = (): void => {
+  const reportProgress = (): void => {
     const leftMs = stages
       .slice(at)
       .reduce(
@@ -32,29 +31,29 @@ export async function concludeOnProcesses(
     )
     onProgress({ steps, leftMs: Math.round(leftMs), moment: bench.moment, verdict: null, failure: null })
   }
-  const next = (): void => {
+  const nextStage = (): void => {
     at += 1
     sinceMs = performance.now()
-    tell()
+    reportProgress()
   }
-  bench.attend(signal, tell)
+  bench.bindRun(signal, reportProgress)
   try {
     const records: RunRecord[] = []
     for (const side of procedure.sides) {
-      next()
-      records.push(await new SideRun(bench, side, await bench.prepare(side.cluster)).run(next))
+      nextStage()
+      records.push(await new SideRun(bench, side, await bench.prepare(side.cluster)).run(nextStage))
     }
-    next()
+    nextStage()
     return ok(inquiry.add(judgeRecords(inquiry.scenario, procedure, records, inquiry.seed)))
   } catch (error) {
     if (signal.aborted) return fail('cancelled', 'The run was cancelled.')
-    if (!(error instanceof Halt)) throw error
+    if (!(error instanceof RunAbortedError)) throw error
     return fail(
       'start-failed',
       `The step “${stages[at]?.text.en}” failed: ${error.message}`,
       'Run it again. The machine may be overloaded, or its disk may be full.',
     )
   } finally {
-    bench.attend(signal, () => undefined)
+    bench.bindRun(signal, () => undefined)
   }
 }

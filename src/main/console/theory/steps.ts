@@ -1,16 +1,16 @@
-/** Carries out the steps of one side through the calls of the console, and keeps the record. */
-import { isUnderWay } from '../../../contract/operations'
+/** Executes the steps of one side through console calls, and records the run. */
+import { isOperationInProgress } from '../../../contract/operations'
 import type { Fault, LinkFault } from '../../../contract/sandbox'
 import { present, type Failure } from '../../../core/base'
 import { leaderOf } from '../../../core/observe'
 import type { Deed, Look, ProcessSide, ProcessStep, RunRecord, Sight } from '../../../theory'
-import { Halt, type Bench } from './bench'
-import { Clients } from './clients'
+import { RunAbortedError, type TestCluster } from './bench'
+import { ScenarioClients } from './clients'
 
 type StepOf<Do extends ProcessStep['do']> = Extract<ProcessStep, { readonly do: Do }>
 
 const LOAD = { ratePerSecond: 40, valueBytes: 64, readShare: 0.25, clients: 2 }
-const UNHARMED = {
+const HEALTHY_LINK = {
   kind: 'link',
   bothWays: false,
   cut: false,
@@ -22,25 +22,25 @@ const UNHARMED = {
 const OPTION_STEP_ENTRIES = 1_000
 
 export class SideRun {
-  private readonly bench: Bench
+  private readonly bench: TestCluster
   private readonly side: ProcessSide
   private readonly first: Sight
-  private readonly clients: Clients
+  private readonly clients: ScenarioClients
   private readonly looks: Look[] = []
-  /** The processes that were stopped past the console, by the ids of their members. */
+  /** PIDs of the processes suspended without the console's knowledge, by member ID. */
   private readonly frozen = new Map<string, number>()
-  private joined = ''
+  private addedNodeId = ''
   private writing: Promise<void> | null = null
   private isOver = false
 
-  constructor(bench: Bench, side: ProcessSide, first: Sight) {
+  constructor(bench: TestCluster, side: ProcessSide, first: Sight) {
     this.bench = bench
     this.side = side
     this.first = first
-    this.clients = new Clients(bench, first.moment.atMs)
+    this.clients = new ScenarioClients(bench, first.moment.atMs)
   }
 
-  /** `onStep` is called as each step begins. */
+  /** Runs all steps. `onStep` is called at the start of each. */
   async run(onStep: () => void): Promise<RunRecord> {
     const { bench, clients, first, looks } = this
     const deeds: Deed[] = []
@@ -54,10 +54,12 @@ export class SideRun {
         await bench.pause(0)
         onStep()
         const nodeId = 'node' in step ? this.idOf(step.node) : null
-        const began = { step, atMs: Date.now(), afterEvent: bench.events.at(-1)?.id ?? 0 }
+        const started = { step, atMs: Date.now(), afterEvent: bench.events.at(-1)?.id ?? 0 }
         const refusal =
-          step.do === 'offer' ? await this.offer(step) : await this.carryOut(step, nodeId ?? '').then(() => null)
-        deeds.push({ ...began, refusal, nodeId: step.do === 'add' ? this.joined : nodeId })
+          step.do === 'offer'
+            ? await this.submitInvalidInput(step)
+            : await this.execute(step, nodeId ?? '').then(() => null)
+        deeds.push({ ...started, refusal, nodeId: step.do === 'add' ? this.addedNodeId : nodeId })
       }
       this.isOver = true
       await this.writing
@@ -84,16 +86,16 @@ export class SideRun {
     return leaderOf(this.bench.sight().derivation)
   }
 
-  private idOf(who: string): string {
-    return who === 'new' ? this.joined : who
+  private idOf(nodeRef: string): string {
+    return nodeRef === 'new' ? this.addedNodeId : nodeRef
   }
 
-  private async carryOut(step: Exclude<ProcessStep, StepOf<'offer'>>, nodeId: string): Promise<unknown> {
+  private async execute(step: Exclude<ProcessStep, StepOf<'offer'>>, nodeId: string): Promise<unknown> {
     const { bench } = this
     const { clusterId } = bench
     switch (step.do) {
       case 'look':
-        return this.look(step)
+        return this.observe(step)
       case 'kill':
       case 'stop':
       case 'start':
@@ -117,43 +119,50 @@ export class SideRun {
       case 'raise-option':
         return this.raiseOption()
       case 'slow':
-        return this.harm({ ...UNHARMED, from: step.from, to: step.to, latencyMs: step.latencyMs })
+        return this.injectFault({ ...HEALTHY_LINK, from: step.from, to: step.to, latencyMs: step.latencyMs })
       case 'lose':
-        return this.harm({ ...UNHARMED, from: step.from, to: step.to, loss: step.share })
+        return this.injectFault({ ...HEALTHY_LINK, from: step.from, to: step.to, loss: step.share })
       case 'double':
-        return this.harm({ ...UNHARMED, from: step.from, to: step.to, duplication: step.share })
+        return this.injectFault({ ...HEALTHY_LINK, from: step.from, to: step.to, duplication: step.share })
       case 'cut':
-        return this.harm({ ...UNHARMED, from: step.from, to: step.to, cut: true, bothWays: step.isOneWay !== true })
+        return this.injectFault({
+          ...HEALTHY_LINK,
+          from: step.from,
+          to: step.to,
+          cut: true,
+          bothWays: step.isOneWay !== true,
+        })
       case 'partition':
-        return this.harm({ kind: 'partition', groups: step.groups.map((group) => [...group]) })
+        return this.injectFault({ kind: 'partition', groups: step.groups.map((group) => [...group]) })
       case 'rules':
         return this.setRules(step)
       case 'ask':
-        return this.clients.ask(step)
+        return this.clients.runRequestStep(step)
       case 'write-on':
         return void (this.writing = this.clients.writeWhile(() => !this.isOver))
-      // The record is altered when it is judged.
+      // The record is altered later, when it is checked.
       case 'alter':
         return null
     }
   }
 
-  /** If the states do not come, the look is kept all the same: the checkers will say what is wrong. */
-  private async look({ name = '', until, rounds = 1 }: StepOf<'look'>): Promise<void> {
+  /** Records an observation even if the states are not reached; the checkers report what is wrong. */
+  private async observe({ name = '', until, rounds = 1 }: StepOf<'look'>): Promise<void> {
     const states = until.map((state) => ('node' in state ? { ...state, node: this.idOf(state.node) } : state))
-    const { sight, afterMs } = await this.bench.look(states, rounds, this.first, new Set(this.frozen.keys()))
+    const { sight, afterMs } = await this.bench.waitForStates(states, rounds, this.first, new Set(this.frozen.keys()))
     this.looks.push({ ...sight, name, until, afterMs })
   }
 
-  /** Clients rely on a partition from the next step on. */
-  private async harm(fault: Fault): Promise<void> {
+  /** Injects a fault. Waits for a partition to take effect, because clients rely on it from the next step on. */
+  private async injectFault(fault: Fault): Promise<void> {
     await this.bench.call('sandbox.addFault', { clusterId: this.bench.clusterId, fault })
-    if (fault.kind === 'partition') await this.bench.look([], 2, null)
+    if (fault.kind === 'partition') await this.bench.waitForStates([], 2, null)
   }
 
   private freeze(id: string): void {
     const pid = this.bench.state.nodes.find(({ nodeId }) => nodeId === id)?.pid ?? null
-    if (pid === null || !signal(pid, 'SIGSTOP')) throw new Halt(`This system cannot freeze the process of ${id}.`)
+    if (pid === null || !signal(pid, 'SIGSTOP'))
+      throw new RunAbortedError(`This system cannot freeze the process of ${id}.`)
     this.frozen.set(id, pid)
   }
 
@@ -165,11 +174,11 @@ export class SideRun {
       { clusterId: bench.clusterId, change: { kind: 'add' } },
       () => bench.state.nodes.length > length,
     )
-    await bench.until(() => bench.state.nodes.length > length)
-    this.joined = bench.state.nodes.at(-1)?.nodeId ?? ''
+    await bench.waitUntil(() => bench.state.nodes.length > length)
+    this.addedNodeId = bench.state.nodes.at(-1)?.nodeId ?? ''
   }
 
-  /** A change that stopped half way goes on when it is asked for again. */
+  /** An interrupted change resumes when it is requested again. */
   private async raiseOption(): Promise<void> {
     const { bench } = this
     const options = {
@@ -182,7 +191,7 @@ export class SideRun {
       )
     for (let tries = 0; tries < bench.state.nodes.length && !isDone(); tries++) {
       await bench.call('sandbox.setOptions', { clusterId: bench.clusterId, options }, isDone)
-      await bench.until(() => !isUnderWay(bench.state.operation))
+      await bench.waitUntil(() => !isOperationInProgress(bench.state.operation))
     }
   }
 
@@ -199,17 +208,17 @@ export class SideRun {
     }
   }
 
-  /** Returns the refusal, or null if the console took it. */
-  private async offer({ flaw }: StepOf<'offer'>): Promise<Failure | null> {
+  /** Returns the error, or null if the console accepted the input. */
+  private async submitInvalidInput({ flaw }: StepOf<'offer'>): Promise<Failure | null> {
     const { client, clusterId } = this.bench
-    const answer =
+    const response =
       flaw === 'port'
         ? await client.call('sandbox.create', { name: 'Port 0', nodes: 1, port: 0 })
         : await client.call('sandbox.member', {
             clusterId,
             change: flaw === 'id' ? { kind: 'promote', nodeId: '' } : { kind: 'add', host: { name: '' } },
           })
-    return answer.ok ? null : answer.error
+    return response.ok ? null : response.error
   }
 }
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { inTurns } from './in-turns'
+import { runStaggered } from './in-turns'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers())
 /** Returns when each of 100 jobs began. A job of `Infinity` never ends. */
 async function beginnings(withinMs: number, jobMs: number): Promise<number[]> {
   const [startMs, began] = [Date.now(), [] as number[]]
-  inTurns(
+  runStaggered(
     Array.from({ length: 100 }, (_, i) => i),
     withinMs,
     (job) => {

@@ -1,28 +1,25 @@
 /**
- * Spreads many small jobs over a time. A job that runs alone has its round trips measured right, and one that follows
- * another at once finds the processor's caches warm. So jobs run in groups, one after the other, and the process rests
- * between the groups.
+ * Staggers many small jobs over an interval. A job that runs alone gets accurate RTT measurements, and one that
+ * directly follows another benefits from warm CPU caches. So jobs run sequentially in batches, and the process idles
+ * between batches.
  */
-import { orAfter } from './or-after'
+import { withTimeoutOr } from './or-after'
 
-const GROUP_JOBS_MAX = 10
-/** From the start of one group to the start of the next. */
-const GROUP_EVERY_MS_MAX = 400
+const BATCH_SIZE_MAX = 10
+/** Maximum time between the starts of two batches. */
+const BATCH_INTERVAL_MS_MAX = 400
 
-/**
- * Each job has begun after `withinMs` at the latest: one that is slow holds up the next for its share of the time only.
- * `run` must not reject.
- */
-export function inTurns<Job>(jobs: readonly Job[], withinMs: number, run: (job: Job) => Promise<unknown>): void {
-  const shareMs = Math.min(GROUP_EVERY_MS_MAX / GROUP_JOBS_MAX, withinMs / jobs.length)
-  const runGroup = async (from: number): Promise<void> => {
-    for (const job of jobs.slice(from, from + GROUP_JOBS_MAX)) {
+/** Starts every job within `withinMs`. A slow job delays the next by at most its time slot. `run` must not reject. */
+export function runStaggered<Job>(jobs: readonly Job[], withinMs: number, run: (job: Job) => Promise<unknown>): void {
+  const slotMs = Math.min(BATCH_INTERVAL_MS_MAX / BATCH_SIZE_MAX, withinMs / jobs.length)
+  const runBatch = async (from: number): Promise<void> => {
+    for (const job of jobs.slice(from, from + BATCH_SIZE_MAX)) {
       const running = run(job)
-      if (shareMs >= 1) await orAfter(running, shareMs, null)
+      if (slotMs >= 1) await withTimeoutOr(running, slotMs, null)
     }
   }
-  for (let from = 0; from < jobs.length; from += GROUP_JOBS_MAX) {
-    if (from * shareMs === 0) void runGroup(from)
-    else setTimeout(() => void runGroup(from), from * shareMs).unref()
+  for (let from = 0; from < jobs.length; from += BATCH_SIZE_MAX) {
+    if (from * slotMs === 0) void runBatch(from)
+    else setTimeout(() => void runBatch(from), from * slotMs).unref()
   }
 }

@@ -1,7 +1,11 @@
-/** Runs the transactions and sagas of the window. */
+/** Runs the transactions and sagas that the window submits. */
 import type { Duplex } from 'node:stream'
-import type { SandboxState } from '../../../contract/sandbox'
-import { TRANSACTION_CALLS, type TransactionResult, type transactionsContract } from '../../../contract/transactions'
+import type { ManagedClusterState } from '../../../contract/sandbox'
+import {
+  TRANSACTION_CALL_LIMITS,
+  type TransactionResult,
+  type transactionsContract,
+} from '../../../contract/transactions'
 import { fail, ok, type Result } from '../../../core/base'
 import { PROTOCOLS } from '../../../core/protocols'
 import { parseSaga, parseTransaction, SAGA_NEEDS_SHARDS, type TransactionOutcome } from '../../../core/shards'
@@ -12,13 +16,13 @@ import { readCredentials } from '../../../runtime/trust'
 import type { Handlers } from '../../../wire/handlers'
 
 export interface TransactionsOptions {
-  readonly sandbox: { state(clusterId: string): Result<SandboxState, 'not-found' | 'not-a-sandbox'> }
+  readonly sandbox: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }
   readonly hosts: {
     network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> }
   }
 }
 
-async function asClient<Done>(
+async function withClient<Done>(
   { sandbox, hosts }: TransactionsOptions,
   clusterId: string,
   work: (client: OperationClient, deadlineMs: number) => Promise<Done>,
@@ -56,13 +60,13 @@ async function asClient<Done>(
     isSharded: shards !== undefined,
     ...(key && { signCommand: commandSigner(key.value) }),
   })
-  return work(client, client.nowMs() + TRANSACTION_CALLS.waitMs).finally(async () => {
+  return work(client, client.nowMs() + TRANSACTION_CALL_LIMITS.waitMs).finally(async () => {
     await client.shards?.settle()
     client.close()
   })
 }
 
-const noEffect = ({ code, message }: { readonly code: string; readonly message: string }) =>
+const noEffectFailure = ({ code, message }: { readonly code: string; readonly message: string }) =>
   fail(
     code === 'no-leader' ? 'no-leader' : 'group-refused',
     `Nothing was changed: ${message}`,
@@ -74,7 +78,7 @@ function resultOf({ read }: Transaction, outcome: Exclude<TransactionOutcome, { 
   if (outcome.kind === 'unmet') return { ...nothing, outcome: outcome.why, key: outcome.key }
   if (outcome.kind !== 'committed') return { ...nothing, outcome: outcome.kind, id: outcome.id }
   const shown = (value: Uint8Array | null | undefined): string | null =>
-    value ? new TextDecoder().decode(value).slice(0, TRANSACTION_CALLS.valueCharactersMax) : null
+    value ? new TextDecoder().decode(value).slice(0, TRANSACTION_CALL_LIMITS.valueCharactersMax) : null
   return {
     ...nothing,
     outcome: 'done',
@@ -89,20 +93,20 @@ export const transactionHandlers = (options: TransactionsOptions): Handlers<type
     const transaction = parseTransaction(text)
     return !transaction.ok
       ? transaction
-      : asClient(options, clusterId, async (client, deadlineMs) => {
+      : withClient(options, clusterId, async (client, deadlineMs) => {
           const outcome = await transact(client, transaction.value, deadlineMs)
-          return outcome.kind === 'failed' ? noEffect(outcome) : ok(resultOf(transaction.value, outcome))
+          return outcome.kind === 'failed' ? noEffectFailure(outcome) : ok(resultOf(transaction.value, outcome))
         })
   },
   'transactions.saga': async ({ clusterId, text }) => {
     const saga = parseSaga(text)
     return !saga.ok
       ? saga
-      : asClient(options, clusterId, async ({ shards }, deadlineMs) => {
+      : withClient(options, clusterId, async ({ shards }, deadlineMs) => {
           if (shards === undefined)
             return fail('protocol-unsupported', SAGA_NEEDS_SHARDS.message, SAGA_NEEDS_SHARDS.hint)
           const outcome = await runSaga(shards, saga.value, deadlineMs)
-          if (outcome.kind === 'failed') return noEffect(outcome)
+          if (outcome.kind === 'failed') return noEffectFailure(outcome)
           return ok({
             outcome: outcome.kind,
             id: outcome.id,

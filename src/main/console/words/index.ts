@@ -1,26 +1,26 @@
-import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
-import { sentencesOfRules } from '../../../contract/engines'
+import { CONSOLE_MESSAGES } from '../../../contract/console-sentences'
+import { messagesOfRules } from '../../../contract/engines'
 import type { Settings } from '../../../contract/system'
 import { CHINESE } from '../../../contract/zh-CN'
-import { say, type Sentence } from '../../../core/observe'
+import { renderMessage, type LocalizedMessage } from '../../../core/observe'
 import { ENGINES } from '../engines/table'
 
 const RULES = ENGINES.flatMap(({ rules }) => rules)
-const IN_ENGLISH = { ...CONSOLE_SENTENCES, ...sentencesOfRules(RULES, 'en') }
-const IN_CHINESE = { ...CHINESE.sentences, ...sentencesOfRules(RULES, 'zh-CN') }
+const ENGLISH_CATALOG = { ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, 'en') }
+const CHINESE_CATALOG = { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN') }
 
-/** The sentence in English: for the command line, receivers, searching and exports. */
-export const inWords = (sentence: Sentence): string => say(sentence, IN_ENGLISH)
+/** Formats a message in English, for the CLI, receivers, search and exports. */
+export const formatInEnglish = (sentence: LocalizedMessage): string => renderMessage(sentence, ENGLISH_CATALOG)
 
-/** Returns the text of a notification in the user's language. `locale` is that of the system. */
+/** Returns the text of a notification in the user's language. `locale` is the system locale. */
 export function notificationText(
-  sentences: readonly Sentence[],
+  sentences: readonly LocalizedMessage[],
   language: Settings['language'],
   locale = 'en',
 ): string {
   const isChinese = /^zh\b/i.test(language === 'system' ? locale : language)
   return sentences
-    .map((each) => (isChinese ? say(each, IN_CHINESE, CHINESE.units) : inWords(each)))
+    .map((each) => (isChinese ? renderMessage(each, CHINESE_CATALOG, CHINESE.units) : formatInEnglish(each)))
     .join(' ')
     .replaceAll('。 ', '。')
 }

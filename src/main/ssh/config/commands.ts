@@ -1,40 +1,44 @@
-/** What a configuration runs on this machine, found without running any of it. */
+/** Finds the commands that a configuration runs on this machine, without running any of them. */
 import type { HostCommand as Command } from '../../../contract/hosts'
 import { NO, YES } from './match'
-import { isNone, isOn } from './options'
-import type { Mention, Reading } from './reader'
+import { isNone, isOptionEnabled } from './options'
+import type { TrackedLine, ParsedConfig } from './reader'
 
-/** Returns what runs when the host's settings are looked up. */
-export function resolvingCommands({ mentions }: Reading): readonly Command[] {
+/** Returns the commands that run when the host's settings are resolved. */
+export function resolvingCommands({ mentions }: ParsedConfig): readonly Command[] {
   return asCommands(
     'Match exec',
     mentions.filter(({ line, applies }) => line.keyword === 'match' && applies !== NO),
   )
 }
 
-/** Returns what runs when the host is connected to. Lines that apply only if a `Match exec` succeeds are among it. */
-export function connectingCommands(reading: Reading): readonly Command[] {
-  const hasLocal = reading.isGuess || isOn(reading.options, 'permitlocalcommand')
+/** Returns the commands that run on connecting, including lines that apply only if a `Match exec` succeeds. */
+export function connectingCommands(reading: ParsedConfig): readonly Command[] {
+  const hasLocal = reading.isGuess || isOptionEnabled(reading.options, 'permitlocalcommand')
   return [
-    ...asCommands('ProxyCommand', contenders(reading, 'proxycommand', 'proxyjump')),
-    ...asCommands('KnownHostsCommand', contenders(reading, 'knownhostscommand')),
-    ...(hasLocal ? asCommands('LocalCommand', contenders(reading, 'localcommand')) : []),
+    ...asCommands('ProxyCommand', candidateLines(reading, 'proxycommand', 'proxyjump')),
+    ...asCommands('KnownHostsCommand', candidateLines(reading, 'knownhostscommand')),
+    ...(hasLocal ? asCommands('LocalCommand', candidateLines(reading, 'localcommand')) : []),
   ]
 }
 
-/** Returns the lines of an option that may win: the first that surely applies, and those in front of it. */
-function contenders({ mentions, isGuess }: Reading, keyword: string, rival?: string): readonly Mention[] {
+/** Returns the lines of an option that may take effect: the first that certainly applies, and those before it. */
+function candidateLines(
+  { mentions, isGuess }: ParsedConfig,
+  keyword: string,
+  competingKeyword?: string,
+): readonly TrackedLine[] {
   const lines = mentions.filter(
     ({ line, text, applies }) =>
-      applies !== NO && (line.keyword === keyword || (line.keyword === rival && !isNone(text))),
+      applies !== NO && (line.keyword === keyword || (line.keyword === competingKeyword && !isNone(text))),
   )
   const winner = lines.findIndex(({ applies }) => applies === YES)
-  const able = isGuess || winner < 0 ? lines : lines.slice(0, winner + 1)
-  return able.filter(({ line, text }) => line.keyword === keyword && !isNone(text))
+  const candidates = isGuess || winner < 0 ? lines : lines.slice(0, winner + 1)
+  return candidates.filter(({ line, text }) => line.keyword === keyword && !isNone(text))
 }
 
-/** A line that was read twice is told once. */
-function asCommands(option: Command['option'], mentions: readonly Mention[]): readonly Command[] {
+/** Converts lines to commands. A line that was read twice is listed once. */
+function asCommands(option: Command['option'], mentions: readonly TrackedLine[]): readonly Command[] {
   const commands = mentions.map(({ line, text }) => ({ option, text, file: line.file, line: line.number }))
   return [...new Map(commands.map((command) => [JSON.stringify(command), command])).values()]
 }

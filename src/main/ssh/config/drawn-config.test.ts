@@ -6,7 +6,7 @@ import path from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { seededRandom, type Random } from '../../../core/base'
 import type { HostCommand } from '../../../contract/hosts'
-import { here, resolveHost, type Here } from '.'
+import { localContext, resolveHost, type LocalContext } from '.'
 
 /** For one that failed: `CONFIG_SEED=12 CONFIG_CASES=1 npx vitest run --project unit drawn-config`. */
 const FIRST_SEED = Number(process.env['CONFIG_SEED'] ?? 1)
@@ -18,8 +18,8 @@ const hasSsh = spawnSync('ssh', ['-V']).status === 0
 const home = mkdtempSync(path.join(tmpdir(), 'quorate-ssh-config-'))
 mkdirSync(path.join(home, '.ssh', 'conf.d'), { recursive: true })
 afterAll(() => rmSync(home, { recursive: true, force: true }))
-const me: Here = {
-  ...here(),
+const me: LocalContext = {
+  ...localContext(),
   environment: {
     PATH: process.env['PATH'],
     HOME: home,

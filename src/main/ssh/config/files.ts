@@ -1,92 +1,92 @@
 /**
- * The files of one ssh_config, each read once. What is wrong with them is remembered instead of thrown, so that the
- * rest can still be read.
+ * The files of one ssh_config, each read once. Problems are collected instead of thrown, so that the rest can still be
+ * read.
  */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
-import { parseLines, type Line } from './lines'
+import { parseLines, type ConfigLine } from './lines'
 import { matchesFile } from './patterns'
 
 /** Real files have a few kilobytes. */
 const FILE_BYTES_MAX = 1024 * 1024
 /**
- * How many files one configuration may include in all. Two files that include each other twice would be read 65,536
- * times otherwise.
+ * Maximum number of files in one configuration. Two files that include each other twice would otherwise be read 65,536
+ * times.
  */
 const FILES_MAX = 1_000
-/** How deep files may include each other. OpenSSH stops at the same depth. */
+/** Maximum Include depth, the same as in OpenSSH. */
 const INCLUDE_DEPTH_MAX = 16
-/** A group may write: Debian's `ssh` allows it to a group of one. */
+/** Group write access is allowed: Debian's `ssh` permits it for a group with one member. */
 const OTHERS_WRITE = 0o002
 
 export interface ConfigFiles {
   /**
-   * Returns the lines of a file; none if there is a problem with it. `chain` has the files that include it, from the
-   * outermost on. A file that the user named has to exist and may belong to anybody; `~/.ssh/config` may be missing,
-   * but nobody else may write to it.
+   * Returns the lines of a file, or none if it has a problem. `chain` lists the including files, outermost first. A
+   * file that the user specified must exist and may have any owner; `~/.ssh/config` may be missing, but must not be
+   * writable by others.
    */
-  lines(file: string, chain: readonly string[], isNamed: boolean): Promise<readonly Line[]>
-  /** What is wrong, in the order in which it was found, as whole sentences. */
+  lines(file: string, chain: readonly string[], isNamed: boolean): Promise<readonly ConfigLine[]>
+  /** Error messages, in the order in which the problems were found. */
   readonly problems: readonly string[]
 }
 
-/** Files as they were last parsed: every host is looked up in the same ones. */
-const lastParsed = new Map<string, ReturnType<typeof parseLines> & { readonly text: string }>()
+/** Cache of parsed files, because every host is resolved from the same ones. */
+const parseCache = new Map<string, ReturnType<typeof parseLines> & { readonly text: string }>()
 
-function parsed(text: string, file: string): ReturnType<typeof parseLines> {
-  const last = lastParsed.get(file)
+function parseCached(text: string, file: string): ReturnType<typeof parseLines> {
+  const last = parseCache.get(file)
   if (last?.text === text) return last
-  if (lastParsed.size === FILES_MAX) lastParsed.clear()
+  if (parseCache.size === FILES_MAX) parseCache.clear()
   const next = { ...parseLines(text, file), text }
-  lastParsed.set(file, next)
+  parseCache.set(file, next)
   return next
 }
 
 export function configFiles(uid: number): ConfigFiles {
-  const known = new Map<string, Promise<readonly Line[] | null>>()
+  const known = new Map<string, Promise<readonly ConfigLine[] | null>>()
   const problems: string[] = []
-  const refuse = (problem: string): readonly Line[] => {
+  const reportProblem = (problem: string): readonly ConfigLine[] => {
     problems.push(problem)
     return []
   }
-  const read = async (file: string, isOwn: boolean): Promise<readonly Line[] | null> => {
+  const read = async (file: string, isOwn: boolean): Promise<readonly ConfigLine[] | null> => {
     const found = await stat(file).catch(() => null)
     if (found === null) return null
-    // OpenSSH reads a folder as an empty file, and so is /dev/null.
+    // OpenSSH treats a folder, like /dev/null, as an empty file.
     if (found.isDirectory() || file === '/dev/null') return []
     if (!found.isFile() || found.size > FILE_BYTES_MAX)
-      return refuse(`${file} is no regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
+      return reportProblem(`${file} is no regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
     if (isOwn && ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0))
-      return refuse(`Other users can write to ${file}.`)
+      return reportProblem(`Other users can write to ${file}.`)
     const text = await readFile(file, 'utf8').catch(() => null)
     if (text === null) return null
-    const { lines, problem } = parsed(text, file)
+    const { lines, problem } = parseCached(text, file)
     if (problem !== null) problems.push(problem)
     return lines
   }
   return {
     lines: async (file, chain, isNamed) => {
-      if (chain.includes(file)) return refuse(`${file} includes itself.`)
+      if (chain.includes(file)) return reportProblem(`${file} includes itself.`)
       if (chain.length > INCLUDE_DEPTH_MAX)
-        return refuse(`${file} is included through more than ${INCLUDE_DEPTH_MAX} files.`)
+        return reportProblem(`${file} is included through more than ${INCLUDE_DEPTH_MAX} files.`)
       if (!known.has(file) && known.size === FILES_MAX)
-        return refuse(`The configuration has more than ${FILES_MAX} files.`)
+        return reportProblem(`The configuration has more than ${FILES_MAX} files.`)
       const isIncluded = chain.length > 0
       const lines = known.get(file) ?? read(file, isIncluded || !isNamed)
       known.set(file, lines)
-      return (await lines) ?? (isIncluded || isNamed ? refuse(`${file} cannot be read.`) : [])
+      return (await lines) ?? (isIncluded || isNamed ? reportProblem(`${file} cannot be read.`) : [])
     },
     problems,
   }
 }
 
-/** Returns the files that a pattern of Include names, in the order of their names. */
-export async function filesLike(pattern: string): Promise<readonly string[]> {
+/** Returns the files that match an Include pattern, sorted by name. */
+export async function globFiles(pattern: string): Promise<readonly string[]> {
   let found = [path.parse(pattern).root]
   for (const part of pattern.split('/').filter((name) => name !== '')) {
     const isPattern = /[*?[]/.test(part)
     const next = await Promise.all(
-      found.map(async (folder) => (isPattern ? entriesLike(folder, part) : [path.join(folder, part)])),
+      found.map(async (folder) => (isPattern ? matchingEntries(folder, part) : [path.join(folder, part)])),
     )
     found = next.flat().slice(0, FILES_MAX)
   }
@@ -101,7 +101,7 @@ export async function filesLike(pattern: string): Promise<readonly string[]> {
   return found.filter((_, index) => exists[index])
 }
 
-async function entriesLike(folder: string, pattern: string): Promise<readonly string[]> {
+async function matchingEntries(folder: string, pattern: string): Promise<readonly string[]> {
   const names = await readdir(folder).catch(() => [])
   return names
     .filter((name) => matchesFile(name, pattern))

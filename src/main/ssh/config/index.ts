@@ -1,4 +1,4 @@
-export { here, type Here } from './here'
+export { localContext, type LocalContext } from './here'
 export { listHosts } from './list-hosts'
 export { parseName, type HostName } from './name'
 export { sshFlags } from './system-ssh'

@@ -1,12 +1,12 @@
-/** The lines of an ssh_config file: a keyword and what stands behind it. */
+/** A line of an ssh_config file: a keyword and its arguments. */
 
-export interface Line {
+export interface ConfigLine {
   readonly file: string
-  /** Counted from 1. */
+  /** One-based. */
   readonly number: number
   /** In lower case. */
   readonly keyword: string
-  /** Everything behind the keyword as it was written: commands keep their quotes. */
+  /** The raw text after the keyword. Commands retain their quotes. */
   readonly text: string
   /** The same text, split into words. */
   readonly words: readonly string[]
@@ -15,13 +15,14 @@ export interface Line {
 const LINE = /^[ \t\r]*"?([^\s"=]+)"?[ \t\r]*=?[ \t\r]*(.*)$/s
 
 /**
- * Returns the lines that say something. OpenSSH refuses a whole file for one bad line, so the first of them is told.
+ * Returns the lines that are neither blank nor comments. OpenSSH rejects a whole file for one invalid line, so the
+ * first one is reported.
  */
 export function parseLines(
   text: string,
   file: string,
-): { readonly lines: readonly Line[]; readonly problem: string | null } {
-  const lines: Line[] = []
+): { readonly lines: readonly ConfigLine[]; readonly problem: string | null } {
+  const lines: ConfigLine[] = []
   let problem: string | null = null
   for (const [index, raw] of text.split('\n').entries()) {
     const [, keyword = '#', rest = ''] = LINE.exec(raw.trimEnd()) ?? []
@@ -36,29 +37,29 @@ export function parseLines(
 }
 
 /**
- * Splits a text into words. Quotes hold spaces; a backslash saves a quote, a backslash or a space; `#` in place of a
- * word begins a comment. Returns null if a quote is not closed.
+ * Splits a text into words. Quotes preserve spaces; a backslash escapes a quote, a backslash or a space; `#` at the
+ * start of a word begins a comment. Returns null for an unterminated quote.
  */
 function splitWords(text: string): readonly string[] | null {
   const words: string[] = []
   let word: string | null = null
   let quote = ''
   for (let at = 0; at < text.length; at += 1) {
-    const letter = text.charAt(at)
+    const character = text.charAt(at)
     const next = text.charAt(at + 1)
-    if (quote === '' && (letter === ' ' || letter === '\t')) {
+    if (quote === '' && (character === ' ' || character === '\t')) {
       if (word !== null) words.push(word)
       word = null
       continue
     }
-    if (word === null && letter === '#') break
+    if (word === null && character === '#') break
     word ??= ''
-    if (letter === '\\' && (next === '"' || next === "'" || next === '\\' || (next === ' ' && quote === ''))) {
+    if (character === '\\' && (next === '"' || next === "'" || next === '\\' || (next === ' ' && quote === ''))) {
       word += next
       at += 1
-    } else if (letter === quote) quote = ''
-    else if (quote === '' && (letter === '"' || letter === "'")) quote = letter
-    else word += letter
+    } else if (character === quote) quote = ''
+    else if (quote === '' && (character === '"' || character === "'")) quote = character
+    else word += character
   }
   if (word !== null) words.push(word)
   return quote === '' ? words : null

@@ -1,14 +1,14 @@
 import { ok, type Result } from '../../../core/base'
 import { configFiles, type ConfigFiles } from './files'
-import { here as thisMachine, type Here } from './here'
-import { isPlainName } from './name'
+import { localContext as thisMachine, type LocalContext } from './here'
+import { isSafeName } from './name'
 import { matchesList } from './patterns'
-import { includedFiles, sourcesOf, type Source } from './reader'
-import { unreadable, type ConfigOptions } from './resolve'
+import { includedFiles, sourcesOf, type ConfigSource } from './reader'
+import { configUnreadable, type ConfigOptions } from './resolve'
 
 /**
- * Returns the hosts that the configuration names, in the order of its files: each once, and no patterns. Runs nothing
- * and resolves nothing.
+ * Returns the hosts that the configuration names, in file order, without duplicates or patterns. Runs and resolves
+ * nothing.
  */
 export async function listHosts({
   configFile,
@@ -18,13 +18,13 @@ export async function listHosts({
   const names: string[] = []
   for (const source of sourcesOf(configFile, here)) names.push(...(await namesIn(files, source, here, source.file, [])))
   const [problem] = files.problems
-  return problem === undefined ? ok([...new Set(names)]) : unreadable(problem)
+  return problem === undefined ? ok([...new Set(names)]) : configUnreadable(problem)
 }
 
 async function namesIn(
   files: ConfigFiles,
-  source: Source,
-  here: Here,
+  source: ConfigSource,
+  here: LocalContext,
   file: string,
   chain: readonly string[],
 ): Promise<readonly string[]> {
@@ -34,10 +34,10 @@ async function namesIn(
     if (keyword === 'match') patterns = ['*']
     if (keyword === 'host') {
       patterns = words
-      names.push(...words.filter(isPlainName))
+      names.push(...words.filter(isSafeName))
     }
     if (keyword !== 'include') continue
-    // A file that is included below a Host line is read for hosts of that line only.
+    // A file included under a Host line applies only to the hosts of that line.
     for (const included of await includedFiles(words, source, here)) {
       names.push(
         ...(await namesIn(files, source, here, included, [...chain, file])).filter((name) =>

@@ -1,47 +1,47 @@
-/** Conditions of a `Match` line. */
+/** Evaluates the conditions of a `Match` line. */
 import { matchesList } from './patterns'
 import { lowerCase } from './tokens'
 
 /**
- * Whether lines below a `Host` or `Match` apply. `MAYBE`: that depends on a command that was not run. Such lines are
- * not used, but their commands are told.
+ * Whether the lines under a `Host` or `Match` apply. `MAYBE` means that this depends on a command that was not run.
+ * Such lines are not used, but their commands are reported.
  */
 export const [NO, MAYBE, YES] = [0, 1, 2] as const
 export type Applies = typeof NO | typeof MAYBE | typeof YES
 
-/** What conditions look at. */
-export interface Facts {
-  /** The host's address as far as it is known, and the host as the user wrote it. */
+/** The values that conditions are evaluated against. */
+export interface MatchContext {
+  /** The host's address as resolved so far, and the host name as the user entered it. */
   readonly address: string
   readonly asked: string
   readonly user: string
   readonly localUser: string
   readonly tag: string
-  /** The configuration is read for the second time, with the final address. */
+  /** True in the second pass over the configuration, which uses the final address. */
   readonly isFinal: boolean
-  /** Address, user and tag could be others if a command had been run. */
+  /** True if address, user and tag might differ had a command been run. */
   readonly isGuess: boolean
 }
 
 /**
- * Runs the command of `exec` and returns whether it succeeded; null if it was not run. Like OpenSSH, it runs only if
- * all conditions before it hold.
+ * Runs the command of `exec` and returns whether it succeeded, or null if it was not run. As in OpenSSH, it runs only
+ * if all preceding conditions hold.
  */
 export type Exec = (command: string, before: Applies) => Promise<boolean | null>
 
 const WITHOUT_VALUE = new Set(['all', 'canonical', 'final'])
 
-export async function judgeMatch(words: readonly string[], facts: Facts, exec: Exec): Promise<Applies> {
+export async function evaluateMatch(words: readonly string[], context: MatchContext, exec: Exec): Promise<Applies> {
   let applies = YES as Applies
   for (const { name, isInverse, value } of conditionsOf(words)) {
-    const holds: boolean | null = name === 'exec' ? await exec(value, applies) : judge(name, value, facts)
-    const couldDiffer = holds === null || (facts.isGuess && /^(host|user|tagged)$/.test(name))
+    const holds: boolean | null = name === 'exec' ? await exec(value, applies) : evaluateCondition(name, value, context)
+    const couldDiffer = holds === null || (context.isGuess && /^(host|user|tagged)$/.test(name))
     if ((holds ?? false) === isInverse) applies = couldDiffer && applies !== NO ? MAYBE : NO
   }
   return applies
 }
 
-/** A value may follow after `=`; versions before 10 allow spaces around that. */
+/** Parses the conditions. A value may follow `=`; versions before 10 allow spaces around it. */
 function conditionsOf(
   words: readonly string[],
 ): readonly { readonly name: string; readonly isInverse: boolean; readonly value: string }[] {
@@ -55,8 +55,12 @@ function conditionsOf(
   return conditions
 }
 
-/** Returns null for conditions that only newer versions of OpenSSH know, such as `localnetwork`. */
-function judge(name: string, value: string, { address, asked, user, localUser, tag, isFinal }: Facts): boolean | null {
+/** Returns null for conditions that only newer versions of OpenSSH support, such as `localnetwork`. */
+function evaluateCondition(
+  name: string,
+  value: string,
+  { address, asked, user, localUser, tag, isFinal }: MatchContext,
+): boolean | null {
   const isIn = (text: string, list = value): boolean => matchesList(text, list.split(','))
   if (name === 'all') return true
   if (name === 'canonical' || name === 'final') return isFinal

@@ -1,44 +1,44 @@
-/** Hosts as people and ProxyJump write them: `db1`, `admin@db1:2222`, `admin@[::1]:22`, `ssh://admin@db1:22`. */
+/** A host as users and ProxyJump specify it: `db1`, `admin@db1:2222`, `admin@[::1]:22`, `ssh://admin@db1:22`. */
 import { isIPv6 } from 'node:net'
 import { fail, ok, type Result } from '../../../core/base'
 
 export interface HostName {
-  /** A name of the configuration, or an address without brackets. */
+  /** A host alias, or an address without brackets. */
   readonly host: string
-  /** Null if the configuration says who logs in. */
+  /** Null if the configuration determines the user. */
   readonly user: string | null
   readonly port: number | null
 }
 
-/** As long as the longest name that getaddrinfo takes (NI_MAXHOST). */
+/** The longest name that getaddrinfo accepts (NI_MAXHOST). */
 const NAME_CHARACTERS_MAX = 1024
 
 /**
- * What a shell or `ssh` could read as more than a name. OpenSSH refuses the same in host names on its command line
- * (ssh_valid_hostname in readconf.c) and allows the letters of every script. Wildcards are refused too, because a
- * ProxyCommand may hold `%h` without quotes. The same rule holds for users, where OpenSSH lets `$`, spaces and
- * backslashes pass (ssh_valid_ruser): a user like `DOMAIN\admin` belongs in the configuration.
+ * Characters that a shell or `ssh` could interpret. OpenSSH rejects the same in host names on its command line
+ * (ssh_valid_hostname in readconf.c) and allows letters of every script. Wildcards are rejected too, because a
+ * ProxyCommand may contain an unquoted `%h`. The same rule applies to user names, where OpenSSH allows `$`, spaces and
+ * backslashes (ssh_valid_ruser): a user such as `DOMAIN\admin` must be set in the configuration.
  */
-const MORE_THAN_A_NAME = /^-|[\s\p{C}'"`$\\;&<>|(){}[\],*?!#~]/u
+const UNSAFE_NAME_PATTERN = /^-|[\s\p{C}'"`$\\;&<>|(){}[\],*?!#~]/u
 
-/** True if nothing reads the text as more than the name of a host or of a user. */
-export function isPlainName(text: string): boolean {
-  return text !== '' && text.length <= NAME_CHARACTERS_MAX && !MORE_THAN_A_NAME.test(text)
+/** Returns true if the text cannot be interpreted as anything but a host or user name. */
+export function isSafeName(text: string): boolean {
+  return text !== '' && text.length <= NAME_CHARACTERS_MAX && !UNSAFE_NAME_PATTERN.test(text)
 }
 
-/** Takes a name apart. Call this before a name reaches any process. */
+/** Parses and validates a name. Call this before passing a name to any process. */
 export function parseName(text: string): Result<HostName, 'bad-name'> {
   const rest = text.startsWith('ssh://') ? text.slice('ssh://'.length).replace(/\/$/, '') : text
   const at = rest.lastIndexOf('@')
   const user = at < 0 ? null : rest.slice(0, at)
-  const place = rest.slice(at + 1)
-  const [, host = '', digits] = isIPv6(place)
-    ? [place, place]
-    : (/^\[([^\]]+)\](?::(\d+))?$/.exec(place) ?? /^([^:]+)(?::(\d+))?$/.exec(place) ?? [])
+  const hostAndPort = rest.slice(at + 1)
+  const [, host = '', digits] = isIPv6(hostAndPort)
+    ? [hostAndPort, hostAndPort]
+    : (/^\[([^\]]+)\](?::(\d+))?$/.exec(hostAndPort) ?? /^([^:]+)(?::(\d+))?$/.exec(hostAndPort) ?? [])
   const port = digits === undefined ? null : Number(digits)
-  const isGood =
-    isPlainName(host) && (user === null || isPlainName(user)) && (port === null || (port >= 1 && port <= 65_535))
-  if (isGood) return ok({ host, user, port })
+  const isValid =
+    isSafeName(host) && (user === null || isSafeName(user)) && (port === null || (port >= 1 && port <= 65_535))
+  if (isValid) return ok({ host, user, port })
   const shown = JSON.stringify(text.slice(0, 80))
   return fail(
     'bad-name',

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { here, resolveHost, type Here } from '.'
+import { localContext, resolveHost, type LocalContext } from '.'
 import { ALGORITHMS } from './needs-system-ssh'
 
 let home = ''
@@ -13,13 +13,13 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(home, { recursive: true, force: true }))
 
-async function needs(config: string, environment: Here['environment'] = {}): Promise<string | null> {
+async function needs(config: string, environment: LocalContext['environment'] = {}): Promise<string | null> {
   const configFile = path.join(home, 'config')
   writeFileSync(configFile, config)
   const settings = await resolveHost('db1', {
     configFile,
     program: null,
-    here: { ...here(), home, uid: -2, environment },
+    here: { ...localContext(), home, uid: -2, environment },
     mayRun: async () => false,
   })
   return settings.ok ? settings.value.needsSystemSsh : settings.error.message

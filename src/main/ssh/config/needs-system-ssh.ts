@@ -1,19 +1,19 @@
-/** What the npm package ssh2 (1.17) cannot do, so that only the system's `ssh` can connect. */
+/** Detects features that the npm package ssh2 (1.17) lacks, and that therefore require the system's `ssh`. */
 import { readFile, stat } from 'node:fs/promises'
 import type { HostSettings } from '../settings'
-import type { Here } from './here'
-import { isOn, textOf, type Options } from './options'
+import type { LocalContext } from './here'
+import { isOptionEnabled, optionValue, type Options } from './options'
 import { matchesList } from './patterns'
 
 /**
- * Options that count as soon as they have a value: keys from smart cards or commands, lists of revoked keys, and local
+ * Options that require it whenever they are set: keys from smart cards or commands, key revocation lists, and bind
  * addresses, which `HostSettings` lacks.
  */
 const WITH_VALUE = ['PKCS11Provider', 'KnownHostsCommand', 'RevokedHostKeys', 'BindAddress', 'BindInterface'] as const
 
 /**
- * What ssh2 has of the algorithms that a configuration may limit; see ssh2/lib/protocol/constants.js. Its finite-field
- * key exchanges are left out, because they block the process for seconds.
+ * The algorithms that ssh2 supports, for each option that can restrict them; see ssh2/lib/protocol/constants.js. Its
+ * finite-field key exchanges are excluded, because they block the process for seconds.
  */
 export const ALGORITHMS = {
   KexAlgorithms: [
@@ -41,25 +41,25 @@ export const ALGORITHMS = {
   ],
 } as const
 
-/** Private keys are smaller. */
+/** Upper bound for the size of a private key file. */
 const KEY_BYTES_MAX = 64 * 1024
 
 type Files = Pick<HostSettings, 'identityFiles' | 'certificateFiles' | 'proxyCommand'>
 
-/** Returns the name of the option that ssh2 cannot follow; null if it can follow all of them. */
+/** Returns the name of an option that ssh2 does not support, or null if it supports all of them. */
 export async function needsSystemSsh(
   options: Options,
   { identityFiles, certificateFiles, proxyCommand }: Files,
-  here: Here,
+  here: LocalContext,
 ): Promise<string | null> {
-  const named = WITH_VALUE.find((name) => textOf(options, name.toLowerCase()) !== null)
+  const named = WITH_VALUE.find((name) => optionValue(options, name.toLowerCase()) !== null)
   if (named) return named
-  if (isOn(options, 'hostbasedauthentication')) return 'HostbasedAuthentication'
-  if (proxyCommand !== null && isOn(options, 'proxyusefdpass')) return 'ProxyUseFdpass'
-  for (const [name, able] of Object.entries(ALGORITHMS)) {
-    if (!able.some((algorithm) => isAllowed(algorithm, textOf(options, name.toLowerCase())))) return name
+  if (isOptionEnabled(options, 'hostbasedauthentication')) return 'HostbasedAuthentication'
+  if (proxyCommand !== null && isOptionEnabled(options, 'proxyusefdpass')) return 'ProxyUseFdpass'
+  for (const [name, supported] of Object.entries(ALGORITHMS)) {
+    if (!supported.some((algorithm) => isAllowed(algorithm, optionValue(options, name.toLowerCase())))) return name
   }
-  // Without CertificateFile, `ssh` looks for a certificate beside each key. It adds `.pub` itself.
+  // Without CertificateFile, `ssh` looks for a certificate next to each key. It appends `.pub` itself.
   const certificates = certificateFiles.length > 0 ? certificateFiles : identityFiles.map((file) => `${file}-cert`)
   if (
     await anyOf(
@@ -69,22 +69,24 @@ export async function needsSystemSsh(
   )
     return 'CertificateFile'
   if (await anyOf(identityFiles, isSecurityKey)) return 'SecurityKeyProvider'
-  return isOn(options, 'gssapiauthentication') && (await hasTicket(options, here)) ? 'GSSAPIAuthentication' : null
+  return isOptionEnabled(options, 'gssapiauthentication') && (await usesKerberos(options, here))
+    ? 'GSSAPIAuthentication'
+    : null
 }
 
-/** A list may begin with `-` (all but these), `+` or `^` (the usual ones and these). */
+/** A list may start with `-` (all except these), or with `+` or `^` (the defaults plus these). */
 function isAllowed(algorithm: string, list: string | null): boolean {
   if (list === null || /^[+^]/.test(list)) return true
   return list.startsWith('-') ? !matchesList(algorithm, list.slice(1).split(',')) : list.split(',').includes(algorithm)
 }
 
 /**
- * Debian and Fedora turn GSSAPIAuthentication on for everybody, so the option alone says nothing. It is in use if the
- * user has a Kerberos ticket, or names it as the first way to log in. A KRB5CCNAME that is no file (`KCM:`, `KEYRING:`)
- * counts as a ticket.
+ * Debian and Fedora enable GSSAPIAuthentication globally, so the option alone proves nothing. It is in use if the user
+ * has a Kerberos ticket, or lists it as the preferred authentication method. A KRB5CCNAME that is not a file (`KCM:`,
+ * `KEYRING:`) counts as a ticket.
  */
-async function hasTicket(options: Options, { environment, uid }: Here): Promise<boolean> {
-  if (textOf(options, 'preferredauthentications')?.startsWith('gssapi')) return true
+async function usesKerberos(options: Options, { environment, uid }: LocalContext): Promise<boolean> {
+  if (optionValue(options, 'preferredauthentications')?.startsWith('gssapi')) return true
   const [, file] = /^(?:FILE:|DIR:)?(\/.*)$/s.exec(environment['KRB5CCNAME'] ?? `/tmp/krb5cc_${uid}`) ?? []
   return file === undefined || exists(file)
 }
@@ -99,7 +101,7 @@ const exists = (file: string): Promise<boolean> =>
     () => false,
   )
 
-/** The file of a key names its type in clear, even if a passphrase protects it. */
+/** A key file stores its type in plain text, even if it is protected by a passphrase. */
 async function isSecurityKey(file: string): Promise<boolean> {
   const found = await stat(file).catch(() => null)
   if (!found?.isFile() || found.size > KEY_BYTES_MAX) return false

@@ -1,14 +1,14 @@
-/** Options of a host by their names in lower case, each with its values. Both `ssh -G` and our own reader give them. */
+/** The values of a host's options, by lowercase option name. Produced by both `ssh -G` and the built-in parser. */
 export type Options = ReadonlyMap<string, readonly string[]>
 
 export const isNone = (value: string): boolean => value.toLowerCase() === 'none'
 
 /** Returns the first value of an option; null if it is not set, or `none`. */
-export function textOf(options: Options, name: string): string | null {
+export function optionValue(options: Options, name: string): string | null {
   const value = options.get(name)?.[0] ?? ''
   return value === '' || isNone(value) ? null : value
 }
 
-export function isOn(options: Options, name: string): boolean {
-  return /^(yes|true)$/i.test(textOf(options, name) ?? '')
+export function isOptionEnabled(options: Options, name: string): boolean {
+  return /^(yes|true)$/i.test(optionValue(options, name) ?? '')
 }

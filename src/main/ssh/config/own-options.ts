@@ -1,14 +1,15 @@
 /**
- * What our own reader found, as `ssh -G` prints it: some values are expanded, others are left as the files have them.
+ * Converts the built-in parser's result to the form that `ssh -G` prints: some values are expanded, others stay as
+ * written.
  */
 import { parseName } from './name'
-import { isOn, textOf, type Options } from './options'
-import type { Reading } from './reader'
+import { isOptionEnabled, optionValue, type Options } from './options'
+import type { ParsedConfig } from './reader'
 import { expand, expandPath, lowerCase, tokensOf } from './tokens'
 
 const DEFAULTS: Options = new Map([
   ['port', ['22']],
-  // Of all versions of OpenSSH; some know a few more.
+  // The defaults common to all OpenSSH versions; some versions have a few more.
   [
     'identityfile',
     ['id_rsa', 'id_ecdsa', 'id_ecdsa_sk', 'id_ed25519', 'id_ed25519_sk'].map((name) => `~/.ssh/${name}`),
@@ -17,15 +18,15 @@ const DEFAULTS: Options = new Map([
   ['globalknownhostsfile', ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']],
 ])
 
-export function ownOptions({ options: found, asked, here, address }: Reading): Options {
+export function effectiveOptions({ options: found, asked, here, address }: ParsedConfig): Options {
   const options = new Map<string, readonly string[]>([
     ...DEFAULTS,
     ['user', [here.user]],
     ...found,
     ['hostname', [address]],
   ])
-  // As OpenSSH has it where nobody says anything else.
-  if (!options.has('updatehostkeys') && !found.has('userknownhostsfile') && !isOn(found, 'verifyhostkeydns'))
+  // OpenSSH's default, unless one of these options is set.
+  if (!options.has('updatehostkeys') && !found.has('userknownhostsfile') && !isOptionEnabled(found, 'verifyhostkeydns'))
     options.set('updatehostkeys', ['yes'])
   const alias = found.get('hostkeyalias')
   if (alias) options.set('hostkeyalias', alias.map(lowerCase))
@@ -43,16 +44,16 @@ export function ownOptions({ options: found, asked, here, address }: Reading): O
         paths.map((path) => expandPath(path, tokensOf(asked.host, options, here), here)),
       )
   }
-  const jump = textOf(options, 'proxyjump')
-  if (jump !== null) options.set('proxyjump', [plainJump(jump)])
+  const jump = optionValue(options, 'proxyjump')
+  if (jump !== null) options.set('proxyjump', [normalizeJump(jump)])
   return options
 }
 
-/** Writes the last of several jump hosts the plain way, as `ssh -G` does: addresses in brackets, and no `ssh://`. */
-function plainJump(jump: string): string {
+/** Normalizes the last jump host as `ssh -G` does: addresses in brackets, and no `ssh://`. */
+function normalizeJump(jump: string): string {
   const last = parseName(jump.split(',').at(-1) ?? '')
   if (!last.ok) return jump
   const { user, host, port } = last.value
-  const place = /^[\d.]+$|:/.test(host) ? `[${host}]` : host
-  return `${jump.replace(/[^,]*$/, '')}${user === null ? '' : `${user}@`}${place}${port === null ? '' : `:${port}`}`
+  const formattedHost = /^[\d.]+$|:/.test(host) ? `[${host}]` : host
+  return `${jump.replace(/[^,]*$/, '')}${user === null ? '' : `${user}@`}${formattedHost}${port === null ? '' : `:${port}`}`
 }

@@ -1,9 +1,9 @@
 /**
- * Patterns of ssh_config: `*` stands for any characters, `?` for one, and `!` in front takes back what other patterns
- * of the list match.
+ * ssh_config patterns: `*` matches any characters, `?` matches one, and a leading `!` excludes what other patterns in
+ * the list match.
  */
 
-/** True if at least one pattern matches and none with `!` does. */
+/** Returns true if at least one pattern matches and no negated pattern does. */
 export function matchesList(text: string, patterns: readonly string[]): boolean {
   const isMatch = (pattern: string): boolean => matches(text, pattern)
   if (patterns.some((pattern) => pattern.startsWith('!') && isMatch(pattern.slice(1)))) return false
@@ -11,14 +11,14 @@ export function matchesList(text: string, patterns: readonly string[]): boolean 
 }
 
 /**
- * Tells whether the name of a file matches a pattern of Include, which may also hold `[a-z]` and `[!a-z]`. Only a dot
- * matches a dot in front.
+ * Returns whether a file name matches an Include pattern, which may also contain `[a-z]` and `[!a-z]`. A leading dot
+ * must be matched explicitly.
  */
 export function matchesFile(name: string, pattern: string): boolean {
   return name.startsWith('.') === pattern.startsWith('.') && matches(name, pattern.match(/\[!?[^\]]+\]|./gs) ?? [])
 }
 
-/** Goes back to the last `*` only, so that no pattern takes longer than its length times that of the text. */
+/** Backtracks only to the last `*`, so the time is bounded by pattern length times text length. */
 function matches(text: string, parts: ArrayLike<string>): boolean {
   let [at, from] = [0, 0]
   let [star, resume] = [-1, 0]
@@ -28,7 +28,7 @@ function matches(text: string, parts: ArrayLike<string>): boolean {
       star = at
       resume = from
       at += 1
-    } else if (part !== undefined && matchesLetter(text.charAt(from), part)) {
+    } else if (part !== undefined && matchesCharacter(text.charAt(from), part)) {
       at += 1
       from += 1
     } else if (star >= 0) {
@@ -41,9 +41,11 @@ function matches(text: string, parts: ArrayLike<string>): boolean {
   return at === parts.length
 }
 
-function matchesLetter(letter: string, part: string): boolean {
-  if (part.length === 1) return part === '?' || part === letter
+function matchesCharacter(character: string, part: string): boolean {
+  if (part.length === 1) return part === '?' || part === character
   const isInverse = part.startsWith('[!')
   const ranges = part.slice(isInverse ? 2 : 1, -1).matchAll(/(.)-(.)|(.)/gs)
-  return [...ranges].some(([, low, high, one = '']) => (low ?? one) <= letter && letter <= (high ?? one)) !== isInverse
+  return (
+    [...ranges].some(([, low, high, one = '']) => (low ?? one) <= character && character <= (high ?? one)) !== isInverse
+  )
 }

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { HostCommand } from '../../../contract/hosts'
-import { commandsIn, here, listHosts, resolveHost, type Here } from '.'
+import { commandsIn, localContext, listHosts, resolveHost, type LocalContext } from '.'
 
 const hasSsh = spawnSync('ssh', ['-V']).status === 0
 
 const home = mkdtempSync(path.join(tmpdir(), 'quorate-ssh-config-'))
 mkdirSync(path.join(home, '.ssh'))
 afterAll(() => rmSync(home, { recursive: true, force: true }))
-const me: Here = { ...here(), home, environment: { PATH: process.env['PATH'], HOME: home } }
+const me: LocalContext = { ...localContext(), home, environment: { PATH: process.env['PATH'], HOME: home } }
 
 const never = (): Promise<boolean> => Promise.reject(new Error('Nobody has to be asked.'))
 const write = (name: string, text: string): string => {
@@ -122,7 +122,7 @@ test.skipIf(!hasSsh)('keys, certificates and proxy commands are expanded as a co
     ),
   )
   const all = (pattern: RegExp): readonly (string | undefined)[] => [...log.matchAll(pattern)].map(([, text]) => text)
-  const settings = await resolveHost('db1', { configFile, here: { ...here(), environment }, mayRun: never })
+  const settings = await resolveHost('db1', { configFile, here: { ...localContext(), environment }, mayRun: never })
   expect(settings).toMatchObject({
     ok: true,
     value: {
@@ -232,7 +232,7 @@ test.skipIf(!hasSsh)('a configuration that ssh refuses is refused with its words
 test('on Windows the agent is at its named pipe, unless another or none is named (the platform is faked)', async () => {
   const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
   onTestFinished(() => platform.mockRestore())
-  const agentWith = async (config: string, environment: Here['environment'] = {}) => {
+  const agentWith = async (config: string, environment: LocalContext['environment'] = {}) => {
     const found = await resolveHost('db1', {
       configFile: write('agent', config),
       here: { ...me, environment },

@@ -1,61 +1,63 @@
-/** Asks the system's `ssh` for the options of a host: `ssh -G`, which connects to nothing. */
+/** Queries the system's `ssh` for the options of a host with `ssh -G`, which opens no connection. */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { fail, ok, type Result } from '../../../core/base'
-import type { Here } from './here'
+import type { LocalContext } from './here'
 import type { HostName } from './name'
 import type { Options } from './options'
 
-/** Usually 25 ms. `Match exec` and CanonicalizeHostname may wait for a network. */
-const ANSWER_MS_MAX = 15_000
-/** Usually 5,000. */
-const ANSWER_CHARACTERS_MAX = 1024 * 1024
-const COMPLAINT_CHARACTERS_SHOWN = 300
+/** It usually takes 25 ms, but `Match exec` and CanonicalizeHostname may wait for the network. */
+const TIMEOUT_MS = 15_000
+/** The output usually has 5,000 characters. */
+const OUTPUT_CHARACTERS_MAX = 1024 * 1024
+const ERROR_CHARACTERS_SHOWN = 300
 /**
- * How long the output is awaited after `ssh` has ended. What a `Match exec` left running in the background holds it
- * open.
+ * How long to wait for output after `ssh` has exited. A background process left by `Match exec` holds the pipe open.
  */
-const LEFT_BEHIND_MS = 200
+const OUTPUT_DRAIN_MS = 200
 
 /**
- * `ssh` gives the commands of `Match exec` to the shell that SHELL names. With this program in place of the shell none
- * of them runs, each has failed, and that does not depend on our own reader having found them.
+ * `ssh` runs `Match exec` commands with the shell in SHELL. With this program as the shell, none runs and each counts
+ * as failed, whether or not the built-in parser has found them.
  */
 const NO_SHELL = ['/bin/false', '/usr/bin/false'].find((file) => existsSync(file)) ?? '/bin/false'
 
-export interface Question {
+export interface SshQueryOptions {
   readonly program: string
-  /** As `ssh -F`. */
+  /** The configuration file, as for `ssh -F`. */
   readonly configFile: string | null
-  readonly environment: Here['environment']
-  /** True if the user agreed to the commands of `Match exec`. */
+  readonly environment: LocalContext['environment']
+  /** True if the user approved the `Match exec` commands. */
   readonly mayExec: boolean
 }
 
-/** What tells `ssh` of a host's user, port and configuration. The host follows behind `--`. */
+/** Returns the `ssh` flags for a host's user, port and configuration. The host name follows after `--`. */
 export const sshFlags = ({ user, port }: HostName, configFile: string | null): readonly string[] => [
   ...(configFile === null ? [] : ['-F', configFile]),
   ...(user === null ? [] : ['-l', user]),
   ...(port === null ? [] : ['-p', String(port)]),
 ]
 
-/** Returns the options that `ssh -G` prints; null if there is no such program. */
-export async function askSsh(asked: HostName, question: Question): Promise<Result<Options | null, 'ssh-failed'>> {
-  const { program, configFile, environment, mayExec } = question
-  const { host } = asked
+/** Returns the options that `ssh -G` prints, or null if the program does not exist. */
+export async function querySshOptions(
+  target: HostName,
+  query: SshQueryOptions,
+): Promise<Result<Options | null, 'ssh-failed'>> {
+  const { program, configFile, environment, mayExec } = query
+  const { host } = target
   const outcome = await run(
     program,
-    ['-T', '-G', ...sshFlags(asked, configFile), '--', host],
+    ['-T', '-G', ...sshFlags(target, configFile), '--', host],
     mayExec ? environment : { ...environment, SHELL: NO_SHELL },
   )
   if (outcome === null) return ok(null)
-  if (outcome.code === 0) return ok(parseAnswer(outcome.answer))
-  const complaint = outcome.complaint
+  if (outcome.code === 0) return ok(parseOutput(outcome.output))
+  const errorOutput = outcome.errorOutput
     .split(/[\r\n]+/)[0]
     ?.replace(/\p{C}/gu, '')
-    .slice(0, COMPLAINT_CHARACTERS_SHOWN)
+    .slice(0, ERROR_CHARACTERS_SHOWN)
   const reason =
-    outcome.code === null ? `it gave no answer within ${ANSWER_MS_MAX / 1000} s` : complaint || 'it gave no reason'
+    outcome.code === null ? `it gave no answer within ${TIMEOUT_MS / 1000} s` : errorOutput || 'it gave no reason'
   return fail(
     'ssh-failed',
     `ssh did not look up ${host}: ${reason}.`,
@@ -64,48 +66,48 @@ export async function askSsh(asked: HostName, question: Question): Promise<Resul
 }
 
 interface Outcome {
-  /** Null if the program was stopped. */
+  /** The exit code, or null if the program was killed. */
   readonly code: number | null
-  readonly answer: string
-  readonly complaint: string
+  readonly output: string
+  readonly errorOutput: string
 }
 
-/** Runs a program to its end. Returns null if it cannot be started. */
-function run(program: string, args: readonly string[], env: Here['environment']): Promise<Outcome | null> {
+/** Runs a program to completion. Returns null if it cannot be started. */
+function run(program: string, args: readonly string[], env: LocalContext['environment']): Promise<Outcome | null> {
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       env,
       stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: ANSWER_MS_MAX,
+      timeout: TIMEOUT_MS,
       killSignal: 'SIGKILL',
     })
-    let [answer, complaint] = ['', '']
+    let [output, errorOutput] = ['', '']
     child.stdout
       .setEncoding('utf8')
-      .on('data', (text: string) => (answer = (answer + text).slice(0, ANSWER_CHARACTERS_MAX)))
+      .on('data', (text: string) => (output = (output + text).slice(0, OUTPUT_CHARACTERS_MAX)))
     child.stderr
       .setEncoding('utf8')
-      .on('data', (text: string) => (complaint = (complaint + text).slice(0, ANSWER_CHARACTERS_MAX)))
+      .on('data', (text: string) => (errorOutput = (errorOutput + text).slice(0, OUTPUT_CHARACTERS_MAX)))
     child.once('error', () => resolve(null))
     child.once('exit', (code) => {
       const finish = (): void => {
         for (const stream of [child.stdout, child.stderr]) stream.destroy()
-        resolve({ code, answer, complaint })
+        resolve({ code, output, errorOutput })
       }
       child.once('close', finish)
-      // What was printed is read before an immediate runs, however late the timer is.
-      setTimeout(() => setImmediate(finish), LEFT_BEHIND_MS).unref()
+      // Pending output is read before an immediate runs, however late the timer fires.
+      setTimeout(() => setImmediate(finish), OUTPUT_DRAIN_MS).unref()
     })
   })
 }
 
-/** Runs a command of `Match exec` as `ssh` does, and returns whether it succeeded. */
-export function succeeds(command: string, env: Here['environment']): Promise<boolean> {
+/** Runs a `Match exec` command as `ssh` does, and returns whether it succeeded. */
+export function runMatchExec(command: string, env: LocalContext['environment']): Promise<boolean> {
   return new Promise((resolve) => {
     const child = spawn(env['SHELL'] ?? '/bin/sh', ['-c', command], {
       env,
       stdio: 'ignore',
-      timeout: ANSWER_MS_MAX,
+      timeout: TIMEOUT_MS,
       killSignal: 'SIGKILL',
     })
     child.once('error', () => resolve(false))
@@ -113,7 +115,7 @@ export function succeeds(command: string, env: Here['environment']): Promise<boo
   })
 }
 
-function parseAnswer(text: string): Options {
+function parseOutput(text: string): Options {
   const options = new Map<string, readonly string[]>()
   for (const line of text.split('\n')) {
     const [, name = '', value = ''] = /^(\S+) (.*)$/.exec(line) ?? []

@@ -1,47 +1,51 @@
-/** What stands for something else in the values of ssh_config: `%h`, `${VARIABLE}` and `~`. */
+/** Expands the placeholders in ssh_config values: `%h`, `${VARIABLE}` and `~`. */
 import { createHash } from 'node:crypto'
-import type { Here } from './here'
+import type { LocalContext } from './here'
 import { parseName } from './name'
-import { textOf, type Options } from './options'
+import { optionValue, type Options } from './options'
 
-/** By letter, without the `%`. */
+/** Token values by letter, without the `%`. */
 export type Tokens = Readonly<Record<string, string>>
 
-/**
- * Returns what tokens stand for, as far as the options of a host are known. `asked` is the host as the user wrote it.
- */
-export function tokensOf(asked: string, options: Options, here: Here): Tokens {
-  const value = (name: string, otherwise: string): string => options.get(name)?.[0] ?? otherwise
-  const [h, p, r] = [value('hostname', asked), value('port', '22'), value('user', here.user)]
-  const jump = parseName(textOf(options, 'proxyjump')?.split(',').at(-1) ?? '')
+/** Returns the token values for the options known so far. `originalHost` is the host name as the user entered it. */
+export function tokensOf(originalHost: string, options: Options, local: LocalContext): Tokens {
+  const value = (name: string, fallback: string): string => options.get(name)?.[0] ?? fallback
+  const [h, p, r] = [value('hostname', originalHost), value('port', '22'), value('user', local.user)]
+  const jump = parseName(optionValue(options, 'proxyjump')?.split(',').at(-1) ?? '')
   const j = jump.ok ? jump.value.host : ''
-  const C = createHash('sha1').update(`${here.machine}${h}${p}${r}${j}`).digest('hex')
-  const own = { d: here.home, u: here.user, i: String(here.uid), l: here.machine, L: here.machine.replace(/\..*/s, '') }
-  return { ...own, h, p, r, j, C, n: asked, k: value('hostkeyalias', asked) }
+  const C = createHash('sha1').update(`${local.machine}${h}${p}${r}${j}`).digest('hex')
+  const own = {
+    d: local.home,
+    u: local.user,
+    i: String(local.uid),
+    l: local.machine,
+    L: local.machine.replace(/\..*/s, ''),
+  }
+  return { ...own, h, p, r, j, C, n: originalHost, k: value('hostkeyalias', originalHost) }
 }
 
 /**
- * Expands tokens and, given an environment, variables. What is unknown stays as it is: `ssh` would refuse it, a path
- * with it does not exist.
+ * Expands tokens and, given an environment, variables. Unknown ones stay unchanged: `ssh` would reject them, and a path
+ * that contains one does not exist.
  */
-export function expand(text: string, tokens: Tokens, environment: Here['environment'] = {}): string {
+export function expand(text: string, tokens: Tokens, environment: LocalContext['environment'] = {}): string {
   return text.replace(/%(.)|\$\{([^}]+)\}/gs, (whole: string, letter?: string, variable?: string) => {
     if (letter === '%') return '%'
     return (letter === undefined ? environment[variable ?? ''] : tokens[letter]) ?? whole
   })
 }
 
-/** Expands `~`, but not `~name`: nobody but the system knows the home folders of others. */
+/** Expands `~`, but not `~name`: only the system knows the home folders of other users. */
 export function expandHome(path: string, home: string): string {
   return path.replace(/^~(?:\/+|$)/, `${home.replace(/\/$/, '')}/`)
 }
 
-/** Expands everything that may stand in the path of a file. */
-export function expandPath(path: string, tokens: Tokens, { home, environment }: Here): string {
+/** Expands all placeholders that a file path may contain. */
+export function expandPath(path: string, tokens: Tokens, { home, environment }: LocalContext): string {
   return expand(expandHome(path, home), tokens, environment)
 }
 
-/** Lower case as the C library has it: other scripts stay as they are. */
+/** Lowercases ASCII letters only, as the C library does. */
 export function lowerCase(text: string): string {
   return text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase())
 }

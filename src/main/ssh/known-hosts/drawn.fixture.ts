@@ -1,16 +1,16 @@
-/** Draws known_hosts files as people, OpenSSH and accidents leave them. */
+/** Generates random known_hosts files, as left by users, OpenSSH and corruption. */
 import { utils } from 'ssh2'
 import type { Random } from '../../../core/base'
 import { hashName } from './hashed-names'
-import { nameOf, type Place } from './names'
+import { knownHostsName, type HostEndpoint } from './names'
 
 /** A key pair of a server. */
 export interface ServerKey {
-  /** In the format of OpenSSH, as ssh2's server takes it. */
+  /** In OpenSSH format, as ssh2's server expects it. */
   readonly privateKey: string
-  /** As known_hosts has it: `ssh-ed25519 AAAA...`. */
+  /** In known_hosts format: `ssh-ed25519 AAAA...`. */
   readonly text: string
-  /** As ssh2's client gives it. */
+  /** In the format that ssh2's client provides. */
   readonly key: Buffer
 }
 
@@ -29,43 +29,50 @@ export function makeServerKeys(): readonly [ServerKey, ServerKey, ServerKey, Ser
   ]
 }
 
-/** Where the hosts of drawn files are. */
-export const PLACES: readonly Place[] = ['db1', 'db2.example.org', 'web.example.org', '10.0.0.5', '::1'].flatMap(
-  (address) => [22, 2222].map((port) => ({ address, port, hostKeyAlias: null })),
-)
+/** The hosts that appear in generated files. */
+export const HOST_ENDPOINTS: readonly HostEndpoint[] = [
+  'db1',
+  'db2.example.org',
+  'web.example.org',
+  '10.0.0.5',
+  '::1',
+].flatMap((address) => [22, 2222].map((port) => ({ address, port, hostKeyAlias: null })))
 
 export const pick = <Item>(random: Random, items: readonly Item[]): Item =>
   items[random.integer(0, items.length)] as Item
 
 /** Returns the text of a file with some of these keys. */
-export function drawKnownHosts(random: Random, keys: readonly ServerKey[]): string {
+export function generateKnownHosts(random: Random, keys: readonly ServerKey[]): string {
   const lines = Array.from({ length: random.integer(1, 12) }, () =>
-    (random.next() < 0.2 ? drawNoise : drawLine)(random, pick(random, keys).text),
+    (random.next() < 0.2 ? generateNoise : generateLine)(random, pick(random, keys).text),
   )
   return lines.join(pick(random, ['\n', '\n', '\r\n'])) + pick(random, ['\n', ''])
 }
 
-function drawLine(random: Random, key: string): string {
+function generateLine(random: Random, key: string): string {
   const marker = pick(random, ['', '', '', '', '@revoked ', '@cert-authority  '])
   const space = pick(random, [' ', ' ', '\t', '  \t'])
   return (
     pick(random, ['', '', '  ']) +
     marker +
-    drawNames(random) +
+    generateNames(random) +
     space +
     key +
     pick(random, ['', '', ' root@db1', '\t# a comment'])
   )
 }
 
-function drawNames(random: Random): string {
+function generateNames(random: Random): string {
   if (random.next() < 0.3)
-    return hashName(nameOf(pick(random, PLACES)), Buffer.from(Array.from({ length: 20 }, () => random.integer(0, 256))))
-  return Array.from({ length: random.integer(1, 4) }, () => drawPattern(random)).join(',')
+    return hashName(
+      knownHostsName(pick(random, HOST_ENDPOINTS)),
+      Buffer.from(Array.from({ length: 20 }, () => random.integer(0, 256))),
+    )
+  return Array.from({ length: random.integer(1, 4) }, () => generatePattern(random)).join(',')
 }
 
-function drawPattern(random: Random): string {
-  const name = nameOf(pick(random, PLACES))
+function generatePattern(random: Random): string {
+  const name = knownHostsName(pick(random, HOST_ENDPOINTS))
   const from = random.integer(0, name.length)
   const to = random.integer(from, name.length + 1)
   const pattern = pick(random, [
@@ -82,10 +89,10 @@ function drawPattern(random: Random): string {
   return pick(random, ['', '', '', '!']) + pattern
 }
 
-/** Returns a line that OpenSSH skips, or one that is nearly such. */
-function drawNoise(random: Random, key: string): string {
+/** Returns a line that OpenSSH skips, or a near miss of one. */
+function generateNoise(random: Random, key: string): string {
   const [type = '', base64 = ''] = key.split(' ')
-  const name = nameOf(pick(random, PLACES))
+  const name = knownHostsName(pick(random, HOST_ENDPOINTS))
   const hash = hashName(name)
   return pick(random, [
     '',

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { hashedNameTest, hashName, readHashedName, type HashedName } from './hashed-names'
+import { hashedNameMatcher, hashName, parseHashedName, type HashedName } from './hashed-names'
 
 it('names of every length hash as node:crypto hashes them', () => {
   const salt = Buffer.from('0123456789abcdefghij')
@@ -8,8 +8,8 @@ it('names of every length hash as node:crypto hashes them', () => {
     const name = 'ü'.repeat(length % 7) + 'x'.repeat(length)
     const text = `|1|${salt.toString('base64')}|${createHmac('sha1', salt).update(name).digest('base64')}`
     expect(hashName(name, salt)).toBe(text)
-    expect(hashedNameTest(name)(readHashedName(text) as HashedName), `${length} characters`).toBe(true)
-    expect(hashedNameTest(`${name}.`)(readHashedName(text) as HashedName)).toBe(false)
+    expect(hashedNameMatcher(name)(parseHashedName(text) as HashedName), `${length} characters`).toBe(true)
+    expect(hashedNameMatcher(`${name}.`)(parseHashedName(text) as HashedName)).toBe(false)
   }
 })
 

@@ -1,22 +1,20 @@
 /**
- * Hashed names of known_hosts, `|1|salt|hash`: the hash is the HMAC-SHA1 (RFC 2104) of a host's name with the salt as
- * key.
+ * Hashed names in known_hosts, `|1|salt|hash`: the hash is the HMAC-SHA1 (RFC 2104) of the host name, keyed with the
+ * salt.
  *
- * Each line has a salt of its own, so looking up one name takes a hash for every line. node:crypto takes 3 to 6 µs for
- * each, most of it to set the hash up. SHA-1 (RFC 3174) is written out here because it takes 0.7 µs: what depends on
- * the salt alone is computed when the line is read.
+ * Each line has its own salt, so looking up one name takes one hash per line. node:crypto needs 3 to 6 µs for each,
+ * mostly for setup. SHA-1 (RFC 3174) is implemented here because it then takes 0.7 µs: the part that depends only on
+ * the salt is precomputed when the line is parsed.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 
 const BLOCK_BYTES = 64
 const HASH_BYTES = 20
-/** 20 bytes in base64. OpenSSH compares texts, so the bits that are left over have to be 0. */
+/** 20 bytes in base64. OpenSSH compares the encoded text, so the padding bits must be 0. */
 const HASH = '([A-Za-z0-9+/]{26}[AEIMQUYcgkosw048]=)'
 const HASHED_NAME = new RegExp(`^\\|1\\|${HASH}\\|${HASH}$`)
 
-/**
- * Words of 32 bits: the states of the inner and the outer hash after the salt, and the hash that a name has to give.
- */
+/** 32-bit words: the states of the inner and outer hash after the salt, and the expected hash. */
 export interface HashedName {
   readonly inner: Int32Array
   readonly outer: Int32Array
@@ -24,7 +22,7 @@ export interface HashedName {
 }
 
 /** Returns null if the text is not a hashed name. */
-export function readHashedName(text: string): HashedName | null {
+export function parseHashedName(text: string): HashedName | null {
   const [, salt, hash] = HASHED_NAME.exec(text) ?? []
   if (salt === undefined || hash === undefined) return null
   const key = wordsOf(Buffer.from(salt, 'base64'))
@@ -40,8 +38,8 @@ export function hashName(name: string, salt = randomBytes(HASH_BYTES)): string {
   return `|1|${salt.toString('base64')}|${createHmac('sha1', salt).update(name).digest('base64')}`
 }
 
-/** Returns a function that tells whether a hashed name stands for `name`. */
-export function hashedNameTest(name: string): (hashed: HashedName) => boolean {
+/** Returns a function that tests whether a hashed name matches `name`. */
+export function hashedNameMatcher(name: string): (hashed: HashedName) => boolean {
   const message = blocksAfterKey(Buffer.from(name))
   const [digest] = blocksAfterKey(Buffer.alloc(HASH_BYTES)) as [Int32Array]
   const state = new Int32Array(HASH_BYTES / 4)
@@ -62,8 +60,8 @@ function wordsOf(bytes: Buffer): Int32Array {
 }
 
 /**
- * Returns the blocks of a message that follows a block of key. SHA-1 ends each message with a bit and with its length
- * in bits.
+ * Returns the blocks of a message that follows a key block. SHA-1 pads each message with a 1 bit and its length in
+ * bits.
  */
 function blocksAfterKey(message: Buffer): Int32Array[] {
   const padded = Buffer.alloc(Math.ceil((message.length + 9) / BLOCK_BYTES) * BLOCK_BYTES)

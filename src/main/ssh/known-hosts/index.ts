@@ -1,14 +1,14 @@
 export { fieldsOf, fingerprint, keyType } from './keys'
-export { nameOf, type Place } from './names'
+export { knownHostsName, type HostEndpoint } from './names'
 export { parseKnownHosts, type KnownHostsLine } from './parse'
 export { readKnownHosts } from './read'
-export { rememberKey } from './remember'
+export { addKnownHostKey } from './remember'
 export {
   certificateAuthority,
   findKeys,
   hostKeyAlgorithms,
-  judgeKey,
+  checkHostKey,
   type HostKeyAlgorithm,
   type KnownKeys,
-  type Verdict,
+  type HostKeyStatus,
 } from './verdict'

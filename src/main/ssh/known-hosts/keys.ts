@@ -1,10 +1,10 @@
 /**
- * Public keys as SSH sends them (RFC 4253, section 6.6), and as ssh2 hands them over: fields, each under its length of
- * four bytes. The first field names the type of the key.
+ * Public keys in SSH wire format (RFC 4253, section 6.6), as ssh2 provides them: fields, each prefixed with a four-byte
+ * length. The first field is the key type.
  */
 import { createHash } from 'node:crypto'
 
-/** Returns the fields of a message; null if its last one is cut short. */
+/** Returns the fields of a message, or null if the last one is truncated. */
 export function fieldsOf(bytes: Buffer): readonly Buffer[] | null {
   const fields: Buffer[] = []
   let at = 0
@@ -16,7 +16,7 @@ export function fieldsOf(bytes: Buffer): readonly Buffer[] | null {
   return at === bytes.length ? fields : null
 }
 
-/** Returns the type of a key, such as `ssh-ed25519`; null if the bytes are not a whole key. */
+/** Returns the type of a key, such as `ssh-ed25519`, or null if the bytes are not a complete key. */
 export function keyType(key: Buffer): string | null {
   const fields = fieldsOf(key) ?? []
   const type = fields[0]?.toString('latin1') ?? ''
@@ -33,10 +33,7 @@ export const fingerprint = (key: Buffer): string =>
 export const typeForAlgorithm = (algorithm: string): string =>
   algorithm.startsWith('rsa-sha2-') ? 'ssh-rsa' : algorithm
 
-/**
- * Returns the bytes of a text in base64; null if the text is cut short or written in another way than OpenSSH writes
- * it.
- */
+/** Decodes base64. Returns null if the text is truncated or not in the canonical form that OpenSSH writes. */
 export function fromBase64(text: string): Buffer | null {
   const bytes = Buffer.from(text, 'base64')
   return bytes.toString('base64') === text ? bytes : null

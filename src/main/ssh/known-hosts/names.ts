@@ -1,52 +1,50 @@
-import { hashedNameTest, readHashedName, type HashedName } from './hashed-names'
+import { hashedNameMatcher, parseHashedName, type HashedName } from './hashed-names'
 
 const DEFAULT_PORT = 22
 
-/** Where a host is reached. The settings of a host are a place. */
-export interface Place {
+/** The address of a host for known_hosts lookups. HostSettings satisfies it. */
+export interface HostEndpoint {
   readonly address: string
   readonly port: number
-  /** Stands for address and port, if given. */
+  /** Replaces address and port, if set. */
   readonly hostKeyAlias: string | null
 }
 
-/**
- * Returns the name under which OpenSSH remembers the key of a host: `db1`, or `[db1]:2222` where the port is not 22.
- */
-export function nameOf({ address, port, hostKeyAlias }: Place): string {
+/** Returns the name under which OpenSSH stores a host's key: `db1`, or `[db1]:2222` if the port is not 22. */
+export function knownHostsName({ address, port, hostKeyAlias }: HostEndpoint): string {
   return (hostKeyAlias ?? (port === DEFAULT_PORT ? address : `[${address}]:${port}`)).toLowerCase()
 }
 
 /**
- * Names as a line gives them: patterns under commas, or one hashed name. Null: a hash that is broken, which no host
- * has.
+ * The host field of a line: comma-separated patterns, or one hashed name. Null for a malformed hash, which matches no
+ * host.
  */
-export type Names = readonly string[] | HashedName | null
+export type HostPatterns = readonly string[] | HashedName | null
 
-export const readNames = (text: string): Names =>
-  text.startsWith('|') ? readHashedName(text) : text.toLowerCase().split(',')
+export const parseHostPatterns = (text: string): HostPatterns =>
+  text.startsWith('|') ? parseHashedName(text) : text.toLowerCase().split(',')
 
 /**
- * Returns a function that tells whether the names of a line include `name`. A pattern after `!` excludes it, whatever
- * the other patterns say.
+ * Returns a function that tests whether a line's host field matches `name`. A pattern with a leading `!` excludes it,
+ * regardless of the other patterns.
  */
-export function namesTest(name: string): (names: Names) => boolean {
-  const isHashOfName = hashedNameTest(name)
+export function hostMatcher(name: string): (names: HostPatterns) => boolean {
+  const isHashOfName = hashedNameMatcher(name)
   return (names) => {
     if (names === null) return false
     if ('hash' in names) return isHashOfName(names)
     return (
-      names.some((pattern) => isLike(name, pattern)) &&
-      !names.some((pattern) => pattern.startsWith('!') && isLike(name, pattern.slice(1)))
+      names.some((pattern) => matchesWildcard(name, pattern)) &&
+      !names.some((pattern) => pattern.startsWith('!') && matchesWildcard(name, pattern.slice(1)))
     )
   }
 }
 
-/** Compares a text with a pattern, in which `*` stands for any characters and `?` for one. */
-export function isLike(text: string, pattern: string): boolean {
+/** Matches a text against a pattern, in which `*` matches any characters and `?` matches one. */
+export function matchesWildcard(text: string, pattern: string): boolean {
   let at = 0
   let next = 0
-  /** Where to go on after a mismatch: behind the last `*`, which then stands for one more character. */
+  /** The backtrack position after a mismatch: just after the last `*`, which then consumes one more character. */
   let retry: { at: number; readonly next: number } | null = null
   while (at < text.length) {
     if (pattern[next] === '*') {

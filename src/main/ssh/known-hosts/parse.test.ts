@@ -4,9 +4,9 @@ import path from 'node:path'
 import { expect, it, test } from 'vitest'
 import { seededRandom } from '../../../core/base'
 import { temporaryFolder } from '../../../../test/integration/support/folders'
-import { drawKnownHosts, makeServerKeys, pick, PLACES } from './drawn.fixture'
+import { generateKnownHosts, makeServerKeys, pick, HOST_ENDPOINTS } from './drawn.fixture'
 import { fingerprint } from './keys'
-import { nameOf } from './names'
+import { knownHostsName } from './names'
 import { parseKnownHosts } from './parse'
 import { findKeys } from './verdict'
 
@@ -30,14 +30,14 @@ test.skipIf(!hasKeygen)(`${FILES} drawn files have the same lines for a host as 
   const checks = Array.from({ length: FILES }, (_, seed) => {
     const random = seededRandom(seed)
     const file = path.join(folder, `seed ${seed}`)
-    writeFileSync(file, drawKnownHosts(random, keys))
-    return [pick(random, PLACES), pick(random, PLACES)].map((place) => ({ file, place }))
+    writeFileSync(file, generateKnownHosts(random, keys))
+    return [pick(random, HOST_ENDPOINTS), pick(random, HOST_ENDPOINTS)].map((place) => ({ file, place }))
   })
   // It refuses to hash the names of a file with broken lines.
   const hashed = keygen(checks.filter((_, seed) => seed % 3 === 0).map(([check]) => ['-H', '-f', check?.file ?? '']))
   expect(hashed.filter((output) => output.includes('updated')).length).toBeGreaterThan(FILES / 20)
 
-  const answers = keygen(checks.flat().map(({ file, place }) => ['-l', '-F', nameOf(place), '-f', file]))
+  const answers = keygen(checks.flat().map(({ file, place }) => ['-l', '-F', knownHostsName(place), '-f', file]))
   let found = 0
   for (const [i, { file, place }] of checks.flat().entries()) {
     const text = readFileSync(file, 'utf8')
@@ -50,7 +50,7 @@ test.skipIf(!hasKeygen)(`${FILES} drawn files have the same lines for a host as 
       answers[i]?.matchAll(/found: line (\d+) (.*)\n.* (SHA256:\S+)/g) ?? [],
       ([, ...parts]) => parts,
     )
-    expect(ours, `${path.basename(file)}: ${nameOf(place)} in\n${text}`).toEqual(theirs)
+    expect(ours, `${path.basename(file)}: ${knownHostsName(place)} in\n${text}`).toEqual(theirs)
     found += ours.length
   }
   expect(found).toBeGreaterThan(FILES)

@@ -1,4 +1,4 @@
-import { readNames, type Names } from './names'
+import { parseHostPatterns, type HostPatterns } from './names'
 
 /** OpenSSH writes a few hundred characters; an RSA key of 16,384 bits takes 2,800. */
 const LINE_CHARACTERS_MAX = 64 * 1024
@@ -6,22 +6,18 @@ const LINE_CHARACTERS_MAX = 64 * 1024
 /** A line of a known_hosts file. Its key is decoded only for the host that is looked up. */
 export interface KnownHostsLine {
   readonly file: string
-  /** The first line is 1. */
+  /** One-based. */
   readonly line: number
   /**
-   * `revoked`: the key is never accepted. `cert-authority`: the key signs the certificates of hosts. Null: the key is a
-   * host's own.
+   * `revoked`: the key is never accepted. `cert-authority`: the key signs host certificates. Null: a plain host key.
    */
   readonly marker: 'revoked' | 'cert-authority' | null
-  readonly names: Names
+  readonly names: HostPatterns
   readonly algorithm: string
   readonly base64: string
 }
 
-/**
- * Reads the text of a known_hosts file. Skips what OpenSSH skips: comments, unknown markers and lines that are cut
- * short.
- */
+/** Parses a known_hosts file. Skips what OpenSSH skips: comments, unknown markers and truncated lines. */
 export function parseKnownHosts(text: string, file: string): KnownHostsLine[] {
   return text.split('\n').flatMap((content, index) => {
     if (content.length > LINE_CHARACTERS_MAX) return []
@@ -30,6 +26,6 @@ export function parseKnownHosts(text: string, file: string): KnownHostsLine[] {
     const [names = '#', algorithm, base64] = fields
     if (names.startsWith('#') || algorithm === undefined || base64 === undefined) return []
     if (marker !== null && marker !== 'revoked' && marker !== 'cert-authority') return []
-    return [{ file, line: index + 1, marker, names: readNames(names), algorithm, base64 }]
+    return [{ file, line: index + 1, marker, names: parseHostPatterns(names), algorithm, base64 }]
   })
 }

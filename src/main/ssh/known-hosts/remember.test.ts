@@ -22,8 +22,8 @@ import { temporaryFolder } from '../../../../test/integration/support/folders'
 import { buildProgram } from '../../../../test/integration/support/program'
 import { makeServerKeys } from './drawn.fixture'
 import { readKnownHosts } from './read'
-import { rememberKey } from './remember'
-import { findKeys, judgeKey } from './verdict'
+import { addKnownHostKey } from './remember'
+import { findKeys, checkHostKey } from './verdict'
 
 const [{ key, text: keyText }] = makeServerKeys()
 const db1 = { address: 'db1', port: 2222, hostKeyAlias: null }
@@ -41,16 +41,16 @@ describe('a key that is remembered', () => {
       ['db2', false],
     ] as const) {
       const place = { address, port: 22, hostKeyAlias: null }
-      expect(await rememberKey(file, place, key, { hashed })).toMatchObject({ ok: true })
+      expect(await addKnownHostKey(file, place, key, { hashed })).toMatchObject({ ok: true })
       const lines = await readKnownHosts([file])
-      expect(judgeKey(findKeys(lines.ok ? lines.value : [], place), key)).toMatchObject({ kind: 'known' })
+      expect(checkHostKey(findKeys(lines.ok ? lines.value : [], place), key)).toMatchObject({ kind: 'known' })
     }
     expect(readFileSync(file, 'utf8')).toMatch(/^\|1\|\S+ ssh-ed25519 \S+\ndb2 ssh-ed25519 \S+\n$/)
   })
 
   it('makes a folder and a file for their owner only', async () => {
     const file = path.join(temporaryFolder(), '.ssh', 'known_hosts')
-    await rememberKey(file, db1, key, PLAIN)
+    await addKnownHostKey(file, db1, key, PLAIN)
     expect(readFileSync(file, 'utf8')).toBe(LINE)
     expect([modeOf(path.dirname(file)), modeOf(file)]).toEqual([0o700, 0o600])
     expect(readdirSync(path.dirname(file))).toEqual(['known_hosts'])
@@ -62,7 +62,7 @@ describe('a key that is remembered', () => {
     writeFileSync(file, Buffer.from('# caf\xe9, without an end of line', 'latin1'))
     chmodSync(file, 0o644)
     symlinkSync('in-a-repository', link)
-    await rememberKey(link, db1, key, PLAIN)
+    await addKnownHostKey(link, db1, key, PLAIN)
     expect(readFileSync(file, 'latin1')).toBe(`# caf\xe9, without an end of line\n${LINE}`)
     expect(modeOf(file)).toBe(0o644)
     expect(lstatSync(link).isSymbolicLink()).toBe(true)
@@ -71,21 +71,21 @@ describe('a key that is remembered', () => {
   it('makes the file to which a link leads', async () => {
     const folder = temporaryFolder()
     symlinkSync('missing', path.join(folder, 'known_hosts'))
-    await rememberKey(path.join(folder, 'known_hosts'), db1, key, PLAIN)
+    await addKnownHostKey(path.join(folder, 'known_hosts'), db1, key, PLAIN)
     expect(readFileSync(path.join(folder, 'missing'), 'utf8')).toBe(LINE)
   })
 
   it.skipIf(process.platform === 'win32')('does not replace what is not a file, such as /dev/null', async () => {
     const pipe = path.join(temporaryFolder(), 'pipe')
     execFileSync('mkfifo', [pipe])
-    expect(await rememberKey(pipe, db1, key, PLAIN)).toMatchObject({ ok: true })
+    expect(await addKnownHostKey(pipe, db1, key, PLAIN)).toMatchObject({ ok: true })
     expect(statSync(pipe).isFIFO()).toBe(true)
   })
 
   it('is refused under a name that would stand for other hosts or break the line', async () => {
     const file = path.join(temporaryFolder(), 'known_hosts')
     for (const address of ['*', 'db?', 'db1,db2', 'db1 db2', 'db1\ndb2', '#db1', '@revoked', '']) {
-      expect(await rememberKey(file, { address, port: 22, hostKeyAlias: null }, key, PLAIN)).toMatchObject({
+      expect(await addKnownHostKey(file, { address, port: 22, hostKeyAlias: null }, key, PLAIN)).toMatchObject({
         error: { code: 'name-unsafe' },
       })
     }
@@ -93,7 +93,7 @@ describe('a key that is remembered', () => {
   })
 
   it('says why it cannot be written', async () => {
-    expect(await rememberKey(temporaryFolder(), db1, key, PLAIN)).toMatchObject({
+    expect(await addKnownHostKey(temporaryFolder(), db1, key, PLAIN)).toMatchObject({
       error: { code: 'known-hosts-not-written', message: expect.stringContaining('EISDIR') as string },
     })
   })
@@ -103,7 +103,7 @@ describe('other writers', () => {
   it('lose no line, also if they know no lock, as ssh', async () => {
     const file = path.join(temporaryFolder(), 'known_hosts')
     writeFileSync(file, '')
-    const remembered = rememberKey(file, db1, key, PLAIN)
+    const remembered = addKnownHostKey(file, db1, key, PLAIN)
     while (!existsSync(lockOf(file)) || readdirSync(lockOf(file)).length === 0) await setImmediate()
     appendFileSync(file, 'db2 added by ssh\n')
     await remembered
@@ -128,7 +128,7 @@ describe('other writers', () => {
     mkdirSync(lockOf(file))
     writeFileSync(path.join(lockOf(file), 'half'), 'db')
     utimesSync(lockOf(file), 0, 0)
-    await rememberKey(file, db1, key, PLAIN)
+    await addKnownHostKey(file, db1, key, PLAIN)
     expect(readFileSync(file, 'utf8')).toBe(LINE)
     expect(readdirSync(path.dirname(file))).toEqual(['known_hosts'])
   })

@@ -6,30 +6,30 @@ import { setTimeout } from 'node:timers/promises'
 import { fail, ok, type Result } from '../../../core/base'
 import { hashName } from './hashed-names'
 import { keyType } from './keys'
-import { nameOf, type Place } from './names'
+import { knownHostsName, type HostEndpoint } from './names'
 
-/** A writer needs some milliseconds. A lock that is older was left by a process that was killed. */
-const LOCK_MS_MAX = 5_000
+/** A writer needs a few milliseconds. An older lock was left by a killed process. */
+const STALE_LOCK_MS = 5_000
 const RETRY_MS = 10
-/** Longer than a lock that was left can last. */
-const PATIENCE_MS = 30_000
+/** Longer than a stale lock can last. */
+const TIMEOUT_MS = 30_000
 
-/** What a line cannot hold in the name of a single host. */
+/** Names that a line cannot hold as the name of a single host. */
 const UNSAFE_NAME = /^$|[\s\p{Cc},*?!|#@'"\\]/u
 
-type Remembered = Result<null, 'name-unsafe' | 'known-hosts-busy' | 'known-hosts-not-written'>
+type AddKeyResult = Result<null, 'name-unsafe' | 'known-hosts-busy' | 'known-hosts-not-written'>
 
 /**
- * Adds the key of a host to a known_hosts file; makes the file if it is missing. The file is replaced as a whole: a
- * crash leaves the old file or the new one. Nothing is written to what is not a file, such as /dev/null.
+ * Adds a host key to a known_hosts file, creating the file if it is missing. The file is replaced atomically: a crash
+ * leaves the old or the new one. Nothing is written to a special file such as /dev/null.
  */
-export async function rememberKey(
+export async function addKnownHostKey(
   file: string,
-  place: Place,
+  endpoint: HostEndpoint,
   key: Buffer,
   { hashed }: { readonly hashed: boolean },
-): Promise<Remembered> {
-  const name = nameOf(place)
+): Promise<AddKeyResult> {
+  const name = knownHostsName(endpoint)
   const type = keyType(key)
   if (type === null || UNSAFE_NAME.test(name))
     return fail(
@@ -37,15 +37,17 @@ export async function rememberKey(
       `${file} cannot hold a key for "${name}".`,
       'Set HostKeyAlias to a name without special characters.',
     )
-  lastWrite = lastWrite.then(() => write(file, `${hashed ? hashName(name) : name} ${type} ${key.toString('base64')}\n`))
-  return await lastWrite
+  writeQueue = writeQueue.then(() =>
+    write(file, `${hashed ? hashName(name) : name} ${type} ${key.toString('base64')}\n`),
+  )
+  return await writeQueue
 }
 
-/** Many hosts may be new at once. They take turns, because to wait for a lock costs more than to write. */
-let lastWrite: Promise<Remembered> = Promise.resolve(ok(null))
+/** Serializes writes. Many hosts may be new simultaneously, and waiting for the lock costs more than writing. */
+let writeQueue: Promise<AddKeyResult> = Promise.resolve(ok(null))
 
-async function write(file: string, line: string): Promise<Remembered> {
-  const deadline = performance.now() + PATIENCE_MS
+async function write(file: string, line: string): Promise<AddKeyResult> {
+  const deadline = performance.now() + TIMEOUT_MS
   try {
     while (performance.now() < deadline) {
       const target = await existingFile(file)
@@ -63,8 +65,8 @@ async function write(file: string, line: string): Promise<Remembered> {
 }
 
 /**
- * Returns where the file really is, because people link to files in a repository; null if it is no file. Fails if the
- * user made it read-only.
+ * Returns the real path, because users symlink the file into repositories, or null if it is not a regular file. Fails
+ * if the user made it read-only.
  */
 async function existingFile(file: string): Promise<string | null> {
   await mkdir(path.dirname(file), { recursive: true, mode: 0o700 })
@@ -77,19 +79,19 @@ async function existingFile(file: string): Promise<string | null> {
 }
 
 /**
- * Replaces a file by a copy with one more line. Returns false if another program was at the file. The copy is made
- * inside the lock, which is a folder: removing an old lock removes the copy too, so that its writer can no longer put
- * it in place.
+ * Replaces a file with a copy that has one more line. Returns false if another program was using the file. The copy is
+ * created inside the lock, which is a folder: removing a stale lock removes the copy too, so that its writer can no
+ * longer rename it into place.
  */
 async function addLine(file: string, line: string): Promise<boolean> {
   const lock = `${file}.quorate-lock`
-  if (!(await takeLock(lock))) return false
+  if (!(await tryLock(lock))) return false
   const copy = path.join(lock, randomUUID())
   try {
     const before = await stat(file)
     await copyFile(file, copy)
-    await extend(copy, line, before)
-    // `ssh` uses no lock: it may have added a line meanwhile.
+    await appendLine(copy, line, before)
+    // `ssh` does not lock the file, and may have added a line in the meantime.
     const now = statSync(file)
     if (now.ino !== before.ino || now.size !== before.size) return false
     renameSync(copy, file)
@@ -103,25 +105,25 @@ async function addLine(file: string, line: string): Promise<boolean> {
   }
 }
 
-async function takeLock(lock: string): Promise<boolean> {
+async function tryLock(lock: string): Promise<boolean> {
   try {
     await mkdir(lock, { mode: 0o700 })
     return true
   } catch (error) {
     if (codeOf(error) !== 'EEXIST') throw error
     const takenMs = await stat(lock).then(({ mtimeMs }) => mtimeMs, Date.now)
-    if (Math.abs(Date.now() - takenMs) > LOCK_MS_MAX) await rm(lock, { recursive: true, force: true })
+    if (Math.abs(Date.now() - takenMs) > STALE_LOCK_MS) await rm(lock, { recursive: true, force: true })
     return false
   }
 }
 
-async function extend(copy: string, line: string, { size, uid, gid }: Stats): Promise<void> {
+async function appendLine(copy: string, line: string, { size, uid, gid }: Stats): Promise<void> {
   const handle = await open(copy, 'a+')
   try {
     const end = await handle.read({ buffer: Buffer.alloc(1), position: Math.max(size - 1, 0) })
     const isLineOpen = end.bytesRead === 1 && end.buffer.toString() !== '\n'
     await handle.appendFile(isLineOpen ? `\n${line}` : line)
-    // As root the copy would be root's.
+    // When running as root, the copy would otherwise belong to root.
     await handle.chown(uid, gid)
     await handle.sync()
   } finally {

@@ -7,22 +7,22 @@ import { Server } from 'ssh2'
 import { describe, expect, it, test } from 'vitest'
 import { seededRandom } from '../../../core/base'
 import { temporaryFolder } from '../../../../test/integration/support/folders'
-import { drawKnownHosts, makeServerKeys, pick, PLACES, type ServerKey } from './drawn.fixture'
+import { generateKnownHosts, makeServerKeys, pick, HOST_ENDPOINTS, type ServerKey } from './drawn.fixture'
 import { fingerprint, typeForAlgorithm } from './keys'
-import { nameOf, type Place } from './names'
+import { knownHostsName, type HostEndpoint } from './names'
 import { parseKnownHosts } from './parse'
-import { certificateAuthority, findKeys, hostKeyAlgorithms, judgeKey, type KnownKeys } from './verdict'
+import { certificateAuthority, findKeys, hostKeyAlgorithms, checkHostKey, type KnownKeys } from './verdict'
 
 const keys = makeServerKeys()
 const [ed25519, otherEd25519, ecdsa, rsa] = keys
 const db1 = { address: 'db1', port: 22, hostKeyAlias: null }
-const find = (lines: readonly string[], place: Place = db1): KnownKeys =>
+const find = (lines: readonly string[], place: HostEndpoint = db1): KnownKeys =>
   findKeys(parseKnownHosts(lines.join('\n'), 'known_hosts'), place)
 
 describe('the key of a host', () => {
   it('is new, known, or changed, and then the known key is told', () => {
-    expect(judgeKey(find([`db2 ${ed25519.text}`]), ed25519.key)).toEqual({ kind: 'new' })
-    expect(judgeKey(find(['', `db1 ${ed25519.text}`]), ed25519.key)).toEqual({
+    expect(checkHostKey(find([`db2 ${ed25519.text}`]), ed25519.key)).toEqual({ kind: 'new' })
+    expect(checkHostKey(find(['', `db1 ${ed25519.text}`]), ed25519.key)).toEqual({
       kind: 'known',
       file: 'known_hosts',
       line: 2,
@@ -34,24 +34,24 @@ describe('the key of a host', () => {
       type: 'ssh-ed25519',
       fingerprint: fingerprint(ed25519.key),
     }
-    expect(judgeKey(find([`db1 ${ed25519.text}`]), otherEd25519.key)).toEqual(changed)
-    expect(judgeKey(find([`db1 ${ed25519.text}`]), rsa.key)).toEqual(changed)
+    expect(checkHostKey(find([`db1 ${ed25519.text}`]), otherEd25519.key)).toEqual(changed)
+    expect(checkHostKey(find([`db1 ${ed25519.text}`]), rsa.key)).toEqual(changed)
   })
 
   it('is revoked, whatever else the file says', () => {
-    expect(judgeKey(find([`db1 ${ed25519.text}`, `@revoked * ${ed25519.text}`]), ed25519.key)).toEqual({
+    expect(checkHostKey(find([`db1 ${ed25519.text}`, `@revoked * ${ed25519.text}`]), ed25519.key)).toEqual({
       kind: 'revoked',
       file: 'known_hosts',
       line: 2,
     })
-    expect(judgeKey(find([`@revoked db1 ${ed25519.text}`], { ...db1, port: 2222 }), ed25519.key)).toMatchObject({
+    expect(checkHostKey(find([`@revoked db1 ${ed25519.text}`], { ...db1, port: 2222 }), ed25519.key)).toMatchObject({
       kind: 'revoked',
     })
   })
 
   it('is looked up by its alias alone, if it has one', () => {
     const lines = [`db1 ${ed25519.text}`, `west ${ecdsa.text}`]
-    expect(judgeKey(find(lines, { address: 'db1', port: 2222, hostKeyAlias: 'West' }), ecdsa.key)).toMatchObject({
+    expect(checkHostKey(find(lines, { address: 'db1', port: 2222, hostKeyAlias: 'West' }), ecdsa.key)).toMatchObject({
       kind: 'known',
       line: 2,
     })
@@ -90,9 +90,9 @@ test.skipIf(!hasSsh)(
     const files = [path.join(folder, 'user'), path.join(folder, 'global')] as const
     for (let seed = 0; seed < HOSTS; seed += 1) {
       const random = seededRandom(seed)
-      const texts = files.map(() => drawKnownHosts(random, keys))
+      const texts = files.map(() => generateKnownHosts(random, keys))
       for (const [i, file] of files.entries()) writeFileSync(file, texts[i] as string)
-      const place = pick(random, PLACES)
+      const place = pick(random, HOST_ENDPOINTS)
       const serverKeys = pick(random, [[ed25519], [ecdsa], [rsa], [ecdsa, rsa], [ed25519, ecdsa, rsa]])
 
       const known = findKeys(
@@ -102,13 +102,13 @@ test.skipIf(!hasSsh)(
       const shown = hostKeyAlgorithms(known).flatMap((algorithm) =>
         serverKeys.filter((each) => each.text.startsWith(typeForAlgorithm(algorithm))),
       )[0] as ServerKey
-      const verdict = judgeKey(known, shown.key)
+      const verdict = checkHostKey(known, shown.key)
       const told = {
         shown: fingerprint(shown.key),
         kind: verdict.kind,
         at: verdict.kind === 'known' || verdict.kind === 'changed' ? `${verdict.file}:${verdict.line}` : null,
       }
-      expect(told, `seed ${seed}: ${nameOf(place)} in\n${texts.join('\nand\n')}`).toEqual(
+      expect(told, `seed ${seed}: ${knownHostsName(place)} in\n${texts.join('\nand\n')}`).toEqual(
         await askSsh(place, serverKeys, files),
       )
     }
@@ -117,7 +117,7 @@ test.skipIf(!hasSsh)(
 
 /** Connects the real `ssh` to a server with these keys, and returns what it says of the key that it is shown. */
 async function askSsh(
-  place: Place,
+  place: HostEndpoint,
   serverKeys: readonly ServerKey[],
   [user, global]: readonly [string, string],
 ): Promise<unknown> {

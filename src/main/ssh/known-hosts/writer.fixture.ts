@@ -1,12 +1,12 @@
-/** A program that remembers so many hosts, and prints the number of each when it is on the disk. */
+/** A program that adds a given number of hosts, and prints the number of each once it is on disk. */
 import { writeSync } from 'node:fs'
-import { rememberKey } from './remember'
+import { addKnownHostKey } from './remember'
 
 const KEY = Buffer.from('AAAAC3NzaC1lZDI1NTE5AAAAIACH8lZGtZCU0AO9/tUHSdB0ZErU7bqfXd69y8CuJBcK', 'base64')
 
 const [file = '', name = '', from = '0', count = '0'] = process.argv.slice(2)
 for (let i = Number(from); i < Number(from) + Number(count); i += 1) {
-  const remembered = await rememberKey(file, { address: `${name}-${i}`, port: 22, hostKeyAlias: null }, KEY, {
+  const remembered = await addKnownHostKey(file, { address: `${name}-${i}`, port: 22, hostKeyAlias: null }, KEY, {
     hashed: false,
   })
   if (!remembered.ok) throw new Error(remembered.error.message)

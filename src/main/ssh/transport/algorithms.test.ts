@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { agreedOn, weakAmong, type Agreed } from './algorithms'
+import { describeAlgorithms, findWeakAlgorithms, type NegotiatedAlgorithms } from './algorithms'
 
-const GOOD: Agreed = {
+const GOOD: NegotiatedAlgorithms = {
   kex: 'curve25519-sha256',
   hostKey: 'ssh-ed25519',
   cipher: 'aes256-gcm@openssh.com',
@@ -9,12 +9,12 @@ const GOOD: Agreed = {
 }
 
 it('what was agreed on is told whole', () => {
-  expect(agreedOn(GOOD)).toBe(
+  expect(describeAlgorithms(GOOD)).toBe(
     'curve25519-sha256 (not post-quantum), cipher aes256-gcm@openssh.com, host key ssh-ed25519',
   )
-  expect(agreedOn({ ...GOOD, kex: 'mlkem768x25519-sha256', cipher: 'aes128-ctr', mac: 'hmac-sha2-256' })).toBe(
-    'mlkem768x25519-sha256 (post-quantum), cipher aes128-ctr with hmac-sha2-256, host key ssh-ed25519',
-  )
+  expect(
+    describeAlgorithms({ ...GOOD, kex: 'mlkem768x25519-sha256', cipher: 'aes128-ctr', mac: 'hmac-sha2-256' }),
+  ).toBe('mlkem768x25519-sha256 (post-quantum), cipher aes128-ctr with hmac-sha2-256, host key ssh-ed25519')
 })
 
 it.each([
@@ -28,7 +28,9 @@ it.each([
   ['mac', 'hmac-sha1'],
   ['mac', 'hmac-sha1-etm@openssh.com'],
   ['mac', 'hmac-md5-96'],
-] as const)('as %s, %s is weak', (part, name) => expect(weakAmong({ ...GOOD, [part]: name }, true)).toEqual([name]))
+] as const)('as %s, %s is weak', (part, name) =>
+  expect(findWeakAlgorithms({ ...GOOD, [part]: name }, true)).toEqual([name]),
+)
 
 it.each([
   ['kex', 'diffie-hellman-group14-sha256'],
@@ -36,4 +38,4 @@ it.each([
   ['hostKey', 'rsa-sha2-512'],
   ['cipher', 'chacha20-poly1305@openssh.com'],
   ['mac', 'umac-128-etm@openssh.com'],
-] as const)('as %s, %s is not', (part, name) => expect(weakAmong({ ...GOOD, [part]: name }, true)).toEqual([]))
+] as const)('as %s, %s is not', (part, name) => expect(findWeakAlgorithms({ ...GOOD, [part]: name }, true)).toEqual([]))

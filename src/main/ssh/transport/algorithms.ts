@@ -1,11 +1,11 @@
 /**
- * What is offered to a server: nothing that rests on SHA-1, and elliptic curves only, because ssh2 computes the older
- * Diffie-Hellman groups in a way that blocks the process for seconds. ChaCha20 is left out: without the server's
- * "strict" key exchange it is open to cutting messages off (Terrapin, CVE-2023-48795).
+ * The algorithms offered to a server: nothing based on SHA-1, and only elliptic curves, because ssh2 blocks the process
+ * for seconds on the older Diffie-Hellman groups. ChaCha20 is excluded: without strict key exchange on the server it is
+ * vulnerable to prefix truncation (Terrapin, CVE-2023-48795).
  */
 import type { Algorithms } from 'ssh2'
 
-export const OFFERED = {
+export const SSH2_ALGORITHMS = {
   kex: [
     'curve25519-sha256',
     'curve25519-sha256@libssh.org',
@@ -20,26 +20,31 @@ export const OFFERED = {
 
 const CHACHA = 'chacha20-poly1305@openssh.com'
 
-/** Options for the system's `ssh`. By itself it prefers ChaCha20, and allows SHA-1 in MACs. */
-export const OFFERED_BY_SSH = {
-  Ciphers: [...OFFERED.cipher, CHACHA].join(),
-  MACs: [...OFFERED.hmac, 'umac-128-etm@openssh.com', 'umac-128@openssh.com'].join(),
+/** Options for the system's `ssh`, which by default prefers ChaCha20 and allows SHA-1 in MACs. */
+export const SYSTEM_SSH_ALGORITHMS = {
+  Ciphers: [...SSH2_ALGORITHMS.cipher, CHACHA].join(),
+  MACs: [...SSH2_ALGORITHMS.hmac, 'umac-128-etm@openssh.com', 'umac-128@openssh.com'].join(),
 }
 
-export interface Agreed {
+export interface NegotiatedAlgorithms {
   readonly kex: string
   readonly hostKey: string
   readonly cipher: string
-  /** Empty where the cipher needs none. */
+  /** Empty if the cipher needs no MAC. */
   readonly mac: string
 }
 
-export const agreedOn = ({ kex, hostKey, cipher, mac }: Agreed): string =>
+export const describeAlgorithms = ({ kex, hostKey, cipher, mac }: NegotiatedAlgorithms): string =>
   `${kex} (${/sntrup|mlkem/.test(kex) ? '' : 'not '}post-quantum), cipher ${cipher}${mac === '' || mac === '<implicit>' ? '' : ` with ${mac}`}, host key ${hostKey}`
 
-/** SHA-1 in MACs is not broken, but nothing is left that needs it. */
+/** SHA-1 in MACs is not broken, but nothing needs it any more. */
 const WEAK = /sha1\b|sha1-|md5|^ssh-rsa|^ssh-dss|cbc|arcfour|3des/
 
-/** Returns what ssh2 never agrees on, and the system's `ssh` does where its configuration or its age allows it. */
-export const weakAmong = ({ kex, hostKey, cipher, mac }: Agreed, isStrict: boolean): readonly string[] =>
-  [kex, hostKey, cipher, mac].filter((name) => WEAK.test(name) || (name === CHACHA && !isStrict))
+/**
+ * Returns the algorithms that ssh2 never negotiates, but that the system's `ssh` does if its configuration or version
+ * allows them.
+ */
+export const findWeakAlgorithms = (
+  { kex, hostKey, cipher, mac }: NegotiatedAlgorithms,
+  isStrict: boolean,
+): readonly string[] => [kex, hostKey, cipher, mac].filter((name) => WEAK.test(name) || (name === CHACHA && !isStrict))

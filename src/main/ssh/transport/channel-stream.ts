@@ -2,22 +2,22 @@ import { Duplex } from 'node:stream'
 import { SSH_LIMITS } from '../limits'
 
 /**
- * A channel of ssh2 as a stream that closes when it is destroyed. The channel itself only asks the server to close it:
- * it stays open, and delivers data, until the server agrees.
+ * Wraps an ssh2 channel in a stream that closes when it is destroyed. The channel itself only sends a close request: it
+ * stays open, and delivers data, until the server confirms.
  */
 export class ChannelStream extends Duplex {
   private readonly channel: Duplex
 
-  /** @param flooded called if the server keeps sending what nobody reads */
-  constructor(channel: Duplex, flooded: () => void) {
+  /** @param onFlood called if the server keeps sending data that is not read */
+  constructor(channel: Duplex, onFlood: () => void) {
     super()
     this.channel = channel
     const push = channel.push.bind(channel)
     let droppedBytes = 0
-    // ssh2 does not hold a server to the window that it was given.
+    // ssh2 does not enforce the channel window on the server.
     channel.push = (data: Buffer | null) => {
       if (this.destroyed) droppedBytes += data?.length ?? 0
-      if (droppedBytes + channel.readableLength > SSH_LIMITS.unreadBytesMax) flooded()
+      if (droppedBytes + channel.readableLength > SSH_LIMITS.unreadBytesMax) onFlood()
       return push(data)
     }
     channel

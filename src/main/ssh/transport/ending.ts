@@ -1,28 +1,28 @@
 import type { Failure } from '../../../core/base'
-import type { ReachCode } from '../../../contract/reach'
+import type { SshErrorCode } from '../../../contract/reach'
 
-type Listener = (why: Failure<ReachCode>) => void
+type Listener = (reason: Failure<SshErrorCode>) => void
 
-/** The end of a connection, told once to each listener, also to those who come later. */
-export class Ending {
-  /** Null while the connection lasts. */
-  why: Failure<ReachCode> | null = null
+/** Notifies each listener once that a connection has closed, including listeners added afterwards. */
+export class CloseNotifier {
+  /** Why the connection closed. Null while it is open. */
+  reason: Failure<SshErrorCode> | null = null
   private readonly listeners = new Set<Listener>()
 
   on(listener: Listener): void {
-    if (this.why === null) this.listeners.add(listener)
-    else listener(this.why)
+    if (this.reason === null) this.listeners.add(listener)
+    else listener(this.reason)
   }
 
-  /** Returns false if the listener has been told, or never asked. */
+  /** Returns false if the listener has already been notified, or was never added. */
   off(listener: Listener): boolean {
     return this.listeners.delete(listener)
   }
 
-  tell(why: Failure<ReachCode>): void {
-    if (this.why !== null) return
-    this.why = why
-    for (const listener of this.listeners) listener(why)
+  notify(reason: Failure<SshErrorCode>): void {
+    if (this.reason !== null) return
+    this.reason = reason
+    for (const listener of this.listeners) listener(reason)
     this.listeners.clear()
   }
 }

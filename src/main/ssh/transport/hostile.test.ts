@@ -4,8 +4,8 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { ok } from '../../../core/base'
 import { value } from '../../../../test/integration/support/console'
 import { openTestNetwork, settingsOf, startTestServer } from '../../../../test/integration/support/ssh-server'
-import { Network } from '../network'
-import { NOBODY } from '../open'
+import { SshConnectionPool } from '../network'
+import { NON_INTERACTIVE } from '../open'
 import type * as Limits from '../limits'
 
 const MEMORY_BYTES_MAX = 50 * 1024 * 1024
@@ -85,9 +85,9 @@ it.each([
 it('a host that hangs is given up in time, and no other waits for it', async () => {
   const hanging = settingsOf(await serve(() => undefined), '/dev/null', '/dev/null')
   const { settings } = await startTestServer()
-  const network = new Network({
+  const network = new SshConnectionPool({
     config: null,
-    questions: NOBODY,
+    questions: NON_INTERACTIVE,
     resolve: (name) => Promise.resolve(ok(name === 'db1' ? settings : { ...hanging, name })),
   })
   onTestFinished(() => network.close())

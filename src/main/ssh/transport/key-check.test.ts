@@ -4,8 +4,8 @@ import { connect } from 'node:net'
 import { describe, expect, it, vi } from 'vitest'
 import { value } from '../../../../test/integration/support/console'
 import { claimKey, makeKey, openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
-import { NOBODY } from '../open'
-import type { HostTrust } from '../trust'
+import { NON_INTERACTIVE } from '../open'
+import type { HostKeyVerifier } from '../trust'
 import { connectBySsh2 } from './ssh2'
 
 describe('no login is tried', () => {
@@ -54,18 +54,18 @@ describe('no login is tried', () => {
   ])('where the check of the key %s', async (_how, judge) => {
     const { settings, logins } = await startTestServer()
     const stream = connect(settings.port, settings.address)
-    const trust = { algorithms: ['ssh-ed25519'], needsCertificate: false, judge } as unknown as HostTrust
+    const trust = { algorithms: ['ssh-ed25519'], needsCertificate: false, judge } as unknown as HostKeyVerifier
     const ignore = (): void => undefined
     expect(
       await connectBySsh2({
         settings,
         stream,
         trust,
-        questions: NOBODY,
-        refusedKey: ignore,
+        questions: NON_INTERACTIVE,
+        onKeyRejected: ignore,
         onlySsh: ignore,
-        furtherKeys: ignore,
-        tell: ignore,
+        onAdditionalKeys: ignore,
+        onStep: ignore,
       }),
     ).toMatchObject({ ok: false })
     expect(logins).toEqual([])

@@ -1,27 +1,24 @@
-/**
- * The keys that are offered to a host, in the order of OpenSSH: those of the configuration first, and the agent's
- * before those in files.
- */
+/** The keys offered to a host, in OpenSSH's order: configured keys first, and agent keys before key files. */
 import { readFile, stat } from 'node:fs/promises'
 import ssh2, { type KnownPublicKeys, type ParsedKey, type SignCallback, type SigningRequestOptions } from 'ssh2'
-import type { Questions } from '../connection'
+import type { Prompter } from '../connection'
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
-import { heldKeys, type HeldKey } from './agent'
+import { listAgentKeys, type AgentKey } from './agent'
 import { readPrivateKey, type KeyProblem } from './private-key'
 
-/** Node finds only some of the names that this package exports. */
+/** Node detects only some of this package's named exports. */
 const { BaseAgent, OpenSSHAgent, utils } = ssh2
 
 interface Key {
-  /** What people know it by. */
+  /** Display name. */
   readonly name: string
   readonly publicKey: ParsedKey
-  /** Called once the server has accepted the public key. Only now is a passphrase asked for. */
+  /** Called once the server has accepted the public key. Only then is the user prompted for a passphrase. */
   readonly sign: (data: Buffer, options: SigningRequestOptions, done: SignCallback) => void
 }
 
-/** One key in the form in which ssh2 asks an agent for it. */
+/** Presents one key to ssh2 as an agent. */
 export class OfferedKey extends BaseAgent<ParsedKey> {
   readonly name: string
   private readonly key: Key
@@ -47,45 +44,53 @@ export class OfferedKey extends BaseAgent<ParsedKey> {
   }
 }
 
-export interface Offer {
+export interface KeyOffer {
   readonly keys: readonly OfferedKey[]
-  /** A further key for this host that only the system's `ssh` can use; null: nothing. */
+  /** Describes another key for this host that only the system's `ssh` can use. Null if there is none. */
   readonly onlySsh: string | null
 }
 
-/** Hears of each key file that cannot be used. */
-export type Skipped = (why: string, isMissing?: boolean) => void
+/** Called for each unusable key file. */
+export type SkippedKeyListener = (reason: string, isMissing?: boolean) => void
 
-export async function offeredKeys(settings: HostSettings, questions: Questions, skipped: Skipped): Promise<Offer> {
+export async function offeredKeys(
+  settings: HostSettings,
+  prompter: Prompter,
+  onSkipped: SkippedKeyListener,
+): Promise<KeyOffer> {
   const files: Key[] = []
   let foreign: string | null = null
   for (const file of settings.identityFiles) {
-    const key = await keyInFile(file, settings.name, questions, skipped)
+    const key = await loadIdentityFile(file, settings.name, prompter, onSkipped)
     if (key === 'foreign') foreign ??= `the format of the key ${file}`
     else if (key !== null) files.push(key)
   }
   const { identityAgent: agent, identitiesOnly } = settings
-  const held = agent === null ? [] : await heldKeys(agent)
-  // A public key alone, beside its IdentityFile or as one, names a key that only the agent has.
+  const agentKeys = agent === null ? [] : await listAgentKeys(agent)
+  // A public key without its private key, next to an IdentityFile or given as one, selects a key that only the agent
+  // holds.
   const named = (
     await Promise.all(settings.identityFiles.map((file) => readKeyFile(file.endsWith('.pub') ? file : `${file}.pub`)))
   ).map((text) => text?.toString('latin1') ?? '')
-  const isNamed = ({ publicKey }: HeldKey): boolean =>
+  const isNamed = ({ publicKey }: AgentKey): boolean =>
     named.some((text) => text.includes(publicKey.toString('base64'))) || files.some((key) => isSame(key, publicKey))
-  const usable = [...held.filter(isNamed), ...(identitiesOnly ? [] : held.filter((key) => !isNamed(key)))]
-  const alone = files.filter((key) => !held.some(({ publicKey }) => isSame(key, publicKey)))
-  const keys = [...usable.flatMap((key) => inAgent(agent ?? '', key)), ...alone].slice(0, SSH_LIMITS.keysOfferedMax)
+  const usable = [...agentKeys.filter(isNamed), ...(identitiesOnly ? [] : agentKeys.filter((key) => !isNamed(key)))]
+  const fileOnlyKeys = files.filter((key) => !agentKeys.some(({ publicKey }) => isSame(key, publicKey)))
+  const keys = [...usable.flatMap((key) => toAgentSigner(agent ?? '', key)), ...fileOnlyKeys].slice(
+    0,
+    SSH_LIMITS.keysOfferedMax,
+  )
   return {
     keys: keys.map((key) => new OfferedKey(key)),
-    onlySsh: usable.map(onlySshHas).find((what) => what !== null) ?? foreign,
+    onlySsh: usable.map(systemSshReason).find((what) => what !== null) ?? foreign,
   }
 }
 
 const isSame = (key: Key, publicKey: Buffer): boolean => key.publicKey.getPublicSSH().equals(publicKey)
 
-/** Nothing if ssh2 cannot use the key. */
-function inAgent(socket: string, { publicKey, comment }: HeldKey): readonly Key[] {
-  const key = parsed(publicKey)
+/** Returns an empty list if ssh2 cannot use the key. */
+function toAgentSigner(socket: string, { publicKey, comment }: AgentKey): readonly Key[] {
+  const key = tryParseKey(publicKey)
   return key === null
     ? []
     : [
@@ -97,7 +102,7 @@ function inAgent(socket: string, { publicKey, comment }: HeldKey): readonly Key[
       ]
 }
 
-function onlySshHas({ publicKey, comment }: HeldKey): string | null {
+function systemSshReason({ publicKey, comment }: AgentKey): string | null {
   const type = publicKey.subarray(4, 4 + publicKey.readUInt32BE(0)).toString('latin1')
   if (/-cert-v\d+@/.test(type)) return `a certificate in the agent (${comment})`
   return type.startsWith('sk-') ? `a security key in the agent (${comment})` : null
@@ -108,43 +113,47 @@ async function readKeyFile(file: string): Promise<Buffer | null> {
   return found === null || found.size > SSH_LIMITS.keyFileBytesMax ? null : readFile(file).catch(() => null)
 }
 
-const parsed = (content: Buffer): ParsedKey | null => {
+const tryParseKey = (content: Buffer): ParsedKey | null => {
   const key = utils.parseKey(content)
   return key instanceof Error ? null : key
 }
 
-/** OpenSSH tries these where the configuration names no file. Most of them do not exist. */
-const USUAL_FILE = /[\\/]\.ssh[\\/]id_(rsa|dsa|xmss|ecdsa|ecdsa_sk|ed25519|ed25519_sk)$/
+/** OpenSSH tries these files if the configuration names none. Most of them do not exist. */
+const DEFAULT_IDENTITY_FILE = /[\\/]\.ssh[\\/]id_(rsa|dsa|xmss|ecdsa|ecdsa_sk|ed25519|ed25519_sk)$/
 
-/** Null if there is no private key that can be used; 'foreign' if only the system's `ssh` can read it. */
-async function keyInFile(
+/** Returns null if the file has no usable private key, or 'foreign' if only the system's `ssh` can read it. */
+async function loadIdentityFile(
   file: string,
   host: string,
-  questions: Questions,
-  skipped: Skipped,
+  prompter: Prompter,
+  onSkipped: SkippedKeyListener,
 ): Promise<Key | 'foreign' | null> {
   if (file.endsWith('.pub')) return null
   const found = await stat(file).catch(() => null)
   if (found === null)
     return (
-      USUAL_FILE.test(file) || (await readKeyFile(`${file}.pub`)) !== null || skipped(`${file} does not exist.`, true),
+      DEFAULT_IDENTITY_FILE.test(file) ||
+        (await readKeyFile(`${file}.pub`)) !== null ||
+        onSkipped(`${file} does not exist.`, true),
       null
     )
-  if (found.size > SSH_LIMITS.keyFileBytesMax) return (skipped(`${file} is too large for a key.`), null)
+  if (found.size > SSH_LIMITS.keyFileBytesMax) return (onSkipped(`${file} is too large for a key.`), null)
   if (process.platform !== 'win32' && (found.mode & 0o077) !== 0)
-    return (skipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
+    return (onSkipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
   const content = await readFile(file).catch(() => null)
-  if (content === null) return (skipped(`${file} cannot be read.`), null)
+  if (content === null) return (onSkipped(`${file} cannot be read.`), null)
   let key = readPrivateKey(content)
   const open = async (): Promise<ParsedKey | KeyProblem> =>
-    (key = key === 'locked' ? await unlocked(content, file, host, questions) : key)
-  const publicKey = key === 'locked' ? parsed((await readKeyFile(`${file}.pub`)) ?? Buffer.alloc(0)) : null
-  const shown = publicKey ?? (await open())
-  if (typeof shown === 'string')
-    return (skipped(`${file} could not be opened: ${PROBLEMS[shown]}.`), shown === 'foreign' ? shown : null)
+    (key = key === 'locked' ? await decryptKey(content, file, host, prompter) : key)
+  const publicKey = key === 'locked' ? tryParseKey((await readKeyFile(`${file}.pub`)) ?? Buffer.alloc(0)) : null
+  const offeredKey = publicKey ?? (await open())
+  if (typeof offeredKey === 'string')
+    return (
+      onSkipped(`${file} could not be opened: ${PROBLEMS[offeredKey]}.`), offeredKey === 'foreign' ? offeredKey : null
+    )
   return {
     name: file,
-    publicKey: shown,
+    publicKey: offeredKey,
     sign: (data, { hash }, done) =>
       void open().then((opened) => {
         if (typeof opened === 'string') return done(new Error(PROBLEMS[opened]))
@@ -161,14 +170,14 @@ const PROBLEMS: Readonly<Record<KeyProblem, string>> = {
   'no-key': 'it holds no key',
 }
 
-async function unlocked(
+async function decryptKey(
   content: Buffer,
   file: string,
   host: string,
-  questions: Questions,
+  prompter: Prompter,
 ): Promise<ParsedKey | KeyProblem> {
   for (let tries = 0; tries < SSH_LIMITS.secretTriesMax; tries += 1) {
-    const passphrase = await questions.secret({
+    const passphrase = await prompter.secret({
       kind: 'passphrase',
       host,
       text: file,

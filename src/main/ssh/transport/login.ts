@@ -1,22 +1,25 @@
-/** Logs a user in: keys, then the server's own questions, then a password, for as long as the server takes them. */
+/**
+ * Authenticates a user with public keys, then keyboard-interactive, then a password, as long as the server allows each
+ * method.
+ */
 import type { AuthHandlerMiddleware, NextAuthHandler, Prompt } from 'ssh2'
-import type { Questions } from '../connection'
+import type { Prompter } from '../connection'
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
-import { offeredKeys, type Offer, type Skipped } from './keys'
+import { offeredKeys, type KeyOffer, type SkippedKeyListener } from './keys'
 
 export interface LoginOptions {
   readonly settings: HostSettings
-  readonly questions: Questions
-  /** What the server takes now; null: it has not been asked. */
+  readonly questions: Prompter
+  /** Returns the methods that the server currently allows, or null before the first request. */
   readonly methodsLeft: () => readonly string[] | null
-  /** Only the system's `ssh` can use this to log in. Returns false if it cannot be tried. */
+  /** Reports a credential that only the system's `ssh` can use. Returns false if that fallback is unavailable. */
   readonly onlySsh: (what: string) => boolean
-  /** What is tried next; null if nothing is left. */
-  readonly trying: (what: string | null) => void
-  readonly skipped: Skipped
-  /** A person is being asked (true) or has answered (false). */
-  readonly waiting: (isAsked: boolean) => void
+  /** Called with the next attempt, or with null if none is left. */
+  readonly onAttempt: (what: string | null) => void
+  readonly skipped: SkippedKeyListener
+  /** Called with true when a prompt opens, and with false when it closes. */
+  readonly onPrompting: (isPrompting: boolean) => void
 }
 
 export function loginHandler({
@@ -24,30 +27,30 @@ export function loginHandler({
   questions,
   methodsLeft,
   onlySsh,
-  trying,
-  skipped,
-  waiting,
+  onAttempt,
+  skipped: onSkipped,
+  onPrompting,
 }: LoginOptions): AuthHandlerMiddleware {
   const { user: username, name: host } = settings
-  let offer: Offer | null = null
+  let offer: KeyOffer | null = null
   let offered = 0
   const triesLeft = {
     'keyboard-interactive': SSH_LIMITS.secretTriesMax as number,
     password: SSH_LIMITS.secretTriesMax as number,
   }
-  /** A question was left without an answer: this login asks nothing more. */
-  let isRefused = false
-  const asked: Questions = {
+  /** True once a prompt was declined; this login then shows no more prompts. */
+  let isDeclined = false
+  const trackedPrompter: Prompter = {
     ...questions,
     secret: async (question) => {
-      if (isRefused) return null
-      waiting(true)
+      if (isDeclined) return null
+      onPrompting(true)
       try {
         const answer = await questions.secret(question)
-        isRefused = answer === null
+        isDeclined = answer === null
         return answer
       } finally {
-        waiting(false)
+        onPrompting(false)
       }
     },
   }
@@ -63,7 +66,7 @@ export function loginHandler({
       const isRepeated = triesLeft['keyboard-interactive'] < SSH_LIMITS.secretTriesMax - 1
       for (const each of prompts)
         answers.push(
-          (await asked.secret({
+          (await trackedPrompter.secret({
             kind: 'answer',
             host,
             text: `${instructions}\n${each.prompt}`.trim(),
@@ -74,39 +77,39 @@ export function loginHandler({
       answer(answers)
     })()
   }
-  const next = async (taken: readonly string[]): Promise<Parameters<NextAuthHandler>[0] | null> => {
-    if (taken.includes('publickey')) {
-      offer ??= await offeredKeys(settings, asked, skipped)
+  const next = async (allowedMethods: readonly string[]): Promise<Parameters<NextAuthHandler>[0] | null> => {
+    if (allowedMethods.includes('publickey')) {
+      offer ??= await offeredKeys(settings, trackedPrompter, onSkipped)
       const agent = offer.keys[offered++]
-      if (agent !== undefined) return (trying(`key ${agent.name}`), { type: 'agent', username, agent })
-      // Nobody is asked for a password who has a key that works.
+      if (agent !== undefined) return (onAttempt(`key ${agent.name}`), { type: 'agent', username, agent })
+      // A user who has a working key is not prompted for a password.
       if (offer.onlySsh !== null && onlySsh(offer.onlySsh)) return null
     }
-    if (isRefused) return null
-    if (taken.includes('keyboard-interactive') && triesLeft['keyboard-interactive']-- > 0)
-      return (trying('questions of the server'), { type: 'keyboard-interactive', username, prompt })
-    if (taken.includes('password') && triesLeft.password-- > 0) {
-      const password = await asked.secret({
+    if (isDeclined) return null
+    if (allowedMethods.includes('keyboard-interactive') && triesLeft['keyboard-interactive']-- > 0)
+      return (onAttempt('questions of the server'), { type: 'keyboard-interactive', username, prompt })
+    if (allowedMethods.includes('password') && triesLeft.password-- > 0) {
+      const password = await trackedPrompter.secret({
         kind: 'password',
         host,
         text: `${username}@${settings.address}`,
         isVisible: false,
         isRepeated: triesLeft.password < SSH_LIMITS.secretTriesMax - 1,
       })
-      if (password !== null) return (trying('password'), { type: 'password', username, password })
+      if (password !== null) return (onAttempt('password'), { type: 'password', username, password })
     }
     return null
   }
   return (_methodsLeft, _isPartial, callback) => {
-    const taken = methodsLeft()
-    // The first call asks the server what it takes.
-    if (taken === null) return callback({ type: 'none', username })
-    next(taken)
+    const allowedMethods = methodsLeft()
+    // The first call queries the methods that the server allows.
+    if (allowedMethods === null) return callback({ type: 'none', username })
+    next(allowedMethods)
       .catch(() => null)
       .then(
         (method) => {
           if (method !== null) return callback(method)
-          trying(null)
+          onAttempt(null)
           callback(false as unknown as Parameters<NextAuthHandler>[0])
         },
         () => undefined,

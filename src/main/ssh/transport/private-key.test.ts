@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import ssh2, { type AuthContext, type ParsedKey } from 'ssh2'
 import { expect, it, vi } from 'vitest'
 import { makeKey, openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
-import { NOBODY } from '../open'
+import { NON_INTERACTIVE } from '../open'
 import { offeredKeys } from './keys'
 
 const KEYS = {
@@ -53,7 +53,7 @@ it.each([
 ])('%s, and no passphrase is asked for', async (_what, content, isForeign) => {
   const { settings, file } = await withKey(content)
   const secret = vi.fn(async () => null)
-  expect(await offeredKeys(settings, { ...NOBODY, secret }, () => undefined)).toEqual({
+  expect(await offeredKeys(settings, { ...NON_INTERACTIVE, secret }, () => undefined)).toEqual({
     keys: [],
     onlySsh: isForeign ? `the format of the key ${file}` : null,
   })

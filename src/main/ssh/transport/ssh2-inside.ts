@@ -1,61 +1,64 @@
 /**
- * What the package ssh2 (1.17) has inside and shows nobody. A key that is accepted as the first of two factors goes
- * unnoticed there: the login handler hears what the server took before. `Client.rekey()` is documented and missing.
+ * Access to private internals of the ssh2 package (1.17). It does not report a key that is accepted as the first of two
+ * factors: the auth handler receives the previous list of methods. `Client.rekey()` is documented but missing.
  */
 import type { Client } from 'ssh2'
 
-type LoginAnswer = (protocol: unknown, methodsLeft: readonly string[], isPartial: boolean) => void
+type AuthFailureHandler = (protocol: unknown, methodsLeft: readonly string[], isPartial: boolean) => void
 
 const REQUESTS = ['CHANNEL_OPEN', 'CHANNEL_REQUEST', 'GLOBAL_REQUEST'] as const
-type Handlers = { USERAUTH_FAILURE: LoginAnswer } & Record<(typeof REQUESTS)[number], (...given: unknown[]) => void>
+type Handlers = { USERAUTH_FAILURE: AuthFailureHandler } & Record<
+  (typeof REQUESTS)[number],
+  (...args: unknown[]) => void
+>
 
-interface Inside {
+interface ClientInternals {
   readonly _protocol?: { readonly _handlers: Handlers; _onWrite: (data: Buffer) => void; rekey(): void; ping(): void }
-  /** Hear the replies to global requests, in their order. They get an Error if the connection ends first. */
+  /** Callbacks for the replies to global requests, in order. They receive an Error if the connection closes first. */
   readonly _callbacks?: ((outcome: boolean | Error) => void)[]
 }
 
-const inside = (client: Client): Inside['_protocol'] => (client as unknown as Inside)._protocol
+const protocolOf = (client: Client): ClientInternals['_protocol'] => (client as unknown as ClientInternals)._protocol
 
 /**
- * Calls the listener for each login that is not all the server wants, before ssh2 tries the next. `isPartial`: it was
- * right, and one more is asked for.
+ * Calls the listener for each attempt that does not complete authentication, before ssh2 tries the next. `isPartial`
+ * means that it succeeded, but another factor is required.
  */
-export function onLoginAnswer(
+export function onAuthFailure(
   client: Client,
   listener: (methodsLeft: readonly string[], isPartial: boolean) => void,
 ): void {
-  const handlers = inside(client)?._handlers
+  const handlers = protocolOf(client)?._handlers
   if (handlers === undefined) return
-  const { USERAUTH_FAILURE: goOn } = handlers
+  const { USERAUTH_FAILURE: originalHandler } = handlers
   handlers.USERAUTH_FAILURE = (protocol, methodsLeft, isPartial) => {
     listener(methodsLeft, isPartial)
-    goOn(protocol, methodsLeft, isPartial)
+    originalHandler(protocol, methodsLeft, isPartial)
   }
 }
 
 /**
- * Calls the listener after each request of the server. ssh2 answers them all, and keeps the answers for as long as the
- * server does not read.
+ * Calls the listener after each server request. ssh2 responds to all of them, and buffers the responses for as long as
+ * the server does not read.
  */
 export function onRequest(client: Client, listener: () => void): void {
-  const handlers = inside(client)?._handlers
+  const handlers = protocolOf(client)?._handlers
   if (handlers === undefined) return
   for (const name of REQUESTS) {
-    const answer = handlers[name]
-    handlers[name] = (...given) => {
-      answer(...given)
+    const handler = handlers[name]
+    handlers[name] = (...args) => {
+      handler(...args)
       listener()
     }
   }
 }
 
 /**
- * Calls the listener with the length of what is sent, from the first session keys on. The stream below may be a tunnel,
- * which counts nothing.
+ * Calls the listener with the size of each write, from the first session keys on. The underlying stream may be a
+ * tunnel, which does not count bytes.
  */
 export function onSent(client: Client, listener: (bytes: number) => void): void {
-  const protocol = inside(client)
+  const protocol = protocolOf(client)
   if (protocol === undefined) return
   const { _onWrite: send } = protocol
   protocol._onWrite = (data) => {
@@ -64,11 +67,11 @@ export function onSent(client: Client, listener: (bytes: number) => void): void 
   }
 }
 
-/** Sends a keepalive request. Any reply will do, also a refusal. */
+/** Sends a keepalive request. Any reply counts, including a refusal. */
 export const ping = (client: Client): Promise<boolean> =>
   new Promise((resolve) => {
-    ;(client as unknown as Inside)._callbacks?.push((outcome) => resolve(!(outcome instanceof Error)))
-    inside(client)?.ping()
+    ;(client as unknown as ClientInternals)._callbacks?.push((outcome) => resolve(!(outcome instanceof Error)))
+    protocolOf(client)?.ping()
   })
 
-export const renewKeys = (client: Client): void => inside(client)?.rekey()
+export const rekeyClient = (client: Client): void => protocolOf(client)?.rekey()

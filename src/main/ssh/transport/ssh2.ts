@@ -1,194 +1,202 @@
-/** A connection made by the package ssh2, over any stream: a socket, or a tunnel through the host before. */
+/** A connection made with the ssh2 package over any stream: a socket, or a tunnel through a jump host. */
 import type { Duplex } from 'node:stream'
 import { Client, type ClientChannel, type ParsedKey } from 'ssh2'
 import { ok, type Failure, type Result } from '../../../core/base'
-import type { ReachCode } from '../../../contract/reach'
-import { stepOf, type Connection, type Destination, type Questions, type RemoteProcess, type Step } from '../connection'
+import type { SshErrorCode } from '../../../contract/reach'
+import {
+  traceStep,
+  type Connection,
+  type Destination,
+  type Prompter,
+  type RemoteProcess,
+  type Step,
+} from '../connection'
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
 import { SHELL_COMMAND, scriptLine } from '../shell'
-import type { HostTrust } from '../trust'
-import { agreedOn, OFFERED } from './algorithms'
+import type { HostKeyVerifier } from '../trust'
+import { describeAlgorithms, SSH2_ALGORITHMS } from './algorithms'
 import { ChannelStream } from './channel-stream'
-import { Ending } from './ending'
+import { CloseNotifier } from './ending'
 import {
-  broken,
-  ended,
-  flooded,
+  connectionBroken,
+  connectionClosed,
+  floodFailure,
   loginRejected,
-  noChannel,
+  channelRefused,
   noCommonAlgorithm,
-  noSsh,
-  nothingThere,
-  notSigned,
-  partlyIn,
-  silent,
-  unanswered,
+  notAnSshServer,
+  destinationUnreachable,
+  signingFailedMessage,
+  partialSuccessMessage,
+  connectionUnresponsive,
+  timeoutFailure,
 } from './failures'
 import { loginHandler } from './login'
-import { isSilent } from './silence'
-import { onLoginAnswer, onRequest, onSent, ping, renewKeys } from './ssh2-inside'
+import { isUnresponsive } from './silence'
+import { onAuthFailure, onRequest, onSent, ping, rekeyClient } from './ssh2-inside'
 
-export interface HopOptions {
+export interface Ssh2Options {
   readonly settings: HostSettings
   readonly stream: Duplex
-  readonly trust: HostTrust
-  readonly questions: Questions
-  /** Hears the key that was not the right one. */
-  readonly refusedKey: (key: Buffer) => void
-  /** Hears the right key, and further ones that the server has proved to have. */
-  readonly furtherKeys: (shown: Buffer, proved: readonly Buffer[]) => void
-  /** Hears what only the system's `ssh` can do for this host, before the connection fails. */
+  readonly trust: HostKeyVerifier
+  readonly questions: Prompter
+  /** Called with a host key that failed verification. */
+  readonly onKeyRejected: (key: Buffer) => void
+  /** Called with the verified key, and the additional keys that the server has proved to own. */
+  readonly onAdditionalKeys: (presented: Buffer, proved: readonly Buffer[]) => void
+  /** Called, before the connection fails, with the feature that requires the system's `ssh`. */
   readonly onlySsh: (what: string) => void
-  readonly tell: (step: Step) => void
+  readonly onStep: (step: Step) => void
 }
 
-type Reached = Result<Connection, ReachCode>
+type ConnectResult = Result<Connection, SshErrorCode>
 
 /** The server could not connect to the address (RFC 4254, section 5.1). */
 const SSH_OPEN_CONNECT_FAILED = 2
 
-/** Connects, checks the host's key, and logs in. The key is known before anything about the user is said. */
-export function connectBySsh2(options: HopOptions): Promise<Reached> {
-  return new Promise((resolve) => new Hop(options, resolve))
+/** Connects, verifies the host key, and authenticates. The key is verified before anything about the user is sent. */
+export function connectBySsh2(options: Ssh2Options): Promise<ConnectResult> {
+  return new Promise((resolve) => new Ssh2Session(options, resolve))
 }
 
-class Hop {
-  private readonly options: HopOptions
+class Ssh2Session {
+  private readonly options: Ssh2Options
   private readonly client = new Client()
-  private readonly settle: (reached: Reached) => void
+  private readonly settle: (result: ConnectResult) => void
   private stage: 'greeting' | 'key-exchange' | 'login' | 'open' = 'greeting'
-  private refusal: Failure<ReachCode> | null = null
-  /** The right one, once it was shown. */
+  private refusal: Failure<SshErrorCode> | null = null
+  /** The host key, once it is verified. */
   private key: Buffer | null = null
   private attempt: string | null = null
   private readonly attempts = { accepted: [] as string[], rejected: [] as string[], unusable: [] as string[] }
   private methodsLeft: readonly string[] | null = null
-  /** The last attempt was right, and the server asks for one more. */
+  /** True if the last attempt succeeded, but the server requires another factor. */
   private isPartial = false
-  /** The system's `ssh` is tried next. */
-  private isHandedOn = false
+  /** True if the system's `ssh` is tried next. */
+  private isFallingBack = false
   private deadline: NodeJS.Timeout | undefined
   private handshakeBytes = 0
-  /** Sent and received with the same session keys. */
+  /** Bytes sent and received with the current session keys. */
   private bytes = 0
   private requests = 0
-  private readonly ending = new Ending()
+  private readonly closeNotifier = new CloseNotifier()
 
-  constructor(options: HopOptions, settle: (reached: Reached) => void) {
+  constructor(options: Ssh2Options, settle: (result: ConnectResult) => void) {
     this.options = options
     this.settle = settle
     const { settings, stream, trust } = options
-    this.expectWithin(SSH_LIMITS.handshakeTimeoutMs)
+    this.resetDeadline(SSH_LIMITS.handshakeTimeoutMs)
     stream.on('data', this.countHandshake)
     this.client
       .on('handshake', ({ kex, serverHostKey: hostKey, cs: { cipher, mac } }) =>
-        this.shookHands(agreedOn({ kex, hostKey, cipher, mac })),
+        this.onHandshake(describeAlgorithms({ kex, hostKey, cipher, mac })),
       )
-      .on('ready', () => this.opened())
-      // ssh2 has asked for a signature by each of them, and leaves out those without. A server may tell them again and
-      // again.
+      .on('ready', () => this.onReady())
+      // ssh2 has requested a signature from each key, and omits those without one. A server may announce them
+      // repeatedly.
       .once(
         'hostkeys',
         (keys: readonly ParsedKey[]) =>
           void (
             this.key !== null &&
-            options.furtherKeys(
+            options.onAdditionalKeys(
               this.key,
               keys.map((each) => each.getPublicSSH()),
             )
           ),
       )
-      .on('error', (error) => this.failed(error))
-      // A host that dies behind a jump host only ends its half of the tunnel.
+      .on('error', (error) => this.onError(error))
+      // When a host behind a jump host dies, only its half of the tunnel is closed.
       .on('end', () => void stream.destroy())
-      .on('close', () => this.end(this.refusal ?? ended(settings)))
+      .on('close', () => this.end(this.refusal ?? connectionClosed(settings)))
       .connect({
         sock: stream,
         username: settings.user,
         readyTimeout: 0,
         keepaliveInterval: SSH_LIMITS.keepaliveEveryMs,
         keepaliveCountMax: SSH_LIMITS.keepalivesMissedMax,
-        algorithms: { ...OFFERED, serverHostKey: [...trust.algorithms] },
-        // ssh2 takes every answer but `false` for a yes. So the verdict is a boolean that is there at once: a new key
-        // is asked about before the next try.
-        hostVerifier: (key: Buffer): boolean => this.isRight(key),
+        algorithms: { ...SSH2_ALGORITHMS, serverHostKey: [...trust.algorithms] },
+        // ssh2 treats every result except `false` as acceptance, so this must return a boolean synchronously. The user
+        // is prompted about a new key before the next attempt.
+        hostVerifier: (key: Buffer): boolean => this.verifyHostKey(key),
         authHandler: loginHandler({
           settings,
           questions: options.questions,
-          onlySsh: (what) => this.handOn(what),
+          onlySsh: (what) => this.fallBackToSystemSsh(what),
           methodsLeft: () => this.methodsLeft,
-          trying: (what) => this.trying(what),
-          skipped: (why, isMissing) => this.unusable(why, isMissing),
-          waiting: (isAsked) => (isAsked ? clearTimeout(this.deadline) : this.expectWithin(SSH_LIMITS.loginTimeoutMs)),
+          onAttempt: (what) => this.trying(what),
+          skipped: (failure, isMissing) => this.unusable(failure, isMissing),
+          onPrompting: (isPrompting) =>
+            isPrompting ? clearTimeout(this.deadline) : this.resetDeadline(SSH_LIMITS.loginTimeoutMs),
         }),
       })
     onSent(this.client, (length) => void (this.bytes += length))
-    onRequest(this.client, () => void (++this.requests > SSH_LIMITS.requestsMax && this.flooded()))
-    onLoginAnswer(this.client, (methodsLeft, isPartial) => Object.assign(this, { methodsLeft, isPartial }))
+    onRequest(this.client, () => void (++this.requests > SSH_LIMITS.requestsMax && this.onFlood()))
+    onAuthFailure(this.client, (methodsLeft, isPartial) => Object.assign(this, { methodsLeft, isPartial }))
   }
 
-  private readonly flooded = (): void => this.give(flooded(this.options.settings))
+  private readonly onFlood = (): void => this.abort(floodFailure(this.options.settings))
 
   private readonly countHandshake = (data: Buffer): void => {
     this.handshakeBytes += data.length
     if (this.handshakeBytes > SSH_LIMITS.handshakeBytesMax)
-      this.give({
+      this.abort({
         code: 'no-ssh',
         message: `${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before its key.`,
         hint: 'Check that an SSH server listens on this address and port.',
       })
   }
 
-  /** Returns false if there is nobody to hand the host on to. */
-  private handOn(what: string): boolean {
+  /** Requests the fallback to the system's `ssh`. Returns false if it is unavailable. */
+  private fallBackToSystemSsh(what: string): boolean {
     if (process.platform === 'win32') return false
-    this.isHandedOn = true
+    this.isFallingBack = true
     this.options.onlySsh(what)
     return true
   }
 
-  private expectWithin(ms: number): void {
+  private resetDeadline(ms: number): void {
     clearTimeout(this.deadline)
-    this.deadline = setTimeout(() => this.give(unanswered(this.options.settings, ms, this.stage)), ms)
+    this.deadline = setTimeout(() => this.abort(timeoutFailure(this.options.settings, ms, this.stage)), ms)
   }
 
-  private done(step: Step['step'], text: string): void {
-    this.options.tell(stepOf(step, ok(null), text))
+  private reportStep(step: Step['step'], text: string): void {
+    this.options.onStep(traceStep(step, ok(null), text))
   }
 
-  private isRight(key: Buffer): boolean {
+  private verifyHostKey(key: Buffer): boolean {
     if (this.stage === 'greeting') {
       this.stage = 'key-exchange'
-      this.done('greeting', 'An SSH server answered.')
+      this.reportStep('greeting', 'An SSH server answered.')
     }
-    const verdict = this.options.trust.judge(key)
+    const verdict = this.options.trust.verify(key)
     if (verdict.ok) {
       this.key = key
-      this.done('host-key', verdict.value)
+      this.reportStep('host-key', verdict.value)
       return true
     }
     this.refusal = verdict.error
-    this.options.refusedKey(key)
+    this.options.onKeyRejected(key)
     return false
   }
 
-  private shookHands(algorithms: string): void {
-    // New session keys are agreed on in long connections too.
+  private onHandshake(algorithms: string): void {
+    // Long-lived connections also handshake when they rekey.
     if (this.stage === 'open') return
     this.options.stream.off('data', this.countHandshake)
-    this.done('key-exchange', algorithms)
+    this.reportStep('key-exchange', algorithms)
     this.stage = 'login'
-    this.expectWithin(SSH_LIMITS.loginTimeoutMs)
+    this.resetDeadline(SSH_LIMITS.loginTimeoutMs)
   }
 
   private trying(what: string | null): void {
     if (this.attempt !== null && this.isPartial) {
       this.attempts.accepted.push(this.attempt)
-      this.done('login', partlyIn(this.attempt))
+      this.reportStep('login', partialSuccessMessage(this.attempt))
     } else if (this.attempt !== null) {
       this.attempts.rejected.push(this.attempt)
-      this.options.tell({
+      this.options.onStep({
         step: 'login',
         ok: false,
         code: null,
@@ -197,23 +205,23 @@ class Hop {
       })
     }
     this.attempt = what
-    this.expectWithin(SSH_LIMITS.loginTimeoutMs)
+    this.resetDeadline(SSH_LIMITS.loginTimeoutMs)
   }
 
-  private opened(): void {
+  private onReady(): void {
     clearTimeout(this.deadline)
-    this.done(
+    this.reportStep(
       'login',
       `Logged in as ${this.options.settings.user}${this.attempt === null ? '' : ` with ${this.attempt}`}.`,
     )
     this.stage = 'open'
-    const rekeying = this.renewKeys()
-    this.ending.on(() => clearInterval(rekeying))
+    const rekeying = this.startRekeyTimer()
+    this.closeNotifier.on(() => clearInterval(rekeying))
     this.settle(ok(this.connection()))
   }
 
-  /** ssh2 never does this by itself. */
-  private renewKeys(): NodeJS.Timeout {
+  /** Rekeys periodically, which ssh2 never does by itself. */
+  private startRekeyTimer(): NodeJS.Timeout {
     let sinceMs = performance.now()
     this.options.stream.on('data', (data: Buffer) => void (this.bytes += data.length))
     const timer = setInterval(() => {
@@ -221,51 +229,53 @@ class Hop {
       if (this.bytes < SSH_LIMITS.rekeyEveryBytes && performance.now() - sinceMs < SSH_LIMITS.rekeyEveryMs) return
       this.bytes = 0
       sinceMs = performance.now()
-      renewKeys(this.client)
+      rekeyClient(this.client)
     }, SSH_LIMITS.rekeyLookEveryMs)
     return timer.unref()
   }
 
-  private failed(error: Error & { readonly level?: string }): void {
-    // After a key that could not sign, the next one is tried.
-    if (error.level !== 'agent') return this.give(this.refusal ?? this.explain(error))
-    if (this.attempt !== null) this.unusable(notSigned(this.attempt, error.message))
+  private onError(error: Error & { readonly level?: string }): void {
+    // If a key fails to sign, the next one is tried.
+    if (error.level !== 'agent') return this.abort(this.refusal ?? this.toFailure(error))
+    if (this.attempt !== null) this.unusable(signingFailedMessage(this.attempt, error.message))
     this.attempt = null
   }
 
-  private unusable(why: string, isMissing = false): void {
-    if (!isMissing) this.attempts.unusable.push(why)
-    this.options.tell({ step: 'login', ok: false, code: null, text: why, hint: null })
+  private unusable(failure: string, isMissing = false): void {
+    if (!isMissing) this.attempts.unusable.push(failure)
+    this.options.onStep({ step: 'login', ok: false, code: null, text: failure, hint: null })
   }
 
-  private explain(error: Error & { readonly level?: string }): Failure<ReachCode> {
+  private toFailure(error: Error & { readonly level?: string }): Failure<SshErrorCode> {
     const { settings } = this.options
     if (this.stage === 'login' || error.level === 'client-authentication') return loginRejected(settings, this.attempts)
     if (/no matching/i.test(error.message)) {
-      this.handOn(`the server's algorithms (${error.message})`)
+      this.fallBackToSystemSsh(`the server's algorithms (${error.message})`)
       return noCommonAlgorithm(settings, error.message)
     }
-    return this.stage === 'greeting' ? noSsh(settings, error.message) : broken(settings, error.message)
+    return this.stage === 'greeting'
+      ? notAnSshServer(settings, error.message)
+      : connectionBroken(settings, error.message)
   }
 
-  private give(why: Failure<ReachCode>): void {
-    this.refusal ??= why
+  private abort(failure: Failure<SshErrorCode>): void {
+    this.refusal ??= failure
     this.client.destroy()
     this.options.stream.destroy()
     this.end(this.refusal)
   }
 
-  private end(why: Failure<ReachCode>): void {
-    if (this.ending.why !== null) return
+  private end(failure: Failure<SshErrorCode>): void {
+    if (this.closeNotifier.reason !== null) return
     clearTimeout(this.deadline)
-    const failed = stepOf(
-      why.code.startsWith('host-') ? 'host-key' : this.stage === 'open' ? 'channel' : this.stage,
-      { ok: false, error: why },
+    const failed = traceStep(
+      failure.code.startsWith('host-') ? 'host-key' : this.stage === 'open' ? 'channel' : this.stage,
+      { ok: false, error: failure },
       '',
     )
-    if (this.stage !== 'open') this.options.tell(this.isHandedOn ? { ...failed, code: null, hint: null } : failed)
-    this.ending.tell(why)
-    this.settle({ ok: false, error: why })
+    if (this.stage !== 'open') this.options.onStep(this.isFallingBack ? { ...failed, code: null, hint: null } : failed)
+    this.closeNotifier.notify(failure)
+    this.settle({ ok: false, error: failure })
   }
 
   private connection(): Connection {
@@ -274,68 +284,71 @@ class Hop {
       run: (script) => this.run(script),
       dial: (to) => this.dial(to),
       ping: () => this.ping(),
-      check: async () => void ((await isSilent(this.ping())) && this.give(silent(this.options.settings))),
-      onClose: (listener) => this.ending.on(listener),
+      check: async () =>
+        void ((await isUnresponsive(this.ping())) && this.abort(connectionUnresponsive(this.options.settings))),
+      onClose: (listener) => this.closeNotifier.on(listener),
       close: () => void this.client.end(),
     }
   }
 
   private ping(): Promise<boolean> {
-    return this.ending.why === null ? ping(this.client).catch(() => false) : Promise.resolve(false)
+    return this.closeNotifier.reason === null ? ping(this.client).catch(() => false) : Promise.resolve(false)
   }
 
-  private async run(script: string): Promise<Result<RemoteProcess, ReachCode>> {
+  private async run(script: string): Promise<Result<RemoteProcess, SshErrorCode>> {
     const opened = await this.channel<ClientChannel>((done) => this.client.exec(SHELL_COMMAND, done))
     if (!opened.ok) return opened
-    const stream = new ChannelStream(opened.value, this.flooded)
-    let complaints = ''
+    const stream = new ChannelStream(opened.value, this.onFlood)
+    let stderrText = ''
     opened.value.stderr
       .setEncoding('utf8')
-      .on('data', (text: string) => void (complaints = (complaints + text).slice(-SSH_LIMITS.complaintsCharactersMax)))
+      .on('data', (text: string) => void (stderrText = (stderrText + text).slice(-SSH_LIMITS.stderrCharactersMax)))
     stream.write(scriptLine(script))
-    return ok({ stream, complaints: () => complaints })
+    return ok({ stream, stderrTail: () => stderrText })
   }
 
-  private async dial(to: Destination): Promise<Result<Duplex, ReachCode>> {
-    let isNotThere = false
+  private async dial(to: Destination): Promise<Result<Duplex, SshErrorCode>> {
+    let isUnreachable = false
     const opened = await this.channel<Duplex>((done) => {
-      const answer = (error: (Error & { readonly reason?: unknown }) | undefined, stream: Duplex): void => {
-        isNotThere = error?.reason === SSH_OPEN_CONNECT_FAILED
+      const onOpened = (error: (Error & { readonly reason?: unknown }) | undefined, stream: Duplex): void => {
+        isUnreachable = error?.reason === SSH_OPEN_CONNECT_FAILED
         done(error, stream)
       }
       return 'path' in to
-        ? this.client.openssh_forwardOutStreamLocal(to.path, answer)
-        : this.client.forwardOut('127.0.0.1', 0, to.host, to.port, answer)
+        ? this.client.openssh_forwardOutStreamLocal(to.path, onOpened)
+        : this.client.forwardOut('127.0.0.1', 0, to.host, to.port, onOpened)
     })
-    if (opened.ok) return ok(new ChannelStream(opened.value, this.flooded))
-    return isNotThere ? { ok: false, error: nothingThere(this.options.settings, opened.error.message) } : opened
+    if (opened.ok) return ok(new ChannelStream(opened.value, this.onFlood))
+    return isUnreachable
+      ? { ok: false, error: destinationUnreachable(this.options.settings, opened.error.message) }
+      : opened
   }
 
-  /** What comes too late is closed again. */
+  /** Opens a channel with a timeout. A channel that opens too late is closed. */
   private channel<Stream extends Duplex>(
     open: (done: (error: Error | undefined, stream: Stream) => void) => unknown,
-  ): Promise<Result<Stream, ReachCode>> {
+  ): Promise<Result<Stream, SshErrorCode>> {
     const { settings } = this.options
     return new Promise((resolve) => {
-      const lost = (why: Failure<ReachCode>): void => settle({ ok: false, error: why })
-      const settle = (opened: Result<Stream, ReachCode>): void => {
+      const lost = (failure: Failure<SshErrorCode>): void => settle({ ok: false, error: failure })
+      const settle = (opened: Result<Stream, SshErrorCode>): void => {
         clearTimeout(timer)
-        this.ending.off(lost)
+        this.closeNotifier.off(lost)
         resolve(opened)
       }
-      const refused = (why: string): void =>
-        settle({ ok: false, error: noChannel(settings, why.replace('(SSH) Channel open failure: ', '')) })
+      const refused = (failure: string): void =>
+        settle({ ok: false, error: channelRefused(settings, failure.replace('(SSH) Channel open failure: ', '')) })
       const timer = setTimeout(
-        () => lost(unanswered(settings, SSH_LIMITS.channelTimeoutMs, 'channel')),
+        () => lost(timeoutFailure(settings, SSH_LIMITS.channelTimeoutMs, 'channel')),
         SSH_LIMITS.channelTimeoutMs,
       )
-      this.ending.on(lost)
+      this.closeNotifier.on(lost)
       try {
         open((error, stream) => {
           if (error) return refused(error.message)
           stream.on('error', () => undefined)
-          if (this.ending.off(lost)) settle(ok(stream))
-          else new ChannelStream(stream, this.flooded).destroy()
+          if (this.closeNotifier.off(lost)) settle(ok(stream))
+          else new ChannelStream(stream, this.onFlood).destroy()
         })
       } catch (error) {
         refused(error instanceof Error ? error.message : String(error))

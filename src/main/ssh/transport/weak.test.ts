@@ -19,7 +19,7 @@ import {
   settingsOf,
   startTestServer,
 } from '../../../../test/integration/support/ssh-server'
-import { Log } from './system/log'
+import { SshLogParser } from './system/log'
 
 const hasSsh = process.platform !== 'win32' && spawnSync('ssh', ['-V']).status === 0
 const GOOD = {
@@ -99,14 +99,14 @@ describe.skipIf(!hasSsh)('with both transports', () => {
 
 it('ChaCha20 is refused unless the key exchange is strict', () => {
   const refusalAfter = (...lines: readonly string[]) => {
-    const log = new Log({ settings: settingsOf(22, '', ''), find: () => undefined, tell: () => undefined })
+    const log = new SshLogParser({ settings: settingsOf(22, '', ''), find: () => undefined, onStep: () => undefined })
     for (const line of [
       `kex: client->server cipher: ${CHACHA} MAC: <implicit> compression: none`,
       ...lines,
       'SSH2_MSG_NEWKEYS sent',
     ])
-      log.hear(`debug1: ${line}`)
-    return log.tooWeak
+      log.parseLine(`debug1: ${line}`)
+    return log.weakAlgorithmFailure
   }
   expect(refusalAfter()?.message).toContain(CHACHA)
   expect(refusalAfter('ssh_packet_send2_wrapped: resetting send seqnr 3')).toBeNull()

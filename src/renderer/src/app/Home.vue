@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The overview; while there is no cluster at all, the first-run screen. */
+/** Shows the overview, or the first-run screen while there are no clusters. */
 import { useClusters } from '../composables'
 import OverviewPage from '../features/overview/Page.vue'
 import WelcomePage from '../features/welcome/Page.vue'

@@ -1,33 +1,35 @@
-/** Theme and language as last used, so that the first paint is right before the console has told the settings. */
+/**
+ * Last used theme and language, cached so that the first paint is correct before the settings arrive from the console.
+ */
 import type { Settings } from '../../../contract/system'
 
 type Appearance = Pick<Settings, 'theme' | 'language'>
-const KEY = 'quorate.appearance'
+const STORAGE_KEY = 'quorate.appearance'
 const THEMES: readonly string[] = ['system', 'light', 'dark']
 const LANGUAGES: readonly string[] = ['system', 'en', 'zh-CN']
 
-export function recalled(): Appearance {
+export function loadAppearance(): Appearance {
   try {
-    const [theme = '', language = ''] = (localStorage.getItem(KEY) ?? '').split(' ')
+    const [theme = '', language = ''] = (localStorage.getItem(STORAGE_KEY) ?? '').split(' ')
     return {
       theme: THEMES.includes(theme) ? (theme as Appearance['theme']) : 'system',
       language: LANGUAGES.includes(language) ? (language as Appearance['language']) : 'system',
     }
   } catch {
-    // Storage may be closed to the page; the console tells the settings a moment later.
+    // Local storage may be unavailable; the console sends the settings shortly afterwards.
     return { theme: 'system', language: 'system' }
   }
 }
 
-export function recall({ theme, language }: Appearance): void {
+export function saveAppearance({ theme, language }: Appearance): void {
   try {
-    localStorage.setItem(KEY, `${theme} ${language}`)
+    localStorage.setItem(STORAGE_KEY, `${theme} ${language}`)
   } catch {
-    // As above: nothing is lost but the first frame.
+    // Local storage may be unavailable; only the first frame is affected.
   }
 }
 
-export function paintTheme(theme: Appearance['theme']): void {
+export function applyTheme(theme: Appearance['theme']): void {
   const dark = theme === 'system' ? window.matchMedia('(prefers-color-scheme: dark)').matches : theme === 'dark'
   document.documentElement.dataset['theme'] = dark ? 'dark' : 'light'
 }

@@ -16,9 +16,7 @@ export const CLUSTER_PAGES = [
 ] as const
 type ClusterPage = (typeof CLUSTER_PAGES)[number]
 
-/**
- * The pages that apply to a cluster. The page that is `open` keeps its tab at a moment at which it has nothing to show.
- */
+/** Returns the pages that apply to a cluster. The `open` page retains its tab even when it has nothing to show. */
 export function pagesOf(
   cluster: { readonly isManaged: boolean } | null,
   derivation: ClusterDerivation | null,

@@ -1,21 +1,23 @@
 import { shallowRef, type App } from 'vue'
 
-/** The last error that no boundary took: told in a band by the shell, so that the window is never blank. */
-export const strayError = shallowRef<unknown>(null)
+/** The last error that no error boundary caught. The shell shows it in a banner, so that the window is never blank. */
+export const uncaughtError = shallowRef<unknown>(null)
 
-/** Errors in a page's setup or render, by Vue's names in development and its numbers in production. */
-const PAGE_BREAKS = /setup function|render function|#runtime-[01]$|async component/
+/**
+ * Matches errors in a page's setup or render, by Vue's source names in development and its error codes in production.
+ */
+const RENDER_ERROR_SOURCES = /setup function|render function|#runtime-[01]$|async component/
 
-export const breaksPage = (info: string): boolean => PAGE_BREAKS.test(info)
+export const isRenderError = (info: string): boolean => RENDER_ERROR_SOURCES.test(info)
 
 export function reportErrors(app: App): void {
   app.config.errorHandler = (error, _instance, info) => {
     console.error(error, info)
-    strayError.value = error
+    uncaughtError.value = error
   }
   window.addEventListener('unhandledrejection', (event) => {
     console.error(event.reason)
-    strayError.value = event.reason
+    uncaughtError.value = event.reason
   })
 }
 

@@ -8,21 +8,21 @@ import '../ui/controls.css'
 import { connectConsole, desktopApi, notifyInBrowser } from '../bridge'
 import { provideConsole, useTime } from '../composables'
 import App from './App.vue'
-import { paintTheme, recalled } from './appearance'
+import { applyTheme, loadAppearance } from './appearance'
 import { reportErrors } from './errors'
 import { createAppI18n, setLanguage, systemLanguage } from './i18n'
 import { createAppRouter } from './router'
 
-/** The nonce of this load, for the few styles that components insert. Empty where the page is served without one. */
-function nonceOfPage(): string | undefined {
+/** Returns the CSP nonce for the styles that components insert; undefined if the page is served without one. */
+function readCspNonce(): string | undefined {
   const nonce = document.querySelector<HTMLMetaElement>('meta[name="csp-nonce"]')?.content
   return nonce && !nonce.startsWith('%') ? nonce : undefined
 }
 
-/** A hidden window gets no frame. */
+/** Timeout for the first frame, since a hidden window renders none. */
 const FRAME_WAIT_MS_MAX = 100
 
-/** The window opens with its first frame, which need not wait until the whole page is built. */
+/** Waits for the first frame, so that the window can open before the whole page is built. */
 const afterFrame = (): Promise<void> =>
   new Promise((resolve) => {
     requestAnimationFrame(() => setTimeout(resolve))
@@ -30,8 +30,8 @@ const afterFrame = (): Promise<void> =>
   })
 
 async function start(): Promise<void> {
-  const { theme, language } = recalled()
-  paintTheme(theme)
+  const { theme, language } = loadAppearance()
+  applyTheme(theme)
   const desktop = desktopApi()
   if (desktop) await afterFrame()
   const i18n = createAppI18n()
@@ -40,7 +40,7 @@ async function start(): Promise<void> {
     setLanguage(i18n, language === 'system' ? systemLanguage() : language),
   ])
   const router = createAppRouter()
-  const app = createApp(App, { nonce: nonceOfPage(), i18n })
+  const app = createApp(App, { nonce: readCspNonce(), i18n })
   provideConsole(app, client)
   app
     .use(createPinia())

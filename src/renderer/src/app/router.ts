@@ -3,7 +3,7 @@ import { CLUSTER_PAGES } from './cluster-pages'
 
 const pages = import.meta.glob<{ readonly default: object }>('../features/*/Page.vue')
 
-/** A page by the name of its feature's folder. */
+/** Returns the lazy loader of the page in a feature's folder. */
 const page = (feature: string) => {
   const load = pages[`../features/${feature}/Page.vue`]
   return load ?? (() => import('./shell/MissingPage.vue'))
@@ -11,9 +11,9 @@ const page = (feature: string) => {
 
 declare module 'vue-router' {
   interface RouteMeta {
-    /** The page has a time of its own: the keys of time are its own, too, and not the time bar's. */
+    /** The page has its own timeline and handles the time shortcuts instead of the time bar. */
     readonly ownTime?: true
-    /** The page follows its address by itself, and is not built again when that changes. */
+    /** The page handles route changes itself and is not remounted when the route changes. */
     readonly ownAddress?: true
   }
 }

@@ -1,4 +1,4 @@
-/** The desktop around the page, or what a browser offers in its place. */
+/** Returns the desktop API, or null in a browser. */
 import { fail, ok, type Result } from '../../../core/base'
 import { DESKTOP_API, PORT_MESSAGE, type DesktopApi } from '../../../contract/desktop-api'
 import { portChannel } from '../../../wire/channel'
@@ -9,7 +9,10 @@ export function desktopApi(): DesktopApi | null {
   return (api as DesktopApi | undefined) ?? null
 }
 
-/** Asks main for a port to the console service. The port arrives in a message of the window to itself. */
+/**
+ * Requests a port to the console service from the main process. The port arrives in a message that the window posts to
+ * itself.
+ */
 export function desktopConnector(api: DesktopApi): Connector {
   return (signal) =>
     new Promise((resolve) => {
@@ -41,7 +44,7 @@ export function desktopConnector(api: DesktopApi): Connector {
 
 const FILE_BYTES_MAX = 256 * 1024
 
-/** Saves text or bytes where the person says: a dialog on the desktop, a download in a browser. */
+/** Saves text or bytes to a file: through a save dialog on the desktop, as a download in a browser. */
 export async function saveFile(
   suggestedName: string,
   content: string | Uint8Array,
@@ -57,9 +60,7 @@ export async function saveFile(
   return ok({ path: suggestedName })
 }
 
-/**
- * A text file of the person's choice; null where none was chosen. A browser offers only files with these `extensions`.
- */
+/** Prompts for a text file and reads it; null if cancelled. A browser offers only files with these `extensions`. */
 export async function openTextFile(
   title: string,
   extensions: readonly string[],

@@ -1,15 +1,15 @@
 import { createConsoleClient, type ConsoleClient } from '../../../wire/client'
 import { desktopApi, desktopConnector } from './desktop'
-import { loopbackConnector, takeToken } from './loopback'
+import { loopbackConnector, extractToken } from './loopback'
 
 export { desktopApi, openTextFile } from './desktop'
 export { notifyInBrowser } from './notifications'
 
-/** In development builds `?fake` puts a console made up in the page in the place of the real one. */
+/** In development builds, `?fake` replaces the real console with an in-page fake. */
 const fakeScene =
   import.meta.env.DEV || import.meta.env.MODE === 'gallery' ? new URLSearchParams(location.search).get('fake') : null
 
-/** Connects to whatever console stands behind this page. */
+/** Connects to the console that serves this page: fake, desktop or loopback. */
 export async function connectConsole(): Promise<ConsoleClient> {
   if ((import.meta.env.DEV || import.meta.env.MODE === 'gallery') && fakeScene !== null) {
     if (new URLSearchParams(location.search).has('worker'))
@@ -20,5 +20,5 @@ export async function connectConsole(): Promise<ConsoleClient> {
     return createConsoleClient(fake.connector)
   }
   const api = desktopApi()
-  return createConsoleClient(api ? desktopConnector(api) : loopbackConnector(takeToken()))
+  return createConsoleClient(api ? desktopConnector(api) : loopbackConnector(extractToken()))
 }

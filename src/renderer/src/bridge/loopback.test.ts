@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { loopbackConnector, takeToken } from './loopback'
+import { loopbackConnector, extractToken } from './loopback'
 
 const TOKEN = 'A'.repeat(43)
 
@@ -9,18 +9,18 @@ describe('the token of a loopback page', () => {
 
   it('is taken out of the address and kept for this tab', () => {
     history.replaceState(null, '', `/?x=1#token=${TOKEN}`)
-    expect(takeToken()).toBe(TOKEN)
+    expect(extractToken()).toBe(TOKEN)
     expect(location.href).not.toContain(TOKEN)
     expect(location.hash).toBe('#/')
-    expect(takeToken()).toBe(TOKEN)
+    expect(extractToken()).toBe(TOKEN)
   })
   it('of a new run replaces the one kept', () => {
     sessionStorage.setItem('quorate.token', 'B'.repeat(43))
     history.replaceState(null, '', `/#token=${TOKEN}`)
-    expect(takeToken()).toBe(TOKEN)
+    expect(extractToken()).toBe(TOKEN)
   })
   it('is missed in words where there is none', async () => {
-    expect(takeToken()).toBeNull()
+    expect(extractToken()).toBeNull()
     expect(await loopbackConnector(null)(new AbortController().signal)).toMatchObject({
       ok: false,
       error: { code: 'no-token' },

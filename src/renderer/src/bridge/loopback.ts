@@ -1,4 +1,4 @@
-/** The console behind `quorate serve`: a WebSocket to where the page came from, with the token of this run. */
+/** Session storage key of the access token for the WebSocket to `quorate serve`. */
 import { fail, ok } from '../../../core/base'
 import { loopbackProtocols, loopbackSocketUrl, tokenInFragment } from '../../../contract/loopback'
 import { webSocketChannel } from '../../../wire/channel'
@@ -7,10 +7,9 @@ import type { Connector } from '../../../wire/client'
 const TOKEN_KEY = 'quorate.token'
 
 /**
- * Takes the token out of the address, so that it is neither in a bookmark nor over a shoulder, and keeps it for this
- * tab.
+ * Moves the token from the URL to this tab's session storage, so that it is neither bookmarked nor visible on screen.
  */
-export function takeToken(): string | null {
+export function extractToken(): string | null {
   const token = tokenInFragment(location.hash)
   if (token === null) return sessionStorage.getItem(TOKEN_KEY)
   sessionStorage.setItem(TOKEN_KEY, token)
@@ -30,13 +29,13 @@ export function loopbackConnector(token: string | null): Connector {
           ),
         )
       const socket = new WebSocket(loopbackSocketUrl(location), [...loopbackProtocols(token)])
-      const gone = fail(
+      const unreachable = fail(
         'loopback-gone',
         'The console service cannot be reached.',
         'See whether “quorate serve” still runs. After a restart, open the new address that it prints.',
       )
       signal.addEventListener('abort', () => socket.close(), { once: true })
       socket.addEventListener('open', () => resolve(ok(webSocketChannel(socket))), { once: true })
-      socket.addEventListener('close', () => resolve(gone), { once: true })
+      socket.addEventListener('close', () => resolve(unreachable), { once: true })
     })
 }

@@ -1,4 +1,4 @@
-/** Notifications in a browser. The desktop shows its own, also while no window is open. */
+/** Shows incident notifications in a browser. The desktop app shows its own, even while no window is open. */
 import type { ConsoleClient } from '../../../wire/client'
 
 export function notifyInBrowser(
@@ -8,7 +8,7 @@ export function notifyInBrowser(
   if (typeof Notification === 'undefined') return
   client.open('incidents.notifications', {}, ({ title, body, clusterId, incidentId, critical }) => {
     if (Notification.permission !== 'granted') return
-    // Several tabs give the same tag, so the browser shows one notification.
+    // All tabs use the same tag, so the browser shows one notification.
     const notification = new Notification(title, { body, tag: `${incidentId} ${critical}` })
     notification.addEventListener('click', () => {
       window.focus()

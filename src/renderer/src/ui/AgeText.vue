@@ -1,23 +1,26 @@
 <script setup lang="ts">
 /**
- * How long ago something was, ticking. `nowMs` holds it at another moment (the time bar). The exact time is in the
- * tooltip.
+ * Live-updating age of a timestamp. `nowMs` pins it to another moment (the time bar). The tooltip shows the exact time.
  */
 import { computed } from 'vue'
 import { useNow } from './ticking'
-import { fill, spanText, useUiWords } from './words'
+import { interpolate, spanText, useUiMessages } from './words'
 import { dateFormat } from './intl'
 
 const props = defineProps<{ atMs: number; nowMs?: number | null; plain?: boolean }>()
-const words = useUiWords()
-const ticking = useNow()
-const ageMs = computed(() => Math.max(0, (props.nowMs ?? ticking.value) - props.atMs))
-const span = computed(() => spanText(Math.floor(ageMs.value / 1000) * 1000, words.value.units))
+const uiMessages = useUiMessages()
+const clockMs = useNow()
+const ageMs = computed(() => Math.max(0, (props.nowMs ?? clockMs.value) - props.atMs))
+const span = computed(() => spanText(Math.floor(ageMs.value / 1000) * 1000, uiMessages.value.units))
 const text = computed(() =>
-  ageMs.value < 1000 ? words.value.now : props.plain ? span.value : fill(words.value.ago, { age: span.value }),
+  ageMs.value < 1000
+    ? uiMessages.value.now
+    : props.plain
+      ? span.value
+      : interpolate(uiMessages.value.ago, { age: span.value }),
 )
 const exact = computed(() =>
-  dateFormat(words.value.locale, { dateStyle: 'medium', timeStyle: 'medium' }).format(props.atMs),
+  dateFormat(uiMessages.value.locale, { dateStyle: 'medium', timeStyle: 'medium' }).format(props.atMs),
 )
 </script>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A short word or count about something beside it. */
+/** A short label or count. */
 withDefaults(defineProps<{ tone?: 'neutral' | 'accent' | 'ok' | 'risk' | 'lost' | 'unknown'; outline?: boolean }>(), {
   tone: 'neutral',
 })

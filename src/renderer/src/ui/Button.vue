@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A button with words. `danger` for what cannot be undone; `busy` while its work is under way. */
+/** A button with a text label. Use `danger` for irreversible actions, and `busy` while the action runs. */
 import Spinner from './Spinner.vue'
 
 const props = withDefaults(

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A box to tick with its label beside it. */
+/** A checkbox with its label. */
 import { useId } from 'vue'
 import { CheckboxIndicator, CheckboxRoot } from 'reka-ui'
 import { Check } from 'lucide-vue-next'

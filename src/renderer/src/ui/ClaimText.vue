@@ -1,37 +1,37 @@
 <script setup lang="ts">
-/** A value that somebody said: whose word it is and how old, on hover and focus. Unknown is a dash with its reason. */
+/** A reported value, with its source and age in a tooltip. An unknown value is a dash with the reason. */
 import { computed } from 'vue'
 import Tooltip from './Tooltip.vue'
 import { useNow } from './ticking'
-import { fill, spanText, useUiWords, type UnknownWhy } from './words'
+import { interpolate, spanText, useUiMessages, type UnknownReasonKey } from './words'
 import { dateFormat } from './intl'
 
 const props = defineProps<{
   claim:
     | { readonly value: string | number | bigint | null; readonly by: string; readonly atMs: number }
     | { readonly unknown: string; readonly by: string; readonly atMs: number }
-  /** What is shown in place of the bare value, and for null. */
+  /** Text shown instead of the raw value, or for null. */
   text?: string
   byName?: string
   nowMs?: number | null
 }>()
-const words = useUiWords()
-const ticking = useNow()
+const uiMessages = useUiMessages()
+const clockMs = useNow()
 const known = computed(() => 'value' in props.claim)
 const shown = computed(() => props.text ?? ('value' in props.claim ? String(props.claim.value ?? '–') : '–'))
 const reason = computed(() =>
   'value' in props.claim
     ? null
-    : (words.value.unknownBecause[props.claim.unknown as UnknownWhy] ?? words.value.unknown),
+    : (uiMessages.value.unknownBecause[props.claim.unknown as UnknownReasonKey] ?? uiMessages.value.unknown),
 )
-const said = computed(() => {
+const attribution = computed(() => {
   const age = spanText(
-    Math.floor(Math.max(0, (props.nowMs ?? ticking.value) - props.claim.atMs) / 100) * 100,
-    words.value.units,
+    Math.floor(Math.max(0, (props.nowMs ?? clockMs.value) - props.claim.atMs) / 100) * 100,
+    uiMessages.value.units,
   )
-  const time = dateFormat(words.value.locale, { timeStyle: 'medium' }).format(props.claim.atMs)
-  const by = fill(words.value.saidBy, { name: props.byName ?? props.claim.by })
-  return `${by} ${fill(words.value.saidAt, { time, age: fill(words.value.ago, { age }) })}`
+  const time = dateFormat(uiMessages.value.locale, { timeStyle: 'medium' }).format(props.claim.atMs)
+  const by = interpolate(uiMessages.value.saidBy, { name: props.byName ?? props.claim.by })
+  return `${by} ${interpolate(uiMessages.value.saidAt, { time, age: interpolate(uiMessages.value.ago, { age }) })}`
 })
 </script>
 
@@ -40,7 +40,7 @@ const said = computed(() => {
     <span class="claim" :class="{ missing: !known }" tabindex="0"><slot>{{ shown }}</slot></span>
     <template #content>
       <p v-if="reason">{{ reason }}</p>
-      <p>{{ said }}</p>
+      <p>{{ attribution }}</p>
     </template>
   </Tooltip>
 </template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /**
- * Asks before something that cannot be undone. With `typeName` the name must be typed first; while `held` it cannot be
- * confirmed.
+ * Confirms an irreversible action. With `typeName` the user must type that name first; `held` disables confirmation.
  */
 import { computed, ref, watch } from 'vue'
 import {
@@ -15,7 +14,7 @@ import {
 import Button from './Button.vue'
 import Field from './Field.vue'
 import TextInput from './TextInput.vue'
-import { fill, useUiWords } from './words'
+import { interpolate, useUiMessages } from './words'
 
 const open = defineModel<boolean>('open', { required: true })
 const props = defineProps<{
@@ -28,7 +27,7 @@ const props = defineProps<{
   error?: string | null
 }>()
 const emit = defineEmits<{ confirm: []; cancel: [] }>()
-const words = useUiWords()
+const uiMessages = useUiMessages()
 const typed = ref('')
 watch(open, () => (typed.value = ''))
 const allowed = computed(() => !props.held && (props.typeName === undefined || typed.value.trim() === props.typeName))
@@ -50,13 +49,17 @@ const cancelled = (): void => {
         <AlertDialogDescription class="q-dialog-text">{{ description }}</AlertDialogDescription>
         <div class="q-dialog-body">
           <slot />
-          <Field v-if="typeName !== undefined" :label="fill(words.typeToConfirm, { name: typeName })" :error="error">
+          <Field
+            v-if="typeName !== undefined"
+            :label="interpolate(uiMessages.typeToConfirm, { name: typeName })"
+            :error="error"
+          >
             <TextInput v-model="typed" mono @enter="confirmed" />
           </Field>
           <p v-else-if="error" class="error" role="alert">{{ error }}</p>
         </div>
         <div class="q-dialog-foot">
-          <Button @press="cancelled">{{ words.cancel }}</Button>
+          <Button @press="cancelled">{{ uiMessages.cancel }}</Button>
           <Button variant="danger" :disabled="!allowed" :busy="busy" @press="confirmed">{{ confirm }}</Button>
         </div>
       </AlertDialogContent>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The menu of the element in the slot: right button, or the menu key. The slot must be one element. */
+/** Context menu of the slot's element, opened by right click or the menu key. The slot must be a single element. */
 import {
   ContextMenuContent,
   ContextMenuItem,

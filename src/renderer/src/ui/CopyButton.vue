@@ -1,17 +1,16 @@
 <script setup lang="ts">
 /**
- * Copies a text, and says for a moment whether that worked. With `bare` only the icon is shown, and the label is its
- * name.
+ * Copies a text and briefly shows the result. With `bare` only the icon is shown, and the label is its accessible name.
  */
 import { computed, onScopeDispose, ref } from 'vue'
 import { Check, Copy, X } from 'lucide-vue-next'
 import Button from './Button.vue'
 import IconButton from './IconButton.vue'
-import { useUiWords } from './words'
+import { useUiMessages } from './words'
 
 const props = defineProps<{ text: string | (() => string); label?: string; bare?: boolean }>()
-const TOLD_FOR_MS = 3_000
-const words = useUiWords()
+const FEEDBACK_MS = 3_000
+const uiMessages = useUiMessages()
 const outcome = ref<'copied' | 'notCopied' | null>(null)
 const icon = computed(() => (outcome.value === null ? Copy : { copied: Check, notCopied: X }[outcome.value]))
 let timer: ReturnType<typeof setTimeout> | undefined
@@ -23,22 +22,22 @@ async function copy(): Promise<void> {
     () => 'notCopied' as const,
   )
   clearTimeout(timer)
-  timer = setTimeout(() => (outcome.value = null), TOLD_FOR_MS)
+  timer = setTimeout(() => (outcome.value = null), FEEDBACK_MS)
 }
 onScopeDispose(() => clearTimeout(timer))
 </script>
 
 <template>
   <span class="copy" :class="outcome">
-    <IconButton v-if="bare" size="s" :label="label ?? words.copy" @press="copy"
+    <IconButton v-if="bare" size="s" :label="label ?? uiMessages.copy" @press="copy"
       ><component :is="icon" :size="13" aria-hidden="true"
     /></IconButton>
     <Button v-else size="s" @press="copy"
       ><template #icon><component :is="icon" :size="13" aria-hidden="true" /></template
-      >{{ label ?? words.copy }}</Button
+      >{{ label ?? uiMessages.copy }}</Button
     >
     <small :class="{ 'visually-hidden': outcome !== 'notCopied' }" aria-live="polite">{{
-      outcome && words[outcome]
+      outcome && uiMessages[outcome]
     }}</small>
   </span>
 </template>

@@ -1,35 +1,36 @@
 <script setup lang="ts" generic="Row">
 /**
- * A table that sorts by its headings and is walked with the arrow keys; Enter opens a row. While the pointer or the
- * focus is on it the order stands still, so that live data never moves what is being read. A cell is the slot
- * `cell-<column id>`.
+ * A sortable table with arrow key navigation; Enter opens a row. The order is frozen while it has the pointer or focus,
+ * so that live data does not move the row being read. Cells are rendered by the slots `cell-<column id>`.
  */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { ArrowDown, ArrowUp } from 'lucide-vue-next'
-import { inHeldOrder, sortRows, type Column, type SortOrder } from './data-table'
-import { useUiWords } from './words'
+import { sortByKeyOrder, sortRows, type Column, type SortOrder } from './data-table'
+import { useUiMessages } from './words'
 
 const props = defineProps<{
   rows: readonly Row[]
   columns: readonly Column<Row>[]
   rowKey: (row: Row) => string
   label: string
-  /** Rows can be opened: they take the focus and Enter. */
+  /** Rows are focusable and open on Enter. */
   openable?: boolean
   rowLabel?: (row: Row) => string
 }>()
 const emit = defineEmits<{ open: [row: Row] }>()
-const words = useUiWords()
+const uiMessages = useUiMessages()
 const order = ref<SortOrder | null>(null)
-const held = shallowRef<readonly string[] | null>(null)
-const sorted = computed(() => sortRows(props.rows, props.columns, order.value, words.value.locale))
-const shown = computed(() => (held.value ? inHeldOrder(props.rows, held.value, props.rowKey) : sorted.value))
-const hold = (): void => {
-  held.value ??= sorted.value.map(props.rowKey)
+const frozenOrder = shallowRef<readonly string[] | null>(null)
+const sorted = computed(() => sortRows(props.rows, props.columns, order.value, uiMessages.value.locale))
+const shown = computed(() =>
+  frozenOrder.value ? sortByKeyOrder(props.rows, frozenOrder.value, props.rowKey) : sorted.value,
+)
+const freezeOrder = (): void => {
+  frozenOrder.value ??= sorted.value.map(props.rowKey)
 }
 const body = useTemplateRef<HTMLElement>('body')
-const release = (): void => {
-  if (!body.value?.contains(document.activeElement)) held.value = null
+const unfreezeOrder = (): void => {
+  if (!body.value?.contains(document.activeElement)) frozenOrder.value = null
 }
 const active = ref(0)
 watch(
@@ -40,7 +41,7 @@ watch(
 function sortByColumn(column: Column<Row>): void {
   const same = order.value?.columnId === column.id
   order.value = same && order.value?.descending ? null : { columnId: column.id, descending: same }
-  held.value = held.value && sorted.value.map(props.rowKey)
+  frozenOrder.value = frozenOrder.value && sorted.value.map(props.rowKey)
 }
 const ariaSort = (column: Column<Row>): 'ascending' | 'descending' | undefined =>
   order.value?.columnId === column.id ? (order.value.descending ? 'descending' : 'ascending') : undefined
@@ -83,7 +84,13 @@ function onKey(event: KeyboardEvent, at: number, row: Row): void {
           </th>
         </tr>
       </thead>
-      <tbody ref="body" @pointerenter="hold" @pointerleave="release" @focusin="hold" @focusout="release">
+      <tbody
+        ref="body"
+        @pointerenter="freezeOrder"
+        @pointerleave="unfreezeOrder"
+        @focusin="freezeOrder"
+        @focusout="unfreezeOrder"
+      >
         <tr
           v-for="(row, at) in shown"
           :key="rowKey(row)"

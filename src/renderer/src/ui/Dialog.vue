@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** A question or a form over the page. The foot slot holds its buttons, the safe one first. */
+/** A modal dialog. The `foot` slot contains its buttons, the safe one first. */
 import { DialogContent, DialogDescription, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
 import { X } from 'lucide-vue-next'
 import IconButton from './IconButton.vue'
-import { useUiWords } from './words'
+import { useUiMessages } from './words'
 
 const open = defineModel<boolean>('open', { required: true })
-/** `stays`: pressing beside the dialog does not close it. */
+/** `stays`: clicking outside does not close the dialog. */
 const props = defineProps<{
   title: string
   description?: string
@@ -14,11 +14,8 @@ const props = defineProps<{
   danger?: boolean
   stays?: boolean
 }>()
-const words = useUiWords()
-/**
- * What is marked `data-first` has the focus, or else the first field of the content, or the dialog itself: not the
- * button that closes it.
- */
+const uiMessages = useUiMessages()
+/** Focuses the element marked `data-first`, else the first field, else the dialog itself; never the close button. */
 function focusFirst(event: Event): void {
   event.preventDefault()
   const content = event.currentTarget
@@ -48,7 +45,7 @@ const pressedOutside = (event: Event): void => {
       >
         <div class="q-dialog-head">
           <DialogTitle as="h2">{{ title }}</DialogTitle>
-          <IconButton :label="words.close" size="s" @press="open = false"><X :size="15" /></IconButton>
+          <IconButton :label="uiMessages.close" size="s" @press="open = false"><X :size="15" /></IconButton>
         </div>
         <DialogDescription v-if="description" class="q-dialog-text">{{ description }}</DialogDescription>
         <div class="q-dialog-body"><slot /></div>

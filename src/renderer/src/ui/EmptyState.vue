@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** There is nothing here, and that is known. Says what would be here and offers the one next step. */
+/** Placeholder for content that has loaded and is empty. Describes what would appear and offers the next step. */
 import type { Component } from 'vue'
 
 defineProps<{ title: string; text?: string; icon?: Component }>()

@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /**
- * An epoch (term, ballot, view): its number on one of eight hues. `word` names the kind where it is not a term; `shown`
- * stands for the number where it is written otherwise.
+ * An epoch (term, ballot or view) as its number with one of eight hues. `word` is the label if it is not a term;
+ * `shown` replaces the number if the epoch has another notation.
  */
 import { computed } from 'vue'
 import { epochColour } from './epoch'
-import { fill, useUiWords } from './words'
+import { interpolate, useUiMessages } from './words'
 
 const props = defineProps<{ value: bigint | number; word?: string; shown?: string; bare?: boolean }>()
-const words = useUiWords()
-const text = computed(() => fill(props.word ?? words.value.epoch, { term: String(props.value) }))
+const uiMessages = useUiMessages()
+const text = computed(() => interpolate(props.word ?? uiMessages.value.epoch, { term: String(props.value) }))
 </script>
 
 <template>

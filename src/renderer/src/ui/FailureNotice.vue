@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * A failure as a notice. `title` says what was not done; without it the failure itself is the title. Without words: why
- * is not known.
+ * Shows a failure as a notice. `title` names the failed action and defaults to the failure's message. `words` is null
+ * if the cause is unknown.
  */
 import { computed } from 'vue'
 import Notice from './Notice.vue'

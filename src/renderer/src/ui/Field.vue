@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** A label, a control in the slot, a hint, an error. The control finds its id through the field. */
+/** A form field: label, slotted control, hint and error. The control gets its id from the field's context. */
 import { computed, provide, useId } from 'vue'
 import { FIELD } from './field-context'
-import { useUiWords } from './words'
+import { useUiMessages } from './words'
 
 const props = defineProps<{
   label: string
@@ -11,7 +11,7 @@ const props = defineProps<{
   required?: boolean
   inline?: boolean
 }>()
-const words = useUiWords()
+const uiMessages = useUiMessages()
 const id = useId()
 const describedBy = computed(
   () => [props.hint && `${id}-hint`, props.error && `${id}-error`].filter(Boolean).join(' ') || undefined,
@@ -28,7 +28,7 @@ provide(FIELD, {
   <div class="field" :class="{ inline, noted: hint || error }">
     <div class="head">
       <label :for="id">{{ label }}</label>
-      <span v-if="required" class="required">{{ words.required }}</span>
+      <span v-if="required" class="required">{{ uiMessages.required }}</span>
     </div>
     <div class="control"><slot /></div>
     <p v-if="hint" :id="`${id}-hint`" class="hint">{{ hint }}</p>

@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** A typeset number with its unit. An unknown figure is a dash that says why on hover and focus; it is never 0. */
+/** A formatted number with its unit. An unknown value is never 0: it is a dash, with the reason in a tooltip. */
 import { computed } from 'vue'
 import Tooltip from './Tooltip.vue'
-import { useUiWords, type UnknownWhy } from './words'
+import { useUiMessages, type UnknownReasonKey } from './words'
 import { numberFormat } from './intl'
 
 const props = withDefaults(
@@ -14,18 +14,18 @@ const props = withDefaults(
   }>(),
   { size: 'text' },
 )
-const words = useUiWords()
+const uiMessages = useUiMessages()
 const reason = computed(() => {
-  if (props.value === null) return words.value.unknown
+  if (props.value === null) return uiMessages.value.unknown
   if (typeof props.value === 'object')
-    return words.value.unknownBecause[props.value.unknown as UnknownWhy] ?? words.value.unknown
+    return uiMessages.value.unknownBecause[props.value.unknown as UnknownReasonKey] ?? uiMessages.value.unknown
   return null
 })
 const text = computed(() => {
   const { value } = props
   if (typeof value === 'string') return value
   if (typeof value !== 'number' && typeof value !== 'bigint') return ''
-  return numberFormat(words.value.locale, { maximumFractionDigits: 0 }).format(value)
+  return numberFormat(uiMessages.value.locale, { maximumFractionDigits: 0 }).format(value)
 })
 </script>
 

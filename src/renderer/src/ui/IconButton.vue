@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A button that shows an icon only; its label is its name and its tooltip. */
+/** An icon-only button; `label` is its accessible name and tooltip. */
 import Tooltip from './Tooltip.vue'
 
 withDefaults(

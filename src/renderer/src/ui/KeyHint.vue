@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Keys as keycaps. "Mod" is Command on a Mac and Ctrl elsewhere; a blank parts alternatives. */
+/** Shows keys as keycaps. "Mod" is Command on a Mac and Ctrl elsewhere; a space separates alternatives. */
 import { computed } from 'vue'
 
 const props = defineProps<{ keys: string }>()
@@ -14,7 +14,7 @@ const NAMES: Readonly<Record<string, string>> = {
   ArrowDown: '↓',
   Escape: 'Esc',
 }
-/** A plus sign parts keys held together, unless it is itself the key. */
+/** A plus sign separates the keys of a combination, unless it is the key itself. */
 const capsOf = (keys: string): string[] => keys.split(/\+(?!$)/).map((key) => NAMES[key] ?? key)
 const alternatives = computed(() => props.keys.split(' ').map(capsOf))
 </script>

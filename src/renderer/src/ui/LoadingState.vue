@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** Not known yet: bars in the shape of what comes, shown only if it takes longer than a moment. */
-import { useUiWords } from './words'
+/** Skeleton placeholder, shown only if loading takes noticeably long. */
+import { useUiMessages } from './words'
 
 withDefaults(defineProps<{ text?: string; rows?: number }>(), { rows: 4 })
-const words = useUiWords()
+const uiMessages = useUiMessages()
 const WIDTHS = [92, 74, 84, 61, 78, 68]
 </script>
 
 <template>
-  <div class="loading" role="status" :aria-label="text ?? words.loading">
+  <div class="loading" role="status" :aria-label="text ?? uiMessages.loading">
     <div v-for="row in rows" :key="row" class="bar" :style="{ width: `${WIDTHS[(row - 1) % WIDTHS.length]}%` }" />
     <p v-if="text" class="faint">{{ text }}</p>
   </div>

@@ -1,16 +1,16 @@
 <script setup lang="ts">
-/** A message that stays until it no longer holds. `band` spans the window edge to edge. */
+/** A message that is shown for as long as it applies. `band` makes it a full-width banner. */
 import { computed } from 'vue'
 import { CircleAlert, Info, OctagonAlert, X } from 'lucide-vue-next'
 import IconButton from './IconButton.vue'
-import { useUiWords } from './words'
+import { useUiMessages } from './words'
 
 const props = withDefaults(
   defineProps<{ severity?: 'info' | 'warning' | 'critical'; title?: string; dismissible?: boolean; band?: boolean }>(),
   { severity: 'info' },
 )
 defineEmits<{ dismiss: [] }>()
-const words = useUiWords()
+const uiMessages = useUiMessages()
 const icon = computed(() => ({ info: Info, warning: CircleAlert, critical: OctagonAlert })[props.severity])
 </script>
 
@@ -22,7 +22,7 @@ const icon = computed(() => ({ info: Info, warning: CircleAlert, critical: Octag
       <p v-if="$slots['detail']" class="detail"><slot name="detail" /></p>
     </div>
     <div v-if="$slots['actions']" class="actions"><slot name="actions" /></div>
-    <IconButton v-if="dismissible" :label="words.dismiss" size="s" @press="$emit('dismiss')"
+    <IconButton v-if="dismissible" :label="uiMessages.dismiss" size="s" @press="$emit('dismiss')"
       ><X :size="14"
     /></IconButton>
   </div>
@@ -50,7 +50,7 @@ const icon = computed(() => ({ info: Info, warning: CircleAlert, critical: Octag
   min-width: 0;
   overflow-wrap: anywhere;
 }
-/* Facts in the words of whoever met them. */
+/* Untranslated details from the source of the failure. */
 .detail {
   flex-basis: 100%;
   color: var(--text-2);

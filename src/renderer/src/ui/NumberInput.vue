@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** A number with its unit and limits; arrows step it. An empty field keeps the last one. */
+/** A number input with unit and limits; arrow keys step it. An empty field retains the last value. */
 import { computed } from 'vue'
 import { NumberFieldDecrement, NumberFieldIncrement, NumberFieldInput, NumberFieldRoot } from 'reka-ui'
 import { Minus, Plus } from 'lucide-vue-next'
 import { useField } from './field-context'
-import { useUiWords } from './words'
+import { useUiMessages } from './words'
 
 const model = defineModel<number>({ required: true })
 defineProps<{
@@ -18,7 +18,7 @@ defineProps<{
 }>()
 const UNGROUPED = { useGrouping: false }
 const field = useField()
-const words = useUiWords()
+const uiMessages = useUiMessages()
 const shown = computed({
   get: () => model.value,
   set: (value: number | undefined) => {
@@ -36,7 +36,7 @@ const shown = computed({
     :max="max"
     :step="step ?? 1"
     :disabled="disabled"
-    :locale="words.locale"
+    :locale="uiMessages.locale"
     :step-snapping="false"
     :format-options="ungrouped ? UNGROUPED : undefined"
   >
@@ -47,10 +47,10 @@ const shown = computed({
       :aria-invalid="field?.invalid.value || undefined"
     />
     <span v-if="unit" class="unit">{{ unit }}</span>
-    <NumberFieldDecrement class="step" :aria-label="words.less"
+    <NumberFieldDecrement class="step" :aria-label="uiMessages.less"
       ><Minus :size="12" aria-hidden="true"
     /></NumberFieldDecrement>
-    <NumberFieldIncrement class="step" :aria-label="words.more"
+    <NumberFieldIncrement class="step" :aria-label="uiMessages.more"
       ><Plus :size="12" aria-hidden="true"
     /></NumberFieldIncrement>
   </NumberFieldRoot>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A bordered part of a page with a heading and its own tools. `flush` lets the content reach the border. */
+/** A bordered section with a heading and a toolbar. `flush` removes the padding around the content. */
 defineProps<{ heading?: string; note?: string; flush?: boolean }>()
 </script>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** How far a piece of work is. Without a value it is under way with no known end. */
+/** A progress bar; indeterminate without a value. */
 import { computed } from 'vue'
 
 const props = withDefaults(defineProps<{ label: string; value?: number | null; max?: number }>(), {

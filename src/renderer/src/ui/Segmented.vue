@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="Value extends string | number">
-/** One of a few, all in sight. */
+/** A segmented control: selects one of a few options, all visible. */
 import type { Component } from 'vue'
 import { RadioGroupItem, RadioGroupRoot } from 'reka-ui'
 

@@ -1,5 +1,5 @@
 <script setup lang="ts" generic="Value extends string | number">
-/** One of several. The system's own list opens: it is at home on every screen reader and needs no extra style. */
+/** A native select, which works with every screen reader and needs no extra styling. */
 import { computed } from 'vue'
 import { ChevronDown } from 'lucide-vue-next'
 import { useField } from './field-context'

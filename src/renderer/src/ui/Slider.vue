@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A value on a scale. `text` is what is read out for the value. */
+/** A slider. `text` is what screen readers announce for the value. */
 import { computed } from 'vue'
 import { SliderRange, SliderRoot, SliderThumb, SliderTrack } from 'reka-ui'
 

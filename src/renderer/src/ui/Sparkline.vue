@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * A small line without axes. null is a gap; `max` is where the scale ends at least. `step` draws stairs, for epochs.
- * The label says in words what it shows.
+ * A small line chart without axes. A null value is a gap; `max` is the minimum top of the scale; `step` draws a step
+ * line, for epochs. `label` is the accessible description.
  */
 import { computed } from 'vue'
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Work is under way. Decorative: say so in text beside it or through aria-busy. */
+/** A busy indicator. Decorative: pair it with text or aria-busy. */
 </script>
 
 <template>

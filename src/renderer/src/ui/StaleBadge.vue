@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** What is beside it is old: it was true when last heard, and nothing newer is known. */
+/** Marks data as stale, and shows how long ago it was last received. */
 import { computed } from 'vue'
 import { History } from 'lucide-vue-next'
 import { useNow } from './ticking'
-import { fill, spanText, useUiWords } from './words'
+import { interpolate, spanText, useUiMessages } from './words'
 
 const props = defineProps<{ atMs: number; nowMs?: number | null }>()
-const words = useUiWords()
-const ticking = useNow()
+const uiMessages = useUiMessages()
+const clockMs = useNow()
 const text = computed(() => {
   const age = spanText(
-    Math.floor(Math.max(0, (props.nowMs ?? ticking.value) - props.atMs) / 1000) * 1000,
-    words.value.units,
+    Math.floor(Math.max(0, (props.nowMs ?? clockMs.value) - props.atMs) / 1000) * 1000,
+    uiMessages.value.units,
   )
-  return fill(words.value.staleFor, { age: fill(words.value.ago, { age }) })
+  return interpolate(uiMessages.value.staleFor, { age: interpolate(uiMessages.value.ago, { age }) })
 })
 </script>
 

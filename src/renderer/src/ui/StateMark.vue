@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /**
- * The state of a cluster by shape: filled disc (quorate), triangle (at risk), barred square (no quorum), hollow dashed
- * ring (unknown), half ring (starting, stopping), hollow square (stopped), clock (the console is behind). The word
- * stands beside it unless `bare`; then it is read out.
+ * The state of a cluster as a shape: filled disc (quorate), triangle (at risk), barred square (no quorum), hollow
+ * dashed ring (unknown), half ring (starting, stopping), hollow square (stopped), clock (the console is behind). The
+ * label is shown beside it; with `bare` it is only announced.
  */
 import { computed } from 'vue'
-import { useUiWords, type StateName } from './words'
+import { useUiMessages, type StateName } from './words'
 
 const props = withDefaults(defineProps<{ state: StateName; bare?: boolean; sizePx?: number }>(), { sizePx: 14 })
-const words = useUiWords()
-const word = computed(() => words.value.states[props.state])
+const uiMessages = useUiMessages()
+const stateLabel = computed(() => uiMessages.value.states[props.state])
 const TONES: Readonly<Record<StateName, string>> = {
   quorate: 'ok',
   'at-risk': 'risk',
@@ -23,7 +23,12 @@ const TONES: Readonly<Record<StateName, string>> = {
 </script>
 
 <template>
-  <span class="state-mark" :class="TONES[state]" :role="bare ? 'img' : undefined" :aria-label="bare ? word : undefined">
+  <span
+    class="state-mark"
+    :class="TONES[state]"
+    :role="bare ? 'img' : undefined"
+    :aria-label="bare ? stateLabel : undefined"
+  >
     <svg :width="sizePx" :height="sizePx" viewBox="0 0 16 16" aria-hidden="true">
       <g v-if="state === 'quorate'">
         <circle cx="8" cy="8" r="6" fill="currentColor" />
@@ -79,7 +84,7 @@ const TONES: Readonly<Record<StateName, string>> = {
         />
       </g>
     </svg>
-    <span v-if="!bare" class="word">{{ word }}</span>
+    <span v-if="!bare" class="word">{{ stateLabel }}</span>
   </span>
 </template>
 

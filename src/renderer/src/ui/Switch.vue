@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** On or off, at once. */
+/** An on/off switch that takes effect immediately. */
 import { SwitchRoot, SwitchThumb } from 'reka-ui'
 import { useField } from './field-context'
 

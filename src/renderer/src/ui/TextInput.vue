@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One line of text, or several with `rows`. `mono` for addresses, keys and PEM text. */
+/** A text input; multi-line with `rows`. Use `mono` for addresses, keys and PEM text. */
 import { useTemplateRef } from 'vue'
 import { useField } from './field-context'
 

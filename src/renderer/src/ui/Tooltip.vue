@@ -1,13 +1,12 @@
 <script setup lang="ts">
-/** Says more about its slot on hover and on focus. The slot must be one focusable element. */
+/** Shows a tooltip on hover and focus. The slot must be a single focusable element. */
 import { TooltipContent, TooltipPortal, TooltipRoot, TooltipTrigger } from 'reka-ui'
 
 /**
- * Inside a landmark, where the page has a place for it: text outside of all landmarks is lost to who jumps between
- * them.
+ * Rendered inside a landmark if the page has one for it, since users who navigate by landmarks miss text outside them.
  */
-const PLACE = '#tooltips'
-const place = (): string => (document.querySelector(PLACE) ? PLACE : 'body')
+const PORTAL_TARGET = '#tooltips'
+const portalTarget = (): string => (document.querySelector(PORTAL_TARGET) ? PORTAL_TARGET : 'body')
 
 withDefaults(defineProps<{ text?: string; side?: 'top' | 'right' | 'bottom' | 'left' }>(), { side: 'top' })
 </script>
@@ -15,7 +14,7 @@ withDefaults(defineProps<{ text?: string; side?: 'top' | 'right' | 'bottom' | 'l
 <template>
   <TooltipRoot :disabled="!text && !$slots['content']">
     <TooltipTrigger as-child><slot /></TooltipTrigger>
-    <TooltipPortal :to="place()">
+    <TooltipPortal :to="portalTarget()">
       <TooltipContent class="q-floating q-tooltip" :side="side" :side-offset="6" :collision-padding="8">
         <slot name="content">{{ text }}</slot>
       </TooltipContent>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /**
- * Stands around the whole window: the nonce for styles that components add, text direction, one tooltip delay for all.
+ * Wraps the whole window and provides the CSP nonce for inserted styles, the text direction and a common tooltip delay.
  */
 import { ConfigProvider, TooltipProvider } from 'reka-ui'
 

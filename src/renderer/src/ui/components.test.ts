@@ -5,7 +5,7 @@ import {
   ConfirmDialog,
   DataTable,
   EpochChip,
-  Figure,
+  FormattedNumber,
   KeyHint,
   Sparkline,
   StateMark,
@@ -18,13 +18,16 @@ const inRoot = (render: () => ReturnType<typeof h>) =>
 
 describe('Figure', () => {
   it('shows an unknown figure as a dash with its reason, never as 0', () => {
-    const figure = inRoot(() => h(Figure, { value: { unknown: 'unreachable' }, label: 'lag' }))
+    const figure = inRoot(() => h(FormattedNumber, { value: { unknown: 'unreachable' }, label: 'lag' }))
     expect(figure.text()).toBe('–')
     expect(figure.find('[role=img]').attributes('aria-label')).toBe('lag: Not known: the member does not answer.')
   })
-  it('shows 0 where 0 was measured', () => expect(inRoot(() => h(Figure, { value: 0, unit: 'ms' })).text()).toBe('0ms'))
+  it('shows 0 where 0 was measured', () =>
+    expect(inRoot(() => h(FormattedNumber, { value: 0, unit: 'ms' })).text()).toBe('0ms'))
   it('tells 64-bit figures whole', () =>
-    expect(inRoot(() => h(Figure, { value: 18446744073709551615n })).text()).toBe('18,446,744,073,709,551,615'))
+    expect(inRoot(() => h(FormattedNumber, { value: 18446744073709551615n })).text()).toBe(
+      '18,446,744,073,709,551,615',
+    ))
 })
 
 describe('StateMark and EpochChip', () => {

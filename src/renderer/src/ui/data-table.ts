@@ -1,15 +1,15 @@
-/** How a DataTable is described, and how its rows are ordered. */
+/** A value that a DataTable column can sort by. */
 export type Sortable = string | number | bigint | null | undefined
 
 export interface Column<Row> {
   readonly id: string
   readonly text: string
   readonly align?: 'start' | 'end'
-  /** A CSS width; columns without one share what is left. */
+  /** A CSS width; columns without one share the remaining space. */
   readonly width?: string
-  /** What the column sorts by; without it the column does not sort. null comes last either way. */
+  /** Returns the sort key; without it the column is not sortable. Null sorts last in both directions. */
   readonly sortBy?: (row: Row) => Sortable
-  /** Left out on windows narrower than 720 px. */
+  /** Hidden in windows narrower than 720 px. */
   readonly minor?: boolean
 }
 export interface SortOrder {
@@ -22,7 +22,7 @@ function compare(one: Sortable, other: Sortable, locale: string): number {
   return (one as number) < (other as number) ? -1 : (one as number) > (other as number) ? 1 : 0
 }
 
-/** Rows in order; equal rows keep the order they came in. */
+/** Sorts the rows; the sort is stable. */
 export function sortRows<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
@@ -41,13 +41,13 @@ export function sortRows<Row>(
   })
 }
 
-/** The rows in an earlier order of keys; rows that were not there before come last. */
-export function inHeldOrder<Row>(
+/** Sorts the rows by an earlier order of their keys; new rows come last. */
+export function sortByKeyOrder<Row>(
   rows: readonly Row[],
   keys: readonly string[],
   keyOf: (row: Row) => string,
 ): readonly Row[] {
-  const place = new Map(keys.map((key, at) => [key, at]))
-  const at = (row: Row): number => place.get(keyOf(row)) ?? keys.length
+  const indexByKey = new Map(keys.map((key, at) => [key, at]))
+  const at = (row: Row): number => indexByKey.get(keyOf(row)) ?? keys.length
   return rows.toSorted((one, other) => at(one) - at(other))
 }

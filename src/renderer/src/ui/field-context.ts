@@ -1,6 +1,6 @@
 import { inject, type ComputedRef, type InjectionKey } from 'vue'
 
-/** What a Field tells the control inside it, so that label, hint and error are tied to it. */
+/** Context that a Field provides to its control, to associate the label, hint and error with it. */
 export interface FieldContext {
   readonly id: string
   readonly describedBy: ComputedRef<string | undefined>

@@ -1,6 +1,6 @@
 import type { Component } from 'vue'
 
-/** One line of a menu. A separator stands before it where asked. */
+/** A menu item, optionally preceded by a separator. */
 export interface MenuEntry {
   readonly id: string
   readonly text: string

@@ -1,13 +1,13 @@
 /**
- * The one timer of the page, so that all that follows the clock is drawn in one frame. It runs only while something
- * needs it.
+ * The page's single timer, so that all time-dependent content renders in one frame. It runs only while it has
+ * subscribers.
  */
 import { onScopeDispose, readonly, shallowRef, watch, type Ref } from 'vue'
 
-/** A hidden page paints nothing, but its title must not stay wrong for ever. */
+/** A hidden page renders nothing, but its title must still update eventually. */
 const TICK_MS = { visible: 1_000, hidden: 60_000 } as const
 const nowMs = shallowRef(Date.now())
-let users = 0
+let subscribers = 0
 let timer: ReturnType<typeof setInterval> | undefined
 
 function start(): void {
@@ -17,25 +17,25 @@ function start(): void {
 }
 
 export function useNow(): Readonly<Ref<number>> {
-  users += 1
-  if (users === 1) {
+  subscribers += 1
+  if (subscribers === 1) {
     document.addEventListener('visibilitychange', start)
     start()
   }
   onScopeDispose(() => {
-    users -= 1
-    if (users > 0) return
+    subscribers -= 1
+    if (subscribers > 0) return
     document.removeEventListener('visibilitychange', start)
     clearInterval(timer)
   })
   return readonly(nowMs)
 }
 
-/** Runs `work` about this often, at a tick of the clock. */
-export function useEvery(everyMs: number, work: () => void): void {
+/** Runs `work` about every `intervalMs`, on a clock tick. */
+export function useInterval(intervalMs: number, work: () => void): void {
   const now = useNow()
   watch(
-    () => Math.floor(now.value / everyMs),
+    () => Math.floor(now.value / intervalMs),
     () => work(),
   )
 }

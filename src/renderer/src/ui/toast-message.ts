@@ -1,9 +1,9 @@
-/** A short message about what was just done. */
+/** A short notification about a completed action. */
 export interface ToastMessage {
   readonly id: number
   readonly severity: 'info' | 'warning' | 'critical'
   readonly title: string
   readonly text?: string
-  /** Facts in English, whatever the language of the window. */
+  /** Details in English, regardless of the window's language. */
   readonly detail?: string
 }

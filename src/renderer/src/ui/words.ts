@@ -1,10 +1,10 @@
 /**
- * The words that components say by themselves ("close", units, states). The app provides them in the user's language;
- * without a provider they are English, so that a component can be shown alone.
+ * Built-in messages of the UI components ("close", units, states). The app provides them in the user's language;
+ * without a provider they are English, so that a component can be rendered standalone.
  */
 import { computed, inject, type ComputedRef, type InjectionKey, type Ref } from 'vue'
 
-export const ENGLISH_WORDS = {
+export const ENGLISH_UI_MESSAGES = {
   locale: 'en',
   units: { ms: 'ms', s: 's', min: 'min', h: 'h', d: 'd' },
   states: {
@@ -46,23 +46,23 @@ export const ENGLISH_WORDS = {
   typeToConfirm: 'Type “{name}” to confirm',
 }
 
-/** The shape of a catalogue in another language: every key of the English one, none besides. */
+/** The type of a translated catalogue: exactly the keys of the English one. */
 export type Translated<English> = {
   readonly [Key in keyof English]: English[Key] extends string ? string : Translated<English[Key]>
 }
-export type UiWords = Translated<typeof ENGLISH_WORDS>
-export type StateName = keyof UiWords['states']
-export type UnknownWhy = keyof UiWords['unknownBecause']
+export type UiMessages = Translated<typeof ENGLISH_UI_MESSAGES>
+export type StateName = keyof UiMessages['states']
+export type UnknownReasonKey = keyof UiMessages['unknownBecause']
 
-export const UI_WORDS: InjectionKey<Ref<UiWords>> = Symbol('ui-words')
+export const UI_MESSAGES: InjectionKey<Ref<UiMessages>> = Symbol('ui-words')
 
-export function useUiWords(): ComputedRef<UiWords> {
-  const provided = inject(UI_WORDS, null)
-  return computed(() => provided?.value ?? ENGLISH_WORDS)
+export function useUiMessages(): ComputedRef<UiMessages> {
+  const provided = inject(UI_MESSAGES, null)
+  return computed(() => provided?.value ?? ENGLISH_UI_MESSAGES)
 }
 
-/** Puts values in place of {names}. */
-export function fill(template: string, values: Readonly<Record<string, string | number>>): string {
+/** Replaces {name} placeholders with values. */
+export function interpolate(template: string, values: Readonly<Record<string, string | number>>): string {
   return template.replace(/\{(\w+)\}/g, (whole, name: string) => (name in values ? String(values[name]) : whole))
 }
 
@@ -71,8 +71,8 @@ const MINUTE_MS = 60 * SECOND_MS
 const HOUR_MS = 60 * MINUTE_MS
 const DAY_MS = 24 * HOUR_MS
 
-/** A length of time in at most two units: "12 s", "3 min 4 s", "2 h 10 min", "4 d". */
-export function spanText(spanMs: number, units: UiWords['units']): string {
+/** Formats a duration in at most two units: "12 s", "3 min 4 s", "2 h 10 min", "4 d". */
+export function spanText(spanMs: number, units: UiMessages['units']): string {
   const ms = Math.max(0, Math.round(spanMs))
   if (ms < SECOND_MS) return `${ms} ${units.ms}`
   if (ms < MINUTE_MS) return `${Math.floor(ms / SECOND_MS)} ${units.s}`

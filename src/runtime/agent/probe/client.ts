@@ -1,7 +1,7 @@
 /** One client of a probe: a session that moves between the members, with one request under way at a time. */
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ProbePlan } from '../../../contract/probe'
+import type { ConsistencyTestPlan } from '../../../contract/probe'
 import { SessionPositions } from '../../../core/machine'
 import type { Reply, SingleOperation } from '../../../core/statemachine'
 import { atLevel, operateOnce, query, type OperationClient } from '../../client'
@@ -36,13 +36,13 @@ function shownIn(reply: Reply): Shown | null {
 }
 
 /** Returns the members that hold the key: with shards, those of its group. */
-export const holdersOf = (cluster: OperationClient, { holders }: ProbePlan, key: string): readonly string[] =>
+export const holdersOf = (cluster: OperationClient, { holders }: ConsistencyTestPlan, key: string): readonly string[] =>
   cluster.shards?.membersOf(key) ?? holders
 
 export class ProbeClient {
   readonly number: number
   private readonly cluster: OperationClient
-  private readonly plan: ProbePlan
+  private readonly plan: ConsistencyTestPlan
   private readonly recording: Recording
   private readonly positions = new SessionPositions()
   /** What the last read of each key showed. */
@@ -53,7 +53,7 @@ export class ProbeClient {
   /** Who answered the latest request. */
   private by: readonly string[] = []
 
-  constructor(number: number, cluster: OperationClient, plan: ProbePlan, recording: Recording) {
+  constructor(number: number, cluster: OperationClient, plan: ConsistencyTestPlan, recording: Recording) {
     this.number = number
     this.cluster = cluster
     this.plan = plan

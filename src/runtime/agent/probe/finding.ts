@@ -1,10 +1,10 @@
 /** The verdict on the history of a probe, with the requests that show it. */
 import {
   levelsBelow,
-  PROBE_LIMITS,
-  type ProbeFinding,
-  type ProbePlan,
-  type ProbeRequest,
+  CONSISTENCY_TEST_LIMITS,
+  type ConsistencyTestFinding,
+  type ConsistencyTestPlan,
+  type ConsistencyTestRequest,
 } from '../../../contract/probe'
 import { judgeLevel, timeline, type History, type Operation, type Value } from '../../../core/checker'
 import { NS_PER_MS, type Recording } from './record'
@@ -51,14 +51,14 @@ function sampleOf({ operations }: History): readonly Operation[] {
 /** `silent`: members that answered no read although every fault was undone. */
 export function findingOf(
   recording: Recording,
-  { prefix, settings: { consistency } }: ProbePlan,
+  { prefix, settings: { consistency } }: ConsistencyTestPlan,
   silent: readonly string[],
-): { finding: ProbeFinding; smallest: readonly Operation[] } {
+): { finding: ConsistencyTestFinding; smallest: readonly Operation[] } {
   const shortKey = ({ key }: Operation): string => valuesIn(key).join().replace(prefix, '')
   const history = { operations: recording.history().operations.map((each) => ({ ...each, key: shortKey(each) })) }
   const { verdict, check, sentence, evidence } = judgeLevel(history, consistency)
   const smallest = withWrites(evidence, history)
-  const shown = smallest.slice(-PROBE_LIMITS.shownMax)
+  const shown = smallest.slice(-CONSISTENCY_TEST_LIMITS.shownMax)
   const wrong =
     shown
       .filter(({ f }) => f === 'get')
@@ -66,26 +66,26 @@ export function findingOf(
       .at(-1) ??
     shown.at(-1) ??
     null
-  const requestOf = (each: Operation): ProbeRequest => ({
+  const requestOf = (each: Operation): ConsistencyTestRequest => ({
     client: Number(each.process),
     f: each.f === 'put' ? 'put' : 'get',
     key: shortKey(each),
-    values: valuesOf(each).slice(0, PROBE_LIMITS.shownMax),
+    values: valuesOf(each).slice(0, CONSISTENCY_TEST_LIMITS.shownMax),
     outcome: each.outcome,
     by: recording.by(each),
     fromMs: (each.invokedAt ?? 0) / NS_PER_MS,
     untilMs: (each.completedAt ?? 0) / NS_PER_MS,
     isWrong: each === wrong,
   })
-  const sample = withWrites(sampleOf(history), history).slice(-PROBE_LIMITS.shownMax)
-  const finding: ProbeFinding = {
+  const sample = withWrites(sampleOf(history), history).slice(-CONSISTENCY_TEST_LIMITS.shownMax)
+  const finding: ConsistencyTestFinding = {
     verdict: VERDICTS[verdict],
     check,
     sentence: sentence?.slice(0, LIMITS.sentenceCharactersMax) ?? null,
     smallest: shown.map(requestOf),
     sample: [],
     weaker: [],
-    drawing: timeline(shown, wrong, LIMITS.columns).slice(-PROBE_LIMITS.shownMax),
+    drawing: timeline(shown, wrong, LIMITS.columns).slice(-CONSISTENCY_TEST_LIMITS.shownMax),
   }
   const doubt = [
     sample.length === 0 && 'No write was completed.',

@@ -1,10 +1,16 @@
 import { expect, it } from 'vitest'
-import { PROBE_DEFAULTS, type ProbePlan } from '../../../contract/probe'
+import { CONSISTENCY_TEST_DEFAULTS, type ConsistencyTestPlan } from '../../../contract/probe'
 import { ReplicatedMachine } from '../../../core/statemachine'
 import { bank, findingOfModel, listAppend, type Send } from './models'
 import { Recording } from './record'
 
-const PLAN: ProbePlan = { settings: PROBE_DEFAULTS, prefix: 'p/', holders: ['n1'], keepsSiblings: false, patienceMs: 1 }
+const PLAN: ConsistencyTestPlan = {
+  settings: CONSISTENCY_TEST_DEFAULTS,
+  prefix: 'p/',
+  holders: ['n1'],
+  keepsSiblings: false,
+  patienceMs: 1,
+}
 
 /** `isTorn`: of a transaction with two writes, the store acknowledges both and keeps the first. */
 async function verdictOn(modelOf: typeof bank, isTorn: boolean): Promise<string> {

@@ -1,6 +1,11 @@
 /** What the clients of a probe of transactions ask, and how their history is judged. */
 import { randomInt } from 'node:crypto'
-import { BANK, PROBE_LIMITS, type ProbeFinding, type ProbePlan } from '../../../contract/probe'
+import {
+  BANK,
+  CONSISTENCY_TEST_LIMITS,
+  type ConsistencyTestFinding,
+  type ConsistencyTestPlan,
+} from '../../../contract/probe'
 import { assert } from '../../../core/base'
 import {
   checkBank,
@@ -31,7 +36,7 @@ const LIMITS = {
 export type Send = (transaction: Partial<Transaction>) => Promise<TransactionOutcome>
 
 interface Verdict {
-  readonly verdict: ProbeFinding['verdict']
+  readonly verdict: ConsistencyTestFinding['verdict']
   readonly check: string
   readonly sentence: string | null
   readonly evidence: readonly Operation[]
@@ -60,7 +65,7 @@ function drawn(count: number, end: number): number[] {
 }
 
 /** Elle's list-append: every element is appended once, and every read shows a whole list. */
-export function listAppend({ prefix, settings }: ProbePlan, send: Send, recording: Recording): Model {
+export function listAppend({ prefix, settings }: ConsistencyTestPlan, send: Send, recording: Recording): Model {
   const active = Array.from({ length: Math.max(LIMITS.keysAtOnceMin, 2 * settings.clients) }, (_, key) => ({
     key,
     appends: 0,
@@ -147,7 +152,7 @@ function judgeLists(history: History): Verdict {
  * Jepsen's bank: a transfer expects the two balances that it has read, so every read of all accounts shows the same
  * sum.
  */
-export function bank({ prefix, settings }: ProbePlan, send: Send, recording: Recording): Model {
+export function bank({ prefix, settings }: ConsistencyTestPlan, send: Send, recording: Recording): Model {
   const accounts = Array.from({ length: BANK.accounts }, (_, account) => `${prefix}a${account}`)
   const put = (key: string, balance: number) => ({ kind: 'put', key, value: Buffer.from(String(balance)) }) as const
   const read = async (client: number): Promise<boolean> => {
@@ -212,9 +217,11 @@ export function findingOfModel(
   model: Model,
   history: History,
   isRead: boolean,
-): { finding: ProbeFinding; smallest: readonly Operation[] } {
+): { finding: ConsistencyTestFinding; smallest: readonly Operation[] } {
   const { verdict, check, sentence, evidence } = model.judge(history)
-  const drawing = timeline(evidence.slice(-PROBE_LIMITS.shownMax), null, LIMITS.columns).slice(-PROBE_LIMITS.shownMax)
+  const drawing = timeline(evidence.slice(-CONSISTENCY_TEST_LIMITS.shownMax), null, LIMITS.columns).slice(
+    -CONSISTENCY_TEST_LIMITS.shownMax,
+  )
   const finding = {
     verdict,
     check,

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { parseFromAgent } from '../../../contract/agent'
-import { PROBE_DEFAULTS, type ProbeNews } from '../../../contract/probe'
+import { CONSISTENCY_TEST_DEFAULTS, type ConsistencyTestEvent } from '../../../contract/probe'
 import { decodeCommand, decodeQuery, encodeReply, type Reply } from '../../../core/statemachine'
 import type { Operation, OperationClient } from '../../client'
 import { Prober } from './prober'
@@ -45,9 +45,9 @@ async function probe(n1: Pairs, n2: Pairs | null, ending: 'whole' | 'disturbed')
         )
       }),
   }
-  const told: ProbeNews[] = []
+  const told: ConsistencyTestEvent[] = []
   const plan = {
-    settings: { ...PROBE_DEFAULTS, consistency: 'eventual', clients: 1 },
+    settings: { ...CONSISTENCY_TEST_DEFAULTS, consistency: 'eventual', clients: 1 },
     prefix: 'p/',
     holders: ['n1', 'n2'],
     keepsSiblings: false,

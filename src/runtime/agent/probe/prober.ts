@@ -4,7 +4,7 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ToAgent } from '../../../contract/agent'
-import { PROBE_LIMITS, type ProbeNews, type ProbePlan } from '../../../contract/probe'
+import { CONSISTENCY_TEST_LIMITS, type ConsistencyTestEvent, type ConsistencyTestPlan } from '../../../contract/probe'
 import { transact, type OperationClient } from '../../client'
 import type { ConsoleChannel } from '../console-channel'
 import { holdersOf, ProbeClient } from './client'
@@ -41,7 +41,7 @@ type Ending = Extract<ToAgent, { kind: 'end-probe' }>['cluster']
 
 export class Prober {
   private readonly cluster: OperationClient
-  private readonly plan: ProbePlan
+  private readonly plan: ConsistencyTestPlan
   private readonly channel: ConsoleChannel
   private readonly beganMs = performance.now()
   private readonly recording = new Recording(() => this.elapsedMs())
@@ -49,7 +49,7 @@ export class Prober {
   private ending: Ending = 'whole'
   private readonly done: Promise<void>
 
-  constructor(cluster: OperationClient, plan: ProbePlan, channel: ConsoleChannel) {
+  constructor(cluster: OperationClient, plan: ConsistencyTestPlan, channel: ConsoleChannel) {
     this.cluster = cluster
     this.plan = plan
     this.channel = channel
@@ -67,7 +67,7 @@ export class Prober {
     void this.done.then(stopped)
   }
 
-  private tell(news: ProbeNews): void {
+  private tell(news: ConsistencyTestEvent): void {
     this.channel.send({ kind: 'probe-news', news })
   }
 
@@ -122,7 +122,9 @@ export class Prober {
     }
   }
 
-  private async tryTransactions(modelOf: (plan: ProbePlan, send: Send, recording: Recording) => Model): Promise<Tried> {
+  private async tryTransactions(
+    modelOf: (plan: ConsistencyTestPlan, send: Send, recording: Recording) => Model,
+  ): Promise<Tried> {
     const { cluster, plan, recording } = this
     const send: Send = (parts) =>
       transact(
@@ -168,7 +170,7 @@ export class Prober {
   /** Calls `step` at the rate of one client. `step` returns how many requests it has made. */
   private async load(client: number, step: (nowMs: number, isFirst: boolean) => Promise<number>): Promise<void> {
     const { seconds, clients, ratePerSecond } = this.plan.settings
-    const everyMs = (1_000 * clients) / Math.min(ratePerSecond, PROBE_LIMITS.requestsMax / seconds)
+    const everyMs = (1_000 * clients) / Math.min(ratePerSecond, CONSISTENCY_TEST_LIMITS.requestsMax / seconds)
     for (let dueMs = (everyMs * client) / clients; this.isLoading;) {
       const nowMs = this.elapsedMs()
       if (nowMs < dueMs) {
@@ -257,7 +259,7 @@ export class Prober {
   }
 
   private tellLines(file: 'history' | 'smallest', text: string): void {
-    for (let at = 0; at < text.length; at += PROBE_LIMITS.linesCharactersMax)
-      this.tell({ kind: 'lines', file, text: text.slice(at, at + PROBE_LIMITS.linesCharactersMax) })
+    for (let at = 0; at < text.length; at += CONSISTENCY_TEST_LIMITS.linesCharactersMax)
+      this.tell({ kind: 'lines', file, text: text.slice(at, at + CONSISTENCY_TEST_LIMITS.linesCharactersMax) })
   }
 }

@@ -1,5 +1,5 @@
 /** The history of a probe, in memory for the checker and as lines for `quorate check`. */
-import type { ProbeCounts } from '../../../contract/probe'
+import type { ConsistencyTestCounts } from '../../../contract/probe'
 import { HistoryRecorder, type History, type Operation, type Value } from '../../../core/checker'
 
 const COUNTED = { ok: 'ok', fail: 'failed', info: 'unknown' } as const
@@ -7,7 +7,7 @@ const COUNTED = { ok: 'ok', fail: 'failed', info: 'unknown' } as const
 export const NS_PER_MS = 1e6
 
 export class Recording {
-  readonly counts: ProbeCounts = { ok: 0, failed: 0, unknown: 0 }
+  readonly counts: ConsistencyTestCounts = { ok: 0, failed: 0, unknown: 0 }
   /** True once the last reads of a key could not be taken as final. */
   isOpen = false
   private readonly recorder = new HistoryRecorder()

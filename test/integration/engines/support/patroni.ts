@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import type { Target } from '../../../../src/contract/engines'
 import { present } from '../../../../src/core/base'
-import { orAfter } from '../../../../src/main/console/time/or-after'
+import { withTimeoutOr } from '../../../../src/main/console/time/or-after'
 import { EtcdTestCluster, type EtcdFiles } from '../../support/etcd-cluster'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
@@ -167,7 +167,7 @@ export class PatroniCluster {
         () => false,
       )
     return (
-      await Promise.all([...this.#ports.keys()].map((name) => orAfter(commits(name), WRITE_TIMEOUT_MS, false)))
+      await Promise.all([...this.#ports.keys()].map((name) => withTimeoutOr(commits(name), WRITE_TIMEOUT_MS, false)))
     ).includes(true)
   }
 

@@ -1,7 +1,7 @@
 /** A real engine attached to a real console, as a window sees it. */
 import type { Target } from '../../../../src/contract/engines'
 import type { ClusterView } from '../../../../src/contract/clusters'
-import { inWords } from '../../../../src/main/console/words'
+import { formatInEnglish } from '../../../../src/main/console/words'
 import { startConsole, value } from '../../support/console'
 import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'
@@ -40,7 +40,7 @@ export async function watch(target: Target) {
   }
   const see = async (): Promise<Seen> => {
     const view = value(await client.call('clusters.view', { clusterId }))
-    return { ...view, sentence: inWords(view.derivation.sentence) }
+    return { ...view, sentence: formatInEnglish(view.derivation.sentence) }
   }
   const alerts = async () => value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 1_000 }))
   /** Waits for a condition. If it never holds, the error tells what was seen last. */
@@ -56,7 +56,7 @@ export async function watch(target: Target) {
         [
           `Never seen: ${what}.`,
           sentence,
-          ...derivation.issues.map((issue) => inWords(issue.sentence)),
+          ...derivation.issues.map((issue) => formatInEnglish(issue.sentence)),
           ...moment.observations.flatMap(({ reason }) => reason ?? []),
         ].join('\n'),
         { cause: error },

@@ -1,33 +1,33 @@
-/** What one round has learned of a member, in etcd's own terms. */
+/** The result of one poll of a member, in etcd's own terms. */
 import type { RaftStatus } from './progress'
 import type { EtcdMember, EtcdStatus } from './protocol'
-import type { Health } from './vitals'
+import type { ScrapeResult } from './vitals'
 
-/** The answer to Status. Only one that was made from the HTTP pages has nulls. */
+/** The Status response. It has nulls only if it was reconstructed from the HTTP endpoints. */
 export interface MemberStatus extends Omit<EtcdStatus, 'header' | 'leader' | 'raftTerm'> {
   readonly header: { readonly cluster_id: string | null; readonly member_id: string }
-  /** Null: it has a leader, and does not name it. */
+  /** Null if the member has a leader but does not report its ID. */
   readonly leader: string | null
   readonly raftTerm: bigint | null
 }
 
-/** Why a member that is alive refuses Status: the user lacks the role root, or no token is to be had. */
-export type StatusRefusal = 'status-denied' | 'no-token'
+/** Why a live member rejects Status: the user lacks the root role, or no token can be obtained. */
+export type StatusAuthFailure = 'status-denied' | 'no-token'
 
-export interface EtcdAnswer {
+export interface EtcdResponse {
   readonly status: MemberStatus
-  /** Null if it did not tell: a learner refuses to. */
+  /** Null if MemberList failed. A learner always rejects it. */
   readonly members: readonly EtcdMember[] | null
-  /** From /debug/vars, where it was asked and answered. */
+  /** Raft status from /debug/vars; null if it was not requested or the request failed. */
   readonly raft: RaftStatus | null
   readonly rttMs: number
-  /** From /metrics. */
-  readonly health?: Health
-  readonly refusal?: StatusRefusal
-  /** Neither Status nor /health has shown which alarms are raised. */
+  /** The latest scrape of /metrics. */
+  readonly health?: ScrapeResult
+  readonly refusal?: StatusAuthFailure
+  /** True if neither Status nor /health has reported which alarms are active. */
   readonly areAlarmsUnknown?: boolean
-  /** The ids of members that have made no progress for seconds. */
+  /** IDs of members that have made no progress for several seconds. */
   readonly stalled?: ReadonlySet<string>
-  /** The port at which /metrics was asked for in vain. */
+  /** The port at which the /metrics request failed. */
   readonly portWithoutMetrics?: string
 }

@@ -1,63 +1,63 @@
-/** One round of questions to one member, at its own endpoint. */
+/** Polls one etcd member at its own endpoint. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Access, AskOutcome, Member } from '../engine'
-import { orAfter } from '../../time/or-after'
-import { memberAt, type KnownMember } from '../membership'
-import { everyFewRounds } from '../paced'
+import type { ConnectionConfig, PollResult, MemberClient } from '../engine'
+import { withTimeoutOr } from '../../time/or-after'
+import { findMemberByAddress, type KnownMember } from '../membership'
+import { createRefreshSchedule } from '../paced'
 import { timed } from '../said'
-import { Stalls } from '../stalls'
-import { examineTransport, explain } from '../transport'
-import type { Trouble } from '../trouble'
-import type { EtcdAnswer, StatusRefusal } from './answer'
-import { behindIn } from './availability'
+import { StallDetector } from '../stalls'
+import { testTransport, diagnoseFailure } from '../transport'
+import type { ConnectionError } from '../trouble'
+import type { EtcdResponse, StatusAuthFailure } from './answer'
+import { laggingIndexes } from './availability'
 import { ETCD } from './description'
 import { EtcdEndpoint, type CallOutcome } from './endpoint'
-import { fromGrpc, isStaleToken, refusalOf, withoutStatus } from './failure'
-import { alarmsInHealth, statusFromPages } from './fallback'
-import { DIAGNOSIS_EVERY_MS, TIMEOUTS_UNTIL_REDIAL } from './limits'
-import { answerOf } from './observation'
-import { MemberPages } from './pages'
+import { classifyGrpcError, isStaleToken, statusAuthFailureOf, statusUnavailableError } from './failure'
+import { parseHealthAlarms, statusFromHttpEndpoints } from './fallback'
+import { DIAGNOSIS_INTERVAL_MS, TIMEOUTS_BEFORE_RECONNECT } from './limits'
+import { buildMemberResponse } from './observation'
+import { MemberHttpEndpoints } from './pages'
 import { parseDebugVars, type RaftStatus } from './progress'
 import { NO_LEADER, type EtcdStatus, type MemberList } from './protocol'
 import { TokenHolder } from './token'
-import { VitalsReader } from './vitals'
+import { MetricsScraper } from './vitals'
 
 export type ReadOutcome =
-  | { readonly ok: true; readonly answer: EtcdAnswer }
-  | { readonly ok: false; readonly trouble: Trouble }
+  | { readonly ok: true; readonly answer: EtcdResponse }
+  | { readonly ok: false; readonly trouble: ConnectionError }
 
 type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
 
-/** The share of the rest of a round that waiting for a token, or for the first metrics, may take. */
-const WAIT_SHARE = 0.6
-const shareOf = (deadlineMs: number): number => WAIT_SHARE * (deadlineMs - Date.now())
+/** The fraction of the remaining poll time that may be spent waiting for a token or for the first scrape. */
+const WAIT_FRACTION = 0.6
+const waitBudgetMs = (deadlineMs: number): number => WAIT_FRACTION * (deadlineMs - Date.now())
 
-export class EtcdMemberConnection implements Member {
+export class EtcdMemberConnection implements MemberClient {
   readonly channel: EtcdEndpoint
-  readonly #access: Access
+  readonly #access: ConnectionConfig
   readonly #token: TokenHolder
-  readonly #pages: MemberPages
-  readonly #vitals: VitalsReader
-  readonly #stalls = new Stalls()
-  readonly #areVitalsDue = everyFewRounds()
-  readonly #areAlarmsDue = everyFewRounds()
-  readonly #areMembersDue = everyFewRounds('rarely')
-  /** The list of the last round; null if that round gave none. */
-  #members: EtcdAnswer['members'] = null
+  readonly #http: MemberHttpEndpoints
+  readonly #scraper: MetricsScraper
+  readonly #stalls = new StallDetector()
+  readonly #isScrapeDue = createRefreshSchedule()
+  readonly #areAlarmsDue = createRefreshSchedule()
+  readonly #areMembersDue = createRefreshSchedule('rarely')
+  /** The member list from the last poll; null if that poll returned none. */
+  #members: EtcdResponse['members'] = null
   #clusterId: string | null = null
-  /** From /health; null if it has not shown them. */
+  /** Alarms from /health; null if it has not reported them. */
   #alarms: readonly string[] | null = null
-  #hasAnswered = false
-  #diagnosis: { readonly about: string; readonly trouble: Trouble; readonly atMs: number } | null = null
-  #diagnosing: Promise<Trouble> | null = null
-  #timeoutsInARow = 0
+  #hasResponded = false
+  #diagnosis: { readonly about: string; readonly trouble: ConnectionError; readonly atMs: number } | null = null
+  #diagnosing: Promise<ConnectionError> | null = null
+  #consecutiveTimeouts = 0
 
-  constructor(endpoint: string, access: Access) {
+  constructor(endpoint: string, access: ConnectionConfig) {
     this.channel = new EtcdEndpoint(endpoint, access)
     this.#access = access
     this.#token = new TokenHolder(this.channel, access)
-    this.#pages = new MemberPages(endpoint, access)
-    this.#vitals = new VitalsReader(this.#pages)
+    this.#http = new MemberHttpEndpoints(endpoint, access)
+    this.#scraper = new MetricsScraper(this.#http)
   }
 
   get token(): TokenHolder {
@@ -66,83 +66,87 @@ export class EtcdMemberConnection implements Member {
 
   close(): void {
     this.channel.close()
-    this.#vitals.close()
+    this.#scraper.close()
   }
 
-  async ask(timeoutMs: number, known: readonly KnownMember[] = []): Promise<AskOutcome> {
-    const [before, deadlineMs] = [this.#members, Date.now() + timeoutMs]
+  async poll(timeoutMs: number, known: readonly KnownMember[] = []): Promise<PollResult> {
+    const [previousMembers, deadlineMs] = [this.#members, Date.now() + timeoutMs]
     const read = await this.read(timeoutMs, known)
     this.#members = read.ok ? read.answer.members : null
     if (!read.ok) {
-      this.#vitals.forget('not-measured')
-      this.#stalls.forget()
+      this.#scraper.reset('not-measured')
+      this.#stalls.reset()
       return read
     }
-    if (this.#areVitalsDue()) void this.#vitals.refresh()
-    // A single look needs the quota from the first reading, and the signs of life of peers from the second.
-    if (this.#vitals.readings < 2) await orAfter(this.#vitals.refresh(), shareOf(deadlineMs), undefined)
-    const measured = { ...read.answer, health: this.#vitals.latest }
-    const { ids: stalled, recheckInMs } = this.#stalls.after(behindIn(measured), performance.now())
-    const againInMs = this.#hasAnswered ? recheckInMs : 0
-    this.#hasAnswered = true
+    if (this.#isScrapeDue()) void this.#scraper.refresh()
+    // A one-shot check needs the quota from the first scrape and peer liveness from the second.
+    if (this.#scraper.scrapeCount < 2) await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)
+    const measured = { ...read.answer, health: this.#scraper.latest }
+    const { ids: stalled, recheckInMs } = this.#stalls.update(laggingIndexes(measured), performance.now())
+    const repollInMs = this.#hasResponded ? recheckInMs : 0
+    this.#hasResponded = true
     return {
       ok: true,
       answer: {
-        ...answerOf(
-          { ...measured, stalled, ...(this.#vitals.hasFailed && { portWithoutMetrics: this.#pages.port }) },
+        ...buildMemberResponse(
+          { ...measured, stalled, ...(this.#scraper.hasFailed && { portWithoutMetrics: this.#http.port }) },
           known,
         ),
-        ...(before !== null && before === this.#members && { repeatsMembers: true }),
-        ...(againInMs !== null && { moreToTell: delay(againInMs) }),
+        ...(previousMembers !== null && previousMembers === this.#members && { repeatsMembers: true }),
+        ...(repollInMs !== null && { moreToTell: delay(repollInMs) }),
       },
     }
   }
 
-  /** In etcd's own words. */
+  /** Queries the member and returns the response in etcd's own terms. */
   async read(timeoutMs: number, known: readonly KnownMember[] = []): Promise<ReadOutcome> {
     const deadlineMs = Date.now() + timeoutMs
     this.#token.known = known
-    const held = await this.#token.get(Date.now() + shareOf(deadlineMs))
-    if (held.kind === 'rejected') return { ok: false, trouble: held.trouble }
+    const tokenState = await this.#token.get(Date.now() + waitBudgetMs(deadlineMs))
+    if (tokenState.kind === 'rejected') return { ok: false, trouble: tokenState.trouble }
     const { status, rttMs } = await this.#timedStatus(deadlineMs)
     if (!status.ok) {
-      const refusal = refusalOf(status.error, this.#access.auth !== null)
+      const refusal = statusAuthFailureOf(status.error, this.#access.auth !== null)
       if (refusal !== null) return this.#readWithoutStatus(refusal, rttMs, deadlineMs, known)
-      const trouble = await this.#troubleOf(status, timeoutMs, deadlineMs)
-      this.#countTimeout(trouble)
-      return { ok: false, trouble }
+      const failure = await this.#classifyFailure(status, timeoutMs, deadlineMs)
+      this.#countTimeout(failure)
+      return { ok: false, trouble: failure }
     }
-    this.#timeoutsInARow = 0
+    this.#consecutiveTimeouts = 0
     const { leader, header, raftTerm } = status.value
     this.#clusterId = header.cluster_id
-    this.#pages.memberId = header.member_id
-    const follows = leader !== NO_LEADER && leader !== header.member_id
-    const repeated = !this.#areMembersDue(known, header.member_id, leader, raftTerm) && follows ? this.#members : null
+    this.#http.memberId = header.member_id
+    const isFollower = leader !== NO_LEADER && leader !== header.member_id
+    const cachedMembers =
+      !this.#areMembersDue(known, header.member_id, leader, raftTerm) && isFollower ? this.#members : null
     const [members, raft] = await Promise.all([
-      repeated ?? this.#listMembers(deadlineMs).then((list) => list?.members ?? null),
-      follows ? null : this.#readRaft(deadlineMs),
+      cachedMembers ?? this.#listMembers(deadlineMs).then((list) => list?.members ?? null),
+      isFollower ? null : this.#readRaft(deadlineMs),
     ])
     this.#diagnosis = null
     return { ok: true, answer: { status: status.value, members, raft, rttMs } }
   }
 
-  /** The refusal shows that the member is alive, and its pages need no user. */
+  /**
+   * Falls back to the HTTP endpoints, which need no authentication. The rejection of Status proves that the member is
+   * alive.
+   */
   async #readWithoutStatus(
-    refusal: StatusRefusal,
+    refusal: StatusAuthFailure,
     rttMs: number,
     deadlineMs: number,
     known: readonly KnownMember[],
   ): Promise<ReadOutcome> {
     const { endpoint } = this.channel
-    this.#timeoutsInARow = 0
+    this.#consecutiveTimeouts = 0
     const list = await this.#listMembers(deadlineMs)
     this.#clusterId = list?.header?.cluster_id ?? this.#clusterId
-    this.#pages.memberId = list?.header?.member_id ?? memberAt(known, endpoint)?.id ?? null
-    await orAfter(this.#vitals.refresh(), shareOf(deadlineMs), undefined)
+    this.#http.memberId = list?.header?.member_id ?? findMemberByAddress(known, endpoint)?.id ?? null
+    await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)
     const [raft] = await Promise.all([this.#readRaft(deadlineMs), this.#readAlarms(deadlineMs)])
-    const { metrics } = this.#vitals.latest
-    const status = metrics && statusFromPages(metrics, raft, this.#clusterId, this.#alarms ?? [])
-    if (status === null) return { ok: false, trouble: withoutStatus(endpoint, refusal) }
+    const { metrics } = this.#scraper.latest
+    const status = metrics && statusFromHttpEndpoints(metrics, raft, this.#clusterId, this.#alarms ?? [])
+    if (status === null) return { ok: false, trouble: statusUnavailableError(endpoint, refusal) }
     return {
       ok: true,
       answer: { status, members: list?.members ?? null, raft, rttMs, refusal, areAlarmsUnknown: this.#alarms === null },
@@ -150,16 +154,16 @@ export class EtcdMemberConnection implements Member {
   }
 
   async #readAlarms(deadlineMs: number): Promise<void> {
-    if (!this.#areAlarmsDue(this.#vitals.readings)) return
-    this.#alarms = alarmsInHealth(
-      (await this.#pages.read('/health?serializable=true', deadlineMs - Date.now()))?.text ?? '',
+    if (!this.#areAlarmsDue(this.#scraper.scrapeCount)) return
+    this.#alarms = parseHealthAlarms(
+      (await this.#http.tryGet('/health?serializable=true', deadlineMs - Date.now()))?.text ?? '',
     )
   }
 
-  /** Behind a load balancer the page may come from another member. */
+  /** Reads /debug/vars. Discards a response from another member, which a load balancer may return. */
   async #readRaft(deadlineMs: number): Promise<RaftStatus | null> {
-    const raft = parseDebugVars((await this.#pages.read('/debug/vars', deadlineMs - Date.now()))?.text ?? '')
-    const { memberId } = this.#pages
+    const raft = parseDebugVars((await this.#http.tryGet('/debug/vars', deadlineMs - Date.now()))?.text ?? '')
+    const { memberId } = this.#http
     return memberId === null || (raft?.id ?? memberId) === memberId ? raft : null
   }
 
@@ -168,23 +172,23 @@ export class EtcdMemberConnection implements Member {
     return listed.ok ? listed.value : null
   }
 
-  #countTimeout(trouble: Trouble): void {
-    this.#timeoutsInARow = trouble.reachability === 'timeout' ? this.#timeoutsInARow + 1 : 0
-    if (this.#timeoutsInARow < TIMEOUTS_UNTIL_REDIAL) return
-    this.#timeoutsInARow = 0
-    this.channel.redial()
+  #countTimeout(failure: ConnectionError): void {
+    this.#consecutiveTimeouts = failure.reachability === 'timeout' ? this.#consecutiveTimeouts + 1 : 0
+    if (this.#consecutiveTimeouts < TIMEOUTS_BEFORE_RECONNECT) return
+    this.#consecutiveTimeouts = 0
+    this.channel.reconnect()
   }
 
-  /** `rttMs` is the duration of one call on a standing connection, without any login. */
+  /** Calls Status. `rttMs` is the duration of one call on an established connection, excluding authentication. */
   async #timedStatus(
     deadlineMs: number,
   ): Promise<{ readonly status: CallOutcome<EtcdStatus>; readonly rttMs: number }> {
     let rttMs = 0
     const call = async (token: string | null): Promise<CallOutcome<EtcdStatus>> => {
-      const stood = this.channel.connected
-      const answer = await timed(() => this.channel.status(token, deadlineMs))
-      rttMs = answer.rttMs
-      return stood || !this.channel.connected ? answer.value : call(token)
+      const wasConnected = this.channel.connected
+      const response = await timed(() => this.channel.status(token, deadlineMs))
+      rttMs = response.rttMs
+      return wasConnected || !this.channel.connected ? response.value : call(token)
     }
     return { status: await this.#withToken(call, deadlineMs), rttMs }
   }
@@ -197,31 +201,38 @@ export class EtcdMemberConnection implements Member {
     const token = state.kind === 'held' ? state.token : null
     const first = await call(token)
     if (first.ok || token === null || !isStaleToken(first.error)) return first
-    this.#token.drop(token)
-    const renewed = await this.#token.get(Date.now() + shareOf(deadlineMs))
+    this.#token.invalidate(token)
+    const renewed = await this.#token.get(Date.now() + waitBudgetMs(deadlineMs))
     return renewed.kind === 'held' ? call(renewed.token) : first
   }
 
   /**
-   * A failure whose text says too little is looked into; what is found in time is told now, else with the next round.
+   * Classifies a failed call. An ambiguous error starts a diagnosis, whose result is reported now if it arrives in time
+   * and otherwise with the next poll.
    */
-  async #troubleOf(outcome: FailedStatus, timeoutMs: number, deadlineMs: number): Promise<Trouble> {
-    const { vague, ...trouble } = fromGrpc(this.channel.endpoint, outcome.error, 'status', timeoutMs)
-    if (!vague) return trouble
-    const about = outcome.error.details
+  async #classifyFailure(outcome: FailedStatus, timeoutMs: number, deadlineMs: number): Promise<ConnectionError> {
+    const { vague: isAmbiguous, ...failure } = classifyGrpcError(
+      this.channel.endpoint,
+      outcome.error,
+      'status',
+      timeoutMs,
+    )
+    if (!isAmbiguous) return failure
+    const errorDetails = outcome.error.details
     const now = Date.now()
     const known = this.#diagnosis
-    if (known !== null && known.about === about && Math.abs(now - known.atMs) < DIAGNOSIS_EVERY_MS) return known.trouble
-    this.#diagnosing ??= this.#diagnose(about, trouble, timeoutMs).finally(() => {
+    if (known !== null && known.about === errorDetails && Math.abs(now - known.atMs) < DIAGNOSIS_INTERVAL_MS)
+      return known.trouble
+    this.#diagnosing ??= this.#diagnose(errorDetails, failure, timeoutMs).finally(() => {
       this.#diagnosing = null
     })
-    return orAfter(this.#diagnosing, deadlineMs - now, trouble)
+    return withTimeoutOr(this.#diagnosing, deadlineMs - now, failure)
   }
 
-  async #diagnose(about: string, grpc: Trouble, timeoutMs: number): Promise<Trouble> {
+  async #diagnose(errorDetails: string, grpc: ConnectionError, timeoutMs: number): Promise<ConnectionError> {
     const { endpoint } = this.channel
-    const trouble = explain(ETCD, endpoint, await examineTransport(ETCD, endpoint, this.#access, timeoutMs), grpc)
-    this.#diagnosis = { about, trouble, atMs: Date.now() }
-    return trouble
+    const failure = diagnoseFailure(ETCD, endpoint, await testTransport(ETCD, endpoint, this.#access, timeoutMs), grpc)
+    this.#diagnosis = { about: errorDetails, trouble: failure, atMs: Date.now() }
+    return failure
   }
 }

@@ -1,4 +1,4 @@
-import type { AtHand } from '../at-hand'
+import type { EngineDiscovery } from '../at-hand'
 
 const FLAGS = {
   endpoints: 'address',
@@ -9,10 +9,10 @@ const FLAGS = {
   password: 'password',
 }
 const SWITCHES = { 'insecure-skip-tls-verify': 'insecure' }
-const named = (table: Readonly<Record<string, string>>, nameOf: (flag: string) => string) =>
+const mapKeys = (table: Readonly<Record<string, string>>, nameOf: (flag: string) => string) =>
   Object.fromEntries(Object.entries(table).map(([flag, meaning]) => [nameOf(flag), meaning]))
 
-export const AT_HAND: AtHand = {
+export const DISCOVERY: EngineDiscovery = {
   traces: {
     programs: ['etcd'],
     files: ['/etc/default/etcd', '/etc/etcd/*.conf', '/etc/etcd/*.yml', '/etc/etcd/*.yaml'],
@@ -20,9 +20,9 @@ export const AT_HAND: AtHand = {
   },
   tool: {
     programs: ['etcdctl'],
-    flags: named(FLAGS, (flag) => `--${flag}`),
-    switches: named(SWITCHES, (flag) => `--${flag}`),
-    // Each flag is a variable too.
-    variables: named({ ...FLAGS, ...SWITCHES }, (flag) => `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`),
+    flags: mapKeys(FLAGS, (flag) => `--${flag}`),
+    switches: mapKeys(SWITCHES, (flag) => `--${flag}`),
+    // Each flag also has an environment variable.
+    variables: mapKeys({ ...FLAGS, ...SWITCHES }, (flag) => `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`),
   },
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import type { EtcdAnswer, MemberStatus } from './answer'
-import { availabilityOf, behindIn } from './availability'
-import { alarmsInHealth } from './fallback'
+import type { EtcdResponse, MemberStatus } from './answer'
+import { availabilityOf, laggingIndexes } from './availability'
+import { parseHealthAlarms } from './fallback'
 import { parseMetrics, peerStatusOf } from './metrics'
-import { answerOf } from './observation'
+import { buildMemberResponse } from './observation'
 import type { RaftStatus } from './progress'
 
 const STATUS: MemberStatus = {
@@ -32,14 +32,14 @@ const raftWith = (own: bigint, other: bigint, state = 'StateReplicate'): RaftSta
   progress: { a: { match: own, next: 0n, state }, b: { match: other, next: 0n, state } },
 })
 const healthOf = (text: string, peerStatus = {}) => ({ vitals: {}, metrics: parseMetrics(text), peerStatus })
-const answer = (status: Partial<MemberStatus> = {}, change: Partial<EtcdAnswer> = {}): EtcdAnswer => ({
+const answer = (status: Partial<MemberStatus> = {}, change: Partial<EtcdResponse> = {}): EtcdResponse => ({
   status: { ...STATUS, ...status },
   members: ['a', 'b'].map(memberOf),
   raft: raftWith(12n, 12n),
   rttMs: 1,
   ...change,
 })
-const rulesIn = (each: EtcdAnswer): string[] => availabilityOf(each).readings.map(({ rule }) => rule)
+const rulesIn = (each: EtcdResponse): string[] => availabilityOf(each).readings.map(({ rule }) => rule)
 
 test('a database at its quota stops writes before the alarm, on a follower too', () => {
   const health = healthOf('etcd_server_quota_backend_bytes 20736')
@@ -58,7 +58,7 @@ test('a gap of more than 5,000 entries refuses writes at the leader, and is a wa
 })
 
 test('who has entries to process', () => {
-  const behind = (change: Partial<EtcdAnswer>) => Object.fromEntries(behindIn(answer({}, change)))
+  const behind = (change: Partial<EtcdResponse>) => Object.fromEntries(laggingIndexes(answer({}, change)))
   expect(behind({})).toEqual({})
   expect(behind({ raft: raftWith(13n, 11n) })).toEqual({ a: 12n, b: 11n })
   expect(behind({ raft: raftWith(12n, 11n), health: healthOf('', { b: 'down' }) })).toEqual({})
@@ -83,7 +83,7 @@ test('a stalled leader refuses writes unless it is deposed, and a stalled follow
 })
 
 test('writes are in doubt if /health hides an alarm', () => {
-  expect(['{"health":"true"}', '{"health":"false"}', ''].map(alarmsInHealth)).toEqual([[], null, null])
+  expect(['{"health":"true"}', '{"health":"false"}', ''].map(parseHealthAlarms)).toEqual([[], null, null])
   expect(availabilityOf(answer({}, { areAlarmsUnknown: true })).writesInDoubt).toBe('etcd.alarms-unknown')
 })
 
@@ -102,7 +102,7 @@ etcd_network_peer_received_bytes_total{From="c"} 500
 
 test('a member that never started is down and named, and a removed peer is left out', () => {
   const members = [memberOf('a'), { ...memberOf('b'), name: '', clientURLs: [] }]
-  const { said } = answerOf(answer({}, { members, health: healthOf('', { gone: 'down' }) }))
+  const { said } = buildMemberResponse(answer({}, { members, health: healthOf('', { gone: 'down' }) }))
   expect([said.peerStatus, said.readings]).toEqual([
     { b: 'down' },
     [{ rule: 'etcd.member-unstarted', about: null, subject: 'b' }],
@@ -111,6 +111,6 @@ test('a member that never started is down and named, and a removed peer is left 
 
 test('a leader that hands over marks the switchover as planned', () => {
   const handingTo = (leadtransferee: string) =>
-    answerOf(answer({}, { raft: { ...raftWith(12n, 12n), leadtransferee } })).said.isSwitchingOver
+    buildMemberResponse(answer({}, { raft: { ...raftWith(12n, 12n), leadtransferee } })).said.isSwitchingOver
   expect([handingTo('0'), handingTo('b')]).toEqual([undefined, true])
 })

@@ -1,31 +1,40 @@
-/** Why a member refuses writes although it has a leader, and which voters do not count. Pure. */
+/**
+ * Determines why a member rejects writes although it has a leader, and which voters do not count toward the quorum.
+ * Pure.
+ */
 import type { EngineRuleCode, GroupObservation, Ineligibility, Reading } from '../../../../core/observation'
-import type { EtcdAnswer } from './answer'
+import type { EtcdResponse } from './answer'
 import { NO_LEADER, type EtcdMember } from './protocol'
 
-/** A member takes no proposal while it has more than this many committed entries to apply (etcdserver/v3_server.go). */
+/**
+ * A member rejects proposals while it has more than this many committed entries left to apply
+ * (etcdserver/v3_server.go).
+ */
 const APPLY_GAP_MAX = 5_000n
-/** What the smallest Put is charged against the quota (storage/quota.go). */
+/** The quota cost of the smallest Put (storage/quota.go). */
 const PUT_BYTES_MIN = 256n
 
 /** A member publishes its name and client URLs when it first joins. */
 export const isUnstarted = ({ name, clientURLs }: EtcdMember): boolean => name === '' && clientURLs.length === 0
 
-/** Null if it is not known, or switched off. Status has it from 3.6 on. */
-export const quotaOf = ({ status, health }: EtcdAnswer): bigint | null => {
+/** Returns the backend quota in bytes, or null if it is unknown or disabled. Status includes it since 3.6. */
+export const backendQuotaOf = ({ status, health }: EtcdResponse): bigint | null => {
   const quota = status.dbSizeQuota === 0n ? BigInt(Math.ceil(health?.metrics?.quotaBytes ?? 0)) : status.dbSizeQuota
   return quota > 0n ? quota : null
 }
 
-/** While its disk hangs, a deposed leader still names itself in Status. Raft's own state moves on. */
-const leads = ({ status, raft }: EtcdAnswer): boolean =>
+/** Checks the Raft state too: while its disk hangs, a deposed leader still reports itself as leader in Status. */
+const isLeader = ({ status, raft }: EtcdResponse): boolean =>
   status.leader === status.header.member_id && (raft === null || raft.raftState === 'StateLeader')
 
-/** The log index of each member that has entries to process: its own applied index, and the match index of voters. */
-export function behindIn(answer: EtcdAnswer): ReadonlyMap<string, bigint> {
+/**
+ * Returns the log index of each member with entries left to process: the applied index for this member, the match index
+ * for other voters.
+ */
+export function laggingIndexes(response: EtcdResponse): ReadonlyMap<string, bigint> {
   const {
     status: {
-      header: { member_id: own },
+      header: { member_id: ownId },
       raftIndex,
       raftAppliedIndex,
       leader,
@@ -33,40 +42,41 @@ export function behindIn(answer: EtcdAnswer): ReadonlyMap<string, bigint> {
     raft,
     members,
     health,
-  } = answer
-  // From 3.6 on the leader's match index moves only once its disk has the entry, so proposals are the only sign.
+  } = response
+  // Since 3.6 the leader's match index advances only after the entry is on its disk, so pending proposals are the only
+  // evidence.
   const hasProposals = (health?.metrics?.pending ?? 0) > 0 && health?.metrics?.applied === Number(raftAppliedIndex)
   const hasEntries =
     raftIndex > raftAppliedIndex ||
-    (leads(answer) && (hasProposals || (raft?.progress[own]?.match ?? 0n) > raftAppliedIndex))
-  const behind = new Map(hasEntries && leader !== NO_LEADER ? [[own, raftAppliedIndex]] : [])
-  for (const member of leads(answer) ? (members ?? []) : []) {
+    (isLeader(response) && (hasProposals || (raft?.progress[ownId]?.match ?? 0n) > raftAppliedIndex))
+  const lagging = new Map(hasEntries && leader !== NO_LEADER ? [[ownId, raftAppliedIndex]] : [])
+  for (const member of isLeader(response) ? (members ?? []) : []) {
     const match = raft?.progress[member.ID]?.match ?? raftIndex
-    const isAway = member.isLearner || isUnstarted(member) || health?.peerStatus[member.ID] === 'down'
-    if (member.ID !== own && !isAway && match < raftIndex) behind.set(member.ID, match)
+    const isExcluded = member.isLearner || isUnstarted(member) || health?.peerStatus[member.ID] === 'down'
+    if (member.ID !== ownId && !isExcluded && match < raftIndex) lagging.set(member.ID, match)
   }
-  return behind
+  return lagging
 }
 
 type Availability = Pick<GroupObservation, 'writesRefused' | 'writesInDoubt' | 'ineligible'>
 
-export function availabilityOf(answer: EtcdAnswer): Availability & { readonly readings: readonly Reading[] } {
-  const { status, raft, stalled = new Set() } = answer
-  const own = status.header.member_id
+export function availabilityOf(response: EtcdResponse): Availability & { readonly readings: readonly Reading[] } {
+  const { status, raft, stalled = new Set() } = response
+  const ownId = status.header.member_id
   const blocked: EngineRuleCode | null =
     status.raftIndex - status.raftAppliedIndex > APPLY_GAP_MAX
       ? 'etcd.too-many-requests'
-      : stalled.has(own)
+      : stalled.has(ownId)
         ? 'etcd.leader-stalled'
         : null
-  const writesRefused = leads(answer) ? blocked : null
-  const isInDoubt = leads(answer) && answer.areAlarmsUnknown === true
-  // Every member checks its quota when it applies a write, and raises the alarm for all.
+  const writesRefused = isLeader(response) ? blocked : null
+  const isInDoubt = isLeader(response) && response.areAlarmsUnknown === true
+  // Every member checks its quota when it applies a write, and raises the alarm for the whole cluster.
   const isFull =
-    status.dbSize + PUT_BYTES_MIN >= (quotaOf(answer) ?? Infinity) &&
+    status.dbSize + PUT_BYTES_MIN >= (backendQuotaOf(response) ?? Infinity) &&
     !status.errors.some((error) => error.includes('NOSPACE'))
   const ineligible = [...stalled]
-    .filter((id) => id !== own)
+    .filter((id) => id !== ownId)
     .map((memberId): Ineligibility =>
       raft?.progress[memberId]?.state === 'StateSnapshot'
         ? { memberId, reason: 'syncing', setting: 'StateSnapshot' }

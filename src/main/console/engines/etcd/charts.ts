@@ -46,7 +46,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
   'snapshot-taken-at',
 ]
 
-export const chartedIn = ({
+export const chartValues = ({
   keys,
   watchers,
   committed,

@@ -1,12 +1,12 @@
-import type { Expected } from '../engine'
+import type { EngineSpec } from '../engine'
 import { CHARTS } from './charts'
-import { EXPORTED } from './exported'
+import { PROMETHEUS_SERIES } from './exported'
 import { RULES } from './rules'
 
 export const CANARY_KEY = 'quorate/canary'
 export const HTTP_PORT = 'http-port'
 
-export const ETCD: Expected = {
+export const ETCD: EngineSpec = {
   id: 'etcd',
   name: 'etcd',
   tls: { scheme: 'etcds' },
@@ -15,7 +15,7 @@ export const ETCD: Expected = {
   greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ },
   needsPassword: true,
   rules: RULES,
-  exported: EXPORTED,
+  exported: PROMETHEUS_SERIES,
   options: [
     {
       name: HTTP_PORT,
@@ -39,5 +39,5 @@ export const ETCD: Expected = {
   ],
   metrics: CHARTS,
   canaryTarget: CANARY_KEY,
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

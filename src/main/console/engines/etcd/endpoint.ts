@@ -1,4 +1,4 @@
-/** One member's channel: every call has its own deadline, and a dead member holds up nobody else. */
+/** The gRPC channel to one member. Every call has its own deadline, so a dead member does not block the others. */
 import {
   Client,
   connectivityState,
@@ -12,8 +12,8 @@ import {
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../core/base'
 import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
-import type { Access } from '../engine'
-import { ANSWER_BYTES_MAX } from '../limits'
+import type { ConnectionConfig } from '../engine'
+import { POLL_RESPONSE_BYTES_MAX } from '../limits'
 import type { TlsMaterial } from '../pem'
 import type { Tunnel } from '../ports'
 import { splitEndpoint } from '../transport'
@@ -32,7 +32,7 @@ export type CallOutcome<Value> =
   | { readonly ok: false; readonly error: ServiceError }
 
 const CHANNEL_OPTIONS: ChannelOptions = {
-  // A member is dialled directly: no proxy from the environment, no sharing of connections, no retries behind our back.
+  // Connect directly: no proxy from the environment, no shared subchannels, no implicit retries.
   'grpc.enable_http_proxy': 0,
   'grpc.use_local_subchannel_pool': 1,
   'grpc.enable_retries': 0,
@@ -42,7 +42,7 @@ const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MS_MAX,
   'grpc.keepalive_time_ms': KEEPALIVE_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
-  'grpc.max_receive_message_length': ANSWER_BYTES_MAX,
+  'grpc.max_receive_message_length': POLL_RESPONSE_BYTES_MAX,
 }
 
 function channelCredentials(tls: TlsMaterial | null) {
@@ -57,24 +57,25 @@ export class EtcdEndpoint {
   readonly #tunnel: Tunnel | null
   #client: Client
 
-  constructor(endpoint: string, { tls, tunnel }: Pick<Access, 'tls' | 'tunnel'>) {
+  constructor(endpoint: string, { tls, tunnel }: Pick<ConnectionConfig, 'tls' | 'tunnel'>) {
     this.endpoint = endpoint
     this.#tls = tls
     this.#tunnel = tunnel
-    this.#client = this.#dial()
+    this.#client = this.#createClient()
   }
 
-  #dial(): Client {
-    const given = this.#tls?.serverName ?? null
-    // gRPC takes every socket file for "localhost": the member's own name is verified and told to it all the same.
-    const name = given ?? (this.#tunnel === null ? null : splitEndpoint(this.endpoint).host)
+  #createClient(): Client {
+    const serverName = this.#tls?.serverName ?? null
+    // gRPC assumes "localhost" for every UNIX socket. Override that, so that the member's own host name is verified and
+    // sent as the authority.
+    const name = serverName ?? (this.#tunnel === null ? null : splitEndpoint(this.endpoint).host)
     const options =
       name === null
         ? CHANNEL_OPTIONS
         : {
             ...CHANNEL_OPTIONS,
             'grpc.ssl_target_name_override': name,
-            'grpc.default_authority': given ?? this.endpoint,
+            'grpc.default_authority': serverName ?? this.endpoint,
           }
     return new Client(
       this.#tunnel === null ? this.endpoint : `unix:${this.#tunnel.file}`,
@@ -83,7 +84,7 @@ export class EtcdEndpoint {
     )
   }
 
-  /** True where a connection stands, so that a call's duration is a round trip and not a handshake. */
+  /** True if the connection is established, so that a call's duration is an RTT and includes no handshake. */
   get connected(): boolean {
     return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY
   }
@@ -92,42 +93,39 @@ export class EtcdEndpoint {
     return this.#call(METHODS.status, {}, statusSchema, token, deadlineMs)
   }
 
-  /** The member list as this member itself knows it; serializable, so it is answered without a quorum. */
+  /** Returns the member's local view of the member list. The read is serializable, so it needs no quorum. */
   async memberList(token: string | null, deadlineMs: number): Promise<CallOutcome<MemberList>> {
     return this.#call(METHODS.memberList, { linearizable: false }, memberListSchema, token, deadlineMs)
   }
 
-  /** A token for calls to follow. */
+  /** Returns an auth token for later calls. */
   async authenticate(user: string, password: string, deadlineMs: number): Promise<CallOutcome<string>> {
-    const answer = await this.#call(
+    const response = await this.#call(
       METHODS.authenticate,
       { name: user, password },
       authenticateSchema,
       null,
       deadlineMs,
     )
-    return answer.ok ? { ok: true, value: answer.value.token } : answer
+    return response.ok ? { ok: true, value: response.value.token } : response
   }
 
-  /** The value of a key as this member has it, also without a quorum; null if there is no such key. */
+  /** Returns the member's local value of a key, or null if the key does not exist. Needs no quorum. */
   async get(key: string, token: string | null, deadlineMs: number): Promise<CallOutcome<string | null>> {
     const request = { key: Buffer.from(key), serializable: true }
-    const answer = await this.#call(METHODS.range, request, rangeSchema, token, deadlineMs)
-    return answer.ok ? { ok: true, value: answer.value.kvs[0]?.value.toString() ?? null } : answer
+    const response = await this.#call(METHODS.range, request, rangeSchema, token, deadlineMs)
+    return response.ok ? { ok: true, value: response.value.kvs[0]?.value.toString() ?? null } : response
   }
 
-  /** Has no deadline: etcd itself gives up on a commit after its request timeout. */
+  /** Has no deadline: etcd itself aborts the wait for a commit after its request timeout. */
   put(key: string, value: string, token: string | null): Promise<CallOutcome<unknown>> {
     return this.#call(METHODS.put, { key: Buffer.from(key), value: Buffer.from(value) }, v.unknown(), token, Infinity)
   }
 
-  /**
-   * A connection that lost its other end without a word would be waited on for minutes. Calls still open on it are cut
-   * off.
-   */
-  redial(): void {
+  /** Replaces the connection, because a half-open one would block calls for minutes. Calls in flight are cancelled. */
+  reconnect(): void {
     const old = this.#client
-    this.#client = this.#dial()
+    this.#client = this.#createClient()
     old.close()
   }
 
@@ -144,7 +142,7 @@ export class EtcdEndpoint {
   ): Promise<CallOutcome<v.InferOutput<Schema>>> {
     const metadata = new Metadata()
     if (token !== null) metadata.set('token', token)
-    // Without a leader the member then fails the call at once, and does not wait for an election.
+    // With this header, a member without a leader fails the call immediately instead of waiting for an election.
     if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
     const outcome = await new Promise<CallOutcome<object>>((resolve) => {
       this.#client.makeUnaryRequest(
@@ -162,7 +160,7 @@ export class EtcdEndpoint {
     })
     if (!outcome.ok) return outcome
     const parsed = parse(schema, outcome.value)
-    return parsed.ok ? parsed : { ok: false, error: strangeAnswer(parsed.error.message) }
+    return parsed.ok ? parsed : { ok: false, error: invalidResponseError(parsed.error.message) }
   }
 }
 
@@ -174,10 +172,10 @@ function parse<Schema extends v.GenericSchema>(
   return result.success ? ok(result.output) : fail('strange', result.issues[0].message)
 }
 
-function strangeAnswer(why: string): ServiceError {
-  return Object.assign(new Error(why), {
+function invalidResponseError(reason: string): ServiceError {
+  return Object.assign(new Error(reason), {
     code: Code.UNIMPLEMENTED,
-    details: `the answer is not etcd's: ${why}`,
+    details: `the answer is not etcd's: ${reason}`,
     metadata: new Metadata(),
   })
 }

@@ -1,16 +1,16 @@
-import type { Exported } from '../exported'
+import type { PrometheusMapping } from '../exported'
 
-const FLUSH = 'etcd_disk_wal_fsync_duration_seconds_bucket'
-const COMMIT = 'etcd_disk_backend_commit_duration_seconds_bucket'
+const WAL_FSYNC = 'etcd_disk_wal_fsync_duration_seconds_bucket'
+const BACKEND_COMMIT = 'etcd_disk_backend_commit_duration_seconds_bucket'
 
-/** There is no lag: members are scraped seconds apart, which would hide the milliseconds that a follower is behind. */
-export const EXPORTED: Exported = {
+/** Lag is omitted: members are scraped seconds apart, which would hide a follower lag of milliseconds. */
+export const PROMETHEUS_SERIES: PrometheusMapping = {
   identity: { metric: 'etcd_server_id', labels: ['server_id'] },
   figures: {
-    'flush-p50-ms': { metric: FLUSH, as: { percentile: 0.5 } },
-    'flush-p99-ms': { metric: FLUSH, as: { percentile: 0.99 } },
-    'commit-p50-ms': { metric: COMMIT, as: { percentile: 0.5 } },
-    'commit-p99-ms': { metric: COMMIT, as: { percentile: 0.99 } },
+    'flush-p50-ms': { metric: WAL_FSYNC, as: { percentile: 0.5 } },
+    'flush-p99-ms': { metric: WAL_FSYNC, as: { percentile: 0.99 } },
+    'commit-p50-ms': { metric: BACKEND_COMMIT, as: { percentile: 0.5 } },
+    'commit-p99-ms': { metric: BACKEND_COMMIT, as: { percentile: 0.99 } },
     'requests-per-second': {
       metric: 'grpc_server_started_total',
       where: 'grpc_type="unary",grpc_method!~"Status|MemberList"',

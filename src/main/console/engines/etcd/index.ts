@@ -1,22 +1,26 @@
-/** What speaks to members of etcd v3. */
-import type { ProbeStep } from '../../../../contract/engines'
-import type { Access, Driver, Examined, Greeting } from '../engine'
-import { failedStep, explain, membersNamed, passed as step } from '../transport'
-import { wrongEngine, type Trouble } from '../trouble'
-import type { EtcdAnswer } from './answer'
+/** The etcd v3 driver. */
+import type { ConnectionTestStep } from '../../../../contract/engines'
+import type { ConnectionConfig, Driver, DriverTestResult, Greeting } from '../engine'
+import { failedStep, diagnoseFailure, membersStep, passedStep as step } from '../transport'
+import { wrongEngineError, type ConnectionError } from '../trouble'
+import type { EtcdResponse } from './answer'
 import { EtcdMemberConnection } from './ask'
 import { ETCD } from './description'
-import { fromGrpc } from './failure'
-import { answerOf, isProxy } from './observation'
+import { classifyGrpcError } from './failure'
+import { buildMemberResponse, isGrpcProxy } from './observation'
 
 export { openCanary, readKey } from './keys'
 
 interface AuthReport {
-  readonly step: ProbeStep | null
-  readonly trouble: Trouble | null
+  readonly step: ConnectionTestStep | null
+  readonly trouble: ConnectionError | null
 }
 
-async function askAuth(endpoint: string, member: EtcdMemberConnection, deadlineMs: number): Promise<AuthReport> {
+async function testAuthentication(
+  endpoint: string,
+  member: EtcdMemberConnection,
+  deadlineMs: number,
+): Promise<AuthReport> {
   const state = await member.token.get(deadlineMs)
   switch (state.kind) {
     case 'not-needed':
@@ -33,21 +37,28 @@ async function askAuth(endpoint: string, member: EtcdMemberConnection, deadlineM
   }
 }
 
-function describe(endpoint: string, answer: EtcdAnswer): ProbeStep {
-  const { version, leader, raftTerm, header } = answer.status
-  const who = { engine: `etcd ${version}`, name: header.member_id }
-  if (leader === null || raftTerm === null) return step(endpoint, 'status', 'passed.status', who)
+function statusStep(endpoint: string, response: EtcdResponse): ConnectionTestStep {
+  const { version, leader, raftTerm, header } = response.status
+  const identity = { engine: `etcd ${version}`, name: header.member_id }
+  if (leader === null || raftTerm === null) return step(endpoint, 'status', 'passed.status', identity)
   const key = leader === header.member_id ? 'passed.leads' : leader === '0' ? 'passed.no-leader' : 'passed.follows'
-  return step(endpoint, 'status', key, { ...who, leader, term: raftTerm.toString() })
+  return step(endpoint, 'status', key, { ...identity, leader, term: raftTerm.toString() })
 }
 
-function describeMembers(endpoint: string, answer: EtcdAnswer): ProbeStep {
-  const failed = (text: string, hint: string): ProbeStep => ({ endpoint, step: 'members', ok: false, text, hint })
-  if (isProxy(answer)) return failed('This is a gRPC proxy, which hides the members.', 'Give the address of a member.')
-  if (answer.members !== null)
-    return membersNamed(
+function describeMembers(endpoint: string, response: EtcdResponse): ConnectionTestStep {
+  const failed = (text: string, hint: string): ConnectionTestStep => ({
+    endpoint,
+    step: 'members',
+    ok: false,
+    text,
+    hint,
+  })
+  if (isGrpcProxy(response))
+    return failed('This is a gRPC proxy, which hides the members.', 'Give the address of a member.')
+  if (response.members !== null)
+    return membersStep(
       endpoint,
-      answer.members.map((each) => each.name || each.ID),
+      response.members.map((each) => each.name || each.ID),
     )
   return failed(
     'This member does not tell its member list.',
@@ -55,42 +66,41 @@ function describeMembers(endpoint: string, answer: EtcdAnswer): ProbeStep {
   )
 }
 
-/**
- * A client port may serve gRPC alone: only a Status call tells whether it is etcd that answers HTTP like another
- * server.
- */
-async function isOther(endpoint: string, access: Access, deadlineMs: number): Promise<boolean> {
-  const bare = new EtcdMemberConnection(endpoint, { ...access, auth: null })
-  const outcome = await bare.channel.status(null, deadlineMs)
-  bare.close()
-  return !outcome.ok && fromGrpc(endpoint, outcome.error, 'status', deadlineMs - Date.now()).vague
+/** A client port may serve only gRPC, so it takes a Status call to distinguish etcd from another HTTP server. */
+async function isOtherServer(endpoint: string, access: ConnectionConfig, deadlineMs: number): Promise<boolean> {
+  const unauthenticated = new EtcdMemberConnection(endpoint, { ...access, auth: null })
+  const outcome = await unauthenticated.channel.status(null, deadlineMs)
+  unauthenticated.close()
+  return !outcome.ok && classifyGrpcError(endpoint, outcome.error, 'status', deadlineMs - Date.now()).vague
 }
 
-export async function examine(
+export async function testConnection(
   endpoint: string,
-  access: Access,
+  access: ConnectionConfig,
   greeting: Greeting,
   deadlineMs: number,
-): Promise<Examined> {
-  const steps: ProbeStep[] = []
-  const stopWith = (trouble: Trouble): Examined => ({
-    steps: [...steps, failedStep(endpoint, trouble)],
-    outcome: { ok: false, trouble },
+): Promise<DriverTestResult> {
+  const steps: ConnectionTestStep[] = []
+  const failWith = (failure: ConnectionError): DriverTestResult => ({
+    steps: [...steps, failedStep(endpoint, failure)],
+    outcome: { ok: false, trouble: failure },
   })
-  if ((greeting.kind === 'http' || greeting.kind === 'other') && (await isOther(endpoint, access, deadlineMs)))
-    return stopWith(wrongEngine(endpoint, ETCD, greeting.what))
+  if ((greeting.kind === 'http' || greeting.kind === 'other') && (await isOtherServer(endpoint, access, deadlineMs)))
+    return failWith(wrongEngineError(endpoint, ETCD, greeting.what))
   const member = new EtcdMemberConnection(endpoint, access)
   try {
-    const auth = await askAuth(endpoint, member, deadlineMs)
+    const auth = await testAuthentication(endpoint, member, deadlineMs)
     if (auth.step !== null) steps.push(auth.step)
     if (auth.trouble !== null) return { steps, outcome: { ok: false, trouble: auth.trouble } }
     const read = await member.read(Math.max(1_000, deadlineMs - Date.now()))
-    // A port that has answered in gRPC is etcd, whatever it made of the greeting.
+    // A port that has responded over gRPC is etcd, regardless of its response to the greeting.
     const isEtcd = greeting.kind !== 'silent' || (!read.ok && read.trouble.step === 'auth')
     if (!read.ok)
-      return stopWith(isEtcd ? read.trouble : explain(ETCD, endpoint, { trouble: null, greeting }, read.trouble))
-    steps.push(describe(endpoint, read.answer), describeMembers(endpoint, read.answer))
-    return { steps, outcome: { ok: true, answer: answerOf(read.answer) } }
+      return failWith(
+        isEtcd ? read.trouble : diagnoseFailure(ETCD, endpoint, { trouble: null, greeting }, read.trouble),
+      )
+    steps.push(statusStep(endpoint, read.answer), describeMembers(endpoint, read.answer))
+    return { steps, outcome: { ok: true, answer: buildMemberResponse(read.answer) } }
   } finally {
     member.close()
   }

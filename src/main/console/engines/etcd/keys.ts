@@ -1,32 +1,34 @@
-/** Reads and writes single keys, each on a connection of its own. */
-import type { Access, CanaryConnection, Driver } from '../engine'
+/** Reads and writes single keys, each on a dedicated connection. */
+import type { ConnectionConfig, CanaryConnection, Driver } from '../engine'
 import { CANARY_KEY } from './description'
 import { EtcdEndpoint } from './endpoint'
 import { isAuthDisabled, isStaleToken } from './failure'
 import { AUTHENTICATE_TIMEOUT_MS } from './limits'
 
 /**
- * A plain timeout is a commit that did not come. One "due to previous leader failure" only shows a change of leader.
+ * A plain timeout means that the write was not committed in time. A timeout "due to previous leader failure" only
+ * indicates a leader change.
  */
-const REFUSAL = /database space exceeded|corrupt cluster|too many requests|request timed out(?!.*previous leader)/
+const WRITE_REJECTION =
+  /database space exceeded|corrupt cluster|too many requests|request timed out(?!.*previous leader)/
 
 /** Returns a token, or null if none is needed. Throws if the login fails. */
-async function logIn(channel: EtcdEndpoint, auth: Access['auth']): Promise<string | null> {
+async function logIn(channel: EtcdEndpoint, auth: ConnectionConfig['auth']): Promise<string | null> {
   if (auth === null) return null
-  const answer = await channel.authenticate(auth.user, auth.password, Date.now() + AUTHENTICATE_TIMEOUT_MS)
-  if (answer.ok) return answer.value
-  if (isAuthDisabled(answer.error)) return null
-  throw new Error(answer.error.details)
+  const response = await channel.authenticate(auth.user, auth.password, Date.now() + AUTHENTICATE_TIMEOUT_MS)
+  if (response.ok) return response.value
+  if (isAuthDisabled(response.error)) return null
+  throw new Error(response.error.details)
 }
 
 /** One serializable read. Null if the key is missing or cannot be read. Never throws. */
-export async function readKey(endpoint: string, access: Access, key: string): Promise<string | null> {
+export async function readKey(endpoint: string, access: ConnectionConfig, key: string): Promise<string | null> {
   let channel: EtcdEndpoint | undefined
   try {
     channel = new EtcdEndpoint(endpoint, access)
     const token = await logIn(channel, access.auth)
-    const answer = await channel.get(key, token, Date.now() + AUTHENTICATE_TIMEOUT_MS)
-    return answer.ok ? answer.value : null
+    const response = await channel.get(key, token, Date.now() + AUTHENTICATE_TIMEOUT_MS)
+    return response.ok ? response.value : null
   } catch {
     return null
   } finally {
@@ -46,14 +48,14 @@ export const openCanary: NonNullable<Driver['openCanary']> = async (
   const put = () => channel.put(CANARY_KEY, new Date().toISOString(), token)
   return {
     async write() {
-      let answer = await put()
-      if (!answer.ok && isStaleToken(answer.error)) {
+      let response = await put()
+      if (!response.ok && isStaleToken(response.error)) {
         token = await logIn(channel, access.auth)
-        answer = await put()
+        response = await put()
       }
-      if (answer.ok) return null
-      if (REFUSAL.test(answer.error.details)) return answer.error.details
-      throw new Error(answer.error.details)
+      if (response.ok) return null
+      if (WRITE_REJECTION.test(response.error.details)) return response.error.details
+      throw new Error(response.error.details)
     },
     close: () => {
       channel.close()

@@ -1,5 +1,5 @@
 /**
- * Members of etcd 3.5 and 3.6 on loopback, with authentication on. Who may call what follows their source:
+ * Mock members of etcd 3.5 and 3.6 on loopback, with authentication enabled. Authorization follows etcd's source:
  * v3rpc/maintenance.go (Status), v3rpc/util.go (learners), etcdserver/v3_server.go (Authenticate), etcdhttp/health.go
  * and embed/serve.go.
  */
@@ -14,7 +14,7 @@ export const MOCK_LOGIN = { user: 'quorate', password: 'right' } as const
 const CLUSTER_ID = '51966'
 
 export interface MockState {
-  /** 3.6.11 shows Status only to root, 3.6.12 to every user. */
+  /** 3.6.11 allows Status only for root, 3.6.12 for every user. */
   version: '3.6.11' | '3.6.12'
   /** The members are 1, 2 and 3; a learner is 4. 0: there is no quorum. */
   leader: number
@@ -128,8 +128,8 @@ process_open_fds ${10 * id}
   }
 
 export async function mockEtcd(
-  whenOver: (end: () => void) => void,
-  given: Partial<MockState> & { readonly hasLearner?: true } = {},
+  onCleanup: (end: () => void) => void,
+  overrides: Partial<MockState> & { readonly hasLearner?: true } = {},
 ) {
   const state: MockState = {
     version: '3.6.12',
@@ -140,7 +140,7 @@ export async function mockEtcd(
     isGrpcOnly: false,
     lacksDebugVars: false,
     tokens: new Set(),
-    ...given,
+    ...overrides,
   }
   const listen = async (
     accept: (socket: Socket) => void,
@@ -155,7 +155,7 @@ export async function mockEtcd(
       server.close()
       for (const socket of sockets) socket.destroy()
     }
-    whenOver(stop)
+    onCleanup(stop)
     return { port: (server.address() as AddressInfo).port, stop }
   }
   const listed = (): object[] =>
@@ -166,10 +166,10 @@ export async function mockEtcd(
       isLearner: id === 4,
     }))
   const members = await Promise.all(
-    (given.hasLearner ? [1, 2, 3, 4] : [1, 2, 3]).map(async (id) => {
+    (overrides.hasLearner ? [1, 2, 3, 4] : [1, 2, 3]).map(async (id) => {
       const calls = grpcOf(id, state, listed).createConnectionInjector(ServerCredentials.createInsecure())
       const pages = createHttpServer(pagesOf(id, state))
-      // As etcd does, it tells gRPC from HTTP/1 by the first bytes.
+      // Like etcd, distinguish gRPC from HTTP/1 by the first bytes.
       const client = await listen(
         (socket) =>
           void socket.once('data', (first: Buffer) => {

@@ -1,14 +1,14 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { sentencesOfRules, type Target } from '../../../../contract/engines'
+import { messagesOfRules, type Target } from '../../../../contract/engines'
 import { unknown } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, say } from '../../../../core/observe'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../core/observe'
 import { ObservedCluster } from '../observed'
-import { probe } from '../probe'
+import { runConnectionTest } from '../probe'
 import { ETCD } from './description'
 import { MOCK_LOGIN, mockEtcd } from './mock.fixture'
 
 const ENGINE = { ...ETCD, driver: () => import('./index') }
-const WORDS = sentencesOfRules(ETCD.rules, 'en')
+const WORDS = messagesOfRules(ETCD.rules, 'en')
 const THRESHOLDS = {
   ...DEFAULT_THRESHOLDS,
   staleAfterMs: 60_000,
@@ -48,9 +48,9 @@ function observer(target: Target) {
     return {
       ...derivation,
       observations,
-      text: say(derivation.sentence, WORDS),
+      text: renderMessage(derivation.sentence, WORDS),
       codes: [...new Set(issues.map(({ code }) => code))],
-      told: issues.map(({ sentence }) => say(sentence, WORDS)).join(' '),
+      told: issues.map(({ sentence }) => renderMessage(sentence, WORDS)).join(' '),
     }
   }
 }
@@ -76,7 +76,12 @@ describe('where Status takes the role root', () => {
   })
 
   test('without the pages, the probe asks for root or an upgrade', async () => {
-    const probed = await probe(ENGINE, targetOf(await started({ version: '3.6.11', isGrpcOnly: true })), Date.now, null)
+    const probed = await runConnectionTest(
+      ENGINE,
+      targetOf(await started({ version: '3.6.11', isGrpcOnly: true })),
+      Date.now,
+      null,
+    )
     expect(probed).toMatchObject({
       value: {
         failure: {
@@ -102,7 +107,7 @@ describe('where Status takes a token', () => {
     const seen = await observer(targetOf(mock))()
     expect(seen).toMatchObject({ state: 'no-quorum', writes: 'refused', margin: { answering: 1, voters: 3 } })
     expect(seen.told).toContain('because a login needs a quorum')
-    expect(await probe(ENGINE, targetOf(mock), Date.now, null)).toMatchObject({ value: { failure: null } })
+    expect(await runConnectionTest(ENGINE, targetOf(mock), Date.now, null)).toMatchObject({ value: { failure: null } })
   })
 
   test('a token that ends during the outage changes nothing', async () => {
@@ -137,7 +142,7 @@ describe('where Status takes a token', () => {
   test('without a login, or with a wrong one, the members ask for it', async () => {
     const mock = await started()
     for (const auth of [null, { ...MOCK_LOGIN, password: 'wrong' }]) {
-      expect(await probe(ENGINE, targetOf(mock, { auth }), Date.now, null)).toMatchObject({
+      expect(await runConnectionTest(ENGINE, targetOf(mock, { auth }), Date.now, null)).toMatchObject({
         value: { failure: { code: 'auth-failed' } },
       })
     }

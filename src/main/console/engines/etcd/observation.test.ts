@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { unknown } from '../../../../core/observation'
-import type { EtcdAnswer } from './answer'
-import { addressOf, alarmsOf, saidBy } from './observation'
+import type { EtcdResponse } from './answer'
+import { clientUrlAddress, alarmsOf, buildObservation } from './observation'
 import type { EtcdMember, EtcdStatus } from './protocol'
 
 const status = (change: Partial<EtcdStatus> = {}): EtcdStatus => ({
@@ -33,8 +33,8 @@ const progress = {
     b: { match: 2n ** 60n - 3n, next: 0n, state: 'StateReplicate' },
   },
 }
-const told = (change: Partial<EtcdAnswer> = {}) => {
-  const { groups, ...rest } = saidBy({ status: status(), members, raft: progress, rttMs: 1.5, ...change })
+const told = (change: Partial<EtcdResponse> = {}) => {
+  const { groups, ...rest } = buildObservation({ status: status(), members, raft: progress, rttMs: 1.5, ...change })
   const group = groups[0]
   if (group === undefined) throw new Error('no group')
   return { ...rest, group }
@@ -106,8 +106,8 @@ describe('what a member says', () => {
 })
 
 test('addresses of client URLs', () => {
-  expect(addressOf('http://10.0.0.1:2379')).toBe('10.0.0.1:2379')
-  expect(addressOf('https://[::1]:2379/')).toBe('[::1]:2379')
-  expect(addressOf('https://etcd.example')).toBe('etcd.example:443')
-  expect(addressOf('unix:///run/etcd.sock')).toBeNull()
+  expect(clientUrlAddress('http://10.0.0.1:2379')).toBe('10.0.0.1:2379')
+  expect(clientUrlAddress('https://[::1]:2379/')).toBe('[::1]:2379')
+  expect(clientUrlAddress('https://etcd.example')).toBe('etcd.example:443')
+  expect(clientUrlAddress('unix:///run/etcd.sock')).toBeNull()
 })

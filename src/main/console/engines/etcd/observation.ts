@@ -1,11 +1,11 @@
-/** From one member's own answers to the record that every view is made of. Pure. */
+/** Converts one member's responses to an observation. Pure. */
 import type {
   Alarm,
   GroupObservation,
   Lag,
   LogObservation,
   Measured,
-  MemberClaim,
+  ReportedMember,
   PeerObservation,
   Position,
   Reading,
@@ -13,23 +13,23 @@ import type {
 } from '../../../../core/observation'
 import { unknown } from '../../../../core/observation'
 import { isDialable } from '../admitted'
-import type { Answer } from '../engine'
+import type { MemberResponse } from '../engine'
 import type { KnownMember } from '../membership'
-import { logWith, NOT_REPORTED } from '../said'
-import type { EtcdAnswer } from './answer'
-import { availabilityOf, isUnstarted, quotaOf } from './availability'
-import { chartedIn } from './charts'
+import { buildLogObservation, NOT_REPORTED } from '../said'
+import type { EtcdResponse } from './answer'
+import { availabilityOf, isUnstarted, backendQuotaOf } from './availability'
+import { chartValues } from './charts'
 import type { PeerStatus } from './metrics'
 import { NO_LEADER, type EtcdMember } from './protocol'
-import { readingsOf } from './rules'
+import { metricReadings } from './rules'
 
 const GROUP_ID = 'raft'
 
-function roleOf({ status, raft }: EtcdAnswer): Measured<Role> {
+function roleOf({ status, raft }: EtcdResponse): Measured<Role> {
   if (status.isLearner) return 'learner'
   if (status.leader === status.header.member_id) return 'leader'
   if (status.leader !== NO_LEADER) return 'follower'
-  // Status alone does not tell a candidate from a follower that has heard of no leader yet.
+  // Status alone cannot distinguish a candidate from a follower that knows no leader yet.
   if (raft === null) return unknown('not-reported')
   return raft.raftState === 'StateFollower' ? 'follower' : 'candidate'
 }
@@ -40,7 +40,10 @@ const ALARM_TEXTS: Readonly<Record<string, string>> = {
   CORRUPT: 'The data of this member differs from that of the others. Stop it and replace it.',
 }
 
-/** Status lists alarms as protobuf text, "memberID:123 alarm:NOSPACE ", and conditions as plain sentences. */
+/**
+ * Parses the errors of Status: alarms are protobuf text ("memberID:123 alarm:NOSPACE "), other conditions are plain
+ * messages.
+ */
 export function alarmsOf(errors: readonly string[], nameOf: (memberId: string) => string): readonly Alarm[] {
   return errors
     .filter((text) => !text.includes('etcdserver: no leader'))
@@ -52,13 +55,13 @@ export function alarmsOf(errors: readonly string[], nameOf: (memberId: string) =
     })
 }
 
-/** From 3.6 on a leader counts itself only once its own write is on disk (raft's asynchronous storage writes). */
+/** Since 3.6 a leader counts itself only after its own write is on disk (raft's asynchronous storage writes). */
 function ownProgressIsDurable(version: string): boolean {
   const match = /^(\d+)\.(\d+)/.exec(version)
   return match !== null && (Number(match[1]) > 3 || (Number(match[1]) === 3 && Number(match[2]) >= 6))
 }
 
-function logOf({ status, raft }: EtcdAnswer, position: (value: bigint) => Position): LogObservation {
+function logOf({ status, raft }: EtcdResponse, position: (value: bigint) => Position): LogObservation {
   const own = raft?.progress[status.header.member_id]
   const match: Measured<Position> = own === undefined ? unknown('not-reported') : position(own.match)
   const durable = ownProgressIsDurable(status.version)
@@ -72,7 +75,7 @@ function logOf({ status, raft }: EtcdAnswer, position: (value: bigint) => Positi
   }
 }
 
-const FLOWS: Readonly<Record<string, string>> = {
+const PROGRESS_STATES: Readonly<Record<string, string>> = {
   StateProbe: 'probe',
   StateReplicate: 'replicate',
   StateSnapshot: 'snapshot',
@@ -83,13 +86,13 @@ function lag(entries: Measured<bigint>): Lag {
   return { entries, bytes: none, seconds: none, silentForMs: none, basis: 'leader-progress' }
 }
 
-/** A follower acknowledges entries once they are fsynced, so what the leader knows of it is the flushed position. */
-function peersOf(answer: EtcdAnswer, position: (value: bigint) => Position): readonly PeerObservation[] {
-  const own = answer.status.header.member_id
-  if (answer.status.leader !== own) return []
-  const progress = answer.raft?.progress
+/** A follower acknowledges entries after fsync, so its match index at the leader is its flushed position. */
+function peersOf(response: EtcdResponse, position: (value: bigint) => Position): readonly PeerObservation[] {
+  const own = response.status.header.member_id
+  if (response.status.leader !== own) return []
+  const progress = response.raft?.progress
   const last = progress?.[own]?.match
-  const ids = new Set([...(answer.members ?? []).map((member) => member.ID), ...Object.keys(progress ?? {})])
+  const ids = new Set([...(response.members ?? []).map((member) => member.ID), ...Object.keys(progress ?? {})])
   return [...ids]
     .filter((id) => id !== own)
     .map((id): PeerObservation => {
@@ -104,80 +107,87 @@ function peersOf(answer: EtcdAnswer, position: (value: bigint) => Position): rea
         stage: 'flushed',
         position: position(peer.match),
         lag: lag(behind),
-        flow: FLOWS[peer.state] ?? peer.state,
+        flow: PROGRESS_STATES[peer.state] ?? peer.state,
       }
     })
 }
 
-/** host:port of a client URL; null for a UNIX socket or what is no URL. */
-export function addressOf(clientUrl: string): string | null {
+/** Returns host:port of a client URL; null for a UNIX socket or an invalid URL. */
+export function clientUrlAddress(clientUrl: string): string | null {
   const match = /^https?:\/\/(\[[^\]]+\]|[^/:]+)(?::(\d+))?\/?$/.exec(clientUrl)
   if (match === null) return null
   return `${match[1] ?? ''}:${match[2] ?? (clientUrl.startsWith('https') ? '443' : '80')}`
 }
 
-const knownMember = ({ ID, name, isLearner, clientURLs }: EtcdMember): KnownMember => ({
+const toKnownMember = ({ ID, name, isLearner, clientURLs }: EtcdMember): KnownMember => ({
   id: ID,
   name,
   voter: !isLearner,
-  addresses: clientURLs.map(addressOf).filter((address) => address !== null),
+  addresses: clientURLs.map(clientUrlAddress).filter((address) => address !== null),
 })
 
-function membersOf(members: readonly EtcdMember[] | null): Measured<readonly MemberClaim[]> {
+function membersOf(members: readonly EtcdMember[] | null): Measured<readonly ReportedMember[]> {
   if (members === null) return unknown('not-reported')
   return members.map((member) => ({
     id: member.ID,
     name: member.name === '' ? member.ID : member.name,
     voter: !member.isLearner,
-    address: addressOf(member.clientURLs[0] ?? '') ?? member.peerURLs[0] ?? '',
+    address: clientUrlAddress(member.clientURLs[0] ?? '') ?? member.peerURLs[0] ?? '',
   }))
 }
 
-/** A gRPC proxy lists itself, without an id, in place of the members. */
-export const isProxy = ({ members }: EtcdAnswer): boolean => members?.some(({ ID }) => ID === '0') === true
+/** A gRPC proxy lists itself, without an ID, in place of the members. */
+export const isGrpcProxy = ({ members }: EtcdResponse): boolean => members?.some(({ ID }) => ID === '0') === true
 
-/** An endpoint that stands for a member of unknown identity. Of its view only "no leader" can be placed. */
-function anonymous(answer: EtcdAnswer): Answer {
-  const isProxied = isProxy(answer)
-  const { groups: _groups, peerStatus: _peerStatus, readings = [], ...said } = saidBy({ ...answer, members: null })
-  const hasNoLeader = answer.status.leader === NO_LEADER && !isProxied
+/**
+ * Builds the report of an endpoint whose member identity is unknown. Of its Raft state, only "no leader" can be used.
+ */
+function buildAnonymousResponse(response: EtcdResponse): MemberResponse {
+  const isProxied = isGrpcProxy(response)
+  const {
+    groups: _groups,
+    peerStatus: _peerStatus,
+    readings = [],
+    ...observation
+  } = buildObservation({ ...response, members: null })
+  const hasNoLeader = response.status.leader === NO_LEADER && !isProxied
   const group: GroupObservation = {
     groupId: GROUP_ID,
     role: NOT_REPORTED,
     fence: NOT_REPORTED,
     leaderId: hasNoLeader ? null : NOT_REPORTED,
     members: NOT_REPORTED,
-    log: logWith({}),
+    log: buildLogObservation({}),
     peers: [],
   }
-  const why: Reading[] = isProxied
+  const reasons: Reading[] = isProxied
     ? [{ rule: 'etcd.proxy' }]
     : [...readings, { rule: 'etcd.members-unknown', about: null }]
   return {
-    clusterId: answer.status.header.cluster_id,
+    clusterId: response.status.header.cluster_id,
     memberId: null,
     members: null,
-    said: { ...said, groups: [group], readings: why },
+    said: { ...observation, groups: [group], readings: reasons },
   }
 }
 
-export function answerOf(answer: EtcdAnswer, known: readonly KnownMember[] = []): Answer {
+export function buildMemberResponse(response: EtcdResponse, known: readonly KnownMember[] = []): MemberResponse {
   const {
     status: { header },
     members,
-  } = answer
-  if (isProxy(answer) || (members === null && !known.some(({ id }) => id === header.member_id)))
-    return anonymous(answer)
+  } = response
+  if (isGrpcProxy(response) || (members === null && !known.some(({ id }) => id === header.member_id)))
+    return buildAnonymousResponse(response)
   return {
     clusterId: header.cluster_id,
     memberId: header.member_id,
-    members: members?.map(knownMember) ?? null,
-    said: saidBy(answer, known),
+    members: members?.map(toKnownMember) ?? null,
+    said: buildObservation(response, known),
   }
 }
 
-/** etcd keeps the metrics of removed peers, and has none of a member that never started. */
-function peerStatusIn({ members, health }: EtcdAnswer, known: readonly KnownMember[]): PeerStatus {
+/** etcd retains the metrics of removed peers, and has none for a member that never started. */
+function currentPeerStatus({ members, health }: EtcdResponse, known: readonly KnownMember[]): PeerStatus {
   const ids = members?.map(({ ID }) => ID) ?? known.map(({ id }) => id)
   return Object.fromEntries([
     ...(members ?? []).filter(isUnstarted).map(({ ID }) => [ID, 'down'] as const),
@@ -185,8 +195,8 @@ function peerStatusIn({ members, health }: EtcdAnswer, known: readonly KnownMemb
   ])
 }
 
-/** What limits the view of this member, and what is special about the members. */
-function noticesOf({ status, members, refusal, portWithoutMetrics }: EtcdAnswer): Reading[] {
+/** Returns readings about what limits the observation of this member, and about learners and unstarted members. */
+function noticeReadings({ status, members, refusal, portWithoutMetrics }: EtcdResponse): Reading[] {
   return [
     ...(members ?? [])
       .filter(isUnstarted)
@@ -197,29 +207,29 @@ function noticesOf({ status, members, refusal, portWithoutMetrics }: EtcdAnswer)
   ]
 }
 
-export function saidBy(answer: EtcdAnswer, known: readonly KnownMember[] = []): Answer['said'] {
-  const { status, raft, health } = answer
+export function buildObservation(response: EtcdResponse, known: readonly KnownMember[] = []): MemberResponse['said'] {
+  const { status, raft, health } = response
   const { cluster_id: clusterId, member_id: memberId } = status.header
   const position = (value: bigint): Position => ({ unit: 'entries', lineage: clusterId ?? GROUP_ID, value })
-  const nameOf = (id: string): string => answer.members?.find((member) => member.ID === id)?.name ?? id
-  const { readings, ...availability } = availabilityOf(answer)
+  const nameOf = (id: string): string => response.members?.find((member) => member.ID === id)?.name ?? id
+  const { readings, ...availability } = availabilityOf(response)
   const group: GroupObservation = {
     groupId: GROUP_ID,
-    role: roleOf(answer),
+    role: roleOf(response),
     fence: status.raftTerm === null ? NOT_REPORTED : { kind: 'raft-term', value: status.raftTerm },
     ...(status.leader === null
       ? { leaderId: NOT_REPORTED, followsUnnamed: true }
       : { leaderId: status.leader === NO_LEADER ? null : status.leader }),
-    members: membersOf(answer.members),
-    log: logOf(answer, position),
-    peers: peersOf(answer, position),
+    members: membersOf(response.members),
+    log: logOf(response, position),
+    peers: peersOf(response, position),
     ...availability,
   }
-  const advertised = (answer.members?.map(knownMember) ?? known).find(({ id }) => id === memberId)?.addresses
-  // A known member has the endpoints that the user gave before those that it advertises.
-  const clientAddress = answer.members === null ? advertised?.at(-1) : advertised?.[0]
+  const advertised = (response.members?.map(toKnownMember) ?? known).find(({ id }) => id === memberId)?.addresses
+  // A known member lists the endpoints that the user configured before those that it advertises.
+  const clientAddress = response.members === null ? advertised?.at(-1) : advertised?.[0]
   return {
-    rttMs: answer.rttMs,
+    rttMs: response.rttMs,
     reachability: 'ok',
     groups: [group],
     links: [],
@@ -229,15 +239,15 @@ export function saidBy(answer: EtcdAnswer, known: readonly KnownMember[] = []): 
       usedBytes: status.dbSize === 0n ? NOT_REPORTED : status.dbSize,
       // 3.3 and older have neither field; proto3 then reads 0, which no database has.
       inUseBytes: status.dbSizeInUse === 0n ? unknown('not-supported') : status.dbSizeInUse,
-      quotaBytes: quotaOf(answer) ?? NOT_REPORTED,
+      quotaBytes: backendQuotaOf(response) ?? NOT_REPORTED,
     },
-    peerStatus: peerStatusIn(answer, known),
-    readings: [...readings, ...noticesOf(answer), ...readingsOf(health?.vitals ?? {})],
+    peerStatus: currentPeerStatus(response, known),
+    readings: [...readings, ...noticeReadings(response), ...metricReadings(health?.vitals ?? {})],
     ...(clientAddress !== undefined && isDialable(clientAddress) && { clientAddress }),
     ...((raft?.leadtransferee ?? NO_LEADER) !== NO_LEADER && { isSwitchingOver: true }),
     ...(health && { vitals: health.vitals }),
-    ...(health?.metrics && { metrics: chartedIn(health.metrics) }),
-    // Raft's own term can be ahead of the term Status tells, which is that of the last applied entry.
+    ...(health?.metrics && { metrics: chartValues(health.metrics) }),
+    // Raft's own term can be ahead of the term in Status, which is that of the last applied entry.
     extras: { ...(clusterId !== null && { etcdClusterId: clusterId }), ...(raft && { raftStateTerm: raft.term }) },
   }
 }

@@ -1,36 +1,39 @@
 /**
- * The HTTP pages of one member. They need no user, and are on the client port unless the option `http-port` names
- * another.
+ * The HTTP endpoints of one member. They need no authentication, and are on the client port unless the option
+ * `http-port` names another.
  */
-import type { Access } from '../engine'
-import type { Page, PageReader } from '../http'
+import type { ConnectionConfig } from '../engine'
+import type { HttpResponse, HttpClient } from '../http'
 import { MEMBERS_MAX } from '../limits'
-import { Line } from '../line'
+import { MemberConnection } from '../line'
 import { HTTP_PORT } from './description'
 
-/** `2381`; a list if members share a host; with `http:` in front if the ports have no TLS although the cluster has. */
+/**
+ * Syntax of `http-port`: `2381`; a list if members share a host; prefixed with `http:` if these ports have no TLS
+ * although the cluster has.
+ */
 const PORTS = /^(http:)?(\d{1,5}(?:,\d{1,5})*)$/
 
-interface Port {
-  /** Each reading is a new handshake, which shows a renewed certificate. */
-  readonly metrics: PageReader
-  readonly others: PageReader
+interface PortClients {
+  /** Performs a new TLS handshake for each scrape, so that a renewed certificate is noticed. */
+  readonly metrics: HttpClient
+  readonly others: HttpClient
 }
 
-export class MemberPages {
-  /** For people. */
+export class MemberHttpEndpoints {
+  /** The configured ports, for display. */
   readonly port: string
-  /** The member that answers at the client port; null while that is not known. */
+  /** ID of the member at the client port; null while it is unknown. */
   memberId: string | null = null
-  readonly #line: Line
+  readonly #connection: MemberConnection
   readonly #isClientPort: boolean
-  readonly #ports: readonly Port[]
-  #current: Port | undefined
+  readonly #ports: readonly PortClients[]
+  #current: PortClients | undefined
 
-  constructor(endpoint: string, access: Access) {
-    const line = (this.#line = new Line(endpoint, access))
-    this.port = access.options?.[HTTP_PORT]?.replaceAll(' ', '') || String(line.port)
-    this.#isClientPort = this.port === String(line.port)
+  constructor(endpoint: string, access: ConnectionConfig) {
+    const connection = (this.#connection = new MemberConnection(endpoint, access))
+    this.port = access.options?.[HTTP_PORT]?.replaceAll(' ', '') || String(connection.port)
+    this.#isClientPort = this.port === String(connection.port)
     const [, plain, list] = PORTS.exec(this.port) ?? []
     const isPlain = plain !== undefined
     this.#ports = (list?.split(',') ?? [])
@@ -38,27 +41,27 @@ export class MemberPages {
       .filter((port) => port > 0 && port < 2 ** 16)
       .slice(0, MEMBERS_MAX)
       .map((port) => ({
-        metrics: line.pages({ port, isPlain, handshake: 'each-time' }),
-        others: line.pages({ port, isPlain }),
+        metrics: connection.httpClient({ port, isPlain, handshake: 'each-time' }),
+        others: connection.httpClient({ port, isPlain }),
       }))
     this.#current = this.#ports.length === 1 ? this.#ports[0] : undefined
   }
 
-  /** Null if the page did not come from this member in time. Never rejects. */
-  async read(path: string, timeoutMs: number): Promise<Page | null> {
-    if (path !== '/metrics') return (await this.#current?.others.read(path, timeoutMs)) ?? null
+  /** Returns null unless this member responded in time. Never rejects. */
+  async tryGet(path: string, timeoutMs: number): Promise<HttpResponse | null> {
+    if (path !== '/metrics') return (await this.#current?.others.tryGet(path, timeoutMs)) ?? null
     const candidates = this.#current === undefined ? this.#ports : [this.#current]
-    const pages = await Promise.all(candidates.map(({ metrics }) => metrics.read(path, timeoutMs)))
-    const at = pages.findIndex((page) => page !== null && this.#isOwn(page))
-    if (this.#ports.length > 1) this.#current = candidates[at]
-    return pages[at] ?? null
+    const responses = await Promise.all(candidates.map(({ metrics }) => metrics.tryGet(path, timeoutMs)))
+    const index = responses.findIndex((response) => response !== null && this.#isFromThisMember(response))
+    if (this.#ports.length > 1) this.#current = candidates[index]
+    return responses[index] ?? null
   }
 
   close(): void {
-    this.#line.close()
+    this.#connection.close()
   }
 
-  #isOwn({ text }: Page): boolean {
+  #isFromThisMember({ text }: HttpResponse): boolean {
     if (this.#isClientPort) return true
     return this.memberId === null ? this.#ports.length === 1 : text.includes(`server_id="${this.memberId}"`)
   }

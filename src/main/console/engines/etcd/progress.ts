@@ -1,6 +1,6 @@
 /**
- * How far each follower's log matches the leader's, from the leader's /debug/vars ("raft.status", an expvar on the
- * client port: etcdhttp/debug.go). Not part of the API proper, so its absence is normal and leaves the lag unknown.
+ * Parses each follower's match index from the leader's /debug/vars ("raft.status", an expvar on the client port:
+ * etcdhttp/debug.go). It is not part of the official API, so its absence is normal and leaves the lag unknown.
  */
 import * as v from 'valibot'
 
@@ -13,7 +13,7 @@ const id = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,16}$/))
 const raftStatusSchema = v.object({
   id: v.optional(id),
   lead: v.optional(id),
-  /** The member to which the leader hands over; '0' if there is none. */
+  /** The target of a leadership transfer; '0' if there is none. */
   leadtransferee: v.optional(id),
   raftState: v.string(),
   term: index,

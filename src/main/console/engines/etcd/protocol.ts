@@ -1,6 +1,6 @@
 /**
- * The part of etcd's v3 gRPC API that the console asks, written from the public API (etcd documentation, "API
- * reference"; field numbers as in api/etcdserverpb/rpc.proto). Kept as a descriptor in code, so that no file is read at
+ * The subset of etcd's v3 gRPC API that the console calls, written from the public API (etcd documentation, "API
+ * reference"; field numbers as in api/etcdserverpb/rpc.proto). It is an inline descriptor, so that no file is read at
  * run time.
  */
 import { fromJSON, type ServiceDefinition } from '@grpc/proto-loader'
@@ -83,7 +83,7 @@ export const METHODS = {
   put: method('KV', 'Put'),
 } as const
 
-/** For a server in a test. */
+/** Service definitions for mock servers in tests. */
 export const SERVICES = {
   maintenance: loaded['etcdserverpb.Maintenance'] as ServiceDefinition,
   cluster: loaded['etcdserverpb.Cluster'] as ServiceDefinition,
@@ -96,7 +96,7 @@ const u64 = v.pipe(
   v.regex(/^-?\d{1,20}$/),
   v.transform((text) => BigInt(text)),
 )
-/** Member and cluster ids exceed 2^53; people and etcdctl write them in hexadecimal. */
+/** Member and cluster IDs exceed 2^53; users and etcdctl write them in hexadecimal. */
 const hexId = v.pipe(
   u64,
   v.transform((id) => id.toString(16)),
@@ -138,5 +138,5 @@ export const authenticateSchema = v.object({ token: v.string() })
 
 export const rangeSchema = v.object({ kvs: v.array(v.object({ value: v.instance(Buffer) })) })
 
-/** How Status writes "there is no leader". */
+/** The leader ID in Status when there is no leader. */
 export const NO_LEADER = '0'

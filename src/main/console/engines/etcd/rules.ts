@@ -1,10 +1,10 @@
-/** The alerts of etcd's own mixin that no rule of Quorate covers already, and the reasons why etcd refuses writes. */
+/** The alerts of etcd's mixin that Quorate's shared rules do not cover, and the reasons why etcd rejects writes. */
 import type { EngineRule } from '../../../../contract/engines'
-import { knownOr, type Reading, type Vitals } from '../../../../core/observation'
+import { knownOr, type Reading, type MemberMetrics } from '../../../../core/observation'
 
 const SOURCE = 'etcd, contrib/mixin'
-const OWN = { limit: null, source: 'Quorate' } as const
-const NOTICE = { ...OWN, severity: 'info', pendingForMs: 60_000 } as const
+const QUORATE_RULE = { limit: null, source: 'Quorate' } as const
+const NOTICE = { ...QUORATE_RULE, severity: 'info', pendingForMs: 60_000 } as const
 const LAYOUT = { ...NOTICE, isLayout: true } as const
 
 export const RULES: readonly EngineRule[] = [
@@ -56,7 +56,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     stopsWrites: true,
     pendingForMs: 0,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Database at its quota',
@@ -77,7 +77,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.too-many-requests',
     severity: 'critical',
     pendingForMs: 1_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Leader refuses requests',
@@ -97,7 +97,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.leader-stalled',
     severity: 'critical',
     pendingForMs: 2_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Leader makes no progress',
@@ -117,7 +117,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.follower-stalled',
     severity: 'warning',
     pendingForMs: 5_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Follower acknowledges nothing',
@@ -138,7 +138,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.apply-behind',
     severity: 'warning',
     pendingForMs: 5_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Member applies too slowly',
@@ -158,7 +158,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.member-unstarted',
     severity: 'warning',
     pendingForMs: 0,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Member was never started',
@@ -181,7 +181,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.alarms-unknown',
     severity: 'warning',
     pendingForMs: 10_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Alarms are not known',
@@ -311,13 +311,13 @@ export const RULES: readonly EngineRule[] = [
   },
 ]
 
-export const readingsOf = (vitals: Vitals): Reading[] =>
+export const metricReadings = (metrics: MemberMetrics): Reading[] =>
   (
     [
       ['etcd.slow-commits', 'commit-p99-ms'],
       ['etcd.failed-proposals', 'proposals-failed-per-second'],
     ] as const
   ).flatMap(([rule, name]) => {
-    const value = knownOr(vitals[name] ?? 0, 0)
+    const value = knownOr(metrics[name] ?? 0, 0)
     return value > 0 ? [{ rule, value }] : []
   })

@@ -79,17 +79,17 @@ describe('a member that wants a token', () => {
   test('gets one, once', async () => {
     const fake = await fakeEtcd('right')
     const member = memberOf(fake, 'right')
-    expect(await member.ask(30_000)).toMatchObject({ ok: true, answer: { memberId: 'ffffffffffffffff' } })
-    await member.ask(30_000)
+    expect(await member.poll(30_000)).toMatchObject({ ok: true, answer: { memberId: 'ffffffffffffffff' } })
+    await member.poll(30_000)
     expect(fake.authenticated()).toBe(1)
   })
 
   test('and a new one when it no longer takes the old', async () => {
     const fake = await fakeEtcd('right')
     const member = memberOf(fake, 'right')
-    await member.ask(30_000)
+    await member.poll(30_000)
     fake.revoke()
-    expect((await member.ask(30_000)).ok).toBe(true)
+    expect((await member.poll(30_000)).ok).toBe(true)
     expect(fake.authenticated()).toBe(2)
   })
 
@@ -97,7 +97,7 @@ describe('a member that wants a token', () => {
     const fake = await fakeEtcd('right')
     const member = memberOf(fake, 'wrong')
     for (let i = 0; i < 3; i += 1) {
-      const outcome = await member.ask(30_000)
+      const outcome = await member.poll(30_000)
       expect(outcome).toMatchObject({
         ok: false,
         trouble: {

@@ -1,9 +1,9 @@
 import { status as Code, Metadata, type ServiceError } from '@grpc/grpc-js'
 import { describe, expect, test } from 'vitest'
-import { explain, greetingOf, splitEndpoint } from '../transport'
-import { fromSocket, fromTls } from '../trouble'
+import { diagnoseFailure, classifyGreeting, splitEndpoint } from '../transport'
+import { fromSocketError, fromTlsError } from '../trouble'
 import { ETCD } from './description'
-import { fromGrpc } from './failure'
+import { classifyGrpcError } from './failure'
 import { parseDebugVars } from './progress'
 
 describe('who answers', () => {
@@ -18,7 +18,7 @@ describe('who answers', () => {
     ['SSH-2.0-OpenSSH_9.2\r\n', { kind: 'other', what: 'it says "SSH-2.0-OpenSSH_9.2.."' }],
     ['', { kind: 'silent' }],
   ])('%j', (bytes, greeting) => {
-    expect(greetingOf(Buffer.from(bytes, 'latin1'), ETCD)).toEqual(greeting)
+    expect(classifyGreeting(Buffer.from(bytes, 'latin1'), ETCD)).toEqual(greeting)
   })
 
   test('endpoints', () => {
@@ -48,7 +48,7 @@ describe('why it failed', () => {
     [grpc(Code.FAILED_PRECONDITION, 'etcdserver: authentication is not enabled'), 'auth-failed', 'auth-failed'],
     [grpc(Code.UNIMPLEMENTED, 'unknown service'), 'wrong-engine', 'unknown'],
   ])('%s', (error, code, reachability) => {
-    expect(fromGrpc('a:1', error, 'status', 1_000)).toMatchObject({ code, reachability })
+    expect(classifyGrpcError('a:1', error, 'status', 1_000)).toMatchObject({ code, reachability })
   })
 
   test.each([
@@ -58,25 +58,27 @@ describe('why it failed', () => {
     ['ERR_TLS_CERT_ALTNAME_INVALID', 'another name'],
     ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'asks for a client certificate'],
   ])('%s', (code, words) => {
-    const told = fromTls('a:1', Object.assign(new Error(code), { code }), false, ETCD)
+    const told = fromTlsError('a:1', Object.assign(new Error(code), { code }), false, ETCD)
     expect(told.code).toBe('certificate-rejected')
     expect(told.message).toContain(words)
     expect(told.hint).not.toBe('')
   })
 
   test('an unknown name is told as one', () => {
-    expect(fromSocket('nowhere.invalid:1', Object.assign(new Error('x'), { code: 'ENOTFOUND' }))).toMatchObject({
+    expect(fromSocketError('nowhere.invalid:1', Object.assign(new Error('x'), { code: 'ENOTFOUND' }))).toMatchObject({
       step: 'dns',
       code: 'unreachable',
     })
   })
 
   test('a port that speaks HTTP explains a failed question', () => {
-    const failure = fromGrpc('a:1', grpc(Code.UNAVAILABLE, 'Connection dropped'), 'status', 1_000)
+    const failure = classifyGrpcError('a:1', grpc(Code.UNAVAILABLE, 'Connection dropped'), 'status', 1_000)
     expect(
-      explain(ETCD, 'a:1', { trouble: null, greeting: { kind: 'http', what: 'an HTTP server' } }, failure).code,
+      diagnoseFailure(ETCD, 'a:1', { trouble: null, greeting: { kind: 'http', what: 'an HTTP server' } }, failure).code,
     ).toBe('wrong-engine')
-    expect(explain(ETCD, 'a:1', { trouble: null, greeting: { kind: 'expected' } }, failure).code).toBe('unreachable')
+    expect(diagnoseFailure(ETCD, 'a:1', { trouble: null, greeting: { kind: 'expected' } }, failure).code).toBe(
+      'unreachable',
+    )
   })
 })
 

@@ -4,9 +4,9 @@ import type { AddressInfo } from 'node:net'
 import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { unknown } from '../../../../core/observation'
-import { PageReader, type Page } from '../http'
-import { ANSWER_BYTES_MAX } from '../limits'
-import { VitalsReader } from './vitals'
+import { HttpClient, type HttpResponse } from '../http'
+import { POLL_RESPONSE_BYTES_MAX } from '../limits'
+import { MetricsScraper } from './vitals'
 
 const metrics = (fast: number, slow: number): string => `# HELP anything
 etcd_disk_wal_fsync_duration_seconds_bucket{le="0.2"} ${fast}
@@ -20,9 +20,9 @@ grpc_server_started_total{grpc_method="Status",grpc_type="unary"} ${fast + slow}
 function member() {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const read = vi.fn<PageReader['read']>()
-  const reader = new VitalsReader({ read, close: () => undefined })
-  return async (page: Partial<Page>, aheadMs = 0) => {
+  const read = vi.fn<HttpClient['tryGet']>()
+  const reader = new MetricsScraper({ tryGet: read, close: () => undefined })
+  return async (page: Partial<HttpResponse>, aheadMs = 0) => {
     vi.advanceTimersByTime(2_000)
     read.mockResolvedValue({
       status: 200,
@@ -63,11 +63,12 @@ test('nonsense and refusal are unknown with their reason, and the clock is read 
 })
 
 test.each<[string, number, RequestListener]>([
-  ['is too long', 20_000, (_, answer) => answer.end(Buffer.alloc(ANSWER_BYTES_MAX + 1))],
+  ['is too long', 20_000, (_, answer) => answer.end(Buffer.alloc(POLL_RESPONSE_BYTES_MAX + 1))],
   [
     'unpacks to too much',
     20_000,
-    (_, answer) => answer.setHeader('content-encoding', 'gzip').end(gzipSync(Buffer.alloc(ANSWER_BYTES_MAX + 1))),
+    (_, answer) =>
+      answer.setHeader('content-encoding', 'gzip').end(gzipSync(Buffer.alloc(POLL_RESPONSE_BYTES_MAX + 1))),
   ],
   ['never ends', 100, (_, answer) => answer.write('process_open_fds 1\n')],
   [
@@ -78,10 +79,10 @@ test.each<[string, number, RequestListener]>([
 ])('a page that %s has no text', async (_, timeoutMs, listener) => {
   const server = createServer(listener).listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const reader = new PageReader(`127.0.0.1:${(server.address() as AddressInfo).port}`, { tls: null, tunnel: null })
+  const reader = new HttpClient(`127.0.0.1:${(server.address() as AddressInfo).port}`, { tls: null, tunnel: null })
   onTestFinished(() => {
     reader.close()
     server.close()
   })
-  expect((await reader.read('/metrics', timeoutMs))?.text ?? null).toBeNull()
+  expect((await reader.tryGet('/metrics', timeoutMs))?.text ?? null).toBeNull()
 })

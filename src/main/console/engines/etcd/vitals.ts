@@ -1,130 +1,147 @@
-/** The vitals of one member, from its /metrics. A page that fails or hangs says nothing about the member. */
-import { unknown, VITAL_NAMES, type Measured, type UnknownReason, type Vitals } from '../../../../core/observation'
-import { HourCount, provenOffsetMs, rounded, SustainedFlushes } from '../../../../core/series'
-import type { Page, PageReader } from '../http'
-import { METRICS_EVERY_MS, METRICS_TIMEOUT_MS } from './limits'
+/**
+ * Scrapes the metrics of one member from /metrics. A scrape that fails or hangs is no evidence about the member's
+ * health.
+ */
 import {
-  bucketsBetween,
+  unknown,
+  MEMBER_METRIC_NAMES,
+  type Measured,
+  type UnknownReason,
+  type MemberMetrics,
+} from '../../../../core/observation'
+import { HourCount, provenOffsetMs, rounded, SustainedFlushes } from '../../../../core/series'
+import type { HttpResponse, HttpClient } from '../http'
+import { METRICS_INTERVAL_MS, METRICS_TIMEOUT_MS } from './limits'
+import {
+  bucketDeltas,
   parseMetrics,
   peerStatusOf,
   percentileMs,
-  type Figure,
+  type ScalarMetricName,
   type Metrics,
   type PeerStatus,
 } from './metrics'
 
-export interface Health {
-  readonly vitals: Vitals
-  /** The last reading; null if it failed. */
+export interface ScrapeResult {
+  readonly vitals: MemberMetrics
+  /** The last scrape; null if it failed. */
   readonly metrics: Metrics | null
   readonly peerStatus: PeerStatus
 }
 
 const NOT_REPORTED = unknown('not-reported')
-const allUnknown = (why: UnknownReason): Vitals => Object.fromEntries(VITAL_NAMES.map((name) => [name, unknown(why)]))
+const allUnknown = (reason: UnknownReason): MemberMetrics =>
+  Object.fromEntries(MEMBER_METRIC_NAMES.map((name) => [name, unknown(reason)]))
 
-export class VitalsReader {
-  /** How many readings have ended. */
-  readings = 0
-  /** The last of them gave no metrics. */
+export class MetricsScraper {
+  /** The number of completed scrapes. */
+  scrapeCount = 0
+  /** True if the last scrape returned no metrics. */
   hasFailed = false
-  readonly #page: Pick<PageReader, 'read' | 'close'>
+  readonly #http: Pick<HttpClient, 'tryGet' | 'close'>
   readonly #sustained = new SustainedFlushes()
   readonly #leaderChanges = new HourCount()
-  #vitals = allUnknown('not-measured')
+  #memberMetrics = allUnknown('not-measured')
   #peerStatus: PeerStatus = {}
-  #certificateEndsAtMs: Measured<number> = unknown('not-measured')
+  #certificateExpiresAtMs: Measured<number> = unknown('not-measured')
   #snapshotAtMs: Measured<number> = unknown('not-measured')
-  #offset = { lowestMs: -Infinity, highestMs: Infinity }
-  #before: { readonly metrics: Metrics; readonly atMs: number } | null = null
-  /** By performance.now(). */
+  #clockOffsetBounds = { lowestMs: -Infinity, highestMs: Infinity }
+  #previous: { readonly metrics: Metrics; readonly atMs: number } | null = null
+  /** When the next scrape is due, by performance.now(). */
   #dueAtMs = 0
-  #reading: Promise<void> = Promise.resolve()
+  #inFlight: Promise<void> = Promise.resolve()
   #isClosed = false
 
-  constructor(page: Pick<PageReader, 'read' | 'close'>) {
-    this.#page = page
+  constructor(response: Pick<HttpClient, 'tryGet' | 'close'>) {
+    this.#http = response
   }
 
-  get latest(): Health {
-    const vitals = { ...this.#vitals, 'certificate-ends-at': this.#certificateEndsAtMs }
-    return { vitals, metrics: this.#before?.metrics ?? null, peerStatus: this.#peerStatus }
+  get latest(): ScrapeResult {
+    const vitals = { ...this.#memberMetrics, 'certificate-ends-at': this.#certificateExpiresAtMs }
+    return { vitals, metrics: this.#previous?.metrics ?? null, peerStatus: this.#peerStatus }
   }
 
-  /** Reads the page if that is due, and settles when no reading is under way. Never rejects. */
+  /** Scrapes if one is due, and resolves when no scrape is in flight. Never rejects. */
   refresh(): Promise<void> {
-    if (!this.#isClosed && performance.now() >= this.#dueAtMs) this.#reading = this.#read()
-    return this.#reading
+    if (!this.#isClosed && performance.now() >= this.#dueAtMs) this.#inFlight = this.#scrape()
+    return this.#inFlight
   }
 
-  /** Figures from before a silence must not pass for new ones after it. */
-  forget(why: UnknownReason): void {
-    this.#vitals = allUnknown(why)
-    this.#before = null
+  /** Discards the metrics, so that values from before an outage are not reported as current after it. */
+  reset(reason: UnknownReason): void {
+    this.#memberMetrics = allUnknown(reason)
+    this.#previous = null
     this.#peerStatus = {}
   }
 
   close(): void {
     this.#isClosed = true
-    this.#page.close()
+    this.#http.close()
   }
 
-  async #read(): Promise<void> {
-    const [atMs, askedAtMs] = [performance.now(), Date.now()]
+  async #scrape(): Promise<void> {
+    const [atMs, requestedAtMs] = [performance.now(), Date.now()]
     this.#dueAtMs = Infinity
-    const page = await this.#page.read('/metrics', METRICS_TIMEOUT_MS)
-    this.#dueAtMs = atMs + METRICS_EVERY_MS
-    this.readings += 1
-    this.hasFailed = page?.status !== 200
-    if (page === null) return this.forget('not-reported')
-    if (page.status !== 200) this.forget([401, 403].includes(page.status) ? 'refused' : 'not-reported')
-    else this.#vitals = this.#measure(parseMetrics(page.text), atMs)
-    this.#vitals = { ...this.#vitals, 'clock-offset-ms': this.#offsetOf(page, askedAtMs) }
-    this.#certificateEndsAtMs = Number.isFinite(page.certificateEndsAtMs)
-      ? page.certificateEndsAtMs
+    const response = await this.#http.tryGet('/metrics', METRICS_TIMEOUT_MS)
+    this.#dueAtMs = atMs + METRICS_INTERVAL_MS
+    this.scrapeCount += 1
+    this.hasFailed = response?.status !== 200
+    if (response === null) return this.reset('not-reported')
+    if (response.status !== 200) this.reset([401, 403].includes(response.status) ? 'refused' : 'not-reported')
+    else this.#memberMetrics = this.#measure(parseMetrics(response.text), atMs)
+    this.#memberMetrics = {
+      ...this.#memberMetrics,
+      'clock-offset-ms': this.#updateClockOffset(response, requestedAtMs),
+    }
+    this.#certificateExpiresAtMs = Number.isFinite(response.certificateEndsAtMs)
+      ? response.certificateEndsAtMs
       : unknown('not-supported')
   }
 
-  /** Each header narrows where the clock can be. One that contradicts the others shows a jump, and stands alone. */
-  #offsetOf({ dateMs }: Page, askedAtMs: number): Measured<number> {
-    const told = { lowestMs: dateMs - Date.now(), highestMs: dateMs + 1_000 - askedAtMs }
-    if (!(told.lowestMs <= told.highestMs)) return NOT_REPORTED
-    const both = {
-      lowestMs: Math.max(told.lowestMs, this.#offset.lowestMs),
-      highestMs: Math.min(told.highestMs, this.#offset.highestMs),
+  /**
+   * Each Date header narrows the bounds of the clock offset. One that contradicts them indicates a clock jump, and
+   * replaces them.
+   */
+  #updateClockOffset({ dateMs }: HttpResponse, requestedAtMs: number): Measured<number> {
+    const reported = { lowestMs: dateMs - Date.now(), highestMs: dateMs + 1_000 - requestedAtMs }
+    if (!(reported.lowestMs <= reported.highestMs)) return NOT_REPORTED
+    const intersection = {
+      lowestMs: Math.max(reported.lowestMs, this.#clockOffsetBounds.lowestMs),
+      highestMs: Math.min(reported.highestMs, this.#clockOffsetBounds.highestMs),
     }
-    this.#offset = both.lowestMs <= both.highestMs ? both : told
-    return provenOffsetMs(this.#offset.lowestMs, this.#offset.highestMs)
+    this.#clockOffsetBounds = intersection.lowestMs <= intersection.highestMs ? intersection : reported
+    return provenOffsetMs(this.#clockOffsetBounds.lowestMs, this.#clockOffsetBounds.highestMs)
   }
 
-  #measure(metrics: Metrics, toMs: number): Vitals {
-    // A new process counts from nothing.
-    const before = this.#before?.metrics.startedAt === metrics.startedAt ? this.#before : null
-    const fromMs = before?.atMs ?? toMs
-    /** NaN if it is not known. */
-    const rise = (name: Figure): number => {
-      const added = (metrics[name] ?? Number.NaN) - (before?.metrics[name] ?? Number.NaN)
+  #measure(metrics: Metrics, toMs: number): MemberMetrics {
+    // Counters reset when the process restarts.
+    const previous = this.#previous?.metrics.startedAt === metrics.startedAt ? this.#previous : null
+    const fromMs = previous?.atMs ?? toMs
+    /** Returns NaN if the increase is unknown. */
+    const increase = (name: ScalarMetricName): number => {
+      const added = (metrics[name] ?? Number.NaN) - (previous?.metrics[name] ?? Number.NaN)
       return added < 0 ? Number.NaN : added
     }
-    const ifTold = (name: Figure, value: Measured<number>): Measured<number> =>
+    const ifReported = (name: ScalarMetricName, value: Measured<number>): Measured<number> =>
       metrics[name] === undefined ? NOT_REPORTED : value
-    const rate = (name: Figure): Measured<number> => ifTold(name, rounded((rise(name) * 1_000) / (toMs - fromMs)))
+    const rate = (name: ScalarMetricName): Measured<number> =>
+      ifReported(name, rounded((increase(name) * 1_000) / (toMs - fromMs)))
     const added = {
-      flush: bucketsBetween(before?.metrics.flush, metrics.flush),
-      commit: bucketsBetween(before?.metrics.commit, metrics.commit),
+      flush: bucketDeltas(previous?.metrics.flush, metrics.flush),
+      commit: bucketDeltas(previous?.metrics.commit, metrics.commit),
     }
-    const time = (name: keyof typeof added, share: number): Measured<number> =>
-      metrics[name].size === 0 ? NOT_REPORTED : rounded(percentileMs(added[name], share))
-    // The first leader that a member sees is no change.
-    const leaderChanges = rise('leaderChanges') - (before?.metrics.leaderChanges === 0 ? 1 : 0)
-    if (rise('snapshots') > 0) this.#snapshotAtMs = Date.now()
-    this.#peerStatus = peerStatusOf(before?.metrics, metrics)
-    this.#before = { metrics, atMs: toMs }
+    const quantileMs = (name: keyof typeof added, quantile: number): Measured<number> =>
+      metrics[name].size === 0 ? NOT_REPORTED : rounded(percentileMs(added[name], quantile))
+    // The first leader that a member sees does not count as a change.
+    const leaderChanges = increase('leaderChanges') - (previous?.metrics.leaderChanges === 0 ? 1 : 0)
+    if (increase('snapshots') > 0) this.#snapshotAtMs = Date.now()
+    this.#peerStatus = peerStatusOf(previous?.metrics, metrics)
+    this.#previous = { metrics, atMs: toMs }
     return {
-      'flush-p50-ms': time('flush', 0.5),
-      'flush-p99-ms': time('flush', 0.99),
-      'commit-p50-ms': time('commit', 0.5),
-      'commit-p99-ms': time('commit', 0.99),
+      'flush-p50-ms': quantileMs('flush', 0.5),
+      'flush-p99-ms': quantileMs('flush', 0.99),
+      'commit-p50-ms': quantileMs('commit', 0.5),
+      'commit-p99-ms': quantileMs('commit', 0.99),
       'flush-sustained-ms': rounded(
         this.#sustained.after({
           fromMs,
@@ -136,10 +153,10 @@ export class VitalsReader {
       'requests-per-second': rate('requests'),
       'proposals-pending': metrics.pending ?? NOT_REPORTED,
       'proposals-failed-per-second': rate('failed'),
-      'leader-changes-per-hour': ifTold('leaderChanges', this.#leaderChanges.after(toMs, leaderChanges)),
-      'memory-bytes': ifTold('memoryBytes', rounded(metrics.memoryBytes ?? null)),
+      'leader-changes-per-hour': ifReported('leaderChanges', this.#leaderChanges.after(toMs, leaderChanges)),
+      'memory-bytes': ifReported('memoryBytes', rounded(metrics.memoryBytes ?? null)),
       'open-files': metrics.openFiles ?? NOT_REPORTED,
-      'snapshot-taken-at': ifTold('snapshots', this.#snapshotAtMs),
+      'snapshot-taken-at': ifReported('snapshots', this.#snapshotAtMs),
     }
   }
 }

@@ -1,13 +1,13 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { Activity } from './activity'
+import { ActivityTracker } from './activity'
 import { galeraSchema, sourcesSchema } from './answers'
 import { CONNECTING, SOURCE, SYNCED } from './answers.fixture'
 
 /** Returns the function that gives the same activity at a later time. */
-function clocked(): (atMs: number) => Activity {
+function clocked(): (atMs: number) => ActivityTracker {
   let nowMs = 0
-  const activity = new Activity(() => nowMs)
+  const activity = new ActivityTracker(() => nowMs)
   return (atMs) => {
     nowMs = atMs
     return activity
@@ -16,7 +16,7 @@ function clocked(): (atMs: number) => Activity {
 
 test('a wait is a stall only if nothing moves, and only a first poll asks for another', () => {
   const at = clocked()
-  expect(at(0).stall(true, 7)).toEqual({ isStalled: false, moreToTell: expect.any(Promise) as unknown })
+  expect(at(0).checkStall(true, 7)).toEqual({ isStalled: false, moreToTell: expect.any(Promise) as unknown })
   const polls = [
     [2_000, true, 8],
     [3_000, true, 8],
@@ -24,7 +24,7 @@ test('a wait is a stall only if nothing moves, and only a first poll asks for an
     [5_000, false, 8],
     [6_000, true, 8],
   ] as const
-  expect(polls.map(([atMs, isWaiting, progress]) => at(atMs).stall(isWaiting, progress))).toEqual(
+  expect(polls.map(([atMs, isWaiting, progress]) => at(atMs).checkStall(isWaiting, progress))).toEqual(
     [false, false, true, false, false].map((isStalled) => ({ isStalled })),
   )
 })

@@ -1,24 +1,24 @@
-/** What only successive polls of one server show: rates, waits that last, and signs of life of its sources. */
+/**
+ * Derives what needs successive polls of one server: rates, lasting waits and the liveness of its replication sources.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createRates } from '../rates'
-import type { Galera, Server, Source } from './answers'
+import type { GaleraStatus, ServerStatus, ReplicationSource } from './answers'
 import type { Metrics } from './server'
 
 /** Commits count as blocked once they have waited this long without any progress. */
 const STALL_MS = 1_500
-/** A source is up for this long after it has sent something. */
+/** A source counts as up for this long after data was last received from it. */
 const FRESH_MS = 5_000
-/**
- * Of the client library: the source cannot be connected to, or the connection broke. A refused login is no such error.
- */
+/** Client library errors for a failed or lost connection to the source. A rejected login is not among them. */
 const CONNECT_ERRORS = [2002, 2003, 2006, 2013]
 
-export class Activity {
+export class ActivityTracker {
   readonly #rates = createRates<keyof Metrics>()
   readonly #now: () => number
   #wait: { readonly progress: unknown; readonly sinceMs: number } | null = null
   #isFirstPoll = true
-  /** By channel. `changedAtMs` is the poll before the last change, so the sign of life is no older than that. */
+  /** By channel. `changedAtMs` is the poll before the last change, so the source was last seen no earlier than that. */
   #received = new Map<
     string,
     { readonly mark: string; readonly polledAtMs: number; readonly changedAtMs: number; readonly sameSinceMs: number }
@@ -28,15 +28,15 @@ export class Activity {
     this.#now = now
   }
 
-  /** `ownQueries`: how many this session has sent. */
-  rates(server: Server, galera: Galera | null, ownQueries: number): Metrics {
+  /** `ownQueries` is the number of queries that this session has sent. */
+  rates(server: ServerStatus, galera: GaleraStatus | null, ownQueries: number): Metrics {
     const rates = this.#rates(
       {
         'mariadb.queries': server.questions - ownQueries,
         'mariadb.slow-queries': server.slow_queries,
         'mariadb.binlog-rate': server.binlog_bytes_written,
         'mariadb.rows-changed': server.handler_write + server.handler_update + server.handler_delete,
-        // `wsrep_flow_control_paused` is an average since the start, in which a pause of today drowns.
+        // `wsrep_flow_control_paused` is an average since startup, which hides a recent pause.
         ...(galera && {
           'mariadb.flow-control': Number(galera.wsrep_flow_control_paused_ns) / 1e9,
           'mariadb.conflicts': galera.wsrep_local_cert_failures + galera.wsrep_local_bf_aborts,
@@ -51,10 +51,11 @@ export class Activity {
     }
   }
 
-  /**
-   * Call it once in each poll. A first poll cannot tell a stall from a busy moment, so it then asks for a second one.
-   */
-  stall(isWaiting: boolean, progress: unknown): { readonly isStalled: boolean; readonly moreToTell?: Promise<void> } {
+  /** Call once per poll. The first poll cannot distinguish a stall from a busy moment, so it requests a second one. */
+  checkStall(
+    isWaiting: boolean,
+    progress: unknown,
+  ): { readonly isStalled: boolean; readonly moreToTell?: Promise<void> } {
     const [nowMs, isFirst] = [this.#now(), this.#isFirstPoll]
     this.#isFirstPoll = false
     if (!isWaiting) this.#wait = null
@@ -67,10 +68,10 @@ export class Activity {
   }
 
   /**
-   * By channel. An IO thread says Yes for `slave_net_timeout` after its source has fallen silent, so that alone shows
-   * nothing.
+   * Returns the status of each channel's source. An IO thread reports Yes for `slave_net_timeout` after its source
+   * stops responding, so that alone proves nothing.
    */
-  sourceStatus(sources: readonly Source[]): ReadonlyMap<string, 'up' | 'down'> {
+  sourceStatus(sources: readonly ReplicationSource[]): ReadonlyMap<string, 'up' | 'down'> {
     const [nowMs, before] = [this.#now(), this.#received]
     const status = new Map<string, 'up' | 'down'>()
     this.#received = new Map()
@@ -82,11 +83,11 @@ export class Activity {
     } of sources) {
       if (io === 'Connecting' && CONNECT_ERRORS.includes(source.Last_IO_Errno)) status.set(channel, 'down')
       if (io !== 'Yes') continue
-      const mark = `${source.Read_Master_Log_Pos} ${source.Slave_received_heartbeats}`
+      const progressKey = `${source.Read_Master_Log_Pos} ${source.Slave_received_heartbeats}`
       const last = before.get(channel)
       const { changedAtMs, sameSinceMs } =
-        last?.mark === mark ? last : { changedAtMs: last?.polledAtMs ?? -Infinity, sameSinceMs: nowMs }
-      this.#received.set(channel, { mark, polledAtMs: nowMs, changedAtMs, sameSinceMs })
+        last?.mark === progressKey ? last : { changedAtMs: last?.polledAtMs ?? -Infinity, sameSinceMs: nowMs }
+      this.#received.set(channel, { mark: progressKey, polledAtMs: nowMs, changedAtMs, sameSinceMs })
       if (nowMs - changedAtMs <= FRESH_MS) status.set(channel, 'up')
       else if (heartbeatSeconds > 0 && nowMs - sameSinceMs > 1_000 * heartbeatSeconds + FRESH_MS)
         status.set(channel, 'down')

@@ -1,11 +1,11 @@
-/** Answers of MariaDB 10.11.19 and Galera 26.4.23, trimmed to what is read. */
+/** Responses of MariaDB 10.11.19 and Galera 26.4.23, trimmed to the fields that are read. */
 import * as v from 'valibot'
-import { sentencesOfRules } from '../../../../contract/engines'
-import { DEFAULT_THRESHOLDS, derive, say, type Sentence } from '../../../../core/observe'
-import { silentObservation, type NodeObservation } from '../../../../core/observation'
-import type { Answer } from '../engine'
+import { messagesOfRules } from '../../../../contract/engines'
+import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '../../../../core/observe'
+import { unreachableObservation, type NodeObservation } from '../../../../core/observation'
+import type { MemberResponse } from '../engine'
 import { RULES } from './rules'
-import type { Round } from './server'
+import type { PollContext } from './server'
 
 export const NOW = 1_798_224_234_013
 const SERVER = {
@@ -145,7 +145,7 @@ export const DISCONNECTED = {
   wsrep_local_index: '18446744073709551615',
 }
 
-export const roundAt = (n: number, idOf: (n: number) => string, knownCount = 3): Round => ({
+export const pollContextAt = (n: number, idOf: (n: number) => string, knownCount = 3): PollContext => ({
   endpoint: `db${n}:3306`,
   clock: { value: NOW / 1_000, askedAtMs: NOW, rttMs: 1 },
   certificateEndsAtMs: Infinity,
@@ -159,11 +159,13 @@ export const roundAt = (n: number, idOf: (n: number) => string, knownCount = 3):
     .map((each) => ({ id: idOf(each), name: `db${each}`, addresses: [`db${each}:3306`], voter: true })),
 })
 
-const inWords = (sentence: Sentence): string => say(sentence, sentencesOfRules(RULES, 'en'))
+const inWords = (sentence: LocalizedMessage): string => renderMessage(sentence, messagesOfRules(RULES, 'en'))
 
-/** What the console makes of the answers of db1, db2 and so on. A text stands for the id of a member that is down. */
-export function seen(...answers: readonly (Answer | string)[]) {
-  const observations = answers.map((answer, at): NodeObservation => {
+/**
+ * Returns what the console derives from the reports of db1, db2 and so on. A string is the ID of a member that is down.
+ */
+export function deriveFrom(...responses: readonly (MemberResponse | string)[]) {
+  const observations = responses.map((answer, at): NodeObservation => {
     const about = {
       clusterId: 'c',
       name: `db${at + 1}`,
@@ -171,7 +173,7 @@ export function seen(...answers: readonly (Answer | string)[]) {
       source: { endpoint: `db${at + 1}:3306`, path: 'direct' },
     } as const
     return typeof answer === 'string'
-      ? silentObservation({ ...about, nodeId: answer }, 'refused', '')
+      ? unreachableObservation({ ...about, nodeId: answer }, 'refused', '')
       : { ...answer.said, ...about, nodeId: v.parse(v.string(), answer.memberId) }
   })
   const expected = observations.map(({ nodeId, name, source }) => ({

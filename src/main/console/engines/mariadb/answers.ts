@@ -1,7 +1,7 @@
-/** What a server is asked, and what its answers must look like. Every value arrives as text. */
+/** The queries sent to a server, and the schemas of their results. Every value arrives as text. */
 import * as v from 'valibot'
 import { endpointSchema } from '../../../../contract/engines'
-import { endpointAt } from '../membership'
+import { joinHostPort } from '../membership'
 
 const TEXT_CHARACTERS_MAX = 4_096
 const ERROR_CHARACTERS_MAX = 300
@@ -11,17 +11,19 @@ const text = v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX))
 const name = v.pipe(v.string(), v.maxLength(255))
 const digits = v.pipe(v.string(), v.regex(/^\d{1,20}$/))
 const count = v.pipe(digits, v.toNumber())
-const wide = v.pipe(v.string(), v.regex(/^-?\d{1,20}$/), v.toBigint())
-/** `read_only` has further words for "on" from MariaDB 12. */
+const int64 = v.pipe(v.string(), v.regex(/^-?\d{1,20}$/), v.toBigint())
+/** Since MariaDB 12, `read_only` has several values that mean "on". */
 const flag = v.pipe(
   name,
-  v.transform((word) => word !== 'OFF'),
+  v.transform((value) => value !== 'OFF'),
 )
-/** The last error of a thread, without the statement and the row that it may quote: they may hold secrets. */
+/**
+ * The last error of a replication thread, without the statement and row that it may quote: they may contain secrets.
+ */
 const error = v.pipe(
   v.string(),
-  v.transform((said) =>
-    said
+  v.transform((message) =>
+    message
       .slice(0, TEXT_CHARACTERS_MAX)
       .replace(/\.? Default database: .*/s, '')
       .replace(/entry '.*' for key/s, "entry '…' for key")
@@ -31,7 +33,7 @@ const error = v.pipe(
 )
 const rows = <Row extends v.GenericSchema>(row: Row) => v.pipe(v.array(row), v.maxLength(ROWS_MAX))
 
-/** Variables and counters are named in lower case. */
+/** System and status variables, with names in lower case. */
 const SERVER = {
   version: name,
   hostname: name,
@@ -56,7 +58,7 @@ const SERVER = {
   innodb_row_lock_current_waits: v.optional(count),
 }
 export const serverSchema = v.object(SERVER)
-export type Server = v.InferOutput<typeof serverSchema>
+export type ServerStatus = v.InferOutput<typeof serverSchema>
 
 export const replicationSchema = v.object({
   ...SERVER,
@@ -85,16 +87,16 @@ export const galeraSchema = v.object({
   wsrep_ready: flag,
   wsrep_cluster_status: name,
   wsrep_cluster_state_uuid: name,
-  wsrep_cluster_conf_id: wide,
+  wsrep_cluster_conf_id: int64,
   wsrep_cluster_size: count,
-  wsrep_local_index: wide,
+  wsrep_local_index: int64,
   wsrep_incoming_addresses: text,
   wsrep_cluster_weight: v.optional(count),
   wsrep_local_state_comment: name,
-  wsrep_last_committed: wide,
-  wsrep_local_recv_queue: wide,
+  wsrep_last_committed: int64,
+  wsrep_local_recv_queue: int64,
   wsrep_local_send_queue: count,
-  wsrep_flow_control_paused_ns: wide,
+  wsrep_flow_control_paused_ns: int64,
   wsrep_flow_control_requested: v.optional(name),
   wsrep_flow_control_active: v.optional(name),
   wsrep_cluster_name: name,
@@ -104,10 +106,10 @@ export const galeraSchema = v.object({
   wsrep_local_cert_failures: count,
   wsrep_local_bf_aborts: count,
 })
-export type Galera = v.InferOutput<typeof galeraSchema>
+export type GaleraStatus = v.InferOutput<typeof galeraSchema>
 
-/** The columns that keep writes from a replica. Only whether they are set is kept. */
-export const FILTERS = [
+/** The columns of replication filters. Only whether they are set is retained. */
+export const REPLICATION_FILTERS = [
   'Replicate_Do_DB',
   'Replicate_Ignore_DB',
   'Replicate_Do_Table',
@@ -139,7 +141,7 @@ export const sourcesSchema = rows(
     Slave_received_heartbeats: digits,
     Slave_heartbeat_period: v.pipe(name, v.toNumber()),
     ...v.entriesFromList(
-      FILTERS,
+      REPLICATION_FILTERS,
       v.pipe(
         v.optional(v.string(), ''),
         v.transform((list) => list !== ''),
@@ -147,63 +149,66 @@ export const sourcesSchema = rows(
     ),
   }),
 )
-export type Source = v.InferOutput<typeof sourcesSchema>[number]
+export type ReplicationSource = v.InferOutput<typeof sourcesSchema>[number]
 export const waitsSchema = rows(v.object({ state: name }))
 export const optionsSchema = v.strictTuple([v.object({ options: v.nullable(v.string()) })])
 export const replicasSchema = rows(v.object({ Server_id: digits, Host: name, Port: count }))
-export const namedSchema = rows(v.object({ Variable_name: name, Value: v.nullable(v.string()) }))
+export const variableRowsSchema = rows(v.object({ Variable_name: name, Value: v.nullable(v.string()) }))
 export const clockSchema = v.strictTuple([v.object({ seconds: v.pipe(name, v.toNumber()) })])
 
-export interface Replication {
+export interface ReplicationStatus {
   readonly server: v.InferOutput<typeof replicationSchema>
-  /** One for each server that it is set to follow. */
-  readonly sources: readonly Source[]
-  /** Null if the user may not list them. */
+  /** One entry per configured replication source. */
+  readonly sources: readonly ReplicationSource[]
+  /** Null if the user lacks the privilege to list them. */
   readonly replicas: v.InferOutput<typeof replicasSchema> | null
-  /** Null unless the server is also a node of Galera. */
-  readonly galera: Galera | null
+  /** Null unless the server is also a Galera node. */
+  readonly galera: GaleraStatus | null
 }
 
-export const NO_SPACE = 'Waiting for someone to free space'
+export const DISK_FULL_STATE = 'Waiting for someone to free space'
 
 const NAMES = Object.keys({ ...replicationSchema.entries, ...galeraSchema.entries })
   .map((each) => `'${each}'`)
   .join(', ')
 
-/** None of these reads a table, so a member of Galera answers them outside the primary component, too. */
-export const QUESTIONS = {
+/** None of these reads a table, so a Galera node responds even outside the primary component. */
+export const QUERIES = {
   clock: 'SELECT @@timestamp AS seconds',
   variables: `SHOW GLOBAL VARIABLES WHERE Variable_name IN (${NAMES})`,
   counters: `SHOW GLOBAL STATUS WHERE Variable_name IN (${NAMES})`,
   sources: 'SHOW ALL SLAVES STATUS',
   replicas: 'SHOW SLAVE HOSTS',
   options: 'SELECT @@wsrep_provider_options AS options',
-  // Without the right PROCESS, a user sees only its own threads.
+  // Without the PROCESS privilege, a user sees only its own threads.
   waits: `SELECT DISTINCT STATE AS state FROM information_schema.PROCESSLIST
-    WHERE TIME >= 3 AND STATE IN ('${NO_SPACE}', 'Waiting for backup lock', 'Commit') ORDER BY state DESC`,
+    WHERE TIME >= 3 AND STATE IN ('${DISK_FULL_STATE}', 'Waiting for backup lock', 'Commit') ORDER BY state DESC`,
 } as const
 
 /**
  * Fails with a lock timeout while a global read lock or a backup stage blocks commits: XA ROLLBACK takes the same lock
- * as a commit. The transaction is empty and never prepared, so it needs no right and leaves nothing in the data or the
- * logs.
+ * as a commit. The transaction is empty and never prepared, so it needs no privilege and leaves nothing in the data or
+ * the logs.
  */
-export const commitLockProbe = (xid: string): string => `BEGIN NOT ATOMIC
+export const commitLockTestSql = (xid: string): string => `BEGIN NOT ATOMIC
   DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN XA COMMIT '${xid}' ONE PHASE; RESIGNAL; END;
   XA START '${xid}'; XA END '${xid}'; SET STATEMENT lock_wait_timeout = 0 FOR XA ROLLBACK '${xid}';
 END`
 
-const USUAL_PORT = 3306
+const DEFAULT_PORT = 3306
 
-/** Servers that share a host differ by their ports. */
-export const nameAt = (host: string, port: number): string => (port === USUAL_PORT ? host : endpointAt(host, port))
+/** Includes a non-default port, which distinguishes servers that share a host. */
+export const serverDisplayName = (host: string, port: number): string =>
+  port === DEFAULT_PORT ? host : joinHostPort(host, port)
 
 /**
- * Where a member is asked that the server at `teller` names. Its loopback is its own host. Null if this is no address.
+ * Returns the endpoint of a member as reported by the server at `reporterHost`, whose loopback means its own host. Null
+ * if the address is invalid.
  */
-export function endpointNamed(host: string, port: number, teller: string): string | null {
-  const isBeside =
-    ['localhost', '127.0.0.1', '::1'].includes(host) && (teller === '127.0.0.1' || !teller.startsWith('127.'))
-  const endpoint = endpointAt(isBeside ? teller : host, port)
+export function resolveReportedEndpoint(host: string, port: number, reporterHost: string): string | null {
+  const isOnReporterHost =
+    ['localhost', '127.0.0.1', '::1'].includes(host) &&
+    (reporterHost === '127.0.0.1' || !reporterHost.startsWith('127.'))
+  const endpoint = joinHostPort(isOnReporterHost ? reporterHost : host, port)
   return port > 0 && port < 2 ** 16 && v.is(endpointSchema, endpoint) ? endpoint : null
 }

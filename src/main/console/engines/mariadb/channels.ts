@@ -1,32 +1,37 @@
-/** The replication channels of a server, which may also be a node of Galera. Pure. */
+/** The replication channels of a server, which may also be a Galera node. Pure. */
 import type { Reading } from '../../../../core/observation'
-import { memberAt } from '../membership'
+import { findMemberByAddress } from '../membership'
 import { splitEndpoint } from '../transport'
-import { endpointNamed, type Source } from './answers'
-import type { Metrics, Round } from './server'
+import { resolveReportedEndpoint, type ReplicationSource } from './answers'
+import type { Metrics, PollContext } from './server'
 
-export const receives = (source: Source): boolean => source.Slave_IO_Running === 'Yes'
-export const replicates = (source: Source): boolean => receives(source) && source.Slave_SQL_Running === 'Yes'
+export const isIoRunning = (source: ReplicationSource): boolean => source.Slave_IO_Running === 'Yes'
+export const isReplicating = (source: ReplicationSource): boolean =>
+  isIoRunning(source) && source.Slave_SQL_Running === 'Yes'
 
-export const addressOf = ({ Master_Host, Master_Port }: Source, { endpoint }: Round): string | null =>
-  endpointNamed(Master_Host, Master_Port, splitEndpoint(endpoint).host)
+export const sourceAddressOf = (
+  { Master_Host, Master_Port }: ReplicationSource,
+  { endpoint }: PollContext,
+): string | null => resolveReportedEndpoint(Master_Host, Master_Port, splitEndpoint(endpoint).host)
 
 /**
- * Master_Server_Id stays that of the last server that was reached, also after CHANGE MASTER. So it counts only while
- * the channel receives.
+ * Master_Server_Id remains that of the last server reached, even after CHANGE MASTER. It is valid only while the IO
+ * thread runs.
  */
-export const sourceIdOf = (source: Source, round: Round): string | undefined =>
-  receives(source) ? source.Master_Server_Id : memberAt(round.known, addressOf(source, round) ?? '')?.id
+export const sourceIdOf = (source: ReplicationSource, context: PollContext): string | undefined =>
+  isIoRunning(source)
+    ? source.Master_Server_Id
+    : findMemberByAddress(context.known, sourceAddressOf(source, context) ?? '')?.id
 
-const lateMsOf = ({ Seconds_Behind_Master: seconds, SQL_Delay }: Source): number | null =>
+const lagMsOf = ({ Seconds_Behind_Master: seconds, SQL_Delay }: ReplicationSource): number | null =>
   seconds === null ? null : 1_000 * Math.max(0, seconds - SQL_Delay)
 
-export function lagMetric(sources: readonly Source[]): Metrics {
-  const late = sources.flatMap((source) => lateMsOf(source) ?? [])
-  return late.length === 0 ? {} : { 'mariadb.replica-lag': Math.max(...late) }
+export function lagMetric(sources: readonly ReplicationSource[]): Metrics {
+  const lags = sources.flatMap((source) => lagMsOf(source) ?? [])
+  return lags.length === 0 ? {} : { 'mariadb.replica-lag': Math.max(...lags) }
 }
 
-export function channelReadings(source: Source, name: string, round: Round): Reading[] {
+export function channelReadings(source: ReplicationSource, name: string, context: PollContext): Reading[] {
   const {
     Connection_name: channel,
     Slave_IO_Running: io,
@@ -36,7 +41,7 @@ export function channelReadings(source: Source, name: string, round: Round): Rea
   } = source
   const subject = channel === '' ? name : `${name} (${channel})`
   const stop = channel === '' ? 'STOP SLAVE' : `STOP SLAVE '${channel}'`
-  const [lateMs, sourceId] = [lateMsOf(source) ?? 0, sourceIdOf(source, round)]
+  const [lagMs, sourceId] = [lagMsOf(source) ?? 0, sourceIdOf(source, context)]
   const readings: (Reading | false)[] = [
     io === 'No' &&
       sql === 'No' &&
@@ -54,7 +59,7 @@ export function channelReadings(source: Source, name: string, round: Round): Rea
         subject,
         detail: sqlError || `${stop} SQL_THREAD`,
       },
-    // It is about the source, so that a source that is down stays one issue.
+    // The reading is about the source, so that a source that is down remains a single issue.
     io === 'Connecting' &&
       ioError !== '' && {
         rule: 'mariadb.source-unreachable',
@@ -62,7 +67,7 @@ export function channelReadings(source: Source, name: string, round: Round): Rea
         detail: ioError,
         ...(sourceId !== undefined && { about: sourceId }),
       },
-    lateMs > 0 && { rule: 'mariadb.time-lag', subject, value: lateMs },
+    lagMs > 0 && { rule: 'mariadb.time-lag', subject, value: lagMs },
   ]
   return readings.filter((each) => each !== false)
 }

@@ -1,7 +1,7 @@
 /** Servers that turn a client away, or ask for what they must not get. */
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { greetingOf } from '../transport'
+import { classifyGreeting } from '../transport'
 import { MARIADB } from './description'
 import { connect } from './index'
 
@@ -41,11 +41,11 @@ async function memberSaying(...script: readonly Buffer[]) {
     member.close()
     server.close()
   })
-  return { heard, ask: () => member.ask(60_000, []) }
+  return { heard, ask: () => member.poll(60_000, []) }
 }
 
 test('a blocked host is told what unblocks it, and does not knock with every round', async () => {
-  expect([HELLO, BLOCKED].map((first) => greetingOf(first, MARIADB).kind)).toEqual(['expected', 'expected'])
+  expect([HELLO, BLOCKED].map((first) => classifyGreeting(first, MARIADB).kind)).toEqual(['expected', 'expected'])
   const { heard, ask } = await memberSaying(BLOCKED)
   for (let round = 0; round < 50; round += 1) {
     expect(await ask()).toMatchObject({

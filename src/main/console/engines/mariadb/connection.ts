@@ -1,27 +1,38 @@
-/** One connection of mysql2 over the line, and words for what a server refuses. */
+/** One mysql2 connection over the member connection, and the messages for server errors. */
 import type { Socket } from 'node:net'
 import { createConnection, type Connection } from 'mysql2'
 import { addressOf } from '../../../../contract/engines'
-import type { Line } from '../line'
-import { mysqlIn, unsupported } from '../transport'
-import { fromTls, plainToTls, tlsToPlain, trouble, TroubleError, wrongPassword, type Trouble } from '../trouble'
+import type { MemberConnection } from '../line'
+import { parseMysqlGreeting, unsupportedServerError } from '../transport'
+import {
+  fromTlsError,
+  tlsRequiredError,
+  tlsNotSupportedError,
+  connectionError,
+  DriverError,
+  authFailedError,
+  type ConnectionError,
+} from '../trouble'
 import { MARIADB } from './description'
 
-/** What mysql2 puts on an error. */
-export type Refusal = Error & {
+/** The fields that mysql2 adds to an error. */
+export type MysqlError = Error & {
   readonly errno?: number | undefined
   readonly code?: string
   readonly sqlState?: string | undefined
 }
 
-const turnedAway = (message: string, hint: string): Trouble =>
-  trouble('auth-failed', 'auth-failed', 'auth', message, hint)
+const authError = (message: string, hint: string): ConnectionError =>
+  connectionError('auth-failed', 'auth-failed', 'auth', message, hint)
 
-/** Null if the server has refused nothing. */
-function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Trouble | null {
-  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsToPlain(endpoint, MARIADB)
+/** Returns null if the error is not a rejection by the server. */
+function classifyServerError(
+  { endpoint, access }: MemberConnection,
+  { code, errno }: MysqlError,
+): ConnectionError | null {
+  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, MARIADB)
   if (code === 'AUTH_SWITCH_PLUGIN_ERROR' || code === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED' || errno === 1251) {
-    return turnedAway(
+    return authError(
       `${endpoint} asks for a way of signing in that Quorate does not use.`,
       'Give a user that is IDENTIFIED VIA mysql_native_password.',
     )
@@ -29,39 +40,42 @@ function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Troubl
   switch (errno) {
     case 1045:
     case 1698: {
-      const told = wrongPassword(endpoint, access.auth)
-      // The server gives the same error to a user that has to use TLS.
+      const failure = authFailedError(endpoint, access.auth)
+      // The server returns the same error to a user that requires TLS.
       return access.tls === null && access.auth !== null
-        ? { ...told, hint: `${told.hint} If the user requires TLS, attach ${addressOf(MARIADB, endpoint, true)}.` }
-        : told
+        ? {
+            ...failure,
+            hint: `${failure.hint} If the user requires TLS, attach ${addressOf(MARIADB, endpoint, true)}.`,
+          }
+        : failure
     }
     case 3159:
-      return plainToTls(endpoint, MARIADB)
+      return tlsRequiredError(endpoint, MARIADB)
     case 1129:
-      return turnedAway(
+      return authError(
         `${endpoint} has blocked this host after too many broken connections.`,
         'Run FLUSH HOSTS there. Then look for port checks from this host, or raise max_connect_errors.',
       )
     case 1130:
-      return turnedAway(
+      return authError(
         `${endpoint} has no user that may connect from this host.`,
         'Create the monitoring user for this host.',
       )
     case 4150:
-      return turnedAway(
+      return authError(
         `${endpoint} has blocked the user after too many wrong passwords.`,
         'Run FLUSH PRIVILEGES there, and check the password.',
       )
     case 4151:
-      return turnedAway(`The user is locked at ${endpoint}.`, 'Run ALTER USER … ACCOUNT UNLOCK there.')
+      return authError(`The user is locked at ${endpoint}.`, 'Run ALTER USER … ACCOUNT UNLOCK there.')
     case 1820:
     case 1862:
-      return turnedAway(
+      return authError(
         `The password of the user has expired at ${endpoint}.`,
         'Set a new one, then authenticate again.',
       )
     case 1040:
-      return trouble(
+      return connectionError(
         'unreachable',
         'unknown',
         'auth',
@@ -70,7 +84,7 @@ function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Troubl
       )
     case 1203:
     case 1226:
-      return trouble(
+      return connectionError(
         'unreachable',
         'unknown',
         'auth',
@@ -83,47 +97,49 @@ function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Troubl
   }
 }
 
-/** Null if the server answers with one of these errors. */
-export const unless = (errnos: readonly number[], answer: Promise<unknown>): Promise<unknown> =>
-  answer.catch((error: unknown) => {
-    if (errnos.includes((error as Refusal).errno ?? 0)) return null
+/** Resolves to null if the server responds with one of these errors. */
+export const ignoreErrnos = (errnos: readonly number[], result: Promise<unknown>): Promise<unknown> =>
+  result.catch((error: unknown) => {
+    if (errnos.includes((error as MysqlError).errno ?? 0)) return null
     throw error
   })
 
-/** These would hand the password itself to any server that answers. */
-const refusing = () => () => Promise.reject(new Error('refused'))
-const PLUGINS = { mysql_clear_password: refusing, sha256_password: refusing, caching_sha2_password: refusing }
+/** These plugins would send the password itself to any server that responds. */
+const rejectingPlugin = () => () => Promise.reject(new Error('refused'))
+const PLUGINS = {
+  mysql_clear_password: rejectingPlugin,
+  sha256_password: rejectingPlugin,
+  caching_sha2_password: rejectingPlugin,
+}
 
-/**
- * For the login, or for one question. mysql2 keeps each row, and prints a warning for each packet that is out of order.
- */
+/** Limit per login or query. mysql2 buffers every row, and prints a warning for each out-of-order packet. */
 const PACKETS_MAX = 500
 
-/** The parts of a connection of mysql2 through which bytes arrive. */
-interface Inner {
+/** The internals of a mysql2 connection that receive bytes. */
+interface Mysql2Internals {
   stream: Socket
-  readonly packetParser: { execute(part: Buffer): void }
+  readonly packetParser: { execute(chunk: Buffer): void }
   handlePacket(packet: unknown): void
   startTLS(done: () => void): void
 }
 
 export class Client {
-  /** How many queries it has sent. */
-  queries = 0
-  readonly #line: Line
+  /** The number of queries sent. */
+  queryCount = 0
+  readonly #transport: MemberConnection
   readonly #connection: Connection
-  /** What has broken the connection; null while it stands. */
-  #broken: Error | null = null
+  /** The error that broke the connection; null while it is open. */
+  #failure: Error | null = null
   #reject: (error: Error) => void = () => undefined
   #packets = 0
-  /** The name and version, if the server has greeted as MySQL. */
-  #mysql: string | null = null
+  /** The name and version, if the handshake identified the server as MySQL. */
+  #mysqlVersion: string | null = null
 
-  constructor(line: Line) {
-    this.#line = line
-    const { user = '', password = '' } = line.access.auth ?? {}
-    const stream = line.plain().prependOnceListener('data', (first: Buffer) => {
-      this.#mysql = mysqlIn(first)
+  constructor(transport: MemberConnection) {
+    this.#transport = transport
+    const { user = '', password = '' } = transport.access.auth ?? {}
+    const stream = transport.openPlainSocket().prependOnceListener('data', (first: Buffer) => {
+      this.#mysqlVersion = parseMysqlGreeting(first)
     })
     this.#connection = createConnection({
       stream,
@@ -135,88 +151,95 @@ export class Client {
       disableEval: true,
       typeCast: (field) => field.string('utf8'),
       connectAttributes: { program_name: 'quorate' },
-      ...(line.tlsOptions !== null && { ssl: {} }),
-    }).on('error', (error: Refusal) => {
-      this.#break(this.#told(error))
+      ...(transport.tlsOptions !== null && { ssl: {} }),
+    }).on('error', (error: MysqlError) => {
+      this.#fail(this.#translateError(error))
     })
-    const inner = this.#connection as unknown as Inner
-    this.#guardPackets(inner)
-    this.#secureByLine(inner)
+    const internals = this.#connection as unknown as Mysql2Internals
+    this.#guardPackets(internals)
+    this.#overrideStartTls(internals)
   }
 
-  /** Why MySQL refuses a login does not matter. One that succeeds may lead through a proxy to MariaDB. */
-  signIn(): Promise<unknown> {
+  /**
+   * Any login failure at a MySQL server is reported as unsupported. A successful login may lead through a proxy to
+   * MariaDB.
+   */
+  logIn(): Promise<unknown> {
     return this.#wait((done) => {
       this.#connection.connect(done)
     }).catch((error: unknown) => {
-      throw this.#mysql === null ? error : new TroubleError(unsupported(this.#line.endpoint, this.#mysql))
+      throw this.#mysqlVersion === null
+        ? error
+        : new DriverError(unsupportedServerError(this.#transport.endpoint, this.#mysqlVersion))
     })
   }
 
   query(sql: string): Promise<unknown> {
-    this.queries += 1
+    this.queryCount += 1
     return this.#wait((done) => this.#connection.query(sql, done))
   }
 
-  /** A server logs a warning for each client that leaves without a word. */
+  /** Closes gracefully: the server logs a warning for each aborted connection. */
   close(): void {
-    if (this.#broken === null) this.#connection.end(() => undefined)
+    if (this.#failure === null) this.#connection.end(() => undefined)
   }
 
-  #wait(begin: (done: (error: Refusal | null, value?: unknown) => void) => unknown): Promise<unknown> {
+  #wait(start: (done: (error: MysqlError | null, value?: unknown) => void) => unknown): Promise<unknown> {
     return new Promise((resolve, reject) => {
       this.#reject = reject
       this.#packets = 0
-      if (this.#broken !== null) reject(this.#broken)
+      if (this.#failure !== null) reject(this.#failure)
       else
-        begin((error, value) => {
+        start((error, value) => {
           if (error?.message === undefined) resolve(value)
-          else reject(this.#told(error))
+          else reject(this.#translateError(error))
         })
     })
   }
 
-  #told(error: Refusal): Error {
-    const refusal = refusalOf(this.#line, error)
-    if (refusal !== null) return new TroubleError(refusal)
+  #translateError(error: MysqlError): Error {
+    const classified = classifyServerError(this.#transport, error)
+    if (classified !== null) return new DriverError(classified)
     return error.code === 'PROTOCOL_CONNECTION_LOST' ? Object.assign(error, { code: 'ECONNRESET' }) : error
   }
 
-  #break(error: Error): void {
-    this.#broken ??= error
-    this.#reject(this.#broken)
+  #fail(error: Error): void {
+    this.#failure ??= error
+    this.#reject(this.#failure)
   }
 
-  /** The library throws at some malformed packets, in a listener of the socket, where that would end the process. */
-  #guardPackets(inner: Inner): void {
-    const handle = inner.handlePacket.bind(inner)
-    inner.handlePacket = (packet) => {
+  /** The library throws on some malformed packets inside a socket listener, which would crash the process. */
+  #guardPackets(internals: Mysql2Internals): void {
+    const handle = internals.handlePacket.bind(internals)
+    internals.handlePacket = (packet) => {
       try {
         if ((this.#packets += 1) <= PACKETS_MAX) handle(packet)
-        else if (this.#broken === null) this.#break(new Error('it sends too many packets'))
+        else if (this.#failure === null) this.#fail(new Error('it sends too many packets'))
       } catch {
-        this.#break(new Error('a packet is malformed'))
+        this.#fail(new Error('a packet is malformed'))
       }
     }
   }
 
   /**
-   * The library's own step to TLS can check no other name than the one it dials, hides why a certificate failed, and
-   * would pass the line by.
+   * The library's own TLS upgrade can verify only the name that it dials, hides why a certificate failed, and would
+   * bypass the member connection.
    */
-  #secureByLine(inner: Inner): void {
-    const line = this.#line
-    inner.startTLS = (done) => {
-      inner.stream = line
-        .secure(inner.stream.removeAllListeners('data'))
+  #overrideStartTls(internals: Mysql2Internals): void {
+    const transport = this.#transport
+    internals.startTLS = (done) => {
+      internals.stream = transport
+        .upgradeToTls(internals.stream.removeAllListeners('data'))
         .once('secureConnect', done)
-        .on('data', (part: Buffer) => {
-          inner.packetParser.execute(part)
+        .on('data', (chunk: Buffer) => {
+          internals.packetParser.execute(chunk)
         })
-        .on('error', (error: Refusal) => {
-          this.#break(
+        .on('error', (error: MysqlError) => {
+          this.#fail(
             /CERT|SSL|TLS|UNABLE_TO_/.test(String(error.code))
-              ? new TroubleError(fromTls(line.endpoint, error, line.tlsOptions?.cert !== undefined, MARIADB))
+              ? new DriverError(
+                  fromTlsError(transport.endpoint, error, transport.tlsOptions?.cert !== undefined, MARIADB),
+                )
               : error,
           )
         })

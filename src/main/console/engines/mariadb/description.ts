@@ -1,10 +1,10 @@
-import type { Expected } from '../engine'
+import type { EngineSpec } from '../engine'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
 export const CANARY_TABLE = 'quorate.canary'
 
-export const MARIADB: Expected = {
+export const MARIADB: EngineSpec = {
   id: 'mariadb',
   name: 'MariaDB',
   otherSchemes: ['mysql'],
@@ -35,8 +35,8 @@ export const MARIADB: Expected = {
     'ssl-cert': 'certificate',
     'ssl-key': 'key',
   },
-  // The first packet holds protocol 10 and a version, or the error 1040, 1129 or 1130 with which a server turns a
-  // client away.
+  // The first packet holds protocol 10 and a version, or error 1040, 1129 or 1130, with which a server rejects a
+  // client.
   greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD)/s },
   startsPlain: true,
   forgetsMembers: true,
@@ -55,5 +55,5 @@ export const MARIADB: Expected = {
     'replication-lag',
     'clock-offset',
   ],
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

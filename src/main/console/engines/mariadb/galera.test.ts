@@ -1,23 +1,23 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
 import { galeraSchema } from './answers'
-import { DISCONNECTED, NON_PRIMARY, OF_TWO, roundAt, seen, SYNCED } from './answers.fixture'
-import { galeraAnswer } from './galera'
-import type { Round } from './server'
+import { DISCONNECTED, NON_PRIMARY, OF_TWO, pollContextAt, deriveFrom, SYNCED } from './answers.fixture'
+import { buildGaleraResponse } from './galera'
+import type { PollContext } from './server'
 
 const idOf = (n: number): string => `db${n}:3306`
-const member = (n: number, told: Readonly<Record<string, string>> = {}, round = roundAt(n, idOf), weight = 1) =>
-  galeraAnswer(
+const member = (n: number, told: Readonly<Record<string, string>> = {}, round = pollContextAt(n, idOf), weight = 1) =>
+  buildGaleraResponse(
     v.parse(galeraSchema, { ...SYNCED, hostname: `db${n}`, wsrep_node_name: `db${n}`, ...told }),
     { sources: [], weight },
     round,
   )
-const inRound = (n: number, more: Partial<Round>): Round => ({ ...roundAt(n, idOf), ...more })
-const allWith = (told: Readonly<Record<string, string>>, more: Partial<Round> = {}) =>
-  seen(...[1, 2, 3].map((n) => member(n, told, inRound(n, more))))
+const inRound = (n: number, more: Partial<PollContext>): PollContext => ({ ...pollContextAt(n, idOf), ...more })
+const allWith = (told: Readonly<Record<string, string>>, more: Partial<PollContext> = {}) =>
+  deriveFrom(...[1, 2, 3].map((n) => member(n, told, inRound(n, more))))
 
 test('three members in one view', () => {
-  expect(seen(member(1), member(2), member(3))).toMatchObject({
+  expect(deriveFrom(member(1), member(2), member(3))).toMatchObject({
     codes: [],
     text: 'Writes go on. Any member of view 3 takes them. 3 of 3 voters agree; can lose 1.',
   })
@@ -29,16 +29,16 @@ test('three members in one view', () => {
 })
 
 test('members that announce no address are looked for at the hosts that they join by', () => {
-  const first = member(1, {}, roundAt(1, idOf, 0))
+  const first = member(1, {}, pollContextAt(1, idOf, 0))
   expect(first.hints).toEqual(['db1:3306', 'db2:3306', 'db3:3306'])
-  expect(seen(first).told).toEqual(['The address of 2 of the members is not known.'])
+  expect(deriveFrom(first).told).toEqual(['The address of 2 of the members is not known.'])
 })
 
 test('announced addresses name the members, an arbitrator is none, and a member keeps its id when it is disconnected', () => {
   const announcing = member(
     2,
     { wsrep_incoming_addresses: ',10.0.0.1:3306,10.0.0.2:3306', wsrep_local_index: '2' },
-    roundAt(2, idOf, 0),
+    pollContextAt(2, idOf, 0),
   )
   expect(announcing).toMatchObject({
     memberId: '10.0.0.2:3306',
@@ -49,7 +49,7 @@ test('announced addresses name the members, an arbitrator is none, and a member 
     member(
       2,
       DISCONNECTED,
-      roundAt(2, (n) => `10.0.0.${n}:3306`),
+      pollContextAt(2, (n) => `10.0.0.${n}:3306`),
     ).memberId,
   ).toBe('10.0.0.2:3306')
   expect(
@@ -58,16 +58,16 @@ test('announced addresses name the members, an arbitrator is none, and a member 
 })
 
 test('a member that wakes up still claims Primary and Synced in view 3, and does not count', () => {
-  expect(seen(member(1, OF_TWO), member(2, OF_TWO), member(3)).text).toBe(
+  expect(deriveFrom(member(1, OF_TWO), member(2, OF_TWO), member(3)).text).toBe(
     'Writes go on. Any member of view 4 takes them. db3 is not in that view; losing one more stops writes.',
   )
 })
 
 test('2^64 - 1 is no view', () => {
-  const cut = seen(member(1, OF_TWO), member(2, OF_TWO), member(3, NON_PRIMARY))
+  const cut = deriveFrom(member(1, OF_TWO), member(2, OF_TWO), member(3, NON_PRIMARY))
   expect(cut).toMatchObject({ state: 'at-risk', fence: { value: { value: 4n } } })
   expect(cut.told).toContain('db3 is outside the primary component (non-Primary), and refuses reads and writes.')
-  expect(seen(member(1, NON_PRIMARY), idOf(2), idOf(3)).text).toMatch(
+  expect(deriveFrom(member(1, NON_PRIMARY), idOf(2), idOf(3)).text).toMatch(
     /^Writes have stopped\. No member that answers has a majority of the last view\./,
   )
 })
@@ -78,7 +78,7 @@ test('the receive queue is the lag, and flow control is one issue for all', () =
     wsrep_flow_control_requested: 'true',
     wsrep_last_committed: '9007199254740993',
   }
-  const { lag, told, positions } = seen(
+  const { lag, told, positions } = deriveFrom(
     ...[1, 2, 3].map((n) => member(n, n === 3 ? slow : {}, inRound(n, { rates: { 'mariadb.flow-control': 0.6 } }))),
   )
   expect(lag[2]).toMatchObject({ entries: 40n, flow: 'Synced, flow control' })
@@ -89,7 +89,7 @@ test('the receive queue is the lag, and flow control is one issue for all', () =
 test('donors and joiners count in the view, and a member that was desynced on purpose is no issue', () => {
   const donor = { wsrep_local_state_comment: 'Donor/Desynced', wsrep_desync_count: '1' }
   expect(
-    seen(
+    deriveFrom(
       member(1, { ...donor, wsrep_local_recv_queue: '101' }),
       member(2, { ...donor, wsrep_desync: 'ON' }),
       member(3, { wsrep_local_state_comment: 'Joined', wsrep_ready: 'OFF' }),
@@ -108,7 +108,7 @@ test.each([
   [{ tx_read_only: 'ON' }, 'mariadb.read-only-transactions', 'tx_read_only=ON'],
   [{ wsrep_reject_queries: 'ALL' }, 'mariadb.rejects-queries', 'wsrep_reject_queries=ALL'],
 ])('%j is a layout on all nodes but one, and stops writes on all', (told, code, setting) => {
-  expect(seen(member(1), member(2, told), member(3, told))).toMatchObject({
+  expect(deriveFrom(member(1), member(2, told), member(3, told))).toMatchObject({
     state: 'quorate',
     writes: 'accepted',
     codes: [],
@@ -120,7 +120,7 @@ test.each([
 
 test('the only writable node dies', () => {
   const rest = { ...OF_TWO, read_only: 'ON' }
-  expect(seen(idOf(1), member(2, rest), member(3, rest)).writes).toBe('refused')
+  expect(deriveFrom(idOf(1), member(2, rest), member(3, rest)).writes).toBe('refused')
 })
 
 test('flow control without progress stops writes', () => {
@@ -137,7 +137,7 @@ test('nodes that are desynced by a lock may block writes; those desynced on purp
 })
 
 test('a node with half of the weight cannot be lost', () => {
-  const { margin, text } = seen(
+  const { margin, text } = deriveFrom(
     ...[1, 2, 3].map((n) => member(n, { wsrep_cluster_weight: '4' }, undefined, n === 1 ? 2 : 1)),
   )
   expect([margin.canLose, text]).toEqual([0, expect.stringContaining('The members have weights')])
@@ -161,7 +161,7 @@ test('the name of the cluster, the address for clients, and asynchronous replica
   expect(member(1).clusterName).toBeUndefined()
   const named = member(1, { wsrep_cluster_name: 'shop', wsrep_incoming_addresses: '10.0.0.1:3306,AUTO,AUTO' })
   expect(named).toMatchObject({ clusterName: 'shop', said: { clientAddress: '10.0.0.1:3306' } })
-  expect(seen(member(1, { slaves_connected: '2' }), member(2), member(3))).toMatchObject({
+  expect(deriveFrom(member(1, { slaves_connected: '2' }), member(2), member(3))).toMatchObject({
     codes: [],
     text: expect.stringContaining('db1 also feeds asynchronous replicas (2).') as string,
   })

@@ -1,18 +1,18 @@
-/** From the answers of a member of Galera to its observation. Pure. */
+/** Converts the responses of a Galera node to an observation. Pure. */
 import type { GroupObservation, Ineligibility, Reading } from '../../../../core/observation'
-import type { Answer } from '../engine'
+import type { MemberResponse } from '../engine'
 import { MEMBERS_MAX } from '../limits'
-import { endpointId, memberAt, type KnownMember } from '../membership'
-import { lagWith, logWith, NOT_REPORTED } from '../said'
+import { endpointId, findMemberByAddress, type KnownMember } from '../membership'
+import { buildLag, buildLogObservation, NOT_REPORTED } from '../said'
 import { splitEndpoint } from '../transport'
-import { endpointNamed, nameAt, type Galera, type Source } from './answers'
+import { resolveReportedEndpoint, serverDisplayName, type GaleraStatus, type ReplicationSource } from './answers'
 import { channelReadings, lagMetric } from './channels'
-import { saidOf, versionOf, type Round } from './server'
-import { galeraRefusal, innodbReadOnlyBy, writeEvidenceOf } from './writes'
+import { buildObservation, versionOf, type PollContext } from './server'
+import { galeraWriteRejection, innodbReadOnlyOption, writeEvidenceOf } from './writes'
 
 const DEFAULT_CLUSTER_NAME = 'my_wsrep_cluster'
 
-/** Outside the primary component, the number of the view is 2^64 - 1, or -1. */
+/** Outside the primary component, the view ID is 2^64 - 1 or -1. */
 const NO_VIEW = 2n ** 64n - 1n
 
 const hostAndPort = (address: string): readonly [host: string, port: number] => {
@@ -20,21 +20,18 @@ const hostAndPort = (address: string): readonly [host: string, port: number] => 
   return [host, Number(port)]
 }
 
-/** One for each member of its component: an address, `AUTO` where none was configured, or nothing for an arbitrator. */
-const announcedBy = ({ wsrep_incoming_addresses: listed, wsrep_cluster_size: size }: Galera): string[] =>
+/** Returns one entry per member of the component: an address, `AUTO` if none is configured, or '' for an arbitrator. */
+const incomingAddresses = ({ wsrep_incoming_addresses: listed, wsrep_cluster_size: size }: GaleraStatus): string[] =>
   size === 0 ? [] : listed.split(',', MEMBERS_MAX)
 
-/**
- * Galera's own ids change with every start. So a member's id is the address that it announces, or else its name and
- * port.
- */
+/** Galera's own IDs change with every start, so a member's ID is its announced address, or else its name and port. */
 function membersOf(
-  galera: Galera,
-  { endpoint, known }: Round,
+  galera: GaleraStatus,
+  { endpoint, known }: PollContext,
 ): { readonly own: KnownMember; readonly others: readonly KnownMember[] } {
-  const announced = announcedBy(galera)
+  const announced = incomingAddresses(galera)
   const members = announced.map((each): KnownMember | undefined => {
-    const address = endpointNamed(...hostAndPort(each), splitEndpoint(endpoint).host)
+    const address = resolveReportedEndpoint(...hostAndPort(each), splitEndpoint(endpoint).host)
     return address === null || announced.indexOf(each) !== announced.lastIndexOf(each)
       ? undefined
       : { id: endpointId(each), name: each, addresses: [address], voter: true }
@@ -42,33 +39,39 @@ function membersOf(
   const listed = members[Number(galera.wsrep_local_index)]
   const { wsrep_node_name: name, hostname, port } = galera
   const id =
-    listed?.id ?? (announced.length === 0 ? memberAt(known, endpoint)?.id : undefined) ?? endpointId(`${name}:${port}`)
+    listed?.id ??
+    (announced.length === 0 ? findMemberByAddress(known, endpoint)?.id : undefined) ??
+    endpointId(`${name}:${port}`)
   return {
-    own: { id, name: name === hostname ? nameAt(name, port) : name, addresses: listed?.addresses ?? [], voter: true },
+    own: {
+      id,
+      name: name === hostname ? serverDisplayName(name, port) : name,
+      addresses: listed?.addresses ?? [],
+      voter: true,
+    },
     others: members.filter((each) => each !== undefined).filter((each) => each !== listed),
   }
 }
 
-/**
- * The hosts that the member joins by, and those that announce no port, may take clients at the same port as this
- * member.
- */
-function hintsOf(galera: Galera, { endpoint }: Round): string[] {
+/** The seed hosts, and hosts that announce no port, may accept clients on the same port as this member. */
+function candidateEndpoints(galera: GaleraStatus, { endpoint }: PollContext): string[] {
   const seeds = /^gcomm:\/\/([^?]*)/.exec(galera.wsrep_cluster_address)?.[1]?.split(',', MEMBERS_MAX) ?? []
-  const hosts = [...seeds, ...announcedBy(galera).filter((each) => each.endsWith(':0'))].map(
+  const hosts = [...seeds, ...incomingAddresses(galera).filter((each) => each.endsWith(':0'))].map(
     (each) => hostAndPort(each)[0],
   )
-  return [...new Set(hosts)].flatMap((host) => endpointNamed(host, galera.port, splitEndpoint(endpoint).host) ?? [])
+  return [...new Set(hosts)].flatMap(
+    (host) => resolveReportedEndpoint(host, galera.port, splitEndpoint(endpoint).host) ?? [],
+  )
 }
 
-function groupOf(galera: Galera, ownId: string): GroupObservation {
+function groupOf(galera: GaleraStatus, ownId: string): GroupObservation {
   const {
-    wsrep_cluster_conf_id: number,
+    wsrep_cluster_conf_id: confId,
     wsrep_last_committed: value,
     wsrep_local_recv_queue: entries,
     wsrep_local_state_comment: state,
   } = galera
-  const isInView = galera.wsrep_cluster_status === 'Primary' && number >= 0n && number !== NO_VIEW
+  const isInView = galera.wsrep_cluster_status === 'Primary' && confId >= 0n && confId !== NO_VIEW
   const committed =
     value < 0n || value === NO_VIEW
       ? NOT_REPORTED
@@ -80,15 +83,15 @@ function groupOf(galera: Galera, ownId: string): GroupObservation {
     role: !isInView ? 'observer' : galera.wsrep_ready ? 'primary' : 'learner',
     leaderId: null,
     members: NOT_REPORTED,
-    fence: isInView ? { kind: 'view', value: number } : NOT_REPORTED,
-    log: logWith({ committed, applied: committed }),
+    fence: isInView ? { kind: 'view', value: confId } : NOT_REPORTED,
+    log: buildLogObservation({ committed, applied: committed }),
     peers: isInView
       ? [
           {
             id: ownId,
             stage: 'applied',
             position: committed,
-            lag: lagWith({ basis: 'server-computed', entries }),
+            lag: buildLag({ basis: 'server-computed', entries }),
             flow,
           },
         ]
@@ -96,66 +99,70 @@ function groupOf(galera: Galera, ownId: string): GroupObservation {
     ...(isInView && {
       view: {
         size: galera.wsrep_cluster_size,
-        arbiters: announcedBy(galera).filter((each) => each === '' || each === 'garb').length,
+        arbiters: incomingAddresses(galera).filter((each) => each === '' || each === 'garb').length,
       },
     }),
   }
 }
 
-/** Why the node would not take the writes of another one that fails. It still votes. */
-function ineligibilityOf(galera: Galera): Omit<Ineligibility, 'memberId'> | null {
+/** Returns why the node could not accept the writes of a failed node. It still votes. */
+function ineligibilityOf(galera: GaleraStatus): Omit<Ineligibility, 'memberId'> | null {
   if (galera.wsrep_reject_queries !== 'NONE')
     return { reason: 'paused', setting: `wsrep_reject_queries=${galera.wsrep_reject_queries}` }
   const variable = (['read_only', 'transaction_read_only', 'tx_read_only'] as const).find((each) => galera[each])
-  const setting = variable === undefined ? innodbReadOnlyBy(galera) : `${variable}=ON`
+  const setting = variable === undefined ? innodbReadOnlyOption(galera) : `${variable}=ON`
   if (setting !== null) return { reason: 'configuration', setting }
   return galera.wsrep_ready ? null : { reason: 'syncing', setting: 'wsrep_ready=OFF' }
 }
 
 /**
- * Galera drops a node from the view after `evs.suspect_timeout` of silence. Nodes that announce no address can only be
- * counted.
+ * Galera evicts an unresponsive node from the view after `evs.suspect_timeout`. Nodes that announce no address can only
+ * be counted.
  */
 function peerStatusOf(
   { view }: GroupObservation,
-  galera: Galera,
+  galera: GaleraStatus,
   listed: readonly KnownMember[],
   known: readonly KnownMember[],
 ): Record<string, 'up' | 'down'> {
   if (view === undefined) return {}
   const nodes = view.size - view.arbiters
-  const isSettled = (galera.wsrep_evs_state ?? 'OPERATIONAL') === 'OPERATIONAL'
+  const isOperational = (galera.wsrep_evs_state ?? 'OPERATIONAL') === 'OPERATIONAL'
   return Object.fromEntries(
     known
       .filter(({ id }) => id !== listed[0]?.id)
       .flatMap(({ id }): [string, 'up' | 'down'][] => {
         const isListed = listed.some((each) => each.id === id)
         if (listed.length === nodes && !isListed) return [[id, 'down']]
-        return isSettled && (isListed || known.length === nodes) ? [[id, 'up']] : []
+        return isOperational && (isListed || known.length === nodes) ? [[id, 'up']] : []
       }),
   )
 }
 
 /** `sources`: the channels by which the node replicates from outside the cluster. `weight` is its `pc.weight`. */
-export function galeraAnswer(
-  galera: Galera,
-  { sources, weight }: { readonly sources: readonly Source[]; readonly weight: number },
-  round: Round,
-): Answer {
-  const { own, others } = membersOf(galera, round)
+export function buildGaleraResponse(
+  galera: GaleraStatus,
+  { sources, weight }: { readonly sources: readonly ReplicationSource[]; readonly weight: number },
+  context: PollContext,
+): MemberResponse {
+  const { own, others } = membersOf(galera, context)
   const group = groupOf(galera, own.id)
   const { view } = group
   const { wsrep_local_state_comment: state, wsrep_cluster_weight: total, wsrep_cluster_state_uuid: uuid } = galera
-  const unfound =
+  const undiscoveredCount =
     view === undefined
       ? 0
-      : view.size - view.arbiters - new Set([...round.known, own, ...others].map(({ id }) => id)).size
+      : view.size - view.arbiters - new Set([...context.known, own, ...others].map(({ id }) => id)).size
   const isDonor = state.startsWith('Donor')
-  // A state transfer and a global lock desync the node as `wsrep_desync` does, and look alike. The lock blocks its
-  // writes; a transfer may.
+  // A state transfer and a global lock both desync the node like `wsrep_desync`, and are indistinguishable. The lock
+  // blocks its writes; a transfer may.
   const mayBeLocked = isDonor && (galera.wsrep_desync_count ?? 1) > Number(galera.wsrep_desync)
-  const pausedShare = round.rates['mariadb.flow-control'] ?? 0
-  const writes = writeEvidenceOf(galera, round.isStalled ? { ...round, waitState: null } : round, galeraRefusal(galera))
+  const pausedFraction = context.rates['mariadb.flow-control'] ?? 0
+  const writes = writeEvidenceOf(
+    galera,
+    context.isStalled ? { ...context, waitState: null } : context,
+    galeraWriteRejection(galera),
+  )
   const isWeighted = total !== undefined && (weight !== 1 || total !== view?.size)
   const ineligibility = ineligibilityOf(galera)
   const readings: (Reading | false)[] =
@@ -172,13 +179,13 @@ export function galeraAnswer(
               rule: 'mariadb.donor-behind',
               value: Number(galera.wsrep_local_recv_queue),
             },
-          round.isStalled
+          context.isStalled
             ? { rule: 'mariadb.flow-control-stall', about: null }
-            : pausedShare > 0 && { rule: 'mariadb.flow-control', value: pausedShare, about: null },
+            : pausedFraction > 0 && { rule: 'mariadb.flow-control', value: pausedFraction, about: null },
           isWeighted && { rule: 'mariadb.weights', about: null },
-          unfound > 0 && { rule: 'mariadb.unfound-members', value: unfound, about: null },
+          undiscoveredCount > 0 && { rule: 'mariadb.unfound-members', value: undiscoveredCount, about: null },
           galera.slaves_connected > 0 && { rule: 'mariadb.asynchronous-replicas', value: galera.slaves_connected },
-          ...sources.flatMap((source) => channelReadings(source, own.name, round)),
+          ...sources.flatMap((source) => channelReadings(source, own.name, context)),
         ]
   const version = versionOf(galera.version)
   return {
@@ -187,8 +194,8 @@ export function galeraAnswer(
     clusterId: /^[0-]*$/.test(uuid) ? null : uuid,
     memberId: own.id,
     members: [own, ...others],
-    hints: unfound > 0 || view === undefined ? hintsOf(galera, round) : [],
-    said: saidOf(galera, round, {
+    hints: undiscoveredCount > 0 || view === undefined ? candidateEndpoints(galera, context) : [],
+    said: buildObservation(galera, context, {
       groups: [
         view === undefined
           ? group
@@ -201,8 +208,8 @@ export function galeraAnswer(
             },
       ],
       version,
-      clientAddress: own.addresses[0] ?? round.endpoint,
-      peerStatus: peerStatusOf(group, galera, [own, ...others], round.known),
+      clientAddress: own.addresses[0] ?? context.endpoint,
+      peerStatus: peerStatusOf(group, galera, [own, ...others], context.known),
       readings: readings.filter((each) => each !== false),
       vitals: { 'proposals-pending': galera.wsrep_local_send_queue },
       metrics: { ...lagMetric(sources), 'mariadb.receive-queue': Number(galera.wsrep_local_recv_queue) },

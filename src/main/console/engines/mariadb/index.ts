@@ -1,98 +1,99 @@
-/** Reads a server of MariaDB, and finds out whether it is a member of Galera. */
+/** The MariaDB driver. Polls a server and detects whether it is a Galera node. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
-import type { Access, Answer } from '../engine'
-import type { Line } from '../line'
-import { memberAt, type KnownMember } from '../membership'
-import { everyFewRounds } from '../paced'
+import type { ConnectionConfig, MemberResponse } from '../engine'
+import type { MemberConnection } from '../line'
+import { findMemberByAddress, type KnownMember } from '../membership'
+import { createRefreshSchedule } from '../paced'
 import { timed } from '../said'
-import { driverOf, type Session } from '../session'
-import { unsupported } from '../transport'
-import { noRights, tooOld, trouble, TroubleError } from '../trouble'
-import { Activity } from './activity'
+import { createSessionDriver, type Session } from '../session'
+import { unsupportedServerError } from '../transport'
+import { missingPrivilegeError, versionTooOldError, connectionError, DriverError } from '../trouble'
+import { ActivityTracker } from './activity'
 import {
   clockSchema,
-  commitLockProbe,
+  commitLockTestSql,
   galeraSchema,
-  namedSchema,
+  variableRowsSchema,
   optionsSchema,
-  QUESTIONS,
+  QUERIES,
   replicasSchema,
   replicationSchema,
   sourcesSchema,
   waitsSchema,
-  type Galera,
-  type Replication,
-  type Server,
-  type Source,
+  type GaleraStatus,
+  type ReplicationStatus,
+  type ServerStatus,
+  type ReplicationSource,
 } from './answers'
-import { Client, unless, type Refusal } from './connection'
+import { Client, ignoreErrnos, type MysqlError } from './connection'
 import { MARIADB } from './description'
-import { galeraAnswer } from './galera'
-import { replicationAnswer } from './replication'
-import { versionOf, type Round } from './server'
-import { reportsFor, upstreamOf, type Report, type Reports } from './topology'
+import { buildGaleraResponse } from './galera'
+import { buildReplicationResponse } from './replication'
+import { versionOf, type PollContext } from './server'
+import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from './topology'
 
 export { openCanary } from './canary'
 
-const OLDEST = '10.5'
+const MIN_VERSION = '10.5'
 const [ACCESS_DENIED, UNKNOWN_VARIABLE, LOCK_TIMEOUT] = [1227, 1193, 1205]
-/**
- * A server blocks a host after 100 broken handshakes in a row. So each refusal doubles the wait for the next attempt.
- */
-const RETRY_MS = { first: 500, max: 10 * 60_000 }
-/** Backups take the commit lock for a moment. It counts if it is still held after this time. */
-const LOCK_AGAIN_MS = 250
+/** A server blocks a host after 100 consecutive failed handshakes, so each rejection doubles the backoff. */
+const LOGIN_BACKOFF_MS = { first: 500, max: 10 * 60_000 }
+/** Backups hold the commit lock briefly. It is reported only if it is still held after this time. */
+const LOCK_RECHECK_MS = 250
 
-/** By member. It outlasts the member's sessions, and ends when the user gives new credentials. */
-const refusals = new WeakMap<Access, { readonly error: TroubleError; readonly waitMs: number; readonly atMs: number }>()
+/** By member. An entry outlives the member's sessions, and is dropped when the user provides new credentials. */
+const loginRejections = new WeakMap<
+  ConnectionConfig,
+  { readonly error: DriverError; readonly waitMs: number; readonly atMs: number }
+>()
 
-/** For a query that only adds evidence: null if the server answers with any error. */
-const optional = (answer: Promise<unknown>): Promise<unknown> =>
-  answer.catch((error: unknown) => {
-    if ((error as Refusal).sqlState === undefined) throw error
+/** Resolves to null on any server error. For queries that only add evidence. */
+const ignoreServerError = (result: Promise<unknown>): Promise<unknown> =>
+  result.catch((error: unknown) => {
+    if ((error as MysqlError).sqlState === undefined) throw error
     return null
   })
 
-type Asked = Pick<Round, 'endpoint' | 'known' | 'clock' | 'certificateEndsAtMs' | 'rates'>
+type BasePollContext = Pick<PollContext, 'endpoint' | 'known' | 'clock' | 'certificateEndsAtMs' | 'rates'>
 
 class MariadbSession implements Session {
-  readonly #line: Line
-  readonly #activity = new Activity()
-  readonly #lockProbe = commitLockProbe(`quorate-${randomUUID()}`)
-  readonly #isWeightDue = everyFewRounds('rarely')
+  readonly #connection: MemberConnection
+  readonly #activity = new ActivityTracker()
+  readonly #lockTestSql = commitLockTestSql(`quorate-${randomUUID()}`)
+  readonly #isWeightDue = createRefreshSchedule('rarely')
   #client: Client | null = null
-  #reports: Reports = new Map()
+  #reports: ServerReports = new Map()
   #position: string | null = null
   #wasCommitLocked = false
   #hasMissedReport = false
   #weight = 1
 
-  constructor(line: Line) {
-    this.#line = line
+  constructor(connection: MemberConnection) {
+    this.#connection = connection
   }
 
-  async read(known: readonly KnownMember[]): Promise<Answer> {
-    this.#reports = reportsFor(known, this.#reports)
-    const client = this.#client ?? (await this.#signIn())
-    const { endpoint, certificateEndsAtMs } = this.#line
-    const clock = await timed(async () => v.parse(clockSchema, await client.query(QUESTIONS.clock))[0].seconds)
-    const values = await this.#values(client)
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    this.#reports = sharedReportsFor(known, this.#reports)
+    const client = this.#client ?? (await this.#logIn())
+    const { endpoint, certificateExpiresAtMs: certificateEndsAtMs } = this.#connection
+    const clock = await timed(async () => v.parse(clockSchema, await client.query(QUERIES.clock))[0].seconds)
+    const values = await this.#readVariables(client)
     const galera = 'wsrep_last_committed' in values ? v.parse(galeraSchema, values) : null
     const server = v.parse(replicationSchema, values)
-    const asked = {
+    const baseContext = {
       endpoint,
       known,
       clock,
       certificateEndsAtMs,
-      rates: this.#activity.rates(server, galera, client.queries),
+      rates: this.#activity.rates(server, galera, client.queryCount),
     }
-    // A node of Galera that a replica or a source has named by its server id is observed as a member of their cluster.
-    const isNamed = memberAt(known, endpoint)?.id === server.server_id
-    return galera === null || isNamed
-      ? this.#readReplication(client, server, galera, asked)
-      : this.#readGalera(client, galera, asked)
+    // A Galera node that a replica or a source has reported by its server ID is observed as a member of their cluster.
+    const isKnownByServerId = findMemberByAddress(known, endpoint)?.id === server.server_id
+    return galera === null || isKnownByServerId
+      ? this.#readReplication(client, server, galera, baseContext)
+      : this.#readGalera(client, galera, baseContext)
   }
 
   close(): void {
@@ -101,94 +102,108 @@ class MariadbSession implements Session {
 
   async #readReplication(
     client: Client,
-    server: Replication['server'],
-    galera: Galera | null,
-    asked: Asked,
-  ): Promise<Answer> {
-    const sources = await this.#sources(client)
+    server: ReplicationStatus['server'],
+    galera: GaleraStatus | null,
+    baseContext: BasePollContext,
+  ): Promise<MemberResponse> {
+    const sources = await this.#readSources(client)
     if (sources === null && galera === null) {
-      throw new TroubleError(
-        noRights(
-          asked.endpoint,
+      throw new DriverError(
+        missingPrivilegeError(
+          baseContext.endpoint,
           'the right SLAVE MONITOR',
-          `GRANT SLAVE MONITOR ON *.* TO '${this.#line.access.auth?.user ?? ''}';`,
+          `GRANT SLAVE MONITOR ON *.* TO '${this.#connection.access.auth?.user ?? ''}';`,
         ),
       )
     }
     const replicas = v.parse(
       v.nullable(replicasSchema),
-      await unless([ACCESS_DENIED], client.query(QUESTIONS.replicas)),
+      await ignoreErrnos([ACCESS_DENIED], client.query(QUERIES.replicas)),
     )
-    const isQuiet = this.#isQuiet(server, server.gtid_binlog_pos)
+    const isIdle = this.#isIdle(server, server.gtid_binlog_pos)
     // Galera has no XA.
-    const isCommitLocked = await this.#isCommitLocked(client, isQuiet && galera === null)
-    const waitState = await this.#waitState(client, server, isQuiet)
-    const { isStalled, moreToTell } = this.#activity.stall(
+    const isCommitLocked = await this.#isCommitLocked(client, isIdle && galera === null)
+    const waitState = await this.#readWaitState(client, server, isIdle)
+    const { isStalled, moreToTell } = this.#activity.checkStall(
       server.rpl_semi_sync_master_wait_sessions > 0,
       server.rpl_semi_sync_master_yes_tx,
     )
-    const round = {
-      ...asked,
+    const context = {
+      ...baseContext,
       isStalled,
       isCommitLocked,
       waitState,
       sourceStatus: this.#activity.sourceStatus(sources ?? []),
     }
     const before = this.#reports.get(server.server_id)
-    const answer = replicationAnswer({ server, sources: sources ?? [], replicas, galera }, round, this.#reports)
-    const more = moreToTell ?? (this.#needsAnotherPoll(server.server_id, before, asked.known) && Promise.resolve())
-    return { ...answer, ...(more && { moreToTell: more }) }
+    const result = buildReplicationResponse(
+      { server, sources: sources ?? [], replicas, galera },
+      context,
+      this.#reports,
+    )
+    const repoll =
+      moreToTell ?? (this.#needsAnotherPoll(server.server_id, before, baseContext.known) && Promise.resolve())
+    return { ...result, ...(repoll && { moreToTell: repoll }) }
   }
 
-  async #readGalera(client: Client, galera: Galera, asked: Asked): Promise<Answer> {
-    const sources = galera.gtid_slave_pos === '' ? null : await this.#sources(client)
+  async #readGalera(client: Client, galera: GaleraStatus, baseContext: BasePollContext): Promise<MemberResponse> {
+    const sources = galera.gtid_slave_pos === '' ? null : await this.#readSources(client)
     if (this.#isWeightDue(galera.wsrep_cluster_conf_id, galera.wsrep_cluster_weight)) {
       const options =
-        v.parse(v.nullable(optionsSchema), await optional(client.query(QUESTIONS.options)))?.[0].options ?? ''
+        v.parse(v.nullable(optionsSchema), await ignoreServerError(client.query(QUERIES.options)))?.[0].options ?? ''
       this.#weight = Number(/\bpc\.weight = (\d{1,3})\b/.exec(options)?.[1] ?? 1)
     }
-    const waitState = await this.#waitState(client, galera, this.#isQuiet(galera, String(galera.wsrep_last_committed)))
-    const { isStalled, moreToTell } = this.#activity.stall(
+    const waitState = await this.#readWaitState(
+      client,
+      galera,
+      this.#isIdle(galera, String(galera.wsrep_last_committed)),
+    )
+    const { isStalled, moreToTell } = this.#activity.checkStall(
       galera.wsrep_flow_control_active === 'true',
       galera.wsrep_last_committed,
     )
-    const round = { ...asked, isStalled, isCommitLocked: false, waitState, sourceStatus: new Map() }
+    const context = { ...baseContext, isStalled, isCommitLocked: false, waitState, sourceStatus: new Map() }
     return {
-      ...galeraAnswer(galera, { sources: sources ?? [], weight: this.#weight }, round),
+      ...buildGaleraResponse(galera, { sources: sources ?? [], weight: this.#weight }, context),
       ...(moreToTell && { moreToTell }),
     }
   }
 
-  /** Null if the user may not see them. */
-  async #sources(client: Client): Promise<Source[] | null> {
-    return v.parse(v.nullable(sourcesSchema), await unless([ACCESS_DENIED], client.query(QUESTIONS.sources)))
+  /** Returns null if the user lacks the privilege. */
+  async #readSources(client: Client): Promise<ReplicationSource[] | null> {
+    return v.parse(v.nullable(sourcesSchema), await ignoreErrnos([ACCESS_DENIED], client.query(QUERIES.sources)))
   }
 
-  /** The server is writable, and no commit shows since the last poll. Only then is it asked what may block commits. */
-  #isQuiet(server: Server, position: string): boolean {
+  /**
+   * True if the server is writable and has committed nothing since the last poll. Only then is it checked for blocked
+   * commits.
+   */
+  #isIdle(server: ServerStatus, position: string): boolean {
     const before = this.#position ?? position
     this.#position = position
     return !server.read_only && before === position
   }
 
-  async #isCommitLocked(client: Client, isAsked: boolean): Promise<boolean> {
+  async #isCommitLocked(client: Client, shouldCheck: boolean): Promise<boolean> {
     const isHeld = async (): Promise<boolean> =>
-      (await optional(unless([LOCK_TIMEOUT], client.query(this.#lockProbe)).then((ok) => ok === null))) === true
+      (await ignoreServerError(
+        ignoreErrnos([LOCK_TIMEOUT], client.query(this.#lockTestSql)).then((ok) => ok === null),
+      )) === true
     this.#wasCommitLocked =
-      isAsked && (await isHeld()) && (this.#wasCommitLocked || (await sleep(LOCK_AGAIN_MS).then(isHeld)))
+      shouldCheck && (await isHeld()) && (this.#wasCommitLocked || (await sleep(LOCK_RECHECK_MS).then(isHeld)))
     return this.#wasCommitLocked
   }
 
-  async #waitState(client: Client, { threads_running }: Server, isQuiet: boolean): Promise<string | null> {
-    if (!isQuiet || threads_running <= 1) return null
-    return v.parse(v.nullable(waitsSchema), await optional(client.query(QUESTIONS.waits)))?.[0]?.state ?? null
+  async #readWaitState(client: Client, { threads_running }: ServerStatus, isIdle: boolean): Promise<string | null> {
+    if (!isIdle || threads_running <= 1) return null
+    return v.parse(v.nullable(waitsSchema), await ignoreServerError(client.query(QUERIES.waits)))?.[0]?.state ?? null
   }
 
   /**
-   * Servers answer in any order, and judge by each other's reports. So a first look polls again if this report has
-   * changed, and once if one that decides on this server's role or data was missing.
+   * Servers respond in any order, and each is evaluated against the others' reports. A one-shot check therefore polls
+   * again if this report has changed, and once if a report that determines this server's role or data was missing.
    */
-  #needsAnotherPoll(id: string, before: Report | undefined, known: readonly KnownMember[]): boolean {
+  #needsAnotherPoll(id: string, before: ServerReport | undefined, known: readonly KnownMember[]): boolean {
     const { server, sourceIds = [], isPrimary } = this.#reports.get(id) ?? {}
     if (before !== undefined && (before.isPrimary !== isPrimary || before.sourceIds.join() !== sourceIds.join()))
       return true
@@ -201,47 +216,47 @@ class MariadbSession implements Session {
     return this.#hasMissedReport
   }
 
-  async #signIn(): Promise<Client> {
-    const { access } = this.#line
-    const last = refusals.get(access)
+  async #logIn(): Promise<Client> {
+    const { access } = this.#connection
+    const last = loginRejections.get(access)
     if (last !== undefined && performance.now() - last.atMs < last.waitMs) throw last.error
-    const client = new Client(this.#line)
-    await client.signIn().catch((error: unknown) => {
+    const client = new Client(this.#connection)
+    await client.logIn().catch((error: unknown) => {
       const isRefused =
-        error instanceof TroubleError &&
+        error instanceof DriverError &&
         (error.trouble.reachability === 'auth-failed' || error.trouble.code === 'wrong-engine')
       if (isRefused)
-        refusals.set(access, {
+        loginRejections.set(access, {
           error,
-          waitMs: Math.min(RETRY_MS.max, last === undefined ? RETRY_MS.first : 2 * last.waitMs),
+          waitMs: Math.min(LOGIN_BACKOFF_MS.max, last === undefined ? LOGIN_BACKOFF_MS.first : 2 * last.waitMs),
           atMs: performance.now(),
         })
       throw error
     })
-    refusals.delete(access)
+    loginRejections.delete(access)
     this.#client = client
-    // A member of Galera would first catch up, or refuse to answer outside the primary component.
-    await unless([UNKNOWN_VARIABLE], client.query('SET SESSION wsrep_sync_wait = 0'))
-    // The lock probe is not valid in the mode ORACLE.
+    // Otherwise a Galera node would first catch up, or reject queries outside the primary component.
+    await ignoreErrnos([UNKNOWN_VARIABLE], client.query('SET SESSION wsrep_sync_wait = 0'))
+    // The commit lock test is invalid in sql_mode ORACLE.
     await client.query("SET SESSION sql_mode = ''")
     return client
   }
 
-  async #values(client: Client): Promise<Record<string, string | null>> {
-    const named = [
-      ...v.parse(namedSchema, await client.query(QUESTIONS.variables)),
-      ...v.parse(namedSchema, await client.query(QUESTIONS.counters)),
+  async #readVariables(client: Client): Promise<Record<string, string | null>> {
+    const rows = [
+      ...v.parse(variableRowsSchema, await client.query(QUERIES.variables)),
+      ...v.parse(variableRowsSchema, await client.query(QUERIES.counters)),
     ]
-    const values = Object.fromEntries(named.map(({ Variable_name, Value }) => [Variable_name.toLowerCase(), Value]))
-    const { endpoint } = this.#line
+    const values = Object.fromEntries(rows.map(({ Variable_name, Value }) => [Variable_name.toLowerCase(), Value]))
+    const { endpoint } = this.#connection
     const version = versionOf(values['version'] ?? '').slice(0, 40)
     if (!('gtid_current_pos' in values) && values['version']?.includes('MariaDB') !== true)
-      throw new TroubleError(unsupported(endpoint, `MySQL ${version}`))
-    if (version.localeCompare(OLDEST, 'en', { numeric: true }) < 0)
-      throw new TroubleError(tooOld(endpoint, MARIADB, version, OLDEST))
+      throw new DriverError(unsupportedServerError(endpoint, `MySQL ${version}`))
+    if (version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
+      throw new DriverError(versionTooOldError(endpoint, MARIADB, version, MIN_VERSION))
     if (values['wsrep_cluster_status'] === 'Primary' && !('wsrep_last_committed' in values)) {
-      throw new TroubleError(
-        trouble(
+      throw new DriverError(
+        connectionError(
           'bad-answer',
           'unknown',
           'status',
@@ -254,4 +269,4 @@ class MariadbSession implements Session {
   }
 }
 
-export const { connect, examine } = driverOf(MARIADB, (line) => new MariadbSession(line))
+export const { connect, testConnection } = createSessionDriver(MARIADB, (connection) => new MariadbSession(connection))

@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { present } from '../../../../core/base'
-import { probe } from '../probe'
-import { recognise } from '../recognise'
+import { runConnectionTest } from '../probe'
+import { detectEngine } from '../recognise'
 import { ENGINES } from '../table'
-import { mysqlIn } from '../transport'
+import { parseMysqlGreeting } from '../transport'
 import { connect } from './index'
 
 /** Recorded from MySQL 9.6.0. */
@@ -21,7 +21,9 @@ const greetingAs = (version: string, flags = '\xff\xff'): Buffer =>
 
 test('the version is read from the greeting, and MariaDB is not taken for MySQL', () => {
   expect(
-    ['9.6.0', '5.7.44-log', '8.0.36-0ubuntu0.22.04.1', '8.4.3-3'].map((version) => mysqlIn(greetingAs(version))),
+    ['9.6.0', '5.7.44-log', '8.0.36-0ubuntu0.22.04.1', '8.4.3-3'].map((version) =>
+      parseMysqlGreeting(greetingAs(version)),
+    ),
   ).toEqual(['MySQL 9.6.0', 'MySQL 5.7.44', 'MySQL 8.0.36', 'MySQL 8.4.3'])
   expect(
     [
@@ -29,7 +31,7 @@ test('the version is read from the greeting, and MariaDB is not taken for MySQL'
       greetingAs('8.0.30', '\xfe\xf7'),
       GREETING.subarray(0, 12),
       Buffer.from('+OK\r\n'),
-    ].map(mysqlIn),
+    ].map(parseMysqlGreeting),
   ).toEqual([null, null, null, null])
 })
 
@@ -49,10 +51,10 @@ test('a poll, a probe and the question who answers all give the same sentence', 
   })
   const trouble = { code: 'wrong-engine', message: `${endpoint} runs MySQL 9.6.0, which is not supported.` }
 
-  expect(await member.ask(60_000, [])).toMatchObject({ trouble })
-  expect(await recognise(endpoint, { tls: null, tunnel: null }, ENGINES)).toMatchObject({ engine: null, trouble })
+  expect(await member.poll(60_000, [])).toMatchObject({ trouble })
+  expect(await detectEngine(endpoint, { tls: null, tunnel: null }, ENGINES)).toMatchObject({ engine: null, trouble })
   for (const engine of ['mariadb', 'postgres']) {
-    const probed = await probe(
+    const probed = await runConnectionTest(
       present(
         ENGINES.find(({ id }) => id === engine),
         engine,

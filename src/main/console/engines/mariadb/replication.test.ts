@@ -1,12 +1,21 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { played } from '../played.fixture'
-import { endpointNamed, replicasSchema, replicationSchema, sourcesSchema } from './answers'
-import { CONNECTING, PRIMARY, REPLICA, REPLICAS, roundAt, seen, SOURCE, SQL_FAILED } from './answers.fixture'
+import { replayCluster } from '../played.fixture'
+import { resolveReportedEndpoint, replicasSchema, replicationSchema, sourcesSchema } from './answers'
+import {
+  CONNECTING,
+  PRIMARY,
+  REPLICA,
+  REPLICAS,
+  pollContextAt,
+  deriveFrom,
+  SOURCE,
+  SQL_FAILED,
+} from './answers.fixture'
 import { MARIADB } from './description'
-import { replicationAnswer } from './replication'
-import type { Round } from './server'
-import { reportsFor, type Reports } from './topology'
+import { buildReplicationResponse } from './replication'
+import type { PollContext } from './server'
+import { sharedReportsFor, type ServerReports } from './topology'
 
 type Told = Readonly<Record<string, string | null>>
 
@@ -14,10 +23,10 @@ const answer = (
   server: Told,
   sources: readonly Told[],
   replicas: readonly Told[] | null,
-  round = roundAt(Number(server['server_id']), String),
-  reports: Reports = new Map(),
+  round = pollContextAt(Number(server['server_id']), String),
+  reports: ServerReports = new Map(),
 ) =>
-  replicationAnswer(
+  buildReplicationResponse(
     {
       galera: null,
       server: v.parse(replicationSchema, server),
@@ -49,7 +58,7 @@ type Played = readonly [server: Told, ...sources: Told[]]
  * The answers of db1, db2 and so on in the second poll, when each has the reports of the others. The user may not list
  * replicas.
  */
-function polled(servers: readonly (Played | null)[], reports: Reports = new Map()) {
+function polled(servers: readonly (Played | null)[], reports: ServerReports = new Map()) {
   const poll = () =>
     servers.map((each, at) => {
       if (each === null) return String(at + 1)
@@ -65,7 +74,7 @@ function polled(servers: readonly (Played | null)[], reports: Reports = new Map(
         { ...REPLICA, hostname: `db${at + 1}`, server_id: String(at + 1), slaves_connected, ...server },
         sources,
         null,
-        roundAt(at + 1, String, servers.length),
+        pollContextAt(at + 1, String, servers.length),
         reports,
       )
     })
@@ -76,7 +85,7 @@ const WRITABLE = { read_only: 'OFF' }
 const FIRST: Played = [{ ...WRITABLE, gtid_slave_pos: '' }]
 
 test('a primary names its replicas, and a replica its source', () => {
-  expect(seen(primary(), replica(2), replica(3))).toMatchObject({
+  expect(deriveFrom(primary(), replica(2), replica(3))).toMatchObject({
     codes: [],
     text: 'Writes go on. db1 leads (last writer 1). 2 standbys follow; can lose 2. Failover is manual.',
   })
@@ -91,15 +100,15 @@ test('a primary names its replicas, and a replica its source', () => {
     hints: ['db9:3306'],
   })
   expect([
-    endpointNamed('localhost', 3307, 'db1'),
-    endpointNamed('fe80::1', 1, 'db1'),
-    endpointNamed('', 3306, 'db1'),
-    endpointNamed('db2', 0, 'db1'),
+    resolveReportedEndpoint('localhost', 3307, 'db1'),
+    resolveReportedEndpoint('fe80::1', 1, 'db1'),
+    resolveReportedEndpoint('', 3306, 'db1'),
+    resolveReportedEndpoint('db2', 0, 'db1'),
   ]).toEqual(['db1:3307', '[fe80::1]:1', null, null])
 })
 
 test('lag is summed over domains, exactly, and a lead in one domain hides no lag in another', () => {
-  const { lag } = seen(
+  const { lag } = deriveFrom(
     primary({ gtid_binlog_pos: '0-1-10,7-1-9007199254740993' }),
     replica(2, {}, { gtid_slave_pos: '7-1-9007199254740992,0-1-7,9-5-1000' }),
     replica(3),
@@ -109,7 +118,7 @@ test('lag is summed over domains, exactly, and a lead in one domain hides no lag
 
 test('the own writes of a replica hide no lag', () => {
   expect(
-    seen(
+    deriveFrom(
       primary({ gtid_binlog_pos: '0-1-9' }),
       replica(2, {}, { gtid_binlog_pos: '0-2-50', gtid_current_pos: '0-2-50' }),
     ).lag[0]?.entries,
@@ -117,21 +126,21 @@ test('the own writes of a replica hide no lag', () => {
 })
 
 test('Seconds_Behind_Master of 0 says nothing while the IO thread is behind, and a chosen delay is no alert', () => {
-  const { lag, codes } = seen(
+  const { lag, codes } = deriveFrom(
     primary({ gtid_binlog_pos: '0-1-507' }),
     replica(2),
     replica(3, { Seconds_Behind_Master: '3610', SQL_Delay: '3600' }),
   )
   expect(lag).toMatchObject([{ entries: 500n, seconds: UNKNOWN }, { seconds: 3_610 }])
   expect(codes).toEqual([])
-  expect(seen(primary(), replica(2, { Seconds_Behind_Master: '45' })).told).toEqual([
+  expect(deriveFrom(primary(), replica(2, { Seconds_Behind_Master: '45' })).told).toEqual([
     'db2 applies writes 45 s late; the limit is 30 s.',
   ])
 })
 
 test('a stopped SQL thread tells its error without the data, and what it has received and applied', () => {
   const stopped = replica(2, SQL_FAILED)
-  expect(seen(primary(), stopped)).toMatchObject({
+  expect(deriveFrom(primary(), stopped)).toMatchObject({
     lag: [{ seconds: UNKNOWN }, { name: 'db3' }],
     told: ["The SQL thread of db2 has stopped: Error 'Duplicate entry '…' for key 'PRIMARY'' on query."],
   })
@@ -143,55 +152,60 @@ test('a stopped SQL thread tells its error without the data, and what it has rec
 
 test('a replica whose IO thread is stopped follows nobody', () => {
   const idle = { Slave_IO_Running: 'No', Seconds_Behind_Master: null }
-  expect(seen(primary(), replica(2, idle), replica(3, { ...idle, Slave_SQL_Running: 'No' }))).toMatchObject({
+  expect(deriveFrom(primary(), replica(2, idle), replica(3, { ...idle, Slave_SQL_Running: 'No' }))).toMatchObject({
     state: 'at-risk',
     codes: ['standby-astray', 'standby-astray', 'mariadb.io-stopped', 'mariadb.replication-stopped'],
   })
 })
 
 test('replicas that cannot connect add nothing to a dead primary, and are an issue beside a live one', () => {
-  expect(seen('1', replica(2, CONNECTING), replica(3, CONNECTING)).codes).toEqual(['node-failed', 'no-leader'])
-  expect(seen(primary(), replica(2, CONNECTING)).told[1]).toMatch(/^db2 cannot connect to its source: error connecting/)
+  expect(deriveFrom('1', replica(2, CONNECTING), replica(3, CONNECTING)).codes).toEqual(['node-failed', 'no-leader'])
+  expect(deriveFrom(primary(), replica(2, CONNECTING)).told[1]).toMatch(
+    /^db2 cannot connect to its source: error connecting/,
+  )
 })
 
 test('semi-synchronous replication that has fallen back is an issue, and only an endless wait stops writes', () => {
   expect(
-    seen(
+    deriveFrom(
       primary({ rpl_semi_sync_master_status: 'OFF' }),
       replica(2),
       replica(3, {}, { rpl_semi_sync_master_enabled: 'ON' }),
     ).codes,
   ).toEqual(['mariadb.asynchronous'])
   const alone = (timeout: string) =>
-    seen(answer({ ...PRIMARY, rpl_semi_sync_master_clients: '0', rpl_semi_sync_master_timeout: timeout }, [], []), '2')
-      .state
+    deriveFrom(
+      answer({ ...PRIMARY, rpl_semi_sync_master_clients: '0', rpl_semi_sync_master_timeout: timeout }, [], []),
+      '2',
+    ).state
   expect([alone('10000'), alone('18446744073709551615')]).toEqual(['at-risk', 'no-quorum'])
 })
 
 test('who is a primary', () => {
   const writable = { read_only: 'OFF' }
-  expect(seen('1', replica(2, CONNECTING), replica(3, null)).text).toMatch(
+  expect(deriveFrom('1', replica(2, CONNECTING), replica(3, null)).text).toMatch(
     /^Writes have stopped\. No member is primary/,
   )
-  expect(seen(primary(), replica(2, {}, writable)).codes).toEqual([])
-  expect(seen(primary(), replica(2, null, writable)).codes).toEqual(['two-primaries'])
+  expect(deriveFrom(primary(), replica(2, {}, writable)).codes).toEqual([])
+  expect(deriveFrom(primary(), replica(2, null, writable)).codes).toEqual(['two-primaries'])
   // Promoted without RESET SLAVE.
   expect(
-    seen(primary(), replica(2, { Slave_IO_Running: 'No' }, { ...writable, gtid_binlog_pos: '0-2-8' })).codes,
+    deriveFrom(primary(), replica(2, { Slave_IO_Running: 'No' }, { ...writable, gtid_binlog_pos: '0-2-8' })).codes,
   ).toContain('two-primaries')
 })
 
 test('without the right to list replicas, those that are missing are counted', () => {
-  const { text } = seen(answer(PRIMARY, [], null, roundAt(1, String, 1)))
+  const { text } = deriveFrom(answer(PRIMARY, [], null, pollContextAt(1, String, 1)))
   expect(text).toContain('The user may not list the replicas of db1, so 2 of them cannot be asked.')
   expect(text).not.toContain('no standby')
-  expect(seen(answer(PRIMARY, [], null), replica(2), replica(3)).codes).toEqual([])
+  expect(deriveFrom(answer(PRIMARY, [], null), replica(2), replica(3)).codes).toEqual([])
 })
 
 test('a clock that is an hour off, and a position that is none', () => {
-  const round = roundAt(1, String)
+  const round = pollContextAt(1, String)
   expect(
-    seen(answer(PRIMARY, [], [], { ...round, clock: { ...round.clock, value: round.clock.value + 3_600 } })).codes,
+    deriveFrom(answer(PRIMARY, [], [], { ...round, clock: { ...round.clock, value: round.clock.value + 3_600 } }))
+      .codes,
   ).toEqual(['clock-offset'])
   expect(primary({ gtid_binlog_pos: '0-1-7,1-1' }).said.groups[0]).toMatchObject({
     fence: UNKNOWN,
@@ -200,7 +214,7 @@ test('a clock that is an hour off, and a position that is none', () => {
 })
 
 test('wiped servers are noticed; the promotion of a replica that lags and has an old log of its own is not taken for that', async () => {
-  const look = played(MARIADB, 'db1:3306', 'db2:3306')
+  const look = replayCluster(MARIADB, 'db1:3306', 'db2:3306')
   const twice = async (answers: Parameters<typeof look>[0]) => {
     await look(answers)
     return (await look(answers)).told.filter((text) => text.includes('went back'))
@@ -221,13 +235,13 @@ test('wiped servers are noticed; the promotion of a replica that lags and has an
 })
 
 test('a lone replica that gets nothing names its source, and says how to attach it', async () => {
-  const { text } = await played(
+  const { text } = await replayCluster(
     MARIADB,
     'db2:3306',
   )({
     'db2:3306': (endpoint, known) =>
       answer({ ...REPLICA, hostname: 'db2', server_id: '2' }, [{ ...SOURCE, ...CONNECTING }], [], {
-        ...roundAt(2, String),
+        ...pollContextAt(2, String),
         endpoint,
         known,
       }),
@@ -237,7 +251,7 @@ test('a lone replica that gets nothing names its source, and says how to attach 
   )
 })
 
-test.each<[Told, Partial<Round>, string, string]>([
+test.each<[Told, Partial<PollContext>, string, string]>([
   [{ read_only: 'ON' }, {}, 'refused', 'mariadb.read-only'],
   [{ tx_read_only: 'ON' }, {}, 'refused', 'mariadb.read-only-transactions'],
   [{ transaction_read_only: 'ON' }, {}, 'refused', 'mariadb.read-only-transactions'],
@@ -260,8 +274,8 @@ test.each<[Told, Partial<Round>, string, string]>([
   [{}, { waitState: 'Waiting for someone to free space' }, 'unknown', 'mariadb.disk-full'],
   [{}, { waitState: 'Waiting for backup lock' }, 'unknown', 'mariadb.commits-wait'],
 ])('a primary with %j and %j: writes are %s', (told, more, writes, code) => {
-  const found = seen(
-    answer({ ...PRIMARY, ...told }, [], REPLICAS, { ...roundAt(1, String), ...more }),
+  const found = deriveFrom(
+    answer({ ...PRIMARY, ...told }, [], REPLICAS, { ...pollContextAt(1, String), ...more }),
     replica(2),
     replica(3),
   )
@@ -278,14 +292,14 @@ test.each<Told>([
     rpl_semi_sync_master_wait_no_slave: 'OFF',
   },
 ])('a primary with %j takes writes', (told) => {
-  expect(seen(primary(told), replica(2, {}, { tx_read_only: 'ON' }), replica(3))).toMatchObject({
+  expect(deriveFrom(primary(told), replica(2, {}, { tx_read_only: 'ON' }), replica(3))).toMatchObject({
     writes: 'accepted',
     codes: [],
   })
 })
 
 test('in a switchover, the read-only old primary that still feeds a replica is no second primary', () => {
-  expect(seen(...polled([[{}], [WRITABLE], [{}, from(1)]]))).toMatchObject({
+  expect(deriveFrom(...polled([[{}], [WRITABLE], [{}, from(1)]]))).toMatchObject({
     writes: 'accepted',
     leader: { value: '2' },
     codes: ['standby-astray', 'standby-astray'],
@@ -299,7 +313,7 @@ test.each<[string, Played, string, readonly string[]]>([
   ['Slave_SQL_Running=No', [{}, from(1, SQL_FAILED)], 'at-risk', ['mariadb.sql-stopped']],
   ['gtid_binlog_state 0-3-*', [{ gtid_binlog_state: '0-3-5,0-1-7' }, from(1)], 'at-risk', ['cannot-take-over']],
 ])('a replica with %s cannot take over', (setting, third, state, codes) => {
-  expect(seen(...polled([FIRST, [{}, from(1)], third]))).toMatchObject({
+  expect(deriveFrom(...polled([FIRST, [{}, from(1)], third]))).toMatchObject({
     state,
     codes,
     margin: { canLose: 1 },
@@ -309,8 +323,9 @@ test.each<[string, Played, string, readonly string[]]>([
 
 test('the GTIDs of a former primary are errant only if the new one lacks them', () => {
   const canLose = (first: Told) =>
-    seen(...polled([[{ ...WRITABLE, gtid_slave_pos: '', ...first }], [{ gtid_binlog_state: '0-2-5,0-1-7' }, from(1)]]))
-      .margin.canLose
+    deriveFrom(
+      ...polled([[{ ...WRITABLE, gtid_slave_pos: '', ...first }], [{ gtid_binlog_state: '0-2-5,0-1-7' }, from(1)]]),
+    ).margin.canLose
   expect(
     [
       { gtid_binlog_state: '0-2-5,0-1-7' },
@@ -321,7 +336,8 @@ test('the GTIDs of a former primary are errant only if the new one lacks them', 
 })
 
 test('a replica in a chain has only what its relay passes on', () => {
-  const chain = (relay: Told, source: Told = {}) => seen(...polled([FIRST, [relay, from(1, source)], [{}, from(2)]]))
+  const chain = (relay: Told, source: Told = {}) =>
+    deriveFrom(...polled([FIRST, [relay, from(1, source)], [{}, from(2)]]))
   expect(chain({})).toMatchObject({ codes: [], margin: { canLose: 2 } })
   expect(chain({ log_slave_updates: 'OFF' })).toMatchObject({ codes: ['cannot-take-over'], margin: { canLose: 1 } })
   expect(chain({}, { SQL_Delay: '60' })).toMatchObject({
@@ -343,7 +359,7 @@ const inRing = (position: string, told: Told = {}): Told => ({
 const LEVEL = inRing('1-1-9,2-2-1')
 
 test('two primaries that follow each other are healthy, with lag in each direction', () => {
-  const { text, codes, lag, margin } = seen(
+  const { text, codes, lag, margin } = deriveFrom(
     ...polled([
       [inRing('1-1-12,2-2-1'), from(2)],
       [inRing('1-1-9,2-2-5'), from(1)],
@@ -359,9 +375,9 @@ test('two primaries that follow each other are healthy, with lag in each directi
     { ...LEVEL, log_slave_updates: 'OFF', gtid_binlog_pos: n === 1 ? '1-1-9' : '2-2-1' },
     from(3 - n),
   ]
-  expect(seen(...polled([unlogged(1), unlogged(2)])).lag.map(({ entries }) => entries)).toEqual([0n, 0n])
+  expect(deriveFrom(...polled([unlogged(1), unlogged(2)])).lag.map(({ entries }) => entries)).toEqual([0n, 0n])
   expect(
-    seen(
+    deriveFrom(
       ...polled([
         [LEVEL, from(3)],
         [LEVEL, from(1)],
@@ -374,20 +390,20 @@ test('two primaries that follow each other are healthy, with lag in each directi
 test('a ring is a split brain only when a direction has stopped, and goes on without one of its primaries', () => {
   for (const fault of [STOPPED, SQL_FAILED, CONNECTING])
     expect(
-      seen(
+      deriveFrom(
         ...polled([
           [LEVEL, from(2)],
           [LEVEL, from(1, fault)],
         ]),
       ).codes,
     ).toContain('two-primaries')
-  expect(seen(...polled([[LEVEL, from(2, CONNECTING)], null]))).toMatchObject({
+  expect(deriveFrom(...polled([[LEVEL, from(2, CONNECTING)], null]))).toMatchObject({
     writes: 'accepted',
     codes: ['node-failed'],
   })
   const passive = { ...LEVEL, read_only: 'ON' }
   expect(
-    seen(
+    deriveFrom(
       ...polled([
         [LEVEL, from(2)],
         [passive, from(1)],
@@ -395,7 +411,7 @@ test('a ring is a split brain only when a direction has stopped, and goes on wit
     ),
   ).toMatchObject({ codes: [], leader: { value: '1' }, margin: { canLose: 1 } })
   expect(
-    seen(
+    deriveFrom(
       ...polled([
         [passive, from(2)],
         [passive, from(1)],
@@ -407,20 +423,20 @@ test('a ring is a split brain only when a direction has stopped, and goes on wit
 test('the sources of a multi-source replica are no split brain, also while a channel or the replica is down', () => {
   const replicaOfBoth = (told: Told = {}): Played => [{}, from(1), from(2, { Connection_name: 'second', ...told })]
   const healthy = polled([FIRST, FIRST, replicaOfBoth()])
-  expect(seen(...healthy)).toMatchObject({
+  expect(deriveFrom(...healthy)).toMatchObject({
     codes: [],
     text: expect.stringContaining('as sources of one replica') as string,
   })
-  expect(seen(...polled([FIRST, FIRST, replicaOfBoth(STOPPED)])).codes).toEqual(['mariadb.replication-stopped'])
+  expect(deriveFrom(...polled([FIRST, FIRST, replicaOfBoth(STOPPED)])).codes).toEqual(['mariadb.replication-stopped'])
   // After a restart of the console, only the notes are left.
   const known = healthy.flatMap((each) => (typeof each === 'string' ? [] : (each.members?.[0] ?? [])))
-  const second = answer({ ...PRIMARY, hostname: 'db2', server_id: '2' }, [], [], { ...roundAt(2, String), known })
-  expect(seen(answer(PRIMARY, [], []), second, '3').codes).toEqual(['node-failed'])
+  const second = answer({ ...PRIMARY, hostname: 'db2', server_id: '2' }, [], [], { ...pollContextAt(2, String), known })
+  expect(deriveFrom(answer(PRIMARY, [], []), second, '3').codes).toEqual(['node-failed'])
 })
 
 test('a promoted replica forked where replication ended, and holds what it once wrote itself', () => {
   const forkOf = (former: string, promoted: Told) => {
-    const reports: Reports = new Map()
+    const reports: ServerReports = new Map()
     polled([[{ ...WRITABLE, gtid_binlog_pos: former }], [{}, from(1)]], reports)
     const [, second] = polled([null, [{ ...WRITABLE, ...promoted }]], reports)
     return typeof second === 'object' ? second.said.groups[0]?.forkedAt?.streams?.label : null
@@ -431,12 +447,12 @@ test('a promoted replica forked where replication ended, and holds what it once 
 })
 
 test('reports are shared within a cluster, outlast a change of its members, and leave with a member', () => {
-  const [{ known }, { known: fewer }] = [roundAt(1, String), roundAt(1, String, 2)]
-  const reports = reportsFor(known, new Map())
+  const [{ known }, { known: fewer }] = [pollContextAt(1, String), pollContextAt(1, String, 2)]
+  const reports = sharedReportsFor(known, new Map())
   polled([FIRST, [{}, from(1)], [{}, from(1)]], reports)
   expect([
-    reportsFor(known, new Map()).size,
-    reportsFor([...known], new Map()).size,
-    [...reportsFor(fewer, reports).keys()],
+    sharedReportsFor(known, new Map()).size,
+    sharedReportsFor([...known], new Map()).size,
+    [...sharedReportsFor(fewer, reports).keys()],
   ]).toEqual([3, 0, ['1', '2']])
 })

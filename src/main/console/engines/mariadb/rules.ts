@@ -1,13 +1,13 @@
 /**
- * The alerts for MariaDB that no rule of Quorate covers already. MariaDB publishes none; the mixin of its exporter has
+ * The MariaDB alerts that Quorate's shared rules do not cover. MariaDB publishes none; the mixin of its exporter has
  * some.
  */
 import type { EngineRule } from '../../../../contract/engines'
-import { wentBackRule } from '../went-back'
+import { positionRegressionRule } from '../went-back'
 import { WRITE_RULES } from './write-rules'
 
 const MIXIN = 'Prometheus, mysqld_exporter/mysqld-mixin'
-const OWN = 'Quorate'
+const QUORATE_SOURCE = 'Quorate'
 
 export const RULES: readonly EngineRule[] = [
   {
@@ -15,7 +15,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Replication is stopped',
@@ -36,7 +36,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A replica receives nothing',
@@ -58,7 +58,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A replica applies nothing',
@@ -82,7 +82,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 15_000,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A replica cannot connect',
@@ -124,7 +124,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 3_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Replication has become asynchronous',
@@ -146,7 +146,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 30_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Replicas cannot be found',
@@ -168,7 +168,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 120_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Connections run out',
@@ -190,7 +190,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 3_000,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Outside the primary component',
@@ -274,7 +274,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 0.1, unit: 'share' },
     pendingForMs: 30_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Flow control pauses writes',
@@ -297,7 +297,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Members have weights',
@@ -318,7 +318,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 30_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Members cannot be found',
@@ -340,7 +340,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A member belongs to a Galera cluster',
@@ -362,7 +362,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A node has asynchronous replicas',
@@ -379,5 +379,5 @@ export const RULES: readonly EngineRule[] = [
     },
   },
   ...WRITE_RULES,
-  wentBackRule('mariadb'),
+  positionRegressionRule('mariadb'),
 ]

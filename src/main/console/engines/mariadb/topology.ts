@@ -1,64 +1,68 @@
 /**
- * What takes the answers of several servers: a ring, a relay that passes nothing on, GTIDs that the primary lacks. So
- * the sessions of one cluster share the last report of each server.
+ * The last report of one server, shared by the sessions of its cluster. Some conditions can be detected only across
+ * servers: a ring, an intermediate replica that relays nothing, GTIDs that the primary lacks.
  */
 import type { Ineligibility } from '../../../../core/observation'
 import type { KnownMember } from '../membership'
-import type { Replication } from './answers'
+import type { ReplicationStatus } from './answers'
 
-export interface Report {
+export interface ServerReport {
   readonly name: string
   readonly atMs: number
-  readonly server: Replication['server']
-  /** The servers that it is set to follow, also while replication is stopped. */
+  readonly server: ReplicationStatus['server']
+  /** IDs of its configured sources, even while replication is stopped. */
   readonly sourceIds: readonly string[]
   readonly isPrimary: boolean
-  /** Why its data is not that of its primary. */
+  /** Why its data differs from its primary's. */
   readonly gap: Omit<Ineligibility, 'memberId'> | null
 }
 
-/** By server id. The report of a server that is down stays. */
-export type Reports = Map<string, Report>
+/** By server ID. The report of a server that is down is retained. */
+export type ServerReports = Map<string, ServerReport>
 
-/** The sessions of a cluster are given one and the same list of members, until it changes. */
-const shared = new WeakMap<readonly KnownMember[], Reports>()
+/** All sessions of a cluster receive the same member list instance until it changes. */
+const shared = new WeakMap<readonly KnownMember[], ServerReports>()
 
-/** `before` is what this session got last time. */
-export function reportsFor(known: readonly KnownMember[], before: Reports): Reports {
-  const reports = shared.get(known) ?? new Map<string, Report>()
+/** `previous` is what the last call returned to this session. */
+export function sharedReportsFor(known: readonly KnownMember[], previous: ServerReports): ServerReports {
+  const reports = shared.get(known) ?? new Map<string, ServerReport>()
   shared.set(known, reports)
-  for (const { id } of reports === before ? [] : known) {
-    const report = reports.get(id) ?? before.get(id)
+  for (const { id } of reports === previous ? [] : known) {
+    const report = reports.get(id) ?? previous.get(id)
     if (report !== undefined) reports.set(id, report)
   }
   return reports
 }
 
 /**
- * The multi-source replica for which this server is a further source. A member's notes keep it, so that the sources are
- * no split brain while the replica is down.
+ * Returns the multi-source replica for which this server is an additional source. It is stored in the member's notes,
+ * so that the sources are not reported as a split brain while the replica is down.
  */
-export function multiSourceReplicaOf(id: string, known: readonly KnownMember[], reports: Reports): string | undefined {
-  const noted = known.find((each) => each.id === id)?.notes?.['multiSourceReplica']
+export function multiSourceReplicaOf(
+  id: string,
+  known: readonly KnownMember[],
+  reports: ServerReports,
+): string | undefined {
+  const stored = known.find((each) => each.id === id)?.notes?.['multiSourceReplica']
   return known.find((member) => {
     const report = reports.get(member.id)
-    return report === undefined ? member.id === noted : !report.isPrimary && report.sourceIds.indexOf(id) > 0
+    return report === undefined ? member.id === stored : !report.isPrimary && report.sourceIds.indexOf(id) > 0
   })?.id
 }
 
 /**
- * The ids of these servers, of their sources, and so on, the nearest first. It goes on only past servers for which
- * `passes` holds.
+ * Returns the IDs of these servers and their transitive sources, nearest first. Continues only past servers for which
+ * `shouldTraverse` is true.
  */
 export function upstreamOf(
   sourceIds: readonly string[],
-  reports: Reports,
-  passes: (report: Report) => boolean = () => true,
+  reports: ServerReports,
+  shouldTraverse: (report: ServerReport) => boolean = () => true,
 ): string[] {
   const found = new Set(sourceIds)
   for (const id of found) {
     const report = reports.get(id)
-    for (const next of report !== undefined && passes(report) ? report.sourceIds : []) found.add(next)
+    for (const next of report !== undefined && shouldTraverse(report) ? report.sourceIds : []) found.add(next)
   }
   return [...found]
 }

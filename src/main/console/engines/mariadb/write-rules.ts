@@ -1,11 +1,11 @@
-/** The reasons for which a primary, or a node of Galera, refuses or blocks writes. */
+/** Rules for the reasons why a primary or a Galera node rejects or blocks writes. */
 import type { EngineRule } from '../../../../contract/engines'
 
-const REFUSAL = { severity: 'critical', limit: null, pendingForMs: 2_000, source: 'Quorate' } as const
+const WRITE_REJECTION = { severity: 'critical', limit: null, pendingForMs: 2_000, source: 'Quorate' } as const
 
 export const WRITE_RULES: readonly EngineRule[] = [
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.read-only',
     words: {
       en: {
@@ -24,7 +24,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.read-only-transactions',
     words: {
       en: {
@@ -43,7 +43,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.innodb-read-only',
     words: {
       en: {
@@ -62,7 +62,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.commit-lock',
     words: {
       en: {
@@ -81,7 +81,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.semi-sync-wait',
     words: {
       en: {
@@ -101,7 +101,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.no-connections',
     words: {
       en: {
@@ -120,7 +120,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.disk-full',
     words: {
       en: {
@@ -139,7 +139,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.commits-wait',
     severity: 'warning',
     words: {
@@ -158,7 +158,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.rejects-queries',
     words: {
       en: {
@@ -176,7 +176,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.not-ready',
     pendingForMs: 15_000,
     words: {
@@ -195,7 +195,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     },
   },
   {
-    ...REFUSAL,
+    ...WRITE_REJECTION,
     code: 'mariadb.flow-control-stall',
     stopsWrites: true,
     words: {

@@ -1,9 +1,9 @@
-/** Why a primary, or a node of Galera, refuses or blocks writes. Pure. */
+/** Determines why a primary or a Galera node rejects or blocks writes. Pure. */
 import type { GroupObservation, Reading } from '../../../../core/observation'
-import { NO_SPACE, type Galera, type Server } from './answers'
-import type { Round } from './server'
+import { DISK_FULL_STATE, type GaleraStatus, type ServerStatus } from './answers'
+import type { PollContext } from './server'
 
-/** Up to this level of `innodb_force_recovery`, InnoDB takes writes. */
+/** InnoDB accepts writes up to this level of `innodb_force_recovery`. */
 const RECOVERY_WRITABLE_MAX = 4
 
 export interface WriteEvidence {
@@ -11,23 +11,26 @@ export interface WriteEvidence {
   readonly readings: readonly Reading[]
 }
 
-/** The start option that makes InnoDB read-only; null if it takes writes. */
-export function innodbReadOnlyBy({ innodb_force_recovery: level = 0, innodb_read_only }: Server): string | null {
+/** Returns the startup option that makes InnoDB read-only; null if it accepts writes. */
+export function innodbReadOnlyOption({
+  innodb_force_recovery: level = 0,
+  innodb_read_only,
+}: ServerStatus): string | null {
   if (level > RECOVERY_WRITABLE_MAX) return `innodb_force_recovery=${level}`
   return innodb_read_only === true ? 'innodb_read_only=ON' : null
 }
 
-export function galeraRefusal({
+export function galeraWriteRejection({
   wsrep_ready,
   wsrep_reject_queries: rejects,
   wsrep_local_state_comment: state,
-}: Galera): Reading | null {
+}: GaleraStatus): Reading | null {
   if (rejects !== 'NONE') return { rule: 'mariadb.rejects-queries', detail: rejects }
   return wsrep_ready ? null : { rule: 'mariadb.not-ready', detail: state }
 }
 
-function refusalOf(server: Server, { isCommitLocked }: Round): Reading | null {
-  const option = innodbReadOnlyBy(server)
+function writeRejectionOf(server: ServerStatus, { isCommitLocked }: PollContext): Reading | null {
+  const option = innodbReadOnlyOption(server)
   if (option !== null) return { rule: 'mariadb.innodb-read-only', detail: option }
   if (server.read_only) return { rule: 'mariadb.read-only' }
   const variable = (['transaction_read_only', 'tx_read_only'] as const).find((each) => server[each])
@@ -35,19 +38,25 @@ function refusalOf(server: Server, { isCommitLocked }: Round): Reading | null {
   return isCommitLocked ? { rule: 'mariadb.commit-lock' } : null
 }
 
-function doubtOf(server: Server, { waitState }: Round): Reading | null {
-  if (waitState === NO_SPACE) return { rule: 'mariadb.disk-full' }
+function suspectedBlockOf(server: ServerStatus, { waitState }: PollContext): Reading | null {
+  if (waitState === DISK_FULL_STATE) return { rule: 'mariadb.disk-full' }
   if (waitState !== null) return { rule: 'mariadb.commits-wait', detail: waitState }
   return server.threads_connected >= server.max_connections ? { rule: 'mariadb.no-connections' } : null
 }
 
 /**
- * Only the first reason is reported: connections run out and statements wait because of it. `ofMode` is a refusal by
- * replication or by Galera.
+ * Reports only the first cause: exhausted connections and waiting statements follow from it. `modeRejection` is a
+ * rejection by replication or by Galera.
  */
-export function writeEvidenceOf(server: Server, round: Round, ofMode: Reading | null): WriteEvidence {
-  const refusal = refusalOf(server, round) ?? ofMode
-  if (refusal !== null) return { group: { writesRefused: refusal.rule }, readings: [refusal] }
-  const doubt = doubtOf(server, round)
-  return doubt === null ? { group: {}, readings: [] } : { group: { writesInDoubt: doubt.rule }, readings: [doubt] }
+export function writeEvidenceOf(
+  server: ServerStatus,
+  context: PollContext,
+  modeRejection: Reading | null,
+): WriteEvidence {
+  const rejection = writeRejectionOf(server, context) ?? modeRejection
+  if (rejection !== null) return { group: { writesRefused: rejection.rule }, readings: [rejection] }
+  const suspected = suspectedBlockOf(server, context)
+  return suspected === null
+    ? { group: {}, readings: [] }
+    : { group: { writesInDoubt: suspected.rule }, readings: [suspected] }
 }

@@ -1,11 +1,11 @@
-import type { AtHand } from '../at-hand'
+import type { EngineDiscovery } from '../at-hand'
 
-export const AT_HAND: AtHand = {
+export const DISCOVERY: EngineDiscovery = {
   traces: {
     programs: ['nats-server'],
     files: ['/etc/nats-server.conf', '/etc/nats/*.conf'],
     port: /(?:^(?:port|listen)\s*[:=]?\s*"?(?:\S*:)?| (?:-p|--port)[ =])(\d+)/,
   },
-  // A word alone is a token.
+  // A single credential in the URL is a token.
   hasLonePassword: true,
 }

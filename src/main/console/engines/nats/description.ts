@@ -1,8 +1,8 @@
-import type { Expected } from '../engine'
+import type { EngineSpec } from '../engine'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
-export const NATS: Expected = {
+export const NATS: EngineSpec = {
   id: 'nats',
   name: 'NATS',
   tls: { scheme: 'tls' },
@@ -10,7 +10,7 @@ export const NATS: Expected = {
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   startsPlain: true,
   forgetsMembers: true,
-  // The client port speaks first, and the monitoring port answers the question. Both name the server.
+  // The client port sends INFO first, and the monitoring port responds to the request. Both include the server ID.
   greeting: { path: '/varz', pattern: /"server_id":\s*"N[A-Z2-7]{55}"/ },
   rules: RULES,
   intervalMsMin: 1_000,
@@ -25,5 +25,5 @@ export const NATS: Expected = {
     'clock-offset',
   ],
   metrics: METRICS,
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

@@ -1,13 +1,13 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
 import { parseExactJson } from '../../../../core/base'
-import { silentObservation, type NodeObservation } from '../../../../core/observation'
+import { unreachableObservation, type NodeObservation } from '../../../../core/observation'
 import { derive } from '../../../../core/observe'
-import { KeptGroups } from '../kept-groups'
-import { saidWith } from '../said'
+import { GroupCache } from '../kept-groups'
+import { buildObservation } from '../said'
 import { jszSchema } from './answers'
-import { streamingOf } from './groups'
-import { jsz, META, nameless, replica, STREAM } from './recorded.fixture'
+import { jetStreamStateOf } from './groups'
+import { jsz, META, unnamedReplica, replica, STREAM } from './recorded.fixture'
 
 const NAMES = ['n1', 'n2', 'n3'] as const
 const about = (nodeId: string) => ({
@@ -17,8 +17,8 @@ const about = (nodeId: string) => ({
   atMs: 0,
   source: { endpoint: '', path: 'direct' as const },
 })
-const read = (self: string, text: string, known: readonly string[] = NAMES, kept = new KeptGroups(), unasked = '') =>
-  streamingOf(
+const read = (self: string, text: string, known: readonly string[] = NAMES, kept = new GroupCache(), unasked = '') =>
+  jetStreamStateOf(
     v.parse(jszSchema, parseExactJson(text)),
     {
       self,
@@ -34,7 +34,7 @@ const read = (self: string, text: string, known: readonly string[] = NAMES, kept
   )
 const answer = (self: string, text: string, known?: readonly string[]): NodeObservation => ({
   ...about(self),
-  ...saidWith({ rttMs: 1, version: '2.9.10', groups: read(self, text, known).groups }),
+  ...buildObservation({ rttMs: 1, version: '2.9.10', groups: read(self, text, known).groups }),
 })
 const seen = (...observations: NodeObservation[]) =>
   derive(
@@ -92,7 +92,7 @@ test('a replica that hangs is never called offline: the time since it was heard 
 })
 
 test('groups are the very same objects while only times and the order of replicas change', () => {
-  const kept = new KeptGroups()
+  const kept = new GroupCache()
   const { groups } = read('n2', jsz(META.n2, STREAM.n2), NAMES, kept)
   expect(
     read(
@@ -105,7 +105,7 @@ test('groups are the very same objects while only times and the order of replica
 })
 
 test('a server whose name the leader lacks is recognised by its hash', () => {
-  const text = jsz(META.n2, { leader: 'n2', replicas: [replica('n1'), nameless('n3')] })
+  const text = jsz(META.n2, { leader: 'n2', replicas: [replica('n1'), unnamedReplica('n3')] })
   expect(read('n2', text).groups[1]?.peers[1]).toMatchObject({
     id: 'n3',
     flow: 'offline',
@@ -129,7 +129,7 @@ test('a server that comes back may leave all groups without a leader for seconds
 test('one server that was found alone is no cluster of one', () => {
   expect(statesIn(answer('n1', jsz(META.n1, STREAM.n1), ['n1']))).toEqual(['unknown', 'unknown', 'unknown'])
   expect(
-    statesIn(answer('n1', jsz({}, { replicas: [nameless('n2'), nameless('n3'), replica('n1')] }), ['n1'])),
+    statesIn(answer('n1', jsz({}, { replicas: [unnamedReplica('n2'), unnamedReplica('n3'), replica('n1')] }), ['n1'])),
   ).toEqual(['no-quorum', 'no-quorum', 'no-quorum'])
   expect(read('n1', jsz(META.n1, STREAM.n1), ['n1']).readings).toEqual([
     { rule: 'nats.servers-unseen', about: null, value: 2 },
@@ -148,7 +148,7 @@ test('a removed server that joins again counts in the meta group', () => {
 test('followers that name a killed leader have none', () => {
   const states = statesIn(
     answer('n1', jsz(META.n1, STREAM.n1)),
-    silentObservation(about('n2'), 'refused', ''),
+    unreachableObservation(about('n2'), 'refused', ''),
     answer('n3', jsz(META.n3, STREAM.n3)),
   )
   expect(states).toEqual(['no-quorum', 'no-quorum', 'at-risk'])

@@ -1,58 +1,65 @@
-/** One server. VARZ tells that it lives. JSZ grows with the streams and consumers, so it is read in the background. */
+/**
+ * The NATS driver. VARZ is the liveness check of a server. JSZ grows with the streams and consumers, so it is read in
+ * the background.
+ */
 import { unknown, type GroupObservation, type Reading } from '../../../../core/observation'
-import { orAfter } from '../../time/or-after'
-import type { Answer, Driver } from '../engine'
-import { fitted } from '../json'
-import { KeptGroups } from '../kept-groups'
+import { withTimeoutOr } from '../../time/or-after'
+import type { MemberResponse, Driver } from '../engine'
+import { parseWithSchema } from '../json'
+import { GroupCache } from '../kept-groups'
 import { MEMBERS_MAX } from '../limits'
-import type { Line } from '../line'
-import { endpointAt, idOfName, memberAt, type KnownMember } from '../membership'
-import { Paced } from '../paced'
-import { measured } from '../queueing'
+import type { MemberConnection } from '../line'
+import { joinHostPort, memberIdFromName, findMemberByAddress, type KnownMember } from '../membership'
+import { BackgroundFetch } from '../paced'
+import { compactMetricValues } from '../queueing'
 import { createRates } from '../rates'
-import { clockOffsetMs, NOT_REPORTED, saidWith, timed } from '../said'
-import { driverOf, type Session } from '../session'
+import { clockOffsetMs, NOT_REPORTED, buildObservation, timed } from '../said'
+import { createSessionDriver, type Session } from '../session'
 import { splitEndpoint } from '../transport'
-import { tooOld, trouble, TroubleError } from '../trouble'
+import { versionTooOldError, connectionError, DriverError } from '../trouble'
 import { jszSchema, varzSchema, type Jsz, type Varz } from './answers'
 import { NATS } from './description'
-import { streamingOf, withoutJetStream, type Server, type Streaming } from './groups'
-import { shareOf } from './limits'
-import { sourceAt, type Source } from './source'
+import { jetStreamStateOf, disabledGroups, type ServerContext, type JetStreamState } from './groups'
+import { storeUsage } from './limits'
+import { openMonitoringSource, type MonitoringSource } from './source'
 
 /** The first version with JetStream. */
-const OLDEST = '2.2'
-/** How long a round may take to wait for JSZ, so that a small cluster is told as of now. */
-const ROUND_MS = 900
-const FRESH_MS = 90_000
-/** An older JSZ is no sign of life of the other servers. */
-const PEERS_FRESH_MS = 5_000
-/** How long after the start a single look still waits for JSZ. */
-const PATIENCE_MS = 20_000
-const SLOW_CONSUMERS_WITHIN_MS = 5 * 60_000
+const MIN_VERSION = '2.2'
+/** How long a poll waits for JSZ, so that a small cluster is reported with current data. */
+const POLL_WAIT_MS = 900
+const JSZ_MAX_AGE_MS = 90_000
+/** An older JSZ is no evidence that the other servers are alive. */
+const PEER_STATUS_MAX_AGE_MS = 5_000
+/** How long after the session starts a one-shot check still waits for JSZ. */
+const FIRST_JSZ_TIMEOUT_MS = 20_000
+const SLOW_CONSUMERS_WINDOW_MS = 5 * 60_000
 
 /**
- * The client ports that the servers announce. No server tells the monitoring ports of the others: these are guessed,
- * unless a password would go there.
+ * Returns the advertised client endpoints. No server reports the monitoring ports of the others, so these are guessed,
+ * unless a password would be sent there.
  */
-function hintsOf(
-  { connect_urls: announced, port: clientPort }: Varz,
-  { monitoringPort }: Source,
-  line: Line,
+function candidateEndpoints(
+  { connect_urls: advertised, port: clientPort }: Varz,
+  { monitoringPort }: MonitoringSource,
+  connection: MemberConnection,
   known: readonly KnownMember[],
 ): string[] {
-  const unknowns = announced.filter((endpoint) => memberAt(known, endpoint) === undefined)
-  if (monitoringPort === null || line.access.auth !== null) return unknowns
+  const unknowns = advertised.filter((endpoint) => findMemberByAddress(known, endpoint) === undefined)
+  if (monitoringPort === null || connection.access.auth !== null) return unknowns
   return unknowns.flatMap((endpoint) => {
     const { host, port } = splitEndpoint(endpoint)
     return [
-      ...new Set([endpoint, endpointAt(host, monitoringPort), endpointAt(host, monitoringPort + port - clientPort)]),
+      ...new Set([
+        endpoint,
+        joinHostPort(host, monitoringPort),
+        joinHostPort(host, monitoringPort + port - clientPort),
+      ]),
     ]
   })
 }
 
-const lacksJetStream = (endpoint: string) =>
-  trouble(
+const jetStreamDisabledError = (endpoint: string) =>
+  connectionError(
     'wrong-engine',
     'unknown',
     'status',
@@ -60,76 +67,78 @@ const lacksJetStream = (endpoint: string) =>
     'Give a server that has JetStream. If this one had it, its log tells why it was switched off.',
   )
 
-/** Outlives the sessions with one server. */
-interface Memory {
+/** State that outlives the sessions with one server. */
+interface RetainedState {
   groups: readonly GroupObservation[]
-  /** The same groups, while JetStream is off. */
+  /** The same groups while JetStream is disabled. */
   stopped?: readonly GroupObservation[]
 }
 
 class ServerSession implements Session {
-  readonly #line: Line
-  readonly #memory: Memory
+  readonly #connection: MemberConnection
+  readonly #retained: RetainedState
   readonly #rates = createRates<`nats.${string}`>()
-  readonly #kept = new KeptGroups()
+  readonly #groupCache = new GroupCache()
   readonly #startedAtMs = performance.now()
-  readonly #jsz = new Paced(async () => fitted(jszSchema, await this.#source?.ask('JSZ')))
-  #source: Source | null = null
-  #derived: { readonly jsz: Jsz; readonly names: string; readonly streaming: Streaming } | null = null
-  /** The count of slow consumers before its latest rises, and after them. */
-  #slow: { readonly from: number; readonly to: number; readonly atMs: number } | null = null
+  readonly #jsz = new BackgroundFetch(async () => parseWithSchema(jszSchema, await this.#source?.ask('JSZ')))
+  #source: MonitoringSource | null = null
+  #derived: { readonly jsz: Jsz; readonly names: string; readonly streaming: JetStreamState } | null = null
+  /** The slow consumer count before and after its latest increases. */
+  #slowConsumerWindow: { readonly from: number; readonly to: number; readonly atMs: number } | null = null
 
-  constructor(line: Line, memory: Memory) {
-    this.#line = line
-    this.#memory = memory
+  constructor(connection: MemberConnection, retained: RetainedState) {
+    this.#connection = connection
+    this.#retained = retained
   }
 
-  async read(known: readonly KnownMember[]): Promise<Answer> {
-    const [line, endMs] = [this.#line, performance.now() + ROUND_MS]
-    const source = (this.#source ??= await sourceAt(line))
-    const asked = await timed(() => source.ask('VARZ'))
-    const varz = this.#admitted(fitted(varzSchema, asked.value))
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    const [connection, endMs] = [this.#connection, performance.now() + POLL_WAIT_MS]
+    const source = (this.#source ??= await openMonitoringSource(connection))
+    const response = await timed(() => source.ask('VARZ'))
+    const varz = this.#checkVersion(parseWithSchema(varzSchema, response.value))
     const [self, isLameDuck] = [varz.server_name ?? varz.server_id, source.isLameDuck === true]
     const hasJetStream = varz.jetstream?.config !== undefined
-    if (hasJetStream) await orAfter(this.#jsz.refresh(), endMs - performance.now(), undefined)
+    if (hasJetStream) await withTimeoutOr(this.#jsz.refresh(), endMs - performance.now(), undefined)
     if (this.#jsz.failure !== null) throw this.#jsz.failure
     const isOff = !hasJetStream || this.#jsz.latest?.value.disabled === true
     // A cluster may have servers that never had JetStream.
-    if (isOff && !known.some(({ name }) => name === self)) throw new TroubleError(lacksJetStream(line.endpoint))
-    // JetStream can hang, as on a dead disk, while VARZ is answered.
-    const jsz = isOff || this.#jsz.hangs ? undefined : this.#jsz.within(FRESH_MS)?.value
+    if (isOff && !known.some(({ name }) => name === self))
+      throw new DriverError(jetStreamDisabledError(connection.endpoint))
+    // JetStream can hang, for example on a dead disk, while VARZ still responds.
+    const jsz = isOff || this.#jsz.isHung ? undefined : this.#jsz.latestWithin(JSZ_MAX_AGE_MS)?.value
     const {
       groups = [],
       readings = [],
-      isAway = new Map<string, boolean>(),
+      isAway: isOffline = new Map<string, boolean>(),
       peerStatus,
-    } = jsz === undefined ? {} : this.#streamingOf(jsz, { self, known, isLameDuck })
+    } = jsz === undefined ? {} : this.#jetStreamState(jsz, { self, known, isLameDuck })
     const found = new Set(known.flatMap(({ name, addresses }) => (addresses.length > 0 ? [name] : [])))
-    const lacksOne = found.size <= varz.remotes || [...isAway.keys()].some((name) => !found.has(name))
-    const leftMs = this.#jsz.isNew ? this.#startedAtMs + PATIENCE_MS - performance.now() : 0
+    const hasUndiscoveredServer = found.size <= varz.remotes || [...isOffline.keys()].some((name) => !found.has(name))
+    const remainingMs = this.#jsz.isNew ? this.#startedAtMs + FIRST_JSZ_TIMEOUT_MS - performance.now() : 0
     return {
-      // The clusters that gateways join share one meta group.
+      // Clusters connected by gateways share one meta group.
       clusterId: varz.gateway?.name === undefined ? (varz.cluster?.name ?? self) : 'supercluster',
-      memberId: idOfName(self),
-      hints: lacksOne ? hintsOf(varz, source, line, known) : [],
-      // A server that is away is announced no more. The others become members by answering.
-      members: [self, ...[...isAway].flatMap(([name, away]) => (away ? [name] : []))]
+      memberId: memberIdFromName(self),
+      hints: hasUndiscoveredServer ? candidateEndpoints(varz, source, connection, known) : [],
+      // An offline server is no longer advertised. The others become members when they respond.
+      members: [self, ...[...isOffline].flatMap(([name, offline]) => (offline ? [name] : []))]
         .slice(0, MEMBERS_MAX)
         .map((name) => ({
-          id: idOfName(name),
+          id: memberIdFromName(name),
           name,
           voter: true,
-          addresses: name === self ? [...new Set([line.endpoint, endpointAt(line.host, varz.port)])] : [],
+          addresses: name === self ? [...new Set([connection.endpoint, joinHostPort(connection.host, varz.port)])] : [],
         })),
       ...(varz.cluster?.name !== undefined && { clusterName: varz.cluster.name }),
-      ...(leftMs > 0 && this.#jsz.reading !== null && { moreToTell: orAfter(this.#jsz.reading, leftMs, undefined) }),
-      said: saidWith({
-        rttMs: asked.rttMs,
+      ...(remainingMs > 0 &&
+        this.#jsz.inFlight !== null && { moreToTell: withTimeoutOr(this.#jsz.inFlight, remainingMs, undefined) }),
+      said: buildObservation({
+        rttMs: response.rttMs,
         version: varz.version,
-        clientAddress: endpointAt(line.host, varz.port),
+        clientAddress: joinHostPort(connection.host, varz.port),
         metrics: this.#metricsOf(varz, jsz),
-        groups: isOff ? (this.#memory.stopped ??= withoutJetStream(this.#memory.groups)) : groups,
-        ...(peerStatus && this.#jsz.within(PEERS_FRESH_MS) && { peerStatus }),
+        groups: isOff ? (this.#retained.stopped ??= disabledGroups(this.#retained.groups)) : groups,
+        ...(peerStatus && this.#jsz.latestWithin(PEER_STATUS_MAX_AGE_MS) && { peerStatus }),
         ...(isLameDuck && { isSwitchingOver: true }),
         readings: [
           ...readings,
@@ -137,7 +146,7 @@ class ServerSession implements Session {
           ...(isLameDuck ? [{ rule: 'nats.lame-duck' as const }] : []),
           ...(isOff
             ? [{ rule: 'nats.jetstream-off' as const }]
-            : jsz === undefined && leftMs <= 0
+            : jsz === undefined && remainingMs <= 0
               ? [{ rule: 'nats.streams-unread' as const }]
               : []),
         ],
@@ -148,7 +157,7 @@ class ServerSession implements Session {
         },
         vitals: {
           'memory-bytes': varz.mem,
-          'clock-offset-ms': clockOffsetMs(asked, Date.parse(varz.now)),
+          'clock-offset-ms': clockOffsetMs(response, Date.parse(varz.now)),
           'certificate-ends-at': Number.isFinite(source.certificateEndsAtMs)
             ? source.certificateEndsAtMs
             : unknown('not-supported'),
@@ -157,10 +166,10 @@ class ServerSession implements Session {
     }
   }
 
-  #admitted(varz: Varz): Varz {
-    const { endpoint } = this.#line
-    if (varz.version.localeCompare(OLDEST, 'en', { numeric: true }) < 0)
-      throw new TroubleError(tooOld(endpoint, NATS, varz.version, OLDEST))
+  #checkVersion(varz: Varz): Varz {
+    const { endpoint } = this.#connection
+    if (varz.version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
+      throw new DriverError(versionTooOldError(endpoint, NATS, varz.version, MIN_VERSION))
     return varz
   }
 
@@ -171,41 +180,41 @@ class ServerSession implements Session {
       'nats.bytes-in': varz.in_bytes,
       'nats.api-errors': jsz?.api?.errors,
     }
-    return measured({
-      ...this.#rates(measured(counters)),
+    return compactMetricValues({
+      ...this.#rates(compactMetricValues(counters)),
       'nats.connections': varz.connections,
       'nats.stored-messages': jsz?.messages,
-      'nats.file-store': jsz && shareOf(jsz, 'file'),
-      'nats.memory-store': jsz && shareOf(jsz, 'memory'),
+      'nats.file-store': jsz && storeUsage(jsz, 'file'),
+      'nats.memory-store': jsz && storeUsage(jsz, 'memory'),
     })
   }
 
-  #streamingOf(jsz: Jsz, server: Server): Streaming {
+  #jetStreamState(jsz: Jsz, server: ServerContext): JetStreamState {
     const names = [
       server.isLameDuck,
       ...server.known.map(({ name, addresses }) => `${name} ${addresses.length}`),
     ].join()
     if (this.#derived?.jsz !== jsz || this.#derived.names !== names)
-      this.#derived = { jsz, names, streaming: streamingOf(jsz, server, this.#kept) }
-    this.#memory.groups = this.#derived.streaming.groups
-    delete this.#memory.stopped
+      this.#derived = { jsz, names, streaming: jetStreamStateOf(jsz, server, this.#groupCache) }
+    this.#retained.groups = this.#derived.streaming.groups
+    delete this.#retained.stopped
     return this.#derived.streaming
   }
 
-  /** The server counts since its start. */
+  /** The server's counter is cumulative since its start. */
   #slowConsumers({ slow_consumers: count }: Varz): Reading[] {
     const nowMs = performance.now()
-    const before = this.#slow ?? { from: count, to: count, atMs: nowMs }
-    const from = nowMs - before.atMs > SLOW_CONSUMERS_WITHIN_MS ? before.to : before.from
-    this.#slow = { from, to: count, atMs: count === before.to ? before.atMs : nowMs }
+    const before = this.#slowConsumerWindow ?? { from: count, to: count, atMs: nowMs }
+    const from = nowMs - before.atMs > SLOW_CONSUMERS_WINDOW_MS ? before.to : before.from
+    this.#slowConsumerWindow = { from, to: count, atMs: count === before.to ? before.atMs : nowMs }
     return count > from ? [{ rule: 'nats.slow-consumers', value: count - from }] : []
   }
 }
 
-function ofOneServer(): Driver {
-  const memory: Memory = { groups: [] }
-  return driverOf(NATS, (line) => new ServerSession(line, memory))
+function createServerDriver(): Driver {
+  const retained: RetainedState = { groups: [] }
+  return createSessionDriver(NATS, (connection) => new ServerSession(connection, retained))
 }
 
-export const connect: Driver['connect'] = (...given) => ofOneServer().connect(...given)
-export const examine: Driver['examine'] = (...given) => ofOneServer().examine(...given)
+export const connect: Driver['connect'] = (...args) => createServerDriver().connect(...args)
+export const testConnection: Driver['testConnection'] = (...args) => createServerDriver().testConnection(...args)

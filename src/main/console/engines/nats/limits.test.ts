@@ -1,12 +1,12 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
 import { parseExactJson } from '../../../../core/base'
-import { KeptGroups } from '../kept-groups'
-import { claimsOf } from '../queueing.fixture'
+import { GroupCache } from '../kept-groups'
+import { deriveBrokerState } from '../queueing.fixture'
 import { NOT_REPORTED } from '../said'
 import { jszSchema } from './answers'
 import { NATS } from './description'
-import { streamingOf } from './groups'
+import { jetStreamStateOf } from './groups'
 import { limited, replica } from './recorded.fixture'
 
 const NAMES = ['n1', 'n2', 'n3'] as const
@@ -17,11 +17,11 @@ type Changes = Parameters<typeof limited>[1]
 function read(self: (typeof NAMES)[number], changes: Changes) {
   const jsz = v.parse(jszSchema, parseExactJson(limited(self, changes)))
   const storage = { usedBytes: jsz.storage, inUseBytes: NOT_REPORTED, quotaBytes: jsz.config.max_storage }
-  return { ...streamingOf(jsz, { self, known, isLameDuck: false }, new KeptGroups()), storage }
+  return { ...jetStreamStateOf(jsz, { self, known, isLameDuck: false }, new GroupCache()), storage }
 }
 
 const seen = (all: Changes, ofOne: Readonly<Record<string, Changes>> = {}) =>
-  claimsOf(NATS, Object.fromEntries(NAMES.map((name) => [name, read(name, { ...all, ...ofOne[name] })])))
+  deriveBrokerState(NATS, Object.fromEntries(NAMES.map((name) => [name, read(name, { ...all, ...ofOne[name] })])))
 
 test.each<[string, Changes, string, readonly string[]]>([
   ['no limit', {}, 'accepted', []],

@@ -1,34 +1,34 @@
-/** The limits at which JetStream refuses a publish, in the order in which the server checks them. Pure. */
+/** The limits at which JetStream rejects a publish, in the order in which the server checks them. Pure. */
 import type { GroupObservation } from '../../../../core/observation'
 import type { Account, Jsz, Stream } from './answers'
 
 export type Store = 'file' | 'memory'
 export const STORES: readonly Store[] = ['file', 'memory']
-export const SETTING_OF = { file: 'max_file_store', memory: 'max_memory_store' } as const
+export const STORE_LIMIT_SETTING = { file: 'max_file_store', memory: 'max_memory_store' } as const
 
-export type Refusal = Pick<GroupObservation, 'writesRefused' | 'writesInDoubt'>
+export type WriteRejection = Pick<GroupObservation, 'writesRefused' | 'writesInDoubt'>
 
-/** The share of a server's store that is used; undefined if it has no limit. */
-export function shareOf({ storage, memory, config }: Jsz, store: Store): number | undefined {
+/** Returns the used fraction of a server's store; undefined if it has no limit. */
+export function storeUsage({ storage, memory, config }: Jsz, store: Store): number | undefined {
   const [used, max] = store === 'file' ? [storage, config.max_storage] : [memory, config.max_memory]
   return max > 0n ? Number(used) / Number(max) : undefined
 }
 
-export const isFull = (jsz: Jsz, store: Store): boolean => (shareOf(jsz, store) ?? 0) > 1
+export const isStoreFull = (jsz: Jsz, store: Store): boolean => (storeUsage(jsz, store) ?? 0) > 1
 
 export const storeOf = ({ config }: Stream): Store => (config?.storage === 'memory' ? 'memory' : 'file')
 
 /**
- * A limit in bytes refuses the message that would exceed it. The next one is taken to be of the stream's average size.
+ * A byte limit rejects the message that would exceed it. The next message is assumed to have the stream's average size.
  */
-export function refusalOf(jsz: Jsz, account: Account, stream: Stream): Refusal {
+export function publishRejectionOf(jsz: Jsz, account: Account, stream: Stream): WriteRejection {
   const {
     config,
     state: { messages, bytes },
   } = stream
   if (!config || config.sealed) return {}
   const store = storeOf(stream)
-  if (isFull(jsz, store)) return { writesRefused: `nats.${store}-store-full` }
+  if (isStoreFull(jsz, store)) return { writesRefused: `nats.${store}-store-full` }
   const nextBytes = messages > 0n ? bytes / messages : 1n
   const [used, max] =
     store === 'file' ? [account.storage, account.reserved_storage] : [account.memory, account.reserved_memory]

@@ -1,8 +1,8 @@
 import type { EngineDescription } from '../../../../contract/engines'
-import { metricsOf } from '../queueing'
+import { defineBrokerMetrics } from '../queueing'
 
 export const METRICS: NonNullable<EngineDescription['metrics']> = [
-  ...metricsOf([
+  ...defineBrokerMetrics([
     [
       'nats.messages-in',
       'rate',

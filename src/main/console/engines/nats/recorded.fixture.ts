@@ -1,17 +1,17 @@
-/** Answers of NATS 2.9.10, trimmed. n2 leads the stream and its consumer, and n3 the meta group. */
+/** Trimmed responses of NATS 2.9.10. n2 leads the stream and its consumer, and n3 the meta group. */
 export const ID = 'NB6JLAJBPXW2NXXZVSFB2JYQWZJJXGLLNFWBB2NBVIDXMETSIQMTE65T'
 const PEERS = { n1: 'fjFyEjc1', n2: '44jzkV9D', n3: 'BXScrY9i' }
 type Name = keyof typeof PEERS
 
-export const replica = (name: Name, more: object = {}) => ({
+export const replica = (name: Name, overrides: object = {}) => ({
   name,
   current: true,
   active: 396809759,
   peer: PEERS[name],
-  ...more,
+  ...overrides,
 })
-/** As a server that has restarted lists one that it has not met since. */
-export const nameless = (name: Name) => ({
+/** How a restarted server lists a replica that it has not seen since. */
+export const unnamedReplica = (name: Name) => ({
   name: `Server name unknown at this time (peerID: ${PEERS[name]})`,
   current: false,
   offline: true,
@@ -19,7 +19,7 @@ export const nameless = (name: Name) => ({
   peer: PEERS[name],
 })
 
-/** What each server says in a healthy cluster. */
+/** What each server reports in a healthy cluster. */
 export const STREAM = {
   n1: { leader: 'n2', replicas: [replica('n2', { lag: 2 }), replica('n3', { current: false, active: 0, lag: 141 })] },
   n2: { leader: 'n2', replicas: [replica('n1'), replica('n3')] },
@@ -99,7 +99,7 @@ export const limited = (
     ],
   }).replaceAll('"ALL"', '18446744073709551615')
 
-export const varz = (more: object = {}): string =>
+export const varz = (overrides: object = {}): string =>
   JSON.stringify({
     server_id: ID,
     server_name: 'n1',
@@ -115,5 +115,5 @@ export const varz = (more: object = {}): string =>
     routes: 2,
     remotes: 2,
     slow_consumers: 0,
-    ...more,
+    ...overrides,
   })

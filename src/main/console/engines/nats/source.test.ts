@@ -4,7 +4,7 @@ import { createServer as createHttpServer } from 'node:http'
 import { createServer, type AddressInfo, type Server } from 'node:net'
 import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Access } from '../engine'
+import type { ConnectionConfig } from '../engine'
 import type { KnownMember } from '../membership'
 import { connect } from './index'
 import { ID, jsz, META, STREAM, varz } from './recorded.fixture'
@@ -13,7 +13,7 @@ const PATIENCE_MS = 60_000
 const USER = { user: 'quorate', password: 'secret' }
 const GROUPS = [{ groupId: 'meta', leaderId: 'n3' }, { leaderId: 'n2' }, { leaderId: 'n2' }]
 
-async function askerOf(server: Server, auth: Access['auth'], known: readonly KnownMember[] = []) {
+async function askerOf(server: Server, auth: ConnectionConfig['auth'], known: readonly KnownMember[] = []) {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const { port } = server.address() as AddressInfo
   const member = connect(`127.0.0.1:${port}`, { tls: null, tunnel: null, auth })
@@ -21,7 +21,7 @@ async function askerOf(server: Server, auth: Access['auth'], known: readonly Kno
     member.close()
     server.close()
   })
-  return { port, ask: () => member.ask(PATIENCE_MS, known) }
+  return { port, ask: () => member.poll(PATIENCE_MS, known) }
 }
 
 /** Sends everything in small pieces, and pings in between. */
@@ -96,7 +96,7 @@ test('the monitoring port tells the same, and those of the others are guessed', 
   expect(await ask()).toMatchObject({ answer: { said: { readings: [{}, { rule: 'nats.slow-consumers', value: 2 }] } } })
 })
 
-test.each<[string, Server, Access['auth'], string, RegExp]>([
+test.each<[string, Server, ConnectionConfig['auth'], string, RegExp]>([
   ['a wrong password', clientPort(telling()), { ...USER, password: 'wrong' }, 'auth-failed', /Check both/],
   ['no user', clientPort(telling()), null, 'auth-failed', /user of the system account, or the monitoring port/],
   [

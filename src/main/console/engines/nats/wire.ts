@@ -1,64 +1,67 @@
 /**
- * As much of the text protocol of NATS as a request takes:
+ * The subset of the NATS client protocol that request-reply needs:
  * https://docs.nats.io/reference/reference-protocols/nats-protocol
  */
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import * as v from 'valibot'
-import type { Line } from '../line'
-import { plainToTls, tlsToPlain, tooLarge, TroubleError, wrongPassword } from '../trouble'
-import { infoSchema, type Info } from './answers'
+import type { MemberConnection } from '../line'
+import { tlsRequiredError, tlsNotSupportedError, responseTooLargeError, DriverError, authFailedError } from '../trouble'
+import { infoSchema, type ServerInfo } from './answers'
 import { NATS } from './description'
 
 const CONTROL_LINE_BYTES_MAX = 64 * 1024
-const END = '\r\n'
+const CRLF = '\r\n'
 const MESSAGE = /^(H?)MSG +(\S+)(?: +\S+){1,3} +(\d{1,12})$/
 
-export class Wire {
-  /** What the server says first. */
-  readonly info: Promise<Info>
-  /** The server has announced that it shuts down. It tells only clients that were connected before. */
+export class ProtocolClient {
+  /** The server's initial INFO message. */
+  readonly info: Promise<ServerInfo>
+  /** True once the server has announced its shutdown. It notifies only clients that were already connected. */
   isLameDuck = false
-  readonly #line: Line
+  readonly #connection: MemberConnection
   readonly #inbox = `_INBOX.${randomUUID()}`
-  /** By what is waited for: `INFO`, `TLS`, `PONG`, or the subject of a reply. */
-  readonly #waiting = new Map<
+  /** Keyed by the awaited event: `INFO`, `TLS`, `PONG`, or a reply subject. */
+  readonly #pending = new Map<
     string,
     { readonly resolve: (text: string | null) => void; readonly reject: (error: Error) => void }
   >()
   #socket: Socket
   #failure: Error | null = null
-  #parts: Buffer[] = []
+  #chunks: Buffer[] = []
   #bytes = 0
-  /** The message whose payload comes next. One with headers only says that nobody listens. */
+  /** The message whose payload comes next. One with headers only means "no responders". */
   #message: { readonly subject: string; readonly bytes: number; readonly hasHeaders: boolean } | null = null
   #requests = 0
   /**
-   * One answer does for all pings that came together. Else a server that reads nothing could pile up millions of
-   * answers here.
+   * One PONG covers all PINGs that arrived together. Otherwise a server that never reads could queue millions of PONGs
+   * here.
    */
-  #owesPong = false
+  #isPongPending = false
 
-  constructor(line: Line) {
-    this.#line = line
-    this.#socket = this.#listenTo(line.plain())
+  constructor(connection: MemberConnection) {
+    this.#connection = connection
+    this.#socket = this.#attachListeners(connection.openPlainSocket())
     this.info = this.#waitFor('INFO').then((text) => v.parse(infoSchema, JSON.parse(text ?? '')))
   }
 
-  /** Agrees on TLS before any password is sent. */
-  async secure({ tls_required: isRequired = false, tls_available: isOffered = false }: Info): Promise<void> {
-    const { endpoint, tlsOptions } = this.#line
-    if (tlsOptions === null && isRequired) throw new TroubleError(plainToTls(endpoint, NATS))
+  /** Negotiates TLS before any password is sent. */
+  async upgradeToTls({
+    tls_required: isRequired = false,
+    tls_available: isOffered = false,
+  }: ServerInfo): Promise<void> {
+    const { endpoint, tlsOptions } = this.#connection
+    if (tlsOptions === null && isRequired) throw new DriverError(tlsRequiredError(endpoint, NATS))
     if (tlsOptions === null) return
-    if (!isRequired && !isOffered) throw new TroubleError(tlsToPlain(endpoint, NATS))
-    this.#socket = this.#listenTo(this.#line.secure(this.#socket)).once('secureConnect', () => {
-      this.#settle('TLS', '')
+    if (!isRequired && !isOffered) throw new DriverError(tlsNotSupportedError(endpoint, NATS))
+    this.#socket = this.#attachListeners(this.#connection.upgradeToTls(this.#socket)).once('secureConnect', () => {
+      this.#resolvePending('TLS', '')
     })
     await this.#waitFor('TLS')
   }
 
   async logIn(): Promise<void> {
-    const { auth } = this.#line.access
+    const { auth } = this.#connection.access
     const options = {
       name: 'quorate',
       verbose: false,
@@ -67,19 +70,19 @@ export class Wire {
       no_responders: true,
       ...(auth && { user: auth.user, pass: auth.password }),
     }
-    this.#socket.write(`CONNECT ${JSON.stringify(options)}${END}SUB ${this.#inbox}.* 1${END}`)
+    this.#socket.write(`CONNECT ${JSON.stringify(options)}${CRLF}SUB ${this.#inbox}.* 1${CRLF}`)
     await this.ping()
   }
 
   async ping(): Promise<void> {
-    this.#socket.write(`PING${END}`)
+    this.#socket.write(`PING${CRLF}`)
     await this.#waitFor('PONG')
   }
 
-  /** Returns null if nobody in the user's account answers the subject, or the user may not ask. */
+  /** Returns null if the subject has no responder in the user's account, or the user lacks permission. */
   request(subject: string, body: string): Promise<string | null> {
     const reply = `${this.#inbox}.${(this.#requests += 1)}`
-    this.#socket.write(`PUB ${subject} ${reply} ${Buffer.byteLength(body)}${END}${body}${END}`)
+    this.#socket.write(`PUB ${subject} ${reply} ${Buffer.byteLength(body)}${CRLF}${body}${CRLF}`)
     return this.#waitFor(reply)
   }
 
@@ -90,27 +93,27 @@ export class Wire {
   #waitFor(key: string): Promise<string | null> {
     return this.#failure === null
       ? new Promise((resolve, reject) => {
-          this.#waiting.set(key, { resolve, reject })
+          this.#pending.set(key, { resolve, reject })
         })
       : Promise.reject(this.#failure)
   }
 
-  #settle(key: string, text: string | null): void {
-    this.#waiting.get(key)?.resolve(text)
-    this.#waiting.delete(key)
+  #resolvePending(key: string, text: string | null): void {
+    this.#pending.get(key)?.resolve(text)
+    this.#pending.delete(key)
   }
 
   #fail(error: Error): void {
     this.#failure ??= error
-    for (const { reject } of this.#waiting.values()) reject(this.#failure)
-    this.#waiting.clear()
+    for (const { reject } of this.#pending.values()) reject(this.#failure)
+    this.#pending.clear()
     this.#socket.destroy()
   }
 
-  #listenTo(socket: Socket): Socket {
+  #attachListeners(socket: Socket): Socket {
     return socket
-      .on('data', (part: Buffer) => {
-        this.#take(part)
+      .on('data', (chunk: Buffer) => {
+        this.#handleData(chunk)
       })
       .on('error', (error) => {
         this.#fail(error)
@@ -120,46 +123,46 @@ export class Wire {
       })
   }
 
-  #take(part: Buffer): void {
-    this.#parts.push(part)
-    this.#bytes += part.length
-    if (this.#message !== null && this.#bytes < this.#message.bytes + END.length) return
-    let rest = Buffer.concat(this.#parts)
+  #handleData(chunk: Buffer): void {
+    this.#chunks.push(chunk)
+    this.#bytes += chunk.length
+    if (this.#message !== null && this.#bytes < this.#message.bytes + CRLF.length) return
+    let rest = Buffer.concat(this.#chunks)
     while (this.#failure === null) {
       const message = this.#message
-      const end = message?.bytes ?? rest.indexOf(END)
-      if (end < 0 || rest.length < end + END.length) break
+      const end = message?.bytes ?? rest.indexOf(CRLF)
+      if (end < 0 || rest.length < end + CRLF.length) break
       const text = rest.toString('utf8', 0, end)
-      rest = rest.subarray(end + END.length)
+      rest = rest.subarray(end + CRLF.length)
       this.#message = null
-      if (message === null) this.#follow(text)
-      else this.#settle(message.subject, message.hasHeaders ? null : text)
+      if (message === null) this.#handleControlLine(text)
+      else this.#resolvePending(message.subject, message.hasHeaders ? null : text)
     }
     if (this.#message === null && rest.length > CONTROL_LINE_BYTES_MAX)
-      this.#fail(new TroubleError(tooLarge(this.#line.endpoint, CONTROL_LINE_BYTES_MAX)))
-    if (this.#owesPong) this.#socket.write(`PONG${END}`)
-    this.#owesPong = false
-    this.#parts = [rest]
+      this.#fail(new DriverError(responseTooLargeError(this.#connection.endpoint, CONTROL_LINE_BYTES_MAX)))
+    if (this.#isPongPending) this.#socket.write(`PONG${CRLF}`)
+    this.#isPongPending = false
+    this.#chunks = [rest]
     this.#bytes = rest.length
   }
 
-  #takeInfo(text: string): void {
+  #handleInfo(text: string): void {
     this.isLameDuck ||= /"ldm":\s*true/.test(text)
-    this.#settle('INFO', text)
+    this.#resolvePending('INFO', text)
   }
 
-  #follow(control: string): void {
-    const { endpoint, access, answerBytesMax } = this.#line
+  #handleControlLine(control: string): void {
+    const { endpoint, access, responseBytesMax: answerBytesMax } = this.#connection
     const [, headers, subject, bytes] = MESSAGE.exec(control) ?? []
-    if (Number(bytes) > answerBytesMax) this.#fail(new TroubleError(tooLarge(endpoint, answerBytesMax)))
+    if (Number(bytes) > answerBytesMax) this.#fail(new DriverError(responseTooLargeError(endpoint, answerBytesMax)))
     else if (subject !== undefined) this.#message = { subject, bytes: Number(bytes), hasHeaders: headers === 'H' }
-    else if (control.startsWith('INFO ')) this.#takeInfo(control.slice('INFO '.length))
-    else if (control === 'PING') this.#owesPong = true
-    else if (control === 'PONG') this.#settle('PONG', '')
+    else if (control.startsWith('INFO ')) this.#handleInfo(control.slice('INFO '.length))
+    else if (control === 'PING') this.#isPongPending = true
+    else if (control === 'PONG') this.#resolvePending('PONG', '')
     else if (control.startsWith("-ERR 'Permissions Violation"))
-      for (const key of this.#waiting.keys()) this.#settle(key, null)
+      for (const key of this.#pending.keys()) this.#resolvePending(key, null)
     else if (/^-ERR '(Authorization Violation|.*Authentication (Expired|Revoked))/.test(control))
-      this.#fail(new TroubleError(wrongPassword(endpoint, access.auth)))
+      this.#fail(new DriverError(authFailedError(endpoint, access.auth)))
     else if (control !== '+OK')
       this.#fail(new Error(`it says ${JSON.stringify(control.slice(0, 60).replace(/[^\x20-\x7e]/g, '.'))}`))
   }

@@ -1,4 +1,4 @@
-/** Recorded from Patroni 3.0.2 with PostgreSQL 15, and trimmed. `more` replaces fields. */
+/** Trimmed responses of Patroni 3.0.2 with PostgreSQL 15. `overrides` replaces fields. */
 const COMMON = {
   state: 'running',
   postmaster_start_time: '2026-12-25 18:58:37.301208+00:00',
@@ -18,24 +18,24 @@ export const sender = (name: string, sync = 'async', state = 'streaming') => ({
   sync_priority: 0,
 })
 
-export const primary = (more: object = {}): string =>
+export const primary = (overrides: object = {}): string =>
   JSON.stringify({
     ...COMMON,
     role: 'master',
     xlog: { location: 10_485_760 },
     replication: [sender('p1'), sender('p3')],
-    ...more,
+    ...overrides,
   })
 
-export const standby = (more: object = {}): string =>
+export const standby = (overrides: object = {}): string =>
   JSON.stringify({
     ...COMMON,
     role: 'replica',
     xlog: { received_location: 10_485_760, replayed_location: 10_485_760, replayed_timestamp: null, paused: false },
-    ...more,
+    ...overrides,
   })
 
-export const listed = (name: string, role: string, more: object = {}) => ({
+export const clusterMember = (name: string, role: string, overrides: object = {}) => ({
   name,
   role,
   state: 'running',
@@ -44,13 +44,16 @@ export const listed = (name: string, role: string, more: object = {}) => ({
   port: 5432,
   timeline: 1,
   ...(role !== 'leader' && { lag: 0 }),
-  ...more,
+  ...overrides,
 })
 
-export const cluster = (more: object = {}): string =>
-  JSON.stringify({ members: [listed('p1', 'replica'), listed('p2', 'leader'), listed('p3', 'replica')], ...more })
+export const cluster = (overrides: object = {}): string =>
+  JSON.stringify({
+    members: [clusterMember('p1', 'replica'), clusterMember('p2', 'leader'), clusterMember('p3', 'replica')],
+    ...overrides,
+  })
 
-export const config = (more: object = {}): string =>
-  JSON.stringify({ ttl: 7, loop_wait: 1, retry_timeout: 3, postgresql: { use_pg_rewind: true }, ...more })
+export const config = (overrides: object = {}): string =>
+  JSON.stringify({ ttl: 7, loop_wait: 1, retry_timeout: 3, postgresql: { use_pg_rewind: true }, ...overrides })
 
 export const SWITCHOVER = { scheduled_switchover: { at: '2099-01-01T00:00:00+00:00', from: 'p2', to: 'p1' } }

@@ -1,95 +1,99 @@
-/** Asks one member's REST API: its own word in each round, and the store beside it. */
-import { orAfter } from '../../time/or-after'
+/**
+ * Polls one member's REST API: its own status in every poll, and the DCS (distributed configuration store)
+ * periodically.
+ */
+import { withTimeoutOr } from '../../time/or-after'
 import { isDialable } from '../admitted'
-import type { Answer } from '../engine'
-import type { PageReader } from '../http'
+import type { MemberResponse } from '../engine'
+import type { HttpClient } from '../http'
 import { ABANDON_AFTER_MS } from '../limits'
-import type { Line } from '../line'
+import type { MemberConnection } from '../line'
 import type { KnownMember } from '../membership'
-import { everyFewRounds } from '../paced'
+import { createRefreshSchedule } from '../paced'
 import { createRates } from '../rates'
 import { timed } from '../said'
 import type { Session } from '../session'
-import { noRights, tooOld, TroubleError } from '../trouble'
+import { missingPrivilegeError, versionTooOldError, DriverError } from '../trouble'
 import { PATRONI } from './description'
-import { answerOf } from './observation'
+import { buildMemberResponse } from './observation'
 import {
-  apiOf,
-  clusterOf,
-  historyOf,
-  holderIn,
-  ownOf,
-  settingsOf,
-  takesWrites,
+  apiEndpointOf,
+  parseCluster,
+  parseHistory,
+  lockHolderOf,
+  parseMemberStatus,
+  parseSettings,
+  acceptsWrites,
   walEndOf,
   type Cluster,
   type History,
-  type Own,
+  type MemberStatus,
   type Settings,
 } from './pages'
-import { watchSwitchovers } from './switchover'
-import { selfOf, storeUnseenForMs, type Told } from './told'
+import { createSwitchoverDetector } from './switchover'
+import { identifySelf, dcsUnreachableForMs, type ApiPollResult } from './told'
 
-/** `/cluster` makes the member read the store. */
-const STORE_INTERVAL_MS = 2_000
-const STORE_TIMEOUT_MS = 5_000
-/** A member does not seem to hang because its store or its leader does. */
-const STORE_PATIENCE_MS = 300
+/** `/cluster` makes the member read the DCS. */
+const DCS_INTERVAL_MS = 2_000
+const DCS_TIMEOUT_MS = 5_000
+/** How long a poll waits for the DCS, so that a member does not appear hung because its DCS or its leader is. */
+const DCS_WAIT_MS = 300
 const LEADER_TIMEOUT_MS = 500
 const TOO_OLD = /^[01]\./
 
-const pageOf = <Value>(
-  pages: PageReader,
+const fetchOrNull = <Value>(
+  http: HttpClient,
   path: string,
   parse: (text: string) => Value,
-  timeoutMs = STORE_TIMEOUT_MS,
+  timeoutMs = DCS_TIMEOUT_MS,
 ): Promise<Value | null> =>
-  pages
+  http
     .get(path, timeoutMs)
     .then(({ status, text }) => (status === 200 ? parse(text) : null))
     .catch(() => null)
 
 export class ApiSession implements Session {
-  readonly #line: Line
-  readonly #pages: PageReader
-  readonly #onTold: (told: Told) => void
+  readonly #connection: MemberConnection
+  readonly #http: HttpClient
+  readonly #onResult: (result: ApiPollResult) => void
   #cluster: Cluster | null = null
   #settings: Settings | null = null
   #history: History = []
   #lag: bigint | undefined
-  #storeDueAtMs = 0
-  #isStoreWanted = false
-  #areSettingsWanted = false
-  readonly #isStoreDue = everyFewRounds()
-  readonly #areSettingsDue = everyFewRounds('rarely')
+  #dcsDueAtMs = 0
+  #needsDcsRead = false
+  #needsSettingsRead = false
+  readonly #isDcsDue = createRefreshSchedule()
+  readonly #areSettingsDue = createRefreshSchedule('rarely')
   readonly #ratesOf = createRates<'wal'>()
-  readonly #isSwitchingOver = watchSwitchovers()
+  readonly #isSwitchingOver = createSwitchoverDetector()
 
-  /** `onTold` gets what each answer is made of. */
-  constructor(line: Line, onTold: (told: Told) => void) {
-    this.#line = line
-    this.#pages = line.pages()
-    this.#onTold = onTold
+  /** `onResult` receives the raw data behind each report. */
+  constructor(connection: MemberConnection, onResult: (result: ApiPollResult) => void) {
+    this.#connection = connection
+    this.#http = connection.httpClient()
+    this.#onResult = onResult
   }
 
-  async read(known: readonly KnownMember[]): Promise<Answer> {
-    const { endpoint } = this.#line
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    const { endpoint } = this.#connection
     const {
       value: { status, text, dateMs, certificateEndsAtMs },
       ...timing
-    } = await timed(() => this.#pages.get('/patroni', ABANDON_AFTER_MS))
+    } = await timed(() => this.#http.get('/patroni', ABANDON_AFTER_MS))
     if (status === 401 || status === 403)
-      throw new TroubleError(
-        noRights(
+      throw new DriverError(
+        missingPrivilegeError(
           endpoint,
           'the right to GET /patroni',
           'let the proxy before Patroni pass GET /patroni, /cluster, /config and /history',
         ),
       )
     if (status !== 200) throw new Error(`/patroni has the status ${status}`)
-    const own = ownOf(text)
-    if (TOO_OLD.test(own.patroni.version)) throw new TroubleError(tooOld(endpoint, PATRONI, own.patroni.version, '2.0'))
-    const signs = [
+    const own = parseMemberStatus(text)
+    if (TOO_OLD.test(own.patroni.version))
+      throw new DriverError(versionTooOldError(endpoint, PATRONI, own.patroni.version, '2.0'))
+    const changeKeys = [
       known,
       own.role,
       own.state,
@@ -98,19 +102,24 @@ export class ApiSession implements Session {
       own.pause,
       own.replication.map(({ sync_state }) => sync_state).join(),
     ]
-    // A member also seems to miss its store if loop_wait was raised since the settings were read.
-    const seemsCutOff = storeUnseenForMs({ own, dateMs, settings: this.#settings }) !== null
-    if (this.#isStoreDue(...signs) || seemsCutOff) this.#isStoreWanted = true
-    // The settings say whether commits wait, so a primary needs them more often.
-    if (this.#areSettingsDue(...signs) || seemsCutOff || this.#lags || (takesWrites(own) && this.#isStoreWanted))
-      this.#areSettingsWanted = true
-    if ((this.#isStoreWanted || this.#needsEachRound(own)) && performance.now() >= this.#storeDueAtMs) {
-      // The first answer has to name the members, if the member has just seen the store.
-      const hasSeenStore = !own.cluster_unlocked || (own.pause && !seemsCutOff)
-      const patienceMs = this.#storeDueAtMs === 0 && hasSeenStore ? STORE_TIMEOUT_MS : STORE_PATIENCE_MS
-      await orAfter(this.#readStore(own, known), patienceMs, undefined)
+    // A member also appears cut off from the DCS if loop_wait was raised since the settings were read.
+    const seemsCutOffFromDcs = dcsUnreachableForMs({ own, dateMs, settings: this.#settings }) !== null
+    if (this.#isDcsDue(...changeKeys) || seemsCutOffFromDcs) this.#needsDcsRead = true
+    // The settings determine whether commits wait, so a primary reads them more often.
+    if (
+      this.#areSettingsDue(...changeKeys) ||
+      seemsCutOffFromDcs ||
+      this.#exceedsMaximumLag ||
+      (acceptsWrites(own) && this.#needsDcsRead)
+    )
+      this.#needsSettingsRead = true
+    if ((this.#needsDcsRead || this.#needsDcsEveryPoll(own)) && performance.now() >= this.#dcsDueAtMs) {
+      // The first report must list the members if this member has recently seen the DCS.
+      const hasSeenDcs = !own.cluster_unlocked || (own.pause && !seemsCutOffFromDcs)
+      const waitMs = this.#dcsDueAtMs === 0 && hasSeenDcs ? DCS_TIMEOUT_MS : DCS_WAIT_MS
+      await withTimeoutOr(this.#readDcs(own, known), waitMs, undefined)
     }
-    const round = {
+    const partialResult = {
       ...timing,
       endpoint,
       known,
@@ -120,46 +129,46 @@ export class ApiSession implements Session {
       cluster: this.#cluster,
       settings: this.#settings,
     }
-    const told: Told = {
-      ...round,
+    const result: ApiPollResult = {
+      ...partialResult,
       history: this.#history,
-      lag: own.xlog && !takesWrites(own) ? this.#lag : undefined,
-      isSwitchingOver: this.#isSwitchingOver(round),
+      lag: own.xlog && !acceptsWrites(own) ? this.#lag : undefined,
+      isSwitchingOver: this.#isSwitchingOver(partialResult),
       walBytesPerSecond: this.#ratesOf({ wal: Number(walEndOf(own) ?? NaN) }).wal,
     }
-    this.#onTold(told)
-    return answerOf(told)
+    this.#onResult(result)
+    return buildMemberResponse(result)
   }
 
-  get #lags(): boolean {
+  get #exceedsMaximumLag(): boolean {
     return (this.#lag ?? 0n) > (this.#settings?.maximum_lag_on_failover ?? Infinity)
   }
 
   /**
-   * All members read the same store, and each page costs a connection. So a standby reads it less often, as long as
+   * All members read the same DCS, and each request costs a connection. A standby therefore reads it less often while
    * nothing is unusual.
    */
-  #needsEachRound(own: Own): boolean {
+  #needsDcsEveryPoll(own: MemberStatus): boolean {
     return (
-      takesWrites(own) ||
+      acceptsWrites(own) ||
       own.role === 'standby_leader' ||
       own.cluster_unlocked ||
       this.#cluster === null ||
       Boolean(this.#cluster.scheduled_switchover) ||
-      this.#lags
+      this.#exceedsMaximumLag
     )
   }
 
-  async #readStore(own: Own, known: readonly KnownMember[]): Promise<void> {
-    const withSettings = this.#areSettingsWanted || this.#settings === null
-    const lacksFork =
-      takesWrites(own) && own.timeline !== 1n && !this.#history.some(([timeline]) => timeline + 1n === own.timeline)
-    this.#storeDueAtMs = Infinity
-    this.#isStoreWanted = this.#areSettingsWanted = false
+  async #readDcs(own: MemberStatus, known: readonly KnownMember[]): Promise<void> {
+    const withSettings = this.#needsSettingsRead || this.#settings === null
+    const lacksForkPoint =
+      acceptsWrites(own) && own.timeline !== 1n && !this.#history.some(([timeline]) => timeline + 1n === own.timeline)
+    this.#dcsDueAtMs = Infinity
+    this.#needsDcsRead = this.#needsSettingsRead = false
     const [cluster, settings, history] = await Promise.all([
-      pageOf(this.#pages, '/cluster', clusterOf),
-      withSettings ? pageOf(this.#pages, '/config', settingsOf) : null,
-      lacksFork && withSettings ? pageOf(this.#pages, '/history', historyOf) : null,
+      fetchOrNull(this.#http, '/cluster', parseCluster),
+      withSettings ? fetchOrNull(this.#http, '/config', parseSettings) : null,
+      lacksForkPoint && withSettings ? fetchOrNull(this.#http, '/history', parseHistory) : null,
     ])
     this.#cluster = cluster
     this.#settings = settings ?? this.#settings
@@ -167,18 +176,24 @@ export class ApiSession implements Session {
     this.#lag =
       cluster === null
         ? undefined
-        : await this.#lagOf(cluster, selfOf({ endpoint: this.#line.endpoint, known, own, cluster })?.name)
-    this.#storeDueAtMs = performance.now() + STORE_INTERVAL_MS
+        : await this.#measureLag(
+            cluster,
+            identifySelf({ endpoint: this.#connection.endpoint, known, own, cluster })?.name,
+          )
+    this.#dcsDueAtMs = performance.now() + DCS_INTERVAL_MS
   }
 
   /**
-   * Members write their positions to the store up to a loop apart, so on a busy cluster its lag is far too high. A
-   * leader race uses the standby's present position. So a lag beyond the limit is measured again, at the leader and
-   * then here.
+   * Members write their positions to the DCS up to one loop apart, so on a busy cluster the lag there is far too high.
+   * A leader race uses the standby's current position. A lag beyond the limit is therefore measured again, first at the
+   * leader and then here.
    */
-  async #lagOf(cluster: Cluster, name: string | undefined): Promise<bigint | undefined> {
-    const [stored, holder] = [cluster.members.find((each) => each.name === name)?.lag ?? undefined, holderIn(cluster)]
-    const api = holder && apiOf(holder)
+  async #measureLag(cluster: Cluster, name: string | undefined): Promise<bigint | undefined> {
+    const [stored, lockHolder] = [
+      cluster.members.find((each) => each.name === name)?.lag ?? undefined,
+      lockHolderOf(cluster),
+    ]
+    const api = lockHolder && apiEndpointOf(lockHolder)
     if (
       stored === undefined ||
       !api ||
@@ -186,12 +201,12 @@ export class ApiSession implements Session {
       stored <= (this.#settings?.maximum_lag_on_failover ?? Infinity)
     )
       return stored
-    const endAt = (pages: PageReader): Promise<bigint | null> =>
-      pageOf(pages, '/patroni', (text) => walEndOf(ownOf(text)), LEADER_TIMEOUT_MS)
-    const leader = this.#line.beside(api)
-    const ahead = await endAt(leader.pages())
+    const fetchWalEnd = (http: HttpClient): Promise<bigint | null> =>
+      fetchOrNull(http, '/patroni', (text) => walEndOf(parseMemberStatus(text)), LEADER_TIMEOUT_MS)
+    const leader = this.#connection.openSibling(api)
+    const ahead = await fetchWalEnd(leader.httpClient())
     leader.close()
-    const behind = ahead === null ? null : await endAt(this.#pages)
+    const behind = ahead === null ? null : await fetchWalEnd(this.#http)
     return ahead === null || behind === null ? stored : ahead > behind ? ahead - behind : 0n
   }
 }

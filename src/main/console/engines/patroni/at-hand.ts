@@ -1,27 +1,27 @@
 /**
- * Reads patronictl.yaml and a member's own file. The first often names only the store, in which each member keeps the
- * address of its REST API.
+ * Parses patronictl.yaml and a member's configuration file. The former often names only the DCS, where each member
+ * stores the address of its REST API.
  */
 import * as v from 'valibot'
 import { isScalar, isSeq, parseDocument, visit, type Document } from 'yaml'
-import { endpointSchema, type ReachCode } from '../../../../contract/engines'
+import { endpointSchema, type ConnectionErrorCode } from '../../../../contract/engines'
 import { fail, ok, type Result } from '../../../../core/base'
-import { splitAddress, withPort } from '../address'
-import type { AtHand } from '../at-hand'
-import { PageReader } from '../http'
-import { MEMBERS_MAX, PROBE_TIMEOUT_MS } from '../limits'
-import { unwritten, type Setting } from '../pasted'
+import { parseAddress, withPort } from '../address'
+import type { EngineDiscovery } from '../at-hand'
+import { HttpClient } from '../http'
+import { MEMBERS_MAX, CONNECTION_TEST_TIMEOUT_MS } from '../limits'
+import { syntheticText, type ParsedSetting } from '../pasted'
 import { loadTls } from '../pem'
 import type { Tunnels } from '../ports'
-import { throughTunnel } from '../through'
+import { withTunnel } from '../through'
 
 const SECTIONS = ['scope', 'ctl', 'restapi', 'dcs_api', 'etcd', 'etcd3']
-const STORE_PORT = 2379
-const STORE_HOSTS_MAX = 3
-const GIVE_ONE = 'Or give the address of one member’s REST API.'
+const DCS_PORT = 2379
+const DCS_HOSTS_MAX = 3
+const MEMBER_ADDRESS_HINT = 'Or give the address of one member’s REST API.'
 
-/** The first value that is there; the items of a list are joined by commas. */
-function valueIn(file: Document, ...paths: readonly string[]): string | undefined {
+/** Returns the first value that is set; list items are joined with commas. */
+function firstValue(file: Document, ...paths: readonly string[]): string | undefined {
   const nodes = paths.map((path) => file.getIn(path.split('.'), true))
   return nodes
     .map((node) =>
@@ -32,31 +32,37 @@ function valueIn(file: Document, ...paths: readonly string[]): string | undefine
     .find(Boolean)
 }
 
-/** Null if the file names no store that can be read over HTTP. */
-function storeIn(file: Document) {
+/** Returns null if the file names no DCS that can be read over HTTP. */
+function dcsConfigOf(file: Document) {
   const section =
-    ['etcd3', 'etcd'].find((each) => file.has(each)) ?? /^etcd3?(?=:)/.exec(valueIn(file, 'dcs_api') ?? '')?.[0]
-  const of = (...names: string[]): string | undefined =>
-    valueIn(file, ...names.map((name) => `${section ?? ''}.${name}`))
-  const written = section && (of('hosts', 'host', 'url', 'proxy') ?? valueIn(file, 'dcs_api'))
-  if (written === undefined) return null
+    ['etcd3', 'etcd'].find((each) => file.has(each)) ?? /^etcd3?(?=:)/.exec(firstValue(file, 'dcs_api') ?? '')?.[0]
+  const option = (...names: string[]): string | undefined =>
+    firstValue(file, ...names.map((name) => `${section ?? ''}.${name}`))
+  const configured = section && (option('hosts', 'host', 'url', 'proxy') ?? firstValue(file, 'dcs_api'))
+  if (configured === undefined) return null
   return {
-    hosts: (splitAddress(written, [])?.hosts ?? written.split(','))
-      .map((host) => withPort(host.trim(), of('port') ?? STORE_PORT))
-      .slice(0, STORE_HOSTS_MAX),
+    hosts: (parseAddress(configured, [])?.hosts ?? configured.split(','))
+      .map((host) => withPort(host.trim(), option('port') ?? DCS_PORT))
+      .slice(0, DCS_HOSTS_MAX),
     hasApiV2: !section?.endsWith('3'),
     tls:
-      of('protocol') === 'https' || written.startsWith('https:')
-        ? { ca: of('cacert') ?? null, certificate: of('cert') ?? null, key: of('key') ?? null, serverName: null }
+      option('protocol') === 'https' || configured.startsWith('https:')
+        ? {
+            ca: option('cacert') ?? null,
+            certificate: option('cert') ?? null,
+            key: option('key') ?? null,
+            serverName: null,
+          }
         : null,
-    auth: of('username') === undefined ? null : { user: of('username') ?? '', password: of('password') ?? '' },
+    auth:
+      option('username') === undefined ? null : { user: option('username') ?? '', password: option('password') ?? '' },
   }
 }
 
-function readFile(text: string): Setting[] | null {
+function readFile(text: string): ParsedSetting[] | null {
   const file = parseDocument(text)
   if (!SECTIONS.some((each) => file.has(each))) return null
-  const secrets: Setting[] = []
+  const secrets: ParsedSetting[] = []
   visit(file, {
     Pair: (_at, { key, value }) => {
       if (
@@ -69,19 +75,22 @@ function readFile(text: string): Setting[] | null {
         secrets.push(['secret', { text: '', at: [value.range[0], value.range[1] - 1] }])
     },
   })
-  const said = {
-    name: valueIn(file, 'scope'),
-    host: valueIn(file, 'restapi.connect_address', 'restapi.listen')?.replace(/^(0\.0\.0\.0|\*|\[::\]):/, '127.0.0.1:'),
-    store: storeIn(file)?.hosts.join(', '),
-    tls: valueIn(file, 'restapi.certfile'),
-    insecure: valueIn(file, 'ctl.insecure'),
-    ca: valueIn(file, 'ctl.cacert', 'restapi.cafile'),
-    certificate: valueIn(file, 'ctl.certfile'),
-    key: valueIn(file, 'ctl.keyfile'),
+  const parsed = {
+    name: firstValue(file, 'scope'),
+    host: firstValue(file, 'restapi.connect_address', 'restapi.listen')?.replace(
+      /^(0\.0\.0\.0|\*|\[::\]):/,
+      '127.0.0.1:',
+    ),
+    store: dcsConfigOf(file)?.hosts.join(', '),
+    tls: firstValue(file, 'restapi.certfile'),
+    insecure: firstValue(file, 'ctl.insecure'),
+    ca: firstValue(file, 'ctl.cacert', 'restapi.cafile'),
+    certificate: firstValue(file, 'ctl.certfile'),
+    key: firstValue(file, 'ctl.keyfile'),
   }
   return [
-    ...Object.entries(said).flatMap(([name, value]): Setting[] =>
-      value === undefined ? [] : [[name, unwritten(value)]],
+    ...Object.entries(parsed).flatMap(([name, value]): ParsedSetting[] =>
+      value === undefined ? [] : [[name, syntheticText(value)]],
     ),
     ...secrets,
   ]
@@ -92,16 +101,16 @@ const jsonOf = <Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(v.string(), v.parseJson(), v.object(entries))
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 
-/** The values of all keys in a folder of the store. */
-async function valuesIn(
-  pages: PageReader,
-  { hasApiV2, auth }: NonNullable<ReturnType<typeof storeIn>>,
-  folder: string,
+/** Returns the values of all DCS keys under a prefix. */
+async function readPrefix(
+  http: HttpClient,
+  { hasApiV2, auth }: NonNullable<ReturnType<typeof dcsConfigOf>>,
+  prefix: string,
 ): Promise<string[]> {
   const read = async (path: string, body?: object, token?: string): Promise<string> => {
-    const { status, text } = await pages.get(
+    const { status, text } = await http.get(
       path,
-      PROBE_TIMEOUT_MS,
+      CONNECTION_TEST_TIMEOUT_MS,
       body && { body: JSON.stringify(body), headers: token === undefined ? {} : { authorization: token } },
     )
     if (status !== 200) throw new Error(`it answers with status ${String(status)}`)
@@ -109,7 +118,7 @@ async function valuesIn(
   }
   if (hasApiV2)
     return v
-      .parse(jsonOf({ node: v.object({ nodes: values }) }), await read(`/v2/keys${encodeURI(folder)}`))
+      .parse(jsonOf({ node: v.object({ nodes: values }) }), await read(`/v2/keys${encodeURI(prefix)}`))
       .node.nodes.map(({ value }) => value)
   const token =
     auth === null
@@ -123,61 +132,65 @@ async function valuesIn(
     jsonOf({ kvs: values }),
     await read(
       '/v3/kv/range',
-      { key: base64(`${folder}/`), range_end: base64(`${folder}0`), limit: MEMBERS_MAX },
+      { key: base64(`${prefix}/`), range_end: base64(`${prefix}0`), limit: MEMBERS_MAX },
       token,
     ),
   )
   return kvs.map(({ value }) => Buffer.from(value, 'base64').toString())
 }
 
-async function locate(text: string, tunnels: Tunnels | null): Promise<Result<readonly string[], ReachCode>> {
+async function locate(text: string, tunnels: Tunnels | null): Promise<Result<readonly string[], ConnectionErrorCode>> {
   const file = parseDocument(text)
-  const [store, scope] = [storeIn(file), valueIn(file, 'scope')]
-  if (store === null || scope === undefined)
-    return fail('unreachable', 'The file does not name its cluster.', `Add a line "scope: NAME". ${GIVE_ONE}`)
-  const tls = await loadTls(store.tls, Date.now())
-  const ready = tls.ok ? await tunnels?.reach() : tls
+  const [dcs, scope] = [dcsConfigOf(file), firstValue(file, 'scope')]
+  if (dcs === null || scope === undefined)
+    return fail(
+      'unreachable',
+      'The file does not name its cluster.',
+      `Add a line "scope: NAME". ${MEMBER_ADDRESS_HINT}`,
+    )
+  const tls = await loadTls(dcs.tls, Date.now())
+  const ready = tls.ok ? await tunnels?.connectHost() : tls
   if (ready?.ok === false) return ready
-  const folder = `/${valueIn(file, 'namespace') ?? 'service'}/${scope}/members`.replace(/\/+/g, '/')
-  let why = 'its address is not host:port'
-  for (const host of store.hosts.filter((each) => v.is(endpointSchema, each))) {
-    const found = await throughTunnel(tunnels, host, (tunnel) => {
-      const pages = new PageReader(
+  const prefix = `/${firstValue(file, 'namespace') ?? 'service'}/${scope}/members`.replace(/\/+/g, '/')
+  let reason = 'its address is not host:port'
+  for (const host of dcs.hosts.filter((each) => v.is(endpointSchema, each))) {
+    const found = await withTunnel(tunnels, host, (tunnel) => {
+      const http = new HttpClient(
         host,
         { tls: tls.ok ? tls.value : null, tunnel },
-        { auth: store.hasApiV2 ? store.auth : null },
+        { auth: dcs.hasApiV2 ? dcs.auth : null },
       )
-      return valuesIn(pages, store, folder)
+      return readPrefix(http, dcs, prefix)
         .catch((error: unknown) =>
           v.isValiError(error) ? 'its answer cannot be read' : (tunnel?.failure?.message ?? (error as Error).message),
         )
         .finally(() => {
-          pages.close()
+          http.close()
         })
     })
-    if (typeof found === 'string') why = found
+    if (typeof found === 'string') reason = found
     else {
       const endpoints = found
         .map((each) => v.safeParse(jsonOf({ api_url: v.string() }), each))
-        .flatMap(({ success, output }) => (success ? (splitAddress(output.api_url, [])?.hosts ?? []) : []))
+        .flatMap(({ success, output }) => (success ? (parseAddress(output.api_url, [])?.hosts ?? []) : []))
       const usable = endpoints.filter((each) => v.is(endpointSchema, each)).slice(0, MEMBERS_MAX)
       return usable.length > 0
         ? ok(usable)
         : fail(
             'unreachable',
-            `The store at ${host} has no members in ${folder}.`,
-            `Check scope and namespace. ${GIVE_ONE}`,
+            `The store at ${host} has no members in ${prefix}.`,
+            `Check scope and namespace. ${MEMBER_ADDRESS_HINT}`,
           )
     }
   }
   return fail(
     'unreachable',
-    `The store at ${store.hosts.join(', ')} was not read: ${why}.`,
-    `Check its address and credentials in the text. ${GIVE_ONE}`,
+    `The store at ${dcs.hosts.join(', ')} was not read: ${reason}.`,
+    `Check its address and credentials in the text. ${MEMBER_ADDRESS_HINT}`,
   )
 }
 
-export const AT_HAND: AtHand = {
+export const DISCOVERY: EngineDiscovery = {
   traces: {
     programs: ['patroni', 'python*'],
     command: /[/ ]patroni(\.py)?( |$)/,

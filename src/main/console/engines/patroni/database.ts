@@ -1,52 +1,56 @@
-/** The way to a member's PostgreSQL, which is read by the driver of that engine. */
+/** The connection to a member's PostgreSQL, which the PostgreSQL driver polls. */
 import { once } from 'node:events'
 import { targetOfDraft } from '../../../../contract/attaching'
-import { orAfter } from '../../time/or-after'
-import type { Access, AskOutcome, CanaryConnection, Driver, Member } from '../engine'
-import { Line } from '../line'
+import { withTimeoutOr } from '../../time/or-after'
+import type { ConnectionConfig, PollResult, CanaryConnection, Driver, MemberClient } from '../engine'
+import { MemberConnection } from '../line'
 import type { KnownMember } from '../membership'
 import { loadTls } from '../pem'
 import { POSTGRES } from '../postgres/description'
 import { connectMember } from '../through'
 import { splitEndpoint } from '../transport'
-import { fromTunnel, trouble, TroubleError } from '../trouble'
-import { databaseAt } from './told'
+import { fromTunnelFailure, connectionError, DriverError } from '../trouble'
+import { storedDatabaseAddress } from './told'
 
-/** Each refused login is a line in the server's log, and may count towards a lockout. */
+/** Each rejected login is a line in the server's log, and may count toward a lockout. */
 const LOGIN_RETRY_MS = 10_000
-/** GSSENCRequest. PostgreSQL answers it with one letter before any login. */
-const KNOCK = Buffer.from('0000000804d21630', 'hex')
+/** PostgreSQL responds to this with one letter, before any login. */
+const GSSENC_REQUEST = Buffer.from('0000000804d21630', 'hex')
 const SSL_MODES = 'values' in POSTGRES.tls ? POSTGRES.tls.values : {}
 
-/** Its client library is loaded only if there is a login. */
+/** Loaded lazily: its client library is needed only if there is a database login. */
 const driver = () => import('../postgres')
 
 /**
- * The REST API and PostgreSQL have certificates of their own, so the options `sslmode` and `sslrootcert` decide on TLS.
+ * The REST API and PostgreSQL have separate certificates, so the options `sslmode` and `sslrootcert` configure TLS
+ * here.
  */
-async function accessTo({ options = {}, tls: ofApi }: Access, auth: Access['auth']): Promise<Omit<Access, 'tunnel'>> {
+async function databaseAccess(
+  { options = {}, tls: apiTls }: ConnectionConfig,
+  auth: ConnectionConfig['auth'],
+): Promise<Omit<ConnectionConfig, 'tunnel'>> {
   const { sslrootcert, sslmode = sslrootcert === undefined ? 'disable' : 'verify-full' } = options
-  const unusable = (message: string, hint = ''): TroubleError =>
-    new TroubleError(trouble('bad-certificate', 'auth-failed', 'tls', message, hint))
+  const tlsError = (message: string, hint = ''): DriverError =>
+    new DriverError(connectionError('bad-certificate', 'auth-failed', 'tls', message, hint))
   const verify = new Map(Object.entries(SSL_MODES)).get(sslmode)
   if (verify === undefined)
-    throw unusable(`PostgreSQL has no sslmode ${sslmode}.`, `Give one of ${Object.keys(SSL_MODES).join(', ')}.`)
-  const ca = sslrootcert ?? (verify === 'none' ? null : ofApi?.ca)
+    throw tlsError(`PostgreSQL has no sslmode ${sslmode}.`, `Give one of ${Object.keys(SSL_MODES).join(', ')}.`)
+  const ca = sslrootcert ?? (verify === 'none' ? null : apiTls?.ca)
   const tls = await loadTls(targetOfDraft({ security: verify ?? 'plain', ...(ca && { ca }) }).tls, Date.now())
-  if (!tls.ok) throw unusable(tls.error.message, tls.error.hint)
+  if (!tls.ok) throw tlsError(tls.error.message, tls.error.hint)
   return { tls: tls.value, auth, options }
 }
 
-/** Patroni gives each standby its member's name as application_name. */
-const asServers = (known: readonly KnownMember[]): KnownMember[] =>
+/** Patroni sets each standby's application_name to its member name. */
+const toPostgresMembers = (known: readonly KnownMember[]): KnownMember[] =>
   known.map((member) => ({
     ...member,
-    addresses: [databaseAt(member) ?? []].flat(),
+    addresses: [storedDatabaseAddress(member) ?? []].flat(),
     notes: { managedAs: member.name },
   }))
 
-/** PostgreSQL's hints name its own notation of addresses. */
-function inOwnTerms(outcome: AskOutcome): AskOutcome {
+/** Rewrites the postgres:// addresses in the PostgreSQL driver's hints to patroni://. */
+function withPatroniHints(outcome: PollResult): PollResult {
   if (outcome.ok) return outcome
   const hint = outcome.trouble.hint.replace(
     /postgres:\/\/[^\s/?)]+\/?/g,
@@ -55,31 +59,32 @@ function inOwnTerms(outcome: AskOutcome): AskOutcome {
   return { ok: false, trouble: { ...outcome.trouble, hint } }
 }
 
-export class Database {
+export class DatabaseConnection {
   readonly address: string
-  readonly #access: Access
-  #member: Promise<Member> | null = null
-  #refusal: { readonly outcome: AskOutcome; readonly atMs: number } | null = null
+  readonly #access: ConnectionConfig
+  #member: Promise<MemberClient> | null = null
+  #loginRejection: { readonly outcome: PollResult; readonly atMs: number } | null = null
 
-  constructor(address: string, access: Access) {
+  constructor(address: string, access: ConnectionConfig) {
     this.address = address
     this.#access = access
   }
 
   /** Never throws. */
-  async ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome> {
-    if (this.#refusal !== null && performance.now() - this.#refusal.atMs < LOGIN_RETRY_MS) return this.#refusal.outcome
-    this.#member ??= accessTo(this.#access, this.#access.dbAuth ?? null).then((access) =>
+  async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
+    if (this.#loginRejection !== null && performance.now() - this.#loginRejection.atMs < LOGIN_RETRY_MS)
+      return this.#loginRejection.outcome
+    this.#member ??= databaseAccess(this.#access, this.#access.dbAuth ?? null).then((access) =>
       connectMember({ ...POSTGRES, driver }, this.address, access, this.#access.tunnels ?? null),
     )
     const outcome = await this.#member.then(
-      async (member) => inOwnTerms(await member.ask(timeoutMs, asServers(known))),
-      (error: unknown): AskOutcome => ({ ok: false, trouble: (error as TroubleError).trouble }),
+      async (member) => withPatroniHints(await member.poll(timeoutMs, toPostgresMembers(known))),
+      (error: unknown): PollResult => ({ ok: false, trouble: (error as DriverError).trouble }),
     )
-    this.#refusal =
+    this.#loginRejection =
       !outcome.ok && outcome.trouble.reachability === 'auth-failed' ? { outcome, atMs: performance.now() } : null
-    // The next attempt reads the file of the authority again.
-    if (this.#refusal !== null) this.close()
+    // The next attempt reads the CA file again.
+    if (this.#loginRejection !== null) this.close()
     return outcome
   }
 
@@ -94,26 +99,30 @@ export class Database {
   }
 }
 
-/** `silent` includes a host that cannot be reached, which says nothing about the server. */
-export type Port = 'answers' | 'refused' | 'silent'
+/** `silent` (no response) includes an unreachable host, which is no evidence about the server. */
+export type PortState = 'answers' | 'refused' | 'silent'
 
-/** Whether a PostgreSQL answers at the address. It takes no login. */
-export async function knock(address: string, { tunnels }: Access, timeoutMs: number): Promise<Port> {
+/** Checks whether PostgreSQL responds at the address. Needs no login. */
+export async function checkDatabasePort(
+  address: string,
+  { tunnels }: ConnectionConfig,
+  timeoutMs: number,
+): Promise<PortState> {
   const tunnel = tunnels?.open(splitEndpoint(address)) ?? null
-  const line = new Line(address, { tls: null, auth: null, tunnel })
-  const socket = line.plain()
-  socket.write(KNOCK)
-  const port = await orAfter(
+  const connection = new MemberConnection(address, { tls: null, auth: null, tunnel })
+  const socket = connection.openPlainSocket()
+  socket.write(GSSENC_REQUEST)
+  const port = await withTimeoutOr(
     Promise.race([once(socket, 'data'), once(socket, 'close')]).then(
-      ([part]): Port => (/^[NGE]/.test(String(part)) ? 'answers' : 'refused'),
-      ({ code = '' }: NodeJS.ErrnoException): Port =>
+      ([chunk]): PortState => (/^[NGE]/.test(String(chunk)) ? 'answers' : 'refused'),
+      ({ code = '' }: NodeJS.ErrnoException): PortState =>
         ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code) ? 'refused' : 'silent',
     ),
     timeoutMs,
     'silent',
   )
-  const isBlocked = tunnel?.failure && fromTunnel(address, tunnel.via, tunnel.failure).reachability !== 'refused'
-  line.close()
+  const isBlocked = tunnel?.failure && fromTunnelFailure(address, tunnel.via, tunnel.failure).reachability !== 'refused'
+  connection.close()
   tunnel?.close()
   return isBlocked ? 'silent' : port
 }
@@ -123,7 +132,7 @@ export const openCanary: NonNullable<Driver['openCanary']> = async (
   access,
 ): Promise<CanaryConnection> => {
   if (clientAddress === undefined) throw new Error(`${endpoint} names no address of its PostgreSQL.`)
-  const [postgres, login] = await Promise.all([driver(), accessTo(access, access.auth)])
+  const [postgres, login] = await Promise.all([driver(), databaseAccess(access, access.auth)])
   const tunnel = access.tunnels?.open(splitEndpoint(clientAddress)) ?? null
   const canary = await postgres
     .openCanary({ endpoint: clientAddress }, { ...login, tunnel })

@@ -1,10 +1,10 @@
-import type { Expected } from '../engine'
+import type { EngineSpec } from '../engine'
 import { CANARY_TABLE, POSTGRES } from '../postgres/description'
-import { EXPORTED } from './exported'
+import { PROMETHEUS_SERIES } from './exported'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
-/** Patroni decides who the members are, and which of them are synchronous. */
+/** These rules do not apply: Patroni decides who the members are, and which of them are synchronous. */
 const NOT_UNDER_PATRONI = ['postgres.sync-lost', 'postgres.unlisted']
 const DATABASE_METRICS = [
   'transactions',
@@ -15,7 +15,7 @@ const DATABASE_METRICS = [
   'commit-waits',
 ].map((name) => `postgres.${name}`)
 
-export const PATRONI: Expected = {
+export const PATRONI: EngineSpec = {
   id: 'patroni',
   name: 'Patroni',
   tls: { scheme: 'patronis' },
@@ -37,7 +37,7 @@ export const PATRONI: Expected = {
     },
   ],
   greeting: { path: '/patroni', pattern: /"patroni"\s*:\s*\{/ },
-  exported: EXPORTED,
+  exported: PROMETHEUS_SERIES,
   rules: [...RULES, ...POSTGRES.rules.filter(({ code }) => !NOT_UNDER_PATRONI.includes(code))],
   sharedRules: [
     'quorum-lost',
@@ -55,5 +55,5 @@ export const PATRONI: Expected = {
     ),
   ],
   canaryTarget: CANARY_TABLE,
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

@@ -1,10 +1,10 @@
-import type { Exported } from '../exported'
+import type { PrometheusMapping } from '../exported'
 
 /**
- * From `/metrics` of the REST API (patroni/api.py). Version 3.0.2 labels no series with the member's name, so there the
- * target has to be its endpoint or its name.
+ * From `/metrics` of the REST API (patroni/api.py). Version 3.0.2 labels no series with the member name, so the scrape
+ * target must then be the member's endpoint or name.
  */
-export const EXPORTED: Exported = {
+export const PROMETHEUS_SERIES: PrometheusMapping = {
   identity: { metric: 'patroni_postgres_running', labels: ['name', 'instance'] },
   figures: {},
   lag: { figure: 'lag-bytes', ahead: 'patroni_xlog_location', behind: 'patroni_xlog_replayed_location' },

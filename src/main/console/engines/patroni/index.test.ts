@@ -1,16 +1,16 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { memberPlayedBy } from '../played.fixture'
+import { connectToMockMember } from '../played.fixture'
 import { primary, standby } from './answers.fixture'
 import { connect, storeKeys } from './index'
 
 /** Its store hangs, so only /patroni is answered. */
 async function answerTo(own: string, status = 200) {
-  const member = await memberPlayedBy(
+  const member = await connectToMockMember(
     connect,
     onTestFinished,
     (part, socket) => part.includes('GET /patroni') && socket.end(`HTTP/1.0 ${status} OK\r\n\r\n${own}`),
   )
-  return member.ask(60_000, [])
+  return member.poll(60_000, [])
 }
 
 test('a member answers although its store hangs', async () => {
@@ -23,14 +23,14 @@ test('a standby reads the store in every fourth round only, and at once when its
   vi.useFakeTimers({ toFake: ['performance'] })
   onTestFinished(() => void vi.useRealTimers())
   let [own, readings] = [standby(), 0]
-  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
+  const member = await connectToMockMember(connect, onTestFinished, (part, socket) => {
     if (part.includes('GET /cluster')) readings += 1
     socket.end(`HTTP/1.0 200 OK\r\n\r\n${part.includes('GET /patroni') ? own : '{"members":[]}'}`)
   })
   const known = [] as const
   const readingsAfter = async (rounds: number): Promise<number> => {
     for (let round = 0; round < rounds; round += 1) {
-      await member.ask(60_000, known)
+      await member.poll(60_000, known)
       vi.advanceTimersByTime(5_000)
     }
     return readings
@@ -45,7 +45,7 @@ test('a standby is not said to miss its store because loop_wait was raised', asy
   vi.useFakeTimers({ toFake: ['performance'] })
   onTestFinished(() => void vi.useRealTimers())
   let loopWait = 1
-  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
+  const member = await connectToMockMember(connect, onTestFinished, (part, socket) => {
     const page = part.includes('GET /patroni')
       ? standby({ dcs_last_seen: 1_000 - loopWait })
       : part.includes('GET /config')
@@ -54,10 +54,10 @@ test('a standby is not said to miss its store because loop_wait was raised', asy
     socket.end(`HTTP/1.0 200 OK\r\nDate: ${new Date(1_000_000).toUTCString()}\r\n\r\n${page}`)
   })
   const known = [] as const
-  await member.ask(60_000, known)
+  await member.poll(60_000, known)
   vi.advanceTimersByTime(5_000)
   loopWait = 15
-  await expect.poll(() => member.ask(60_000, known)).toMatchObject({ answer: { said: { readings: [] } } })
+  await expect.poll(() => member.poll(60_000, known)).toMatchObject({ answer: { said: { readings: [] } } })
 })
 
 test.each([

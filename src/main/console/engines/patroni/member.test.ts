@@ -2,10 +2,10 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { sentencesOfRules, type Target } from '../../../../contract/engines'
-import { DEFAULT_THRESHOLDS, derive, say } from '../../../../core/observe'
+import { messagesOfRules, type Target } from '../../../../contract/engines'
+import { DEFAULT_THRESHOLDS, derive, renderMessage } from '../../../../core/observe'
 import { ObservedCluster } from '../observed'
-import { cluster, config, listed, primary, sender, standby } from './answers.fixture'
+import { cluster, config, clusterMember, primary, sender, standby } from './answers.fixture'
 import { PATRONI } from './description'
 
 const TIMEOUT_MS = 2_000
@@ -32,7 +32,7 @@ async function playedMember(name: string, own: string, store: () => string) {
     (part, socket) => state.isCutOff || socket.write(part.length === 8 ? 'N' : part[0] === 0 ? ASKS_PASSWORD : REJECTS),
   )
   const entry = (role: string, more = {}) =>
-    listed(name, role, {
+    clusterMember(name, role, {
       api_url: `http://127.0.0.1:${api.port}/patroni`,
       host: '127.0.0.1',
       port: database.port,
@@ -66,7 +66,12 @@ async function playedCluster(more: object = {}, dbAuth?: Target['dbAuth']) {
     await observed.discover()
     const { writes, issues, sentence, margin } = derive(observed.moment(), Date.now(), thresholds)
     const codes = issues.flatMap(({ code, severity }) => (severity === 'info' ? [] : [code])).sort()
-    return { writes, codes, canLose: margin.canLose, text: say(sentence, sentencesOfRules(PATRONI.rules, 'en')) }
+    return {
+      writes,
+      codes,
+      canLose: margin.canLose,
+      text: renderMessage(sentence, messagesOfRules(PATRONI.rules, 'en')),
+    }
   }
   return { p1, p2, store, look }
 }

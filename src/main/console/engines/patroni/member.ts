@@ -1,35 +1,38 @@
-/** One member: its REST API, and its PostgreSQL if there is a login or the API does not answer. */
-import { orAfter } from '../../time/or-after'
-import type { Access, Answer, AskOutcome, Member } from '../engine'
-import { memberAt, type KnownMember } from '../membership'
-import { driverOf } from '../session'
+/** Polls one member: its REST API, and its PostgreSQL if there is a login or the API does not respond. */
+import { withTimeoutOr } from '../../time/or-after'
+import type { ConnectionConfig, MemberResponse, PollResult, MemberClient } from '../engine'
+import { findMemberByAddress, type KnownMember } from '../membership'
+import { createSessionDriver } from '../session'
 import { connectMember } from '../through'
-import { trouble, type Trouble } from '../trouble'
+import { connectionError, type ConnectionError } from '../trouble'
 import { ApiSession } from './api'
-import { Database, knock, type Port } from './database'
+import { DatabaseConnection, checkDatabasePort, type PortState } from './database'
 import { PATRONI } from './description'
-import { merged } from './merged'
+import { mergeResponses } from './merged'
 import { DEFAULT_SETTINGS } from './pages'
-import { currentCluster, databaseAt, type Told } from './told'
-import { standingBy, standingIn, standingOf, unmanagedAnswer, type Standing } from './unmanaged'
+import { currentCluster, storedDatabaseAddress, type ApiPollResult } from './told'
+import { roleFromDatabase, roleFromDcs, roleFromApi, buildUnmanagedResponse, type KnownRole } from './unmanaged'
 
-/** So many other members are asked about one whose API does not answer. */
-const OTHERS_MAX = 3
-/** A Patroni that is only out of sight may change roles. Without the store, what it last said counts for this long. */
-const STANDING_LASTS_MS = 10_000
+/** How many peers are queried about a member whose API does not respond. */
+const PEERS_MAX = 3
+/**
+ * A Patroni that is merely unreachable may change roles. Without the DCS, its last reported role is trusted for this
+ * long.
+ */
+const ROLE_TTL_MS = 10_000
 
-export const apiDriver = (onTold: (told: Told) => void = () => undefined) =>
-  driverOf(PATRONI, (line) => new ApiSession(line, onTold))
+export const apiDriver = (onResult: (result: ApiPollResult) => void = () => undefined) =>
+  createSessionDriver(PATRONI, (line) => new ApiSession(line, onResult))
 
-/** The REST API of another member. `ask` rejects unless that member answers. */
-function connectOther(endpoint: string, access: Access) {
-  let latest: Told | undefined
+/** Connects to the REST API of another member. `poll` rejects unless that member responds. */
+function connectPeer(endpoint: string, access: ConnectionConfig) {
+  let latest: ApiPollResult | undefined
   const member = connectMember(
     {
       ...PATRONI,
       driver: async () =>
-        apiDriver((told) => {
-          latest = told
+        apiDriver((result) => {
+          latest = result
         }),
     },
     endpoint,
@@ -40,164 +43,177 @@ function connectOther(endpoint: string, access: Access) {
     close: () => {
       member.close()
     },
-    ask: async (timeoutMs: number, known: readonly KnownMember[]): Promise<Told> => {
-      if (!(await member.ask(timeoutMs, known)).ok || latest === undefined)
+    poll: async (timeoutMs: number, known: readonly KnownMember[]): Promise<ApiPollResult> => {
+      if (!(await member.poll(timeoutMs, known)).ok || latest === undefined)
         throw new Error(`${endpoint} does not answer.`)
       return latest
     },
   }
 }
 
-interface Around {
-  readonly port: Port
-  readonly other: Told | null
+interface IndirectEvidence {
+  readonly port: PortState
+  readonly other: ApiPollResult | null
 }
 
-export class PatroniMember implements Member {
+export class PatroniMember implements MemberClient {
   readonly #endpoint: string
-  readonly #access: Access
-  readonly #api: Member
-  #database: Database | null = null
-  #others: ReturnType<typeof connectOther>[] = []
-  #last: Told | null = null
-  #standing: Standing | null = null
-  #answeredAtMs = performance.now()
+  readonly #access: ConnectionConfig
+  readonly #api: MemberClient
+  #database: DatabaseConnection | null = null
+  #peers: ReturnType<typeof connectPeer>[] = []
+  #lastResult: ApiPollResult | null = null
+  #lastKnownRole: KnownRole | null = null
+  #lastSeenAtMs = performance.now()
   #isClosed = false
 
-  constructor(endpoint: string, access: Access) {
+  constructor(endpoint: string, access: ConnectionConfig) {
     this.#endpoint = endpoint
     this.#access = access
-    this.#api = apiDriver((told) => {
-      this.#last = told
+    this.#api = apiDriver((result) => {
+      this.#lastResult = result
     }).connect(endpoint, access)
   }
 
-  async ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome> {
+  async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
     const deadlineMs = performance.now() + timeoutMs
-    const leftMs = (): number => deadlineMs - performance.now()
-    const self = memberAt(known, this.#endpoint)
-    const address = databaseAt(self)
-    const [asking, querying] = [this.#api.ask(timeoutMs, known), this.#query(address, timeoutMs, known)]
-    const early = await orAfter(asking, timeoutMs / 2, null)
-    const isSilent = early === null || (!early.ok && ['unreachable', 'bad-answer'].includes(early.trouble.code))
-    const looking = isSilent && address !== undefined ? this.#lookAround(address, leftMs, known, early === null) : null
-    const outcome = await asking
+    const remainingMs = (): number => deadlineMs - performance.now()
+    const self = findMemberByAddress(known, this.#endpoint)
+    const address = storedDatabaseAddress(self)
+    const [apiPoll, databasePoll] = [this.#api.poll(timeoutMs, known), this.#pollDatabase(address, timeoutMs, known)]
+    const early = await withTimeoutOr(apiPoll, timeoutMs / 2, null)
+    const isUnresponsive = early === null || (!early.ok && ['unreachable', 'bad-answer'].includes(early.trouble.code))
+    const indirectCheck =
+      isUnresponsive && address !== undefined
+        ? this.#checkIndirectly(address, remainingMs, known, early === null)
+        : null
+    const outcome = await apiPoll
     if (outcome.ok) {
-      this.#standing = this.#last && standingOf(this.#last)
-      this.#answeredAtMs = performance.now()
-      this.#closeOthers()
-      return { ok: true, answer: this.#merged(outcome.answer, await querying) }
+      this.#lastKnownRole = this.#lastResult && roleFromApi(this.#lastResult)
+      this.#lastSeenAtMs = performance.now()
+      this.#closePeers()
+      return { ok: true, answer: this.#mergeDatabase(outcome.answer, await databasePoll) }
     }
-    return self === undefined || looking === null
+    return self === undefined || indirectCheck === null
       ? outcome
-      : this.#withoutApi(outcome.trouble, self, known, await looking, await querying)
+      : this.#outcomeWithoutApi(outcome.trouble, self, known, await indirectCheck, await databasePoll)
   }
 
   close(): void {
     this.#isClosed = true
     this.#api.close()
     this.#database?.close()
-    this.#closeOthers()
+    this.#closePeers()
   }
 
-  #withoutApi(
-    failure: Trouble,
+  #outcomeWithoutApi(
+    failure: ConnectionError,
     self: KnownMember,
     known: readonly KnownMember[],
-    { port, other }: Around,
-    database: AskOutcome | null,
-  ): AskOutcome {
-    const [last, cluster] = [this.#last, other && currentCluster(other)]
-    const silentForMs = performance.now() - this.#answeredAtMs
+    { port, other }: IndirectEvidence,
+    database: PollResult | null,
+  ): PollResult {
+    const [last, cluster] = [this.#lastResult, other && currentCluster(other)]
+    const unresponsiveMs = performance.now() - this.#lastSeenAtMs
     const isPaused = (other ?? last)?.own.pause === true
-    // A server that shuts down still answers a knock.
-    const isLeaving = database?.ok === false && database.trouble.reachability === 'refused'
-    if (database?.ok || (port === 'answers' && !isLeaving)) {
+    // A server that is shutting down still responds to the port check.
+    const isShuttingDown = database?.ok === false && database.trouble.reachability === 'refused'
+    if (database?.ok || (port === 'answers' && !isShuttingDown)) {
       const isOutdated =
-        cluster === null && !isPaused && failure.reachability !== 'refused' && silentForMs > STANDING_LASTS_MS
-      const inferred = standingIn(cluster, self.name) ?? (isOutdated ? null : this.#standing)
-      this.#standing = database?.ok && inferred?.role !== 'standby-leader' ? standingBy(database.answer) : inferred
+        cluster === null && !isPaused && failure.reachability !== 'refused' && unresponsiveMs > ROLE_TTL_MS
+      const inferred = roleFromDcs(cluster, self.name) ?? (isOutdated ? null : this.#lastKnownRole)
+      this.#lastKnownRole =
+        database?.ok && inferred?.role !== 'standby-leader' ? roleFromDatabase(database.answer) : inferred
       return {
         ok: true,
-        answer: this.#merged(unmanagedAnswer({ self, known, standing: this.#standing, last, other }), database),
+        answer: this.#mergeDatabase(
+          buildUnmanagedResponse({ self, known, standing: this.#lastKnownRole, last, other }),
+          database,
+        ),
       }
     }
-    if (port === 'refused') this.#standing = null
-    const unseen = (reachability: 'unknown' | 'timeout', more: string): AskOutcome => ({
+    if (port === 'refused') this.#lastKnownRole = null
+    const unreachableOutcome = (reachability: 'unknown' | 'timeout', detail: string): PollResult => ({
       ok: false,
-      trouble: trouble(
+      trouble: connectionError(
         'unreachable',
         reachability,
         failure.step,
-        `${failure.message} ${more}`,
+        `${failure.message} ${detail}`,
         'Check the route from here to the member.',
       ),
     })
     // Only the database's own port proves that the database is down.
     if (failure.reachability === 'refused' && port === 'silent')
-      return unseen(isPaused ? 'unknown' : 'timeout', 'Its PostgreSQL cannot be reached, and may still run.')
+      return unreachableOutcome(
+        isPaused ? 'unknown' : 'timeout',
+        'Its PostgreSQL cannot be reached, and may still run.',
+      )
     const { ttl, loop_wait } = other?.settings ?? DEFAULT_SETTINGS
     const renewsKey =
-      silentForMs > 1_000 * (ttl + 2 * loop_wait) + STANDING_LASTS_MS &&
+      unresponsiveMs > 1_000 * (ttl + 2 * loop_wait) + ROLE_TTL_MS &&
       cluster?.members.some(({ name }) => name === self.name)
     return renewsKey
-      ? unseen('unknown', 'The member still renews its key in the store.')
+      ? unreachableOutcome('unknown', 'The member still renews its key in the store.')
       : { ok: false, trouble: failure }
   }
 
-  /** A member that refuses connections at both ports is down, so nobody else is asked about it. */
-  async #lookAround(
+  /**
+   * Checks the database port and polls peers. A member that refuses connections on both ports is down, so no peer is
+   * polled.
+   */
+  async #checkIndirectly(
     address: string,
-    leftMs: () => number,
+    remainingMs: () => number,
     known: readonly KnownMember[],
     isLate: boolean,
-  ): Promise<Around> {
-    const knocking = knock(address, this.#access, leftMs())
+  ): Promise<IndirectEvidence> {
+    const portCheck = checkDatabasePort(address, this.#access, remainingMs())
     const other =
-      isLate || (await orAfter(knocking, leftMs() / 2, null)) !== 'refused'
-        ? await this.#askOthers(leftMs(), known)
+      isLate || (await withTimeoutOr(portCheck, remainingMs() / 2, null)) !== 'refused'
+        ? await this.#pollPeers(remainingMs(), known)
         : null
-    return { port: await knocking, other }
+    return { port: await portCheck, other }
   }
 
-  /** The first answer that includes the store; else any answer. */
-  async #askOthers(timeoutMs: number, known: readonly KnownMember[]): Promise<Told | null> {
-    if (this.#others.length === 0 && !this.#isClosed) {
+  /** Returns the first result that includes the DCS state, or else any result. */
+  async #pollPeers(timeoutMs: number, known: readonly KnownMember[]): Promise<ApiPollResult | null> {
+    if (this.#peers.length === 0 && !this.#isClosed) {
       const others = known
-        .filter((member) => member !== memberAt(known, this.#endpoint))
+        .filter((member) => member !== findMemberByAddress(known, this.#endpoint))
         .flatMap(({ addresses }) => addresses.slice(0, 1))
-      this.#others = others.slice(0, OTHERS_MAX).map((endpoint) => connectOther(endpoint, this.#access))
+      this.#peers = others.slice(0, PEERS_MAX).map((endpoint) => connectPeer(endpoint, this.#access))
     }
-    const answers = this.#others.map((other) => other.ask(timeoutMs, known))
-    const withStore = answers.map(async (answer) =>
-      currentCluster(await answer) === null ? Promise.reject(new Error('no store')) : answer,
+    const results = this.#peers.map((other) => other.poll(timeoutMs, known))
+    const withDcs = results.map(async (response) =>
+      currentCluster(await response) === null ? Promise.reject(new Error('no store')) : response,
     )
-    return Promise.any(withStore)
-      .catch(() => Promise.any(answers))
+    return Promise.any(withDcs)
+      .catch(() => Promise.any(results))
       .catch(() => null)
   }
 
-  #closeOthers(): void {
-    for (const other of this.#others.splice(0)) other.close()
+  #closePeers(): void {
+    for (const other of this.#peers.splice(0)) other.close()
   }
 
-  /** Null without a login, and until the address is known. */
-  async #query(
+  /** Returns null without a login, and until the address is known. */
+  async #pollDatabase(
     address: string | undefined,
     timeoutMs: number,
     known: readonly KnownMember[],
-  ): Promise<AskOutcome | null> {
+  ): Promise<PollResult | null> {
     if (address === undefined || this.#access.dbAuth === undefined || this.#isClosed) return null
     if (this.#database?.address !== address) {
       this.#database?.close()
-      this.#database = new Database(address, this.#access)
+      this.#database = new DatabaseConnection(address, this.#access)
     }
-    const outcome = await this.#database.ask(timeoutMs, known)
-    const system = this.#last?.own.database_system_identifier
+    const outcome = await this.#database.poll(timeoutMs, known)
+    const system = this.#lastResult?.own.database_system_identifier
     return outcome.ok && system && outcome.answer.clusterId !== system
       ? {
           ok: false,
-          trouble: trouble(
+          trouble: connectionError(
             'different-clusters',
             'unknown',
             'status',
@@ -208,7 +224,7 @@ export class PatroniMember implements Member {
       : outcome
   }
 
-  #merged(answer: Answer, database: AskOutcome | null): Answer {
-    return database === null ? answer : merged(answer, database, this.#access.dbAuth?.password !== '')
+  #mergeDatabase(response: MemberResponse, database: PollResult | null): MemberResponse {
+    return database === null ? response : mergeResponses(response, database, this.#access.dbAuth?.password !== '')
   }
 }

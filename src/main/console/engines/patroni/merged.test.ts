@@ -1,28 +1,28 @@
 import { expect, test } from 'vitest'
 import type { GroupObservation } from '../../../../core/observation'
-import type { Answer, AskOutcome } from '../engine'
+import type { MemberResponse, PollResult } from '../engine'
 import { NOW_MS } from '../played.fixture'
-import { logWith, NOT_REPORTED, saidWith } from '../said'
-import { refused, trouble } from '../trouble'
+import { buildLogObservation, NOT_REPORTED, buildObservation } from '../said'
+import { connectionRefusedError, connectionError } from '../trouble'
 import { cluster, config, primary, sender, standby } from './answers.fixture'
-import { merged } from './merged'
-import { answerOf } from './observation'
-import { clusterOf, ownOf, settingsOf } from './pages'
+import { mergeResponses } from './merged'
+import { buildMemberResponse } from './observation'
+import { parseCluster, parseMemberStatus, parseSettings } from './pages'
 
-const patroni = (own: string, settings: object = {}): Answer =>
-  answerOf({
+const patroni = (own: string, settings: object = {}): MemberResponse =>
+  buildMemberResponse({
     endpoint: 'p2:8008',
     known: [],
     askedAtMs: NOW_MS,
     rttMs: 1,
     dateMs: NOW_MS,
     certificateEndsAtMs: Infinity,
-    own: ownOf(own),
-    cluster: clusterOf(cluster()),
-    settings: settingsOf(config(settings)),
+    own: parseMemberStatus(own),
+    cluster: parseCluster(cluster()),
+    settings: parseSettings(config(settings)),
   })
 
-function postgres(group: Partial<GroupObservation>, more: Partial<Answer['said']> = {}): AskOutcome {
+function postgres(group: Partial<GroupObservation>, more: Partial<MemberResponse['said']> = {}): PollResult {
   const usual = {
     groupId: 'wal',
     failover: 'manual',
@@ -30,7 +30,7 @@ function postgres(group: Partial<GroupObservation>, more: Partial<Answer['said']
     fence: NOT_REPORTED,
     leaderId: 'p2',
     members: NOT_REPORTED,
-    log: logWith({}),
+    log: buildLogObservation({}),
     peers: [],
   } as const
   return {
@@ -39,13 +39,13 @@ function postgres(group: Partial<GroupObservation>, more: Partial<Answer['said']
       clusterId: '1',
       memberId: 'p2',
       members: null,
-      said: saidWith({ rttMs: 1, version: '18.6', groups: [{ ...usual, ...group }], ...more }),
+      said: buildObservation({ rttMs: 1, version: '18.6', groups: [{ ...usual, ...group }], ...more }),
     },
   }
 }
 
 test('PostgreSQL adds its refusals, listed rules and charted metrics; failover stays Patroni’s', () => {
-  const { said } = merged(
+  const { said } = mergeResponses(
     patroni(primary(), { failsafe_mode: true }),
     postgres(
       { writesRefused: 'postgres.read-only' },
@@ -66,7 +66,7 @@ test('PostgreSQL adds its refusals, listed rules and charted metrics; failover s
 })
 
 test('PostgreSQL overrules a read-only configuration that is not in force', () => {
-  const { said } = merged(
+  const { said } = mergeResponses(
     patroni(primary(), { postgresql: { parameters: { default_transaction_read_only: true } } }),
     postgres({}),
     true,
@@ -82,7 +82,8 @@ test.each([
 ])('with %j and %j confirming, commits depend on %j', (settings, among, expected) => {
   const own = primary({ replication: [sender('p1', 'sync'), sender('p3')] })
   expect(
-    merged(patroni(own, settings), postgres({ waitsFor: { count: 1, among } }), true).said.groups[0]?.waitsFor?.among,
+    mergeResponses(patroni(own, settings), postgres({ waitsFor: { count: 1, among } }), true).said.groups[0]?.waitsFor
+      ?.among,
   ).toEqual(expected)
 })
 
@@ -91,7 +92,7 @@ test('the leader of a standby cluster leads, although its PostgreSQL follows a s
     { role: 'standby', leaderId: NOT_REPORTED },
     { readings: [{ rule: 'postgres.upstream-unknown' }] },
   )
-  expect(merged(patroni(standby({ role: 'standby_leader' })), server, true).said).toMatchObject({
+  expect(mergeResponses(patroni(standby({ role: 'standby_leader' })), server, true).said).toMatchObject({
     groups: [{ role: 'primary', leaderId: 'p2' }],
     readings: [{ rule: 'patroni.standby-cluster' }],
   })
@@ -99,7 +100,9 @@ test('the leader of a standby cluster leads, although its PostgreSQL follows a s
 
 test('a PostgreSQL that Patroni reports as stopped is no failure of the login', () => {
   const rulesOf = (own: string) =>
-    merged(patroni(own), { ok: false, trouble: refused('p2:5432') }, true).said.readings?.map(({ rule }) => rule)
+    mergeResponses(patroni(own), { ok: false, trouble: connectionRefusedError('p2:5432') }, true).said.readings?.map(
+      ({ rule }) => rule,
+    )
   expect([rulesOf(primary()), rulesOf(primary({ state: 'stopped', xlog: undefined }))]).toEqual([
     ['patroni.db-login'],
     ['patroni.not-running'],
@@ -107,14 +110,14 @@ test('a PostgreSQL that Patroni reports as stopped is no failure of the login', 
 })
 
 test('a primary that has no connection left is reported, although Patroni still reads it', () => {
-  const full = trouble(
+  const full = connectionError(
     'unreachable',
     'unknown',
     'status',
     'p2:5432 has no connection to spare: sorry, too many clients already.',
     '',
   )
-  expect(merged(patroni(primary()), { ok: false, trouble: full }, true).said.readings).toMatchObject([
+  expect(mergeResponses(patroni(primary()), { ok: false, trouble: full }, true).said.readings).toMatchObject([
     { rule: 'postgres.connections-exhausted' },
   ])
 })

@@ -1,8 +1,8 @@
-/** The charts that the REST API gives. */
+/** The charts whose data comes from the REST API. */
 import type { EngineMetric } from '../../../../contract/engines'
 import type { NodeObservation } from '../../../../core/observation'
-import { takesWrites, walEndOf } from './pages'
-import { storeAgeMs, type Told } from './told'
+import { acceptsWrites, walEndOf } from './pages'
+import { dcsAgeMs, type ApiPollResult } from './told'
 
 export const METRICS = [
   {
@@ -87,16 +87,16 @@ export const METRICS = [
   },
 ] as const satisfies readonly EngineMetric[]
 
-export function metricsOf(told: Told): NonNullable<NodeObservation['metrics']> {
+export function metricsOf(result: ApiPollResult): NonNullable<NodeObservation['metrics']> {
   const {
     own,
     own: { xlog },
-  } = told
-  const [end, replayed] = [walEndOf(own), takesWrites(own) ? null : xlog?.replayed_location]
+  } = result
+  const [end, replayed] = [walEndOf(own), acceptsWrites(own) ? null : xlog?.replayed_location]
   const values: Record<(typeof METRICS)[number]['name'], number | bigint | null | undefined> = {
-    'patroni.wal-rate': told.walBytesPerSecond,
-    'patroni.lag': told.lag,
-    'patroni.store-age': storeAgeMs(told),
+    'patroni.wal-rate': result.walBytesPerSecond,
+    'patroni.lag': result.lag,
+    'patroni.store-age': dcsAgeMs(result),
     'patroni.timeline': own.timeline,
     'patroni.replay-backlog': end && replayed ? end - replayed : null,
     'patroni.streaming': xlog && own.replication.filter(({ state }) => state === 'streaming').length,

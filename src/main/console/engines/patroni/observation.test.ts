@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { NOW_MS, played, type Answers } from '../played.fixture'
-import { cluster, config, listed, primary, sender, standby, SWITCHOVER } from './answers.fixture'
+import { NOW_MS, replayCluster, type ResponsesByEndpoint } from '../played.fixture'
+import { cluster, config, clusterMember, primary, sender, standby, SWITCHOVER } from './answers.fixture'
 import { PATRONI } from './description'
-import { answerOf } from './observation'
-import { clusterOf, historyOf, ownOf, settingsOf } from './pages'
+import { buildMemberResponse } from './observation'
+import { parseCluster, parseHistory, parseMemberStatus, parseSettings } from './pages'
 
 const HOUR_MS = 3_600_000
 
@@ -18,22 +18,22 @@ const member =
   (
     own: string,
     { store = cluster(), settings = config(), dateMs = NOW_MS, lag, history = '[]' }: Beside = {},
-  ): Answers[string] =>
+  ): ResponsesByEndpoint[string] =>
   (endpoint, known) =>
-    answerOf({
+    buildMemberResponse({
       endpoint,
       known,
       askedAtMs: NOW_MS,
       rttMs: 1,
       dateMs,
       certificateEndsAtMs: Infinity,
-      own: ownOf(own),
-      cluster: store === null ? null : clusterOf(store),
-      settings: settingsOf(settings),
+      own: parseMemberStatus(own),
+      cluster: store === null ? null : parseCluster(store),
+      settings: parseSettings(settings),
       lag,
-      history: historyOf(history),
+      history: parseHistory(history),
     })
-const all = (more: object = {}, beside: Beside = {}): Answers => ({
+const all = (more: object = {}, beside: Beside = {}): ResponsesByEndpoint => ({
   'p1:8008': member(standby(more), beside),
   'p2:8008': member(primary(more), beside),
   'p3:8008': member(standby(more), beside),
@@ -42,23 +42,23 @@ const WELL = 'Writes go on. p2 leads (timeline 1). 2 standbys follow; can lose 2
 
 /** It has been seen well before. */
 async function known() {
-  const look = played(PATRONI, 'p1:8008')
+  const look = replayCluster(PATRONI, 'p1:8008')
   expect(await look(all())).toMatchObject({ text: WELL, codes: [] })
   return look
 }
 
 test('an address under which no member knows itself leads to the members, and is no fourth one', async () => {
-  expect((await played(PATRONI, 'proxy:80')({ ...all(), 'proxy:80': member(standby()) })).text).toBe(WELL)
+  expect((await replayCluster(PATRONI, 'proxy:80')({ ...all(), 'proxy:80': member(standby()) })).text).toBe(WELL)
 })
 
 test('later versions tell their names, and call the primary by another word', async () => {
   const own = primary({ role: 'primary', patroni: { version: '4.0.4', scope: 'shop', name: 'p2' } })
   const { 'p2:8008': _hidden, ...others } = all()
-  expect((await played(PATRONI, 'alias:1')({ ...others, 'alias:1': member(own) })).text).toBe(WELL)
+  expect((await replayCluster(PATRONI, 'alias:1')({ ...others, 'alias:1': member(own) })).text).toBe(WELL)
 })
 
 test('a member that vanishes from the store stays known, and its lag is not 0', async () => {
-  const store = cluster({ members: [listed('p1', 'replica'), listed('p2', 'leader')] })
+  const store = cluster({ members: [clusterMember('p1', 'replica'), clusterMember('p2', 'leader')] })
   expect(
     await (
       await known()
@@ -188,9 +188,9 @@ test.each([[{ nofailover: true }], [{ failover_priority: 0 }]])(
   async (tags) => {
     const store = cluster({
       members: [
-        listed('p1', 'replica', { tags }),
-        listed('p2', 'leader'),
-        listed('p3', 'replica', { tags, lag: 'unknown' }),
+        clusterMember('p1', 'replica', { tags }),
+        clusterMember('p2', 'leader'),
+        clusterMember('p3', 'replica', { tags, lag: 'unknown' }),
       ],
     })
     const [look, standbys] = [await known(), all({ ...V4, tags }, { store })]
@@ -225,7 +225,7 @@ test.each<[string, object, Beside, string | undefined]>([
     {},
     {
       settings: config({ check_timeline: true }),
-      store: cluster({ members: [listed('p2', 'leader', { timeline: 2 })] }),
+      store: cluster({ members: [clusterMember('p2', 'leader', { timeline: 2 })] }),
     },
     'diverged',
   ],
@@ -234,8 +234,10 @@ test.each<[string, object, Beside, string | undefined]>([
 })
 
 test('the only standby is too far behind, so nobody can take over', async () => {
-  const store = cluster({ members: [listed('p1', 'replica', { lag: 55_364_000 }), listed('p2', 'leader')] })
-  const seen = await played(
+  const store = cluster({
+    members: [clusterMember('p1', 'replica', { lag: 55_364_000 }), clusterMember('p2', 'leader')],
+  })
+  const seen = await replayCluster(
     PATRONI,
     'p1:8008',
   )({
@@ -251,7 +253,9 @@ test.each([
   ['quorum', 'quorum_standby', 'quorum_standby', 1],
   [true, 'sync_standby', 'sync_standby', 2],
 ])('synchronous_mode %s with a %s and a %s can lose %i', async (mode, first, second, canLose) => {
-  const store = cluster({ members: [listed('p1', first), listed('p2', 'leader'), listed('p3', second)] })
+  const store = cluster({
+    members: [clusterMember('p1', first), clusterMember('p2', 'leader'), clusterMember('p3', second)],
+  })
   const beside = { store, settings: config({ synchronous_mode: mode }) }
   const seen = await (
     await known()
@@ -261,7 +265,9 @@ test.each([
 
 test('in strict mode a standby with sync_priority 0 confirms nothing, and one that has left the store may hang', () => {
   const settings = config({ synchronous_mode: true, synchronous_mode_strict: true, synchronous_node_count: 2 })
-  const store = cluster({ members: [listed('p1', 'replica', { tags: { sync_priority: 0 } }), listed('p2', 'leader')] })
+  const store = cluster({
+    members: [clusterMember('p1', 'replica', { tags: { sync_priority: 0 } }), clusterMember('p2', 'leader')],
+  })
   expect(groupOf(primary({ ...V4, replication: [sender('p1')] }), { settings, store })?.waitsFor).toEqual({
     count: 1,
     among: [],
@@ -284,9 +290,9 @@ test('a read-only configuration and a standby cluster take no writes', async () 
 })
 
 test('a first look at paused standbys without a leader does not claim an outage, but a known primary that is gone is one', async () => {
-  const beside = { store: cluster({ members: [listed('p1', 'replica'), listed('p3', 'replica')] }) }
+  const beside = { store: cluster({ members: [clusterMember('p1', 'replica'), clusterMember('p3', 'replica')] }) }
   const { 'p2:8008': _gone, ...left } = all({ pause: true, cluster_unlocked: true }, beside)
-  expect([(await played(PATRONI, 'p1:8008')(left)).writes, (await (await known())(left)).writes]).toEqual([
+  expect([(await replayCluster(PATRONI, 'p1:8008')(left)).writes, (await (await known())(left)).writes]).toEqual([
     'unknown',
     'refused',
   ])
@@ -310,7 +316,7 @@ test('the primary tells its fork point and failsafe mode, and each member its na
       'patroni.timeline': 1,
     },
   })
-  const store = cluster({ members: [listed('p3', 'leader', { host: '127.0.0.1' })] })
+  const store = cluster({ members: [clusterMember('p3', 'leader', { host: '127.0.0.1' })] })
   expect(member(primary(), { store })('p3:8008', [])).toMatchObject({
     clusterName: 'shop',
     said: { clientAddress: 'p3:5432' },

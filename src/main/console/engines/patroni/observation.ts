@@ -1,4 +1,4 @@
-/** From one member's pages to the record that every view is made of. Pure. */
+/** Converts one member's REST API responses to an observation. Pure. */
 import {
   unknown,
   type GroupObservation,
@@ -10,35 +10,50 @@ import {
   type Role,
   type SyncState,
 } from '../../../../core/observation'
-import { bytesInWords } from '../../../../core/observe'
-import type { Answer } from '../engine'
+import { formatBytes } from '../../../../core/observe'
+import type { MemberResponse } from '../engine'
 import type { KnownMember } from '../membership'
-import { clockOffsetMs, lagWith, logWith, NOT_REPORTED, saidWith } from '../said'
+import { clockOffsetMs, buildLag, buildLogObservation, NOT_REPORTED, buildObservation } from '../said'
 import { metricsOf } from './metrics'
-import { holderIn, isAtLeast, takesWrites, type Own } from './pages'
-import { failoverBar, failoverOf, ineligibleBy, isNeverSynchronous, isTooFarBehind } from './promotion'
-import { CLOCK_STEP_MS, currentCluster, databaseAt, idOf, membersIn, selfOf, storeUnseenForMs, type Told } from './told'
+import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus } from './pages'
+import { failoverTagBlocker, failoverModeOf, ineligibleMembers, isNeverSynchronous, isTooFarBehind } from './promotion'
+import {
+  CLOCK_RESOLUTION_MS,
+  currentCluster,
+  storedDatabaseAddress,
+  memberIdOf,
+  knownMembersOf,
+  identifySelf,
+  dcsUnreachableForMs,
+  type ApiPollResult,
+} from './told'
 
 export const GROUP_ID = 'streaming'
 export const STANDBY_CLUSTER = 'patroni.standby-cluster'
 const SYNC_STATES: readonly SyncState[] = ['sync', 'quorum', 'potential', 'async']
 
-export const clusterIdOf = ({ patroni, database_system_identifier: system }: Own): string | null =>
+export const clusterIdOf = ({ patroni, database_system_identifier: system }: MemberStatus): string | null =>
   system ? `${patroni.scope} ${system}` : null
 
-/** The role in `/patroni` is "master" or "primary" by version, and stays so after PostgreSQL has stopped. */
-export function roleOf(own: Own): Measured<Role> {
+/**
+ * The role in `/patroni` is "master" or "primary" depending on the version, and remains so after PostgreSQL has
+ * stopped.
+ */
+export function roleOf(own: MemberStatus): Measured<Role> {
   if (!own.xlog) return NOT_REPORTED
   if (['master', 'primary', 'standby_leader'].includes(own.role)) return 'primary'
-  return failoverBar(own, own.tags) === null ? 'standby' : 'replica'
+  return failoverTagBlocker(own, own.tags) === null ? 'standby' : 'replica'
 }
 
-/** Patroni tells whom a member feeds, and not how far. A sender in the state `startup` feeds nobody. */
-function peersOf({ own }: Told, members: readonly KnownMember[]): PeerObservation[] {
-  const fed = own.replication.filter(
+/**
+ * Patroni reports which standbys stream from a member, but not their positions. A WAL sender in the state `startup` is
+ * not streaming.
+ */
+function peersOf({ own }: ApiPollResult, members: readonly KnownMember[]): PeerObservation[] {
+  const senders = own.replication.filter(
     ({ application_name: name, state }) => ['streaming', 'catchup'].includes(state) && name !== 'pg_basebackup',
   )
-  return [...new Map(fed.map((each) => [idOf(each.application_name), each]))].map(
+  return [...new Map(senders.map((each) => [memberIdOf(each.application_name), each]))].map(
     ([id, { application_name: name, state, sync_state }]) => {
       const sync = SYNC_STATES.find((each) => each === sync_state)
       return {
@@ -46,7 +61,7 @@ function peersOf({ own }: Told, members: readonly KnownMember[]): PeerObservatio
         ...(!members.some((each) => each.id === id) && { name }),
         stage: 'applied',
         position: NOT_REPORTED,
-        lag: lagWith({ basis: 'self-report-difference' }),
+        lag: buildLag({ basis: 'self-report-difference' }),
         flow: state,
         ...(sync && { sync }),
       }
@@ -55,13 +70,13 @@ function peersOf({ own }: Told, members: readonly KnownMember[]): PeerObservatio
 }
 
 /**
- * A paused Patroni that is stopped leaves its primary running, and its keys expire. If that happened before Quorate
- * looked, all that is left are running standbys without a leader, and the primary may well be there.
+ * Stopping a paused Patroni leaves its primary running, and its keys expire. If that happened before Quorate's first
+ * poll, only running standbys without a leader remain visible, although the primary may still be up.
  */
-function mayFollowUnlisted(told: Told): boolean {
-  const { own, known } = told
-  const members = currentCluster(told)?.members ?? []
-  const mayStream = own.replication_state === 'streaming' || !isAtLeast(own, '3.0.4')
+function mayFollowUnlisted(result: ApiPollResult): boolean {
+  const { own, known } = result
+  const members = currentCluster(result)?.members ?? []
+  const mayStream = own.replication_state === 'streaming' || !isVersionAtLeast(own, '3.0.4')
   return (
     own.pause &&
     own.cluster_unlocked &&
@@ -72,79 +87,79 @@ function mayFollowUnlisted(told: Told): boolean {
   )
 }
 
-const confirms = ({ sync }: PeerObservation): boolean => sync === 'sync' || sync === 'quorum'
+const isSynchronous = ({ sync }: PeerObservation): boolean => sync === 'sync' || sync === 'quorum'
 
 /** The setting can still be overridden in a session, or by ALTER SYSTEM. */
-export const commitsWait = ({ settings }: Pick<Told, 'settings'>): boolean =>
+export const commitsWait = ({ settings }: Pick<ApiPollResult, 'settings'>): boolean =>
   settings !== null &&
   settings.synchronous_mode !== false &&
   !['off', 'local', 'false'].includes(settings.postgresql.parameters.synchronous_commit)
 
-/** Patroni lowers synchronous_node_count to the standbys that there are; in strict mode not below 1. */
-function strictnessOf(
-  told: Told,
+/** Patroni lowers synchronous_node_count to the number of available standbys; in strict mode not below 1. */
+function strictModeFields(
+  result: ApiPollResult,
   peers: readonly PeerObservation[],
 ): Pick<GroupObservation, 'waitsFor' | 'writesInDoubt'> {
-  const { own, cluster, settings } = told
-  if (!commitsWait(told) || !settings?.synchronous_mode_strict) return {}
+  const { own, cluster, settings } = result
+  if (!commitsWait(result) || !settings?.synchronous_mode_strict) return {}
   const isCandidate = ({ id }: PeerObservation): boolean =>
-    cluster?.members.some(({ name, tags }) => idOf(name) === id && !isNeverSynchronous(own, tags)) ?? true
-  const among = peers.filter((peer) => confirms(peer) || isCandidate(peer))
-  // A standby that hangs leaves the store long before its WAL sender ends.
-  const isDoubtful =
-    among.length > 0 && among.every(({ id }) => cluster?.members.every(({ name }) => idOf(name) !== id))
+    cluster?.members.some(({ name, tags }) => memberIdOf(name) === id && !isNeverSynchronous(own, tags)) ?? true
+  const among = peers.filter((peer) => isSynchronous(peer) || isCandidate(peer))
+  // A hung standby disappears from the DCS long before its WAL sender exits.
+  const isUncertain =
+    among.length > 0 && among.every(({ id }) => cluster?.members.every(({ name }) => memberIdOf(name) !== id))
   return {
     waitsFor: { count: 1, among: among.map(({ id }) => id) },
-    ...(isDoubtful && { writesInDoubt: 'patroni.confirmation-unknown' }),
+    ...(isUncertain && { writesInDoubt: 'patroni.confirmation-unknown' }),
   }
 }
 
-function primaryPartOf(told: Told, peers: readonly PeerObservation[]): Partial<GroupObservation> {
-  const { own, settings, history } = told
+function primaryFields(result: ApiPollResult, peers: readonly PeerObservation[]): Partial<GroupObservation> {
+  const { own, settings, history } = result
   const fork = history?.find(([timeline]) => timeline + 1n === own.timeline)
   return {
-    ...strictnessOf(told, peers),
-    ...(fork && { forkedAt: positionIn(own, ...fork) }),
+    ...strictModeFields(result, peers),
+    ...(fork && { forkedAt: walPosition(own, ...fork) }),
     ...(settings?.postgresql.parameters.default_transaction_read_only && { writesRefused: 'patroni.read-only' }),
     ...((settings?.failsafe_mode === true || own.failsafe_mode_is_active) && { hasFailsafe: true }),
-    // With ANY k of N, a promotion takes N - k + 1 standbys, so that one of them holds every commit.
+    // With ANY k of N, a promotion needs N - k + 1 standbys, so that one of them holds every commit.
     ...(settings?.synchronous_mode === 'quorum' && { canLoseMax: Math.max(1, settings.synchronous_node_count) }),
   }
 }
 
-const positionIn = (own: Own, timeline: Own['timeline'], value: bigint): Position => ({
+const walPosition = (own: MemberStatus, timeline: MemberStatus['timeline'], value: bigint): Position => ({
   unit: 'bytes',
   lineage: `${own.database_system_identifier ?? '?'}/${timeline ?? '?'}`,
   value,
   notation: 'lsn',
 })
 
-function groupOf(told: Told, ownId: string, members: readonly KnownMember[]): GroupObservation {
+function groupOf(result: ApiPollResult, ownId: string, members: readonly KnownMember[]): GroupObservation {
   const {
     own,
     own: { xlog, timeline },
-  } = told
+  } = result
   const role = roleOf(own)
   const at = (value: bigint | null | undefined): Measured<Position> =>
-    typeof value === 'bigint' ? positionIn(own, timeline, value) : NOT_REPORTED
-  const [peers, ineligible] = [peersOf(told, members), ineligibleBy(told, ownId)]
+    typeof value === 'bigint' ? walPosition(own, timeline, value) : NOT_REPORTED
+  const [peers, ineligible] = [peersOf(result, members), ineligibleMembers(result, ownId)]
   return {
     groupId: GROUP_ID,
     rule: 'primary',
     role,
-    failover: failoverOf(told),
+    failover: failoverModeOf(result),
     members: NOT_REPORTED,
     peers,
     fence: typeof timeline === 'bigint' ? { kind: 'pg-timeline', value: timeline } : NOT_REPORTED,
     leaderId:
-      role === 'primary' ? ownId : !xlog ? null : mayFollowUnlisted(told) ? unknown('unreachable') : NOT_REPORTED,
-    log: logWith({
+      role === 'primary' ? ownId : !xlog ? null : mayFollowUnlisted(result) ? unknown('unreachable') : NOT_REPORTED,
+    log: buildLogObservation({
       last: at(xlog?.location ?? xlog?.received_location),
       persisted: at(xlog?.received_location),
       applied: at(xlog?.location ?? xlog?.replayed_location),
       committed: role === 'primary' ? at(xlog?.location ?? xlog?.replayed_location) : NOT_REPORTED,
     }),
-    ...(takesWrites(own) && primaryPartOf(told, peers)),
+    ...(acceptsWrites(own) && primaryFields(result, peers)),
     ...(ineligible.length > 0 && { ineligible }),
     ...(own.role === 'standby_leader' && { writesRefused: STANDBY_CLUSTER }),
     ...(own.tags.nostream && own.replication_state === 'in archive recovery' && { isFedFromArchive: true }),
@@ -152,42 +167,42 @@ function groupOf(told: Told, ownId: string, members: readonly KnownMember[]): Gr
 }
 
 /**
- * The store is Patroni's failure detector: the leader lives while it holds the lock, and a member whose key has expired
- * is gone.
+ * The DCS is Patroni's failure detector: the leader is alive while it holds the lock, and a member whose key has
+ * expired is down.
  */
-function peerStatusOf(told: Told, ownId: string): NonNullable<NodeObservation['peerStatus']> {
-  const cluster = currentCluster(told)
+function peerStatusOf(result: ApiPollResult, ownId: string): NonNullable<NodeObservation['peerStatus']> {
+  const cluster = currentCluster(result)
   if (cluster === null) return {}
-  const holder = told.own.cluster_unlocked ? undefined : holderIn(cluster)
+  const lockHolder = result.own.cluster_unlocked ? undefined : lockHolderOf(cluster)
   return Object.fromEntries(
-    told.known.flatMap(({ id, name }): [string, 'up' | 'down'][] => {
+    result.known.flatMap(({ id, name }): [string, 'up' | 'down'][] => {
       if (id === ownId) return []
-      if (name === holder?.name) return [[id, 'up']]
+      if (name === lockHolder?.name) return [[id, 'up']]
       return cluster.members.some((each) => each.name === name) ? [] : [[id, 'down']]
     }),
   )
 }
 
-function switchoverOf({ cluster }: Told): string | null {
+function formatScheduledSwitchover({ cluster }: ApiPollResult): string | null {
   const { at, from, to } = cluster?.scheduled_switchover ?? {}
   return at === undefined ? null : `${at}, ${from ?? '*'} → ${to ?? '*'}`
 }
 
-function readingsOf(told: Told, { peers, writesRefused, writesInDoubt }: GroupObservation): Reading[] {
-  const { own, cluster, settings, lag } = told
-  const [unseenMs, switchover] = [storeUnseenForMs(told), switchoverOf(told)]
+function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt }: GroupObservation): Reading[] {
+  const { own, cluster, settings, lag } = result
+  const [unseenMs, switchover] = [dcsUnreachableForMs(result), formatScheduledSwitchover(result)]
   const found: readonly (Reading | false)[] = [
     unseenMs !== null && { rule: 'patroni.store-unseen', value: unseenMs },
-    takesWrites(own) && own.cluster_unlocked && cluster !== null && unseenMs === null && { rule: 'patroni.unlocked' },
-    takesWrites(own) &&
+    acceptsWrites(own) && own.cluster_unlocked && cluster !== null && unseenMs === null && { rule: 'patroni.unlocked' },
+    acceptsWrites(own) &&
       settings !== null &&
       settings.synchronous_mode !== false &&
       !settings.synchronous_mode_strict &&
-      !peers.some(confirms) && { rule: 'patroni.asynchronous' },
+      !peers.some(isSynchronous) && { rule: 'patroni.asynchronous' },
     !own.xlog && { rule: 'patroni.not-running', detail: own.state },
-    isTooFarBehind(told) && {
+    isTooFarBehind(result) && {
       rule: 'patroni.too-far-behind',
-      detail: `${bytesInWords(Number(lag))} > ${bytesInWords(settings?.maximum_lag_on_failover ?? 0)}`,
+      detail: `${formatBytes(Number(lag))} > ${formatBytes(settings?.maximum_lag_on_failover ?? 0)}`,
     },
     own.watchdog_failed && { rule: 'patroni.watchdog' },
     own.pause && { rule: 'patroni.paused', about: null },
@@ -199,56 +214,56 @@ function readingsOf(told: Told, { peers, writesRefused, writesInDoubt }: GroupOb
   return found.filter((each) => each !== false)
 }
 
-function extrasOf(told: Told): NodeObservation['extras'] {
-  const { own, settings } = told
-  const cluster = currentCluster(told)
-  const [holder, switchover] = [
-    cluster === null || own.cluster_unlocked ? undefined : holderIn(cluster),
-    switchoverOf(told),
+function extrasOf(result: ApiPollResult): NodeObservation['extras'] {
+  const { own, settings } = result
+  const cluster = currentCluster(result)
+  const [lockHolder, switchover] = [
+    cluster === null || own.cluster_unlocked ? undefined : lockHolderOf(cluster),
+    formatScheduledSwitchover(result),
   ]
   return {
     scope: own.patroni.scope,
     ...(cluster !== null && { locked: !own.cluster_unlocked }),
-    ...(holder && { lockHolder: holder.name }),
+    ...(lockHolder && { lockHolder: lockHolder.name }),
     paused: own.pause,
     ...(switchover !== null && { scheduledSwitchover: switchover }),
     ...(own.scheduled_restart && { scheduledRestart: own.scheduled_restart.schedule }),
     pendingRestart: own.pending_restart,
-    ...(settings && takesWrites(own) && { synchronousMode: settings.synchronous_mode !== false }),
+    ...(settings && acceptsWrites(own) && { synchronousMode: settings.synchronous_mode !== false }),
     ...(own.failsafe_mode_is_active && { failsafeActive: true }),
     databaseState: own.state,
     ...(own.xlog?.paused === true && { replayPaused: true }),
-    ...(typeof own.server_version === 'number' && { databaseVersion: versionOf(own.server_version) }),
+    ...(typeof own.server_version === 'number' && { databaseVersion: formatServerVersion(own.server_version) }),
   }
 }
 
 /** 150018 is 15.18, and 90624 is 9.6.24. */
-const versionOf = (number: number): string =>
+const formatServerVersion = (number: number): string =>
   [Math.floor(number / 10_000), ...(number < 100_000 ? [Math.floor(number / 100) % 100] : []), number % 100].join('.')
 
-export function answerOf(told: Told): Answer {
-  const { endpoint, known, own, cluster, rttMs, dateMs, certificateEndsAtMs } = told
-  const [self, listed] = [selfOf(told), membersIn(cluster)]
-  const [ownId, clientAddress] = [self?.id ?? idOf(endpoint), databaseAt(self)]
+export function buildMemberResponse(result: ApiPollResult): MemberResponse {
+  const { endpoint, known, own, cluster, rttMs, dateMs, certificateEndsAtMs } = result
+  const [self, listed] = [identifySelf(result), knownMembersOf(cluster)]
+  const [ownId, clientAddress] = [self?.id ?? memberIdOf(endpoint), storedDatabaseAddress(self)]
   const members = self === undefined || listed.some(({ id }) => id === ownId) ? listed : [...listed, self]
-  const group = groupOf(told, ownId, [...members, ...known])
+  const group = groupOf(result, ownId, [...members, ...known])
   return {
     clusterId: clusterIdOf(own),
     clusterName: own.patroni.scope,
     memberId: self?.id ?? null,
     members,
-    said: saidWith({
+    said: buildObservation({
       rttMs,
       version: own.patroni.version,
       groups: [group],
-      readings: readingsOf(told, group),
-      extras: extrasOf(told),
-      metrics: metricsOf(told),
-      peerStatus: peerStatusOf(told, ownId),
+      readings: readingsOf(result, group),
+      extras: extrasOf(result),
+      metrics: metricsOf(result),
+      peerStatus: peerStatusOf(result, ownId),
       ...(clientAddress && { clientAddress }),
-      ...(told.isSwitchingOver && { isSwitchingOver: true }),
+      ...(result.isSwitchingOver && { isSwitchingOver: true }),
       vitals: {
-        'clock-offset-ms': clockOffsetMs(told, dateMs, CLOCK_STEP_MS),
+        'clock-offset-ms': clockOffsetMs(result, dateMs, CLOCK_RESOLUTION_MS),
         ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
       },
     }),

@@ -1,11 +1,11 @@
-/** The pages of Patroni's REST API, as far as they are used. Pure. */
+/** Schemas of the Patroni REST API responses, limited to the fields that are used. Pure. */
 import * as v from 'valibot'
 import { isDialable } from '../admitted'
-import { fitted, jsonOf } from '../json'
+import { parseWithSchema, parseBoundedJson } from '../json'
 import { MEMBERS_MAX } from '../limits'
-import { endpointAt } from '../membership'
+import { joinHostPort } from '../membership'
 import { POSTGRES } from '../postgres/description'
-import { isOwnHost } from '../postgres/identity'
+import { isLocalHost } from '../postgres/identity'
 import { splitEndpoint } from '../transport'
 
 const TEXT_CHARACTERS_MAX = 256
@@ -14,31 +14,34 @@ const DEFAULTS = { ttl: 30, loopWait: 10, maximumLag: 1_048_576, startTimeout: 3
 
 const text = v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX))
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
-const big = v.pipe(
+const uint64 = v.pipe(
   v.union([count, v.bigint()]),
   v.transform((value) => BigInt(value)),
   v.minValue(0n),
   v.maxValue(2n ** 64n - 1n),
 )
 const flag = v.nullish(v.boolean(), false)
-/** Patroni keeps settings as the user wrote them. */
-const written = v.fallback(v.pipe(v.union([text, v.number(), v.boolean()]), v.transform(String), v.toLowerCase()), '')
-const switched = v.optional(
+/** Patroni stores settings as the user wrote them. */
+const rawSetting = v.fallback(
+  v.pipe(v.union([text, v.number(), v.boolean()]), v.transform(String), v.toLowerCase()),
+  '',
+)
+const booleanSetting = v.optional(
   v.pipe(
-    written,
+    rawSetting,
     v.transform((value) => ['true', 'on', 'yes', '1'].includes(value)),
   ),
   false,
 )
-const integer = (otherwise: number) =>
+const integer = (fallback: number) =>
   v.optional(
     v.pipe(
-      written,
-      v.transform((value) => (/^-?\d{1,15}$/.test(value) ? Number(value) : otherwise)),
+      rawSetting,
+      v.transform((value) => (/^-?\d{1,15}$/.test(value) ? Number(value) : fallback)),
     ),
     '',
   )
-/** Patroni takes any tag that is not empty for true, also the text "false". */
+/** Patroni treats any non-empty tag as true, even the string "false". */
 const tag = v.nullish(v.pipe(v.unknown(), v.transform(Boolean)))
 const tags = v.nullish(
   v.object({ nofailover: tag, nosync: tag, nostream: tag, failover_priority: integer(1), sync_priority: integer(1) }),
@@ -46,8 +49,8 @@ const tags = v.nullish(
 )
 export type Tags = v.InferOutput<typeof tags>
 
-/** `/patroni`: the member's own word. `xlog` is missing while its PostgreSQL does not answer. */
-const ownSchema = v.object({
+/** `/patroni`: the member's own status. `xlog` is missing while its PostgreSQL does not respond. */
+const memberStatusSchema = v.object({
   patroni: v.object({
     version: v.pipe(text, v.maxLength(32)),
     scope: text,
@@ -57,12 +60,12 @@ const ownSchema = v.object({
   role: text,
   database_system_identifier: v.nullish(text),
   server_version: v.nullish(count),
-  timeline: v.nullish(big),
+  timeline: v.nullish(uint64),
   xlog: v.nullish(
     v.object({
-      location: v.nullish(big),
-      received_location: v.nullish(big),
-      replayed_location: v.nullish(big),
+      location: v.nullish(uint64),
+      received_location: v.nullish(uint64),
+      replayed_location: v.nullish(uint64),
       paused: flag,
     }),
   ),
@@ -79,22 +82,22 @@ const ownSchema = v.object({
     ),
     [],
   ),
-  /** In seconds since 1970, by the member's clock. */
+  /** In Unix seconds, by the member's clock. */
   dcs_last_seen: v.nullish(v.number(), 0),
-  /** Also said by a member that does not reach the store. */
+  /** Also reported by a member that cannot reach the DCS. */
   cluster_unlocked: flag,
   failsafe_mode_is_active: flag,
   pause: flag,
   pending_restart: flag,
   watchdog_failed: flag,
   scheduled_restart: v.nullish(v.object({ schedule: text })),
-  /** From 3.0.4: "streaming" or "in archive recovery"; missing if the standby gets no WAL. */
+  /** Since 3.0.4: "streaming" or "in archive recovery"; missing if the standby receives no WAL. */
   replication_state: v.nullish(text),
   tags,
 })
-export type Own = v.InferOutput<typeof ownSchema>
+export type MemberStatus = v.InferOutput<typeof memberStatusSchema>
 
-/** `/cluster`: the store, as this member reads it. */
+/** `/cluster`: the DCS state as this member reads it. */
 const clusterSchema = v.object({
   members: v.pipe(
     v.array(
@@ -105,9 +108,9 @@ const clusterSchema = v.object({
         api_url: v.nullish(text, ''),
         host: v.nullish(text),
         port: v.nullish(count),
-        timeline: v.nullish(big),
+        timeline: v.nullish(uint64),
         /** In bytes. */
-        lag: v.fallback(v.nullish(big), null),
+        lag: v.fallback(v.nullish(uint64), null),
         tags,
       }),
     ),
@@ -116,9 +119,9 @@ const clusterSchema = v.object({
   scheduled_switchover: v.nullish(v.object({ at: text, from: v.nullish(text), to: v.nullish(text) })),
 })
 export type Cluster = v.InferOutput<typeof clusterSchema>
-export type Listed = Cluster['members'][number]
+export type ClusterMember = Cluster['members'][number]
 
-/** `/config` may hold passwords. Nothing else of it is kept. */
+/** `/config` may contain passwords, so no other fields are retained. */
 const settingsSchema = v.object({
   ttl: integer(DEFAULTS.ttl),
   loop_wait: integer(DEFAULTS.loopWait),
@@ -127,19 +130,19 @@ const settingsSchema = v.object({
   master_start_timeout: integer(DEFAULTS.startTimeout),
   synchronous_mode: v.optional(
     v.pipe(
-      written,
-      v.transform((value) => (value === 'quorum' ? value : v.parse(switched, value))),
+      rawSetting,
+      v.transform((value) => (value === 'quorum' ? value : v.parse(booleanSetting, value))),
     ),
     false,
   ),
-  synchronous_mode_strict: switched,
+  synchronous_mode_strict: booleanSetting,
   synchronous_node_count: integer(1),
-  check_timeline: switched,
-  failsafe_mode: switched,
+  check_timeline: booleanSetting,
+  failsafe_mode: booleanSetting,
   postgresql: v.nullish(
     v.object({
       parameters: v.nullish(
-        v.object({ default_transaction_read_only: switched, synchronous_commit: v.optional(written, '') }),
+        v.object({ default_transaction_read_only: booleanSetting, synchronous_commit: v.optional(rawSetting, '') }),
         {},
       ),
     }),
@@ -150,45 +153,53 @@ export const DEFAULT_SETTINGS = v.parse(settingsSchema, {})
 export type Settings = v.InferOutput<typeof settingsSchema>
 
 /** `/history`: each timeline that has ended, with the position at which the next one forked from it. */
-const historySchema = v.array(v.tuple([big, big]))
+const historySchema = v.array(v.tuple([uint64, uint64]))
 export type History = v.InferOutput<typeof historySchema>
 
-const reader =
+const parser =
   <Schema extends v.GenericSchema>(schema: Schema) =>
-  (page: string): v.InferOutput<Schema> =>
-    fitted(schema, jsonOf(page))
-export const [ownOf, clusterOf, settingsOf] = [reader(ownSchema), reader(clusterSchema), reader(settingsSchema)]
-export const historyOf = reader(historySchema)
+  (body: string): v.InferOutput<Schema> =>
+    parseWithSchema(schema, parseBoundedJson(body))
+export const [parseMemberStatus, parseCluster, parseSettings] = [
+  parser(memberStatusSchema),
+  parser(clusterSchema),
+  parser(settingsSchema),
+]
+export const parseHistory = parser(historySchema)
 
-export const takesWrites = ({ xlog }: Own): boolean => typeof xlog?.location === 'bigint'
+export const acceptsWrites = ({ xlog }: MemberStatus): boolean => typeof xlog?.location === 'bigint'
 
-/** Where its WAL ends, as Patroni compares members in a leader race. Null while its PostgreSQL does not answer. */
-export function walEndOf({ xlog }: Own): bigint | null {
+/**
+ * Returns the end of the member's WAL, as Patroni compares it in a leader race. Null while its PostgreSQL does not
+ * respond.
+ */
+export function walEndOf({ xlog }: MemberStatus): bigint | null {
   const [received, replayed] = [xlog?.received_location ?? null, xlog?.replayed_location ?? null]
   return xlog?.location ?? (received !== null && received > (replayed ?? 0n) ? received : replayed)
 }
 
-export const isAtLeast = ({ patroni }: Own, version: string): boolean =>
+export const isVersionAtLeast = ({ patroni }: MemberStatus, version: string): boolean =>
   patroni.version.localeCompare(version, 'en', { numeric: true }) >= 0
 
-/** The word for the holder of the lock differs by version, and in a standby cluster. */
-export const holderIn = ({ members }: Cluster): Listed | undefined =>
+/** The role name of the lock holder differs between versions, and in a standby cluster. */
+export const lockHolderOf = ({ members }: Cluster): ClusterMember | undefined =>
   members.find(({ role }) => ['leader', 'master', 'primary', 'standby_leader'].includes(role))
 
-/** Null if the store holds no address of the member's REST API. */
-export function apiOf({ api_url }: Listed): string | null {
+/** Returns null if the DCS has no address for the member's REST API. */
+export function apiEndpointOf({ api_url }: ClusterMember): string | null {
   const [, scheme, host, port] =
     /^(https?):\/\/(\[[0-9a-fA-F:.%]+\]|[\w.-]+)(?::(\d{1,5}))?(?:\/|$)/.exec(api_url) ?? []
-  return host === undefined ? null : endpointAt(host, port ?? (scheme === 'https' ? 443 : 80))
+  return host === undefined ? null : joinHostPort(host, port ?? (scheme === 'https' ? 443 : 80))
 }
 
 /**
- * Its `postgresql.connect_address`. Loopback there means the host of its REST API, and never the console's own machine.
+ * Returns the member's `postgresql.connect_address`. Loopback there means the host of its REST API, never the console's
+ * own machine.
  */
-export function databaseOf(member: Listed, api: string): string | null {
+export function databaseEndpointOf(member: ClusterMember, api: string): string | null {
   const [{ host, port }, apiHost] = [member, splitEndpoint(api).host]
   const address = host
-    ? endpointAt(isOwnHost(host) && !isOwnHost(apiHost) ? apiHost : host, port ?? POSTGRES.defaultPort)
+    ? joinHostPort(isLocalHost(host) && !isLocalHost(apiHost) ? apiHost : host, port ?? POSTGRES.defaultPort)
     : ''
   return isDialable(address) ? address : null
 }

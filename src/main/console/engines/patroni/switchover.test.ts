@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest'
 import { NOW_MS } from '../played.fixture'
 import { cluster, config, primary } from './answers.fixture'
-import { clusterOf, ownOf, settingsOf } from './pages'
-import { watchSwitchovers } from './switchover'
+import { parseCluster, parseMemberStatus, parseSettings } from './pages'
+import { createSwitchoverDetector } from './switchover'
 
 const stopped = (more: object): string => primary({ xlog: undefined, ...more })
 
 /** The verdict after these pages of one member, a second apart. */
 function after(pages: readonly string[], store = cluster(), settings = config()): boolean | undefined {
-  const see = watchSwitchovers()
+  const see = createSwitchoverDetector()
   return pages
     .map((page, at) =>
       see({
-        own: ownOf(page),
-        cluster: clusterOf(store),
-        settings: settingsOf(settings),
+        own: parseMemberStatus(page),
+        cluster: parseCluster(store),
+        settings: parseSettings(settings),
         dateMs: NOW_MS,
         askedAtMs: 1_000 * at,
       }),

@@ -1,61 +1,67 @@
-/** What one round has learned from a member's REST API. Pure. */
-import type { Page } from '../http'
-import { endpointId, memberAt, type KnownMember } from '../membership'
+/** The result of one poll of a member's REST API. Pure. */
+import type { HttpResponse } from '../http'
+import { endpointId, findMemberByAddress, type KnownMember } from '../membership'
 import type { Timed } from '../said'
 import {
-  apiOf,
-  databaseOf,
+  apiEndpointOf,
+  databaseEndpointOf,
   DEFAULT_SETTINGS,
   type Cluster,
   type History,
-  type Listed,
-  type Own,
+  type ClusterMember,
+  type MemberStatus,
   type Settings,
 } from './pages'
 
-export interface Told extends Omit<Timed<unknown>, 'value'>, Pick<Page, 'dateMs' | 'certificateEndsAtMs'> {
+export interface ApiPollResult
+  extends Omit<Timed<unknown>, 'value'>, Pick<HttpResponse, 'dateMs' | 'certificateEndsAtMs'> {
   readonly endpoint: string
   readonly known: readonly KnownMember[]
-  readonly own: Own
-  /** Null while the member cannot read the store. */
+  readonly own: MemberStatus
+  /** Null while the member cannot read the DCS. */
   readonly cluster: Cluster | null
-  /** As last read; null if they never were. */
+  /** The dynamic configuration as last read; null if it never was. */
   readonly settings: Settings | null
   readonly history?: History
-  /** The bytes of the leader's WAL that this standby lacks. Left out if they are not known. */
+  /** The bytes of the leader's WAL that this standby lacks. Omitted if unknown. */
   readonly lag?: bigint | undefined
   readonly walBytesPerSecond?: number | undefined
   readonly isSwitchingOver?: boolean
 }
 
-/** The header Date and `dcs_last_seen` tell whole seconds. */
-export const CLOCK_STEP_MS = 1_000
+/** The Date header and `dcs_last_seen` have a resolution of one second. */
+export const CLOCK_RESOLUTION_MS = 1_000
 
-export const idOf = endpointId
+export const memberIdOf = endpointId
 
 /**
- * How long ago the member reached the store; null if it never has. Both times are of its own clock, which may be off.
+ * Returns how long ago the member last reached the DCS; null if it never has. Both times are by its own clock, which
+ * may be skewed.
  */
-export const storeAgeMs = ({ own, dateMs }: Pick<Told, 'own' | 'dateMs'>): number | null =>
+export const dcsAgeMs = ({ own, dateMs }: Pick<ApiPollResult, 'own' | 'dateMs'>): number | null =>
   own.dcs_last_seen > 0 && Number.isFinite(dateMs) ? Math.max(0, dateMs - own.dcs_last_seen * 1_000) : null
 
-/** The same if the member has missed a whole loop; else null. */
-export function storeUnseenForMs(told: Pick<Told, 'own' | 'dateMs' | 'settings'>): number | null {
-  const ageMs = storeAgeMs(told)
-  return ageMs !== null && ageMs > 2_000 * (told.settings ?? DEFAULT_SETTINGS).loop_wait + CLOCK_STEP_MS ? ageMs : null
+/** Returns `dcsAgeMs` if the member has missed a whole loop, otherwise null. */
+export function dcsUnreachableForMs(result: Pick<ApiPollResult, 'own' | 'dateMs' | 'settings'>): number | null {
+  const ageMs = dcsAgeMs(result)
+  return ageMs !== null && ageMs > 2_000 * (result.settings ?? DEFAULT_SETTINGS).loop_wait + CLOCK_RESOLUTION_MS
+    ? ageMs
+    : null
 }
 
-/** The store, unless the member's reading of it is out of date. */
-export const currentCluster = (told: Told): Cluster | null => (storeUnseenForMs(told) === null ? told.cluster : null)
+/** Returns the DCS state, or null if the member's view of it is stale. */
+export const currentCluster = (result: ApiPollResult): Cluster | null =>
+  dcsUnreachableForMs(result) === null ? result.cluster : null
 
 /**
- * The note `database` is kept on disk, so that the address of PostgreSQL is known when the member has left the store.
+ * The note `database` is stored on disk, so that PostgreSQL's address is still known after the member's key has left
+ * the DCS.
  */
-function memberOf(listed: Listed): KnownMember {
-  const api = apiOf(listed)
-  const database = api && databaseOf(listed, api)
+function toKnownMember(listed: ClusterMember): KnownMember {
+  const api = apiEndpointOf(listed)
+  const database = api && databaseEndpointOf(listed, api)
   return {
-    id: idOf(listed.name),
+    id: memberIdOf(listed.name),
     name: listed.name,
     voter: true,
     addresses: api === null ? [] : [api],
@@ -63,23 +69,27 @@ function memberOf(listed: Listed): KnownMember {
   }
 }
 
-export const databaseAt = (member: KnownMember | undefined): string | undefined => member?.notes?.['database']
+export const storedDatabaseAddress = (member: KnownMember | undefined): string | undefined =>
+  member?.notes?.['database']
 
-export const membersIn = (cluster: Cluster | null): KnownMember[] => cluster?.members.map(memberOf) ?? []
+export const knownMembersOf = (cluster: Cluster | null): KnownMember[] => cluster?.members.map(toKnownMember) ?? []
 
-/** The member that has answered; undefined if that cannot be told. Only later versions than 3.0.2 tell their names. */
-export function selfOf({
+/**
+ * Returns the member that responded; undefined if it cannot be identified. Only versions after 3.0.2 report their
+ * names.
+ */
+export function identifySelf({
   endpoint,
   known,
   own,
   cluster,
-}: Pick<Told, 'endpoint' | 'known' | 'own' | 'cluster'>): KnownMember | undefined {
-  const listed = membersIn(cluster)
-  const name = own.patroni.name ?? (memberAt(listed, endpoint) ?? memberAt(known, endpoint))?.name
+}: Pick<ApiPollResult, 'endpoint' | 'known' | 'own' | 'cluster'>): KnownMember | undefined {
+  const listed = knownMembersOf(cluster)
+  const name = own.patroni.name ?? (findMemberByAddress(listed, endpoint) ?? findMemberByAddress(known, endpoint))?.name
   if (name === undefined) return undefined
   const notes = known.find((each) => each.name === name)?.notes
   return {
-    id: idOf(name),
+    id: memberIdOf(name),
     name,
     voter: true,
     addresses: [],

@@ -1,4 +1,4 @@
-/** A member whose PostgreSQL answers while its Patroni does not. Pure. */
+/** Builds the report of a member whose PostgreSQL responds while its Patroni does not. Pure. */
 import {
   knownOr,
   unknown,
@@ -6,108 +6,111 @@ import {
   type PeerObservation,
   type Reading,
 } from '../../../../core/observation'
-import type { Answer } from '../engine'
+import type { MemberResponse } from '../engine'
 import type { KnownMember } from '../membership'
-import { lagWith, logWith, NOT_REPORTED, saidWith } from '../said'
+import { buildLag, buildLogObservation, NOT_REPORTED, buildObservation } from '../said'
 import { clusterIdOf, commitsWait, GROUP_ID, roleOf, STANDBY_CLUSTER } from './observation'
-import { holderIn, type Cluster } from './pages'
-import { failoverOf, PAUSED } from './promotion'
-import { currentCluster, databaseAt, type Told } from './told'
+import { lockHolderOf, type Cluster } from './pages'
+import { failoverModeOf, PAUSE_BLOCKER } from './promotion'
+import { currentCluster, storedDatabaseAddress, type ApiPollResult } from './told'
 
-/** What a server was when it was last known. Without Patroni, only a restart by hand makes a primary a standby. */
-export interface Standing {
+/** A server's last known role. Without Patroni, only a manual restart turns a primary into a standby. */
+export interface KnownRole {
   readonly role: 'primary' | 'standby-leader' | 'standby'
   readonly timeline: bigint | null | undefined
 }
 
-export function standingOf({ own }: Told): Standing | null {
+export function roleFromApi({ own }: ApiPollResult): KnownRole | null {
   const role = own.role === 'standby_leader' ? 'standby-leader' : roleOf(own) === 'primary' ? 'primary' : 'standby'
   return own.xlog ? { role, timeline: own.timeline } : null
 }
 
-/** By PostgreSQL's own answer. */
-export function standingBy({
+/** Returns the role that PostgreSQL itself reports. */
+export function roleFromDatabase({
   said: {
     groups: [group],
   },
-}: Answer): Standing {
+}: MemberResponse): KnownRole {
   return {
     role: group?.role === 'primary' ? 'primary' : 'standby',
     timeline: group && knownOr(group.fence, null)?.value,
   }
 }
 
-/** Null unless the store has both the member and a leader. */
-export function standingIn(cluster: Cluster | null, name: string): Standing | null {
-  const [listed, holder] = [cluster?.members.find((each) => each.name === name), cluster && holderIn(cluster)]
-  if (listed === undefined || !holder) return null
+/** Returns null unless the DCS has both the member and a leader. */
+export function roleFromDcs(cluster: Cluster | null, name: string): KnownRole | null {
+  const [listed, lockHolder] = [cluster?.members.find((each) => each.name === name), cluster && lockHolderOf(cluster)]
+  if (listed === undefined || !lockHolder) return null
   return {
-    role: listed !== holder ? 'standby' : holder.role === 'standby_leader' ? 'standby-leader' : 'primary',
+    role: listed !== lockHolder ? 'standby' : lockHolder.role === 'standby_leader' ? 'standby-leader' : 'primary',
     timeline: listed.timeline,
   }
 }
 
-export interface Unmanaged {
+export interface UnmanagedMember {
   readonly self: KnownMember
   readonly known: readonly KnownMember[]
-  readonly standing: Standing | null
-  /** The last answer of its own REST API, and the present one of another member. */
-  readonly last: Told | null
-  readonly other: Told | null
+  readonly standing: KnownRole | null
+  /** The last result from its own REST API, and the current one from another member. */
+  readonly last: ApiPollResult | null
+  readonly other: ApiPollResult | null
 }
 
-/** Without a database login nothing tells whom it feeds, and the standbys are not blamed for that. */
+/**
+ * Without a database login its standbys are unknown, so they are assumed to be connected rather than reported as
+ * faulty.
+ */
 const assumedPeer = ({ id }: KnownMember): PeerObservation => ({
   id,
   stage: 'applied',
   position: NOT_REPORTED,
-  lag: lagWith({ basis: 'self-report-difference' }),
+  lag: buildLag({ basis: 'self-report-difference' }),
   flow: NOT_REPORTED,
 })
 
-function groupOf({ self, known, standing, last, other }: Unmanaged): GroupObservation {
+function groupOf({ self, known, standing: knownRole, last, other }: UnmanagedMember): GroupObservation {
   const latest = other ?? last
   const group: GroupObservation = {
     groupId: GROUP_ID,
     rule: 'primary',
     members: NOT_REPORTED,
-    log: logWith({}),
+    log: buildLogObservation({}),
     peers: [],
-    ...(latest && { failover: failoverOf(latest) }),
+    ...(latest && { failover: failoverModeOf(latest) }),
     role: NOT_REPORTED,
     leaderId: unknown('unreachable'),
-    fence: typeof standing?.timeline === 'bigint' ? { kind: 'pg-timeline', value: standing.timeline } : NOT_REPORTED,
+    fence: typeof knownRole?.timeline === 'bigint' ? { kind: 'pg-timeline', value: knownRole.timeline } : NOT_REPORTED,
   }
-  if (standing === null || standing.role === 'standby') {
-    const bar = latest?.own.pause ? PAUSED : ({ reason: 'unhealthy', setting: 'Patroni' } as const)
+  if (knownRole === null || knownRole.role === 'standby') {
+    const blocker = latest?.own.pause ? PAUSE_BLOCKER : ({ reason: 'unhealthy', setting: 'Patroni' } as const)
     return {
       ...group,
-      ...(standing && { role: 'standby', leaderId: NOT_REPORTED }),
-      ineligible: [{ memberId: self.id, ...bar }],
+      ...(knownRole && { role: 'standby', leaderId: NOT_REPORTED }),
+      ineligible: [{ memberId: self.id, ...blocker }],
     }
   }
-  const leading = {
+  const primaryGroup = {
     ...group,
     role: 'primary',
     leaderId: self.id,
     peers: known.filter(({ id }) => id !== self.id).map(assumedPeer),
   } as const
-  if (standing.role === 'standby-leader') return { ...leading, writesRefused: STANDBY_CLUSTER }
+  if (knownRole.role === 'standby-leader') return { ...primaryGroup, writesRefused: STANDBY_CLUSTER }
   if (latest?.settings?.postgresql.parameters.default_transaction_read_only)
-    return { ...leading, writesRefused: 'patroni.read-only' }
-  return { ...leading, ...(latest && commitsWait(latest) && { writesInDoubt: 'patroni.confirmation-unknown' }) }
+    return { ...primaryGroup, writesRefused: 'patroni.read-only' }
+  return { ...primaryGroup, ...(latest && commitsWait(latest) && { writesInDoubt: 'patroni.confirmation-unknown' }) }
 }
 
-export function unmanagedAnswer(member: Unmanaged): Answer {
-  const { self, standing, last, other } = member
-  const [group, cluster, clientAddress] = [groupOf(member), other && currentCluster(other), databaseAt(self)]
-  const holder = cluster && holderIn(cluster)
+export function buildUnmanagedResponse(member: UnmanagedMember): MemberResponse {
+  const { self, standing: knownRole, last, other } = member
+  const [group, cluster, clientAddress] = [groupOf(member), other && currentCluster(other), storedDatabaseAddress(self)]
+  const lockHolder = cluster && lockHolderOf(cluster)
   // A paused Patroni promotes nobody when the lock expires.
   const isUnguarded =
-    standing?.role === 'primary' &&
+    knownRole?.role === 'primary' &&
     cluster !== null &&
-    holder?.name !== self.name &&
-    (holder !== undefined || other?.own.pause !== true)
+    lockHolder?.name !== self.name &&
+    (lockHolder !== undefined || other?.own.pause !== true)
   const verdict = group.writesRefused ?? group.writesInDoubt
   const readings: Reading[] = [
     isUnguarded
@@ -120,7 +123,7 @@ export function unmanagedAnswer(member: Unmanaged): Answer {
     clusterId: own ? clusterIdOf(own) : null,
     memberId: self.id,
     members: null,
-    said: saidWith({
+    said: buildObservation({
       rttMs: NOT_REPORTED,
       version: last?.own.patroni.version ?? NOT_REPORTED,
       groups: [group],

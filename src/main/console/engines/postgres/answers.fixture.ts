@@ -1,6 +1,6 @@
 /**
- * Answers of PostgreSQL 15 to `STATUS`, recorded from a primary p1 with two standbys; layouts and slots also from 18.
- * Each is given as what differs from the one before.
+ * Responses of PostgreSQL 15 to `STATUS`, recorded from a primary p1 with two standbys; layouts and slots also from 18.
+ * Each is written as its difference from the previous one.
  */
 const CONNINFO = 'user=postgres  channel_binding=prefer host=127.0.0.1 port=9769 sslmode=prefer'
 
@@ -143,7 +143,7 @@ export const P2_PROMOTED = {
   receiver: null,
   primary: { ...P1.primary, timeline: '00000002', written: '0/900890', flushed: '0/900890', promotedAt: '0/900860' },
 }
-/** The old primary wrote on, and was made a standby of p2 without being rewound. */
+/** The old primary continued to write, and was made a standby of p2 without pg_rewind. */
 export const P1_DIVERGED = {
   ...P1,
   startedAt: '1798225621996660',

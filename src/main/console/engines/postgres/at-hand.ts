@@ -1,33 +1,33 @@
-import type { AtHand } from '../at-hand'
-import { groupsIn, partOf, pieceAt, type Piece, type Setting } from '../pasted'
+import type { EngineDiscovery } from '../at-hand'
+import { matchGroups, sliceSource, sourceTextAt, type SourceText, type ParsedSetting } from '../pasted'
 
-/** `keyword = value` of libpq; the value may stand in single quotes, with a backslash before a quote. */
+/** libpq's `keyword = value`. The value may be in single quotes, with quotes escaped by a backslash. */
 const PAIR = String.raw`(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|([^\s']\S*))`
 const CONNECTION_STRING = new RegExp(String.raw`^\s*(?:${PAIR}(?:\s+|$))+$`)
-/** Of another file that has a host and a port, these would be missing. */
-const OWN_KEYWORDS = /^(host|hostaddr|dbname|sslmode)$/
+/** Keywords that distinguish libpq settings from other files that have a host and a port. */
+const LIBPQ_KEYWORDS = /^(host|hostaddr|dbname|sslmode)$/
 
-const pairsIn = (piece: Piece): Setting[] =>
-  groupsIn(piece, new RegExp(PAIR)).flatMap(([keyword, quoted, bare]): Setting[] => {
+const parseKeywordValues = (piece: SourceText): ParsedSetting[] =>
+  matchGroups(piece, new RegExp(PAIR)).flatMap(([keyword, quoted, bare]): ParsedSetting[] => {
     const value = quoted?.text === '' ? bare : quoted
     return keyword && value ? [[keyword.text, { ...value, text: value.text.replace(/\\(.)/g, '$1') }]] : []
   })
 
-/** The first entry of a pg_service.conf. Values reach to the end of their line, and have no quotes. */
-function serviceIn(text: string): Setting[] | null {
+/** Parses the first entry of a pg_service.conf. Values extend to the end of the line, and are not quoted. */
+function parseServiceFile(text: string): ParsedSetting[] | null {
   const [first, second] = text.matchAll(/^[ \t]*\[([^\]\n]+)\][ \t]*\r?$/gm)
   if (first === undefined) return null
-  const entry = partOf(pieceAt(text), first.index, second?.index)
-  const settings = groupsIn(entry, /^[ \t]*(\w+)[ \t]*=[ \t]*(.*\S)/m).flatMap(([keyword, value]): Setting[] =>
+  const entry = sliceSource(sourceTextAt(text), first.index, second?.index)
+  const settings = matchGroups(entry, /^[ \t]*(\w+)[ \t]*=[ \t]*(.*\S)/m).flatMap(([keyword, value]): ParsedSetting[] =>
     keyword && value ? [[keyword.text, value]] : [],
   )
-  const others = groupsIn(pieceAt(text), /^[ \t]*password[ \t]*=[ \t]*(.*\S)/m)
+  const others = matchGroups(sourceTextAt(text), /^[ \t]*password[ \t]*=[ \t]*(.*\S)/m)
     .flat()
-    .map((value): Setting => ['secret', value])
-  return [['name', pieceAt(first[1] ?? '')], ...settings, ...others]
+    .map((value): ParsedSetting => ['secret', value])
+  return [['name', sourceTextAt(first[1] ?? '')], ...settings, ...others]
 }
 
-export const AT_HAND: AtHand = {
+export const DISCOVERY: EngineDiscovery = {
   traces: {
     programs: ['postgres', 'postmaster'],
     files: [
@@ -71,13 +71,14 @@ export const AT_HAND: AtHand = {
     },
   },
   readFile: (text) => {
-    const settings = serviceIn(text) ?? (CONNECTION_STRING.test(text) ? pairsIn(pieceAt(text)) : null)
-    return settings?.some(([keyword]) => OWN_KEYWORDS.test(keyword)) === true ? settings : null
+    const settings =
+      parseServiceFile(text) ?? (CONNECTION_STRING.test(text) ? parseKeywordValues(sourceTextAt(text)) : null)
+    return settings?.some(([keyword]) => LIBPQ_KEYWORDS.test(keyword)) === true ? settings : null
   },
-  // The name of a database may be a whole address or connection string.
-  unfold: ([name, value]) => {
+  // `dbname` may be a whole URI or connection string.
+  expandSetting: ([name, value]) => {
     if (name === 'dbname' && value.text.includes('://')) return [['address', value]]
-    return (name === 'dbname' && value.text.includes('=') ? pairsIn(value) : [[name, value] as const]).map(
+    return (name === 'dbname' && value.text.includes('=') ? parseKeywordValues(value) : [[name, value] as const]).map(
       ([keyword, each]) => [keyword === 'hostaddr' ? 'host' : keyword, each],
     )
   },

@@ -1,40 +1,43 @@
 /**
- * Where further members listen. The password goes only to addresses that a standby names for its upstream. A primary
- * sees the host of a standby and not its port, so such addresses are guesses: they are listed for the user, and never
+ * Finds where other members may listen. The password is sent only to addresses that a standby names as its upstream. A
+ * primary sees a standby's host but not its port, so such addresses are guesses: they are listed for the user and never
  * contacted. Pure.
  */
 import type { Reading } from '../../../../core/observation'
-import { endpointAt, memberAt } from '../membership'
+import { joinHostPort, findMemberByAddress } from '../membership'
 import { splitEndpoint } from '../transport'
 import { POSTGRES } from './description'
-import { isForwarded, isOwnHost, seenFrom, type Heard } from './identity'
-import type { Sender } from './questions'
+import { isForwarded, isLocalHost, resolveReportedEndpoint, type PollResult } from './identity'
+import type { WalSender } from './questions'
 
 const CANDIDATES_MAX = 16
 
-/** Of `upstreams`, those that the standby really names. Its loopback may not be the host behind a forwarded port. */
-export const namedAmong = (heard: Heard, upstreams: readonly string[]): string[] =>
-  upstreams.filter((each) => !isForwarded(heard) || splitEndpoint(each).host !== splitEndpoint(heard.endpoint).host)
+/**
+ * Returns the `upstreams` that the standby really names. Behind a forwarded port, its loopback may not be the host that
+ * Quorate connects to.
+ */
+export const trustedUpstreams = (poll: PollResult, upstreams: readonly string[]): string[] =>
+  upstreams.filter((each) => !isForwarded(poll) || splitEndpoint(each).host !== splitEndpoint(poll.endpoint).host)
 
-export const isOnSameHost = ({ status }: Heard, { address }: Sender): boolean =>
-  isOwnHost(address) || address === status.address
+export const isOnSameHost = ({ status }: PollResult, { address }: WalSender): boolean =>
+  isLocalHost(address) || address === status.address
 
 /**
- * `strangers` serve standbys that are no known members. `neighbours` are the ports of other servers on this server's
- * machine.
+ * `unknownSenders` serve standbys that are not known members. `localPorts` are the ports of other servers on this
+ * server's machine.
  */
 export function candidateReadings(
-  heard: Heard,
-  strangers: readonly Sender[],
-  neighbours: readonly number[],
+  poll: PollResult,
+  unknownSenders: readonly WalSender[],
+  localPorts: readonly number[],
 ): Reading[] {
-  const isNew = (endpoint: string): boolean => memberAt(heard.known, endpoint) === undefined
-  const found = neighbours.map((port) => endpointAt(splitEndpoint(heard.endpoint).host, port)).filter(isNew)
-  const guessed = strangers.flatMap((sender) => {
-    const likely = isOnSameHost(heard, sender)
+  const isNew = (endpoint: string): boolean => findMemberByAddress(poll.known, endpoint) === undefined
+  const found = localPorts.map((port) => joinHostPort(splitEndpoint(poll.endpoint).host, port)).filter(isNew)
+  const guessed = unknownSenders.flatMap((sender) => {
+    const likely = isOnSameHost(poll, sender)
       ? found
-      : [heard.status.port, POSTGRES.defaultPort].map((port) => seenFrom(heard, sender.address, port))
-    return likely.some(isNew) ? likely.filter(isNew) : [seenFrom(heard, sender.address, '?')]
+      : [poll.status.port, POSTGRES.defaultPort].map((port) => resolveReportedEndpoint(poll, sender.address, port))
+    return likely.some(isNew) ? likely.filter(isNew) : [resolveReportedEndpoint(poll, sender.address, '?')]
   })
   const candidates = [...new Set([...guessed, ...found])].slice(0, CANDIDATES_MAX)
   return candidates.length === 0 ? [] : [{ rule: 'postgres.unlisted', detail: candidates.join(', ') }]

@@ -1,37 +1,37 @@
-/** One connection of the library `pg` over the line, and words for what a server refuses. */
+/** One `pg` connection over the member connection, and the messages for server errors. */
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import pg from 'pg'
 import { addressOf } from '../../../../contract/engines'
-import type { Line } from '../line'
+import type { MemberConnection } from '../line'
 import {
-  badAnswer,
-  noRights,
-  plainToTls,
-  tlsToPlain,
-  trouble,
-  TroubleError,
-  wrongPassword,
-  type Trouble,
+  badResponseError,
+  missingPrivilegeError,
+  tlsRequiredError,
+  tlsNotSupportedError,
+  connectionError,
+  DriverError,
+  authFailedError,
+  type ConnectionError,
 } from '../trouble'
-import { ASK_FOR_TLS, POSTGRES, USUAL } from './description'
+import { SSL_REQUEST, POSTGRES, DEFAULTS } from './description'
 
 const MESSAGE_CHARACTERS_MAX = 200
-/** For the login, or for one question. A few bytes of a message can make `pg` copy all that it has received. */
+/** Limit per login or query. A few bytes of a message can make `pg` copy everything that it has received. */
 const MESSAGES_MAX = 100
 
 /**
- * A standing socket in the shape that `pg` dials. `pg` throws inside its listeners at bytes that make no sense: here
- * that ends only the connection.
+ * Wraps a connected socket in the interface that `pg` expects to dial. `pg` throws inside its listeners on malformed
+ * bytes; here that closes only the connection.
  */
-class Dialled extends Duplex {
+class ConnectedStream extends Duplex {
   readonly #socket: Socket
 
   constructor(socket: Socket) {
     super()
     this.#socket = socket
     socket
-      .on('data', (part) => this.destroyed || this.push(part))
+      .on('data', (chunk) => this.destroyed || this.push(chunk))
       .on('error', (error) => this.destroy(error))
       .on('close', () => this.destroy())
     this.on('error', () => undefined)
@@ -58,13 +58,13 @@ class Dialled extends Duplex {
     this.#socket.resume()
   }
 
-  override _write(part: Buffer, _encoding: string, done: () => void): void {
-    this.#socket.write(part)
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    this.#socket.write(chunk)
     done()
   }
 }
 
-const next = <Value>(socket: Socket, event: 'data' | 'secureConnect'): Promise<Value> =>
+const waitForEvent = <Value>(socket: Socket, event: 'data' | 'secureConnect'): Promise<Value> =>
   new Promise((resolve, reject) => {
     socket
       .once(event, resolve)
@@ -74,32 +74,32 @@ const next = <Value>(socket: Socket, event: 'data' | 'secureConnect'): Promise<V
       })
   })
 
-async function socketOn(line: Line): Promise<Socket> {
-  const plain = line.plain()
-  if (line.tlsOptions === null) return plain
-  plain.write(ASK_FOR_TLS, 'latin1')
-  // Bytes behind the letter would pass for the server's, although TLS does not cover them (CVE-2021-23222).
-  const answer = (await next<Buffer>(plain, 'data')).toString('latin1')
-  if (answer !== 'S')
-    throw new TroubleError(
-      answer === 'N'
-        ? tlsToPlain(line.endpoint, POSTGRES)
-        : badAnswer(line.endpoint, POSTGRES, 'it neither accepts nor declines TLS'),
+async function openSocket(transport: MemberConnection): Promise<Socket> {
+  const plain = transport.openPlainSocket()
+  if (transport.tlsOptions === null) return plain
+  plain.write(SSL_REQUEST, 'latin1')
+  // Bytes after the letter would be accepted as the server's although TLS does not protect them (CVE-2021-23222).
+  const response = (await waitForEvent<Buffer>(plain, 'data')).toString('latin1')
+  if (response !== 'S')
+    throw new DriverError(
+      response === 'N'
+        ? tlsNotSupportedError(transport.endpoint, POSTGRES)
+        : badResponseError(transport.endpoint, POSTGRES, 'it neither accepts nor declines TLS'),
     )
-  const secure = line.secure(plain)
-  await next(secure, 'secureConnect')
+  const secure = transport.upgradeToTls(plain)
+  await waitForEvent(secure, 'secureConnect')
   return secure
 }
 
-const userOf = ({ access }: Line): string => access.auth?.user ?? USUAL.user
-const databaseOf = ({ access }: Line): string => access.options?.['database'] || USUAL.database
+const userOf = ({ access }: MemberConnection): string => access.auth?.user ?? DEFAULTS.user
+const databaseOf = ({ access }: MemberConnection): string => access.options?.['database'] || DEFAULTS.database
 const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : pg.escapeIdentifier(name))
 
-export const lacksMonitor = (line: Line): Trouble =>
-  noRights(line.endpoint, 'the role pg_monitor', `GRANT pg_monitor TO ${quoted(userOf(line))};`)
+export const missingPgMonitorError = (transport: MemberConnection): ConnectionError =>
+  missingPrivilegeError(transport.endpoint, 'the role pg_monitor', `GRANT pg_monitor TO ${quoted(userOf(transport))};`)
 
-const wantsCleartext = ({ endpoint }: Line): Trouble =>
-  trouble(
+const cleartextPasswordError = ({ endpoint }: MemberConnection): ConnectionError =>
+  connectionError(
     'auth-failed',
     'auth-failed',
     'auth',
@@ -107,46 +107,47 @@ const wantsCleartext = ({ endpoint }: Line): Trouble =>
     `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`,
   )
 
-export interface Connection {
-  /** The process ID that was announced at login. A pooler makes one up. */
+export interface PgConnection {
+  /** The backend process ID announced at login. A pooler sends a fake one. */
   readonly pid: unknown
-  /** The rows of the last statement, each a list of its values. */
+  /** Returns the rows of the last statement, each as an array of values. */
   query(text: string): Promise<readonly unknown[] | undefined>
   close(): void
 }
 
 /**
- * `pg` fills each setting that is left out or empty from PG* variables, and a missing password from ~/.pgpass. So all
- * are given.
+ * `pg` fills each omitted or empty setting from PG* variables, and a missing password from ~/.pgpass, so all are set
+ * explicitly.
  */
-export async function connectOn(line: Line): Promise<Connection> {
-  const { auth, tls, options } = line.access
-  const stream = new Dialled(await socketOn(line))
+export async function openPgConnection(transport: MemberConnection): Promise<PgConnection> {
+  const { auth, tls, options } = transport.access
+  const stream = new ConnectedStream(await openSocket(transport))
   const settings = {
     stream: () => stream,
     host: 'line',
-    port: line.port,
+    port: transport.port,
     ssl: false,
     sslnegotiation: 'postgres',
     client_encoding: 'utf8',
     connectionTimeoutMillis: 0,
-    user: userOf(line),
-    database: databaseOf(line),
-    password: () => auth?.password || Promise.reject(new TroubleError(wrongPassword(line.endpoint, null))),
+    user: userOf(transport),
+    database: databaseOf(transport),
+    password: () => auth?.password || Promise.reject(new DriverError(authFailedError(transport.endpoint, null))),
   } as const
   const client = new pg.Client(settings).on('error', () => undefined)
-  // Poolers refuse most other startup parameters, and `pg` would add those of PGOPTIONS and PGREPLICATION.
+  // Poolers reject most other startup parameters, and `pg` would add those of PGOPTIONS and PGREPLICATION.
   const startup = { user: settings.user, database: settings.database, application_name: 'quorate' }
   Object.assign(client, { getStartupConf: () => startup })
-  // Addresses that members hint at are tried too, and anybody may listen there.
+  // Addresses that members report are tried too, and anyone may be listening there.
   if ((tls === null || tls.verify === 'none') && options?.['cleartext'] !== 'allow') {
     client.connection.on('authenticationCleartextPassword', () => {
-      throw new TroubleError(wantsCleartext(line))
+      throw new DriverError(cleartextPasswordError(transport))
     })
   }
   let [messages, challenges] = [0, 0]
   client.connection.on('message', ({ name }: { readonly name: string }) => {
-    // Each challenge takes up to 100,000 rounds of hashing, in the threads that also read files and look up names.
+    // Each challenge takes up to 100,000 hash iterations, in the thread pool that also serves file reads and DNS
+    // lookups.
     if (name === 'authenticationSASLContinue' && (challenges += 1) > 1) throw new Error('it repeats its challenge')
     if ((messages += 1) > MESSAGES_MAX) throw new Error('it sends too many messages')
   })
@@ -163,132 +164,140 @@ export async function connectOn(line: Line): Promise<Connection> {
   }
 }
 
-function notAdmitted(line: Line, said: string): Trouble {
-  const { endpoint, access } = line
-  if (/certificate/i.test(said))
-    return trouble(
+function authorizationError(transport: MemberConnection, serverMessage: string): ConnectionError {
+  const { endpoint, access } = transport
+  if (/certificate/i.test(serverMessage))
+    return connectionError(
       'certificate-rejected',
       'auth-failed',
       'auth',
-      `${endpoint} says: ${said}.`,
+      `${endpoint} says: ${serverMessage}.`,
       'Give a client certificate that was issued to this user.',
     )
-  if (!said.includes('pg_hba.conf')) return wrongPassword(endpoint, access.auth)
-  const entry = `host ${quoted(databaseOf(line))} ${quoted(userOf(line))} ADDRESS/32 scram-sha-256`
-  // The server gives the same answer whether it wants TLS or has no line for this user at all.
+  if (!serverMessage.includes('pg_hba.conf')) return authFailedError(endpoint, access.auth)
+  const entry = `host ${quoted(databaseOf(transport))} ${quoted(userOf(transport))} ADDRESS/32 scram-sha-256`
+  // The server returns the same error whether it requires TLS or has no pg_hba.conf entry for this user at all.
   return access.tls === null
     ? {
-        ...plainToTls(endpoint, POSTGRES),
-        message: `${endpoint} expects TLS, or does not admit this user: ${said}.`,
+        ...tlsRequiredError(endpoint, POSTGRES),
+        message: `${endpoint} expects TLS, or does not admit this user: ${serverMessage}.`,
         hint: `Attach it as ${addressOf(POSTGRES, endpoint, true)}, or add to pg_hba.conf: ${entry}`,
       }
-    : trouble(
+    : connectionError(
         'no-rights',
         'auth-failed',
         'auth',
-        `${endpoint} does not admit this user: ${said}.`,
+        `${endpoint} does not admit this user: ${serverMessage}.`,
         `Add to pg_hba.conf: ${entry}`,
       )
 }
 
-const noDatabase = (line: Line): Trouble =>
-  trouble(
+const unknownDatabaseError = (transport: MemberConnection): ConnectionError =>
+  connectionError(
     'auth-failed',
     'auth-failed',
     'auth',
-    `${line.endpoint} has no database ${databaseOf(line)}.`,
-    `Name any database that exists: ${addressOf(POSTGRES, `${line.endpoint}/NAME`, false)}`,
+    `${transport.endpoint} has no database ${databaseOf(transport)}.`,
+    `Name any database that exists: ${addressOf(POSTGRES, `${transport.endpoint}/NAME`, false)}`,
   )
 
 /**
- * A pooler's failure is no evidence on the server behind it. As with a timeout, the other members decide whether that
- * is down.
+ * A pooler's failure is no evidence about the server behind it. As with a timeout, the other members decide whether
+ * that server is down.
  */
-export const poolerFailed = (endpoint: string, said: string): Trouble =>
-  trouble(
+export const poolerError = (endpoint: string, serverMessage: string): ConnectionError =>
+  connectionError(
     'unreachable',
     'timeout',
     'status',
-    `The server behind the pooler at ${endpoint} cannot be reached: ${said}.`,
+    `The server behind the pooler at ${endpoint} cannot be reached: ${serverMessage}.`,
     'Check the pooler and its log, or give the port of the server itself.',
   )
 
 /** PgBouncer gives all its errors the code of a protocol violation. */
-function fromPooler(line: Line, said: string): Trouble {
-  if (/authentication failed|no such user/.test(said)) return wrongPassword(line.endpoint, line.access.auth)
-  if (said.includes('no such database')) return noDatabase(line)
-  if (said.includes('SSL required')) return plainToTls(line.endpoint, POSTGRES)
-  if (said.includes('no more connections')) return noConnection(line.endpoint, said, 'max_client_conn')
-  const isServerAway = /cannot connect|server login|server conn crashed|_timeout|is disabled/.test(said)
-  return isServerAway ? poolerFailed(line.endpoint, said) : badAnswer(line.endpoint, POSTGRES, said)
+function classifyPoolerError(transport: MemberConnection, serverMessage: string): ConnectionError {
+  if (/authentication failed|no such user/.test(serverMessage))
+    return authFailedError(transport.endpoint, transport.access.auth)
+  if (serverMessage.includes('no such database')) return unknownDatabaseError(transport)
+  if (serverMessage.includes('SSL required')) return tlsRequiredError(transport.endpoint, POSTGRES)
+  if (serverMessage.includes('no more connections'))
+    return tooManyConnectionsError(transport.endpoint, serverMessage, 'max_client_conn')
+  const isServerUnreachable = /cannot connect|server login|server conn crashed|_timeout|is disabled/.test(serverMessage)
+  return isServerUnreachable
+    ? poolerError(transport.endpoint, serverMessage)
+    : badResponseError(transport.endpoint, POSTGRES, serverMessage)
 }
 
-const noConnection = (endpoint: string, said: string, setting: string): Trouble =>
-  trouble(
+const tooManyConnectionsError = (endpoint: string, serverMessage: string, setting: string): ConnectionError =>
+  connectionError(
     'unreachable',
     'unknown',
     'status',
-    `${endpoint} has no connection to spare: ${said}.`,
+    `${endpoint} has no connection to spare: ${serverMessage}.`,
     `End idle sessions, or raise ${setting}.`,
   )
 
-/** It is starting up, recovering from a crash, or shutting down. */
-export const takesNoConnections = (error: unknown): error is Error =>
+/** True if the server is starting up, recovering from a crash, or shutting down. */
+export const isCannotConnectNow = (error: unknown): error is Error =>
   error instanceof pg.DatabaseError && error.code === '57P03'
 
-/** The server's own text of an error, bounded and without the password. */
-export function messageOf({ access: { auth } }: Line, { message }: Error): string {
+/** Returns the server's error message, truncated and without the password. */
+export function redactedMessage({ access: { auth } }: MemberConnection, { message }: Error): string {
   return (auth?.password ? String(message).replaceAll(auth.password, '…') : String(message)).slice(
     0,
     MESSAGE_CHARACTERS_MAX,
   )
 }
 
-/** By the codes of "Appendix A. PostgreSQL Error Codes". Null if the error is not the server's word. */
-export function refusalOf(line: Line, error: unknown): Trouble | null {
+/** Classifies an error by "Appendix A. PostgreSQL Error Codes". Null if the error did not come from the server. */
+export function classifyServerError(transport: MemberConnection, error: unknown): ConnectionError | null {
   if (!(error instanceof pg.DatabaseError)) return null
   const {
     endpoint,
     access: { auth },
-  } = line
-  const said = messageOf(line, error)
+  } = transport
+  const serverMessage = redactedMessage(transport, error)
   switch (error.code ?? '') {
     case '28P01':
-      return wrongPassword(endpoint, auth)
+      return authFailedError(endpoint, auth)
     case '28000':
-      return notAdmitted(line, said)
+      return authorizationError(transport, serverMessage)
     case '42501':
       return error.routine === 'CheckMyDatabase'
-        ? noRights(
+        ? missingPrivilegeError(
             endpoint,
             'the right CONNECT',
-            `GRANT CONNECT ON DATABASE ${quoted(databaseOf(line))} TO ${quoted(userOf(line))};`,
+            `GRANT CONNECT ON DATABASE ${quoted(databaseOf(transport))} TO ${quoted(userOf(transport))};`,
           )
-        : lacksMonitor(line)
+        : missingPgMonitorError(transport)
     case '3D000':
-      return noDatabase(line)
+      return unknownDatabaseError(transport)
     case '08P01':
-      return fromPooler(line, said)
+      return classifyPoolerError(transport, serverMessage)
     case '57P01':
     case '57P03':
       return error.detail === 'Hot standby mode is disabled.'
-        ? trouble(
+        ? connectionError(
             'unreachable',
             'unknown',
             'status',
             `${endpoint} is a standby that takes no connections.`,
             'Set hot_standby = on to observe it.',
           )
-        : trouble(
+        : connectionError(
             'unreachable',
             'refused',
             'status',
-            `${endpoint} takes no connections now: ${said}.`,
+            `${endpoint} takes no connections now: ${serverMessage}.`,
             'Wait until it has started, and read its log.',
           )
     case '53300':
-      return noConnection(endpoint, said, /for (role|database)/.test(said) ? 'the CONNECTION LIMIT' : 'max_connections')
+      return tooManyConnectionsError(
+        endpoint,
+        serverMessage,
+        /for (role|database)/.test(serverMessage) ? 'the CONNECTION LIMIT' : 'max_connections',
+      )
     default:
-      return badAnswer(endpoint, POSTGRES, said)
+      return badResponseError(endpoint, POSTGRES, serverMessage)
   }
 }

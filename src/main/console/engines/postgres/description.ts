@@ -1,19 +1,19 @@
-import type { Expected } from '../engine'
+import type { EngineSpec } from '../engine'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
-/** The SSLRequest message. A server answers it with one letter, before any authentication. */
-export const ASK_FOR_TLS = '\x00\x00\x00\x08\x04\xd2\x16\x2f'
-export const USUAL = { user: 'postgres', database: 'postgres' } as const
+/** The server responds to SSLRequest with one letter, before any authentication. */
+export const SSL_REQUEST = '\x00\x00\x00\x08\x04\xd2\x16\x2f'
+export const DEFAULTS = { user: 'postgres', database: 'postgres' } as const
 export const CANARY_TABLE = 'public.quorate_canary'
 
-export const POSTGRES: Expected = {
+export const POSTGRES: EngineSpec = {
   id: 'postgres',
   name: 'PostgreSQL',
   defaultPort: 5432,
   otherSchemes: ['postgresql'],
-  defaultUser: USUAL.user,
-  // `prefer` never falls back to plain text here: whoever stands in the way could force that.
+  defaultUser: DEFAULTS.user,
+  // `prefer` never falls back to plain text here: a man in the middle could force that.
   tls: {
     parameter: 'sslmode',
     values: { disable: null, allow: null, prefer: 'none', require: 'none', 'verify-ca': 'ca', 'verify-full': 'full' },
@@ -21,14 +21,14 @@ export const POSTGRES: Expected = {
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   synonyms: { dbname: 'database', sslrootcert: 'ca', sslcert: 'certificate', sslkey: 'key' },
   options: [
-    { name: 'database', label: { en: 'Database', 'zh-CN': '数据库' }, usual: USUAL.database, isPath: true },
+    { name: 'database', label: { en: 'Database', 'zh-CN': '数据库' }, usual: DEFAULTS.database, isPath: true },
     {
       name: 'cleartext',
       label: { en: 'Password in clear text (refuse or allow)', 'zh-CN': '明文密码（refuse 或 allow）' },
       usual: 'refuse',
     },
   ],
-  greeting: { send: ASK_FOR_TLS, pattern: /^[SN]$/ },
+  greeting: { send: SSL_REQUEST, pattern: /^[SN]$/ },
   startsPlain: true,
   forgetsMembers: true,
   rules: RULES,
@@ -43,5 +43,5 @@ export const POSTGRES: Expected = {
     'quorum-at-risk',
     'clock-offset',
   ],
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

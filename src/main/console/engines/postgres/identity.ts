@@ -1,38 +1,38 @@
 /**
- * Who is who. Servers of one cluster have no ids and are often copies of each other, and a primary knows a standby only
- * by what its connection shows. So each server leaves notes with its entry in the list of members, and the others are
- * matched against those. Pure.
+ * Identifies members. The servers of a cluster have no IDs and are often copies of each other, and a primary knows a
+ * standby only by its connection attributes. Each server therefore stores notes in its member list entry, and the
+ * others are matched against those. Pure.
  */
 import { createHash } from 'node:crypto'
-import { endpointAt, memberAt, type KnownMember } from '../membership'
+import { joinHostPort, findMemberByAddress, type KnownMember } from '../membership'
 import { splitEndpoint } from '../transport'
 import { POSTGRES } from './description'
-import { servesStandby, type Sender, type Status } from './questions'
+import { servesStandby, type WalSender, type Status } from './questions'
 
-/** A standby's receiver connects within this time of its start. */
+/** A standby's WAL receiver connects within this time of its start. */
 const CONNECTS_WITHIN_MS = 10_000
-/** Receivers that start within this time of each other are taken to connect in the order of their starts. */
-const TOGETHER_MS = 100
-/** How long a server is remembered to have had synchronous standbys. */
-const SYNC_REMEMBERED_MS = 24 * 3_600_000
-const NAMELESS = 'walreceiver'
+/** WAL receivers that start within this time of each other are assumed to connect in the order of their starts. */
+const SIMULTANEOUS_START_MS = 100
+/** How long the fact that a server had synchronous standbys is retained. */
+const SYNC_NAMES_RETENTION_MS = 24 * 3_600_000
+const DEFAULT_APPLICATION_NAME = 'walreceiver'
 
 /** A note that does not apply is ''. */
 type Notes = Readonly<
   Record<
-    | 'run' // tells this run of the server from all others, under whatever address it is reached
+    | 'run' // identifies this run of the server, regardless of the address at which it is reached
     | 'clusterName'
-    | 'application' // what it calls itself, and what it tells its primary
+    | 'application' // its cluster_name, and the application_name that it sends to its primary
     | 'slot'
     | 'upstream'
     | 'receivesSinceMs' // of the stream that it receives
-    | 'feeds' // streams that it sends to members which call it by an unknown address
+    | 'feeds' // streams that it sends to members which connect to it by an unknown address
     | 'statusIntervalMs'
-    | 'replay' // how often it replies when idle; 'paused' or 'delayed'
+    | 'replay' // its wal_receiver_status_interval; 'paused' or 'delayed'
     | 'standbyTimeline'
-    | 'pooler' // the timeline that it last followed in this run; 'yes' if it answers through a pooler
+    | 'pooler' // the timeline that it last followed in this run; 'yes' if it is reached through a pooler
     | 'syncNames'
-    | 'syncEndedAtMs', // its last synchronous_standby_names that was not empty
+    | 'syncEndedAtMs', // its last non-empty synchronous_standby_names
     string
   >
 >
@@ -41,8 +41,8 @@ type Notes = Readonly<
 export const noteOf = (member: KnownMember | undefined, name: keyof Notes | 'managedAs'): string =>
   member?.notes?.[name] ?? ''
 
-/** One answer, and where it was heard. */
-export interface Heard {
+/** One status response, and the endpoint that returned it. */
+export interface PollResult {
   readonly endpoint: string
   readonly status: Status
   readonly known: readonly KnownMember[]
@@ -52,15 +52,16 @@ export interface Heard {
 export const digest = (...parts: readonly unknown[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16)
 
-/** Loopback, or a UNIX socket: the machine of whoever says it. */
-export const isOwnHost = (host: string | null): boolean =>
+/** True for loopback or a UNIX socket, which mean the machine of the reporting server. */
+export const isLocalHost = (host: string | null): boolean =>
   host === null || /^(127\.[\d.]+|::1|localhost|[/@].*|)$/i.test(host)
 
-/** Packages give every server the same name, such as 15/main. */
-const isTelling = (name: string): boolean => name !== '' && name !== NAMELESS && !/^[\d.]+\/main$/.test(name)
+/** False for default names. Packages give every server the same name, such as 15/main. */
+const isDistinctiveName = (name: string): boolean =>
+  name !== '' && name !== DEFAULT_APPLICATION_NAME && !/^[\d.]+\/main$/.test(name)
 
-/** The values of a connection string, in either notation. */
-function settingsOf(conninfo: string): ReadonlyMap<string, string> {
+/** Parses a connection string in keyword/value or URI format. */
+function parseConninfo(conninfo: string): ReadonlyMap<string, string> {
   const [, hosts, query] = /^postgres(?:ql)?:\/\/([^/?]*)[^?]*(.*)$/s.exec(conninfo) ?? []
   if (hosts === undefined) {
     return new Map(
@@ -70,100 +71,104 @@ function settingsOf(conninfo: string): ReadonlyMap<string, string> {
       ]),
     )
   }
-  const places = hosts.split(',').map((each) => (/:\d+$/.test(each) ? splitEndpoint(each) : { host: each, port: '' }))
+  const addresses = hosts
+    .split(',')
+    .map((each) => (/:\d+$/.test(each) ? splitEndpoint(each) : { host: each, port: '' }))
   return new Map([
-    ['host', places.map(({ host }) => host).join()],
-    ['port', places.map(({ port }) => port).join()],
+    ['host', addresses.map(({ host }) => host).join()],
+    ['port', addresses.map(({ port }) => port).join()],
     ...new URLSearchParams(query),
   ])
 }
 
-/** Where Quorate finds what the server calls `host`. */
-export const seenFrom = ({ endpoint }: Heard, host: string | null, port: number | string): string =>
-  endpointAt(host === null || isOwnHost(host) ? splitEndpoint(endpoint).host : host, port)
+/** Returns the endpoint at which Quorate reaches what the server calls `host`. */
+export const resolveReportedEndpoint = ({ endpoint }: PollResult, host: string | null, port: number | string): string =>
+  joinHostPort(host === null || isLocalHost(host) ? splitEndpoint(endpoint).host : host, port)
 
-/** Where a standby gets its WAL now, or else where it is told to look for it. */
-export function upstreamsOf(heard: Heard): string[] {
-  const { receiver, standby, conninfo } = heard.status
-  if (receiver !== null) return [seenFrom(heard, receiver.host, receiver.port ?? POSTGRES.defaultPort)]
+/** Returns where a standby currently receives WAL from, or else the hosts in its primary_conninfo. */
+export function upstreamEndpoints(poll: PollResult): string[] {
+  const { receiver, standby, conninfo } = poll.status
+  if (receiver !== null) return [resolveReportedEndpoint(poll, receiver.host, receiver.port ?? POSTGRES.defaultPort)]
   if (standby === null || conninfo.trim() === '') return []
-  const settings = settingsOf(conninfo)
+  const settings = parseConninfo(conninfo)
   const ports = (settings.get('port') ?? '').split(',')
   return (settings.get('hostaddr') ?? settings.get('host') ?? '')
     .split(',')
-    .map((host, at) => seenFrom(heard, host, (ports[at] ?? ports[0]) || POSTGRES.defaultPort))
+    .map((host, at) => resolveReportedEndpoint(poll, host, (ports[at] ?? ports[0]) || POSTGRES.defaultPort))
 }
 
-/** Behind a forwarded port, the server's own loopback is not the host that Quorate dials. */
-export const isForwarded = ({ endpoint, status }: Heard): boolean => splitEndpoint(endpoint).port !== status.port
+/** Behind a forwarded port, the server's own loopback is not the host that Quorate connects to. */
+export const isForwarded = ({ endpoint, status }: PollResult): boolean => splitEndpoint(endpoint).port !== status.port
 
-const runOf = ({ systemId, startedAt, port }: Status): string => digest(systemId, startedAt, port)
+const runIdOf = ({ systemId, startedAt, port }: Status): string => digest(systemId, startedAt, port)
 
-/** A server that runs is known by its run, and after a restart by its address. */
-export function idOf({ endpoint, status, known }: Heard): string {
-  const run = runOf(status)
-  return (known.find((member) => noteOf(member, 'run') === run) ?? memberAt(known, endpoint))?.id ?? run
+/** A running server is identified by its run ID, and after a restart by its address. */
+export function memberIdOf({ endpoint, status, known }: PollResult): string {
+  const run = runIdOf(status)
+  return (known.find((member) => noteOf(member, 'run') === run) ?? findMemberByAddress(known, endpoint))?.id ?? run
 }
 
-const streamOf = (id: string, sinceMs: number | string | null): string => `${id}@${sinceMs ?? ''}`
+const streamKey = (id: string, sinceMs: number | string | null): string => `${id}@${sinceMs ?? ''}`
 
-/** The member that a standby streams from; undefined if that is no known member. */
-export function upstreamOf(heard: Heard, id: string): KnownMember | undefined {
-  const others = heard.known.filter((member) => member.id !== id)
+/** Returns the member that a standby streams from; undefined if that is not a known member. */
+export function upstreamMember(poll: PollResult, id: string): KnownMember | undefined {
+  const others = poll.known.filter((member) => member.id !== id)
   return (
     others.find((member) =>
       noteOf(member, 'feeds')
         .split(' ')
-        .includes(streamOf(id, heard.status.receiver?.sinceMs ?? null)),
-    ) ?? memberAt(others, upstreamsOf(heard)[0] ?? '')
+        .includes(streamKey(id, poll.status.receiver?.sinceMs ?? null)),
+    ) ?? findMemberByAddress(others, upstreamEndpoints(poll)[0] ?? '')
   )
 }
 
-type Evidence = (sender: Sender, member: KnownMember) => boolean
+type MatchCriterion = (sender: WalSender, member: KnownMember) => boolean
 
-/** What may show that a sender serves a member, the strongest first. */
-function evidenceIn(heard: Heard, id: string): readonly (readonly Evidence[])[] {
-  const name: Evidence = (sender, member) => sender.application === noteOf(member, 'application')
-  const slot: Evidence = (sender, member) =>
+/** Returns the sets of criteria that match a WAL sender to a member, strongest first. */
+function matchCriteria(poll: PollResult, id: string): readonly (readonly MatchCriterion[])[] {
+  const name: MatchCriterion = (sender, member) => sender.application === noteOf(member, 'application')
+  const slot: MatchCriterion = (sender, member) =>
     sender.state === 'startup' || (sender.slot ?? '') === noteOf(member, 'slot')
-  const host: Evidence = (sender, member) =>
+  const host: MatchCriterion = (sender, member) =>
     member.addresses.some(
-      (address) => memberAt([member], seenFrom(heard, sender.address, splitEndpoint(address).port)) !== undefined,
+      (address) =>
+        findMemberByAddress([member], resolveReportedEndpoint(poll, sender.address, splitEndpoint(address).port)) !==
+        undefined,
     )
-  const start: Evidence = (sender, member) => {
+  const start: MatchCriterion = (sender, member) => {
     const afterMs = sender.sinceMs - Number(noteOf(member, 'receivesSinceMs') || NaN)
     return afterMs >= 0 && afterMs <= CONNECTS_WITHIN_MS
   }
-  const notElsewhere: Evidence = (_sender, member) =>
-    noteOf(member, 'upstream') !== '' && (memberAt(heard.known, noteOf(member, 'upstream'))?.id ?? id) === id
-  const telling: Evidence = (sender) => sender.slot !== null || isTelling(sender.application)
-  const apart: Evidence = ({ address }) => !isOwnHost(address) && address !== heard.status.address
-  const managed: Evidence = (sender, member) =>
+  const notElsewhere: MatchCriterion = (_sender, member) =>
+    noteOf(member, 'upstream') !== '' && (findMemberByAddress(poll.known, noteOf(member, 'upstream'))?.id ?? id) === id
+  const distinctive: MatchCriterion = (sender) => sender.slot !== null || isDistinctiveName(sender.application)
+  const remote: MatchCriterion = ({ address }) => !isLocalHost(address) && address !== poll.status.address
+  const managed: MatchCriterion = (sender, member) =>
     sender.application !== '' && sender.application === noteOf(member, 'managedAs')
   return [
     [managed],
     [name, slot, host, start],
-    [name, slot, host, apart, notElsewhere],
+    [name, slot, host, remote, notElsewhere],
     [name, slot, start],
-    [name, slot, telling, notElsewhere],
+    [name, slot, distinctive, notElsewhere],
     [slot, host, start],
   ]
 }
 
-/** Which member each sender serves. `status.senders` come oldest first. */
-export function membersServed(heard: Heard, id: string): ReadonlyMap<Sender, KnownMember> {
-  const served = new Map<Sender, KnownMember>()
+/** Returns the member that each WAL sender serves. `status.senders` is ordered oldest first. */
+export function matchSendersToMembers(poll: PollResult, id: string): ReadonlyMap<WalSender, KnownMember> {
+  const served = new Map<WalSender, KnownMember>()
   const sinceMs = (member: KnownMember | undefined): number => Number(noteOf(member, 'receivesSinceMs'))
-  const free = new Set(
-    heard.known.filter((member) => member.id !== id).sort((one, other) => sinceMs(one) - sinceMs(other)),
+  const unmatched = new Set(
+    poll.known.filter((member) => member.id !== id).sort((one, other) => sinceMs(one) - sinceMs(other)),
   )
-  for (const evidence of evidenceIn(heard, id)) {
-    for (const sender of heard.status.senders.filter((each) => servesStandby(each) && !served.has(each))) {
-      const fitting = [...free].filter((member) => evidence.every((holds) => holds(sender, member)))
-      const member = fitting.find((each) => sinceMs(fitting.at(-1)) - sinceMs(each) <= TOGETHER_MS)
+  for (const criteria of matchCriteria(poll, id)) {
+    for (const sender of poll.status.senders.filter((each) => servesStandby(each) && !served.has(each))) {
+      const candidates = [...unmatched].filter((member) => criteria.every((matches) => matches(sender, member)))
+      const member = candidates.find((each) => sinceMs(candidates.at(-1)) - sinceMs(each) <= SIMULTANEOUS_START_MS)
       if (member === undefined) continue
       served.set(sender, member)
-      free.delete(member)
+      unmatched.delete(member)
     }
   }
   return served
@@ -174,64 +179,72 @@ function syncNotes(
   before: KnownMember | undefined,
 ): Pick<Notes, 'syncNames' | 'syncEndedAtMs'> {
   const endedAtMs = noteOf(before, 'syncEndedAtMs') || String(nowMs)
-  const isRemembered =
-    syncNames.trim() === '' && noteOf(before, 'syncNames') !== '' && nowMs - Number(endedAtMs) < SYNC_REMEMBERED_MS
-  return isRemembered
+  const isRetained =
+    syncNames.trim() === '' && noteOf(before, 'syncNames') !== '' && nowMs - Number(endedAtMs) < SYNC_NAMES_RETENTION_MS
+  return isRetained
     ? { syncNames: noteOf(before, 'syncNames'), syncEndedAtMs: endedAtMs }
     : { syncNames: syncNames.trim(), syncEndedAtMs: '' }
 }
 
-/** The entry of the server that answered. Its name is one that no other member has, or else its address. */
-export function selfOf(heard: Heard, id: string, served: ReadonlyMap<Sender, KnownMember>): KnownMember {
-  const { endpoint, status, known } = heard
+/**
+ * Returns the member entry of the server that responded. Its name is one that no other member has, or else its address.
+ */
+export function buildOwnMember(poll: PollResult, id: string, served: ReadonlyMap<WalSender, KnownMember>): KnownMember {
+  const { endpoint, status, known } = poll
   const { clusterName, receiver, standby, address, port } = status
   const before = known.find((member) => member.id === id)
-  const isCalledOtherwise = (member: KnownMember): boolean => memberAt(known, noteOf(member, 'upstream'))?.id !== id
+  const usesUnknownAddress = (member: KnownMember): boolean =>
+    findMemberByAddress(known, noteOf(member, 'upstream'))?.id !== id
   const notes: Notes = {
-    run: runOf(status),
+    run: runIdOf(status),
     clusterName,
-    application: settingsOf(status.conninfo).get('application_name')?.slice(0, 63) || clusterName || NAMELESS,
+    application:
+      parseConninfo(status.conninfo).get('application_name')?.slice(0, 63) || clusterName || DEFAULT_APPLICATION_NAME,
     slot: receiver?.slot ?? '',
-    upstream: receiver === null ? '' : (upstreamsOf(heard)[0] ?? '').slice(-300),
+    upstream: receiver === null ? '' : (upstreamEndpoints(poll)[0] ?? '').slice(-300),
     receivesSinceMs: String(receiver?.sinceMs ?? ''),
     feeds: [...served.values()]
-      .filter(isCalledOtherwise)
-      .map((member) => streamOf(member.id, noteOf(member, 'receivesSinceMs')))
+      .filter(usesUnknownAddress)
+      .map((member) => streamKey(member.id, noteOf(member, 'receivesSinceMs')))
       .join(' ')
       .slice(0, 2_000),
     statusIntervalMs: String(status.statusIntervalMs),
     replay: standby?.isPaused ? 'paused' : standby?.delayMs ? 'delayed' : '',
     standbyTimeline:
       standby?.timeline.toString() ??
-      (noteOf(before, 'run') === runOf(status) ? noteOf(before, 'standbyTimeline') : ''),
-    pooler: heard.isPooled === true ? 'yes' : '',
+      (noteOf(before, 'run') === runIdOf(status) ? noteOf(before, 'standbyTimeline') : ''),
+    pooler: poll.isPooled === true ? 'yes' : '',
     ...syncNotes(status, before),
   }
   const own = (['clusterName', 'application'] as const).find(
     (note) =>
-      isTelling(notes[note]) && known.every((member) => member.id === id || noteOf(member, note) !== notes[note]),
+      isDistinctiveName(notes[note]) &&
+      known.every((member) => member.id === id || noteOf(member, note) !== notes[note]),
   )
   return {
     id,
     name: own === undefined ? (before?.addresses[0] ?? endpoint) : notes[own],
     voter: true,
-    addresses: address === null || isOwnHost(address) ? [] : [endpointAt(address, port)],
+    addresses: address === null || isLocalHost(address) ? [] : [joinHostPort(address, port)],
     notes,
   }
 }
 
 /** cluster_name often names one server. It names the cluster if all members share it. */
-export const clusterNameOf = ({ status: { clusterName }, known }: Heard): string | undefined =>
-  isTelling(clusterName) && known.every((member) => noteOf(member, 'clusterName') === clusterName)
+export const clusterNameOf = ({ status: { clusterName }, known }: PollResult): string | undefined =>
+  isDistinctiveName(clusterName) && known.every((member) => noteOf(member, 'clusterName') === clusterName)
     ? clusterName
     : undefined
 
-/** Id and name of what a sender serves that is no known member. Both outlast a new connection. */
-export function strangerOf({ senders }: Status, sender: Sender): { readonly id: string; readonly name: string } {
-  const looks = ({ application, address, slot }: Sender): string => digest(application, address, slot)
-  const place = senders.filter((each) => looks(each) === looks(sender)).indexOf(sender)
-  const name = isTelling(sender.application)
+/** Returns the ID and name of a WAL sender's client that is not a known member. Both are stable across reconnects. */
+export function unknownPeerIdentity(
+  { senders }: Status,
+  sender: WalSender,
+): { readonly id: string; readonly name: string } {
+  const fingerprint = ({ application, address, slot }: WalSender): string => digest(application, address, slot)
+  const ordinal = senders.filter((each) => fingerprint(each) === fingerprint(sender)).indexOf(sender)
+  const name = isDistinctiveName(sender.application)
     ? sender.application
-    : (sender.slot ?? `${sender.application || NAMELESS}@${sender.address ?? 'localhost'}`)
-  return { id: `peer-${looks(sender)}-${place}`, name: place === 0 ? name : `${name} (${place + 1})` }
+    : (sender.slot ?? `${sender.application || DEFAULT_APPLICATION_NAME}@${sender.address ?? 'localhost'}`)
+  return { id: `peer-${fingerprint(sender)}-${ordinal}`, name: ordinal === 0 ? name : `${name} (${ordinal + 1})` }
 }

@@ -4,7 +4,7 @@ import { createServer, type AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { P1 } from './answers.fixture'
 import { connect } from './index'
-import { CLOCK, HELLO, SIZE, STATUS } from './questions'
+import { CLOCK_QUERY, SERVER_INFO_QUERY, SIZE_QUERY, STATUS_QUERY } from './questions'
 
 const PASSWORD = 'only-for-the-cluster'
 const int = (value: number, bytes = 4): Buffer => Buffer.from(value.toString(16).padStart(bytes * 2, '0'), 'hex')
@@ -39,17 +39,17 @@ async function asked(reply: (text: string, count: number) => readonly Buffer[]) 
     member.close()
     server.close()
   })
-  return { outcome: await member.ask(60_000, []), heard: heard.join() }
+  return { outcome: await member.poll(60_000, []), heard: heard.join() }
 }
 
 const answering =
   (versionNumber: number, aheadMs = 0) =>
   (text: string, count: number): Buffer[] => {
     const answers = [
-      [HELLO, { version: '11.22', versionNumber, isMonitor: true, pid: 1 }],
-      [STATUS, P1],
-      [CLOCK, Date.now() + aheadMs],
-      [SIZE, '1'],
+      [SERVER_INFO_QUERY, { version: '11.22', versionNumber, isMonitor: true, pid: 1 }],
+      [STATUS_QUERY, P1],
+      [CLOCK_QUERY, Date.now() + aheadMs],
+      [SIZE_QUERY, '1'],
     ] as const
     return count === 0
       ? ADMITTED

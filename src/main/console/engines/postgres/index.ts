@@ -1,59 +1,63 @@
-/** What speaks to servers of PostgreSQL: one connection to each, and two questions in a round. */
+/** The PostgreSQL driver: one connection per server, and two queries per poll. */
 import { unknown, type Measured } from '../../../../core/observation'
-import type { Answer } from '../engine'
+import type { MemberResponse } from '../engine'
 import { HINT_RETRY_MS } from '../limits'
-import type { Line } from '../line'
-import { memberAt, type KnownMember } from '../membership'
+import type { MemberConnection } from '../line'
+import { findMemberByAddress, type KnownMember } from '../membership'
 import { clockOffsetMs, timed } from '../said'
-import { driverOf, type Session } from '../session'
-import { TroubleError } from '../trouble'
+import { createSessionDriver, type Session } from '../session'
+import { DriverError } from '../trouble'
 import { candidateReadings } from './candidates'
-import { poolerFailed, refusalOf, type Connection } from './connection'
+import { poolerError, classifyServerError, type PgConnection } from './connection'
 import { POSTGRES } from './description'
-import { isOwnHost, noteOf } from './identity'
-import { progressAfter, type Progress } from './liveness'
-import { ask, keepLoggedIn } from './login'
-import { createMeasure } from './measure'
-import { neighboursOf } from './neighbours'
-import { answerOf } from './observation'
-import { CLOCK, clockSchema, SIZE, sizeSchema, STATUS, statusSchema } from './questions'
+import { isLocalHost, noteOf } from './identity'
+import { updatePollHistory, type PollHistory } from './liveness'
+import { queryJson, createRenewingLogin } from './login'
+import { createMetricsCollector } from './measure'
+import { findLocalServerPorts } from './neighbours'
+import { buildMemberResponse } from './observation'
+import { CLOCK_QUERY, clockSchema, SIZE_QUERY, sizeSchema, STATUS_QUERY, statusSchema } from './questions'
 
-/**
- * The size of the databases is asked this often, and left unknown if the server takes longer than the timeout to add it
- * up.
- */
-const SIZE_EVERY_MS = 60_000
+/** The database size is queried at this interval, and is unknown if the query exceeds the timeout. */
+const SIZE_INTERVAL_MS = 60_000
 const SIZE_TIMEOUT_MS = 400
 
-const sizeOf = (client: Connection): Promise<Measured<bigint>> =>
-  ask(client, SIZE, sizeSchema, SIZE_TIMEOUT_MS).catch(() => unknown('not-measured'))
+const queryDatabaseSize = (client: PgConnection): Promise<Measured<bigint>> =>
+  queryJson(client, SIZE_QUERY, sizeSchema, SIZE_TIMEOUT_MS).catch(() => unknown('not-measured'))
 
-/** Gives the same value again until it is `everyMs` old. */
-function keptFor<Value>(everyMs: number): (find: () => Promise<Value>) => Promise<Value> {
-  let kept: { readonly atMs: number; readonly value: Promise<Value> } | null = null
-  return (find) =>
-    (kept =
-      kept !== null && performance.now() - kept.atMs < everyMs ? kept : { atMs: performance.now(), value: find() })
+/** Returns a cache that reuses its value until it is `ttlMs` old. */
+function cachedFor<Value>(ttlMs: number): (load: () => Promise<Value>) => Promise<Value> {
+  let cached: { readonly atMs: number; readonly value: Promise<Value> } | null = null
+  return (load) =>
+    (cached =
+      cached !== null && performance.now() - cached.atMs < ttlMs ? cached : { atMs: performance.now(), value: load() })
       .value
 }
 
-export function openSession(line: Line): Session {
-  const [login, measure] = [keepLoggedIn(line), createMeasure()]
-  const [size, neighbours] = [keptFor<Measured<bigint>>(SIZE_EVERY_MS), keptFor<number[]>(HINT_RETRY_MS)]
-  let progress: Progress | null = null
+export function openSession(transport: MemberConnection): Session {
+  const [login, measure] = [createRenewingLogin(transport), createMetricsCollector()]
+  const [size, localPorts] = [cachedFor<Measured<bigint>>(SIZE_INTERVAL_MS), cachedFor<number[]>(HINT_RETRY_MS)]
+  let progress: PollHistory | null = null
 
-  async function read(known: readonly KnownMember[]): Promise<Answer> {
+  async function read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const { client, version, isPooled } = await login.current()
-    const usedBytes = await size(() => sizeOf(client))
-    const clock = await timed(() => ask(client, CLOCK, clockSchema))
-    const status = await ask(client, STATUS, statusSchema)
-    progress = progressAfter(progress, status)
+    const usedBytes = await size(() => queryDatabaseSize(client))
+    const clock = await timed(() => queryJson(client, CLOCK_QUERY, clockSchema))
+    const status = await queryJson(client, STATUS_QUERY, statusSchema)
+    progress = updatePollHistory(progress, status)
     const vitals = {
       'clock-offset-ms': clockOffsetMs(clock, clock.value),
-      ...(Number.isFinite(line.certificateEndsAtMs) && { 'certificate-ends-at': line.certificateEndsAtMs }),
+      ...(Number.isFinite(transport.certificateExpiresAtMs) && {
+        'certificate-ends-at': transport.certificateExpiresAtMs,
+      }),
     }
-    const heard = { endpoint: line.endpoint, status, known, isPooled }
-    const { hasNeighbour, strangers, said, ...answer } = answerOf(heard, progress, {
+    const poll = { endpoint: transport.endpoint, status, known, isPooled }
+    const {
+      hasNeighbour: mayHaveLocalPeer,
+      strangers: unknownSenders,
+      said: observation,
+      ...response
+    } = buildMemberResponse(poll, progress, {
       rttMs: clock.rttMs,
       version,
       vitals,
@@ -61,23 +65,27 @@ export function openSession(line: Line): Session {
       metrics: measure(status),
     })
     const ports =
-      hasNeighbour && line.access.tunnel === null && isOwnHost(line.host)
-        ? await neighbours(() => neighboursOf(status.port, status.socketFolders))
+      mayHaveLocalPeer && transport.access.tunnel === null && isLocalHost(transport.host)
+        ? await localPorts(() => findLocalServerPorts(status.port, status.socketFolders))
         : []
     return {
-      ...answer,
-      said: { ...said, readings: [...(said.readings ?? []), ...candidateReadings(heard, strangers, ports)] },
+      ...response,
+      said: {
+        ...observation,
+        readings: [...(observation.readings ?? []), ...candidateReadings(poll, unknownSenders, ports)],
+      },
     }
   }
 
   return {
     read: (known) =>
       read(known).catch((error: NodeJS.ErrnoException) => {
-        const isPoolerDown = error.code === 'ECONNREFUSED' && noteOf(memberAt(known, line.endpoint), 'pooler') !== ''
-        const refusal = isPoolerDown
-          ? poolerFailed(line.endpoint, 'the pooler refuses connections')
-          : refusalOf(line, error)
-        throw refusal === null ? error : new TroubleError(refusal)
+        const isPoolerDown =
+          error.code === 'ECONNREFUSED' && noteOf(findMemberByAddress(known, transport.endpoint), 'pooler') !== ''
+        const failure = isPoolerDown
+          ? poolerError(transport.endpoint, 'the pooler refuses connections')
+          : classifyServerError(transport, error)
+        throw failure === null ? error : new DriverError(failure)
       }),
     close: () => {
       login.close()
@@ -85,5 +93,5 @@ export function openSession(line: Line): Session {
   }
 }
 
-export const { connect, examine } = driverOf(POSTGRES, openSession)
+export const { connect, testConnection } = createSessionDriver(POSTGRES, openSession)
 export { openCanary } from './canary'

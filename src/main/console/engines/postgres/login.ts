@@ -1,41 +1,45 @@
 /** The monitoring connection to one server. */
 import * as v from 'valibot'
-import { fitted, jsonOf } from '../json'
-import type { Line } from '../line'
-import { tooOld, TroubleError } from '../trouble'
-import { connectOn, lacksMonitor, takesNoConnections, type Connection } from './connection'
+import { parseWithSchema, parseBoundedJson } from '../json'
+import type { MemberConnection } from '../line'
+import { versionTooOldError, DriverError } from '../trouble'
+import { openPgConnection, missingPgMonitorError, isCannotConnectNow, type PgConnection } from './connection'
 import { POSTGRES } from './description'
-import { HELLO, helloSchema } from './questions'
+import { SERVER_INFO_QUERY, serverInfoSchema } from './questions'
 
-const OLDEST = { name: '12', number: 120_000 }
-/** The server gives up a query after this time, so that none stays behind when Quorate has given up. */
+const MIN_VERSION = { name: '12', number: 120_000 }
+/** The server cancels a query after this time, so that none keeps running after Quorate has timed out. */
 const STATEMENT_TIMEOUT_MS = 10_000
 const RENEW_AFTER_MS = 30_000
 
-/** Settings last for the one transaction: a pooler hands the server's connection to another client after it. */
-export async function ask<Schema extends v.GenericSchema>(
-  client: Connection,
+/**
+ * Runs a read-only query and validates its JSON result. Settings are transaction-local, because a pooler reassigns the
+ * server connection afterwards.
+ */
+export async function queryJson<Schema extends v.GenericSchema>(
+  client: PgConnection,
   text: string,
   schema: Schema,
   timeoutMs = STATEMENT_TIMEOUT_MS,
 ): Promise<v.InferOutput<Schema>> {
   const settings = `set transaction read only; set local search_path = pg_catalog; set local statement_timeout = ${timeoutMs}`
-  const [[json]] = fitted(v.tuple([v.tuple([v.string()])]), await client.query(`${settings}; ${text}`))
-  return fitted(schema, jsonOf(json))
+  const [[json]] = parseWithSchema(v.tuple([v.tuple([v.string()])]), await client.query(`${settings}; ${text}`))
+  return parseWithSchema(schema, parseBoundedJson(json))
 }
 
 interface Login {
-  readonly client: Connection
+  readonly client: PgConnection
   readonly version: string
   readonly isPooled: boolean
 }
 
-async function logIn(line: Line): Promise<Login> {
-  const client = await connectOn(line)
+async function logIn(transport: MemberConnection): Promise<Login> {
+  const client = await openPgConnection(transport)
   try {
-    const { version, versionNumber, isMonitor, pid } = await ask(client, HELLO, helloSchema)
-    if (versionNumber < OLDEST.number) throw new TroubleError(tooOld(line.endpoint, POSTGRES, version, OLDEST.name))
-    if (!isMonitor) throw new TroubleError(lacksMonitor(line))
+    const { version, versionNumber, isMonitor, pid } = await queryJson(client, SERVER_INFO_QUERY, serverInfoSchema)
+    if (versionNumber < MIN_VERSION.number)
+      throw new DriverError(versionTooOldError(transport.endpoint, POSTGRES, version, MIN_VERSION.name))
+    if (!isMonitor) throw new DriverError(missingPgMonitorError(transport))
     return { client, version, isPooled: client.pid !== pid }
   } catch (error) {
     client.close()
@@ -44,24 +48,24 @@ async function logIn(line: Line): Promise<Login> {
 }
 
 /**
- * The connection is renewed in the background. An open session does not notice a smart shutdown, which waits for it to
- * end, nor a change of the settings of its role. If a new login fails for another reason, such as max_connections, the
- * old one goes on.
+ * Renews the connection in the background. An open session notices neither a smart shutdown, which waits for it to end,
+ * nor a change to its role's settings. If a new login fails for another reason, such as max_connections, the old
+ * connection stays in use.
  */
-export function keepLoggedIn(line: Line): { current(): Promise<Login>; close(): void } {
+export function createRenewingLogin(transport: MemberConnection): { current(): Promise<Login>; close(): void } {
   let login: Login | null = null
   let next: Login | Error | null = null
   let renewAtMs = performance.now() + RENEW_AFTER_MS
   async function renew(): Promise<void> {
     renewAtMs = Infinity
-    next = await logIn(line).catch((error: unknown) => (takesNoConnections(error) ? error : null))
+    next = await logIn(transport).catch((error: unknown) => (isCannotConnectNow(error) ? error : null))
     renewAtMs = performance.now() + RENEW_AFTER_MS
   }
   return {
     async current() {
       if (next instanceof Error) throw next
       if (next !== null) login?.client.close()
-      login = next ?? login ?? (await logIn(line))
+      login = next ?? login ?? (await logIn(transport))
       next = null
       if (performance.now() >= renewAtMs) void renew()
       return login

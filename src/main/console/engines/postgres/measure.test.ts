@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { P1, P1_WAITING, P2 } from './answers.fixture'
-import { createMeasure } from './measure'
+import { createMetricsCollector } from './measure'
 import { METRICS } from './metrics'
 import { statusSchema } from './questions'
 
@@ -10,7 +10,7 @@ test('each metric has a value on a primary or on a standby, and rates need two p
   onTestFinished(() => {
     vi.useRealTimers()
   })
-  const measure = createMeasure()
+  const measure = createMetricsCollector()
   expect(measure(v.parse(statusSchema, P1))).not.toHaveProperty(['postgres.wal-rate'])
   vi.advanceTimersByTime(2_000)
   const values = measure(v.parse(statusSchema, { ...P1_WAITING, counters: { transactions: 945, blockReads: 782 } }))
@@ -20,7 +20,7 @@ test('each metric has a value on a primary or on a standby, and rates need two p
     'postgres.retained-wal': 178_000,
     'postgres.commit-waits': 1,
   })
-  expect(Object.keys({ ...values, ...createMeasure()(v.parse(statusSchema, P2)) }).sort()).toEqual(
+  expect(Object.keys({ ...values, ...createMetricsCollector()(v.parse(statusSchema, P2)) }).sort()).toEqual(
     METRICS.map(({ name }) => name).sort(),
   )
 })

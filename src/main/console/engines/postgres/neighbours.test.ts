@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { neighboursOf } from './neighbours'
+import { findLocalServerPorts } from './neighbours'
 
 vi.mock('node:fs/promises', () => {
   const listens = (port: number, uid: number): string =>
@@ -13,5 +13,5 @@ vi.mock('node:fs/promises', () => {
 })
 
 test('another user of the machine does not make a port a candidate by the name of a file in /tmp', async () => {
-  expect(await neighboursOf(5432, '')).toEqual([5433])
+  expect(await findLocalServerPorts(5432, '')).toEqual([5433])
 })

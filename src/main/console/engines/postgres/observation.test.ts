@@ -16,10 +16,10 @@ import {
   P3_CUT_OFF,
   settingsWith,
 } from './answers.fixture'
-import { local, NOW, seen, WELL, type Servers } from './seen.fixture'
+import { onLoopback, NOW, deriveFrom, HEALTHY, type Servers } from './seen.fixture'
 
 test('an idle standby that has caught up has no time lag, which is not 0', () => {
-  expect(seen(WELL)).toMatchObject({
+  expect(deriveFrom(HEALTHY)).toMatchObject({
     text: 'Writes go on. p1 leads (timeline 1). 2 standbys follow; can lose 1. Failover is manual.',
     codes: [],
     lag: [
@@ -30,14 +30,14 @@ test('an idle standby that has caught up has no time lag, which is not 0', () =>
 })
 
 test('a synchronous standby that hangs stops writes until the primary drops it; then its slot is its only trace', () => {
-  const waiting = seen(WELL, local(P1_WAITING, P3))
+  const waiting = deriveFrom(HEALTHY, onLoopback(P1_WAITING, P3))
   expect(waiting.text).toContain('Writes have stopped. Every commit of p1 waits for 1 standby, and 0 can confirm.')
   expect(waiting.lag[0]).toMatchObject({
     name: 'p2',
     behind: { sent: 0n, flushed: 178_344n },
     seconds: unknown('not-measured'),
   })
-  const after = seen(WELL, local(P1_WITHOUT_P2, P3))
+  const after = deriveFrom(HEALTHY, onLoopback(P1_WITHOUT_P2, P3))
   expect(after).toMatchObject({
     state: 'at-risk',
     codes: ['node-failed', 'postgres.slot-inactive'],
@@ -47,8 +47,8 @@ test('a synchronous standby that hangs stops writes until the primary drops it; 
     ],
   })
   expect(after.texts[1]).toMatch(/^The slot p2 has no reader and holds back 174.* KiB of WAL on p1\.$/)
-  expect(seen(WELL, local(P1_SLOT_LOST, P3)).codes).toEqual(['node-failed', 'postgres.slot-lost'])
-  expect(seen(WELL, local({ ...P1, senders: null }, P3_CUT_OFF))).toMatchObject({
+  expect(deriveFrom(HEALTHY, onLoopback(P1_SLOT_LOST, P3)).codes).toEqual(['node-failed', 'postgres.slot-lost'])
+  expect(deriveFrom(HEALTHY, onLoopback({ ...P1, senders: null }, P3_CUT_OFF))).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'quorum-lost', 'standby-astray', 'postgres.upstream-away'],
   })
@@ -61,34 +61,33 @@ test.each([
   ['first 3 (a, b, c)', 3],
   ['2', 1],
 ])('%s waits for %i', (syncNames, count) => {
-  expect(seen(local({ ...P1, syncNames })).answers[0]?.said.groups[0]?.waitsFor?.count).toBe(count)
+  expect(deriveFrom(onLoopback({ ...P1, syncNames })).answers[0]?.said.groups[0]?.waitsFor?.count).toBe(count)
 })
 
 test('replication that became asynchronous is said, whoever had the setting, until a day after the last one dropped it', () => {
-  expect(seen(WELL, local(P2_PROMOTED)).texts).toContain(
+  expect(deriveFrom(HEALTHY, onLoopback(P2_PROMOTED)).texts).toContain(
     'Commits of p2 wait for no standby, although synchronous standbys were set (on p1: FIRST 1 (p2, p3)).',
   )
   const cleared = { ...P1, syncNames: '' }
-  expect(seen(local(cleared, { ...P2, syncNames: '*' }, P3)).codes).toEqual(['postgres.sync-lost'])
-  expect(seen(WELL, local(cleared, P2, P3)).codes).toEqual(['postgres.sync-lost'])
+  expect(deriveFrom(onLoopback(cleared, { ...P2, syncNames: '*' }, P3)).codes).toEqual(['postgres.sync-lost'])
+  expect(deriveFrom(HEALTHY, onLoopback(cleared, P2, P3)).codes).toEqual(['postgres.sync-lost'])
   const nowMs = NOW + 25 * 3_600_000
   const nextDay = { ...cleared, nowMs, senders: P1.senders.map((each) => ({ ...each, repliedAtMs: nowMs })) }
-  expect(seen(WELL, local(cleared), local(nextDay, P2, P3)).codes).toEqual([])
-  expect(seen(local({ ...P1, settings: settingsWith({ synchronous_commit: 'local' }) }, P2, P3))).toMatchObject({
-    codes: ['postgres.sync-unused'],
-    lag: [{ sync: 'async' }, { sync: 'async' }],
-  })
+  expect(deriveFrom(HEALTHY, onLoopback(cleared), onLoopback(nextDay, P2, P3)).codes).toEqual([])
+  expect(
+    deriveFrom(onLoopback({ ...P1, settings: settingsWith({ synchronous_commit: 'local' }) }, P2, P3)),
+  ).toMatchObject({ codes: ['postgres.sync-unused'], lag: [{ sync: 'async' }, { sync: 'async' }] })
 })
 
 test('the old primary takes writes again, and later waits in vain as a standby', () => {
-  expect(seen(WELL, local(P1, P2_PROMOTED, P3)).text).toContain(
+  expect(deriveFrom(HEALTHY, onLoopback(P1, P2_PROMOTED, P3)).text).toContain(
     'p1, p2 each take writes as primary. p1 is still in timeline 1, which timeline 2 has replaced.',
   )
-  const { texts, lag, ids } = seen(WELL, local(P1_DIVERGED, P2_WITH_DIVERGED))
+  const { texts, lag, ids } = deriveFrom(HEALTHY, onLoopback(P1_DIVERGED, P2_WITH_DIVERGED))
   expect(texts).toContain('p1 is left behind in timeline 1; p2 writes in timeline 2.')
   expect(lag).toMatchObject([{ name: 'p1', flow: 'startup', bytes: unknown('not-reported') }, { name: 'p3' }])
-  expect(ids).toEqual(seen(WELL).ids)
-  expect(seen(local({ ...P2_WITH_DIVERGED, nowMs: P2_WITH_DIVERGED.nowMs + 60_000 })).codes).toEqual([
+  expect(ids).toEqual(deriveFrom(HEALTHY).ids)
+  expect(deriveFrom(onLoopback({ ...P2_WITH_DIVERGED, nowMs: P2_WITH_DIVERGED.nowMs + 60_000 })).codes).toEqual([
     'postgres.cannot-follow',
   ])
 })
@@ -114,7 +113,7 @@ const feeding = (...addresses: string[]) => ({
 })
 
 test('standbys that look alike are told apart by their start on one host, and by their address even if a clock is an hour off', () => {
-  expect(seen(local(nameless(P3), feeding('127.0.0.1', '127.0.0.1'), nameless(P2))).lag).toMatchObject([
+  expect(deriveFrom(onLoopback(nameless(P3), feeding('127.0.0.1', '127.0.0.1'), nameless(P2))).lag).toMatchObject([
     { name: '127.0.0.1:7021', bytes: 1n },
     { name: '127.0.0.1:8713', bytes: 0n },
   ])
@@ -124,7 +123,7 @@ test('standbys that look alike are told apart by their start on one host, and by
     receiver: { ...standby.receiver, host: 'inside.example' },
   })
   expect(
-    seen({
+    deriveFrom({
       'a:1': { ...feeding('10.0.0.2', '10.0.0.3'), address: '10.0.0.1' },
       'b:1': on('10.0.0.2', nameless(P2, 3_600_000)),
       'c:1': on('10.0.0.3', nameless(P3)),
@@ -140,7 +139,7 @@ test('standbys that look alike are told apart by their start on one host, and by
 })
 
 test('a primary shows the standbys that nobody can ask, and sends no password to where they may listen', () => {
-  const { answers, lag, text } = seen({
+  const { answers, lag, text } = deriveFrom({
     'db1:6000': { ...P1, senders: P1.senders.map((sender) => ({ ...sender, address: 'fd00::2' })) },
   })
   expect(answers[0]).toMatchObject({
@@ -153,29 +152,29 @@ test('a primary shows the standbys that nobody can ask, and sends no password to
 })
 
 test('a standby hints at its primary, and does not say that writes have stopped while it is fed', () => {
-  expect(seen({ 'db2:7021': P2 })).toMatchObject({
+  expect(deriveFrom({ 'db2:7021': P2 })).toMatchObject({
     text: 'Unknown. 1 standby answers, and no primary can be asked.',
     codes: ['postgres.upstream-unknown'],
     answers: [{ hints: ['db2:9769'] }],
   })
   // The loopback of a server behind a forwarded port is not the console's.
-  expect(seen({ 'localhost:15432': P2 }).answers[0]?.hints).toEqual([])
+  expect(deriveFrom({ 'localhost:15432': P2 }).answers[0]?.hints).toEqual([])
   for (const conninfo of [`host='a,b' port=1,2`, 'postgresql://a:1,b:2/x?application_name=y'])
-    expect(seen(local({ ...P3_CUT_OFF, conninfo })).answers[0]?.hints).toEqual(['a:1', 'b:2'])
+    expect(deriveFrom(onLoopback({ ...P3_CUT_OFF, conninfo })).answers[0]?.hints).toEqual(['a:1', 'b:2'])
 })
 
 test('a standby that is found alone names the server that it waits for, and a successor is looked for on its machine', () => {
-  const alone = seen(local(P3_CUT_OFF))
+  const alone = deriveFrom(onLoopback(P3_CUT_OFF))
   expect([alone.texts.at(-1), alone.answers[0]?.hasNeighbour]).toEqual([
     expect.stringContaining('waits for WAL from 127.0.0.1:1, which is no known member.'),
     true,
   ])
-  const known = seen(WELL, local({ ...P3_CUT_OFF, conninfo: `host=127.0.0.1 port=${P1.port}` }))
+  const known = deriveFrom(HEALTHY, onLoopback({ ...P3_CUT_OFF, conninfo: `host=127.0.0.1 port=${P1.port}` }))
   expect([known.codes.includes('postgres.upstream-away'), known.answers[0]?.hasNeighbour]).toEqual([false, false])
 })
 
 test('a server under two addresses is one member', () => {
-  expect(seen({ ...WELL, 'db1:9769': P1 })).toMatchObject({ names: ['p1', 'p2', 'p3'], codes: [] })
+  expect(deriveFrom({ ...HEALTHY, 'db1:9769': P1 })).toMatchObject({ names: ['p1', 'p2', 'p3'], codes: [] })
 })
 
 test('numbers beyond 2^53 stay whole', () => {
@@ -183,7 +182,9 @@ test('numbers beyond 2^53 stay whole', () => {
     answers: [answer],
     lag,
     codes,
-  } = seen(local({ ...P1, systemId: '-1', slots: null, primary: { ...P1.primary, written: 'FFFFFFFF/FFFFFFFF' } }))
+  } = deriveFrom(
+    onLoopback({ ...P1, systemId: '-1', slots: null, primary: { ...P1.primary, written: 'FFFFFFFF/FFFFFFFF' } }),
+  )
   expect([answer?.clusterId, positionLabel(answer?.said.groups[0]?.log.last as Position), lag[0]?.bytes]).toEqual([
     '18446744073709551615',
     'FFFFFFFF/FFFFFFFF',
@@ -199,7 +200,7 @@ test('what a server says of itself is an issue beyond the limits', () => {
     sessions: { ...P1.sessions, open: 15 },
     notArchived: '000000010000000000000009',
   }
-  expect(seen(local(strained, P2, P3)).codes).toEqual([
+  expect(deriveFrom(onLoopback(strained, P2, P3)).codes).toEqual([
     'postgres.connections',
     'postgres.wraparound',
     'postgres.archiver',
@@ -211,7 +212,7 @@ test('an archiver is named, has no address to find, and lags by what it has flus
     text,
     codes,
     answers: [answer],
-  } = seen(local({ ...P1, senders: [...P1.senders, ARCHIVER] }, P2, P3))
+  } = deriveFrom(onLoopback({ ...P1, senders: [...P1.senders, ARCHIVER] }, P2, P3))
   expect([text, codes, answer?.strangers]).toEqual([
     expect.stringMatching(/can lose 1\. Failover is manual\. barman_receive_wal archives the log\.$/),
     [],
@@ -225,7 +226,7 @@ test('an archiver is named, has no address to find, and lags by what it has flus
 })
 
 test('the copy of a table is no standby, and its slot has a reader', () => {
-  expect(seen(local(P1_COPYING, P2, P3))).toMatchObject({
+  expect(deriveFrom(onLoopback(P1_COPYING, P2, P3))).toMatchObject({
     codes: [],
     text: expect.stringMatching(
       /manual\. reports is a logical subscriber\. A logical subscriber is copying tables from p1\.$/,
@@ -239,20 +240,24 @@ test.each([
   ['rows_removed', 'postgres.slot-conflict'],
   ['conflicting', 'postgres.slot-conflict'],
 ])('a slot that is invalid by %s is %s', (invalidation, code) => {
-  expect(seen(local({ ...P1, slots: [{ ...IDLE_SLOT, invalidation }] }, P2, P3)).codes).toEqual([code])
+  expect(deriveFrom(onLoopback({ ...P1, slots: [{ ...IDLE_SLOT, invalidation }] }, P2, P3)).codes).toEqual([code])
 })
 
 test('a promoted standby reports the fork point in the timeline that it followed', () => {
-  const forkOf = (...steps: Servers[]) => seen(...steps).answers[0]?.said.groups[0]?.forkedAt
+  const forkOf = (...steps: Servers[]) => deriveFrom(...steps).answers[0]?.said.groups[0]?.forkedAt
   const third = { ...P2_PROMOTED, primary: { ...P2_PROMOTED.primary, timeline: '00000003' } }
   const fork = { unit: 'bytes', lineage: `${P1.systemId}/1`, value: 0x900860n, notation: 'lsn' }
-  expect([forkOf(local(P2_PROMOTED)), forkOf(WELL, local(third)), forkOf(WELL)]).toEqual([fork, fork, undefined])
+  expect([forkOf(onLoopback(P2_PROMOTED)), forkOf(HEALTHY, onLoopback(third)), forkOf(HEALTHY)]).toEqual([
+    fork,
+    fork,
+    undefined,
+  ])
 })
 
 test('cluster_name is suggested only if all members share it', () => {
-  const nameOf = (servers: Servers) => seen(servers).answers[0]?.clusterName
-  expect([nameOf(WELL), nameOf(local(...[P1, P2].map((each) => ({ ...each, clusterName: 'ledger' }))))]).toEqual([
-    undefined,
-    'ledger',
-  ])
+  const nameOf = (servers: Servers) => deriveFrom(servers).answers[0]?.clusterName
+  expect([
+    nameOf(HEALTHY),
+    nameOf(onLoopback(...[P1, P2].map((each) => ({ ...each, clusterName: 'ledger' })))),
+  ]).toEqual([undefined, 'ledger'])
 })

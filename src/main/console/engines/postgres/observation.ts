@@ -1,4 +1,4 @@
-/** What one server says, in the words of all engines. Pure. */
+/** Converts one server's status to the engine-independent observation. Pure. */
 import {
   isUnknown,
   unknown,
@@ -8,49 +8,50 @@ import {
   type NodeObservation,
   type Reading,
 } from '../../../../core/observation'
-import type { Answer } from '../engine'
-import { memberAt, type KnownMember } from '../membership'
-import { logWith, NOT_REPORTED, saidWith } from '../said'
+import type { MemberResponse } from '../engine'
+import { findMemberByAddress, type KnownMember } from '../membership'
+import { buildLogObservation, NOT_REPORTED, buildObservation } from '../said'
 import { splitEndpoint } from '../transport'
-import { isOnSameHost, namedAmong } from './candidates'
+import { isOnSameHost, trustedUpstreams } from './candidates'
 import {
   clusterNameOf,
-  idOf,
-  isOwnHost,
-  membersServed,
+  memberIdOf,
+  isLocalHost,
+  matchSendersToMembers,
   noteOf,
-  selfOf,
-  upstreamOf,
-  upstreamsOf,
-  type Heard,
+  buildOwnMember,
+  upstreamMember,
+  upstreamEndpoints,
+  type PollResult,
 } from './identity'
-import { upstreamLivenessOf, type Liveness, type Progress } from './liveness'
-import { connectionShareOf } from './measure'
-import { peerReadings, riskOf, servedBy, type Served } from './peers'
-import { endOf, positionIn, positionOn, timelineOf } from './positions'
-import { isTableCopy, servesStandby, type Sender, type Status } from './questions'
-import { slotOf, slotReadings } from './slots'
-import { commitLevelsOf, commitsWait, confirmationOf, namesStandbys } from './synchronous'
-import { writesOf } from './writes'
+import { upstreamLiveness, type Liveness, type PollHistory } from './liveness'
+import { connectionUsage } from './measure'
+import { peerReadings, promotionRiskOf, buildDownstream, type Downstream } from './peers'
+import { walEndOf, positionOnCurrentTimeline, positionOnTimeline, timelineOf } from './positions'
+import { isTableCopy, servesStandby, type WalSender, type Status } from './questions'
+import { toSlotObservation, slotReadings } from './slots'
+import { synchronousCommitLevels, commitsWait, requiredAcksOf, hasSynchronousStandbyNames } from './synchronous'
+import { writeAvailabilityOf } from './writes'
 
-const when = (holds: boolean, reading: Reading): Reading[] => (holds ? [reading] : [])
+const when = (condition: boolean, reading: Reading): Reading[] => (condition ? [reading] : [])
 
-function syncReadings({ status, known }: Heard, self: KnownMember): Reading[] {
+function syncReadings({ status, known }: PollResult, self: KnownMember): Reading[] {
   if (status.primary === null || commitsWait(status)) return []
-  if (namesStandbys(status)) return [{ rule: 'postgres.sync-unused', detail: commitLevelsOf(status).join(', ') }]
-  const witness = [self, ...known.filter(({ id }) => id !== self.id)].find(
+  if (hasSynchronousStandbyNames(status))
+    return [{ rule: 'postgres.sync-unused', detail: synchronousCommitLevels(status).join(', ') }]
+  const formerSyncMember = [self, ...known.filter(({ id }) => id !== self.id)].find(
     (member) => noteOf(member, 'syncNames') !== '',
   )
-  return when(witness !== undefined, {
+  return when(formerSyncMember !== undefined, {
     rule: 'postgres.sync-lost',
-    detail: `${witness?.name ?? ''}: ${noteOf(witness, 'syncNames')}`,
+    detail: `${formerSyncMember?.name ?? ''}: ${noteOf(formerSyncMember, 'syncNames')}`,
   })
 }
 
-function ownReadings({ status, isPooled = false }: Heard): Reading[] {
+function ownReadings({ status, isPooled = false }: PollResult): Reading[] {
   const { primary, standby, senders, notArchived } = status
   return [
-    { rule: 'postgres.connections', value: connectionShareOf(status) },
+    { rule: 'postgres.connections', value: connectionUsage(status) },
     ...when(primary !== null, {
       rule: 'postgres.wraparound',
       value: Math.max(primary?.xidAge ?? 0, primary?.multixactAge ?? 0),
@@ -62,31 +63,31 @@ function ownReadings({ status, isPooled = false }: Heard): Reading[] {
   ]
 }
 
-const isFedFromArchive = ({ standby, receiver, conninfo }: Status): boolean =>
+const isArchiveOnly = ({ standby, receiver, conninfo }: Status): boolean =>
   standby?.hasRestoreCommand === true && receiver === null && conninfo.trim() === ''
 
-function ownRisk(status: Status): Omit<Ineligibility, 'memberId'> | null {
+function ownIneligibility(status: Status): Omit<Ineligibility, 'memberId'> | null {
   if (status.standby?.isPaused === true) return { reason: 'replay-stopped', setting: 'pg_wal_replay_pause()' }
   if ((status.standby?.delayMs ?? 0) > 0) return { reason: 'delayed', setting: 'recovery_min_apply_delay' }
-  // It lacks the WAL file that is being written.
-  return isFedFromArchive(status) ? { reason: 'delayed', setting: 'restore_command' } : null
+  // It lacks the WAL segment that is being written.
+  return isArchiveOnly(status) ? { reason: 'delayed', setting: 'restore_command' } : null
 }
 
 function groupOf(
   status: Status,
   self: KnownMember,
   leaderId: GroupObservation['leaderId'],
-  served: readonly Served[],
+  downstreams: readonly Downstream[],
 ): GroupObservation {
   const { primary, standby } = status
   const [last, waits, promotedAt] = [
-    positionIn(status, endOf(status)),
+    positionOnCurrentTimeline(status, walEndOf(status)),
     commitsWait(status),
     primary?.promotedAt ?? null,
   ]
   const risks = [
-    [self, ownRisk(status)] as const,
-    ...served.map((each) => [each.member, riskOf(status, each, waits)] as const),
+    [self, ownIneligibility(status)] as const,
+    ...downstreams.map((each) => [each.member, promotionRiskOf(status, each, waits)] as const),
   ]
   const ineligible = risks.flatMap(([member, risk]) => (member && risk ? [{ memberId: member.id, ...risk }] : []))
   return {
@@ -97,19 +98,24 @@ function groupOf(
     fence: { kind: 'pg-timeline', value: timelineOf(status) },
     leaderId,
     members: NOT_REPORTED,
-    // A standby gets only WAL that is on the disk of its primary.
-    log: logWith(
+    // A standby receives only WAL that its primary has flushed.
+    log: buildLogObservation(
       primary === null
-        ? { last, persisted: last, committed: last, applied: positionIn(status, standby?.replayed ?? null) }
-        : { last, persisted: positionIn(status, primary.flushed), committed: last, applied: last },
+        ? {
+            last,
+            persisted: last,
+            committed: last,
+            applied: positionOnCurrentTimeline(status, standby?.replayed ?? null),
+          }
+        : { last, persisted: positionOnCurrentTimeline(status, primary.flushed), committed: last, applied: last },
     ),
-    peers: served.flatMap(({ sender, peer }) => (isTableCopy(sender) ? [] : [peer])),
-    slots: status.slots.map((slot) => slotOf(status, slot)),
-    ...(waits && { waitsFor: confirmationOf(status, served) }),
+    peers: downstreams.flatMap(({ sender, peer }) => (isTableCopy(sender) ? [] : [peer])),
+    slots: status.slots.map((slot) => toSlotObservation(status, slot)),
+    ...(waits && { waitsFor: requiredAcksOf(status, downstreams) }),
     ...(ineligible.length > 0 && { ineligible }),
-    ...(isFedFromArchive(status) && { isFedFromArchive: true }),
+    ...(isArchiveOnly(status) && { isFedFromArchive: true }),
     ...(promotedAt !== null && {
-      forkedAt: positionOn(status, noteOf(self, 'standbyTimeline') || timelineOf(status) - 1n, promotedAt),
+      forkedAt: positionOnTimeline(status, noteOf(self, 'standbyTimeline') || timelineOf(status) - 1n, promotedAt),
     }),
   }
 }
@@ -123,72 +129,78 @@ function peerStatusOf(
   return entries.length === 0 ? {} : { peerStatus: Object.fromEntries(entries) }
 }
 
-export interface Mapped extends Answer {
+export interface PostgresMemberResponse extends MemberResponse {
   readonly memberId: string
-  /** Senders to standbys that are no known members. */
-  readonly strangers: readonly Sender[]
+  /** WAL senders to standbys that are not known members. */
+  readonly strangers: readonly WalSender[]
   /**
-   * A server that is no known member may run on the machine of this one: a standby, or the successor of a primary that
-   * ran there.
+   * True if an unknown server may run on this server's machine: a standby, or the successor of a primary that ran
+   * there.
    */
   readonly hasNeighbour: boolean
 }
 
-type Measurements = Pick<Answer['said'], 'rttMs' | 'version' | 'vitals' | 'metrics'> & {
+type Measurements = Pick<MemberResponse['said'], 'rttMs' | 'version' | 'vitals' | 'metrics'> & {
   readonly usedBytes: Measured<bigint>
 }
 
-export function answerOf(heard: Heard, progress: Progress, { usedBytes, ...measured }: Measurements): Mapped {
-  const { status } = heard
-  const id = idOf(heard)
-  const members = membersServed(heard, id)
+export function buildMemberResponse(
+  poll: PollResult,
+  history: PollHistory,
+  { usedBytes, ...measured }: Measurements,
+): PostgresMemberResponse {
+  const { status } = poll
+  const id = memberIdOf(poll)
+  const members = matchSendersToMembers(poll, id)
   const [self, upstream, clusterName, waits] = [
-    selfOf(heard, id, members),
-    upstreamOf(heard, id),
-    clusterNameOf(heard),
+    buildOwnMember(poll, id, members),
+    upstreamMember(poll, id),
+    clusterNameOf(poll),
     commitsWait(status),
   ]
-  const served = status.senders.map((sender) => servedBy(status, progress, sender, members.get(sender), waits))
-  const strangers = status.senders.filter((sender) => servesStandby(sender) && !members.has(sender))
+  const downstreams = status.senders.map((sender) =>
+    buildDownstream(status, history, sender, members.get(sender), waits),
+  )
+  const unknownSenders = status.senders.filter((sender) => servesStandby(sender) && !members.has(sender))
   const leaderId =
     status.primary !== null
       ? id
       : status.receiver?.isStreaming !== true
         ? null
         : (upstream?.id ?? unknown('unreachable'))
-  const upstreams = typeof leaderId === 'string' ? [] : upstreamsOf(heard)
+  const upstreams = typeof leaderId === 'string' ? [] : upstreamEndpoints(poll)
   const awaited =
-    leaderId === null && upstreams.every((each) => memberAt(heard.known, each) === undefined) ? upstreams : []
-  const writes = writesOf(status, progress, served)
+    leaderId === null && upstreams.every((each) => findMemberByAddress(poll.known, each) === undefined) ? upstreams : []
+  const writes = writeAvailabilityOf(status, history, downstreams)
   return {
     clusterId: status.systemId,
     memberId: id,
     members: [self],
-    hints: namedAmong(heard, upstreams),
+    hints: trustedUpstreams(poll, upstreams),
     ...(clusterName && { clusterName }),
-    strangers,
+    strangers: unknownSenders,
     hasNeighbour:
-      strangers.some((sender) => isOnSameHost(heard, sender)) ||
-      awaited.some((each) => isOwnHost(splitEndpoint(each).host)),
-    said: saidWith({
+      unknownSenders.some((sender) => isOnSameHost(poll, sender)) ||
+      awaited.some((each) => isLocalHost(splitEndpoint(each).host)),
+    said: buildObservation({
       ...measured,
-      groups: [{ ...groupOf(status, self, leaderId, served), ...writes.verdict }],
+      groups: [{ ...groupOf(status, self, leaderId, downstreams), ...writes.verdict }],
       storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },
-      clientAddress: heard.endpoint,
-      ...peerStatusOf([...served, { member: upstream, liveness: upstreamLivenessOf(heard, id, upstream) }]),
+      clientAddress: poll.endpoint,
+      ...peerStatusOf([...downstreams, { member: upstream, liveness: upstreamLiveness(poll, id, upstream) }]),
       readings: [
         ...writes.readings,
-        ...syncReadings(heard, self),
+        ...syncReadings(poll, self),
         ...when(isUnknown(leaderId), { rule: 'postgres.upstream-unknown', subject: upstreams[0] ?? '' }),
         ...when(awaited.length > 0, { rule: 'postgres.upstream-away', subject: awaited.join(', ') }),
         ...status.slots.flatMap((slot) => slotReadings(status, slot)),
-        ...served.flatMap((each) => peerReadings(status, each)),
-        ...ownReadings(heard),
+        ...downstreams.flatMap((each) => peerReadings(status, each)),
+        ...ownReadings(poll),
       ],
       extras: {
         system_identifier: status.systemId,
         synchronous_standby_names: status.syncNames,
-        synchronous_commit: commitLevelsOf(status).join(', '),
+        synchronous_commit: synchronousCommitLevels(status).join(', '),
       },
     }),
   }

@@ -1,34 +1,34 @@
 /**
- * What a server is asked, and the shape of its answers. Each question gives one JSON text; 64-bit numbers in it are
- * strings.
+ * The queries sent to a server, and the schemas of their results. Each query returns one JSON text, in which 64-bit
+ * numbers are strings.
  */
 import * as v from 'valibot'
 
-/** Senders, and slots, of one server that are read. */
+/** Limit on the WAL senders, and on the slots, read from one server. */
 const ROWS_MAX = 256
 const TEXT_CHARACTERS_MAX = 1_024
 
 const text = v.pipe(
   v.string(),
-  v.transform((told) => told.slice(0, TEXT_CHARACTERS_MAX)),
+  v.transform((raw) => raw.slice(0, TEXT_CHARACTERS_MAX)),
 )
 /** Names have at most 63 bytes, unless the server was built otherwise. */
 const name = v.pipe(
   v.string(),
-  v.transform((told) => told.slice(0, 63)),
+  v.transform((raw) => raw.slice(0, 63)),
 )
 const number = v.pipe(v.number(), v.finite())
-const whole = v.pipe(
+const int64 = v.pipe(
   v.string(),
   v.regex(/^-?\d{1,20}$/),
-  v.transform((told) => BigInt(told)),
+  v.transform((raw) => BigInt(raw)),
 )
 const lsn = v.pipe(
   v.string(),
   v.regex(/^[0-9A-F]{1,8}\/[0-9A-F]{1,8}$/),
-  v.transform((told) =>
+  v.transform((raw) =>
     BigInt(
-      `0x${told
+      `0x${raw
         .split('/')
         .map((half) => half.padStart(8, '0'))
         .join('')}`,
@@ -41,37 +41,37 @@ const rows = <Row extends v.GenericSchema>(row: Row) => v.nullish(v.pipe(v.array
 const ms = (time: string): string => `round(extract(epoch from ${time}) * 1000)`
 const settingMs = (setting: string): string => ms(`current_setting('${setting}')::interval`)
 const json = (select: string): string => `select to_json(answer)::text from (${select}) answer`
-const one = (select: string): string => `(select to_json(one) from (${select}) one)`
-const all = (select: string): string => `(select json_agg(each) from (${select} limit ${ROWS_MAX}) each)`
+const rowAsJson = (select: string): string => `(select to_json(one) from (${select}) one)`
+const rowsAsJson = (select: string): string => `(select json_agg(each) from (${select} limit ${ROWS_MAX}) each)`
 
-/** Every user may ask this, of every version that has JSON. */
-export const HELLO =
+/** Works for every user, in every version that has JSON. */
+export const SERVER_INFO_QUERY =
   json(`select split_part(current_setting('server_version'), ' ', 1) as version, current_setting('server_version_num')::int as "versionNumber",
   exists(select 1 from pg_roles where rolname = 'pg_monitor' and pg_has_role(oid, 'USAGE')) as "isMonitor", pg_backend_pid() as pid`)
-export const helloSchema = v.object({ version: name, versionNumber: number, isMonitor: v.boolean(), pid: number })
+export const serverInfoSchema = v.object({ version: name, versionNumber: number, isMonitor: v.boolean(), pid: number })
 
-/** The cheapest question: its time is the round trip. */
-export const CLOCK = `select ${ms('clock_timestamp()')}::text`
+/** The cheapest query: its duration is the RTT. */
+export const CLOCK_QUERY = `select ${ms('clock_timestamp()')}::text`
 export const clockSchema = number
 
 /** Visits every file of every database. */
-export const SIZE = 'select to_json(sum(pg_database_size(oid))::text)::text from pg_database'
-export const sizeSchema = whole
+export const SIZE_QUERY = 'select to_json(sum(pg_database_size(oid))::text)::text from pg_database'
+export const sizeSchema = int64
 
-/** Without its passwords, in either notation: they never leave the server. */
+/** primary_conninfo without its passwords, in either format, so that they never leave the server. */
 const CONNINFO = String.raw`regexp_replace(regexp_replace(current_setting('primary_conninfo'),
   $$password\s*=\s*('(\\.|[^'\\])*'|(\\.|[^\s\\])*)$$, '', 'g'), '://.*@', '://')`
 
-/** Settings that decide on writes, and that a database or a role may override. */
+/** Settings that affect writes, and that a database or a role may override. */
 const OVERRIDABLE = ['default_transaction_read_only', 'synchronous_commit'] as const
 const OVERRIDABLE_LIST = `('${OVERRIDABLE.join(`', '`)}')`
-/** How many catalog rows are searched for a sign that a role is meant to write. */
+/** How many catalog rows are searched for evidence that a role is meant to write. */
 const SAMPLE_ROWS = 1_000
 /** 16384 is FirstNormalObjectId. */
 const USER_TABLES = `select oid from pg_class where oid >= 16384 and relkind in ('r', 'p') limit ${SAMPLE_ROWS}`
 
 /**
- * The database `postgres` is there for maintenance, unless it is seen to hold tables. A limit of -2 marks a
+ * The database `postgres` counts as a maintenance database unless it is seen to hold tables. A limit of -2 marks a
  * half-dropped database.
  */
 const DATABASES = `select datname as name from pg_database where datallowconn and not datistemplate and datconnlimit <> -2
@@ -89,8 +89,8 @@ const OVERRIDES = `select datname as database, rolname as role, split_part(entry
   order by setrole, setdatabase`
 
 /**
- * A sender that is connected to a database is logical, also while it copies a table and holds no slot. Base backups are
- * left out.
+ * A WAL sender that is connected to a database is logical, even while it copies a table and holds no slot. Base backups
+ * are excluded.
  */
 const SENDERS = `select application_name as application, host(client_addr) as address, ${ms('backend_start')} as "sinceMs", state,
   sync_state as sync, slot_name as slot, (select datid is not null from pg_stat_get_activity(sender.pid)) is true as "isLogical",
@@ -116,32 +116,32 @@ const SESSIONS = `select count(*) filter (where backend_type = 'client backend')
   from pg_stat_activity`
 
 /**
- * The last checkpoint names an old timeline until the next one is done, so it counts only for a standby that has no
- * later WAL file. Columns of slots that came with version 13 are read through `to_jsonb`.
+ * The last checkpoint has an old timeline until the next one completes, so it is used only for a standby that has no
+ * later WAL segment. Slot columns added in version 13 are read through `to_jsonb`.
  */
-export const STATUS = json(`select
+export const STATUS_QUERY = json(`select
   (select system_identifier::text from pg_control_system()) as "systemId", (extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint::text as "startedAt",
   current_setting('cluster_name') as "clusterName", current_setting('port')::int as port, host(inet_server_addr()) as address,
   current_setting('unix_socket_directories') as "socketFolders", ${CONNINFO} as conninfo, ${ms('clock_timestamp()')} as "nowMs",
   current_setting('synchronous_standby_names') as "syncNames", current_setting('server_version_num')::int as "versionNumber",
   ${settingMs('wal_receiver_status_interval')} as "statusIntervalMs",
-  ${all(`select name, setting as value, source from pg_settings where name in ${OVERRIDABLE_LIST}`)} as settings,
-  ${all(OVERRIDES)} as overrides, ${all(DATABASES)} as databases,
-  ${one(`select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) as timeline, pg_current_wal_lsn() as written, pg_current_wal_flush_lsn() as flushed,
+  ${rowsAsJson(`select name, setting as value, source from pg_settings where name in ${OVERRIDABLE_LIST}`)} as settings,
+  ${rowsAsJson(OVERRIDES)} as overrides, ${rowsAsJson(DATABASES)} as databases,
+  ${rowAsJson(`select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) as timeline, pg_current_wal_lsn() as written, pg_current_wal_flush_lsn() as flushed,
     case when pg_last_wal_receive_lsn() is not null then pg_last_wal_replay_lsn() end as "promotedAt", ages.*
     from (select max(age(datfrozenxid)) as "xidAge", max(mxid_age(datminmxid)) as "multixactAge" from pg_database where datconnlimit <> -2) ages
     where not pg_is_in_recovery()`)} as primary,
-  ${one(`select pg_last_wal_receive_lsn() as received, pg_last_wal_replay_lsn() as replayed, pg_is_wal_replay_paused() as "isPaused",
+  ${rowAsJson(`select pg_last_wal_receive_lsn() as received, pg_last_wal_replay_lsn() as replayed, pg_is_wal_replay_paused() as "isPaused",
     ${settingMs('recovery_min_apply_delay')} as "delayMs", current_setting('restore_command') <> '' as "hasRestoreCommand",
     coalesce((select lpad(upper(to_hex(received_tli)), 8, '0') from pg_stat_wal_receiver where status = 'streaming' and received_tli > 0), greatest(
       (select max(substr(name, 1, 8) collate "C") from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'),
       (select lpad(upper(to_hex(greatest(timeline_id, min_recovery_end_timeline))), 8, '0') from pg_control_checkpoint(), pg_control_recovery()))) as timeline
     where pg_is_in_recovery()`)} as standby,
-  ${one(`select sender_host as host, sender_port as port, slot_name as slot, (select ${ms('backend_start')} from pg_stat_get_activity(receiver.pid)) as "sinceMs",
+  ${rowAsJson(`select sender_host as host, sender_port as port, slot_name as slot, (select ${ms('backend_start')} from pg_stat_get_activity(receiver.pid)) as "sinceMs",
     ${ms('clock_timestamp() - last_msg_receipt_time')} as "silentMs", ${settingMs('wal_receiver_timeout')} as "timeoutMs",
     status = 'streaming' as "isStreaming" from pg_stat_wal_receiver receiver`)} as receiver,
-  ${all(SENDERS)} as senders, ${all(SLOTS)} as slots, ${one(SESSIONS)} as sessions,
-  ${one(`select sum(xact_commit + xact_rollback)::float8 as transactions, sum(blks_read)::float8 as "blockReads" from pg_stat_database`)} as counters,
+  ${rowsAsJson(SENDERS)} as senders, ${rowsAsJson(SLOTS)} as slots, ${rowAsJson(SESSIONS)} as sessions,
+  ${rowAsJson(`select sum(xact_commit + xact_rollback)::float8 as transactions, sum(blks_read)::float8 as "blockReads" from pg_stat_database`)} as counters,
   (select last_failed_wal from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')
     and (current_setting('archive_mode') = 'always' or (current_setting('archive_mode') = 'on' and not pg_is_in_recovery()))) as "notArchived"`)
 
@@ -173,10 +173,10 @@ export const statusSchema = v.pipe(
   v.object({
     /** The server prints the unsigned identifier as a signed number. */
     systemId: v.pipe(
-      whole,
+      int64,
       v.transform((id) => BigInt.asUintN(64, id).toString()),
     ),
-    startedAt: whole,
+    startedAt: int64,
     clusterName: name,
     port,
     address: v.nullable(name),
@@ -186,9 +186,9 @@ export const statusSchema = v.pipe(
     syncNames: text,
     versionNumber: number,
     statusIntervalMs: number,
-    /** As they hold in the monitoring session. */
+    /** The values in effect in the monitoring session. */
     settings: rows(v.object({ name: v.picklist(OVERRIDABLE), value: name, source: name })),
-    /** Null: for all databases, or all roles. `isWriter`: the role owns something, or may change a table. */
+    /** A null database or role means all of them. `isWriter`: the role owns an object, or may modify a table. */
     overrides: rows(
       v.object({
         database: v.nullable(name),
@@ -200,7 +200,7 @@ export const statusSchema = v.pipe(
       }),
     ),
     databases: rows(v.object({ name })),
-    /** `promotedAt`: where replay ended, if it has been a streaming standby since its start. */
+    /** `promotedAt`: where replay ended, if the server has been a streaming standby since its start. */
     primary: v.nullable(
       v.object({
         timeline,
@@ -221,7 +221,7 @@ export const statusSchema = v.pipe(
         hasRestoreCommand: v.boolean(),
       }),
     ),
-    /** Null unless it is connected to a source of WAL. */
+    /** Null unless a WAL receiver is connected. */
     receiver: v.nullable(
       v.object({
         host: v.nullable(text),
@@ -242,11 +242,11 @@ export const statusSchema = v.pipe(
         isActive: v.boolean(),
         restart: v.nullable(lsn),
         status: v.nullable(name),
-        safeBytes: v.nullable(whole),
+        safeBytes: v.nullable(int64),
         invalidation: v.nullable(name),
       }),
     ),
-    /** `waitsSinceMs`: when the oldest statement began whose commit waits for a standby. */
+    /** `waitsSinceMs`: the start of the oldest statement whose commit waits for a standby. */
     sessions: v.object({
       open: number,
       allowed: number,
@@ -262,12 +262,12 @@ export const statusSchema = v.pipe(
 )
 
 export type Status = v.InferOutput<typeof statusSchema>
-export type Sender = Status['senders'][number]
+export type WalSender = Status['senders'][number]
 
-/** Such as pg_receivewal: it confirms WAL and replays none. */
-export const isArchiver = ({ isLogical, written, flushed, replayed }: Sender): boolean =>
+/** True for a client such as pg_receivewal, which acknowledges WAL and replays none. */
+export const isArchiver = ({ isLogical, written, flushed, replayed }: WalSender): boolean =>
   !isLogical && replayed === null && (written ?? flushed) !== null
-export const servesStandby = (sender: Sender): boolean => !sender.isLogical && !isArchiver(sender)
-/** The first copy of a subscription's table. Its connection has the name of its slot. */
-export const isTableCopy = ({ isLogical, application }: Sender): boolean =>
+export const servesStandby = (sender: WalSender): boolean => !sender.isLogical && !isArchiver(sender)
+/** True for the initial table synchronization of a subscription. Its connection is named after its slot. */
+export const isTableCopy = ({ isLogical, application }: WalSender): boolean =>
   isLogical && /_\d+_sync_\d+(_\d+)?$/.test(application)

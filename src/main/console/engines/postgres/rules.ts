@@ -1,9 +1,9 @@
-/** PostgreSQL itself publishes no alerts. Those of its exporter for Prometheus are taken where it has one. */
+/** PostgreSQL itself publishes no alerts. Those of its Prometheus exporter are used where they exist. */
 import type { EngineRule } from '../../../../contract/engines'
 import { WRITE_RULES } from './write-rules'
 
 const MIXIN = 'postgres_exporter, postgres_mixin'
-const OWN = 'Quorate'
+const QUORATE_SOURCE = 'Quorate'
 const MINUTE_MS = 60_000
 
 export const RULES: readonly EngineRule[] = [
@@ -13,7 +13,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 3_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Replication became asynchronous',
@@ -35,7 +35,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 3_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Synchronous standbys are not waited for',
@@ -57,7 +57,7 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 5_000, unit: 'ms' },
     pendingForMs: 5_000,
     stopsSomeWrites: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Commits wait for a standby',
@@ -79,7 +79,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 30_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The source of a standby is not known',
@@ -102,7 +102,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 30_000,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A standby waits for an unknown server',
@@ -123,7 +123,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 30_000, unit: 'ms' },
     pendingForMs: 0,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A standby cannot follow',
@@ -144,7 +144,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Replay is paused',
@@ -228,7 +228,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 10 * 2 ** 30, unit: 'bytes' },
     pendingForMs: MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A slot holds back much WAL',
@@ -249,7 +249,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A slot is about to lose WAL',
@@ -270,7 +270,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A slot has lost its WAL',
@@ -291,7 +291,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'An idle slot was invalidated',
@@ -313,7 +313,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A logical slot was invalidated',
@@ -357,7 +357,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'WAL is not archived',
@@ -378,7 +378,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 1e9, unit: 'count' },
     pendingForMs: MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Transaction ids run out',
@@ -399,7 +399,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: null,
     pendingForMs: 30_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Possible members were not contacted',
@@ -423,7 +423,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A pooler is in front',
@@ -445,7 +445,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A subscriber copies tables',

@@ -1,48 +1,48 @@
-/** What a console derives from recorded answers. */
+/** What a console derives from recorded responses. */
 import * as v from 'valibot'
-import { sentencesOfRules } from '../../../../contract/engines'
-import { silentObservation, type NodeObservation } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, say, type Sentence } from '../../../../core/observe'
-import { afterAnswer, expectedOf, knownIn, newMembership } from '../membership'
+import { messagesOfRules } from '../../../../contract/engines'
+import { unreachableObservation, type NodeObservation } from '../../../../core/observation'
+import { DEFAULT_THRESHOLDS, derive, renderMessage, type LocalizedMessage } from '../../../../core/observe'
+import { applyMembershipReport, expectedMembersOf, knownMembersOf, newMembership } from '../membership'
 import { P1, P2, P3 } from './answers.fixture'
-import { progressAfter, type Progress } from './liveness'
-import { answerOf } from './observation'
+import { updatePollHistory, type PollHistory } from './liveness'
+import { buildMemberResponse } from './observation'
 import { statusSchema } from './questions'
 import { RULES } from './rules'
 
 export const NOW = 1_798_224_847_314
-const inWords = (sentence: Sentence): string => say(sentence, sentencesOfRules(RULES, 'en'))
-/** What answers at each endpoint. */
+const inWords = (sentence: LocalizedMessage): string => renderMessage(sentence, messagesOfRules(RULES, 'en'))
+/** The response of each endpoint. */
 export type Servers = Readonly<Record<string, unknown>>
-export const local = (
-  ...answers: readonly (Readonly<Record<string, unknown>> & { readonly port: number })[]
-): Servers => Object.fromEntries(answers.map((each) => [`127.0.0.1:${each.port}`, each]))
-export const WELL = local(P1, P2, P3)
+export const onLoopback = (
+  ...responses: readonly (Readonly<Record<string, unknown>> & { readonly port: number })[]
+): Servers => Object.fromEntries(responses.map((each) => [`127.0.0.1:${each.port}`, each]))
+export const HEALTHY = onLoopback(P1, P2, P3)
 
-/** Asks the servers of each step three times, and tells what follows from the last step. */
-export function seen(...steps: readonly Servers[]) {
+/** Polls the servers of each step three times, and returns what is derived from the last step. */
+export function deriveFrom(...steps: readonly Servers[]) {
   let membership = newMembership(Object.keys(steps[0] ?? {}))
-  const progress = new Map<string, Progress>()
-  let answers: ReturnType<typeof answerOf>[] = []
+  const progress = new Map<string, PollHistory>()
+  let responses: ReturnType<typeof buildMemberResponse>[] = []
   for (const servers of steps.flatMap((step) => [step, step, step])) {
-    answers = Object.entries(servers).map(([endpoint, told]) => {
+    responses = Object.entries(servers).map(([endpoint, told]) => {
       const status = v.parse(statusSchema, told)
-      const after = progressAfter(progress.get(endpoint) ?? null, status)
+      const after = updatePollHistory(progress.get(endpoint) ?? null, status)
       progress.set(endpoint, after)
-      const answer = answerOf({ endpoint, status, known: knownIn(membership) }, after, {
+      const answer = buildMemberResponse({ endpoint, status, known: knownMembersOf(membership) }, after, {
         rttMs: 1,
         version: '15.20',
         usedBytes: 1n,
       })
-      membership = afterAnswer(membership, { ...answer, endpoint }, true)
+      membership = applyMembershipReport(membership, { ...answer, endpoint }, true)
       return answer
     })
   }
-  const expected = expectedOf(membership, true)
+  const expected = expectedMembersOf(membership, true)
   const observations = expected.map(({ id, name, endpoint }): NodeObservation => {
     const about = { clusterId: 'c', nodeId: id, name, atMs: NOW, source: { endpoint, path: 'direct' } } as const
-    const said = answers.find(({ memberId }) => memberId === id)?.said
-    return said === undefined ? silentObservation(about, 'timeout', '') : { ...said, ...about }
+    const said = responses.find(({ memberId }) => memberId === id)?.said
+    return said === undefined ? unreachableObservation(about, 'timeout', '') : { ...said, ...about }
   })
   const derivation = derive({ clusterId: 'c', atMs: NOW, expected, observations }, NOW, {
     ...DEFAULT_THRESHOLDS,
@@ -50,7 +50,7 @@ export function seen(...steps: readonly Servers[]) {
   })
   return {
     ...derivation,
-    answers,
+    answers: responses,
     names: expected.map(({ name }) => name),
     ids: expected.map(({ id }) => id),
     text: inWords(derivation.sentence),

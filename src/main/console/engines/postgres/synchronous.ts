@@ -1,40 +1,43 @@
-/** Whether commits wait for standbys, and which standbys can confirm them. Pure. */
-import type { Confirmation } from '../../../../core/observation'
+/** Determines whether commits wait for standbys, and which standbys can acknowledge them. Pure. */
+import type { SyncStandbyRequirement } from '../../../../core/observation'
 import { noteOf } from './identity'
 import type { Liveness } from './liveness'
-import type { Served } from './peers'
+import type { Downstream } from './peers'
 import { isArchiver, type Status } from './questions'
-import { databasesOf, isOff, settingFor } from './settings'
+import { applicationDatabases, isOff, effectiveSetting } from './settings'
 
-/** The values of synchronous_commit in the databases. */
-export const commitLevelsOf = (status: Status): string[] => [
-  ...new Set(databasesOf(status).map((database) => settingFor(status, 'synchronous_commit', database))),
+/** Returns the distinct values of synchronous_commit across the databases. */
+export const synchronousCommitLevels = (status: Status): string[] => [
+  ...new Set(applicationDatabases(status).map((database) => effectiveSetting(status, 'synchronous_commit', database))),
 ]
 
-export const namesStandbys = ({ primary, syncNames }: Status): boolean => primary !== null && syncNames.trim() !== ''
+export const hasSynchronousStandbyNames = ({ primary, syncNames }: Status): boolean =>
+  primary !== null && syncNames.trim() !== ''
 export const commitsWait = (status: Status): boolean =>
-  namesStandbys(status) && commitLevelsOf(status).some((level) => level !== 'local' && !isOff(level))
+  hasSynchronousStandbyNames(status) &&
+  synchronousCommitLevels(status).some((level) => level !== 'local' && !isOff(level))
 
 /**
- * With FIRST, a synchronous standby that cannot confirm keeps its place while it is connected, and no other steps in.
+ * With FIRST, a synchronous standby that cannot acknowledge keeps its place while it is connected, and no other
+ * replaces it.
  */
-export function confirmationOf(
+export function requiredAcksOf(
   status: Status,
-  served: readonly Served[],
+  downstreams: readonly Downstream[],
   failed: readonly Liveness[] = ['down'],
-): Confirmation {
-  const awaitsReplay = commitLevelsOf(status).every((level) => level === 'remote_apply')
-  const confirms = ({ sender, member, liveness }: Served): boolean =>
+): SyncStandbyRequirement {
+  const awaitsReplay = synchronousCommitLevels(status).every((level) => level === 'remote_apply')
+  const canAcknowledge = ({ sender, member, liveness }: Downstream): boolean =>
     !failed.includes(liveness) && !(awaitsReplay && (isArchiver(sender) || noteOf(member, 'replay') === 'paused'))
-  const listed = served.filter(
+  const listed = downstreams.filter(
     ({ sender }) => sender.sync !== 'async' && ['streaming', 'stopping'].includes(sender.state),
   )
-  const isHeldUp = listed.some((each) => each.sender.sync === 'sync' && !confirms(each))
-  const able = listed.filter((each) => confirms(each) && !(isHeldUp && each.sender.sync === 'potential'))
+  const isBlocked = listed.some((each) => each.sender.sync === 'sync' && !canAcknowledge(each))
+  const available = listed.filter((each) => canAcknowledge(each) && !(isBlocked && each.sender.sync === 'potential'))
   return {
     count: Number(/^\s*(?:first|any)?\s*(\d{1,9})\s*\(/i.exec(status.syncNames)?.[1] ?? 1),
-    among: able.map(({ peer }) => peer.id),
+    among: available.map(({ peer }) => peer.id),
   }
 }
 
-export const canCommit = ({ count, among }: Confirmation): boolean => among.length >= count
+export const canCommit = ({ count, among }: SyncStandbyRequirement): boolean => among.length >= count

@@ -1,7 +1,7 @@
-/** Rules for the reasons why a primary refuses or blocks writes. */
+/** Rules for the reasons why a primary rejects or blocks writes. */
 import type { EngineRule } from '../../../../contract/engines'
 
-const OWN = 'Quorate'
+const QUORATE_SOURCE = 'Quorate'
 
 export const WRITE_RULES: readonly EngineRule[] = [
   {
@@ -9,7 +9,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 1_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The primary is read-only',
@@ -34,7 +34,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 1_000,
     stopsSomeWrites: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Some sessions are read-only',
@@ -56,7 +56,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Read-only roles',
@@ -78,7 +78,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A read-only server would go unnoticed',
@@ -100,7 +100,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'No transaction IDs are left',
@@ -123,7 +123,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     stopsSomeWrites: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'No multixact IDs are left',
@@ -146,7 +146,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 2_000,
     stopsSomeWrites: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'No connection is left',
@@ -169,7 +169,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Commits are blocked',
@@ -192,7 +192,7 @@ export const WRITE_RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 15_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A synchronous standby may hang',

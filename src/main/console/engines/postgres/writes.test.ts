@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { ARCHIVER, P1, P1_WAITING, P2, P3, settingsWith } from './answers.fixture'
-import { local, seen, WELL } from './seen.fixture'
+import { onLoopback, deriveFrom, HEALTHY } from './seen.fixture'
 
-const withPrimary = (more: object) => seen(local({ ...P1, ...more }, P2, P3))
+const withPrimary = (more: object) => deriveFrom(onLoopback({ ...P1, ...more }, P2, P3))
 const later = <Told extends { readonly nowMs: number }>(told: Told, ms: number): Told => ({
   ...told,
   nowMs: told.nowMs + ms,
@@ -68,7 +68,7 @@ describe('default_transaction_read_only', () => {
   })
 
   test('says nothing on a standby', () => {
-    expect(seen(local(P1, { ...P2, settings: on() }, P3))).toMatchObject({ writes: 'accepted', codes: [] })
+    expect(deriveFrom(onLoopback(P1, { ...P2, settings: on() }, P3))).toMatchObject({ writes: 'accepted', codes: [] })
   })
 })
 
@@ -98,18 +98,21 @@ describe('synchronous standbys', () => {
   })
 
   test('one that freezes in an idle cluster blocks writes once its reply is overdue, unless any other may confirm', () => {
-    expect(seen(WELL, local(idleFor(9_000), P3))).toMatchObject({ writes: 'accepted', codes: ['not-observed'] })
-    expect(seen(WELL, local(idleFor(14_000), P3))).toMatchObject({
+    expect(deriveFrom(HEALTHY, onLoopback(idleFor(9_000), P3))).toMatchObject({
+      writes: 'accepted',
+      codes: ['not-observed'],
+    })
+    expect(deriveFrom(HEALTHY, onLoopback(idleFor(14_000), P3))).toMatchObject({
       writes: 'refused',
       codes: ['node-failed', 'quorum-lost'],
     })
     expect(
-      seen(WELL, local({ ...idleFor(14_000, { sync: 'quorum' }), syncNames: 'ANY 1 (p2, p3)' }, P3)),
+      deriveFrom(HEALTHY, onLoopback({ ...idleFor(14_000, { sync: 'quorum' }), syncNames: 'ANY 1 (p2, p3)' }, P3)),
     ).toMatchObject({ writes: 'accepted', margin: { canLose: 0 } })
   })
 
   test('a single look, which has only the clock of the standby to go by, makes no promise', () => {
-    expect(seen(local(idleFor(14_000), P3))).toMatchObject({
+    expect(deriveFrom(onLoopback(idleFor(14_000), P3))).toMatchObject({
       writes: 'unknown',
       text: expect.stringContaining('need p2, whose reply is overdue') as string,
     })
@@ -121,15 +124,19 @@ describe('synchronous standbys', () => {
       ...each,
       receiver: { ...each.receiver, sinceMs: each.receiver.sinceMs - 3_600_000 },
     }))
-    expect(seen(local({ ...P1, senders }, ...standbys))).toMatchObject({ writes: 'accepted', codes: [] })
+    expect(deriveFrom(onLoopback({ ...P1, senders }, ...standbys))).toMatchObject({ writes: 'accepted', codes: [] })
   })
 
   test('remote_apply is never confirmed by paused replay, nor by an archiver', () => {
     const applying = { ...P1, settings: settingsWith({ synchronous_commit: 'remote_apply' }) }
-    expect(seen(local(applying, P2, P3)).writes).toBe('accepted')
-    expect(seen(local(applying, { ...P2, standby: { ...P2.standby, isPaused: true } }, P3)).writes).toBe('refused')
+    expect(deriveFrom(onLoopback(applying, P2, P3)).writes).toBe('accepted')
+    expect(deriveFrom(onLoopback(applying, { ...P2, standby: { ...P2.standby, isPaused: true } }, P3)).writes).toBe(
+      'refused',
+    )
     expect(
-      [P1, applying].map((each) => seen(local({ ...each, senders: [{ ...ARCHIVER, sync: 'sync' }] })).writes),
+      [P1, applying].map(
+        (each) => deriveFrom(onLoopback({ ...each, senders: [{ ...ARCHIVER, sync: 'sync' }] })).writes,
+      ),
     ).toEqual(['accepted', 'refused'])
   })
 
@@ -154,10 +161,10 @@ describe('synchronous standbys', () => {
         isWriter: false,
       },
     ]
-    expect(seen(local({ ...alone, settings: settingsWith({ synchronous_commit: 'off' }, 'user') })).writes).toBe(
-      'refused',
-    )
-    expect(seen(local({ ...alone, overrides })).writes).toBe('accepted')
+    expect(
+      deriveFrom(onLoopback({ ...alone, settings: settingsWith({ synchronous_commit: 'off' }, 'user') })).writes,
+    ).toBe('refused')
+    expect(deriveFrom(onLoopback({ ...alone, overrides })).writes).toBe('accepted')
   })
 })
 
@@ -190,7 +197,7 @@ describe('the margin', () => {
     ['flush_lsn', withP3({ ...behind, flushLagSeconds: 61 }), P3, ['cannot-take-over']],
     ['pg_stat_replication.reply_time', withP3({ ...behind, repliedAtMs: P1.nowMs - 14_000 }), P3, ['cannot-take-over']],
   ])('leaves out a standby for %s', (setting, primary, p3, codes) => {
-    expect(seen(local(primary, P2, p3))).toMatchObject({
+    expect(deriveFrom(onLoopback(primary, P2, p3))).toMatchObject({
       codes,
       margin: { canLose: 1 },
       text: expect.stringContaining(`(${setting})`) as string,
@@ -207,12 +214,15 @@ describe('the margin', () => {
 test('a silent primary is down once its standbys miss it, and not because one of them is cut off', () => {
   const silentFor = (silentMs: number) =>
     [P2, P3].map((each) => ({ ...each, receiver: { ...each.receiver, silentMs } }))
-  expect(seen(WELL, local(...silentFor(29_000)))).toMatchObject({ writes: 'unknown', codes: ['not-observed'] })
-  expect(seen(WELL, local(...silentFor(34_000))).writes).toBe('refused')
-  expect(seen(WELL, local(P2, { ...P3, receiver: null })).writes).toBe('unknown')
-  const { ids, answers } = seen(WELL, local(...[P2, P3].map((each) => ({ ...each, receiver: null }))))
+  expect(deriveFrom(HEALTHY, onLoopback(...silentFor(29_000)))).toMatchObject({
+    writes: 'unknown',
+    codes: ['not-observed'],
+  })
+  expect(deriveFrom(HEALTHY, onLoopback(...silentFor(34_000))).writes).toBe('refused')
+  expect(deriveFrom(HEALTHY, onLoopback(P2, { ...P3, receiver: null })).writes).toBe('unknown')
+  const { ids, answers } = deriveFrom(HEALTHY, onLoopback(...[P2, P3].map((each) => ({ ...each, receiver: null }))))
   expect(answers[0]?.said.peerStatus).toEqual({ [ids[0] ?? '']: 'down' })
-  expect(seen(WELL, local(P1_WAITING, P3)).answers[0]?.said.peerStatus).toEqual({
+  expect(deriveFrom(HEALTHY, onLoopback(P1_WAITING, P3)).answers[0]?.said.peerStatus).toEqual({
     [ids[1] ?? '']: 'down',
     [ids[2] ?? '']: 'up',
   })

@@ -1,22 +1,22 @@
-/** The pages of a node, and what is read from each. Pure. */
+/** The HTTP endpoints of a node, and the schemas of their responses. Pure. */
 import * as v from 'valibot'
 import { MEMBERS_MAX } from '../limits'
 
 export const QUEUES_MAX = 50_000
-/** Names of nodes, virtual hosts and queues. */
+/** Limit for names of nodes, virtual hosts and queues. */
 export const NAME_CHARACTERS_MAX = 255
 
-/** The group of the metadata store. */
+/** The group ID of the metadata store. */
 export const KHEPRI = 'Khepri'
 
 export const PATHS = {
-  // The node answers these alone, in every version.
+  // The node serves these locally, in every version.
   user: '/api/whoami',
   exchanges: '/api/exchanges?disable_stats=true&columns=name&page=1&page_size=1',
   alarms: '/api/health/checks/alarms',
   stoppedVhosts: '/api/health/checks/virtual-hosts',
   flags: '/api/feature-flags?columns=name,state',
-  // These wait for every node, also for one that hangs.
+  // These wait for every node, even one that hangs.
   overview: '/api/overview?disable_stats=true&columns=node,rabbitmq_version,cluster_name,object_totals',
   nodes:
     '/api/nodes?columns=name,running,being_drained,partitions,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total,proc_used,connection_created_details.rate',
@@ -36,65 +36,71 @@ export const PATHS = {
 
 const name = v.pipe(v.string(), v.maxLength(NAME_CHARACTERS_MAX))
 const nodeName = v.pipe(name, v.nonEmpty())
-const fewOf = <Item extends v.GenericSchema>(item: Item, countMax = MEMBERS_MAX) =>
+const boundedArray = <Item extends v.GenericSchema>(item: Item, countMax = MEMBERS_MAX) =>
   v.pipe(v.array(item), v.maxLength(countMax))
-/** A node that is down, or has just started, tells no figures or words in their place. */
-const figure = v.fallback(
+/** A node that is down or has just started omits its metrics, or reports strings in their place. */
+const optionalMetric = v.fallback(
   v.optional(v.pipe(v.union([v.number(), v.bigint()]), v.toNumber(), v.finite(), v.minValue(0))),
   undefined,
 )
 const flag = v.fallback(v.optional(v.boolean(), false), false)
-const word = v.fallback(v.optional(name), undefined)
+const optionalName = v.fallback(v.optional(name), undefined)
 const nodeOrNone = v.pipe(
   v.nullish(name, ''),
   v.transform((each) => each || null),
 )
-/** Some versions write an empty list as ''. */
-const nodeNames = v.fallback(v.optional(fewOf(nodeName), []), [])
-/** Undefined if the page does not have it. An empty one may be written as a list. */
+/** Some versions serialize an empty list as ''. */
+const nodeNames = v.fallback(v.optional(boundedArray(nodeName), []), [])
+/** Undefined if the response lacks it. An empty one may be serialized as a list. */
 const definition = v.optional(
-  v.fallback(v.object({ overflow: word, 'max-length': figure, 'max-length-bytes': figure }), {}),
+  v.fallback(
+    v.object({ overflow: optionalName, 'max-length': optionalMetric, 'max-length-bytes': optionalMetric }),
+    {},
+  ),
 )
 
 const node = v.object({
   name: nodeName,
   running: v.boolean(),
   being_drained: flag,
-  partitions: v.optional(fewOf(name), []),
-  mem_used: figure,
-  mem_limit: figure,
-  disk_free: figure,
-  disk_free_limit: figure,
-  fd_used: figure,
-  fd_total: figure,
-  proc_used: figure,
-  connection_created_details: v.fallback(v.object({ rate: figure }), {}),
+  partitions: v.optional(boundedArray(name), []),
+  mem_used: optionalMetric,
+  mem_limit: optionalMetric,
+  disk_free: optionalMetric,
+  disk_free_limit: optionalMetric,
+  fd_used: optionalMetric,
+  fd_total: optionalMetric,
+  proc_used: optionalMetric,
+  connection_created_details: v.fallback(v.object({ rate: optionalMetric }), {}),
 })
 const listener = v.object({
   node: nodeName,
   protocol: name,
   port: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535)),
-  ip_address: word,
+  ip_address: optionalName,
   socket_opts: v.fallback(v.object({ ip: v.optional(name) }), {}),
 })
 const queue = v.object({
   name,
   vhost: name,
   type: v.nullish(name),
-  state: word,
+  state: optionalName,
   node: nodeOrNone,
   leader: nodeOrNone,
-  members: v.nullish(fewOf(nodeName), []),
-  online: v.nullish(fewOf(name), []),
+  members: v.nullish(boundedArray(nodeName), []),
+  online: v.nullish(boundedArray(name), []),
   durable: flag,
   exclusive: flag,
   auto_delete: flag,
   slave_nodes: nodeNames,
   synchronised_slave_nodes: nodeNames,
-  policy: word,
+  policy: optionalName,
   effective_policy_definition: definition,
   arguments: v.fallback(
-    v.optional(v.object({ 'x-overflow': word, 'x-max-length': figure, 'x-max-length-bytes': figure }), {}),
+    v.optional(
+      v.object({ 'x-overflow': optionalName, 'x-max-length': optionalMetric, 'x-max-length-bytes': optionalMetric }),
+      {},
+    ),
     {},
   ),
 })
@@ -104,18 +110,18 @@ const statistics = v.object({
   members: nodeNames,
   online: nodeNames,
   effective_policy_definition: definition,
-  messages_ready: figure,
-  message_bytes_ready: figure,
+  messages_ready: optionalMetric,
+  message_bytes_ready: optionalMetric,
 })
 
 export const SCHEMAS = {
   overview: v.object({
     node: v.optional(nodeName),
     rabbitmq_version: name,
-    cluster_name: word,
-    object_totals: v.fallback(v.object({ queues: figure }), {}),
+    cluster_name: optionalName,
+    object_totals: v.fallback(v.object({ queues: optionalMetric }), {}),
   }),
-  /** Before 3.9 the tags are one text. */
+  /** Before 3.9 the tags are a single string. */
   user: v.object({
     tags: v.union([
       v.array(v.string()),
@@ -126,54 +132,60 @@ export const SCHEMAS = {
     ]),
   }),
   exchanges: v.object({ total_count: v.number() }),
-  alarms: v.object({ alarms: v.optional(fewOf(v.object({ resource: name, node: word }), 4 * MEMBERS_MAX), []) }),
+  alarms: v.object({
+    alarms: v.optional(boundedArray(v.object({ resource: name, node: optionalName }), 4 * MEMBERS_MAX), []),
+  }),
   stoppedVhosts: v.object({ 'virtual-hosts': v.optional(v.array(name), []) }),
   vhosts: v.array(v.object({ name, cluster_state: v.optional(v.record(name, name), {}) })),
   flags: v.array(v.object({ name, state: name })),
-  nodes: fewOf(node),
-  listeners: v.object({ listeners: v.optional(fewOf(listener, 32 * MEMBERS_MAX), []) }),
+  nodes: boundedArray(node),
+  listeners: v.object({ listeners: v.optional(boundedArray(listener, 32 * MEMBERS_MAX), []) }),
   queues: v.array(queue),
   statistics: v.array(statistics),
   critical: v.object({ queues: v.optional(v.array(v.object({ name, virtual_host: name })), []) }),
-  status: fewOf(v.object({ 'Node Name': nodeName, 'Raft State': word, Membership: word })),
+  status: boundedArray(v.object({ 'Node Name': nodeName, 'Raft State': optionalName, Membership: optionalName })),
 } as const
 
-export type Told<Page extends keyof typeof SCHEMAS> = v.InferOutput<(typeof SCHEMAS)[Page]>
-export type Node = Told<'nodes'>[number]
-export type Listener = Told<'listeners'>['listeners'][number]
+export type ApiResponse<Name extends keyof typeof SCHEMAS> = v.InferOutput<(typeof SCHEMAS)[Name]>
+export type Node = ApiResponse<'nodes'>[number]
+export type Listener = ApiResponse<'listeners'>['listeners'][number]
 
-export type Listed = Told<'queues'>[number]
-export type Statistics = Told<'statistics'>[number]
+export type ListedQueue = ApiResponse<'queues'>[number]
+export type QueueStatistics = ApiResponse<'statistics'>[number]
 
-/** A classic queue has its node as `leader`, and its mirrors as further members. */
-export type Queue = Listed & { readonly groupId: string }
+/** A classic queue has its node as `leader`, and its mirrors as additional members. */
+export type Queue = ListedQueue & { readonly groupId: string }
 
 /** Virtual hosts and queues may have any character in their names. */
-export const keyOf = ({ vhost, name }: Pick<Listed, 'vhost' | 'name'>): string => `${vhost.length} ${vhost}${name}`
+export const queueKey = ({ vhost, name }: Pick<ListedQueue, 'vhost' | 'name'>): string =>
+  `${vhost.length} ${vhost}${name}`
 
 export interface QueueList {
   readonly watched: readonly Queue[]
-  /** Queues beyond the limit. */
+  /** The number of queues beyond the limit. */
   readonly leftOut: number
-  /** Also those that are not watched. */
+  /** The number of all queues, including those that are not watched. */
   readonly count: number
 }
 
-const isReplicated = ({ type }: Listed): boolean => type === 'quorum' || type === 'stream'
+const isReplicated = ({ type }: ListedQueue): boolean => type === 'quorum' || type === 'stream'
 
-/** Other classic queues end with their connection or node, and their clients declare them again. */
-const isLasting = (queue: Listed): boolean =>
+/** Other classic queues are deleted with their connection or node, and their clients declare them again. */
+const isPersistent = (queue: ListedQueue): boolean =>
   queue.durable && !queue.exclusive && (!queue.auto_delete || queue.state === 'down')
 
 /** Before 3.13 the list has only the leader of a stream. */
-function withMembers(queue: Listed): Listed {
+function withMembers(queue: ListedQueue): ListedQueue {
   if (queue.type === 'quorum' || queue.members.length > 0 || queue.node === null) return queue
   const members = [queue.node, ...(queue.state === 'down' ? [] : queue.slave_nodes)]
   return { ...queue, leader: queue.node, members, online: queue.state === 'down' ? [] : members }
 }
 
-export function queueListOf(all: Told<'queues'>): QueueList {
-  const wanted = [...all.filter(isReplicated), ...all.filter((queue) => queue.type === 'classic' && isLasting(queue))]
+export function buildQueueList(all: ApiResponse<'queues'>): QueueList {
+  const wanted = [
+    ...all.filter(isReplicated),
+    ...all.filter((queue) => queue.type === 'classic' && isPersistent(queue)),
+  ]
     .map(withMembers)
     .filter(({ members }) => members.length > 0)
   const taken = new Set<string>([KHEPRI])
@@ -181,9 +193,9 @@ export function queueListOf(all: Told<'queues'>): QueueList {
     count: all.length,
     leftOut: Math.max(0, wanted.length - QUEUES_MAX),
     watched: wanted.slice(0, QUEUES_MAX).map((each) => {
-      const usual = each.vhost === '/' ? each.name : `${each.vhost}/${each.name}`
-      // Both kinds of names may hold a slash.
-      const groupId = taken.has(usual) ? `${each.name} (${each.vhost})` : usual
+      const preferredId = each.vhost === '/' ? each.name : `${each.vhost}/${each.name}`
+      // Both virtual host and queue names may contain a slash.
+      const groupId = taken.has(preferredId) ? `${each.name} (${each.vhost})` : preferredId
       taken.add(groupId)
       return { ...each, groupId }
     }),

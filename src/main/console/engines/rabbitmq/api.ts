@@ -1,105 +1,118 @@
-/** The management port of one node, and what its refusals mean. */
-import type { Page, PageReader } from '../http'
-import { fitted, jsonOf } from '../json'
-import type { Line } from '../line'
+/** The management API client of one node, and the meaning of its error responses. */
+import type { HttpResponse, HttpClient } from '../http'
+import { parseWithSchema, parseBoundedJson } from '../json'
+import type { MemberConnection } from '../line'
 import {
-  noRights,
-  plainToTls,
-  refused,
-  tooOld,
-  trouble,
-  TroubleError,
-  wrongEngine,
-  wrongPassword,
-  type Trouble,
+  missingPrivilegeError,
+  tlsRequiredError,
+  connectionRefusedError,
+  versionTooOldError,
+  connectionError,
+  DriverError,
+  wrongEngineError,
+  authFailedError,
+  type ConnectionError,
 } from '../trouble'
-import { PATHS, SCHEMAS, type Told } from './answers'
+import { PATHS, SCHEMAS, type ApiResponse } from './answers'
 import { RABBITMQ } from './description'
 
-/** Pages that wait for a hung node come once the others have given it up, which takes up to 75 s by default. */
-const PAGE_TIMEOUT_MS = 120_000
-/** Of the lists of queues and of the gauges. */
-export const LARGE_PAGE_BYTES_MAX = 64 * 1024 * 1024
+/**
+ * Requests that wait for a hung node return once the other nodes declare it down, which takes up to 75 s by default.
+ */
+const REQUEST_TIMEOUT_MS = 120_000
+/** Limit for the queue lists and the gauges. */
+export const LARGE_RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 /** The first version with health checks over HTTP. */
-const OLDEST = '3.8.10'
-const LARGE_PAGES: readonly string[] = ['queues', 'statistics', 'critical']
+const MIN_VERSION = '3.8.10'
+const LARGE_RESPONSES: readonly string[] = ['queues', 'statistics', 'critical']
 
-export const isAtLeast = (version: string, least: string): boolean =>
-  version.localeCompare(least, 'en', { numeric: true }) >= 0
+export const isVersionAtLeast = (version: string, minimum: string): boolean =>
+  version.localeCompare(minimum, 'en', { numeric: true }) >= 0
 
-export class Api {
-  readonly #line: Line
-  /** One for each page, so that a page that hangs takes no connection from another. */
-  readonly #readers = new Map<string, PageReader>()
+export class ManagementApi {
+  readonly #connection: MemberConnection
+  /** One client per endpoint, so that a hung request does not occupy another's connection. */
+  readonly #clients = new Map<string, HttpClient>()
 
-  constructor(line: Line) {
-    this.#line = line
+  constructor(connection: MemberConnection) {
+    this.#connection = connection
   }
 
-  async get<Name extends keyof typeof SCHEMAS>(name: Name, rest = ''): Promise<Page & { readonly told: Told<Name> }> {
-    const reader =
-      this.#readers.get(name) ??
-      this.#line.pages({
-        auth: this.#line.access.auth,
-        ...(LARGE_PAGES.includes(name) && { bytesMax: LARGE_PAGE_BYTES_MAX }),
+  async get<Name extends keyof typeof SCHEMAS>(
+    name: Name,
+    pathSuffix = '',
+  ): Promise<HttpResponse & { readonly told: ApiResponse<Name> }> {
+    const client =
+      this.#clients.get(name) ??
+      this.#connection.httpClient({
+        auth: this.#connection.access.auth,
+        ...(LARGE_RESPONSES.includes(name) && { bytesMax: LARGE_RESPONSE_BYTES_MAX }),
       })
-    this.#readers.set(name, reader)
-    const page = await reader.get(PATHS[name] + rest, PAGE_TIMEOUT_MS).catch((error: unknown) => {
+    this.#clients.set(name, client)
+    const response = await client.get(PATHS[name] + pathSuffix, REQUEST_TIMEOUT_MS).catch((error: unknown) => {
       if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') throw error
-      const { hint, ...refusal } = refused(this.#line.endpoint)
-      throw new TroubleError({
-        ...refusal,
+      const { hint, ...failure } = connectionRefusedError(this.#connection.endpoint)
+      throw new DriverError({
+        ...failure,
         hint: `${hint} A node also closes this port in maintenance mode, and before 4.3 when pause_minority pauses it.`,
       })
     })
-    // A health check that fails answers 503.
-    if (page.status === 200 || (PATHS[name].startsWith('/api/health/') && page.status === 503))
-      return { ...page, told: fitted(SCHEMAS[name], jsonOf(page.text)) }
-    throw page.status >= 500
-      ? new Error(`status ${page.status} for the ${name}`)
-      : new TroubleError(this.#refusalOf(page))
+    // A failed health check returns 503.
+    if (response.status === 200 || (PATHS[name].startsWith('/api/health/') && response.status === 503))
+      return { ...response, told: parseWithSchema(SCHEMAS[name], parseBoundedJson(response.text)) }
+    throw response.status >= 500
+      ? new Error(`status ${response.status} for the ${name}`)
+      : new DriverError(this.#classifyResponse(response))
   }
 
   /** Throws if the version is too old. */
-  async overview(): Promise<Told<'overview'>> {
-    const { told } = await this.get('overview')
-    if (!isAtLeast(told.rabbitmq_version, OLDEST))
-      throw new TroubleError(tooOld(this.#line.endpoint, RABBITMQ, told.rabbitmq_version, OLDEST))
-    return told
+  async overview(): Promise<ApiResponse<'overview'>> {
+    const { told: body } = await this.get('overview')
+    if (!isVersionAtLeast(body.rabbitmq_version, MIN_VERSION))
+      throw new DriverError(versionTooOldError(this.#connection.endpoint, RABBITMQ, body.rabbitmq_version, MIN_VERSION))
+    return body
   }
 
-  /** Throws unless this user can watch. A user without permissions would get an empty list of queues, and no error. */
-  async admit({ tags }: Told<'user'>): Promise<void> {
-    if (!tags.some((tag) => tag === 'monitoring' || tag === 'administrator')) throw new TroubleError(this.#lacksTag())
+  /**
+   * Throws unless the user can monitor the cluster. A user without permissions would get an empty queue list and no
+   * error.
+   */
+  async checkPermissions({ tags }: ApiResponse<'user'>): Promise<void> {
+    if (!tags.some((tag) => tag === 'monitoring' || tag === 'administrator'))
+      throw new DriverError(this.#missingTagError())
     // Every virtual host has exchanges.
     if ((await this.get('exchanges')).told.total_count > 0 || !(await this.overview()).object_totals.queues) return
-    throw new TroubleError(
-      noRights(
-        this.#line.endpoint,
+    throw new DriverError(
+      missingPrivilegeError(
+        this.#connection.endpoint,
         'a permission in any virtual host',
-        `rabbitmqctl set_permissions -p / ${this.#user} '^$' '^$' '^$'`,
+        `rabbitmqctl set_permissions -p / ${this.#shellSafeUser} '^$' '^$' '^$'`,
       ),
     )
   }
 
-  /** As a shell takes it. */
-  get #user(): string {
-    const user = this.#line.access.auth?.user ?? ''
+  /** The user name, or a placeholder if it would need shell quoting. */
+  get #shellSafeUser(): string {
+    const user = this.#connection.access.auth?.user ?? ''
     return /^[\w.@-]+$/.test(user) ? user : 'USER'
   }
 
-  #lacksTag(): Trouble {
-    return noRights(this.#line.endpoint, 'the tag monitoring', `rabbitmqctl set_user_tags ${this.#user} monitoring`)
+  #missingTagError(): ConnectionError {
+    return missingPrivilegeError(
+      this.#connection.endpoint,
+      'the tag monitoring',
+      `rabbitmqctl set_user_tags ${this.#shellSafeUser} monitoring`,
+    )
   }
 
-  #refusalOf({ status, text }: Page): Trouble {
-    const { endpoint, access } = this.#line
-    if (text.includes('HTTP request to an HTTPS server')) return plainToTls(endpoint, RABBITMQ)
+  #classifyResponse({ status, text }: HttpResponse): ConnectionError {
+    const { endpoint, access } = this.#connection
+    if (text.includes('HTTP request to an HTTPS server')) return tlsRequiredError(endpoint, RABBITMQ)
     if (status !== 401)
-      return wrongEngine(endpoint, RABBITMQ, `an HTTP server without the management API (status ${status})`)
-    if (/Not (management|monitor) user/.test(text)) return this.#lacksTag()
-    if (!text.includes('only log in via localhost')) return wrongPassword(endpoint, access.auth)
-    return trouble(
+      return wrongEngineError(endpoint, RABBITMQ, `an HTTP server without the management API (status ${status})`)
+    if (/Not (management|monitor) user/.test(text)) return this.#missingTagError()
+    if (!text.includes('only log in via localhost')) return authFailedError(endpoint, access.auth)
+    return connectionError(
       'auth-failed',
       'auth-failed',
       'auth',

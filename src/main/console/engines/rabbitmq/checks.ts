@@ -1,66 +1,69 @@
-/** Health checks that name what is wrong, and the pages that tell more about it. */
-import { keyOf, type Queue } from './answers'
-import type { Api } from './api'
+/** Health checks that identify a fault, and the follow-up requests for its details. */
+import { queueKey, type Queue } from './answers'
+import type { ManagementApi } from './api'
 
-/** Each status asks every member of the queue. */
+/** Each status request queries every member of the queue. */
 const STATUSES_MAX = 32
 
-/** Of a queue for which RabbitMQ counts at most a bare majority of running voters, although more of its nodes run. */
+/**
+ * The result for a queue for which RabbitMQ counts at most a bare majority of running voters, although more of its
+ * nodes run.
+ */
 export interface MemberCheck {
-  /** How many of its nodes ran at that time. */
+  /** How many of its nodes were running at the time of the check. */
   readonly onlineCount: number
-  /** Left out if its status was not read: then it is not known which members are missing. */
+  /** Omitted if the queue's status was not read, in which case the missing members are unknown. */
   readonly stopped?: readonly string[]
   readonly nonVoters?: readonly (readonly [node: string, membership: string])[]
 }
 
-/** By `keyOf`. */
+/** Keyed by `queueKey`. */
 export type MemberChecks = ReadonlyMap<string, MemberCheck>
 
-async function statusOf(api: Api, { vhost, name }: Queue): Promise<Partial<MemberCheck>> {
-  // The queue may be gone, and 4.2 answers 500 while a node is down.
-  const page = await api
+async function fetchQuorumStatus(api: ManagementApi, { vhost, name }: Queue): Promise<Partial<MemberCheck>> {
+  // The queue may have been deleted, and 4.2 returns 500 while a node is down.
+  const response = await api
     .get('status', `${encodeURIComponent(vhost)}/${encodeURIComponent(name)}/status`)
     .catch(() => null)
-  return page === null
+  return response === null
     ? {}
     : {
-        stopped: page.told.flatMap((row) => (row['Raft State'] === 'noproc' ? [row['Node Name']] : [])),
-        nonVoters: page.told.flatMap(({ 'Node Name': node, Membership: membership = '' }) =>
+        stopped: response.told.flatMap((row) => (row['Raft State'] === 'noproc' ? [row['Node Name']] : [])),
+        nonVoters: response.told.flatMap(({ 'Node Name': node, Membership: membership = '' }) =>
           ['promotable', 'non_voter'].includes(membership) ? [[node, membership] as const] : [],
         ),
       }
 }
 
 /**
- * From 3.13 the list of queues counts a member as online if its node runs. `node-is-quorum-critical` asks the members
+ * Since 3.13 the queue list counts a member as online if its node runs. `node-is-quorum-critical` queries the members
  * themselves.
  */
-export async function checkMembers(api: Api, queues: readonly Queue[]): Promise<MemberChecks> {
+export async function checkMembers(api: ManagementApi, queues: readonly Queue[]): Promise<MemberChecks> {
   const critical = new Set(
-    (await api.get('critical')).told.queues.map(({ name, virtual_host: vhost }) => keyOf({ vhost, name })),
+    (await api.get('critical')).told.queues.map(({ name, virtual_host: vhost }) => queueKey({ vhost, name })),
   )
   const checks = new Map<string, MemberCheck>()
   let statusesLeft = STATUSES_MAX
-  for (const queue of critical.size === 0 ? [] : queues.filter((each) => critical.has(keyOf(each)))) {
+  for (const queue of critical.size === 0 ? [] : queues.filter((each) => critical.has(queueKey(each)))) {
     const [onlineCount, size] = [queue.online.length, queue.members.length]
-    // A queue of two members is always critical, so only its status tells whether both run.
+    // A queue with two members is always critical, so only its status shows whether both run.
     const isSuspect = onlineCount > Math.floor(size / 2) + 1
-    const isAsked =
+    const shouldQuery =
       queue.type === 'quorum' && (isSuspect || (size === 2 && onlineCount === 2)) && (statusesLeft -= 1) >= 0
-    const status = isAsked ? await statusOf(api, queue) : {}
-    if (isSuspect || status.stopped !== undefined) checks.set(keyOf(queue), { onlineCount, ...status })
+    const status = shouldQuery ? await fetchQuorumStatus(api, queue) : {}
+    if (isSuspect || status.stopped !== undefined) checks.set(queueKey(queue), { onlineCount, ...status })
   }
   return checks
 }
 
 export interface StoppedVhosts {
   readonly here: readonly string[]
-  /** Those of them that run on no node. The others still serve their quorum queues, through another node. */
+  /** The subset that runs on no node. The others still serve their quorum queues through another node. */
   readonly everywhere: readonly string[]
 }
 
-export async function stoppedVhosts(api: Api): Promise<StoppedVhosts> {
+export async function fetchStoppedVhosts(api: ManagementApi): Promise<StoppedVhosts> {
   const here = (await api.get('stoppedVhosts')).told['virtual-hosts']
   const all = here.length === 0 ? [] : ((await api.get('vhosts').catch(() => null))?.told ?? [])
   return {

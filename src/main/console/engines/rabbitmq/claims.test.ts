@@ -1,12 +1,12 @@
 /** What a single look claims, from the pages of the three nodes. */
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { claimsOf } from '../queueing.fixture'
-import { keyOf, queueListOf, SCHEMAS } from './answers'
+import { deriveBrokerState } from '../queueing.fixture'
+import { queueKey, buildQueueList, SCHEMAS } from './answers'
 import { RABBITMQ } from './description'
-import { gaugePageOf } from './gauges'
-import { readingsOf } from './nodes'
-import { QueueGroups, type QueuePages } from './queues'
+import { parseGauges } from './gauges'
+import { nodeReadings } from './nodes'
+import { QueueGroups, type QueueInputs } from './queues'
 import { classic, currentGauges, node, RB1, RB2, RB3, replicated } from './recorded.fixture'
 
 const NAMES = [RB1, RB2, RB3]
@@ -14,7 +14,7 @@ const ORDERS = replicated('orders')
 const LONELY = replicated('lonely', { members: [RB1], online: [RB1] })
 const saying = (text: string): unknown => expect.stringContaining(text)
 
-interface Changes extends Partial<Pick<QueuePages, 'checks'>> {
+interface Changes extends Partial<Pick<QueueInputs, 'checks'>> {
   readonly down?: string
   readonly drained?: string
   readonly statistics?: readonly object[]
@@ -36,7 +36,7 @@ function seen(
     const { groups = [], readings = [] } =
       times
         .map((nowMs) =>
-          kept.after({
+          kept.update({
             self,
             nowMs,
             isListOld: false,
@@ -44,19 +44,22 @@ function seen(
             checks,
             khepri: NAMES,
             nodeCount: NAMES.length,
-            list: { value: queueListOf(v.parse(SCHEMAS.queues, JSON.parse(JSON.stringify(list)))), askedAtMs: nowMs },
-            gauges: { value: gaugePageOf(gauges(self)), askedAtMs: nowMs },
-            statistics: new Map(v.parse(SCHEMAS.statistics, statistics).map((each) => [keyOf(each), each])),
+            list: {
+              value: buildQueueList(v.parse(SCHEMAS.queues, JSON.parse(JSON.stringify(list)))),
+              askedAtMs: nowMs,
+            },
+            gauges: { value: parseGauges(gauges(self)), askedAtMs: nowMs },
+            statistics: new Map(v.parse(SCHEMAS.statistics, statistics).map((each) => [queueKey(each), each])),
           }),
         )
         .at(-1) ?? {}
-    return { groups, readings: [...readings, ...readingsOf(self, nodes, { alarms: [] })] }
+    return { groups, readings: [...readings, ...nodeReadings(self, nodes, { alarms: [] })] }
   }
-  return claimsOf(RABBITMQ, Object.fromEntries(NAMES.map((name) => [name, name === down ? null : read(name)])))
+  return deriveBrokerState(RABBITMQ, Object.fromEntries(NAMES.map((name) => [name, name === down ? null : read(name)])))
 }
 
 test('4.2 has terms and indexes under other names, labels and numbers, and Khepri is the meta group', () => {
-  const page = gaugePageOf(currentGauges(RB1, '1.0e3', '1001.0'))
+  const page = parseGauges(currentGauges(RB1, '1.0e3', '1001.0'))
   expect(page.byLabels.get('vhost="/",queue="orders"')).toEqual({
     term: 1n,
     committed: 1_000n,
@@ -174,7 +177,7 @@ test.each<[string, object, string]>([
 })
 
 const stopped = (...names: readonly string[]): Changes => ({
-  checks: new Map([[keyOf(ORDERS), { onlineCount: 3, stopped: names }]]),
+  checks: new Map([[queueKey(ORDERS), { onlineCount: 3, stopped: names }]]),
 })
 
 test('members that are stopped on running nodes do not count', () => {

@@ -1,9 +1,9 @@
-import type { Expected } from '../engine'
-import { EXPORTED } from './exported'
+import type { EngineSpec } from '../engine'
+import { PROMETHEUS_SERIES } from './exported'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
-export const RABBITMQ: Expected = {
+export const RABBITMQ: EngineSpec = {
   id: 'rabbitmq',
   name: 'RabbitMQ',
   tls: { scheme: 'rabbitmqs' },
@@ -13,7 +13,7 @@ export const RABBITMQ: Expected = {
   isSidePort: true,
   greeting: { path: '/api/overview', pattern: /realm="RabbitMQ Management"/ },
   rules: RULES,
-  exported: EXPORTED,
+  exported: PROMETHEUS_SERIES,
   intervalMsMin: 2_000,
   sharedRules: [
     'quorum-lost',
@@ -27,5 +27,5 @@ export const RABBITMQ: Expected = {
     'clock-offset',
   ],
   metrics: METRICS,
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

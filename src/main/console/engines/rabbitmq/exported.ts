@@ -1,9 +1,7 @@
-import type { Exported } from '../exported'
+import type { PrometheusMapping } from '../exported'
 
-/**
- * From `/metrics` of the plugin rabbitmq_prometheus. There is no lag: charts know members, and lag is of single queues.
- */
-export const EXPORTED: Exported = {
+/** From `/metrics` of the rabbitmq_prometheus plugin. Lag is omitted: charts are per member, and lag is per queue. */
+export const PROMETHEUS_SERIES: PrometheusMapping = {
   identity: { metric: 'rabbitmq_identity_info', labels: ['rabbitmq_node'] },
   figures: {
     'memory-bytes': { metric: 'rabbitmq_process_resident_memory_bytes' },

@@ -1,28 +1,28 @@
-/** The page of a node's Prometheus port. Pure. */
+/** Parses the metrics from a node's Prometheus port. Pure. */
 import { NAME_CHARACTERS_MAX, QUEUES_MAX, type Queue } from './answers'
 
 /**
- * What the member of one queue on this node reports of itself. Before 4.2 it is up to 5 s old; from 4.2 it outlasts a
- * stopped member.
+ * The gauges of one queue's member on this node. Before 4.2 they are up to 5 s old; since 4.2 they outlive a stopped
+ * member.
  */
 export interface Gauges {
   term?: bigint
   committed?: bigint
   applied?: bigint
   written?: bigint
-  /** Only a node that leads the queue counts its messages. It may go on showing them for a while after that. */
+  /** Only the node that leads the queue counts its messages. It may keep reporting them for a while afterwards. */
   messages?: bigint
   ready?: bigint
   unacknowledged?: bigint
-  /** This node is the recorded leader, and the queue's process does not run. */
+  /** Set if this node is the recorded leader and the queue's process is not running. */
   isStopped?: true
 }
 
-export interface GaugePage {
+export interface GaugeScrape {
   readonly node: string | null
-  /** Unlike the name of the cluster, it is the same on all nodes and never changes. */
+  /** Unlike the cluster name, this ID is the same on all nodes and never changes. */
   readonly clusterId: string | null
-  /** By the text of the labels, `vhost` first. */
+  /** Keyed by the raw label text, `vhost` first. */
   readonly byLabels: ReadonlyMap<string, Gauges>
   readonly khepri: Gauges | undefined
   /** Messages in the queues that this node leads. */
@@ -34,7 +34,7 @@ const FIELDS: Readonly<Record<string, Exclude<keyof Gauges, 'isStopped'>>> = {
   raft_log_commit_index: 'committed',
   raft_log_last_applied_index: 'applied',
   raft_log_last_written_index: 'written',
-  // The names from 4.2.
+  // The names since 4.2.
   raft_term: 'term',
   raft_commit_index: 'committed',
   raft_last_applied: 'applied',
@@ -44,8 +44,8 @@ const FIELDS: Readonly<Record<string, Exclude<keyof Gauges, 'isStopped'>>> = {
   queue_messages_unacked: 'unacknowledged',
 }
 /**
- * RabbitMQ 3.10 does not escape quotes in labels, so no parser of the format can read these lines. The labels are
- * compared as text.
+ * RabbitMQ 3.10 does not escape quotes in labels, so a standard parser cannot read these lines. The labels are compared
+ * as text.
  */
 const GAUGE_LINE = new RegExp(
   `^rabbitmq_detailed_(${Object.keys(FIELDS).join('|')})\\{(.{1,1100})\\} (\\d{1,20})(\\.\\d{1,20}(?:e\\+?1?\\d)?)?$`,
@@ -54,7 +54,7 @@ const GAUGE_LINE = new RegExp(
 const STOPPED_LINE = /^rabbitmq_detailed_queue_info\{(.{1,1100}),queue_type="\w{1,64}",membership="undefined"\}/gm
 const QUEUE_FIRST = /^(queue=".*"),(vhost=".*")$/
 
-export function gaugePageOf(text: string): GaugePage {
+export function parseGauges(text: string): GaugeScrape {
   const byLabels = new Map<string, Gauges>()
   const gaugesAt = (labels: string): Gauges => {
     const key = labels.replace(QUEUE_FIRST, '$2,$1')
@@ -66,7 +66,7 @@ export function gaugePageOf(text: string): GaugePage {
   for (const [, metric = '', labels = '', digits = '', fraction] of text.matchAll(GAUGE_LINE)) {
     const field = FIELDS[metric]
     if (field === undefined) continue
-    // From 4.2 the values are Erlang floats: 62.0, or 1.0e3.
+    // Since 4.2 the values are Erlang floats: 62.0, or 1.0e3.
     const value = BigInt(fraction === undefined ? digits : Math.round(Number(digits + fraction)))
     gaugesAt(labels)[field] = value
     if (field === 'ready' || field === 'unacknowledged') totals[field] += Number(value)
@@ -83,6 +83,6 @@ export function gaugePageOf(text: string): GaugePage {
 
 const escaped = (text: string): string => text.replace(/["\\]/g, '\\$&')
 
-export const gaugesOf = ({ byLabels }: GaugePage, of: Queue): Gauges | undefined =>
-  byLabels.get(`vhost="${of.vhost}",queue="${of.name}"`) ??
-  byLabels.get(`vhost="${escaped(of.vhost)}",queue="${escaped(of.name)}"`)
+export const queueGauges = ({ byLabels }: GaugeScrape, queue: Queue): Gauges | undefined =>
+  byLabels.get(`vhost="${queue.vhost}",queue="${queue.name}"`) ??
+  byLabels.get(`vhost="${escaped(queue.vhost)}",queue="${escaped(queue.name)}"`)

@@ -1,13 +1,13 @@
 import type { Driver } from '../engine'
-import { driverOf } from '../session'
+import { createSessionDriver } from '../session'
 import { RABBITMQ } from './description'
 import { QueueGroups } from './queues'
 import { NodeSession } from './session'
 
-function ofOneNode(): Driver {
+function createNodeDriver(): Driver {
   const groups = new QueueGroups()
-  return driverOf(RABBITMQ, (line) => new NodeSession(line, groups))
+  return createSessionDriver(RABBITMQ, (connection) => new NodeSession(connection, groups))
 }
 
-export const connect: Driver['connect'] = (...given) => ofOneNode().connect(...given)
-export const examine: Driver['examine'] = (...given) => ofOneNode().examine(...given)
+export const connect: Driver['connect'] = (...args) => createNodeDriver().connect(...args)
+export const testConnection: Driver['testConnection'] = (...args) => createNodeDriver().testConnection(...args)

@@ -1,9 +1,9 @@
 /** The length limits at which a queue rejects publishes. Pure. */
-import type { Queue, Statistics } from './answers'
+import type { Queue, QueueStatistics } from './answers'
 import type { Gauges } from './gauges'
 
-/** Null if the queue drops old messages instead, or has no limit. */
-function limitsOf(
+/** Returns null if the queue drops old messages instead, or has no limit. */
+function rejectionLimits(
   queue: Queue,
   policy: Queue['effective_policy_definition'] = {},
 ): { readonly messages: number; readonly bytes: number } | null {
@@ -11,7 +11,7 @@ function limitsOf(
     type,
     arguments: { 'x-overflow': overflow, 'x-max-length': messages = Infinity, 'x-max-length-bytes': bytes = Infinity },
   } = queue
-  // A quorum queue prefers its policy to its arguments, and does not know reject-publish-dlx.
+  // For a quorum queue the policy takes precedence over the arguments, and reject-publish-dlx is not supported.
   const rejects =
     type === 'quorum'
       ? (policy.overflow ?? overflow) === 'reject-publish'
@@ -25,22 +25,22 @@ function limitsOf(
 }
 
 /**
- * The list never has the length of a queue. In older versions it also lacks the definition of a policy, and the members
+ * The queue list never includes a queue's length. In older versions it also lacks the policy definition and the members
  * of a stream.
  */
 export const needsStatistics = (queue: Queue): boolean =>
   queue.type === 'stream'
     ? queue.members.length === 1
-    : limitsOf(queue, queue.effective_policy_definition) !== null ||
+    : rejectionLimits(queue, queue.effective_policy_definition) !== null ||
       (Boolean(queue.policy) && queue.effective_policy_definition === undefined)
 
-export function isFull(queue: Queue, statistics: Statistics | undefined, { ready }: Gauges): boolean {
-  const limits = limitsOf(queue, queue.effective_policy_definition ?? statistics?.effective_policy_definition)
+export function isAtLengthLimit(queue: Queue, statistics: QueueStatistics | undefined, { ready }: Gauges): boolean {
+  const limits = rejectionLimits(queue, queue.effective_policy_definition ?? statistics?.effective_policy_definition)
   const messages = Number(ready ?? statistics?.messages_ready)
   if (limits === null) return false
   const bytes = messages > 0 ? (statistics?.message_bytes_ready ?? 0) : 0
-  // A quorum queue takes the message that exceeds its limit. A classic queue rejects it; it is taken to be of the
-  // average size.
+  // A quorum queue accepts the message that exceeds its limit. A classic queue rejects it; that message is assumed to
+  // have the average size.
   return queue.type === 'quorum'
     ? messages > limits.messages || bytes > limits.bytes
     : messages >= limits.messages || bytes + bytes / messages > limits.bytes

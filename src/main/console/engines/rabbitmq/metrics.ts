@@ -1,11 +1,11 @@
 /** The charts of the Health page, and their values. Pure. */
 import type { EngineDescription } from '../../../../contract/engines'
-import { measured, metricsOf } from '../queueing'
+import { compactMetricValues, defineBrokerMetrics } from '../queueing'
 import type { Node } from './answers'
-import type { GaugePage } from './gauges'
+import type { GaugeScrape } from './gauges'
 
 export const METRICS: NonNullable<EngineDescription['metrics']> = [
-  ...metricsOf([
+  ...defineBrokerMetrics([
     [
       'rabbitmq.messages-ready',
       'count',
@@ -68,15 +68,15 @@ export const METRICS: NonNullable<EngineDescription['metrics']> = [
   'memory-bytes',
 ]
 
-/** Free space changes with every write. */
-const roughly = (bytes: number | undefined): number => Number(bytes?.toPrecision(3))
+/** Rounds to three significant digits, because free space changes with every write. */
+const roundBytes = (bytes: number | undefined): number => Number(bytes?.toPrecision(3))
 
-export const valuesOf = (own: Node | undefined, gauges: GaugePage | undefined, queues: number | undefined) =>
-  measured({
+export const chartValues = (own: Node | undefined, gauges: GaugeScrape | undefined, queues: number | undefined) =>
+  compactMetricValues({
     'rabbitmq.messages-ready': gauges?.totals.ready,
     'rabbitmq.messages-unacked': gauges?.totals.unacknowledged,
     'rabbitmq.memory': Number(own?.mem_used) / Number(own?.mem_limit),
-    'rabbitmq.disk-free': roughly(own?.disk_free),
+    'rabbitmq.disk-free': roundBytes(own?.disk_free),
     'rabbitmq.files': Number(own?.fd_used) / Number(own?.fd_total),
     'rabbitmq.connections-opened': own?.connection_created_details.rate,
     'rabbitmq.queues': queues,

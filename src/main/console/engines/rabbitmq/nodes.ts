@@ -1,57 +1,56 @@
-/** What a node says of the nodes: who they are, where they listen, and how it is itself. Pure. */
+/** What a node reports about the cluster's nodes: their identities, their listeners, and its own health. Pure. */
 import type { LinkObservation, Reading } from '../../../../core/observation'
 import { MEMBERS_MAX } from '../limits'
-import { endpointAt, idOfName, type KnownMember } from '../membership'
+import { joinHostPort, memberIdFromName, type KnownMember } from '../membership'
 import { NOT_REPORTED } from '../said'
-import type { Listener, Node, Told } from './answers'
+import type { Listener, Node, ApiResponse } from './answers'
 
-/** The management port at which this node answers. */
-export interface Entrance {
+/** The management listener at which this node is polled. */
+export interface ManagementListener {
   readonly self: string
   readonly host: string
   readonly port: number
   readonly isSecure: boolean
 }
 
-/** An IPv4 address that means the same to others. */
-const BOUND = /^(?!0\.0\.0\.0$|127\.0\.0\.1$)[\d.]+$/
+/** A bind address that is also valid from other hosts. */
+const ROUTABLE_IPV4 = /^(?!0\.0\.0\.0$|127\.0\.0\.1$)[\d.]+$/
 
 const hostOf = (nodeName: string): string => nodeName.slice(nodeName.indexOf('@') + 1)
 
 /**
- * A node that is down has no listeners. It keeps the address that it had, or else it is taken to listen as this one
- * does.
+ * A node that is down has no listeners. It retains its previous address, or else is assumed to listen like this node.
  */
 export function membersOf(
   names: readonly string[],
   listeners: readonly Listener[],
   known: readonly KnownMember[],
-  { self, host, port, isSecure }: Entrance,
+  { self, host, port, isSecure }: ManagementListener,
 ): KnownMember[] {
-  // A name such as localhost means the machine of the nodes, not that of the console.
+  // A name such as localhost means the nodes' machine, not the console's.
   const isOneMachine = names.every((name) => hostOf(name) === hostOf(self))
   const addressesOf = (name: string): readonly string[] => {
     const listener = listeners.find(({ node, protocol }) => node === name && protocol === (isSecure ? 'https' : 'http'))
-    const bound = isSecure ? undefined : listener?.socket_opts.ip?.match(BOUND)?.[0]
-    if (listener !== undefined) return [endpointAt(bound ?? (isOneMachine ? host : hostOf(name)), listener.port)]
-    const before = known.find(({ id }) => id === idOfName(name))?.addresses.at(-1)
-    if (before !== undefined) return [before]
+    const bound = isSecure ? undefined : listener?.socket_opts.ip?.match(ROUTABLE_IPV4)?.[0]
+    if (listener !== undefined) return [joinHostPort(bound ?? (isOneMachine ? host : hostOf(name)), listener.port)]
+    const previous = known.find(({ id }) => id === memberIdFromName(name))?.addresses.at(-1)
+    if (previous !== undefined) return [previous]
     return name === self
-      ? [endpointAt(host, port)]
+      ? [joinHostPort(host, port)]
       : hostOf(name) === hostOf(self)
         ? []
-        : [endpointAt(hostOf(name), port)]
+        : [joinHostPort(hostOf(name), port)]
   }
   return [...new Set(names)]
     .sort()
-    .map((name) => ({ id: idOfName(name), name, voter: true, addresses: addressesOf(name) }))
+    .map((name) => ({ id: memberIdFromName(name), name, voter: true, addresses: addressesOf(name) }))
 }
 
 export const linksOf = (nodes: readonly Node[], self: string): LinkObservation[] =>
   nodes
     .filter(({ name }) => name !== self)
     .map(({ name, running }) => ({
-      peerId: idOfName(name),
+      peerId: memberIdFromName(name),
       connected: running,
       rttMs: NOT_REPORTED,
       bytesPerSecond: NOT_REPORTED,
@@ -66,42 +65,45 @@ const ALARMS = new Map<string, Reading['rule']>([
 ])
 const DETAIL_CHARACTERS_MAX = 200
 
-/** An alarm says more than the figure that led to it. Every node knows the alarms of all. */
-export function readingsOf(self: string, nodes: readonly Node[], { alarms }: Told<'alarms'>): Reading[] {
+/** An alarm supersedes the metric that triggered it. Every node knows the alarms of all nodes. */
+export function nodeReadings(self: string, nodes: readonly Node[], { alarms }: ApiResponse<'alarms'>): Reading[] {
   const own = nodes.find(({ name }) => name === self)
   const raised = alarms.flatMap(({ resource, node = self }): Reading[] => {
     const rule = ALARMS.get(resource)
-    return rule === undefined ? [] : [{ rule, ...(node !== self && { about: idOfName(node) }) }]
+    return rule === undefined ? [] : [{ rule, ...(node !== self && { about: memberIdFromName(node) }) }]
   })
-  const share = (rule: Reading['rule'], part = Number.NaN, whole = Number.NaN): Reading[] => {
+  const usageReading = (rule: Reading['rule'], used = Number.NaN, limit = Number.NaN): Reading[] => {
     const hasAlarm = raised.some((each) => each.rule === `${rule}-alarm` && each.about === undefined)
-    return Number.isFinite(part / whole) && !hasAlarm ? [{ rule, value: Math.round((100 * part) / whole) / 100 }] : []
+    return Number.isFinite(used / limit) && !hasAlarm ? [{ rule, value: Math.round((100 * used) / limit) / 100 }] : []
   }
   return [
     ...raised,
     ...(own === undefined || own.partitions.length === 0
       ? []
       : [{ rule: 'rabbitmq.partition' as const, detail: own.partitions.join(', ').slice(0, DETAIL_CHARACTERS_MAX) }]),
-    // A drained node closes its ports, so the others have to say it.
+    // A drained node closes its ports, so the other nodes report it.
     ...nodes.flatMap(({ name, being_drained }): Reading[] =>
       being_drained ? [{ rule: 'rabbitmq.maintenance', about: null, subject: name }] : [],
     ),
-    ...share('rabbitmq.memory', own?.mem_used, own?.mem_limit),
-    ...share('rabbitmq.disk', own?.disk_free_limit, own?.disk_free),
-    ...share('rabbitmq.files', own?.fd_used, own?.fd_total),
+    ...usageReading('rabbitmq.memory', own?.mem_used, own?.mem_limit),
+    ...usageReading('rabbitmq.disk', own?.disk_free_limit, own?.disk_free),
+    ...usageReading('rabbitmq.files', own?.fd_used, own?.fd_total),
   ]
 }
 
-export function clientAddressOf(listeners: readonly Listener[], { self, host }: Entrance): string | undefined {
+export function clientAddressOf(
+  listeners: readonly Listener[],
+  { self, host }: ManagementListener,
+): string | undefined {
   const [listener] = ['amqp', 'amqp/ssl'].flatMap((wanted) =>
     listeners.filter(({ node, protocol }) => node === self && protocol === wanted),
   )
-  return listener && endpointAt(listener.ip_address?.match(BOUND)?.[0] ?? host, listener.port)
+  return listener && joinHostPort(listener.ip_address?.match(ROUTABLE_IPV4)?.[0] ?? host, listener.port)
 }
 
 /**
- * `fresh` is the page of the nodes, if it was just read: it comes only once every running node has answered. While a
- * node hangs, that page does not come at all, and the node is `offline` in the list of queues.
+ * `fresh` is the /api/nodes response if it was just read: it arrives only after every running node has responded. While
+ * a node hangs, it does not arrive at all, and the node is `offline` in the queue list.
  */
 export function peerStatusOf(
   self: string,
@@ -117,6 +119,6 @@ export function peerStatusOf(
     status
       .filter(([name]) => name !== self)
       .slice(0, MEMBERS_MAX)
-      .map(([name, each]) => [idOfName(name), each]),
+      .map(([name, each]) => [memberIdFromName(name), each]),
   )
 }

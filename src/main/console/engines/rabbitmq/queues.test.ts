@@ -1,13 +1,13 @@
 /** What the three nodes say of their queues, and what follows from it. */
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { silentObservation, type NodeObservation, type Reachability } from '../../../../core/observation'
+import { unreachableObservation, type NodeObservation, type Reachability } from '../../../../core/observation'
 import { derive } from '../../../../core/observe'
-import { saidWith } from '../said'
-import { queueListOf, QUEUES_MAX, SCHEMAS } from './answers'
-import { gaugePageOf } from './gauges'
+import { buildObservation } from '../said'
+import { buildQueueList, QUEUES_MAX, SCHEMAS } from './answers'
+import { parseGauges } from './gauges'
 import { QueueGroups } from './queues'
-import { gauges, node, ODD, queues, quorumQueue, RB1, RB2, RB3 } from './recorded.fixture'
+import { gauges, node, SPECIAL_CHARACTER_NAME, queues, quorumQueue, RB1, RB2, RB3 } from './recorded.fixture'
 
 interface Pages {
   readonly list: unknown
@@ -24,7 +24,7 @@ const about = (nodeId: string) => ({
   atMs: 0,
   source: { endpoint: '', path: 'direct' as const },
 })
-const silent = (name: string, why: Exclude<Reachability, 'ok'>) => silentObservation(about(name), why, '')
+const silent = (name: string, why: Exclude<Reachability, 'ok'>) => unreachableObservation(about(name), why, '')
 const seen = (...observations: NodeObservation[]) =>
   derive(
     {
@@ -40,15 +40,15 @@ function nodeCalled(self: string) {
   const kept = new QueueGroups()
   return (nowMs: number, pages: Pages): NodeObservation => ({
     ...about(self),
-    ...saidWith({
+    ...buildObservation({
       rttMs: 1,
       version: '3.10.8',
-      groups: kept.after({
+      groups: kept.update({
         self,
         nowMs,
         isListOld: pages.isListOld ?? false,
-        list: { value: queueListOf(v.parse(SCHEMAS.queues, pages.list)), askedAtMs: pages.listedAtMs ?? nowMs },
-        gauges: pages.gauges === undefined ? null : { value: gaugePageOf(pages.gauges), askedAtMs: nowMs },
+        list: { value: buildQueueList(v.parse(SCHEMAS.queues, pages.list)), askedAtMs: pages.listedAtMs ?? nowMs },
+        gauges: pages.gauges === undefined ? null : { value: parseGauges(pages.gauges), askedAtMs: nowMs },
         nodes: v.parse(
           SCHEMAS.nodes,
           [RB1, RB2, RB3].map((name) => node(name, name !== pages.down)),
@@ -79,7 +79,7 @@ test('each quorum queue is a group with exact indexes, also if its name breaks t
   }
   expect(groups).toMatchObject([
     { groupId: 'orders', ...told },
-    { groupId: `shop/${ODD}`, ...told },
+    { groupId: `shop/${SPECIAL_CHARACTER_NAME}`, ...told },
   ])
   expect(groups[0]?.members).toBe(groups[1]?.members)
 })
@@ -195,15 +195,19 @@ test('the last node of three has no leader', () => {
 
 test('nodes whose queues have not been read are not taken for new', () => {
   expect(
-    seen(...[RB1, RB2, RB3].map((name) => ({ ...about(name), ...saidWith({ rttMs: 1, version: '', groups: [] }) })))
-      .state,
+    seen(
+      ...[RB1, RB2, RB3].map((name) => ({
+        ...about(name),
+        ...buildObservation({ rttMs: 1, version: '', groups: [] }),
+      })),
+    ).state,
   ).toBe('unknown')
 })
 
 test('without quorum queues the nodes form a group', () => {
   const answer = (name: string): NodeObservation => ({
     ...about(name),
-    ...saidWith({ rttMs: 1, version: '', groups: new QueueGroups().ofNodes([RB1, RB2, RB3]) }),
+    ...buildObservation({ rttMs: 1, version: '', groups: new QueueGroups().nodeGroup([RB1, RB2, RB3]) }),
   })
   expect(seen(answer(RB1), answer(RB2), answer(RB3))).toMatchObject({
     state: 'quorate',
@@ -215,7 +219,7 @@ test('without quorum queues the nodes form a group', () => {
 
 test('the list is bounded, and names that would be the same are told apart', () => {
   const one = { ...quorumQueue('/', 'shop/a', RB1, []), online: [] }
-  const list = queueListOf(
+  const list = buildQueueList(
     v.parse(SCHEMAS.queues, [
       one,
       { ...one, vhost: 'shop', name: 'a' },

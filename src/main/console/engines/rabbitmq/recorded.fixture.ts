@@ -1,6 +1,6 @@
-/** Answers of RabbitMQ 3.10.8 and 4.2.5, trimmed. The queue in `shop` has a quote and a backslash in its name. */
+/** Trimmed responses of RabbitMQ 3.10.8 and 4.2.5. The queue in `shop` has a quote and a backslash in its name. */
 export const [RB1, RB2, RB3] = ['rb1@localhost', 'rb2@localhost', 'rb3@localhost']
-export const ODD = 'pay"m\\ents 中'
+export const SPECIAL_CHARACTER_NAME = 'pay"m\\ents 中'
 
 export const overview = (node: string, version = '3.10.8') => ({
   rabbitmq_version: version,
@@ -44,7 +44,7 @@ export const queues = (leader: string | null, online: readonly string[] = [RB1, 
   { name: 'classic', type: 'classic', vhost: '/' },
   quorumQueue('/', 'orders', leader, online),
   { name: 'str', type: 'stream', vhost: '/' },
-  quorumQueue('shop', ODD, leader, online),
+  quorumQueue('shop', SPECIAL_CHARACTER_NAME, leader, online),
 ]
 
 export const ALARMS = {
@@ -61,7 +61,7 @@ export function gauges(name: string, term: number, index: number | bigint, count
   const family = (metric: string, value: number | bigint): string => `# TYPE rabbitmq_detailed_${metric} gauge
 rabbitmq_detailed_${metric}{vhost="/",queue="orders"} ${value}
 rabbitmq_detailed_${metric} 0
-rabbitmq_detailed_${metric}{vhost="shop",queue="${ODD}"} ${value}
+rabbitmq_detailed_${metric}{vhost="shop",queue="${SPECIAL_CHARACTER_NAME}"} ${value}
 `
   return [
     family('raft_term_total', term),
@@ -73,7 +73,7 @@ rabbitmq_detailed_${metric}{vhost="shop",queue="${ODD}"} ${value}
   ].join('')
 }
 
-/** The rest is of 4.2.5. A member that was stopped keeps these gauges. */
+/** The remaining fixtures are from 4.2.5. A stopped member retains these gauges. */
 export function currentGauges(name: string, index = '11.0', written = index): string {
   const family = (
     metric: string,
@@ -110,15 +110,15 @@ const LISTED = {
   state: 'running',
   vhost: '/',
 }
-export const classic = (name: string, more: object = {}) => ({ ...LISTED, name, type: 'classic', ...more })
-export const replicated = (name: string, more: object = {}) => ({
+export const classic = (name: string, overrides: object = {}) => ({ ...LISTED, name, type: 'classic', ...overrides })
+export const replicated = (name: string, overrides: object = {}) => ({
   ...LISTED,
   name,
   type: 'quorum',
   leader: RB1,
   members: [RB1, RB2, RB3],
   online: [RB1, RB2, RB3],
-  ...more,
+  ...overrides,
 })
 
 export const CRITICAL = {

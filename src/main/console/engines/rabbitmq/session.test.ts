@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Answer } from '../engine'
+import type { MemberResponse } from '../engine'
 import { PATHS } from './answers'
 import { connect } from './index'
 import { membersOf } from './nodes'
@@ -74,8 +74,8 @@ async function second(changed: Pages = {}, clockAheadMs = 0) {
     member.close()
     close()
   })
-  const ask = () => member.ask(PATIENCE_MS, [])
-  const untilTold = (told: object): Promise<Answer> =>
+  const ask = () => member.poll(PATIENCE_MS, [])
+  const untilTold = (told: object): Promise<MemberResponse> =>
     vi.waitFor(async () => {
       const outcome = await ask()
       if (!outcome.ok) throw new Error(outcome.trouble.message)

@@ -1,7 +1,7 @@
-import type { AtHand } from '../at-hand'
+import type { EngineDiscovery } from '../at-hand'
 
-export const AT_HAND: AtHand = {
-  // A server writes its address over its command line.
+export const DISCOVERY: EngineDiscovery = {
+  // A server replaces its process title with its address.
   traces: {
     programs: ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'],
     files: ['/etc/redis/*.conf', '/etc/redis.conf', '/etc/redis-sentinel.conf', '/etc/valkey/*.conf'],

@@ -1,36 +1,39 @@
-/** A server that runs a long script answers INFO with BUSY. It still answers HELLO, which needs no right. Pure. */
+/**
+ * A server that runs a long script replies to INFO with BUSY. It still replies to HELLO, which needs no permission.
+ * Pure.
+ */
 import * as v from 'valibot'
 import type { GroupObservation } from '../../../../core/observation'
-import type { Answer } from '../engine'
-import { memberAt } from '../membership'
-import { logWith, NOT_REPORTED, saidWith, type Timed } from '../said'
-import { pairsOf, required } from './fields'
-import { VERSION, type Asked } from './info'
-import { DATA, isSentinel, memberOf } from './sentinel'
+import type { MemberResponse } from '../engine'
+import { findMemberByAddress } from '../membership'
+import { buildLogObservation, NOT_REPORTED, buildObservation, type Timed } from '../said'
+import { parsePairs, requiredField } from './fields'
+import { VERSION, type PollContext } from './info'
+import { DATA_GROUP_ID, isSentinel, identifyMember } from './sentinel'
 
-/** Null for a node of a cluster whose id and shard are not known yet. */
-export function answerOfBusy(
-  { known, endpoint }: Pick<Asked, 'known' | 'endpoint'>,
+/** Returns null for a cluster node whose ID and shard are not known yet. */
+export function buildBusyResponse(
+  { known, endpoint }: Pick<PollContext, 'known' | 'endpoint'>,
   { value, rttMs }: Timed<unknown>,
-): Answer | null {
-  const hello = pairsOf(
+): MemberResponse | null {
+  const hello = parsePairs(
     v.parse(v.array(v.unknown(), 'a list is missing'), value).map((each) => (typeof each === 'string' ? each : '')),
   )
-  const isNode = hello.get('mode') === 'cluster'
-  const self = memberAt(known, endpoint) ?? memberOf(known, endpoint)
-  const groupId = isNode ? self.notes?.['shard'] : DATA
+  const isClusterNode = hello.get('mode') === 'cluster'
+  const self = findMemberByAddress(known, endpoint) ?? identifyMember(known, endpoint)
+  const groupId = isClusterNode ? self.notes?.['shard'] : DATA_GROUP_ID
   if (groupId === undefined) return null
-  const leads = required(hello, 'role', /^(master|replica)$/) === 'master'
+  const isPrimary = requiredField(hello, 'role', /^(master|replica)$/) === 'master'
   const group: GroupObservation = {
     groupId,
-    kind: isNode ? 'shard' : 'data',
+    kind: isClusterNode ? 'shard' : 'data',
     rule: 'primary',
-    failover: isNode || known.some(isSentinel) ? 'automatic' : 'manual',
+    failover: isClusterNode || known.some(isSentinel) ? 'automatic' : 'manual',
     fence: NOT_REPORTED,
     members: NOT_REPORTED,
-    log: logWith({}),
+    log: buildLogObservation({}),
     peers: [],
-    ...(leads
+    ...(isPrimary
       ? { role: 'primary', leaderId: self.id, writesRefused: 'redis.busy' }
       : {
           role: 'replica',
@@ -42,13 +45,13 @@ export function answerOfBusy(
     clusterId: null,
     memberId: self.id,
     members: [{ ...self, addresses: [] }],
-    label: `${hello.get('server') === 'valkey' ? 'Valkey' : 'Redis'} ${required(hello, 'version', VERSION)}`,
-    said: saidWith({
+    label: `${hello.get('server') === 'valkey' ? 'Valkey' : 'Redis'} ${requiredField(hello, 'version', VERSION)}`,
+    said: buildObservation({
       rttMs,
-      version: required(hello, 'version', VERSION),
+      version: requiredField(hello, 'version', VERSION),
       clientAddress: self.name,
       groups: [group],
-      readings: leads ? [{ rule: 'redis.busy' }] : [],
+      readings: isPrimary ? [{ rule: 'redis.busy' }] : [],
     }),
   }
 }

@@ -1,33 +1,34 @@
 /** The canary's write: one SET of one key. */
 import type { Driver } from '../engine'
-import { Line } from '../line'
-import { TroubleError } from '../trouble'
-import { Refusal, refusalOf } from './connection'
+import { MemberConnection } from '../line'
+import { DriverError } from '../trouble'
+import { ErrorReply, errorReplyOf } from './connection'
 import { CANARY } from './description'
-import { logIn, troubleOf, wordsOf } from './login'
+import { logIn, classifyErrorReply, redactedMessage } from './login'
 
-/** The key disappears this long after the canary is switched off. */
+/** The key expires this long after the canary is disabled. */
 const EXPIRY_SECONDS = 3_600
-/** Errors with which a primary refuses writes. READONLY and MOVED mean that the server does not lead. */
-const REFUSALS = ['OOM', 'MISCONF', 'NOREPLICAS', 'LOADING', 'BUSY', 'CLUSTERDOWN']
+/** Errors with which a primary rejects writes. READONLY and MOVED mean that the server is not the primary. */
+const WRITE_REJECTION_CODES = ['OOM', 'MISCONF', 'NOREPLICAS', 'LOADING', 'BUSY', 'CLUSTERDOWN']
 
 export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }, access) => {
-  const line = new Line(endpoint, access)
-  const connection = await logIn(line).catch((error: unknown) => {
-    line.close()
-    throw error instanceof Refusal ? new TroubleError(troubleOf(line, error)) : error
+  const transport = new MemberConnection(endpoint, access)
+  const connection = await logIn(transport).catch((error: unknown) => {
+    transport.close()
+    throw error instanceof ErrorReply ? new DriverError(classifyErrorReply(transport, error)) : error
   })
   return {
     async write() {
-      line.beginRound()
-      const refusal = await refusalOf(
+      transport.resetByteCount()
+      const errorReply = await errorReplyOf(
         connection.call('set', CANARY.key, String(Date.now()), 'ex', String(EXPIRY_SECONDS)),
       )
-      if (refusal !== null && !REFUSALS.includes(refusal.code)) throw new TroubleError(troubleOf(line, refusal))
-      return refusal && wordsOf(access, refusal)
+      if (errorReply !== null && !WRITE_REJECTION_CODES.includes(errorReply.code))
+        throw new DriverError(classifyErrorReply(transport, errorReply))
+      return errorReply && redactedMessage(access, errorReply)
     },
     close: () => {
-      line.close()
+      transport.close()
     },
   }
 }

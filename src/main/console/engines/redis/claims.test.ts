@@ -1,14 +1,14 @@
 /** The claims on writes and on the margin, for each reason that Redis has. */
 import { describe, expect, test } from 'vitest'
 import { present } from '../../../../core/base'
-import { draftOfAddress, splitAddress } from '../address'
+import { draftFromAddress, parseAddress } from '../address'
 import { REDIS } from './description'
 import {
   at,
   attached,
-  changed,
+  withFields,
   hangs,
-  HEARD,
+  HELLOS,
   OTHER_REPLICA,
   PRIMARY,
   REPLICA,
@@ -36,7 +36,7 @@ async function after(...polls: readonly Changes[]) {
   const look = attached(at(27_001), plays)
   let [info, seen] = [PRIMARY, await look()]
   for (const changes of polls) {
-    plays.set(at(27_001), server((info = changed(info, changes))))
+    plays.set(at(27_001), server((info = withFields(info, changes))))
     seen = await look()
   }
   return { ...seen, look }
@@ -120,13 +120,13 @@ describe('writes', () => {
     const plays = withSentinels()
     const look = attached(at(27_011), plays)
     await look()
-    const hellos = HEARD.map((hello) => ({ ...hello, primary: at(27_002), epoch: 1n }))
-    const replicas = [changed(WATCHED, { flags: 's_down,slave' }), ...REPLICAS.slice(1)]
+    const hellos = HELLOS.map((hello) => ({ ...hello, primary: at(27_002), epoch: 1n }))
+    const replicas = [withFields(WATCHED, { flags: 's_down,slave' }), ...REPLICAS.slice(1)]
     for (const index of [0, 1, 2])
       plays.set(
         at(27_011 + index),
         sentinel(index, {
-          primary: changed(present(REPLICAS[0], 'recorded'), {
+          primary: withFields(present(REPLICAS[0], 'recorded'), {
             name: 'shop',
             'role-reported': 'master',
             'config-epoch': '1',
@@ -136,11 +136,11 @@ describe('writes', () => {
       )
     plays.set(
       at(27_001),
-      server(changed(PRIMARY, { ...UNSAVED, slave0: '', slave1: '' }), hellos, { isPingRefused: true }),
+      server(withFields(PRIMARY, { ...UNSAVED, slave0: '', slave1: '' }), hellos, { isPingRefused: true }),
     )
     plays
-      .set(at(27_002), server(changed(REPLICA, { role: 'master' }), hellos))
-      .set(at(27_003), server(changed(OTHER_REPLICA, { master_port: '27002' }), hellos))
+      .set(at(27_002), server(withFields(REPLICA, { role: 'master' }), hellos))
+      .set(at(27_003), server(withFields(OTHER_REPLICA, { master_port: '27002' }), hellos))
     const seen = await look()
     expect(seen.text).toMatch(/^Writes go on\. 127.0.0.1:27002 leads/)
     expect(seen.codes).not.toContain('two-primaries')
@@ -154,7 +154,10 @@ describe('the margin', () => {
     [UNSAVED, 'rdb_last_bgsave_status err', ['redis.not-saved']],
     [{ master_link_status: 'down', master_sync_in_progress: '1' }, at(27_002), ['standby-astray']],
   ])('a replica with %j does not count', async (changes, words, codes) => {
-    const seen = await attached(at(27_011), withSentinels().set(at(27_002), server(changed(REPLICA, changes), HEARD)))()
+    const seen = await attached(
+      at(27_011),
+      withSentinels().set(at(27_002), server(withFields(REPLICA, changes), HELLOS)),
+    )()
     expect(seen).toMatchObject({
       derivation: { writes: 'accepted', margin: { canLose: 1 } },
       text: expect.stringContaining(words) as string,
@@ -169,24 +172,27 @@ describe('the margin', () => {
   })
 
   test.each([
-    [withSentinels, HEARD, 0],
+    [withSentinels, HELLOS, 0],
     [replication, [], 2],
   ])('priority 0 and a chain count only against Sentinel (%#)', async (layout, hellos, canLose) => {
     const plays = layout()
-      .set(at(27_001), server(changed(PRIMARY, { slave1: '' }), hellos))
+      .set(at(27_001), server(withFields(PRIMARY, { slave1: '' }), hellos))
       .set(
         at(27_002),
         server(
-          changed(REPLICA, { slave_priority: '0', slave0: 'ip=127.0.0.1,port=27003,state=online,offset=101630,lag=0' }),
+          withFields(REPLICA, {
+            slave_priority: '0',
+            slave0: 'ip=127.0.0.1,port=27003,state=online,offset=101630,lag=0',
+          }),
           hellos,
         ),
       )
-      .set(at(27_003), server(changed(OTHER_REPLICA, { master_port: '27002' }), hellos))
+      .set(at(27_003), server(withFields(OTHER_REPLICA, { master_port: '27002' }), hellos))
     expect(await attached(at(27_001), plays)()).toMatchObject({ codes: [], derivation: { margin: { canLose } } })
   })
 
   test('a replica that the sentinels do not reach does not count', async () => {
-    const replicas = REPLICAS.map((each, index) => (index === 0 ? changed(each, { flags: 's_down,slave' }) : each))
+    const replicas = REPLICAS.map((each, index) => (index === 0 ? withFields(each, { flags: 's_down,slave' }) : each))
     expect(await attached(at(27_011), withSentinels({ replicas }))()).toMatchObject({
       codes: ['redis.seen-as-down'],
       derivation: { margin: { canLose: 1 } },
@@ -196,7 +202,9 @@ describe('the margin', () => {
   test('two sentinels in TILT mode allow no failover', async () => {
     const plays = withSentinels()
     for (const index of [0, 1])
-      plays.set(at(27_011 + index), (asked) => sentinel(index)(() => asked(changed(SENTINEL, { sentinel_tilt: '1' }))))
+      plays.set(at(27_011 + index), (asked) =>
+        sentinel(index)(() => asked(withFields(SENTINEL, { sentinel_tilt: '1' }))),
+      )
     expect((await attached(at(27_011), plays)()).derivation).toMatchObject({
       writes: 'accepted',
       margin: { canLose: 0 },
@@ -206,7 +214,7 @@ describe('the margin', () => {
   test('a writable replica counts, and is named', async () => {
     const seen = await attached(
       at(27_001),
-      replication().set(at(27_002), server(changed(REPLICA, { slave_read_only: '0' }))),
+      replication().set(at(27_002), server(withFields(REPLICA, { slave_read_only: '0' }))),
     )()
     expect([seen.derivation.need, seen.text]).toEqual([
       'well',
@@ -220,7 +228,7 @@ describe('a primary that times out', () => {
     ['400', 'unknown'],
     ['5000', 'refused'],
   ])('and has answered the sentinels %s ms ago: %s', async (ago, writes) => {
-    const plays = withSentinels({ primary: changed(WATCHED, { 'last-ping-reply': ago }) }).set(at(27_001), hangs)
+    const plays = withSentinels({ primary: withFields(WATCHED, { 'last-ping-reply': ago }) }).set(at(27_001), hangs)
     expect((await attached(at(27_011), plays)()).derivation.writes).toBe(writes)
   })
 
@@ -231,13 +239,13 @@ describe('a primary that times out', () => {
     const plays = replication()
     const look = attached(at(27_001), plays)
     await look()
-    plays.set(at(27_001), hangs).set(at(27_002), server(changed(REPLICA, { master_last_io_seconds_ago: ago })))
+    plays.set(at(27_001), hangs).set(at(27_002), server(withFields(REPLICA, { master_last_io_seconds_ago: ago })))
     expect((await look()).derivation.writes).toBe(writes)
   })
 })
 
 test('Valkey has its own name, version and schemes', async () => {
-  const plays = new Map([[at(27_001), server(changed(PRIMARY, { ...VALKEY, slave0: '', slave1: '' }))]])
+  const plays = new Map([[at(27_001), server(withFields(PRIMARY, { ...VALKEY, slave0: '', slave1: '' }))]])
   const seen = await attached(at(27_001), plays)()
   expect([seen.label, seen.said(27_001)?.version, seen.said(27_001)?.clientAddress]).toEqual([
     'Valkey 9.1.0',
@@ -245,9 +253,9 @@ test('Valkey has its own name, version and schemes', async () => {
     at(27_001),
   ])
   const read = (text: string) =>
-    draftOfAddress(
-      present(splitAddress(text, [REDIS])?.engine ?? undefined, text),
-      present(splitAddress(text, [REDIS]) ?? undefined, text),
+    draftFromAddress(
+      present(parseAddress(text, [REDIS])?.engine ?? undefined, text),
+      present(parseAddress(text, [REDIS]) ?? undefined, text),
     )
   expect([read('valkey://cache'), read('valkeys://cache')]).toEqual([read('redis://cache'), read('rediss://cache')])
 })
@@ -269,7 +277,7 @@ test.each([
   ['o_down,master,failover_in_progress', undefined],
 ])('a failover with the flags %s', async (flags, isPlanned) => {
   expect(
-    (await attached(at(27_011), withSentinels({ primary: changed(WATCHED, { flags }) }))()).said(27_011)
+    (await attached(at(27_011), withSentinels({ primary: withFields(WATCHED, { flags }) }))()).said(27_011)
       ?.isSwitchingOver,
   ).toBe(isPlanned)
 })

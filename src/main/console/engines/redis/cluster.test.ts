@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { answerOfNode } from './cluster'
+import { buildClusterNodeResponse } from './cluster'
 import type { Fields } from './fields'
 import {
   at,
   attached,
-  changed,
+  withFields,
   hangs,
   NODES,
   NODES_AFTER_FAILOVER,
@@ -12,18 +12,18 @@ import {
   REPLICA,
   STATE,
   VALKEY,
-  type Play,
+  type MockMember,
 } from './recorded.fixture'
 
 const PORTS = [27_021, 27_022, 27_023, 27_024, 27_025, 27_026]
 const FIRST_ID = '097a92fb5be69eb83774dd7de6f1d0dbeae6a8f1'
 const SECOND_ID = '32a1fe84f7112ee394d2985cd4e34ef0357e04ef'
 
-function node(port: number, nodes: string, state: Fields = STATE, changes: Record<string, string> = {}): Play {
+function node(port: number, nodes: string, state: Fields = STATE, changes: Record<string, string> = {}): MockMember {
   const own = nodes.replace(new RegExp(`:${port}@\\S+ `), '$&myself,')
   return (asked) =>
-    answerOfNode(
-      asked(changed(own.includes('myself,master') ? PRIMARY : REPLICA, { slave0: '', slave1: '', ...changes })),
+    buildClusterNodeResponse(
+      asked(withFields(own.includes('myself,master') ? PRIMARY : REPLICA, { slave0: '', slave1: '', ...changes })),
       state,
       own,
       false,
@@ -31,7 +31,7 @@ function node(port: number, nodes: string, state: Fields = STATE, changes: Recor
 }
 
 async function clusterOf(first = NODES, ports = PORTS) {
-  const plays = new Map<string, Play>()
+  const plays = new Map<string, MockMember>()
   const look = attached(at(27_022), plays)
   const become = (nodes: string, alive = PORTS, state = STATE) => {
     plays.clear()
@@ -104,9 +104,9 @@ test('a replica that becomes a primary with slots of its own makes a new shard',
 test('one dead primary stops all slots, and the nodes that differ on that are named', async () => {
   const { plays, become, look } = await clusterOf()
   const dead = NODES.replace(/27121 master (.*) connected/, '27121 master,fail $1 disconnected')
-  await become(dead, PORTS.slice(1), changed(STATE, { cluster_state: 'fail', cluster_slots_fail: '5461' }))
+  await become(dead, PORTS.slice(1), withFields(STATE, { cluster_state: 'fail', cluster_slots_fail: '5461' }))
   for (const port of [27_025, 27_026])
-    plays.set(at(port), node(port, dead.replace('fail', 'fail?'), changed(STATE, { cluster_slots_pfail: '5461' })))
+    plays.set(at(port), node(port, dead.replace('fail', 'fail?'), withFields(STATE, { cluster_slots_pfail: '5461' })))
   const seen = await look()
   expect(seen.text).toBe(
     'Writes have stopped. The cluster is down, by the word of 3 of the 5 members that answer: 127.0.0.1:27022, 127.0.0.1:27023, 127.0.0.1:27024. 127.0.0.1:27021 refuses connections.',
@@ -123,7 +123,7 @@ test('slots without a primary stop writes, although every shard is whole', async
   ).become(
     NODES.replace(' 0-5460', ' 10-5460'),
     PORTS,
-    changed(STATE, { cluster_state: 'fail', cluster_slots_assigned: '16374' }),
+    withFields(STATE, { cluster_state: 'fail', cluster_slots_assigned: '16374' }),
   )
   expect(seen).toMatchObject({
     text: expect.stringMatching(/^Writes have stopped/) as string,
@@ -139,7 +139,7 @@ test('a replica that is cut off, or was reset, stops no writes', async () => {
     node(
       27_026,
       NODES.replaceAll(' master ', ' master,fail? '),
-      changed(STATE, { cluster_state: 'fail', cluster_slots_pfail: '16384' }),
+      withFields(STATE, { cluster_state: 'fail', cluster_slots_pfail: '16384' }),
     ),
   )
   expect((await look()).text).toMatch(/^Writes go on/)
@@ -148,7 +148,7 @@ test('a replica that is cut off, or was reset, stops no writes', async () => {
     node(
       27_026,
       '4f95e9bb1bc047726b21320962ec3936d561b700 127.0.0.1:27026@27126 master - 0 0 0 connected',
-      changed(STATE, { cluster_state: 'fail', cluster_slots_assigned: '0' }),
+      withFields(STATE, { cluster_state: 'fail', cluster_slots_assigned: '0' }),
     ),
   )
   const seen = await look()
@@ -184,8 +184,8 @@ test('Valkey has its own name, and the canary writes to the shard of its slot', 
 
 test.each([
   ['is full', STATE, { maxmemory: '1048576' }],
-  ['is alone in calling the cluster down', changed(STATE, { cluster_state: 'fail' }), {}],
-  ['has given up slots, and full coverage is not required', changed(STATE, { cluster_slots_assigned: '16374' }), {}],
+  ['is alone in calling the cluster down', withFields(STATE, { cluster_state: 'fail' }), {}],
+  ['has given up slots, and full coverage is not required', withFields(STATE, { cluster_slots_assigned: '16374' }), {}],
 ])('writes are partial if one primary %s', async (_story, state, changes) => {
   const { plays, look } = await clusterOf()
   plays.set(at(27_021), node(27_021, NODES, state, changes))
@@ -195,7 +195,7 @@ test.each([
 test('writes are partial if a whole shard died before the first look, and full coverage is not required', async () => {
   const dead = NODES.replace('27121 master', '27121 master,fail').replace('27126 slave', '27126 slave,fail')
   const plays = new Map(
-    PORTS.slice(1, 5).map((port) => [at(port), node(port, dead, changed(STATE, { cluster_slots_fail: '5461' }))]),
+    PORTS.slice(1, 5).map((port) => [at(port), node(port, dead, withFields(STATE, { cluster_slots_fail: '5461' }))]),
   )
   expect((await attached(at(27_022), plays)()).derivation.writes).toBe('partial')
 })
@@ -207,7 +207,7 @@ test('writes are partial if a primary has dropped all its slots, and the others 
     node(
       27_021,
       NODES.replace(' 0-5460', ''),
-      changed(STATE, { cluster_state: 'fail', cluster_slots_assigned: '10923' }),
+      withFields(STATE, { cluster_state: 'fail', cluster_slots_assigned: '10923' }),
     ),
   )
   expect((await look()).derivation.writes).toBe('partial')

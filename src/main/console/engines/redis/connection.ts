@@ -1,45 +1,46 @@
-/** One plain connection by ioredis, which neither dials, reconnects nor logs in by itself here. */
+/** One bare ioredis connection, with the library's own connecting, reconnecting and authentication disabled. */
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { AbstractConnector, Redis } from 'ioredis'
-import type { Line } from '../line'
-
-/** Items of arrays that a member may announce before it sends them. ioredis sets memory aside for each at once. */
-const OWED_ITEMS_MAX = 20_000
-const LINE_BYTES_MAX = 4_096
-/** The first line of a value in RESP2, or its beginning. */
-const HEAD = /^([+\-:][^\r]*|[$*](-1|\d{1,9})|[$*]-?$)(\r\n?)?$/
+import type { MemberConnection } from '../line'
 
 /**
- * Returns a check for the bytes of one connection, in their order. It throws at what is not RESP2, or announces too
- * much.
+ * Limit on array items that a member has announced but not yet sent. ioredis allocates memory for all of them
+ * immediately.
  */
-function framing(): (part: Buffer) => void {
-  let [head, bodyBytes, owedItems] = ['', 0, 0]
-  return (part) => {
+const PENDING_ITEMS_MAX = 20_000
+const LINE_BYTES_MAX = 4_096
+/** The first line of a RESP2 value, or a prefix of it. */
+const RESP_HEADER = /^([+\-:][^\r]*|[$*](-1|\d{1,9})|[$*]-?$)(\r\n?)?$/
+
+/** Returns a validator for the byte stream of one connection. It throws on invalid RESP2 or an oversized array. */
+function createRespValidator(): (chunk: Buffer) => void {
+  let [head, bodyBytes, pendingItems] = ['', 0, 0]
+  return (chunk) => {
     let at = bodyBytes
-    while (at < part.length) {
-      const end = part.indexOf('\n', at) + 1 || part.length
-      head += part.toString('latin1', at, end)
+    while (at < chunk.length) {
+      const end = chunk.indexOf('\n', at) + 1 || chunk.length
+      head += chunk.toString('latin1', at, end)
       const size = Number.parseInt(head.slice(1))
-      const owed = Math.max(0, owedItems - 1) + (head.startsWith('*') && size > 0 ? size : 0)
-      if (head.length > LINE_BYTES_MAX || !HEAD.test(head)) throw new Error('it does not follow the protocol of Redis')
-      if (owed > OWED_ITEMS_MAX) throw new Error('it announces too long a list')
+      const pending = Math.max(0, pendingItems - 1) + (head.startsWith('*') && size > 0 ? size : 0)
+      if (head.length > LINE_BYTES_MAX || !RESP_HEADER.test(head))
+        throw new Error('it does not follow the protocol of Redis')
+      if (pending > PENDING_ITEMS_MAX) throw new Error('it announces too long a list')
       at = end
       if (!head.endsWith('\r\n')) continue
       if (head.startsWith('$') && size >= 0) at += size + '\r\n'.length
       head = ''
-      owedItems = owed
+      pendingItems = pending
     }
-    bodyBytes = at - part.length
+    bodyBytes = at - chunk.length
   }
 }
 
 /** The error reply to a command. */
-export class Refusal extends Error {
+export class ErrorReply extends Error {
   readonly command: readonly string[]
-  /** Its first word, such as NOPERM. */
+  /** The error prefix, such as NOPERM. */
   readonly code: string
 
   constructor(command: readonly string[], message: string) {
@@ -49,36 +50,36 @@ export class Refusal extends Error {
   }
 }
 
-/** Null if the command succeeds. */
-export const refusalOf = (reply: Promise<unknown>): Promise<Refusal | null> =>
+/** Resolves to the error reply, or to null if the command succeeds. */
+export const errorReplyOf = (reply: Promise<unknown>): Promise<ErrorReply | null> =>
   reply.then(
     () => null,
     (error: unknown) => {
-      if (error instanceof Refusal) return error
+      if (error instanceof ErrorReply) return error
       throw error
     },
   )
 
-export interface Connection {
-  /** Rejects with a `Refusal` for an error reply. */
+export interface RedisConnection {
+  /** Rejects with an `ErrorReply` if the server returns an error. */
   call(...command: readonly [string, ...string[]]): Promise<unknown>
 }
 
-function clientOver(socket: Socket, fail: (error: unknown) => void): Redis {
+function createClient(socket: Socket, fail: (error: unknown) => void): Redis {
   const stream = new Duplex({
     read: () => undefined,
-    write: (part: Buffer, _encoding, done) => {
-      socket.write(part, () => {
+    write: (chunk: Buffer, _encoding, done) => {
+      socket.write(chunk, () => {
         done()
       })
     },
   })
-  const check = framing()
+  const check = createRespValidator()
   socket
-    .on('data', (part: Buffer) => {
+    .on('data', (chunk: Buffer) => {
       try {
-        check(part)
-        stream.push(part)
+        check(chunk)
+        stream.push(chunk)
       } catch (error) {
         fail(error)
       }
@@ -100,7 +101,7 @@ function clientOver(socket: Socket, fail: (error: unknown) => void): Redis {
     disableClientInfo: true,
     maintNotifications: 'disabled',
   })
-  // A reply that nobody asked for can make ioredis throw, and its own `dispatch` turns that into an uncaught exception.
+  // An unsolicited reply can make ioredis throw, and its own `dispatch` turns that into an uncaught exception.
   const dispatch = (handle: () => void): void => {
     try {
       handle()
@@ -115,22 +116,25 @@ function clientOver(socket: Socket, fail: (error: unknown) => void): Redis {
     .once('connect', () => Object.assign(Reflect.get(client, 'dataHandler') as object, { dispatch }))
 }
 
-/** The connection ends with the line. `onMessage` gets what is published to a pattern that it has subscribed to. */
-export async function open(line: Line, onMessage: (message: string) => void): Promise<Connection> {
-  const socket = line.socket()
+/** The connection closes with the member connection. `onMessage` receives the messages of subscribed patterns. */
+export async function openRedisConnection(
+  transport: MemberConnection,
+  onMessage: (message: string) => void,
+): Promise<RedisConnection> {
+  const socket = transport.openSocket()
   let failure: unknown = null
   const fail = (error: unknown): void => {
     failure ??= error
     socket.destroy()
   }
-  await once(socket.on('error', fail), line.tlsOptions === null ? 'connect' : 'secureConnect')
-  const client = clientOver(socket, fail).on('pmessage', (_pattern: string, _channel: string, message: string) => {
+  await once(socket.on('error', fail), transport.tlsOptions === null ? 'connect' : 'secureConnect')
+  const client = createClient(socket, fail).on('pmessage', (_pattern: string, _channel: string, message: string) => {
     onMessage(message)
   })
   return {
     call: (...command) =>
       client.call(command[0], command.slice(1)).catch((error: unknown) => {
-        if (error instanceof Error && error.name === 'ReplyError') throw new Refusal(command, error.message)
+        if (error instanceof Error && error.name === 'ReplyError') throw new ErrorReply(command, error.message)
         throw failure instanceof Error ? failure : new Error('the connection ended before the answer did')
       }),
   }

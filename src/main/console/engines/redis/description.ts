@@ -1,11 +1,11 @@
-import type { Expected } from '../engine'
+import type { EngineSpec } from '../engine'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
 /** The canary's key, and its hash slot in a cluster. */
 export const CANARY = { key: 'quorate:canary', slot: 6_534 } as const
 
-export const REDIS: Expected = {
+export const REDIS: EngineSpec = {
   id: 'redis',
   name: 'Redis',
   tls: { scheme: 'rediss' },
@@ -43,5 +43,5 @@ export const REDIS: Expected = {
     'leader-changes',
     'clock-offset',
   ],
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

@@ -1,9 +1,10 @@
 /**
- * Redis tells nearly everything as names with texts. Pure. What throws here is told as an answer that cannot be read.
+ * Parses Redis replies, nearly all of which are name-value pairs of strings. Pure. An exception thrown here is reported
+ * as an invalid response.
  */
 import * as v from 'valibot'
 import { knownOr, type Measured } from '../../../../core/observation'
-import { endpointAt } from '../membership'
+import { joinHostPort } from '../membership'
 import { NOT_REPORTED } from '../said'
 
 export type Fields = ReadonlyMap<string, string>
@@ -11,23 +12,23 @@ export type Fields = ReadonlyMap<string, string>
 const VALUE_CHARACTERS_MAX = 256
 const FIELDS_MAX = 4_096
 const COUNTER = /^\d{1,20}$/
-/** Of a process, a sentinel, a node of a cluster or a history of replication. */
+/** The ID of a process, a sentinel, a cluster node or a replication history. */
 export const ID = /^[0-9a-f]{40}$/
 
-export const textOf = (reply: unknown): string => v.parse(v.string('a text is missing'), reply)
+export const parseString = (reply: unknown): string => v.parse(v.string('a text is missing'), reply)
 
-/** Of INFO and CLUSTER INFO; with other separators, of one of their values. */
-export function fieldsOf(text: string, between: string | RegExp = /\r?\n/, separator = ':'): Fields {
+/** Parses INFO and CLUSTER INFO or, with other separators, one of their values. */
+export function parseFields(text: string, delimiter: string | RegExp = /\r?\n/, separator = ':'): Fields {
   const fields = new Map<string, string>()
-  for (const each of text.split(between, FIELDS_MAX)) {
+  for (const each of text.split(delimiter, FIELDS_MAX)) {
     const at = each.indexOf(separator)
     if (at > 0) fields.set(each.slice(0, at), each.slice(at + 1, at + 1 + VALUE_CHARACTERS_MAX))
   }
   return fields
 }
 
-/** Of a list in which names and values take turns. */
-export function pairsOf(reply: unknown): Fields {
+/** Parses a flat array of alternating names and values. */
+export function parsePairs(reply: unknown): Fields {
   const texts = v.parse(v.array(v.string('a text is missing'), 'a list is missing'), reply)
   return new Map(
     texts.flatMap((name, at) =>
@@ -36,34 +37,36 @@ export function pairsOf(reply: unknown): Fields {
   )
 }
 
-export const recordsOf = (reply: unknown): Fields[] =>
-  v.parse(v.array(v.unknown(), 'a list is missing'), reply).map(pairsOf)
+export const parseRecords = (reply: unknown): Fields[] =>
+  v.parse(v.array(v.unknown(), 'a list is missing'), reply).map(parsePairs)
 
-export function required(fields: Fields, name: string, pattern: RegExp): string {
+export function requiredField(fields: Fields, name: string, pattern: RegExp): string {
   const value = fields.get(name) ?? ''
   if (!pattern.test(value)) throw new Error(`${name} is missing or malformed`)
   return value
 }
 
-export const counterOf = (text = ''): Measured<bigint> => (COUNTER.test(text) ? BigInt(text) : NOT_REPORTED)
+export const parseCounter = (text = ''): Measured<bigint> => (COUNTER.test(text) ? BigInt(text) : NOT_REPORTED)
 
-/** For figures that bear rounding. */
-export const amountOf = (text = ''): Measured<number> => (COUNTER.test(text) ? Number(text) : NOT_REPORTED)
+/** For metrics that tolerate rounding. */
+export const parseAmount = (text = ''): Measured<number> => (COUNTER.test(text) ? Number(text) : NOT_REPORTED)
 
 /** For arithmetic. NaN fails every comparison, so a missing field proves nothing. */
-export const numberOf = (fields: Fields, name: string, otherwise = Number.NaN): number =>
-  knownOr(amountOf(fields.get(name)), otherwise)
+export const numericField = (fields: Fields, name: string, fallback = Number.NaN): number =>
+  knownOr(parseAmount(fields.get(name)), fallback)
 
-/** Null unless something can be connected to there. */
+/** Returns null unless host and port form a connectable address. */
 export const addressOf = (host = '', port = ''): string | null =>
-  /^[\w.:-]{1,253}$/.test(host) && /^[1-9]\d{0,4}$/.test(port) && Number(port) < 2 ** 16 ? endpointAt(host, port) : null
+  /^[\w.:-]{1,253}$/.test(host) && /^[1-9]\d{0,4}$/.test(port) && Number(port) < 2 ** 16
+    ? joinHostPort(host, port)
+    : null
 
-/** The values of the fields whose name is `stem` and a number, such as slave0. */
-export const numbered = (fields: Fields, stem: string): string[] =>
+/** Returns the values of the fields named `prefix` plus a number, such as slave0. */
+export const numberedFields = (fields: Fields, prefix: string): string[] =>
   [...fields.keys()]
-    .filter((name) => name.startsWith(stem) && COUNTER.test(name.slice(stem.length)))
+    .filter((name) => name.startsWith(prefix) && COUNTER.test(name.slice(prefix.length)))
     .map((name) => fields.get(name) ?? '')
 
-/** Those of `names` that are there, for `extras`. */
-export const picked = (fields: Fields, names: readonly string[]): Record<string, string> =>
+/** Returns those of `names` that are present, for `extras`. */
+export const pickFields = (fields: Fields, names: readonly string[]): Record<string, string> =>
   Object.fromEntries(names.filter((name) => fields.has(name)).map((name) => [name, fields.get(name) ?? '']))

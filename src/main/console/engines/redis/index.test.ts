@@ -2,10 +2,10 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Access } from '../engine'
+import type { ConnectionConfig } from '../engine'
 import type { Fields } from './fields'
 import { connect, openCanary } from './index'
-import { changed, PRIMARY, REPLICA } from './recorded.fixture'
+import { withFields, PRIMARY, REPLICA } from './recorded.fixture'
 
 const PATIENCE_MS = 60_000
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`
@@ -36,11 +36,11 @@ async function play(replies: Readonly<Record<string, string>>, inPieces = false)
   return { commands, endpoint: `127.0.0.1:${(server.address() as AddressInfo).port}` }
 }
 
-async function ask(replies: Readonly<Record<string, string>>, auth: Access['auth'] = null, inPieces = false) {
+async function ask(replies: Readonly<Record<string, string>>, auth: ConnectionConfig['auth'] = null, inPieces = false) {
   const { commands, endpoint } = await play(replies, inPieces)
   const member = connect(endpoint, { tls: null, auth, tunnel: null })
   onTestFinished(() => member.close())
-  const outcome = await member.ask(PATIENCE_MS, [])
+  const outcome = await member.poll(PATIENCE_MS, [])
   return {
     commands,
     outcome,
@@ -52,7 +52,7 @@ async function ask(replies: Readonly<Record<string, string>>, auth: Access['auth
 
 test('a password without a user is sent as servers without ACLs take it, and the answer may come byte by byte', async () => {
   const seen = await ask(
-    { auth: '+OK\r\n', info: infoOf(changed(PRIMARY, { redis_version: '5.0.14', pubsub_channels: '0' })) },
+    { auth: '+OK\r\n', info: infoOf(withFields(PRIMARY, { redis_version: '5.0.14', pubsub_channels: '0' })) },
     { user: 'default', password: 'sesame' },
     true,
   )
@@ -74,7 +74,7 @@ test('an error that repeats the password is told without it', async () => {
   expect(text).toContain("ERR you said '…'")
 })
 
-const ALONE = changed(PRIMARY, { pubsub_channels: '0' })
+const ALONE = withFields(PRIMARY, { pubsub_channels: '0' })
 
 test.each([
   ['-MISCONF Redis is configured to save RDB snapshots\r\n', ['redis.not-saved', undefined, 'redis.not-saved']],
@@ -84,7 +84,7 @@ test.each([
     [undefined, 'redis.not-saved', 'redis.not-saved', 'redis.right-missing'],
   ],
 ])('after a failed snapshot PING gets %j', async (ping, expected) => {
-  const { said } = await ask({ info: infoOf(changed(ALONE, { rdb_last_bgsave_status: 'err' })), ping })
+  const { said } = await ask({ info: infoOf(withFields(ALONE, { rdb_last_bgsave_status: 'err' })), ping })
   const rules = said?.readings?.map(({ rule }) => rule).filter((rule) => rule !== 'redis.replica-silent') ?? []
   expect([said?.groups[0]?.writesRefused, said?.groups[0]?.writesInDoubt, ...rules]).toEqual(expected)
 })
@@ -105,7 +105,7 @@ test.each([
   [2, true],
 ])('a primary is a replica at the next poll, with %i calls of FAILOVER after 1', async (calls, isPlanned) => {
   const repliesOf = (info: Fields, count: number) => ({
-    info: infoOf(changed(info, { pubsub_channels: '0', master_failover_state: 'no-failover' })),
+    info: infoOf(withFields(info, { pubsub_channels: '0', master_failover_state: 'no-failover' })),
     'info commandstats': bulk(
       `cmdstat_failover:calls=${count},usec=5,usec_per_call=5.00,rejected_calls=0,failed_calls=0`,
     ),
@@ -113,7 +113,7 @@ test.each([
   const replies = repliesOf(PRIMARY, 1)
   const { member, said } = await ask(replies)
   Object.assign(replies, repliesOf(REPLICA, calls))
-  const later = await member.ask(PATIENCE_MS, [])
+  const later = await member.poll(PATIENCE_MS, [])
   expect([said?.isSwitchingOver, later.ok && later.answer.said.isSwitchingOver]).toEqual([undefined, isPlanned])
 })
 
@@ -134,8 +134,8 @@ test.each([
 test.each([
   ['-BUSY Redis is busy running a script.\r\n', 'answers with an error: BUSY'],
   ['-ERR max number of clients reached\r\n', 'raise maxclients'],
-  [infoOf(changed(PRIMARY, { redis_version: '4.0.14' })), 'runs Redis 4.0.14, which is too old'],
-  [infoOf(changed(PRIMARY, { role: 'king' })), 'role is missing or malformed'],
+  [infoOf(withFields(PRIMARY, { redis_version: '4.0.14' })), 'runs Redis 4.0.14, which is too old'],
+  [infoOf(withFields(PRIMARY, { role: 'king' })), 'role is missing or malformed'],
   ["-NOPERM this user has no permissions to run the 'info' command\r\n", 'Grant it: ACL SETUSER default +info'],
   ['-DENIED Redis is running in protected mode\r\n', 'is in protected mode'],
   ['*30000000\r\n'.repeat(1_000), 'announces too long a list'],

@@ -1,77 +1,85 @@
-/** Asks one server, whose INFO tells whether it is a sentinel, a node of a cluster, or neither. */
+/** The Redis driver. Polls one server, whose INFO shows whether it is a sentinel, a cluster node or neither. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Measured, Reading } from '../../../../core/observation'
-import type { Answer } from '../engine'
-import type { Line } from '../line'
+import type { MemberResponse } from '../engine'
+import type { MemberConnection } from '../line'
 import type { KnownMember } from '../membership'
 import { NOT_REPORTED, timed } from '../said'
-import { driverOf, type Session } from '../session'
-import { tooOld, TroubleError } from '../trouble'
-import { createActivity, hasPostponedClients, STALL_MS } from './activity'
-import { answerOfBusy } from './busy'
-import { answerOfNode } from './cluster'
-import { Refusal, refusalOf, type Connection } from './connection'
+import { createSessionDriver, type Session } from '../session'
+import { versionTooOldError, DriverError } from '../trouble'
+import { createActivityTracker, hasPostponedClients, STALL_MS } from './activity'
+import { buildBusyResponse } from './busy'
+import { buildClusterNodeResponse } from './cluster'
+import { ErrorReply, errorReplyOf, type RedisConnection } from './connection'
 import { REDIS } from './description'
-import { amountOf, fieldsOf, ID, pairsOf, recordsOf, required, textOf, type Fields } from './fields'
-import { modeOf, versionOf, type Asked } from './info'
-import { HELLO_CHANNEL, Listener } from './listener'
-import { grantOf, logIn, rightFor, troubleOf, wordsOf } from './login'
-import { answerOfSentinel, answerOfServer, chosenPrimary } from './sentinel'
-import { failoverCount, manualFailoverCount, Switchovers } from './switchover'
+import {
+  parseAmount,
+  parseFields,
+  ID,
+  parsePairs,
+  parseRecords,
+  requiredField,
+  parseString,
+  type Fields,
+} from './fields'
+import { modeOf, versionOf, type PollContext } from './info'
+import { HELLO_CHANNEL, HelloListener } from './listener'
+import { aclGrantCommand, logIn, aclRuleFor, classifyErrorReply, redactedMessage } from './login'
+import { buildSentinelResponse, buildServerResponse, selectPrimary } from './sentinel'
+import { failoverCount, manualFailoverCount, SwitchoverDetector } from './switchover'
 
-const OLDEST_MAJOR = 5
-/**
- * Each refusal fills the ACL log of the server, so a command that is not needed is tried again only after this time.
- */
-const REFUSED_RETRY_MS = 30_000
-/** A first look waits this long for a second INFO, if counters may settle a doubt about writes. */
+const MIN_MAJOR_VERSION = 5
+/** Each denial adds to the server's ACL log, so an optional command is retried only after this time. */
+const DENIED_RETRY_MS = 30_000
+/** A one-shot check waits this long for a second INFO if counters may resolve an uncertainty about writes. */
 const SECOND_SAMPLE_MS = STALL_MS + 200
 
 class RedisSession implements Session {
-  readonly #line: Line
+  readonly #transport: MemberConnection
   readonly #master: string | undefined
-  readonly #listener: Listener
-  readonly #activityOf = createActivity()
-  readonly #switchovers = new Switchovers()
-  /** By right: when a command was refused that Quorate can do without. */
-  readonly #refusedAtMs = new Map<string, number>()
-  /** The rights that this round has missed. */
-  readonly #missing = new Set<string>()
-  #connection: Connection | null = null
-  #isListening = false
+  readonly #listener: HelloListener
+  readonly #activityOf = createActivityTracker()
+  readonly #switchovers = new SwitchoverDetector()
+  /** By permission: when an optional command was last denied. */
+  readonly #deniedAtMs = new Map<string, number>()
+  /** The permissions that were missing in this poll. */
+  readonly #missingPermissions = new Set<string>()
+  #connection: RedisConnection | null = null
+  #isSubscribed = false
   #hasResampled = false
   /** The role and the state of FAILOVER when the command statistics were last read. */
-  #countedAs = ''
+  #lastRoleState = ''
 
-  constructor(line: Line) {
-    const master = line.access.options?.['master']
-    this.#line = line
+  constructor(transport: MemberConnection) {
+    const master = transport.access.options?.['master']
+    this.#transport = transport
     this.#master = master === '' ? undefined : master
-    this.#listener = new Listener(this.#master)
+    this.#listener = new HelloListener(this.#master)
   }
 
-  async read(known: readonly KnownMember[]): Promise<Answer> {
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     try {
-      const connection = (this.#connection ??= await logIn(this.#line, (message) => {
-        this.#listener.hear(message)
+      const connection = (this.#connection ??= await logIn(this.#transport, (message) => {
+        this.#listener.receive(message)
       }))
-      // A connection that listens takes no questions, so it listens between the rounds.
-      if (this.#isListening) await connection.call('punsubscribe', HELLO_CHANNEL)
-      this.#isListening = false
-      this.#missing.clear()
-      const answer = await this.#ask(connection, known).catch((error: unknown) =>
-        this.#askIfBusy(connection, known, error),
+      // A subscribed connection accepts no other commands, so it subscribes only between polls.
+      if (this.#isSubscribed) await connection.call('punsubscribe', HELLO_CHANNEL)
+      this.#isSubscribed = false
+      this.#missingPermissions.clear()
+      const response = await this.#poll(connection, known).catch((error: unknown) =>
+        this.#pollIfBusy(connection, known, error),
       )
-      if (answer.said.isSwitchingOver) this.#switchovers.mark()
-      const detail = grantOf(this.#line.access, [...this.#missing].join(' '))
-      const lacks: Reading[] = this.#missing.size === 0 ? [] : [{ rule: 'redis.right-missing', about: null, detail }]
-      const readings = [...(answer.said.readings ?? []), ...lacks]
+      if (response.said.isSwitchingOver) this.#switchovers.mark()
+      const detail = aclGrantCommand(this.#transport.access, [...this.#missingPermissions].join(' '))
+      const permissionReadings: Reading[] =
+        this.#missingPermissions.size === 0 ? [] : [{ rule: 'redis.right-missing', about: null, detail }]
+      const readings = [...(response.said.readings ?? []), ...permissionReadings]
       return {
-        ...answer,
-        said: { ...answer.said, readings, ...(this.#switchovers.isRecent && { isSwitchingOver: true }) },
+        ...response,
+        said: { ...response.said, readings, ...(this.#switchovers.isRecent && { isSwitchingOver: true }) },
       }
     } catch (error) {
-      throw error instanceof Refusal ? new TroubleError(troubleOf(this.#line, error)) : error
+      throw error instanceof ErrorReply ? new DriverError(classifyErrorReply(this.#transport, error)) : error
     }
   }
 
@@ -79,124 +87,136 @@ class RedisSession implements Session {
     this.#listener.stopWaiting()
   }
 
-  async #ask(connection: Connection, known: readonly KnownMember[]): Promise<Answer> {
-    const { endpoint, certificateEndsAtMs } = this.#line
+  async #poll(connection: RedisConnection, known: readonly KnownMember[]): Promise<MemberResponse> {
+    const { endpoint, certificateExpiresAtMs: certificateEndsAtMs } = this.#transport
     const timing = await timed(() => connection.call('info'))
-    const info = fieldsOf(textOf(timing.value))
-    if (Number.parseInt(versionOf(info)) < OLDEST_MAJOR)
-      throw new TroubleError(tooOld(endpoint, REDIS, versionOf(info), `${OLDEST_MAJOR}.0`))
-    const asked: Asked = {
+    const info = parseFields(parseString(timing.value))
+    if (Number.parseInt(versionOf(info)) < MIN_MAJOR_VERSION)
+      throw new DriverError(versionTooOldError(endpoint, REDIS, versionOf(info), `${MIN_MAJOR_VERSION}.0`))
+    const context: PollContext = {
       info: { ...timing, value: info },
       activity: this.#activityOf(info),
       endpoint,
       known,
       certificateEndsAtMs,
       replicasToWrite: await this.#replicasToWrite(connection, info),
-      isPingRefused: await this.#isPingRefused(connection, info),
+      isPingRefused: await this.#isPingRejected(connection, info),
     }
-    if (modeOf(info) === 'sentinel') return this.#askSentinel(connection, asked)
-    const answer = await (modeOf(info) === 'cluster'
-      ? this.#askNode(connection, asked)
-      : this.#askServer(connection, asked))
+    if (modeOf(info) === 'sentinel') return this.#pollSentinel(connection, context)
+    const response = await (modeOf(info) === 'cluster'
+      ? this.#pollClusterNode(connection, context)
+      : this.#pollServer(connection, context))
     if (
       this.#hasResampled ||
-      !(hasPostponedClients(info) || answer.said.groups.some(({ writesInDoubt }) => writesInDoubt))
+      !(hasPostponedClients(info) || response.said.groups.some(({ writesInDoubt }) => writesInDoubt))
     )
-      return answer
+      return response
     this.#hasResampled = true
-    return { ...answer, moreToTell: delay(SECOND_SAMPLE_MS, undefined, { ref: false }).then(() => answer.moreToTell) }
+    return {
+      ...response,
+      moreToTell: delay(SECOND_SAMPLE_MS, undefined, { ref: false }).then(() => response.moreToTell),
+    }
   }
 
-  /** Throws `error` again, unless the server is busy and still reveals its role. */
-  async #askIfBusy(connection: Connection, known: readonly KnownMember[], error: unknown): Promise<Answer> {
-    const isBusy = error instanceof Refusal && error.code === 'BUSY'
+  /** Rethrows `error`, unless the server is busy and still reports its role. */
+  async #pollIfBusy(
+    connection: RedisConnection,
+    known: readonly KnownMember[],
+    error: unknown,
+  ): Promise<MemberResponse> {
+    const isBusy = error instanceof ErrorReply && error.code === 'BUSY'
     const hello = isBusy ? await timed(() => connection.call('hello', '2')).catch(() => null) : null
-    const answer = hello && answerOfBusy({ known, endpoint: this.#line.endpoint }, hello)
-    if (answer === null) throw error
-    return answer
+    const response = hello && buildBusyResponse({ known, endpoint: this.#transport.endpoint }, hello)
+    if (response === null) throw error
+    return response
   }
 
-  async #replicasToWrite(connection: Connection, info: Fields): Promise<Measured<number>> {
+  async #replicasToWrite(connection: RedisConnection, info: Fields): Promise<Measured<number>> {
     if (info.get('role') !== 'master' || !info.has('min_slaves_good_slaves')) return NOT_REPORTED
-    const setting = await this.#ifAllowed(connection, 'config', 'get', 'min-replicas-to-write')
-    return amountOf(pairsOf(Array.isArray(setting) ? setting : []).get('min-replicas-to-write'))
+    const setting = await this.#callIfAllowed(connection, 'config', 'get', 'min-replicas-to-write')
+    return parseAmount(parsePairs(Array.isArray(setting) ? setting : []).get('min-replicas-to-write'))
   }
 
-  async #isPingRefused(connection: Connection, info: Fields): Promise<Measured<boolean>> {
+  async #isPingRejected(connection: RedisConnection, info: Fields): Promise<Measured<boolean>> {
     if (info.get('rdb_last_bgsave_status') !== 'err') return NOT_REPORTED
-    const reply = await this.#ifAllowed(connection, 'ping')
+    const reply = await this.#callIfAllowed(connection, 'ping')
     if (reply === 'PONG') return false
-    return reply instanceof Refusal && reply.code === 'MISCONF' ? true : NOT_REPORTED
+    return reply instanceof ErrorReply && reply.code === 'MISCONF' ? true : NOT_REPORTED
   }
 
-  async #askNode(connection: Connection, asked: Asked): Promise<Answer> {
+  async #pollClusterNode(connection: RedisConnection, context: PollContext): Promise<MemberResponse> {
     const [stateText, nodes] = await Promise.all([
       connection.call('cluster', 'info'),
       connection.call('cluster', 'nodes'),
     ])
-    const state = fieldsOf(textOf(stateText))
-    this.#switchovers.count(manualFailoverCount(state))
-    return answerOfNode(asked, state, textOf(nodes), this.#line.tlsOptions !== null)
+    const state = parseFields(parseString(stateText))
+    this.#switchovers.observeCount(manualFailoverCount(state))
+    return buildClusterNodeResponse(context, state, parseString(nodes), this.#transport.tlsOptions !== null)
   }
 
-  async #askServer(connection: Connection, asked: Asked): Promise<Answer> {
-    const info = asked.info.value
-    const standing = `${info.get('role') ?? ''} ${info.get('master_failover_state') ?? ''}`
-    if (info.has('master_failover_state') && standing !== this.#countedAs) {
-      this.#switchovers.count(failoverCount(fieldsOf(textOf(await connection.call('info', 'commandstats')))))
-      this.#countedAs = standing
+  async #pollServer(connection: RedisConnection, context: PollContext): Promise<MemberResponse> {
+    const info = context.info.value
+    const roleState = `${info.get('role') ?? ''} ${info.get('master_failover_state') ?? ''}`
+    if (info.has('master_failover_state') && roleState !== this.#lastRoleState) {
+      this.#switchovers.observeCount(
+        failoverCount(parseFields(parseString(await connection.call('info', 'commandstats')))),
+      )
+      this.#lastRoleState = roleState
     }
     // Sentinels subscribe to the channel. Quorate subscribes to it as a pattern, which NUMSUB does not count.
-    const listeners =
-      info.get('pubsub_channels') === '0' ? null : await this.#ifAllowed(connection, 'pubsub', 'numsub', HELLO_CHANNEL)
-    const hasSentinels = Array.isArray(listeners) && Number(listeners[1]) > 0
-    const heard = this.#listener.take()
+    const subscribers =
+      info.get('pubsub_channels') === '0'
+        ? null
+        : await this.#callIfAllowed(connection, 'pubsub', 'numsub', HELLO_CHANNEL)
+    const hasSentinels = Array.isArray(subscribers) && Number(subscribers[1]) > 0
+    const received = this.#listener.drain()
     const firstHello = hasSentinels ? this.#listener.firstHello() : null
-    const subscribed = hasSentinels ? await this.#ifAllowed(connection, 'psubscribe', HELLO_CHANNEL) : null
-    this.#isListening = subscribed !== null && !(subscribed instanceof Refusal)
+    const subscribed = hasSentinels ? await this.#callIfAllowed(connection, 'psubscribe', HELLO_CHANNEL) : null
+    this.#isSubscribed = subscribed !== null && !(subscribed instanceof ErrorReply)
     return {
-      ...answerOfServer(asked, { master: this.#master, hasSentinels, ...heard }),
-      ...(this.#isListening && firstHello !== null && { moreToTell: firstHello }),
+      ...buildServerResponse(context, { master: this.#master, hasSentinels, ...received }),
+      ...(this.#isSubscribed && firstHello !== null && { moreToTell: firstHello }),
     }
   }
 
-  async #askSentinel(connection: Connection, asked: Asked): Promise<Answer> {
-    const primary = chosenPrimary(asked, recordsOf(await connection.call('sentinel', 'masters')), this.#master)
-    const about = (what: string): Promise<unknown> => connection.call('sentinel', what, primary.get('name') ?? '')
+  async #pollSentinel(connection: RedisConnection, context: PollContext): Promise<MemberResponse> {
+    const primary = selectPrimary(context, parseRecords(await connection.call('sentinel', 'masters')), this.#master)
+    const sentinelCommand = (subcommand: string): Promise<unknown> =>
+      connection.call('sentinel', subcommand, primary.get('name') ?? '')
     const [replicas, sentinels, noQuorum, id] = await Promise.all([
-      about('replicas'),
-      about('sentinels'),
-      refusalOf(about('ckquorum')),
-      this.#ifAllowed(connection, 'sentinel', 'myid'),
+      sentinelCommand('replicas'),
+      sentinelCommand('sentinels'),
+      errorReplyOf(sentinelCommand('ckquorum')),
+      this.#callIfAllowed(connection, 'sentinel', 'myid'),
     ])
     if (noQuorum !== null && noQuorum.code !== 'NOQUORUM') throw noQuorum
-    const run = typeof id === 'string' && ID.test(id) ? id : required(asked.info.value, 'run_id', ID)
-    return answerOfSentinel(asked, {
+    const run = typeof id === 'string' && ID.test(id) ? id : requiredField(context.info.value, 'run_id', ID)
+    return buildSentinelResponse(context, {
       master: this.#master,
       run,
       primary,
-      replicas: recordsOf(replicas),
-      sentinels: recordsOf(sentinels),
-      noQuorum: noQuorum && wordsOf(this.#line.access, noQuorum),
+      replicas: parseRecords(replicas),
+      sentinels: parseRecords(sentinels),
+      noQuorum: noQuorum && redactedMessage(this.#transport.access, noQuorum),
     })
   }
 
   /**
-   * The reply, or the `Refusal`, as also of a server that is too old for the command. Null while the right is known to
-   * be missing.
+   * Returns the reply or the `ErrorReply`, which a server too old for the command also gives. Null while the permission
+   * is known to be missing.
    */
-  async #ifAllowed(connection: Connection, ...command: Parameters<Connection['call']>): Promise<unknown> {
-    const right = rightFor(command)
-    if (performance.now() - (this.#refusedAtMs.get(right) ?? -Infinity) >= REFUSED_RETRY_MS) {
+  async #callIfAllowed(connection: RedisConnection, ...command: Parameters<RedisConnection['call']>): Promise<unknown> {
+    const permission = aclRuleFor(command)
+    if (performance.now() - (this.#deniedAtMs.get(permission) ?? -Infinity) >= DENIED_RETRY_MS) {
       const reply = connection.call(...command)
-      const refusal = await refusalOf(reply)
-      if (refusal?.code !== 'NOPERM') return refusal ?? reply
-      this.#refusedAtMs.set(right, performance.now())
+      const errorReply = await errorReplyOf(reply)
+      if (errorReply?.code !== 'NOPERM') return errorReply ?? reply
+      this.#deniedAtMs.set(permission, performance.now())
     }
-    this.#missing.add(right)
+    this.#missingPermissions.add(permission)
     return null
   }
 }
 
-export const { connect, examine } = driverOf(REDIS, (line) => new RedisSession(line))
+export const { connect, testConnection } = createSessionDriver(REDIS, (transport) => new RedisSession(transport))
 export { openCanary } from './canary'

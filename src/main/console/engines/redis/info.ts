@@ -1,19 +1,22 @@
-/** What every answer is made from, and the facts that take several fields of INFO. Pure. */
+/** The input of every report, and the values derived from several INFO fields. Pure. */
 import type { Measured } from '../../../../core/observation'
 import type { KnownMember } from '../membership'
 import type { Timed } from '../said'
 import type { Activity } from './activity'
-import { numbered, numberOf, required, type Fields } from './fields'
+import { numberedFields, numericField, requiredField, type Fields } from './fields'
 
-export interface Asked {
+export interface PollContext {
   readonly info: Timed<Fields>
   readonly activity: Activity
   readonly endpoint: string
   readonly known: readonly KnownMember[]
   readonly certificateEndsAtMs: number
-  /** The value of min-replicas-to-write; unknown if it is off, or the user may not read it. */
+  /** The value of min-replicas-to-write; unknown if it is disabled, or the user may not read it. */
   readonly replicasToWrite: Measured<number>
-  /** PING gets MISCONF exactly when writes do. It is sent only after a failed snapshot, and needs its own right. */
+  /**
+   * PING fails with MISCONF exactly when writes do. It is sent only after a failed snapshot, and needs its own
+   * permission.
+   */
   readonly isPingRefused: Measured<boolean>
 }
 
@@ -21,17 +24,17 @@ export const VERSION = /^\d{1,3}\.\d{1,3}\.\d{1,4}$/
 
 /** Valkey keeps `redis_version` at 7.2.4 for old clients. */
 export const versionOf = (info: Fields): string =>
-  required(info, info.has('valkey_version') ? 'valkey_version' : 'redis_version', VERSION)
+  requiredField(info, info.has('valkey_version') ? 'valkey_version' : 'redis_version', VERSION)
 export const productOf = (info: Fields): string => (info.has('valkey_version') ? 'Valkey' : 'Redis')
 export const modeOf = (info: Fields): string | undefined => info.get('redis_mode') ?? info.get('server_mode')
 
-export const isPrimary = (info: Fields): boolean => required(info, 'role', /^(master|slave)$/) === 'master'
-export const isLinked = (info: Fields): boolean => info.get('master_link_status') === 'up'
+export const isPrimary = (info: Fields): boolean => requiredField(info, 'role', /^(master|slave)$/) === 'master'
+export const isMasterLinkUp = (info: Fields): boolean => info.get('master_link_status') === 'up'
 
-/** Of all databases. */
-export function keysOf(info: Fields): { readonly all: bigint; readonly expiring: bigint } {
+/** Returns the key counts summed over all databases. */
+export function keyCounts(info: Fields): { readonly all: bigint; readonly expiring: bigint } {
   const keys = { all: 0n, expiring: 0n }
-  for (const text of numbered(info, 'db')) {
+  for (const text of numberedFields(info, 'db')) {
     const [, all = 0, expiring = 0] = /^keys=(\d{1,19}),expires=(\d{1,19})/.exec(text) ?? []
     keys.all += BigInt(all)
     keys.expiring += BigInt(expiring)
@@ -40,9 +43,11 @@ export function keysOf(info: Fields): { readonly all: bigint; readonly expiring:
 }
 
 /** The memory that counts against maxmemory. NaN if it is not reported. */
-export const countedBytes = (info: Fields): number =>
-  numberOf(info, 'used_memory') - numberOf(info, 'mem_not_counted_for_evict', 0)
+export const maxmemoryUsedBytes = (info: Fields): number =>
+  numericField(info, 'used_memory') - numericField(info, 'mem_not_counted_for_evict', 0)
 
 /** The connections that count against maxclients. NaN if they are not reported. */
 export const connectionCount = (info: Fields): number =>
-  numberOf(info, 'connected_clients') + numberOf(info, 'connected_slaves', 0) + numberOf(info, 'cluster_connections', 0)
+  numericField(info, 'connected_clients') +
+  numericField(info, 'connected_slaves', 0) +
+  numericField(info, 'cluster_connections', 0)

@@ -1,29 +1,29 @@
 /**
- * Listens on a server for the hellos of its sentinels: nothing else there tells where they are, or the configuration
- * epoch.
+ * Subscribes to the hello messages of a server's sentinels. Nothing else on the server reports their addresses or the
+ * configuration epoch.
  */
 import { MEMBERS_MAX } from '../limits'
-import { helloOf, type Heard, type Hello } from './sentinel'
+import { parseHello, type SentinelHellos, type Hello } from './sentinel'
 
 export const HELLO_CHANNEL = '__sentinel__:hello'
-/** Each sentinel says hello every 2 s. */
+/** Each sentinel publishes a hello every 2 s. */
 const FIRST_HELLO_MS_MAX = 3_000
 
-export class Listener {
+export class HelloListener {
   readonly #master: string | undefined
   readonly #hellos = new Map<string, Hello>()
-  readonly #news = new Set<string>()
+  readonly #unreported = new Set<string>()
   #first: Promise<void> | null = null
   #endWait = (): void => undefined
   #hasWaited = false
 
-  /** `master` undefined: hellos about any primary count. */
+  /** If `master` is undefined, hellos about any primary are accepted. */
   constructor(master: string | undefined) {
     this.#master = master
   }
 
-  hear(message: string): void {
-    const hello = helloOf(message)
+  receive(message: string): void {
+    const hello = parseHello(message)
     if (
       hello === null ||
       hello.master !== (this.#master ?? hello.master) ||
@@ -31,14 +31,14 @@ export class Listener {
     )
       return
     this.#hellos.set(hello.address, hello)
-    this.#news.add(hello.address)
+    this.#unreported.add(hello.address)
     this.stopWaiting()
   }
 
-  /** After this, nothing that was heard so far is news. */
-  take(): Pick<Heard, 'hellos' | 'news'> {
+  /** Returns all hellos and those received since the last call. */
+  drain(): Pick<SentinelHellos, 'hellos' | 'news'> {
     const hellos = [...this.#hellos.values()]
-    return { hellos, news: hellos.filter(({ address }) => this.#news.delete(address)) }
+    return { hellos, news: hellos.filter(({ address }) => this.#unreported.delete(address)) }
   }
 
   /** Resolves at the first hello, or when that is overdue. Null if either has happened. */

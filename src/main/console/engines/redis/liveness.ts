@@ -1,4 +1,4 @@
-/** What the heartbeats between members show of each other. Pure. */
+/** Derives peer liveness from the heartbeats between members. Pure. */
 import type { NodeObservation } from '../../../../core/observation'
 
 /** Default periods: a replica's acknowledgements and a sentinel's pings, and a primary's pings to its replicas. */
@@ -7,15 +7,15 @@ export const HEARTBEAT_MS = { acknowledgement: 1_000, sentinel: 1_000, primary: 
 const JITTER_MS = 1_000
 export const OVERDUE_MS = 3_000
 
-export type Status = 'up' | 'down' | undefined
+export type PeerLiveness = 'up' | 'down' | undefined
 
-/** `silentMs` is NaN if it is not known. */
-export function statusAfter(silentMs: number, periodMs: number): Status {
-  if (silentMs <= periodMs + JITTER_MS) return 'up'
-  return silentMs >= periodMs + OVERDUE_MS ? 'down' : undefined
+/** `sinceLastSeenMs` is NaN if it is unknown. */
+export function livenessAfter(sinceLastSeenMs: number, periodMs: number): PeerLiveness {
+  if (sinceLastSeenMs <= periodMs + JITTER_MS) return 'up'
+  return sinceLastSeenMs >= periodMs + OVERDUE_MS ? 'down' : undefined
 }
 
 export const peerStatusOf = (
-  peers: readonly (readonly [id: string, Status])[],
+  peers: readonly (readonly [id: string, PeerLiveness])[],
 ): NonNullable<NodeObservation['peerStatus']> =>
   Object.fromEntries(peers.flatMap(([id, status]) => (status === undefined ? [] : [[id, status]])))

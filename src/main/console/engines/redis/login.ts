@@ -1,70 +1,77 @@
-/** Logging in, and the errors of Redis in words for people. */
-import type { Access } from '../engine'
-import type { Line } from '../line'
-import { noRights, trouble, TroubleError, wrongPassword, type Trouble } from '../trouble'
-import { open, refusalOf, type Connection, type Refusal } from './connection'
+/** Authentication, and the messages for Redis error replies. */
+import type { ConnectionConfig } from '../engine'
+import type { MemberConnection } from '../line'
+import { missingPrivilegeError, connectionError, DriverError, authFailedError, type ConnectionError } from '../trouble'
+import { openRedisConnection, errorReplyOf, type RedisConnection, type ErrorReply } from './connection'
 import { REDIS } from './description'
-import { fieldsOf, textOf } from './fields'
+import { parseFields, parseString } from './fields'
 import { modeOf } from './info'
 
-const REFUSAL_CHARACTERS_MAX = 160
+const ERROR_CHARACTERS_MAX = 160
 const WITH_SUBCOMMANDS = ['cluster', 'sentinel', 'config', 'pubsub']
-/** A server that takes no password says so, and lets everybody in. */
+/** A server without a password replies with this error, and accepts every client. */
 const NO_PASSWORD = /no password is set|without any password configured/
-const NO_ROOM = /^ERR max number of clients/
+const MAX_CLIENTS_ERROR = /^ERR max number of clients/
 
 /**
- * The arguments of AUTH, in the order in which they are tried. Servers without ACLs take only a password. That of the
- * sentinels may be of the user, or of nobody.
+ * Returns the arguments of AUTH in the order in which they are tried. Servers without ACLs take only a password. The
+ * sentinels' password may belong to the user or to no user.
  */
-function loginsOf({ user, password, secondPassword }: NonNullable<Access['auth']>): string[][] {
+function authAttempts({ user, password, secondPassword }: NonNullable<ConnectionConfig['auth']>): string[][] {
   const named = user === REDIS.defaultUser ? [] : [user]
   const second =
     secondPassword === undefined ? [] : [...(named.length > 0 ? [[user, secondPassword]] : []), [secondPassword]]
   return [[...named, password], ...second]
 }
 
-export async function logIn(line: Line, onMessage: (message: string) => void = () => undefined): Promise<Connection> {
+export async function logIn(
+  transport: MemberConnection,
+  onMessage: (message: string) => void = () => undefined,
+): Promise<RedisConnection> {
   const {
     endpoint,
     access: { auth },
-  } = line
-  const connection = await open(line, onMessage)
+  } = transport
+  const connection = await openRedisConnection(transport, onMessage)
   if (auth === null) return connection
-  for (const login of loginsOf(auth)) {
-    const refusal = await refusalOf(connection.call('auth', ...login))
-    if (refusal === null || (NO_PASSWORD.test(refusal.message) && auth.user === REDIS.defaultUser)) return connection
-    if (refusal.code === 'DENIED' || NO_ROOM.test(refusal.message)) throw refusal
+  for (const login of authAttempts(auth)) {
+    const errorReply = await errorReplyOf(connection.call('auth', ...login))
+    if (errorReply === null || (NO_PASSWORD.test(errorReply.message) && auth.user === REDIS.defaultUser))
+      return connection
+    if (errorReply.code === 'DENIED' || MAX_CLIENTS_ERROR.test(errorReply.message)) throw errorReply
   }
-  // Sentinels are often open while the data is not.
-  if (modeOf(fieldsOf(await connection.call('info', 'server').then(textOf, () => ''))) === 'sentinel') return connection
-  throw new TroubleError(wrongPassword(endpoint, auth))
+  // Sentinels often need no authentication although the data nodes do.
+  if (modeOf(parseFields(await connection.call('info', 'server').then(parseString, () => ''))) === 'sentinel')
+    return connection
+  throw new DriverError(authFailedError(endpoint, auth))
 }
 
-/** As ACL SETUSER takes it. */
-export function rightFor([name = '', first = '']: readonly string[]): string {
+/** Returns the rule that allows a command, in the syntax of ACL SETUSER. */
+export function aclRuleFor([name = '', first = '']: readonly string[]): string {
   if (name === 'psubscribe') return `+psubscribe +punsubscribe &${first}`
   if (name === 'set') return `+set ~${first}`
   return WITH_SUBCOMMANDS.includes(name) ? `+${name}|${first}` : `+${name}`
 }
 
-export const grantOf = ({ auth }: Access, rights: string): string => `ACL SETUSER ${auth?.user ?? 'default'} ${rights}`
+export const aclGrantCommand = ({ auth }: ConnectionConfig, aclRules: string): string =>
+  `ACL SETUSER ${auth?.user ?? 'default'} ${aclRules}`
 
-/** An error reply may repeat the arguments of a command. */
-export function wordsOf({ auth }: Access, { message }: Refusal): string {
+/** Returns the error text without passwords: an error reply may echo the command's arguments. */
+export function redactedMessage({ auth }: ConnectionConfig, { message }: ErrorReply): string {
   const { password = '', secondPassword = '' } = auth ?? {}
   const text = [password, secondPassword]
     .filter(Boolean)
     .reduce((left, secret) => left.replaceAll(secret, '…'), message)
-  return text.slice(0, REFUSAL_CHARACTERS_MAX).replace(/\.$/, '')
+  return text.slice(0, ERROR_CHARACTERS_MAX).replace(/\.$/, '')
 }
 
-export function troubleOf({ endpoint, access }: Line, refusal: Refusal): Trouble {
-  const [{ code }, right] = [refusal, rightFor(refusal.command)]
-  if (code === 'NOAUTH') return wrongPassword(endpoint, access.auth)
-  if (code === 'NOPERM') return noRights(endpoint, `the right ${right}`, grantOf(access, right))
+export function classifyErrorReply({ endpoint, access }: MemberConnection, errorReply: ErrorReply): ConnectionError {
+  const [{ code }, aclRule] = [errorReply, aclRuleFor(errorReply.command)]
+  if (code === 'NOAUTH') return authFailedError(endpoint, access.auth)
+  if (code === 'NOPERM')
+    return missingPrivilegeError(endpoint, `the right ${aclRule}`, aclGrantCommand(access, aclRule))
   if (code === 'DENIED') {
-    return trouble(
+    return connectionError(
       'auth-failed',
       'auth-failed',
       'auth',
@@ -72,12 +79,12 @@ export function troubleOf({ endpoint, access }: Line, refusal: Refusal): Trouble
       'Set a password there, or reach it through its own host.',
     )
   }
-  return trouble(
+  return connectionError(
     'bad-answer',
     'unknown',
     'status',
-    `${endpoint} answers with an error: ${wordsOf(access, refusal)}.`,
-    NO_ROOM.test(refusal.message)
+    `${endpoint} answers with an error: ${redactedMessage(access, errorReply)}.`,
+    MAX_CLIENTS_ERROR.test(errorReply.message)
       ? 'Close idle connections, or raise maxclients.'
       : 'Wait if it is loading or busy; else read its log.',
   )

@@ -1,10 +1,10 @@
 /** The charts of the Health page. */
 import type { EngineDescription, EngineMetric } from '../../../../contract/engines'
 
-type Words = readonly [title: string, help: string]
+type ChartText = readonly [title: string, help: string]
 
-const metric = (about: Omit<EngineMetric, 'words'>, en: Words, zh: Words): EngineMetric => ({
-  ...about,
+const metric = (definition: Omit<EngineMetric, 'words'>, en: ChartText, zh: ChartText): EngineMetric => ({
+  ...definition,
   words: { en: { title: en[0], help: en[1] }, 'zh-CN': { title: zh[0], help: zh[1] } },
 })
 

@@ -1,21 +1,21 @@
-/** Answers of Redis 7.0.15, trimmed to the fields that are read, and a console that is given them. */
+/** Replies of Redis 7.0.15, trimmed to the fields that are read, and a console that receives them. */
 import { present } from '../../../../core/base'
-import { derive, DEFAULT_THRESHOLDS, say } from '../../../../core/observe'
-import { sentencesOfRules } from '../../../../contract/engines'
-import type { Answer } from '../engine'
+import { derive, DEFAULT_THRESHOLDS, renderMessage } from '../../../../core/observe'
+import { messagesOfRules } from '../../../../contract/engines'
+import type { MemberResponse } from '../engine'
 import { ObservedCluster } from '../observed'
 import { NOT_REPORTED } from '../said'
-import { driverOf } from '../session'
-import { refused, timedOut, TroubleError } from '../trouble'
-import { createActivity } from './activity'
+import { createSessionDriver } from '../session'
+import { connectionRefusedError, timeoutError, DriverError } from '../trouble'
+import { createActivityTracker } from './activity'
 import { REDIS } from './description'
-import { fieldsOf, pairsOf, type Fields } from './fields'
-import type { Asked } from './info'
-import { answerOfSentinel, answerOfServer, helloOf, type Hello, type Watched } from './sentinel'
+import { parseFields, parsePairs, type Fields } from './fields'
+import type { PollContext } from './info'
+import { buildSentinelResponse, buildServerResponse, parseHello, type Hello, type SentinelReplies } from './sentinel'
 
 export const NOW_MS = 1_798_224_757_906
 export const at = (port: number): string => `127.0.0.1:${port}`
-export const changed = (fields: Fields, changes: Readonly<Record<string, string>>): Fields =>
+export const withFields = (fields: Fields, changes: Readonly<Record<string, string>>): Fields =>
   new Map([...fields, ...Object.entries(changes)])
 
 const SERVER = 'redis_version:7.0.15 server_time_usec:1798224757906210 connected_clients:7 maxclients:10000'
@@ -23,22 +23,22 @@ const DATA = `${SERVER} redis_mode:standalone used_memory:1514448 used_memory_rs
   rdb_changes_since_last_save:5 rdb_last_bgsave_status:ok master_replid:031adffe5bb6a99e0a4f5699e18aa06fe3837d72 master_repl_offset:101630 repl_backlog_active:1 repl_backlog_size:1048576 repl_backlog_first_byte_offset:1`
 
 /** The replica at 27003 was stopped 3 s before. */
-export const PRIMARY = fieldsOf(
+export const PRIMARY = parseFields(
   `${DATA} run_id:71aab469e1b07f58ba997c8eda4889066899fd9b role:master
   slave0:ip=127.0.0.1,port=27002,state=online,offset=101630,lag=0 slave1:ip=127.0.0.1,port=27003,state=online,offset=803,lag=3`,
   /\s+/,
 )
-export const REPLICA = fieldsOf(
+export const REPLICA = parseFields(
   `${DATA} run_id:f52b57651d245fef1ca14b5fd992903703e080d2 role:slave master_host:127.0.0.1 master_port:27001 master_link_status:up
   slave_read_repl_offset:101630 slave_repl_offset:101630`,
   /\s+/,
 )
-export const SENTINEL = fieldsOf(
+export const SENTINEL = parseFields(
   `${SERVER} redis_mode:sentinel run_id:efb6a420456014c5936b06ec8a955c7a044dbc52 sentinel_tilt:0`,
   /\s+/,
 )
 
-const record = (text: string): Fields => pairsOf(text.split(' '))
+const record = (text: string): Fields => parsePairs(text.split(' '))
 export const WATCHED = record(
   'name shop ip 127.0.0.1 port 27001 runid 71aab469e1b07f58ba997c8eda4889066899fd9b flags master role-reported master config-epoch 0 quorum 2',
 )
@@ -64,7 +64,7 @@ export const VALKEY = {
   paused_actions: 'none',
 }
 
-export const STATE = fieldsOf(
+export const STATE = parseFields(
   'cluster_state:ok cluster_slots_assigned:16384 cluster_slots_ok:16384 cluster_slots_pfail:0 cluster_slots_fail:0 cluster_known_nodes:6 cluster_size:3',
   ' ',
 )
@@ -82,55 +82,64 @@ export const NODES_AFTER_FAILOVER = NODES.replace(
   '27126 master - 0 1798224764642 7 connected 0-5460',
 ).replace(/27121 master .*/, '27121 master,fail - 1798224759080 1798224757561 1 disconnected')
 
-/** What a member answers. `asked` makes the question from its INFO. */
-export type Play = (asked: (info: Fields, more?: Partial<Asked>) => Asked) => Answer
+/** Returns a member's report. `context` builds the poll context from its INFO. */
+export type MockMember = (context: (info: Fields, overrides?: Partial<PollContext>) => PollContext) => MemberResponse
 
-export const hangs: Play = (asked) => {
-  throw new TroubleError(timedOut(asked(PRIMARY).endpoint, 'status', 1_500))
+export const hangs: MockMember = (context) => {
+  throw new DriverError(timeoutError(context(PRIMARY).endpoint, 'status', 1_500))
 }
-export const OTHER_REPLICA = changed(REPLICA, { run_id: '98a3e9e2d74693dc53fe98706a03e70c71fe1ba4' })
-export const HEARD = [present(helloOf(HELLO), 'it was recorded')]
+export const OTHER_REPLICA = withFields(REPLICA, { run_id: '98a3e9e2d74693dc53fe98706a03e70c71fe1ba4' })
+export const HELLOS = [present(parseHello(HELLO), 'it was recorded')]
 export const server =
-  (info: Fields, hellos: readonly Hello[] = [], more = {}): Play =>
-  (asked) =>
-    answerOfServer(asked(info, more), { master: undefined, hasSentinels: hellos.length > 0, hellos, news: hellos })
+  (info: Fields, hellos: readonly Hello[] = [], overrides = {}): MockMember =>
+  (context) =>
+    buildServerResponse(context(info, overrides), {
+      master: undefined,
+      hasSentinels: hellos.length > 0,
+      hellos,
+      news: hellos,
+    })
 export const sentinel =
-  (index: number, more: Partial<Watched> = {}): Play =>
-  (asked) =>
-    answerOfSentinel(asked(SENTINEL), {
+  (index: number, overrides: Partial<SentinelReplies> = {}): MockMember =>
+  (context) =>
+    buildSentinelResponse(context(SENTINEL), {
       master: undefined,
       run: SENTINELS[index]?.get('runid') ?? '',
       primary: WATCHED,
       replicas: REPLICAS,
       sentinels: SENTINELS.toSpliced(index, 1),
       noQuorum: null,
-      ...more,
+      ...overrides,
     })
 export const replication = (hellos: readonly Hello[] = []) =>
   new Map([PRIMARY, REPLICA, OTHER_REPLICA].map((info, index) => [at(27_001 + index), server(info, hellos)]))
-export const withSentinels = (more: Partial<Watched> = {}) =>
-  new Map([...replication(HEARD), ...SENTINELS.map((_, index) => [at(27_011 + index), sentinel(index, more)] as const)])
+export const withSentinels = (overrides: Partial<SentinelReplies> = {}) =>
+  new Map([
+    ...replication(HELLOS),
+    ...SENTINELS.map((_, index) => [at(27_011 + index), sentinel(index, overrides)] as const),
+  ])
 
 /**
- * Members that `plays` lacks refuse connections. Each call of the result looks at the cluster as `plays` has it then.
+ * Members that are not in `mocks` refuse connections. Each call of the result observes the cluster as `mocks` defines
+ * it then.
  */
-export function attached(endpoint: string, plays: ReadonlyMap<string, Play>) {
+export function attached(endpoint: string, mocks: ReadonlyMap<string, MockMember>) {
   let elapsedMs = 0
-  const driver = driverOf(REDIS, ({ endpoint: asked }) => {
-    const activityOf = createActivity()
+  const driver = createSessionDriver(REDIS, ({ endpoint: context }) => {
+    const activityOf = createActivityTracker()
     return {
       read: async (known) => {
-        const play = plays.get(asked)
-        if (play === undefined) throw new TroubleError(refused(asked))
-        return play((value, more) => ({
+        const play = mocks.get(context)
+        if (play === undefined) throw new DriverError(connectionRefusedError(context))
+        return play((value, overrides) => ({
           info: { value, askedAtMs: NOW_MS, rttMs: 1 },
           activity: activityOf(value, elapsedMs),
-          endpoint: asked,
+          endpoint: context,
           known,
           certificateEndsAtMs: Infinity,
           replicasToWrite: NOT_REPORTED,
           isPingRefused: NOT_REPORTED,
-          ...more,
+          ...overrides,
         }))
       },
     }
@@ -154,7 +163,8 @@ export function attached(endpoint: string, plays: ReadonlyMap<string, Play>) {
       engineRules: Object.fromEntries(REDIS.rules.map((rule) => [rule.code, rule])),
     })
     const said = (port: number) => moment.observations.find(({ name }) => name === at(port))
-    const words = (sentence: typeof derivation.sentence): string => say(sentence, sentencesOfRules(REDIS.rules, 'en'))
+    const words = (sentence: typeof derivation.sentence): string =>
+      renderMessage(sentence, messagesOfRules(REDIS.rules, 'en'))
     return {
       derivation,
       said,

@@ -1,12 +1,12 @@
 /**
- * The alerts for Redis that no rule of Quorate covers already. Redis itself publishes no thresholds; its exporter for
- * Prometheus does.
+ * The Redis alerts that Quorate's shared rules do not cover. Redis itself publishes no thresholds; its Prometheus
+ * exporter does.
  */
 import type { EngineRule } from '../../../../contract/engines'
-import { wentBackRule } from '../went-back'
+import { positionRegressionRule } from '../went-back'
 
 const MIXIN = 'redis_exporter, contrib/redis-mixin'
-const OWN = 'Quorate'
+const QUORATE_SOURCE = 'Quorate'
 const MINUTE_MS = 60_000
 
 export const RULES: readonly EngineRule[] = [
@@ -15,7 +15,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 1_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Redis is full',
@@ -36,7 +36,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Writes are paused',
@@ -57,7 +57,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Writes may be paused',
@@ -79,7 +79,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 1_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A script blocks the primary',
@@ -102,7 +102,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The primary is loading its data',
@@ -123,7 +123,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The primary takes no new connection',
@@ -145,7 +145,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The primary may lack replicas',
@@ -167,7 +167,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A replica takes writes',
@@ -189,7 +189,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The cluster is down',
@@ -215,7 +215,7 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 2_000,
     isEffect: true,
     stopsSomeWrites: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Slots without a primary',
@@ -281,7 +281,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: null,
     pendingForMs: 10 * MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Slots are migrating',
@@ -303,7 +303,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'No majority of primaries',
@@ -324,7 +324,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The cluster remembers a replaced node',
@@ -346,7 +346,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     isLayout: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Votes limit failovers across shards',
@@ -368,7 +368,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 10_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A member has left the cluster',
@@ -390,7 +390,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A sentinel cannot start a failover',
@@ -411,7 +411,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A sentinel is in tilt mode',
@@ -432,7 +432,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Sentinels name a replica as the primary',
@@ -455,7 +455,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Sentinels do not reach a member',
@@ -477,7 +477,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 10_000, unit: 'ms' },
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A replica confirms nothing',
@@ -498,7 +498,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 1, unit: 'share' },
     pendingForMs: MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'A replica lags beyond the backlog',
@@ -541,7 +541,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 0.9, unit: 'share' },
     pendingForMs: 5 * MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Redis is near maxmemory',
@@ -562,7 +562,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 0.9, unit: 'share' },
     pendingForMs: 2 * MINUTE_MS,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Too many connections',
@@ -583,7 +583,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     limit: null,
     pendingForMs: 1_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Redis cannot save',
@@ -608,7 +608,7 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: MINUTE_MS,
     isEffect: true,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'Redis is loading its data',
@@ -629,7 +629,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: null,
     pendingForMs: 5_000,
-    source: OWN,
+    source: QUORATE_SOURCE,
     words: {
       en: {
         title: 'The monitoring user lacks a right',
@@ -646,5 +646,5 @@ export const RULES: readonly EngineRule[] = [
       },
     },
   },
-  wentBackRule('redis'),
+  positionRegressionRule('redis'),
 ]

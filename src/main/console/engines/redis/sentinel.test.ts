@@ -4,8 +4,8 @@ import { NOT_REPORTED } from '../said'
 import {
   at,
   attached,
-  changed,
-  HEARD,
+  withFields,
+  HELLOS,
   HELLO,
   NO_QUORUM,
   OTHER_REPLICA,
@@ -18,9 +18,9 @@ import {
   server,
   WATCHED,
   withSentinels,
-  type Play,
+  type MockMember,
 } from './recorded.fixture'
-import { chosenPrimary, helloOf } from './sentinel'
+import { selectPrimary, parseHello } from './sentinel'
 
 describe('plain replication', () => {
   test('one replica leads to all members, and nothing promotes it', async () => {
@@ -41,11 +41,11 @@ describe('plain replication', () => {
     ],
     ['wiped servers', { db0: 'keys=900,expires=899,avg_ttl=9' }, ['redis.went-back']],
   ])('a new replication id: %s', async (_story, changes: Record<string, string>, codes) => {
-    const plays = new Map<string, Play>()
+    const plays = new Map<string, MockMember>()
     const look = attached(at(27_001), plays)
     for (const told of [{ db0: 'keys=100,expires=0,avg_ttl=0' }, { master_replid: 'b'.repeat(40), ...changes }]) {
       for (const [index, info] of [PRIMARY, REPLICA, OTHER_REPLICA].entries())
-        plays.set(at(27_001 + index), server(changed(info, told)))
+        plays.set(at(27_001 + index), server(withFields(info, told)))
       await look()
     }
     expect((await look()).codes).toEqual(codes)
@@ -54,7 +54,7 @@ describe('plain replication', () => {
   test('a primary that was dead before the first look is shown', async () => {
     const seen = await attached(
       at(27_002),
-      new Map([[at(27_002), server(changed(REPLICA, { master_link_status: 'down' }))]]),
+      new Map([[at(27_002), server(withFields(REPLICA, { master_link_status: 'down' }))]]),
     )()
     expect(seen.text).toBe(
       'Writes have stopped. No member is primary, and nothing promotes a standby. 127.0.0.1:27001 refuses connections.',
@@ -69,7 +69,7 @@ describe('plain replication', () => {
     const plays = replication().set('db.example:6379', server(PRIMARY))
     const look = attached('db.example:6379', plays)
     const { nodeId } = present((await look()).said(27_001), 'the replicas name it')
-    const restarted = server(changed(PRIMARY, { run_id: 'a'.repeat(40) }))
+    const restarted = server(withFields(PRIMARY, { run_id: 'a'.repeat(40) }))
     plays.set(at(27_001), restarted).set('db.example:6379', restarted)
     expect((await look()).said(27_001)).toMatchObject({ nodeId, reachability: 'ok' })
     plays.set('db.example:6379', server(REPLICA))
@@ -77,7 +77,7 @@ describe('plain replication', () => {
   })
 
   test('offsets beyond 2^53 stay exact, and a clock that is an hour off is an issue', async () => {
-    const info = changed(PRIMARY, {
+    const info = withFields(PRIMARY, {
       master_repl_offset: '9007199254740995',
       slave0: 'ip=127.0.0.1,port=27002,state=online,offset=9007199254740993,lag=0',
       slave1: '',
@@ -93,11 +93,11 @@ describe('plain replication', () => {
   test('a replica that gets its first copy has no lag yet, and one of another history has none that can be told', async () => {
     const plays = replication().set(
       at(27_001),
-      server(changed(PRIMARY, { slave0: 'ip=127.0.0.1,port=27002,state=wait_bgsave,offset=0,lag=0', slave1: '' })),
+      server(withFields(PRIMARY, { slave0: 'ip=127.0.0.1,port=27002,state=wait_bgsave,offset=0,lag=0', slave1: '' })),
     )
     const look = attached(
       at(27_003),
-      plays.set(at(27_003), server(changed(OTHER_REPLICA, { master_replid: 'b'.repeat(40) }))),
+      plays.set(at(27_003), server(withFields(OTHER_REPLICA, { master_replid: 'b'.repeat(40) }))),
     )
     expect((await look()).derivation.lag.map(({ bytes }) => bytes)).toEqual([
       NOT_REPORTED,
@@ -111,7 +111,7 @@ describe('plain replication', () => {
         at(27_001),
         replication().set(
           at(27_001),
-          server(changed(PRIMARY, { min_slaves_good_slaves: '1' }), [], { replicasToWrite: count }),
+          server(withFields(PRIMARY, { min_slaves_good_slaves: '1' }), [], { replicasToWrite: count }),
         ),
       )()
     expect((await needing(1)).derivation.margin.canLose).toBe(0)
@@ -130,7 +130,7 @@ describe('plain replication', () => {
     [{ slave1: 'ip=127.0.0.1,port=27003,state=online,offset=803,lag=11' }, ['redis.replica-silent']],
   ])('%j raises %j', async (changes, codes) => {
     expect(
-      (await attached(at(27_001), replication().set(at(27_001), server(changed(PRIMARY, changes))))()).codes,
+      (await attached(at(27_001), replication().set(at(27_001), server(withFields(PRIMARY, changes))))()).codes,
     ).toEqual(codes)
   })
 })
@@ -161,7 +161,7 @@ describe('Sentinel', () => {
     ['3', 3],
   ])('with a quorum of %s, a failover takes %i of three', async (quorum, needed) => {
     expect(
-      (await attached(at(27_011), withSentinels({ primary: changed(WATCHED, { quorum }) }))()).group(27_011)?.needed,
+      (await attached(at(27_011), withSentinels({ primary: withFields(WATCHED, { quorum }) }))()).group(27_011)?.needed,
     ).toBe(needed)
   })
 
@@ -180,24 +180,27 @@ describe('Sentinel', () => {
   })
 
   test('after FAILOVER behind their backs, the sentinels send clients to a replica', async () => {
-    const plays = withSentinels({ primary: changed(WATCHED, { 'role-reported': 'slave' }) }).set(
+    const plays = withSentinels({ primary: withFields(WATCHED, { 'role-reported': 'slave' }) }).set(
       at(27_002),
-      server(changed(REPLICA, { role: 'master' }), HEARD),
+      server(withFields(REPLICA, { role: 'master' }), HELLOS),
     )
     for (const [port, info] of [
       [27_001, PRIMARY],
       [27_003, OTHER_REPLICA],
     ] as const)
-      plays.set(at(port), server(changed(REPLICA, { run_id: info.get('run_id') ?? '', master_port: '27002' }), HEARD))
+      plays.set(
+        at(port),
+        server(withFields(REPLICA, { run_id: info.get('run_id') ?? '', master_port: '27002' }), HELLOS),
+      )
     const seen = await attached(at(27_011), plays)()
     expect(seen.text).toContain('127.0.0.1:27002 leads. Sentinels send clients to 127.0.0.1:27001, which is a replica.')
     expect(seen.derivation.need).toBe('needs-you')
   })
 
   test('the sentinel that leads a failover names the promoted replica with the new epoch', async () => {
-    const primary = changed(WATCHED, { 'config-epoch': '9007199254740993', 'failover-state': 'reconf_slaves' })
+    const primary = withFields(WATCHED, { 'config-epoch': '9007199254740993', 'failover-state': 'reconf_slaves' })
     const replicas = REPLICAS.map((each, index) =>
-      index === 0 ? changed(each, { flags: 'slave,promoted', 'role-reported': 'master' }) : each,
+      index === 0 ? withFields(each, { flags: 'slave,promoted', 'role-reported': 'master' }) : each,
     )
     const seen = await attached(at(27_011), withSentinels({ primary, replicas }))()
     expect(seen.group(27_011)).toMatchObject({
@@ -212,11 +215,11 @@ describe('Sentinel', () => {
   })
 
   test('of several primaries the one is taken that a server has heard of; else the user is asked', async () => {
-    const primaries = [changed(WATCHED, { name: 'cache', port: '27099', runid: '' }), WATCHED]
+    const primaries = [withFields(WATCHED, { name: 'cache', port: '27099', runid: '' }), WATCHED]
     const plays = withSentinels()
     for (const index of [0, 1, 2])
       plays.set(at(27_011 + index), (asked) =>
-        sentinel(index, { primary: chosenPrimary(asked(SENTINEL), primaries, undefined) })(asked),
+        sentinel(index, { primary: selectPrimary(asked(SENTINEL), primaries, undefined) })(asked),
       )
     expect(await attached(at(27_002), plays)()).toMatchObject({ codes: [], names: { length: 6 } })
     expect((await attached(at(27_011), plays)()).said(27_011)?.reason).toBe(
@@ -226,6 +229,6 @@ describe('Sentinel', () => {
 
   test.each(['', 'a,b', HELLO.replace('27012', '0'), HELLO.replace('127.0.0.1', 'a b'), `${HELLO}x`])(
     '%j is no hello',
-    (message) => expect(helloOf(message)).toBeNull(),
+    (message) => expect(parseHello(message)).toBeNull(),
   )
 })

@@ -1,4 +1,4 @@
-/** One primary with its replicas, and the sentinels that may watch it. Pure. */
+/** One primary with its replicas, and the sentinels that may monitor it. Pure. */
 import {
   isUnknown,
   knownOr,
@@ -7,22 +7,31 @@ import {
   type Ineligibility,
   type Reading,
 } from '../../../../core/observation'
-import type { Answer } from '../engine'
+import type { MemberResponse } from '../engine'
 import { MEMBERS_MAX } from '../limits'
-import { canonical, endpointId, memberAt, type KnownMember } from '../membership'
-import { logWith, NOT_REPORTED } from '../said'
-import { trouble, TroubleError } from '../trouble'
-import { addressOf, amountOf, counterOf, ID, numberOf, picked, required, type Fields } from './fields'
-import { isLinked, isPrimary, productOf, versionOf, type Asked } from './info'
-import { HEARTBEAT_MS, peerStatusOf, statusAfter, type Status } from './liveness'
-import { claimOf, epochOf, replicasOf, replicationOf, saidBy, trailOf } from './server'
+import { canonicalEndpoint, endpointId, findMemberByAddress, type KnownMember } from '../membership'
+import { buildLogObservation, NOT_REPORTED } from '../said'
+import { connectionError, DriverError } from '../trouble'
+import {
+  addressOf,
+  parseAmount,
+  parseCounter,
+  ID,
+  numericField,
+  pickFields,
+  requiredField,
+  type Fields,
+} from './fields'
+import { isMasterLinkUp, isPrimary, productOf, versionOf, type PollContext } from './info'
+import { HEARTBEAT_MS, peerStatusOf, livenessAfter, type PeerLiveness } from './liveness'
+import { toMemberClaim, epochOf, replicasOf, replicationOf, buildObservation, positionCheckpointOf } from './server'
 
-export const DATA = 'data'
-const SENTINELS = 'sentinels'
+export const DATA_GROUP_ID = 'data'
+const SENTINEL_GROUP_ID = 'sentinels'
 const ID_CHARACTERS = 12
-const NAMES_TOLD_MAX = 10
+const NAMES_LISTED_MAX = 10
 
-/** What a sentinel publishes every two seconds on each server that it watches. */
+/** The message that a sentinel publishes every two seconds on each server that it monitors. */
 export interface Hello {
   readonly address: string
   readonly run: string
@@ -31,9 +40,13 @@ export interface Hello {
   readonly epoch: bigint
 }
 
-export function helloOf(message: string): Hello | null {
+export function parseHello(message: string): Hello | null {
   const [host, port, run = '', , master = '', primaryHost, primaryPort, configEpoch] = message.split(',', 8)
-  const [address, primary, epoch] = [addressOf(host, port), addressOf(primaryHost, primaryPort), counterOf(configEpoch)]
+  const [address, primary, epoch] = [
+    addressOf(host, port),
+    addressOf(primaryHost, primaryPort),
+    parseCounter(configEpoch),
+  ]
   return address === null || primary === null || isUnknown(epoch) || !ID.test(run) || !/^\S{1,256}$/.test(master)
     ? null
     : { address, run, master, primary, epoch }
@@ -44,40 +57,42 @@ const distinct = (members: readonly KnownMember[]): KnownMember[] =>
   members.filter(({ id }, at) => members.findIndex((each) => each.id === id) === at)
 
 /**
- * A server has no id that lasts, and does not know its own address. So it is recognised by the id of its process
- * (`run`) under any address, and by its address after a restart. A sentinel is noted with the name that it has for the
- * primary.
+ * A server has no persistent ID and does not know its own address. It is identified by its run ID (`run`) under any
+ * address, and by its address after a restart. A sentinel's notes hold its name for the primary.
  */
-export function memberOf(known: readonly KnownMember[], address: string, run = '', master?: string): KnownMember {
+export function identifyMember(known: readonly KnownMember[], address: string, run = '', master?: string): KnownMember {
   const isRun = ID.test(run)
-  const before = known.find(({ notes }) => notes?.['run'] === run) ?? memberAt(known, address)
-  const id = before?.id ?? (isRun ? run.slice(0, ID_CHARACTERS) : endpointId(canonical(address)))
+  const existing = known.find(({ notes }) => notes?.['run'] === run) ?? findMemberByAddress(known, address)
+  const id = existing?.id ?? (isRun ? run.slice(0, ID_CHARACTERS) : endpointId(canonicalEndpoint(address)))
   return {
     id,
-    name: before?.addresses.at(-1) ?? address,
+    name: existing?.addresses.at(-1) ?? address,
     addresses: [address],
     voter: true,
     notes: { ...(isRun && { run }), ...(master !== undefined && { master }) },
   }
 }
 
-/** The address at which it was asked may be one that moves with the primary, so it is not told as its own. */
-const selfOf = ({ known, endpoint }: Asked, run: string, master?: string): KnownMember => ({
-  ...memberOf(known, endpoint, run, master),
+/** The polled address may move with the primary, so it is not reported as the server's own. */
+const selfOf = ({ known, endpoint }: PollContext, run: string, master?: string): KnownMember => ({
+  ...identifyMember(known, endpoint, run, master),
   addresses: [],
 })
 
-/** Sentinels that watch several primaries belong to several clusters, which the user's `master` tells apart. */
+/** Sentinels that monitor several primaries belong to several clusters, which the `master` option distinguishes. */
 const clusterIdOf = (master: string | undefined): string =>
   master === undefined ? 'replication' : `replication of ${master}`
 
-const labelOf = (info: Fields, isWatched: boolean): string =>
-  `${productOf(info)} ${versionOf(info)}${isWatched ? ' with Sentinel' : ''}`
+const labelOf = (info: Fields, isMonitored: boolean): string =>
+  `${productOf(info)} ${versionOf(info)}${isMonitored ? ' with Sentinel' : ''}`
 
-/** What a replica knows of whom Sentinel passes over. Sentinel finds replicas only in the INFO of the primary. */
-function passedOver(info: Fields, memberId: string, members: readonly KnownMember[]): Ineligibility[] {
+/**
+ * Returns the members that Sentinel would not promote, as far as a replica knows. Sentinel discovers replicas only in
+ * the primary's INFO.
+ */
+function skippedBySentinel(info: Fields, memberId: string, members: readonly KnownMember[]): Ineligibility[] {
   if (isPrimary(info)) return []
-  const chained = replicasOf(info).flatMap(({ address }) => memberAt(members, address) ?? [])
+  const chained = replicasOf(info).flatMap(({ address }) => findMemberByAddress(members, address) ?? [])
   return [
     ...(info.get('slave_priority') === '0'
       ? [{ memberId, reason: 'priority', setting: 'replica-priority 0' } as const]
@@ -86,69 +101,74 @@ function passedOver(info: Fields, memberId: string, members: readonly KnownMembe
   ]
 }
 
-export interface Heard {
-  /** The option of the user. */
+export interface SentinelHellos {
+  /** The user's `master` option. */
   readonly master: string | undefined
   readonly hasSentinels: boolean
   /** The last hello of each sentinel. */
   readonly hellos: readonly Hello[]
-  /** Those that came after the last answer. */
+  /** The hellos received since the last report. */
   readonly news: readonly Hello[]
 }
 
-export function answerOfServer(asked: Asked, { master, hasSentinels, hellos, news }: Heard): Answer {
+export function buildServerResponse(
+  context: PollContext,
+  { master, hasSentinels, hellos, news: newHellos }: SentinelHellos,
+): MemberResponse {
   const {
     known,
     info: { value: info },
-  } = asked
-  const self = selfOf(asked, required(info, 'run_id', ID))
+  } = context
+  const self = selfOf(context, requiredField(info, 'run_id', ID))
   const source = addressOf(info.get('master_host'), info.get('master_port'))
-  // A primary that feeds this replica may be a known member under another address: asking there will tell.
-  const lost = source === null || isLinked(info) ? [] : [memberOf(known, source)]
+  // A connected primary may be a known member under another address; polling that address will show it.
+  const disconnectedSource = source === null || isMasterLinkUp(info) ? [] : [identifyMember(known, source)]
   const members = distinct([
     self,
-    ...lost,
-    ...news.map((hello) => memberOf(known, hello.address, hello.run, hello.master)),
+    ...disconnectedSource,
+    ...newHellos.map((hello) => identifyMember(known, hello.address, hello.run, hello.master)),
   ])
   const all = distinct([...known, ...members])
-  const sourceId = (source === null ? undefined : memberAt(all, source)?.id) ?? unknown('unreachable')
+  const sourceId = (source === null ? undefined : findMemberByAddress(all, source)?.id) ?? unknown('unreachable')
   const primaryId = isPrimary(info) ? self.id : sourceId
-  const epochs = hellos.flatMap(({ primary, epoch }) => (memberAt(all, primary)?.id === primaryId ? [epoch] : []))
-  const isWatched = hasSentinels || all.some(isSentinel)
+  const epochs = hellos.flatMap(({ primary, epoch }) =>
+    findMemberByAddress(all, primary)?.id === primaryId ? [epoch] : [],
+  )
+  const isMonitored = hasSentinels || all.some(isSentinel)
   const servers = all.filter((each) => !isSentinel(each))
-  const { group, ...replication } = replicationOf(asked, {
+  const { group, ...replication } = replicationOf(context, {
     members: all,
     memberId: self.id,
     sourceId,
     replicaCount: servers.length - 1,
-    ineligible: isWatched ? passedOver(info, self.id, all) : [],
+    ineligible: isMonitored ? skippedBySentinel(info, self.id, all) : [],
   })
   const clusterName = master ?? all.find(isSentinel)?.notes?.['master']
-  // Whoever may publish can say hello. To be named here takes the right to replicate.
-  const vouchesFor = [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address)]
+  // Anyone who may publish can send a hello. Being listed here requires the permission to replicate.
+  const allowedAddresses = [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address)]
   return {
     clusterId: clusterIdOf(master),
     memberId: self.id,
     members,
-    label: labelOf(info, isWatched),
+    label: labelOf(info, isMonitored),
     ...(clusterName !== undefined && { clusterName }),
-    ...trailOf(info),
-    vouchesFor,
-    hints: [...vouchesFor, ...hellos.map(({ primary }) => primary)],
-    said: saidBy(asked, {
+    ...positionCheckpointOf(info),
+    vouchesFor: allowedAddresses,
+    hints: [...allowedAddresses, ...hellos.map(({ primary }) => primary)],
+    said: buildObservation(context, {
       ...replication,
       clientAddress: self.name,
       groups: [
         {
           ...group,
-          groupId: DATA,
+          groupId: DATA_GROUP_ID,
           kind: 'data',
-          failover: isWatched ? 'automatic' : 'manual',
+          failover: isMonitored ? 'automatic' : 'manual',
           fence:
             epochs.length === 0
               ? NOT_REPORTED
               : { kind: 'redis-epoch', value: epochs.reduce((one, other) => (one > other ? one : other)) },
-          members: isWatched ? servers.map(claimOf) : NOT_REPORTED,
+          members: isMonitored ? servers.map(toMemberClaim) : NOT_REPORTED,
         },
       ],
     }),
@@ -156,11 +176,11 @@ export function answerOfServer(asked: Asked, { master, hasSentinels, hellos, new
 }
 
 /**
- * Of the primaries that a sentinel watches: the one that the user named, else the one that was watched so far, else the
- * only one.
+ * Selects among the primaries that a sentinel monitors: the one that the user named, else the one observed so far, else
+ * the only one.
  */
-export function chosenPrimary(
-  { known, endpoint }: Asked,
+export function selectPrimary(
+  { known, endpoint }: PollContext,
   primaries: readonly Fields[],
   master: string | undefined,
 ): Fields {
@@ -168,7 +188,7 @@ export function chosenPrimary(
   const [chosen, ...others] = primaries.filter((each) => name === undefined || each.get('name') === name)
   if (chosen !== undefined && others.length === 0) return chosen
   const names = primaries
-    .slice(0, NAMES_TOLD_MAX)
+    .slice(0, NAMES_LISTED_MAX)
     .map((each) => each.get('name'))
     .join(', ')
   const what =
@@ -177,14 +197,14 @@ export function chosenPrimary(
     primaries.length === 0
       ? 'Give it one with SENTINEL MONITOR.'
       : `Add ?master=NAME to the address, with one of these: ${names}.`
-  throw new TroubleError(
-    trouble('different-clusters', 'unknown', 'status', `The sentinel ${endpoint} watches ${what}.`, hint),
+  throw new DriverError(
+    connectionError('different-clusters', 'unknown', 'status', `The sentinel ${endpoint} watches ${what}.`, hint),
   )
 }
 
-export interface Watched {
+export interface SentinelReplies {
   readonly master: string | undefined
-  /** The id by which other sentinels know this one. */
+  /** The ID by which other sentinels know this one. */
   readonly run: string
   readonly primary: Fields
   readonly replicas: readonly Fields[]
@@ -195,24 +215,24 @@ export interface Watched {
 
 const hasFlag = (fields: Fields, flag: string): boolean => fields.get('flags')?.split(',').includes(flag) === true
 
-function statusOf(fields: Fields): Status {
+function statusOf(fields: Fields): PeerLiveness {
   if (hasFlag(fields, 's_down')) return 'down'
-  const status = statusAfter(numberOf(fields, 'last-ping-reply'), HEARTBEAT_MS.sentinel)
-  // The time of the last reply starts at the time of discovery.
+  const status = livenessAfter(numericField(fields, 'last-ping-reply'), HEARTBEAT_MS.sentinel)
+  // The time since the last reply starts counting at discovery.
   return status === 'up' && hasFlag(fields, 'disconnected') ? undefined : status
 }
 
-/** The offsets that a sentinel tells of replicas are up to 10 s old, and are not used. */
-export function answerOfSentinel(
-  asked: Asked,
-  { master, run, primary, replicas, sentinels, noQuorum }: Watched,
-): Answer {
+/** The replica offsets that a sentinel reports are up to 10 s old, and are not used. */
+export function buildSentinelResponse(
+  context: PollContext,
+  { master, run, primary, replicas, sentinels, noQuorum }: SentinelReplies,
+): MemberResponse {
   const {
     known,
     info: { value: info },
-  } = asked
-  const name = required(primary, 'name', /./)
-  const self = selfOf(asked, run, name)
+  } = context
+  const name = requiredField(primary, 'name', /./)
+  const self = selfOf(context, run, name)
   const listed = [primary, ...sentinels, ...replicas].slice(0, MEMBERS_MAX).flatMap((fields) => {
     const address = addressOf(fields.get('ip'), fields.get('port'))
     return address === null
@@ -220,7 +240,7 @@ export function answerOfSentinel(
       : [
           {
             fields,
-            member: memberOf(known, address, fields.get('runid'), sentinels.includes(fields) ? name : undefined),
+            member: identifyMember(known, address, fields.get('runid'), sentinels.includes(fields) ? name : undefined),
           },
         ]
   })
@@ -228,7 +248,7 @@ export function answerOfSentinel(
   // The sentinel that leads a failover has the new epoch as soon as a replica is promoted, and lists the old primary
   // until the end.
   const isSwitching = ['reconf_slaves', 'update_config'].includes(primary.get('failover-state') ?? '')
-  const named = listed.find(({ fields }) => (isSwitching ? hasFlag(fields, 'promoted') : fields === primary))
+  const reportedPrimary = listed.find(({ fields }) => (isSwitching ? hasFlag(fields, 'promoted') : fields === primary))
   const isTilted = info.get('sentinel_tilt') === '1'
   const down = listed.filter(({ fields }) => hasFlag(fields, 's_down'))
   const ineligible: Ineligibility[] = [
@@ -239,31 +259,31 @@ export function answerOfSentinel(
       .map(({ member }) => ({ memberId: member.id, reason: 'disconnected', setting: 's_down' }) as const),
   ]
   const group: GroupObservation = {
-    groupId: SENTINELS,
+    groupId: SENTINEL_GROUP_ID,
     kind: 'watchers',
     role: 'watcher',
     fence: epochOf(primary.get('config-epoch')),
-    leaderId: named?.member.id ?? NOT_REPORTED,
-    log: logWith({}),
+    leaderId: reportedPrimary?.member.id ?? NOT_REPORTED,
+    log: buildLogObservation({}),
     peers: [],
     // After SENTINEL RESET a sentinel knows no other for some seconds.
     members: distinct([...known, ...members])
       .filter(isSentinel)
-      .map(claimOf),
-    needed: Math.max(knownOr(amountOf(primary.get('quorum')), 0), Math.floor((sentinels.length + 1) / 2) + 1),
+      .map(toMemberClaim),
+    needed: Math.max(knownOr(parseAmount(primary.get('quorum')), 0), Math.floor((sentinels.length + 1) / 2) + 1),
     ...(ineligible.length > 0 && { ineligible }),
   }
   const readings: Reading[] = [
     ...(noQuorum === null ? [] : [{ rule: 'redis.sentinel-no-quorum', about: null, detail: noQuorum } as const]),
     ...(isTilted ? [{ rule: 'redis.sentinel-tilt' } as const] : []),
-    ...(named?.fields.get('role-reported') === 'slave'
-      ? [{ rule: 'redis.names-a-replica', about: named.member.id } as const]
+    ...(reportedPrimary?.fields.get('role-reported') === 'slave'
+      ? [{ rule: 'redis.names-a-replica', about: reportedPrimary.member.id } as const]
       : []),
     ...down.map(({ member }) => ({ rule: 'redis.seen-as-down', about: member.id }) as const),
   ]
   const extras = {
     master: name,
-    ...picked(primary, [
+    ...pickFields(primary, [
       'flags',
       'quorum',
       'num-slaves',
@@ -274,18 +294,18 @@ export function answerOfSentinel(
     ckquorum: noQuorum ?? 'OK',
   }
   // A sentinel, too, knows the other sentinels only by their hellos.
-  const vouchesFor = listed.flatMap(({ fields, member }) => (sentinels.includes(fields) ? [] : member.addresses))
-  // In TILT mode a sentinel distrusts its own timers.
+  const allowedAddresses = listed.flatMap(({ fields, member }) => (sentinels.includes(fields) ? [] : member.addresses))
+  // In TILT mode a sentinel does not trust its own timers.
   const peerStatus = peerStatusOf(isTilted ? [] : listed.map(({ fields, member }) => [member.id, statusOf(fields)]))
   const isPlanned = hasFlag(primary, 'force_failover') || hasFlag(primary, 'coordinated_failover')
   return {
     clusterId: clusterIdOf(master),
     memberId: self.id,
     members,
-    vouchesFor,
+    vouchesFor: allowedAddresses,
     label: labelOf(info, true),
     clusterName: name,
-    said: saidBy(asked, {
+    said: buildObservation(context, {
       groups: [group],
       readings,
       extras,

@@ -1,43 +1,51 @@
-/** What INFO tells of any server, and of the replication of one that holds data. Pure. */
+/** Builds the observation of any server from INFO, including the replication state of a data node. Pure. */
 import {
   isUnknown,
   knownOr,
-  type Fence,
+  type Epoch,
   type GroupObservation,
   type Ineligibility,
   type Measured,
-  type MemberClaim,
+  type ReportedMember,
   type PeerObservation,
   type Position,
   type Reading,
 } from '../../../../core/observation'
-import type { Answer } from '../engine'
+import type { MemberResponse } from '../engine'
 import { MEMBERS_MAX } from '../limits'
-import { memberAt, type KnownMember } from '../membership'
-import { clockOffsetMs, lagWith, logWith, NOT_REPORTED, saidWith } from '../said'
-import type { Trail } from '../went-back'
+import { findMemberByAddress, type KnownMember } from '../membership'
+import { clockOffsetMs, buildLag, buildLogObservation, NOT_REPORTED, buildObservation as saidWith } from '../said'
+import type { DataPosition } from '../went-back'
 import {
   addressOf,
-  amountOf,
-  counterOf,
-  fieldsOf,
+  parseAmount,
+  parseCounter,
+  parseFields,
   ID,
-  numbered,
-  numberOf,
-  picked,
-  required,
+  numberedFields,
+  numericField,
+  pickFields,
+  requiredField,
   type Fields,
 } from './fields'
-import { connectionCount, countedBytes, isLinked, isPrimary, keysOf, versionOf, type Asked } from './info'
-import { HEARTBEAT_MS, peerStatusOf, statusAfter } from './liveness'
+import {
+  connectionCount,
+  maxmemoryUsedBytes,
+  isMasterLinkUp,
+  isPrimary,
+  keyCounts,
+  versionOf,
+  type PollContext,
+} from './info'
+import { HEARTBEAT_MS, peerStatusOf, livenessAfter } from './liveness'
 import { isFailingOver } from './switchover'
-import { diskError, obstaclesOf, outOfMemory, readingOf, verdictOf } from './writes'
+import { diskBlockers, writeBlockersOf, memoryBlockers, blockerReading, writeVerdictOf } from './writes'
 
-/** Shares of a limit below this are not reported: they change all the time, and no rule is set so low. */
-const REPORTED_SHARE_MIN = 0.1
-/** The default of min-replicas-max-lag: Redis counts a replica that is silent for longer as not good. */
-const GOOD_SILENCE_MS_MAX = 10_000
-/** A warning is left out beside the reading that says that its trouble has come. */
+/** Usage below this fraction of a limit is not reported: it changes constantly, and no rule has so low a threshold. */
+const REPORTED_USAGE_MIN = 0.1
+/** The default of min-replicas-max-lag: a replica that has not acknowledged for longer does not count as good. */
+const GOOD_REPLICA_LAG_MS_MAX = 10_000
+/** A warning is omitted when the reading for the failure that it warns of is present. */
 const SUPERSEDED_BY: Readonly<Record<string, string>> = {
   'redis.maxmemory': 'redis.out-of-memory',
   'redis.clients': 'redis.maxclients',
@@ -60,35 +68,38 @@ const EXTRAS = [
   'aof_enabled',
 ]
 
-export const claimOf = ({ id, name, addresses }: KnownMember): MemberClaim => ({
+export const toMemberClaim = ({ id, name, addresses }: KnownMember): ReportedMember => ({
   id,
   name,
   address: addresses[0] ?? name,
   voter: true,
 })
 
-export function epochOf(text: string | undefined): Measured<Fence> {
-  const value = counterOf(text)
+export function epochOf(text: string | undefined): Measured<Epoch> {
+  const value = parseCounter(text)
   return isUnknown(value) ? value : { kind: 'redis-epoch', value }
 }
 
-function share(reading: Reading, value: number): Reading[] {
-  return Number.isFinite(value) && value >= REPORTED_SHARE_MIN
+function usageReading(reading: Reading, value: number): Reading[] {
+  return Number.isFinite(value) && value >= REPORTED_USAGE_MIN
     ? [{ ...reading, value: Math.round(value * 1_000) / 1_000 }]
     : []
 }
 
-const memoryShare = (info: Fields): number => countedBytes(info) / numberOf(info, 'maxmemory')
-const connectionShare = (info: Fields): number => connectionCount(info) / numberOf(info, 'maxclients')
+const memoryUsage = (info: Fields): number => maxmemoryUsedBytes(info) / numericField(info, 'maxmemory')
+const connectionUsage = (info: Fields): number => connectionCount(info) / numericField(info, 'maxclients')
 
-/** Without those that `others` repeat or supersede. */
+/** Omits the readings that `others` duplicate or supersede. */
 function readingsOf(info: Fields, others: readonly Reading[]): Reading[] {
   // A cache that may evict any key is meant to be full.
   const isCache = info.get('maxmemory_policy')?.startsWith('allkeys') === true
   const readings: Reading[] = [
-    ...share({ rule: 'redis.system-memory' }, numberOf(info, 'used_memory') / numberOf(info, 'total_system_memory')),
-    ...(isCache ? [] : share({ rule: 'redis.maxmemory' }, memoryShare(info))),
-    ...share({ rule: 'redis.clients' }, connectionShare(info)),
+    ...usageReading(
+      { rule: 'redis.system-memory' },
+      numericField(info, 'used_memory') / numericField(info, 'total_system_memory'),
+    ),
+    ...(isCache ? [] : usageReading({ rule: 'redis.maxmemory' }, memoryUsage(info))),
+    ...usageReading({ rule: 'redis.clients' }, connectionUsage(info)),
     ...['rdb_last_bgsave_status', 'aof_last_write_status', 'aof_last_bgrewrite_status'].flatMap((subject): Reading[] =>
       info.get(subject) === 'err' ? [{ rule: 'redis.not-saved', subject }] : [],
     ),
@@ -101,19 +112,22 @@ function readingsOf(info: Fields, others: readonly Reading[]): Reading[] {
   )
 }
 
-/** A replica repeats the keys and the stream of its primary, so only primaries report these. */
-function metricsOf({ info: { value: info }, activity: { rates } }: Asked): NonNullable<Answer['said']['metrics']> {
+/** A replica duplicates its primary's keys and replication stream, so only primaries report these. */
+function metricsOf({
+  info: { value: info },
+  activity: { rates },
+}: PollContext): NonNullable<MemberResponse['said']['metrics']> {
   const { errors, evictions, hits = 0, misses = 0, offset } = rates
-  const leads = info.get('role') === 'master'
+  const isMaster = info.get('role') === 'master'
   const rounded = {
     'redis.errors': errors,
     'redis.evictions': evictions,
     'redis.hit-ratio': hits / (hits + misses),
-    'redis.used-memory': numberOf(info, 'used_memory'),
-    'redis.maxmemory-used': memoryShare(info),
-    'redis.maxclients-used': connectionShare(info),
-    'redis.blocked-clients': numberOf(info, 'blocked_clients'),
-    'redis.replication-rate': leads ? offset : undefined,
+    'redis.used-memory': numericField(info, 'used_memory'),
+    'redis.maxmemory-used': memoryUsage(info),
+    'redis.maxclients-used': connectionUsage(info),
+    'redis.blocked-clients': numericField(info, 'blocked_clients'),
+    'redis.replication-rate': isMaster ? offset : undefined,
   }
   return {
     ...Object.fromEntries(
@@ -121,67 +135,67 @@ function metricsOf({ info: { value: info }, activity: { rates } }: Asked): NonNu
         Number.isFinite(value) ? [[name, Number(value.toPrecision(3))]] : [],
       ),
     ),
-    ...(leads && { 'redis.keys': Number(keysOf(info).all) }),
+    ...(isMaster && { 'redis.keys': Number(keyCounts(info).all) }),
   }
 }
 
-export function saidBy(
-  asked: Asked,
-  { readings = [], extras, ...told }: Pick<Answer['said'], 'groups'> & Partial<Answer['said']>,
-): Answer['said'] {
+export function buildObservation(
+  context: PollContext,
+  { readings = [], extras, ...observation }: Pick<MemberResponse['said'], 'groups'> & Partial<MemberResponse['said']>,
+): MemberResponse['said'] {
   const {
     info: timing,
     info: { value: info },
     certificateEndsAtMs,
-  } = asked
+  } = context
   return saidWith({
-    ...told,
+    ...observation,
     ...(isFailingOver(info) && { isSwitchingOver: true }),
     rttMs: timing.rttMs,
     version: versionOf(info),
     readings: [...readings, ...readingsOf(info, readings)],
-    metrics: metricsOf(asked),
-    extras: { ...picked(info, EXTRAS), ...extras },
+    metrics: metricsOf(context),
+    extras: { ...pickFields(info, EXTRAS), ...extras },
     storage: {
-      usedBytes: counterOf(info.get('used_memory')),
-      inUseBytes: counterOf(info.get('used_memory_dataset')),
+      usedBytes: parseCounter(info.get('used_memory')),
+      inUseBytes: parseCounter(info.get('used_memory_dataset')),
       quotaBytes: NOT_REPORTED,
     },
     vitals: {
-      'requests-per-second': amountOf(info.get('instantaneous_ops_per_sec')),
-      'memory-bytes': amountOf(info.get('used_memory_rss')),
-      'clock-offset-ms': clockOffsetMs(timing, Math.floor(numberOf(info, 'server_time_usec') / 1_000)),
+      'requests-per-second': parseAmount(info.get('instantaneous_ops_per_sec')),
+      'memory-bytes': parseAmount(info.get('used_memory_rss')),
+      'clock-offset-ms': clockOffsetMs(timing, Math.floor(numericField(info, 'server_time_usec') / 1_000)),
       ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
     },
   })
 }
 
-/** Offsets compare only within one replication id. */
+/** Offsets are comparable only within one replication ID. */
 function positionOf(info: Fields, offset: string | undefined): Measured<Position> {
-  const value = counterOf(offset)
-  return isUnknown(value) ? value : { unit: 'bytes', lineage: required(info, 'master_replid', ID), value }
+  const value = parseCounter(offset)
+  return isUnknown(value) ? value : { unit: 'bytes', lineage: requiredField(info, 'master_replid', ID), value }
 }
 
-/** The replicas that a server feeds. Tools that only copy its data tell no port, and are left out. */
+/** Returns the replicas connected to a server. Tools that only copy its data report no port, and are omitted. */
 export function replicasOf(info: Fields): { readonly address: string; readonly fields: Fields }[] {
-  return numbered(info, 'slave')
+  return numberedFields(info, 'slave')
     .slice(0, MEMBERS_MAX)
     .flatMap((text) => {
-      const fields = fieldsOf(text, ',', '=')
+      const fields = parseFields(text, ',', '=')
       const address = addressOf(fields.get('ip'), fields.get('port'))
       return address === null ? [] : [{ address, fields }]
     })
 }
 
 function peersOf(info: Fields, members: readonly KnownMember[]): PeerObservation[] {
-  const own = counterOf(info.get('master_repl_offset'))
+  const own = parseCounter(info.get('master_repl_offset'))
   return replicasOf(info).map(({ address, fields }) => {
-    // Until its copy is complete a replica confirms nothing, and is listed with an offset and a lag of 0.
-    const confirmed = fields.get('state') === 'online' ? fields : undefined
-    const [position, silentSeconds, id] = [
-      positionOf(info, confirmed?.get('offset')),
-      amountOf(confirmed?.get('lag')),
-      memberAt(members, address)?.id,
+    // Until its full sync is complete a replica acknowledges nothing, and is listed with offset 0 and lag 0.
+    const online = fields.get('state') === 'online' ? fields : undefined
+    const [position, ackAgeSeconds, id] = [
+      positionOf(info, online?.get('offset')),
+      parseAmount(online?.get('lag')),
+      findMemberByAddress(members, address)?.id,
     ]
     const bytes = isUnknown(own) || isUnknown(position) ? NOT_REPORTED : own - position.value
     return {
@@ -190,30 +204,30 @@ function peersOf(info: Fields, members: readonly KnownMember[]): PeerObservation
       position,
       flow: fields.get('state') ?? NOT_REPORTED,
       sync: 'async',
-      lag: lagWith({
+      lag: buildLag({
         basis: 'leader-progress',
         bytes,
-        silentForMs: isUnknown(silentSeconds) ? silentSeconds : silentSeconds * 1_000,
+        silentForMs: isUnknown(ackAgeSeconds) ? ackAgeSeconds : ackAgeSeconds * 1_000,
       }),
     }
   })
 }
 
-/** Redis tells how many replicas are good, and not which: they are those that it has heard from last. */
-function waitsFor(
-  { info, activity, replicasToWrite }: Asked,
+/** Redis reports how many replicas are good but not which: they are those that acknowledged most recently. */
+function requiredAcksOf(
+  { info, activity, replicasToWrite }: PollContext,
   peers: readonly PeerObservation[],
 ): Pick<GroupObservation, 'waitsFor'> {
-  const good = amountOf(info.value.get('min_slaves_good_slaves'))
+  const good = parseAmount(info.value.get('min_slaves_good_slaves'))
   if (isUnknown(good)) return {}
-  const heard = peers
+  const byLastAck = peers
     .filter(({ flow }) => flow === 'online')
     .sort((one, other) => knownOr(one.lag.silentForMs, 0) - knownOr(other.lag.silentForMs, 0))
   const atLeast = activity.outcomes.NOREPLICAS === 'refused' ? good + 1 : 1
   return {
     waitsFor: {
       count: knownOr(replicasToWrite, atLeast),
-      among: heard
+      among: byLastAck
         .slice(0, good)
         .map(({ id }) => id)
         .sort(),
@@ -223,14 +237,14 @@ function waitsFor(
 }
 
 /**
- * A failover keeps the last replication id as the second one. A restart may lose both and still load the data, so a new
- * id counts as a break only if more than half of the keys that do not expire are gone with it.
+ * A failover retains the previous replication ID as the secondary one. A restart may lose both and still load the data,
+ * so a new ID counts as a regression only if more than half of the non-expiring keys are gone too.
  */
-export function trailOf(info: Fields): { readonly trail?: Trail } {
+export function positionCheckpointOf(info: Fields): { readonly trail?: DataPosition } {
   if (['loading', 'async_loading', 'master_sync_in_progress'].some((name) => info.get(name) === '1')) return {}
-  const { all, expiring } = keysOf(info)
+  const { all, expiring } = keyCounts(info)
   const keys = all - expiring
-  const id = required(info, 'master_replid', ID)
+  const id = requiredField(info, 'master_replid', ID)
   return {
     trail: {
       counts: { [info.get('master_replid2') ?? id]: 0n, [id]: 0n, keys },
@@ -240,21 +254,21 @@ export function trailOf(info: Fields): { readonly trail?: Trail } {
   }
 }
 
-/** `second_repl_offset` is the first byte that a promoted replica did not get from its former primary. */
-function forkOf(info: Fields): Pick<GroupObservation, 'forkedAt'> {
-  const [lineage = '', first] = [info.get('master_replid2'), counterOf(info.get('second_repl_offset'))]
+/** `second_repl_offset` is the first byte that a promoted replica did not receive from its former primary. */
+function forkPointOf(info: Fields): Pick<GroupObservation, 'forkedAt'> {
+  const [lineage = '', first] = [info.get('master_replid2'), parseCounter(info.get('second_repl_offset'))]
   return isUnknown(first) || first === 0n || !ID.test(lineage)
     ? {}
     : { forkedAt: { unit: 'bytes', lineage, value: first - 1n } }
 }
 
-/** A replica that is full or cannot save would refuse writes once it is promoted. */
-function faultsOfReplica(asked: Asked, memberId: string): Ineligibility[] {
-  if (asked.info.value.get('master_sync_in_progress') === '1')
+/** A replica that is out of memory or cannot save would reject writes after a promotion. */
+function ownIneligibility(context: PollContext, memberId: string): Ineligibility[] {
+  if (context.info.value.get('master_sync_in_progress') === '1')
     return [{ memberId, reason: 'syncing', setting: 'master_sync_in_progress 1' }]
   const settings = [
-    ...outOfMemory(asked).map(() => 'maxmemory'),
-    ...diskError(asked).map(({ subject = '' }) => `${subject} err`),
+    ...memoryBlockers(context).map(() => 'maxmemory'),
+    ...diskBlockers(context).map(({ subject = '' }) => `${subject} err`),
   ]
   return settings.map((setting) => ({ memberId, reason: 'unhealthy', setting }))
 }
@@ -263,72 +277,76 @@ function faultsOfReplica(asked: Asked, memberId: string): Ineligibility[] {
  * Until its first acknowledgement, or long after its last, a replica lacks writes, although it may report its link as
  * up.
  */
-function faultsOfPeer({ id: memberId, flow, lag }: PeerObservation): Ineligibility[] {
+function peerIneligibility({ id: memberId, flow, lag }: PeerObservation): Ineligibility[] {
   if (typeof flow === 'string' && flow !== 'online') return [{ memberId, reason: 'syncing', setting: `state=${flow}` }]
-  return knownOr(lag.silentForMs, 0) > GOOD_SILENCE_MS_MAX
+  return knownOr(lag.silentForMs, 0) > GOOD_REPLICA_LAG_MS_MAX
     ? [{ memberId, reason: 'disconnected', setting: 'REPLCONF ACK' }]
     : []
 }
 
-/** Where a server stands in its group, and what its mode adds to INFO. */
-interface Place {
-  /** All that can be named, of any group. */
+/** A server's place in its group, and what its mode adds to INFO. */
+interface GroupContext {
+  /** All identifiable members, of any group. */
   readonly members: readonly KnownMember[]
   readonly memberId: string
-  /** The member that a replica is set to follow. */
+  /** The replica's configured primary. */
   readonly sourceId: Measured<string>
   /** How many replicas the group should have. */
   readonly replicaCount: number
   readonly ineligible: readonly Ineligibility[]
 }
 
-export function replicationOf(asked: Asked, { members, memberId, sourceId, replicaCount, ineligible: ofMode }: Place) {
-  const info = asked.info.value
+export function replicationOf(
+  context: PollContext,
+  { members, memberId, sourceId, replicaCount, ineligible: modeIneligible }: GroupContext,
+) {
+  const info = context.info.value
   const peers = peersOf(info, members)
-  const named = peers.filter(({ name }) => name === undefined)
+  const knownPeers = peers.filter(({ name }) => name === undefined)
   const at = (name: string): Measured<Position> => positionOf(info, info.get(name))
   const firstAvailable = info.get('repl_backlog_active') === '1' ? at('repl_backlog_first_byte_offset') : NOT_REPORTED
   const own = at('master_repl_offset')
-  const obstacles = isPrimary(info) ? obstaclesOf(asked, replicaCount) : []
-  const part: Pick<GroupObservation, 'role' | 'leaderId' | 'log'> & Partial<GroupObservation> = isPrimary(info)
+  const blockers = isPrimary(info) ? writeBlockersOf(context, replicaCount) : []
+  const roleFields: Pick<GroupObservation, 'role' | 'leaderId' | 'log'> & Partial<GroupObservation> = isPrimary(info)
     ? {
         role: 'primary',
         leaderId: memberId,
-        log: logWith({ firstAvailable, last: own, committed: own, applied: own }),
-        ...waitsFor(asked, peers),
-        ...verdictOf(obstacles),
-        ...forkOf(info),
+        log: buildLogObservation({ firstAvailable, last: own, committed: own, applied: own }),
+        ...requiredAcksOf(context, peers),
+        ...writeVerdictOf(blockers),
+        ...forkPointOf(info),
       }
     : {
         role: 'replica',
-        leaderId: isLinked(info) ? sourceId : null,
-        log: logWith({
+        leaderId: isMasterLinkUp(info) ? sourceId : null,
+        log: buildLogObservation({
           firstAvailable,
           last: at(info.has('slave_read_repl_offset') ? 'slave_read_repl_offset' : 'slave_repl_offset'),
           applied: at('slave_repl_offset'),
         }),
       }
   const ineligible = [
-    ...(isPrimary(info) ? [] : faultsOfReplica(asked, memberId)),
-    ...named.flatMap(faultsOfPeer),
-    ...ofMode,
+    ...(isPrimary(info) ? [] : ownIneligibility(context, memberId)),
+    ...knownPeers.flatMap(peerIneligibility),
+    ...modeIneligible,
   ]
-  const readings = named.flatMap(({ id: about, lag: { bytes, silentForMs } }): Reading[] => [
-    ...share(
+  const readings = knownPeers.flatMap(({ id: about, lag: { bytes, silentForMs } }): Reading[] => [
+    ...usageReading(
       { rule: 'redis.beyond-backlog', about },
-      Number(knownOr(bytes, Number.NaN)) / numberOf(info, 'repl_backlog_size'),
+      Number(knownOr(bytes, Number.NaN)) / numericField(info, 'repl_backlog_size'),
     ),
     ...(!isUnknown(silentForMs) && silentForMs > HEARTBEAT_MS.acknowledgement
       ? [{ rule: 'redis.replica-silent', about, value: silentForMs } as const]
       : []),
   ])
-  const sourceStatus = statusAfter(1_000 * numberOf(info, 'master_last_io_seconds_ago'), HEARTBEAT_MS.primary)
+  const sourceStatus = livenessAfter(1_000 * numericField(info, 'master_last_io_seconds_ago'), HEARTBEAT_MS.primary)
   return {
-    group: { rule: 'primary', peers, ...part, ...(ineligible.length > 0 && { ineligible }) } as const,
-    readings: [...obstacles.map(readingOf), ...readings],
+    group: { rule: 'primary', peers, ...roleFields, ...(ineligible.length > 0 && { ineligible }) } as const,
+    readings: [...blockers.map(blockerReading), ...readings],
     peerStatus: peerStatusOf([
-      ...named.map(
-        ({ id, lag }) => [id, statusAfter(knownOr(lag.silentForMs, Number.NaN), HEARTBEAT_MS.acknowledgement)] as const,
+      ...knownPeers.map(
+        ({ id, lag }) =>
+          [id, livenessAfter(knownOr(lag.silentForMs, Number.NaN), HEARTBEAT_MS.acknowledgement)] as const,
       ),
       ...(isUnknown(sourceId) ? [] : [[sourceId, sourceStatus] as const]),
     ]),

@@ -14,7 +14,8 @@ Node count: 5
 ${mode === 'leader' ? 'Proposal sizes last/min/max: -1/-1/-1\n' : ''}`
 
 export const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n'
-export const notAllowed = (word: string): string => `${word} is not executed because it is not in the whitelist.\n`
+export const notAllowed = (command: string): string =>
+  `${command} is not executed because it is not in the whitelist.\n`
 
 export const STATIC = `server.1=zk1:2888:3888:participant
 server.2=zk2:2888:3888:participant
@@ -51,7 +52,7 @@ zk_digest_mismatches_count\t0
 zk_sum_fsynctime\t9
 `
 
-/** The answer of server 1 to a new session, and the head of its reply to getData. */
+/** Server 1's response to a new session, and the header of its reply to getData. */
 export const CONNECTED = Buffer.from(
   '00000025' + '0000000000002710' + '01000014f0c40000' + '00000010fe65304cb3d2fa020c541dbdb4d9b15700',
   'hex',

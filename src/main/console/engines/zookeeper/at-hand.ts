@@ -1,6 +1,6 @@
-import type { AtHand } from '../at-hand'
+import type { EngineDiscovery } from '../at-hand'
 
-export const AT_HAND: AtHand = {
+export const DISCOVERY: EngineDiscovery = {
   traces: {
     programs: ['java'],
     command: /org\.apache\.zookeeper\.server\./,

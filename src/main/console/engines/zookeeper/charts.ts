@@ -1,22 +1,22 @@
 /** The charts of the Health page. */
 import type { EngineDescription, EngineMetric } from '../../../../contract/engines'
 import type { NodeObservation } from '../../../../core/observation'
-import type { Monitored } from './monitor'
+import type { MetricsSample } from './monitor'
 
-type Chart = EngineMetric & { readonly of: (monitored: Monitored) => number | undefined }
+type Chart = EngineMetric & { readonly of: (sample: MetricsSample) => number | undefined }
 
-const figure =
+const metricValue =
   (name: string): Chart['of'] =>
-  ({ figures }) =>
-    figures.get(name)
+  ({ figures: metrics }) =>
+    metrics.get(name)
 
-const OWN: readonly Chart[] = [
+const ENGINE_CHARTS: readonly Chart[] = [
   {
     name: 'zookeeper.latency',
     unit: 'ms',
     whole: 'highest',
     rule: 'zookeeper.latency',
-    of: figure('Latency'),
+    of: metricValue('Latency'),
     words: {
       en: { title: 'Average latency', help: 'The time of a request since the server began to serve, from srvr.' },
       'zh-CN': { title: '平均延迟', help: '服务器开始服务以来每个请求的平均耗时，来自 srvr。' },
@@ -27,7 +27,7 @@ const OWN: readonly Chart[] = [
     unit: 'count',
     whole: 'sum',
     rule: 'zookeeper.backlog',
-    of: figure('Outstanding'),
+    of: metricValue('Outstanding'),
     words: {
       en: { title: 'Outstanding requests', help: 'Requests that are received and not yet answered, from srvr.' },
       'zh-CN': { title: '未完成的请求', help: '已收到但尚未应答的请求数，来自 srvr。' },
@@ -50,7 +50,7 @@ const OWN: readonly Chart[] = [
     name: 'zookeeper.synced-followers',
     unit: 'count',
     whole: 'highest',
-    of: figure('synced_followers'),
+    of: metricValue('synced_followers'),
     words: {
       en: {
         title: 'Synced followers',
@@ -64,7 +64,7 @@ const OWN: readonly Chart[] = [
     unit: 'count',
     whole: 'sum',
     rule: 'zookeeper.connections',
-    of: figure('Connections'),
+    of: metricValue('Connections'),
     words: {
       en: { title: 'Connections', help: 'Open client connections, those of Quorate included, from srvr.' },
       'zh-CN': { title: '连接数', help: '打开的客户端连接数（含 Quorate 的连接），来自 srvr。' },
@@ -74,7 +74,7 @@ const OWN: readonly Chart[] = [
     name: 'zookeeper.sessions',
     unit: 'count',
     whole: 'highest',
-    of: figure('global_sessions'),
+    of: metricValue('global_sessions'),
     words: {
       en: { title: 'Sessions', help: 'Sessions of the whole ensemble, from zk_global_sessions of mntr.' },
       'zh-CN': { title: '会话数', help: '整个集群的会话数，来自 mntr 的 zk_global_sessions。' },
@@ -85,7 +85,7 @@ const OWN: readonly Chart[] = [
     unit: 'count',
     whole: 'highest',
     rule: 'zookeeper.znodes',
-    of: figure('Node count'),
+    of: metricValue('Node count'),
     words: {
       en: { title: 'Znodes', help: 'Znodes in the data tree, from srvr.' },
       'zh-CN': { title: 'znode 数', help: '数据树中的 znode 数，来自 srvr。' },
@@ -96,7 +96,7 @@ const OWN: readonly Chart[] = [
     unit: 'count',
     whole: 'sum',
     rule: 'zookeeper.watches',
-    of: figure('watch_count'),
+    of: metricValue('watch_count'),
     words: {
       en: { title: 'Watches', help: 'Watches that clients have set, from zk_watch_count of mntr.' },
       'zh-CN': { title: '监听数', help: '客户端设置的监听数，来自 mntr 的 zk_watch_count。' },
@@ -106,14 +106,14 @@ const OWN: readonly Chart[] = [
 
 export const CHARTS: NonNullable<EngineDescription['metrics']> = [
   'requests-per-second',
-  ...OWN.map(({ of: _of, ...metric }) => metric),
+  ...ENGINE_CHARTS.map(({ of: _of, ...metric }) => metric),
   'open-files',
 ]
 
-export const chartedIn = (monitored: Monitored): NonNullable<NodeObservation['metrics']> =>
+export const chartValues = (sample: MetricsSample): NonNullable<NodeObservation['metrics']> =>
   Object.fromEntries(
-    OWN.flatMap(({ name, of }) => {
-      const value = of(monitored) ?? NaN
+    ENGINE_CHARTS.flatMap(({ name, of }) => {
+      const value = of(sample) ?? NaN
       return Number.isFinite(value) ? [[name, Math.round(value * 10) / 10]] : []
     }),
   )

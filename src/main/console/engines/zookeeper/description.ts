@@ -1,8 +1,8 @@
-import type { Expected } from '../engine'
+import type { EngineSpec } from '../engine'
 import { CHARTS } from './charts'
 import { RULES } from './rules'
 
-export const ZOOKEEPER: Expected = {
+export const ZOOKEEPER: EngineSpec = {
   id: 'zookeeper',
   name: 'ZooKeeper',
   tls: { scheme: 'zookeepers' },
@@ -22,5 +22,5 @@ export const ZOOKEEPER: Expected = {
     'leader-changes',
   ],
   metrics: CHARTS,
-  atHand: () => import('./at-hand'),
+  loadDiscovery: () => import('./at-hand'),
 }

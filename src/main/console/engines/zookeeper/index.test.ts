@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import type { KnownMember } from '../membership'
-import { memberPlayedBy } from '../played.fixture'
+import { connectToMockMember } from '../played.fixture'
 import { CONNECTED, dataReply, NOT_SERVING, notAllowed, srvr, STATIC } from './answers.fixture'
 import { connect } from './index'
 
@@ -9,7 +9,7 @@ const PATIENCE_MS = 60_000
 /** A server with the default whitelist. */
 async function serverWith(told: { srvr: string; data: Buffer | null }) {
   const counted = { sessions: 0, refusals: 0 }
-  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
+  const member = await connectToMockMember(connect, onTestFinished, (part, socket) => {
     const word = part.toString('latin1')
     if (word === 'srvr') return void socket.end(told.srvr)
     if (part.length === 4)
@@ -22,7 +22,7 @@ async function serverWith(told: { srvr: string; data: Buffer | null }) {
     counted.sessions += 1
     socket.write(CONNECTED)
   })
-  return { counted, ask: (known: readonly KnownMember[] = []) => member.ask(PATIENCE_MS, known) }
+  return { counted, ask: (known: readonly KnownMember[] = []) => member.poll(PATIENCE_MS, known) }
 }
 const FOLLOWER = srvr('follower', '0x100000002')
 
@@ -84,10 +84,10 @@ test.each([
 })
 
 test('a follower whose leader hangs gives no session, and answers all the same', async () => {
-  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
+  const member = await connectToMockMember(connect, onTestFinished, (part, socket) => {
     if (part.length === 4) socket.end(String(part) === 'srvr' ? FOLLOWER : notAllowed(String(part)))
   })
-  expect(await member.ask(PATIENCE_MS, [])).toMatchObject({
+  expect(await member.poll(PATIENCE_MS, [])).toMatchObject({
     answer: { said: { groups: [{ role: 'follower', followsUnnamed: true }] } },
   })
 })

@@ -1,103 +1,110 @@
-/** Asks one server: four-letter words, and a session where `conf` is not allowed. */
+/** The ZooKeeper driver. Polls one server with four-letter words, and opens a session if `conf` is not allowed. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { orAfter } from '../../time/or-after'
-import type { Answer } from '../engine'
-import type { Line } from '../line'
+import { withTimeoutOr } from '../../time/or-after'
+import type { MemberResponse } from '../engine'
+import type { MemberConnection } from '../line'
 import type { KnownMember } from '../membership'
-import { everyFewRounds } from '../paced'
+import { createRefreshSchedule } from '../paced'
 import { timed } from '../said'
-import { driverOf, type Session } from '../session'
-import { Stalls } from '../stalls'
-import { noRights, tooOld, TroubleError } from '../trouble'
+import { createSessionDriver, type Session } from '../session'
+import { StallDetector } from '../stalls'
+import { missingPrivilegeError, versionTooOldError, DriverError } from '../trouble'
 import { Client } from './client'
 import { ZOOKEEPER } from './description'
-import { afterReading, answeredIn, NOT_MONITORED } from './monitor'
-import { answerOf, withoutConfiguration } from './observation'
-import { configurationOf, isNotServing, isRefused, statusOf, type Configuration, type Status } from './words'
+import { nextSample, completedRequestCount, EMPTY_SAMPLE } from './monitor'
+import { buildMemberResponse, buildResponseWithoutConfiguration } from './observation'
+import { parseConf, isNotServing, isNotWhitelisted, parseSrvr, type Configuration, type SrvrStatus } from './words'
 
 /** `mntr` has 500 lines. */
 const MONITOR_INTERVAL_MS = 1_500
-const REFUSED_RETRY_MS = 60_000
+const DENIED_RETRY_MS = 60_000
 /**
- * A new session needs the leader. A server must not seem to hang because its leader does, so a round waits only this
- * long for one.
+ * A new session needs the leader. A server must not appear hung because its leader is, so a poll waits only this long
+ * for a session.
  */
-const SESSION_PATIENCE_MS = { first: 1_000, later: 500 } as const
-/** How much longer a single look waits for the first session. */
+const SESSION_WAIT_MS = { first: 1_000, later: 500 } as const
+/** How much longer a one-shot check waits for the first session. */
 const SLOW_SESSION_MS = 3_000
 const TOO_OLD = /^([0-2]\.|3\.[0-4]\.)/
 
-const hasWork = ({ mode, figures }: Status): boolean =>
-  (mode === 'leader' || mode === 'standalone') && (figures.get('Outstanding') ?? 0) > 0
+const hasOutstandingRequests = ({ mode, figures: metrics }: SrvrStatus): boolean =>
+  (mode === 'leader' || mode === 'standalone') && (metrics.get('Outstanding') ?? 0) > 0
 
 class ServerSession implements Session {
-  readonly #line: Line
-  readonly #refusedAtMs = new Map<string, number>()
-  #monitored = NOT_MONITORED
-  readonly #stalls = new Stalls()
-  readonly #isMonitorDue = everyFewRounds()
-  readonly #isConfigurationDue = everyFewRounds('rarely')
-  /** The configuration of the last round; null if that round gave none. */
-  #told: Configuration | null = null
+  readonly #connection: MemberConnection
+  readonly #deniedAtMs = new Map<string, number>()
+  #sample = EMPTY_SAMPLE
+  readonly #stalls = new StallDetector()
+  readonly #isMonitorDue = createRefreshSchedule()
+  readonly #isConfigurationDue = createRefreshSchedule('rarely')
+  /** The configuration from the last poll; null if that poll returned none. */
+  #lastConfiguration: Configuration | null = null
   #client: Client | null = null
-  #status: Status | null = null
-  #reading: Promise<Configuration> | null = null
-  #lastRead: Configuration | null = null
+  #status: SrvrStatus | null = null
+  #znodeRead: Promise<Configuration> | null = null
+  #lastZnodeConfiguration: Configuration | null = null
 
-  constructor(line: Line) {
-    this.#line = line
+  constructor(connection: MemberConnection) {
+    this.#connection = connection
   }
 
-  async read(known: readonly KnownMember[]): Promise<Answer> {
-    const { endpoint, access } = this.#line
-    const { value: srvr, rttMs } = await timed(() => this.#say('srvr'))
-    const asked = { endpoint, isSecure: access.tls !== null, known, rttMs }
-    const [before, lastRead, wasReading] = [this.#told, this.#lastRead, this.#reading !== null]
-    this.#told = null
-    if (isNotServing(srvr)) return withoutConfiguration(asked, null)
-    if (isRefused(srvr))
-      throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
-    const status = statusOf(srvr)
-    if (TOO_OLD.test(status.version)) throw new TroubleError(tooOld(endpoint, ZOOKEEPER, status.version, '3.5'))
-    const repeated =
-      !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? before : null
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    const { endpoint, access } = this.#connection
+    const { value: srvr, rttMs } = await timed(() => this.#sendCommand('srvr'))
+    const context = { endpoint, isSecure: access.tls !== null, known, rttMs }
+    const [previous, lastRead, wasReading] = [
+      this.#lastConfiguration,
+      this.#lastZnodeConfiguration,
+      this.#znodeRead !== null,
+    ]
+    this.#lastConfiguration = null
+    if (isNotServing(srvr)) return buildResponseWithoutConfiguration(context, null)
+    if (isNotWhitelisted(srvr))
+      throw new DriverError(
+        missingPrivilegeError(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'),
+      )
+    const status = parseSrvr(srvr)
+    if (TOO_OLD.test(status.version))
+      throw new DriverError(versionTooOldError(endpoint, ZOOKEEPER, status.version, '3.5'))
+    const cached =
+      !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? previous : null
     const [configuration] = await Promise.all([
-      status.mode === 'standalone' ? null : (repeated ?? this.#configuration(status)),
-      this.#monitor(status),
+      status.mode === 'standalone' ? null : (cached ?? this.#readConfiguration(status)),
+      this.#refreshMetrics(status),
     ])
-    if (configuration === 'not-serving') return withoutConfiguration(asked, null)
+    if (configuration === 'not-serving') return buildResponseWithoutConfiguration(context, null)
     if (configuration === 'no-session') {
       const slow = wasReading
         ? null
-        : this.#reading?.then(
+        : this.#znodeRead?.then(
             () => undefined,
             () => undefined,
           )
       return {
-        ...withoutConfiguration(asked, status),
-        ...(slow && { moreToTell: orAfter(slow, SLOW_SESSION_MS, undefined) }),
+        ...buildResponseWithoutConfiguration(context, status),
+        ...(slow && { moreToTell: withTimeoutOr(slow, SLOW_SESSION_MS, undefined) }),
       }
     }
-    // If the reading was too slow, the last one stands in for this round only.
-    this.#told = repeated === null && configuration === lastRead ? null : configuration
-    const monitored = { ...this.#monitored, figures: new Map([...this.#monitored.figures, ...status.figures]) }
-    const answered = hasWork(status) ? answeredIn(monitored) : null
-    const { ids, recheckInMs } = this.#stalls.after(
-      new Map(answered === null ? [] : [[endpoint, status.counter + answered]]),
+    // If the read was too slow, the previous configuration is used for this poll only.
+    this.#lastConfiguration = cached === null && configuration === lastRead ? null : configuration
+    const sample = { ...this.#sample, figures: new Map([...this.#sample.figures, ...status.figures]) }
+    const completedCount = hasOutstandingRequests(status) ? completedRequestCount(sample) : null
+    const { ids, recheckInMs } = this.#stalls.update(
+      new Map(completedCount === null ? [] : [[endpoint, status.counter + completedCount]]),
       performance.now(),
     )
-    const answer = answerOf(asked, {
+    const response = buildMemberResponse(context, {
       status,
       configuration,
-      monitored,
+      monitored: sample,
       isStalled: ids.size > 0,
-      refusedWords: [...this.#refusedAtMs.keys()].sort(),
-      certificateEndsAtMs: this.#line.certificateEndsAtMs,
+      refusedWords: [...this.#deniedAtMs.keys()].sort(),
+      certificateEndsAtMs: this.#connection.certificateExpiresAtMs,
     })
     return {
-      ...answer,
+      ...response,
       ...(configuration && { membersVersion: configuration.ensemble.version }),
-      ...(repeated && { repeatsMembers: true }),
+      ...(cached && { repeatsMembers: true }),
       ...(recheckInMs !== null && { moreToTell: delay(recheckInMs) }),
     }
   }
@@ -107,17 +114,17 @@ class ServerSession implements Session {
     this.#client = null
   }
 
-  /** The server closes the connection after its answer. */
-  #say(word: string): Promise<string> {
-    const socket = this.#line.socket()
-    const parts: Buffer[] = []
-    socket.write(word)
+  /** Sends a four-letter word. The server closes the connection after its response. */
+  #sendCommand(command: string): Promise<string> {
+    const socket = this.#connection.openSocket()
+    const chunks: Buffer[] = []
+    socket.write(command)
     return new Promise((resolve, reject) => {
       socket
-        .on('data', (part: Buffer) => parts.push(part))
+        .on('data', (chunk: Buffer) => chunks.push(chunk))
         .on('error', reject)
         .on('end', () => {
-          resolve(Buffer.concat(parts).toString())
+          resolve(Buffer.concat(chunks).toString())
           socket.destroy()
         })
         .on('close', () => {
@@ -126,43 +133,43 @@ class ServerSession implements Session {
     })
   }
 
-  /** Returns nothing for a word that is not in the whitelist. */
-  async #sayIfAllowed(word: 'conf' | 'mntr'): Promise<string> {
-    if (performance.now() - (this.#refusedAtMs.get(word) ?? -Infinity) < REFUSED_RETRY_MS) return ''
-    const answer = await this.#say(word)
-    if (isRefused(answer)) this.#refusedAtMs.set(word, performance.now())
-    else this.#refusedAtMs.delete(word)
-    return isRefused(answer) ? '' : answer
+  /** Returns '' for a command that is not in the whitelist. */
+  async #sendIfAllowed(command: 'conf' | 'mntr'): Promise<string> {
+    if (performance.now() - (this.#deniedAtMs.get(command) ?? -Infinity) < DENIED_RETRY_MS) return ''
+    const response = await this.#sendCommand(command)
+    if (isNotWhitelisted(response)) this.#deniedAtMs.set(command, performance.now())
+    else this.#deniedAtMs.delete(command)
+    return isNotWhitelisted(response) ? '' : response
   }
 
-  async #monitor(status: Status): Promise<void> {
-    const [before, atMs] = [this.#status, performance.now()]
+  async #refreshMetrics(status: SrvrStatus): Promise<void> {
+    const [previous, atMs] = [this.#status, performance.now()]
     this.#status = status
-    // Only a fresh count of answers tells a stall from a stream of reads.
-    const isDue = this.#isMonitorDue() || (hasWork(status) && status.counter === before?.counter)
-    if ((!isDue || atMs - this.#monitored.atMs < MONITOR_INTERVAL_MS) && status.mode === before?.mode) return
-    this.#monitored = afterReading(this.#monitored, await this.#sayIfAllowed('mntr'), status.figures, atMs)
+    // Only a fresh count of completed requests distinguishes a stall from a stream of reads.
+    const isDue = this.#isMonitorDue() || (hasOutstandingRequests(status) && status.counter === previous?.counter)
+    if ((!isDue || atMs - this.#sample.atMs < MONITOR_INTERVAL_MS) && status.mode === previous?.mode) return
+    this.#sample = nextSample(this.#sample, await this.#sendIfAllowed('mntr'), status.figures, atMs)
   }
 
-  async #configuration({ mode }: Status): Promise<Configuration | 'not-serving' | 'no-session'> {
-    const conf = await this.#sayIfAllowed('conf')
+  async #readConfiguration({ mode }: SrvrStatus): Promise<Configuration | 'not-serving' | 'no-session'> {
+    const conf = await this.#sendIfAllowed('conf')
     if (isNotServing(conf)) return 'not-serving'
-    const told = configurationOf(conf)
-    if (told !== null) return told
-    const last = this.#lastRead
-    this.#reading ??= this.#readZnode().finally(() => {
-      this.#reading = null
+    const reported = parseConf(conf)
+    if (reported !== null) return reported
+    const last = this.#lastZnodeConfiguration
+    this.#znodeRead ??= this.#readZnode().finally(() => {
+      this.#znodeRead = null
     })
-    const instead = last ?? 'no-session'
-    // A read-only server gives sessions only with localSessionsEnabled.
-    const reading = last === null && mode !== 'read-only' ? this.#reading : this.#reading.catch(() => instead)
-    return orAfter(reading, SESSION_PATIENCE_MS[last === null ? 'first' : 'later'], instead)
+    const fallback = last ?? 'no-session'
+    // A read-only server grants sessions only with localSessionsEnabled.
+    const reading = last === null && mode !== 'read-only' ? this.#znodeRead : this.#znodeRead.catch(() => fallback)
+    return withTimeoutOr(reading, SESSION_WAIT_MS[last === null ? 'first' : 'later'], fallback)
   }
 
   async #readZnode(): Promise<Configuration> {
     try {
-      this.#client ??= new Client(this.#line.endpoint, this.#line.socket())
-      return (this.#lastRead = await this.#client.configuration())
+      this.#client ??= new Client(this.#connection.endpoint, this.#connection.openSocket())
+      return (this.#lastZnodeConfiguration = await this.#client.readConfiguration())
     } catch (error) {
       this.close()
       throw error
@@ -170,4 +177,4 @@ class ServerSession implements Session {
   }
 }
 
-export const { connect, examine } = driverOf(ZOOKEEPER, (line) => new ServerSession(line))
+export const { connect, testConnection } = createSessionDriver(ZOOKEEPER, (connection) => new ServerSession(connection))

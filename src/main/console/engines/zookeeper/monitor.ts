@@ -1,17 +1,17 @@
-/** What follows from successive readings of `mntr`. */
-import { monitorOf } from './words'
+/** Derives rates and recent increases from successive samples of `mntr`. */
+import { parseMntr } from './words'
 
-/** A counter of errors is of interest for this long after it rose. */
+/** An error counter is relevant for this long after it increased. */
 const RECENT_MS = 30_000
 
 export const QUOTA_ERRORS = 'quota_exceeded_error_per_namespace'
-/** Rises with each packet that the leader sends to this server, and so with each ping. */
-export const packetsTo = (serverId: string): string => `cnt_${serverId}_learner_handler_qp_size`
+/** Names the counter that increases with each packet that the leader sends to this server, and so with each ping. */
+export const packetCounterName = (serverId: string): string => `cnt_${serverId}_learner_handler_qp_size`
 
-const RATES = ['Received', 'sum_fsynctime', 'cnt_fsynctime', 'sum_snapshottime']
-/** As patterns. */
-const WANTED = [
-  ...RATES,
+const RATE_METRICS = ['Received', 'sum_fsynctime', 'cnt_fsynctime', 'sum_snapshottime']
+/** Regular expressions for the metrics that are parsed. */
+const METRIC_PATTERNS = [
+  ...RATE_METRICS,
   'approximate_data_size',
   'watch_count',
   'open_file_descriptor_count',
@@ -23,46 +23,56 @@ const WANTED = [
   'throttled_ops',
   'cnt_readlatency',
   'cnt_updatelatency',
-  packetsTo(String.raw`\d{1,19}`),
+  packetCounterName(String.raw`\d{1,19}`),
   String.raw`[^\t\n]{1,100}_(?:quota_(?:count|bytes)_(?:limit|usage)_per_namespace|${QUOTA_ERRORS})`,
 ]
 
-export interface Monitored {
-  /** By their names in `mntr` without `zk_`, or in `srvr`. */
+export interface MetricsSample {
+  /** Metrics, by their names in `mntr` without `zk_`, or in `srvr`. */
   readonly figures: ReadonlyMap<string, number>
-  /** For each second. */
+  /** Rates per second. */
   readonly rates: ReadonlyMap<string, number>
-  /** When each figure last rose, if that was recently. */
+  /** When each metric last increased, if that was recently. */
   readonly roseAtMs: ReadonlyMap<string, number>
-  /** By `performance.now()`. */
+  /** The time of the sample, by `performance.now()`. */
   readonly atMs: number
 }
 
-export const NOT_MONITORED: Monitored = { figures: new Map(), rates: new Map(), roseAtMs: new Map(), atMs: -Infinity }
+export const EMPTY_SAMPLE: MetricsSample = {
+  figures: new Map(),
+  rates: new Map(),
+  roseAtMs: new Map(),
+  atMs: -Infinity,
+}
 
-export function afterReading(before: Monitored, mntr: string, ofSrvr: Monitored['figures'], atMs: number): Monitored {
-  const figures = new Map([...monitorOf(mntr, WANTED), ...ofSrvr])
-  // A counter of a namespace appears with its first error.
-  const riseOf = (name: string): number =>
-    (figures.get(name) ?? NaN) -
-    (before.figures.get(name) ?? (name.endsWith(QUOTA_ERRORS) && before.figures.has('watch_count') ? 0 : NaN))
-  const rates = RATES.map(
-    (name) => [name, Number(((riseOf(name) * 1_000) / (atMs - before.atMs)).toPrecision(3))] as const,
+export function nextSample(
+  previous: MetricsSample,
+  mntr: string,
+  srvrMetrics: MetricsSample['figures'],
+  atMs: number,
+): MetricsSample {
+  const metrics = new Map([...parseMntr(mntr, METRIC_PATTERNS), ...srvrMetrics])
+  // A namespace's counter appears with its first error.
+  const increaseOf = (name: string): number =>
+    (metrics.get(name) ?? NaN) -
+    (previous.figures.get(name) ?? (name.endsWith(QUOTA_ERRORS) && previous.figures.has('watch_count') ? 0 : NaN))
+  const rates = RATE_METRICS.map(
+    (name) => [name, Number(((increaseOf(name) * 1_000) / (atMs - previous.atMs)).toPrecision(3))] as const,
   )
   return {
-    // Counters begin again after each election.
-    figures,
+    // Counters reset after each election.
+    figures: metrics,
     atMs,
     rates: new Map(rates.filter(([, rate]) => rate >= 0)),
     roseAtMs: new Map([
-      ...[...before.roseAtMs].filter(([, roseAtMs]) => atMs - roseAtMs < RECENT_MS),
-      ...[...figures.keys()].flatMap((name) => (riseOf(name) > 0 ? [[name, atMs] as const] : [])),
+      ...[...previous.roseAtMs].filter(([, roseAtMs]) => atMs - roseAtMs < RECENT_MS),
+      ...[...metrics.keys()].flatMap((name) => (increaseOf(name) > 0 ? [[name, atMs] as const] : [])),
     ]),
   }
 }
 
-/** How many requests the server has answered; null without `mntr`. */
-export function answeredIn({ figures }: Monitored): bigint | null {
-  const count = (figures.get('cnt_readlatency') ?? NaN) + (figures.get('cnt_updatelatency') ?? NaN)
+/** Returns how many requests the server has completed; null without `mntr`. */
+export function completedRequestCount({ figures: metrics }: MetricsSample): bigint | null {
+  const count = (metrics.get('cnt_readlatency') ?? NaN) + (metrics.get('cnt_updatelatency') ?? NaN)
   return Number.isInteger(count) ? BigInt(count) : null
 }

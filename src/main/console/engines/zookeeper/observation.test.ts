@@ -1,30 +1,25 @@
 import { expect, test } from 'vitest'
-import { played, type Answers } from '../played.fixture'
+import { replayCluster, type ResponsesByEndpoint } from '../played.fixture'
 import { conf, DYNAMIC, mntr, srvr, STATIC } from './answers.fixture'
 import { ZOOKEEPER } from './description'
-import { afterReading, NOT_MONITORED } from './monitor'
-import { answerOf, withoutConfiguration } from './observation'
-import { configurationOf, ensembleOf, monitorOf, statusOf } from './words'
+import { nextSample, EMPTY_SAMPLE } from './monitor'
+import { buildMemberResponse, buildResponseWithoutConfiguration } from './observation'
+import { parseConf, parseEnsemble, parseMntr, parseSrvr } from './words'
 
 function server(
   id: number | string,
   mode: string,
   zxid = '0x100000002',
   { membership = DYNAMIC, monitor = '', earlier = '', isSecure = false, isStalled = false } = {},
-): Answers[string] {
-  const status = statusOf(srvr(mode, zxid))
-  const monitored = afterReading(
-    afterReading(NOT_MONITORED, earlier, status.figures, 0),
-    monitor,
-    status.figures,
-    2_000,
-  )
+): ResponsesByEndpoint[string] {
+  const status = parseSrvr(srvr(mode, zxid))
+  const monitored = nextSample(nextSample(EMPTY_SAMPLE, earlier, status.figures, 0), monitor, status.figures, 2_000)
   return (endpoint, known) =>
-    answerOf(
+    buildMemberResponse(
       { endpoint, known, isSecure, rttMs: 1 },
       {
         status,
-        configuration: mode === 'standalone' ? null : configurationOf(conf(id, membership)),
+        configuration: mode === 'standalone' ? null : parseConf(conf(id, membership)),
         monitored,
         isStalled,
         refusedWords: [],
@@ -32,9 +27,9 @@ function server(
       },
     )
 }
-const looking: Answers[string] = (endpoint, known) =>
-  withoutConfiguration({ endpoint, known, isSecure: false, rttMs: 1 }, null)
-const ensemble = (options = {}, port = 2181): Answers => ({
+const looking: ResponsesByEndpoint[string] = (endpoint, known) =>
+  buildResponseWithoutConfiguration({ endpoint, known, isSecure: false, rttMs: 1 }, null)
+const ensemble = (options = {}, port = 2181): ResponsesByEndpoint => ({
   [`zk1:${port}`]: server(1, 'follower', undefined, options),
   [`zk2:${port}`]: server(2, 'follower', undefined, options),
   [`zk3:${port}`]: server(3, 'leader', undefined, options),
@@ -45,7 +40,7 @@ test.each([
   ['dynamic', DYNAMIC],
   ['static', STATIC],
 ])('one address leads to all servers of a %s configuration, and they stay known', async (_kind, membership) => {
-  const look = played(ZOOKEEPER, 'zk1:2181')
+  const look = replayCluster(ZOOKEEPER, 'zk1:2181')
   expect(await look(ensemble({ membership }))).toMatchObject({ text: WELL, codes: [] })
   const { 'zk2:2181': _dead, ...others } = ensemble({ membership })
   expect(await look(others)).toMatchObject({
@@ -56,16 +51,19 @@ test.each([
 
 test('a guessed port that leads nowhere is not taken for a dead server', async () => {
   expect(
-    await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': server(1, 'follower', undefined, { membership: STATIC }) }),
+    await replayCluster(
+      ZOOKEEPER,
+      'zk1:2181',
+    )({ 'zk1:2181': server(1, 'follower', undefined, { membership: STATIC }) }),
   ).toMatchObject({ state: 'unknown' })
 })
 
 test('with TLS the plain ports of the configuration are not asked', async () => {
-  expect((await played(ZOOKEEPER, 'zk1:2281')(ensemble({ isSecure: true }, 2281))).text).toBe(WELL)
+  expect((await replayCluster(ZOOKEEPER, 'zk1:2281')(ensemble({ isSecure: true }, 2281))).text).toBe(WELL)
 })
 
 test('after an election the followers are still at a zxid of the old epoch: they agree, and their lag is not 4 billion', async () => {
-  const seen = await played(
+  const seen = await replayCluster(
     ZOOKEEPER,
     'zk1:2181',
   )({
@@ -83,7 +81,7 @@ test('after an election the followers are still at a zxid of the old epoch: they
 test('zxids and ids beyond 2^53 stay exact', async () => {
   const membership = DYNAMIC.replace('server.3', 'server.9007199254740993')
   const at = (id: string, mode: string, counter: string) => server(id, mode, `0x7ffffff1${counter}`, { membership })
-  const seen = await played(
+  const seen = await replayCluster(
     ZOOKEEPER,
     'zk1:2181',
   )({
@@ -99,7 +97,7 @@ test('zxids and ids beyond 2^53 stay exact', async () => {
 })
 
 test('a hung follower is one issue, and the leader counts it out', async () => {
-  const seen = await played(
+  const seen = await replayCluster(
     ZOOKEEPER,
     'zk1:2181',
   )({ 'zk1:2181': server(1, 'follower'), 'zk3:2181': server(3, 'leader', undefined, { monitor: mntr(1) }) })
@@ -112,7 +110,7 @@ test('a hung follower is one issue, and the leader counts it out', async () => {
 })
 
 test('a server without a quorum answers, and knows no leader', async () => {
-  const look = played(ZOOKEEPER, 'zk1:2181')
+  const look = replayCluster(ZOOKEEPER, 'zk1:2181')
   await look(ensemble())
   expect(await look({ ...ensemble(), 'zk2:2181': looking })).toMatchObject({
     text: 'Writes go on. server.3 leads (epoch 1). server.2 does not follow; losing one more stops writes.',
@@ -124,12 +122,12 @@ test('a server without a quorum answers, and knows no leader', async () => {
 })
 
 test('at first sight such a server stands under its address, or is the member on its host', async () => {
-  expect(await played(ZOOKEEPER, 'zk1:2181', 'zk2:2181', 'zk3:2181')({ 'zk1:2181': looking })).toMatchObject({
+  expect(await replayCluster(ZOOKEEPER, 'zk1:2181', 'zk2:2181', 'zk3:2181')({ 'zk1:2181': looking })).toMatchObject({
     state: 'no-quorum',
     margin: { answering: 1, voters: 3 },
   })
   expect(
-    (await played(ZOOKEEPER, 'zk1:2181')({ ...ensemble({ membership: STATIC }), 'zk2:2181': looking })).moment
+    (await replayCluster(ZOOKEEPER, 'zk1:2181')({ ...ensemble({ membership: STATIC }), 'zk2:2181': looking })).moment
       .observations[1],
   ).toMatchObject({ name: 'server.2', reachability: 'ok' })
 })
@@ -139,7 +137,7 @@ test('an observer does not vote', async () => {
     'version',
     'server.4=[::1]:2888:3888|zk4:2888:3888:observer;[0:0:0:0:0:0:0:0]:2184\nversion',
   )
-  const seen = await played(
+  const seen = await replayCluster(
     ZOOKEEPER,
     'zk1:2181',
   )({ ...ensemble({ membership }), '[::1]:2184': server(4, 'observer', undefined, { membership }) })
@@ -150,7 +148,7 @@ test('an observer does not vote', async () => {
 })
 
 test('a server that comes back standalone is no second leader', async () => {
-  const look = played(ZOOKEEPER, 'zk1:2181')
+  const look = replayCluster(ZOOKEEPER, 'zk1:2181')
   await look(ensemble())
   expect((await look({ ...ensemble(), 'zk2:2181': server(2, 'standalone') })).moment.observations[1]?.reason).toContain(
     'belongs to another cluster (standalone at zk2:2181',
@@ -158,7 +156,7 @@ test('a server that comes back standalone is no second leader', async () => {
 })
 
 test('published limits hold', async () => {
-  const seen = await played(
+  const seen = await replayCluster(
     ZOOKEEPER,
     'zk1:2181',
   )({
@@ -170,14 +168,14 @@ test('published limits hold', async () => {
 
 test('no part of an answer passes for the whole', () => {
   const whole = srvr('follower', '0x100000002')
-  for (let length = 0; length < whole.length; length += 1) expect(() => statusOf(whole.slice(0, length))).toThrow()
+  for (let length = 0; length < whole.length; length += 1) expect(() => parseSrvr(whole.slice(0, length))).toThrow()
   for (let length = 0; length <= DYNAMIC.indexOf('version=') + 'version='.length; length += 1)
-    expect(() => ensembleOf(DYNAMIC.slice(0, length))).toThrow()
-  expect(monitorOf('zk_watch_count\t12', ['watch_count']).size).toBe(0)
+    expect(() => parseEnsemble(DYNAMIC.slice(0, length))).toThrow()
+  expect(parseMntr('zk_watch_count\t12', ['watch_count']).size).toBe(0)
 })
 
 test('a wiped ensemble at the same addresses is noticed, and a restart is not taken for one', async () => {
-  const look = played(ZOOKEEPER, 'zk1:2181')
+  const look = replayCluster(ZOOKEEPER, 'zk1:2181')
   const twice = async (leader: string, followers: string) => {
     const answers = {
       'zk1:2181': server(1, 'follower', followers),
@@ -198,7 +196,7 @@ test('a wiped ensemble at the same addresses is noticed, and a restart is not ta
 })
 
 const withLeader = (options: Parameters<typeof server>[3]) =>
-  played(ZOOKEEPER, 'zk1:2181')({ ...ensemble(), 'zk3:2181': server(3, 'leader', undefined, options) })
+  replayCluster(ZOOKEEPER, 'zk1:2181')({ ...ensemble(), 'zk3:2181': server(3, 'leader', undefined, options) })
 const quota = (
   kind: string,
   usage: number,
@@ -245,13 +243,16 @@ test('the leader shows which followers it is in touch with', async () => {
 test('a follower whose data has diverged does not count', async () => {
   const monitor = 'zk_digest_mismatches_count\t1\n'
   expect(
-    await played(ZOOKEEPER, 'zk1:2181')({ ...ensemble(), 'zk1:2181': server(1, 'follower', undefined, { monitor }) }),
+    await replayCluster(
+      ZOOKEEPER,
+      'zk1:2181',
+    )({ ...ensemble(), 'zk1:2181': server(1, 'follower', undefined, { monitor }) }),
   ).toMatchObject({ margin: { canLose: 0 } })
 })
 
 test('weights decide the margin and the quorum, and a server of weight 0 is no voter', async () => {
   const membership = DYNAMIC.replace('version', 'group.1=1:2:3\nweight.1=0\nweight.2=1\nweight.3=2\nversion')
-  const look = played(ZOOKEEPER, 'zk1:2181')
+  const look = replayCluster(ZOOKEEPER, 'zk1:2181')
   const whole = await look(ensemble({ membership }))
   expect(whole).toMatchObject({
     state: 'quorate',
@@ -265,10 +266,10 @@ test('weights decide the margin and the quorum, and a server of weight 0 is no v
 })
 
 test('one server that serves no requests proves no outage of an ensemble that was never seen', async () => {
-  expect(await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': looking })).toMatchObject({ writes: 'unknown' })
+  expect(await replayCluster(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': looking })).toMatchObject({ writes: 'unknown' })
 })
 
 test('a server in read-only mode takes no writes', async () => {
-  const seen = await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': server(1, 'read-only') })
+  const seen = await replayCluster(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': server(1, 'read-only') })
   expect(seen).toMatchObject({ writes: 'refused', codes: expect.arrayContaining(['zookeeper.read-only']) as string[] })
 })

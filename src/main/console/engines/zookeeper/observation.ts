@@ -1,46 +1,46 @@
-/** From one server's own answers to the record that every view is made of. Pure. */
-import type { GroupObservation, Position, Reading, Role, Vitals } from '../../../../core/observation'
-import type { Answer } from '../engine'
-import { endpointAt, memberAt, type KnownMember } from '../membership'
-import { logWith, NOT_REPORTED, saidWith } from '../said'
+/** Converts one server's responses to an observation. Pure. */
+import type { GroupObservation, Position, Reading, Role, MemberMetrics } from '../../../../core/observation'
+import type { MemberResponse } from '../engine'
+import { joinHostPort, findMemberByAddress, type KnownMember } from '../membership'
+import { buildLogObservation, NOT_REPORTED, buildObservation } from '../said'
 import { splitEndpoint } from '../transport'
-import { peerStatusOf, writesOf } from './availability'
-import { chartedIn } from './charts'
-import type { Monitored } from './monitor'
-import type { Configuration, Server, Status } from './words'
+import { peerStatusOf, writeAvailabilityOf } from './availability'
+import { chartValues } from './charts'
+import type { MetricsSample } from './monitor'
+import type { Configuration, Server, SrvrStatus } from './words'
 
-export interface Asked {
+export interface PollContext {
   readonly endpoint: string
   readonly isSecure: boolean
   readonly known: readonly KnownMember[]
   readonly rttMs: number
 }
 
-export interface Told {
-  readonly status: Status
+export interface PollResult {
+  readonly status: SrvrStatus
   /** Null for a standalone server. */
   readonly configuration: Configuration | null
-  /** With the figures of this round's `srvr`. */
-  readonly monitored: Monitored
-  /** Requests have waited for seconds, and none was answered. */
+  /** The latest `mntr` sample, with the metrics of this poll's `srvr`. */
+  readonly monitored: MetricsSample
+  /** True if requests have waited for seconds and none has completed. */
   readonly isStalled: boolean
   readonly refusedWords: readonly string[]
-  /** Infinity without TLS. */
+  /** Certificate expiry; Infinity without TLS. */
   readonly certificateEndsAtMs: number
 }
 
-/** ZooKeeper has no id of a cluster. */
+/** ZooKeeper has no cluster ID. */
 const CLUSTER_ID = 'ensemble'
 const GROUP_ID = 'zab'
 const STANDALONE_ID = 'standalone'
-const ROLES: Readonly<Record<Status['mode'], Role>> = {
+const ROLES: Readonly<Record<SrvrStatus['mode'], Role>> = {
   leader: 'leader',
   standalone: 'leader',
   follower: 'follower',
   observer: 'observer',
   'read-only': 'candidate',
 }
-const RULE_OF_FIGURE = {
+const RULE_BY_METRIC = {
   'Node count': 'znodes',
   Connections: 'connections',
   Latency: 'latency',
@@ -50,7 +50,7 @@ const RULE_OF_FIGURE = {
   open_file_descriptor_count: 'open-files',
   digest_mismatches_count: 'digest-mismatch',
 }
-const RULE_OF_RATE = { sum_fsynctime: 'fsync-time', sum_snapshottime: 'snapshot-time' }
+const RULE_BY_RATE = { sum_fsynctime: 'fsync-time', sum_snapshottime: 'snapshot-time' }
 
 const nameOf = (id: string): string => `server.${id}`
 
@@ -60,15 +60,18 @@ const onlyOf = (members: readonly KnownMember[]): KnownMember | undefined =>
 const READ_ONLY: Reading = { rule: 'zookeeper.read-only' }
 
 /**
- * A server that has no quorum, or cannot open a session, does not tell its id. It is the member at its endpoint, or the
- * only one of those not found yet that can be there. `status` is null if it serves no requests.
+ * A server that has no quorum, or cannot open a session, does not report its ID. It is identified as the member at its
+ * endpoint, or as the only member without an address that can be there. `status` is null if it serves no requests.
  */
-export function withoutConfiguration({ endpoint, known, rttMs }: Asked, status: Status | null): Answer {
-  const unplaced = known.filter(({ addresses }) => addresses.length === 0)
+export function buildResponseWithoutConfiguration(
+  { endpoint, known, rttMs }: PollContext,
+  status: SrvrStatus | null,
+): MemberResponse {
+  const withoutAddress = known.filter(({ addresses }) => addresses.length === 0)
   const member =
-    memberAt(known, endpoint) ??
-    onlyOf(unplaced.filter(({ notes }) => endpoint.startsWith(`${notes?.['host'] ?? ''}:`))) ??
-    onlyOf(unplaced)
+    findMemberByAddress(known, endpoint) ??
+    onlyOf(withoutAddress.filter(({ notes }) => endpoint.startsWith(`${notes?.['host'] ?? ''}:`))) ??
+    onlyOf(withoutAddress)
   const role = member?.voter === false ? 'observer' : 'candidate'
   const group: GroupObservation =
     status === null
@@ -78,7 +81,7 @@ export function withoutConfiguration({ endpoint, known, rttMs }: Asked, status: 
           fence: NOT_REPORTED,
           leaderId: null,
           members: NOT_REPORTED,
-          log: logWith({}),
+          log: buildLogObservation({}),
           peers: [],
         }
       : groupOf(status, null, member?.id ?? null)
@@ -88,22 +91,22 @@ export function withoutConfiguration({ endpoint, known, rttMs }: Asked, status: 
       : []),
     ...(status?.mode === 'read-only' ? [READ_ONLY] : []),
   ]
-  const said = saidWith({
+  const observation = buildObservation({
     rttMs,
     version: status?.version ?? NOT_REPORTED,
     groups: [group],
     readings,
     extras: { serving: group.leaderId !== null },
   })
-  return { clusterId: null, memberId: member?.id ?? null, members: null, said }
+  return { clusterId: null, memberId: member?.id ?? null, members: null, said: observation }
 }
 
 function groupOf(
-  { mode, epoch, counter }: Status,
+  { mode, epoch, counter }: SrvrStatus,
   configuration: Configuration | null,
   memberId: string | null,
 ): GroupObservation {
-  // Counters of two epochs do not compare, so each epoch is a lineage.
+  // Counters of different epochs are not comparable, so each epoch is a lineage.
   const position: Position = { unit: 'entries', lineage: `epoch ${epoch}`, value: counter }
   const follows = mode === 'follower' || mode === 'observer'
   return {
@@ -118,25 +121,26 @@ function groupOf(
         id,
         name: nameOf(id),
         voter,
-        address: endpoint ?? endpointAt(host, quorumPort),
+        address: endpoint ?? joinHostPort(host, quorumPort),
       })) ?? NOT_REPORTED,
-    log: logWith({ committed: position, applied: position }),
+    log: buildLogObservation({ committed: position, applied: position }),
     peers: [],
     ...(configuration?.ensemble.groups && { votingGroups: configuration.ensemble.groups }),
   }
 }
 
-function whereOthersAre(
-  { endpoint, isSecure, known }: Asked,
+function membersAndHints(
+  { endpoint, isSecure, known }: PollContext,
   { serverId, ensemble: { servers } }: Configuration,
-): Pick<Answer, 'members' | 'hints'> {
+): Pick<MemberResponse, 'members' | 'hints'> {
   const { port } = splitEndpoint(endpoint)
-  // The configuration tells the plain ports. They take TLS too only if this server's does.
-  const arePortsOurs =
+  // The configuration lists the plaintext ports. They also accept TLS only if this server's does.
+  const arePortsUsable =
     !isSecure ||
     servers.some((each) => each.id === serverId && each.endpoint !== null && splitEndpoint(each.endpoint).port === port)
-  const addressesOf = (server: Server): string[] => (arePortsOurs && server.endpoint !== null ? [server.endpoint] : [])
-  const isPlaced = (server: Server): boolean =>
+  const addressesOf = (server: Server): string[] =>
+    arePortsUsable && server.endpoint !== null ? [server.endpoint] : []
+  const hasAddress = (server: Server): boolean =>
     server.id === serverId ||
     addressesOf(server).length > 0 ||
     known.some(({ id, addresses }) => id === server.id && addresses.length > 0)
@@ -149,12 +153,14 @@ function whereOthersAre(
       notes: { host: server.host },
     })),
     hints: servers
-      .filter((server) => !isPlaced(server))
-      .map((server) => endpointAt(server.endpoint === null ? server.host : splitEndpoint(server.endpoint).host, port)),
+      .filter((server) => !hasAddress(server))
+      .map((server) =>
+        joinHostPort(server.endpoint === null ? server.host : splitEndpoint(server.endpoint).host, port),
+      ),
   }
 }
 
-function layoutOf(configuration: Configuration | null): Reading[] {
+function layoutReadings(configuration: Configuration | null): Reading[] {
   if (configuration === null) return [{ rule: 'zookeeper.standalone', about: null }]
   const { servers, groups } = configuration.ensemble
   const own = servers.find(({ id }) => id === configuration.serverId)
@@ -164,52 +170,62 @@ function layoutOf(configuration: Configuration | null): Reading[] {
   ]
 }
 
-function readingsOf({ status, monitored: { figures, rates }, refusedWords, configuration }: Told): Reading[] {
-  const measured = (values: Monitored['figures'], rules: Readonly<Record<string, string>>): Reading[] =>
+function readingsOf({
+  status,
+  monitored: { figures: metrics, rates },
+  refusedWords: deniedCommands,
+  configuration,
+}: PollResult): Reading[] {
+  const toReadings = (values: MetricsSample['figures'], rules: Readonly<Record<string, string>>): Reading[] =>
     Object.entries(rules).flatMap(([name, rule]) => {
       const value = values.get(name) ?? 0
       return value > 0 ? [{ rule: `zookeeper.${rule}`, value }] : []
     })
   return [
-    ...measured(figures, RULE_OF_FIGURE),
-    ...measured(rates, RULE_OF_RATE),
-    ...layoutOf(configuration),
-    ...(refusedWords.length > 0
-      ? [{ rule: 'zookeeper.words-refused', about: null, detail: refusedWords.join(', ') } as const]
+    ...toReadings(metrics, RULE_BY_METRIC),
+    ...toReadings(rates, RULE_BY_RATE),
+    ...layoutReadings(configuration),
+    ...(deniedCommands.length > 0
+      ? [{ rule: 'zookeeper.words-refused', about: null, detail: deniedCommands.join(', ') } as const]
       : []),
     ...(status.mode === 'read-only' ? [READ_ONLY] : []),
   ]
 }
 
-const vitalsOf = ({ monitored: { figures, rates }, certificateEndsAtMs }: Told): Vitals => ({
+const memberMetricsOf = ({
+  monitored: { figures: metrics, rates },
+  certificateEndsAtMs,
+}: PollResult): MemberMetrics => ({
   'requests-per-second': rates.get('Received') ?? NOT_REPORTED,
-  'open-files': figures.get('open_file_descriptor_count') ?? NOT_REPORTED,
+  'open-files': metrics.get('open_file_descriptor_count') ?? NOT_REPORTED,
   ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
 })
 
-export function answerOf(asked: Asked, told: Told): Answer {
-  const { status, configuration, monitored } = told
-  const { figures } = monitored
+export function buildMemberResponse(context: PollContext, result: PollResult): MemberResponse {
+  const { status, configuration, monitored: sample } = result
+  const { figures: metrics } = sample
   const memberId = configuration?.serverId ?? STANDALONE_ID
-  const [dataBytes, followers] = [figures.get('approximate_data_size'), figures.get('synced_followers')]
-  const { readings, ...writes } = writesOf(ROLES[status.mode] === 'leader', monitored, told.isStalled)
-  const hasDiverged = status.mode === 'follower' && (figures.get('digest_mismatches_count') ?? 0) > 0
+  const [dataBytes, followers] = [metrics.get('approximate_data_size'), metrics.get('synced_followers')]
+  const { readings, ...writes } = writeAvailabilityOf(ROLES[status.mode] === 'leader', sample, result.isStalled)
+  const hasDiverged = status.mode === 'follower' && (metrics.get('digest_mismatches_count') ?? 0) > 0
   const group: GroupObservation = {
     ...groupOf(status, configuration, memberId),
     ...writes,
     ...(hasDiverged && { ineligible: [{ memberId, reason: 'diverged', setting: 'zk_digest_mismatches_count' }] }),
   }
   // The configuration has no TLS ports.
-  const configured = asked.isSecure ? null : configuration?.ensemble.servers.find(({ id }) => id === memberId)?.endpoint
-  const said = saidWith({
-    rttMs: asked.rttMs,
+  const configured = context.isSecure
+    ? null
+    : configuration?.ensemble.servers.find(({ id }) => id === memberId)?.endpoint
+  const observation = buildObservation({
+    rttMs: context.rttMs,
     version: status.version,
     groups: [group],
-    readings: [...readings, ...readingsOf(told)],
-    vitals: vitalsOf(told),
-    metrics: chartedIn(monitored),
-    clientAddress: configured ?? asked.endpoint,
-    ...(status.mode === 'leader' && configuration && { peerStatus: peerStatusOf(configuration, monitored) }),
+    readings: [...readings, ...readingsOf(result)],
+    vitals: memberMetricsOf(result),
+    metrics: chartValues(sample),
+    clientAddress: configured ?? context.endpoint,
+    ...(status.mode === 'leader' && configuration && { peerStatus: peerStatusOf(configuration, sample) }),
     storage: {
       usedBytes: dataBytes === undefined ? NOT_REPORTED : BigInt(Math.round(dataBytes)),
       inUseBytes: NOT_REPORTED,
@@ -223,14 +239,14 @@ export function answerOf(asked: Asked, told: Told): Answer {
   })
   const zxid = (status.epoch << 32n) + status.counter
   const trail = { counts: { zxid }, label: `zxid 0x${zxid.toString(16)}` }
-  // A server that was started without its ensemble is a cluster of its own.
+  // A server that was started without its ensemble is a separate cluster.
   if (configuration === null)
     return {
-      clusterId: `standalone at ${asked.endpoint}`,
+      clusterId: `standalone at ${context.endpoint}`,
       memberId,
-      members: [{ id: memberId, name: memberId, voter: true, addresses: [asked.endpoint] }],
+      members: [{ id: memberId, name: memberId, voter: true, addresses: [context.endpoint] }],
       trail,
-      said,
+      said: observation,
     }
-  return { clusterId: CLUSTER_ID, memberId, ...whereOthersAre(asked, configuration), trail, said }
+  return { clusterId: CLUSTER_ID, memberId, ...membersAndHints(context, configuration), trail, said: observation }
 }

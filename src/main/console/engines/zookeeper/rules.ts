@@ -1,13 +1,13 @@
 /**
- * The example alerts of ZooKeeper's Monitor Guide that no rule of Quorate covers already, layouts, and reasons for
- * refused writes. Limits that healthy ensembles often pass only inform.
+ * The example alerts of ZooKeeper's Monitor Guide that Quorate's shared rules do not cover, layout notices, and the
+ * reasons for rejected writes. Thresholds that healthy ensembles often exceed have the severity info.
  */
 import type { EngineRule } from '../../../../contract/engines'
-import { wentBackRule } from '../went-back'
+import { positionRegressionRule } from '../went-back'
 
 const PUBLISHED = { pendingForMs: 60_000, source: 'ZooKeeper, Monitor Guide' }
-const OWN = { limit: null, source: 'Quorate' } as const
-const LAYOUT = { ...OWN, severity: 'info', pendingForMs: 60_000, isLayout: true } as const
+const QUORATE_RULE = { limit: null, source: 'Quorate' } as const
+const LAYOUT = { ...QUORATE_RULE, severity: 'info', pendingForMs: 60_000, isLayout: true } as const
 
 export const RULES: readonly EngineRule[] = [
   {
@@ -259,7 +259,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'zookeeper.stalled',
     severity: 'critical',
     pendingForMs: 2_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Leader makes no progress',
@@ -281,7 +281,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     stopsSomeWrites: true,
     pendingForMs: 0,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Quota refuses writes',
@@ -301,7 +301,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'zookeeper.quota-reached',
     severity: 'warning',
     pendingForMs: 1_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Quota reached',
@@ -322,7 +322,7 @@ export const RULES: readonly EngineRule[] = [
     code: 'zookeeper.throttled',
     severity: 'warning',
     pendingForMs: 1_000,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Requests are throttled',
@@ -343,7 +343,7 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     pendingForMs: 5_000,
     isEffect: true,
-    ...OWN,
+    ...QUORATE_RULE,
     words: {
       en: {
         title: 'Read-only mode',
@@ -431,5 +431,5 @@ export const RULES: readonly EngineRule[] = [
       },
     },
   },
-  wentBackRule('zookeeper'),
+  positionRegressionRule('zookeeper'),
 ]

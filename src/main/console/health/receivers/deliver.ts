@@ -1,5 +1,5 @@
 /**
- * One attempt to hand a message over. A failure names neither the address nor what the server said: both may hold
+ * One attempt to deliver a message. A failure includes neither the URL nor the response body, because both may contain
  * secrets.
  */
 import { spawn } from 'node:child_process'
@@ -10,20 +10,24 @@ import type { NewReceiver } from '../../../../contract/receivers'
 
 export type Delivery = Result<null, 'not-delivered'>
 export const DELIVERY_TIMEOUT_MS = 10_000
-/** How much of the end of a command's standard error is shown. */
-const COMPLAINT_CHARACTERS_MAX = 200
-/** After a command has ended, its children may hold standard error open. It is read for at most this long. */
-const LAST_WORDS_MS = 200
+/** How much of the end of a command's stderr is shown. */
+const STDERR_CHARACTERS_MAX = 200
+/** After a command has exited, its children may hold stderr open. It is read for at most this long. */
+const STDERR_DRAIN_MS = 200
 
 export const notDelivered = (reason: string): Delivery =>
   fail('not-delivered', reason, 'Check the receiver, then test it again.')
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
-/** Starts an attempt. Returns the function that breaks it off. */
-type Attempt<Where> = (where: Where, message: string, done: (delivery: Delivery) => void) => () => void
+/** Starts an attempt. Returns a function that cancels it. */
+type Attempt<Destination> = (
+  destination: Destination,
+  message: string,
+  done: (delivery: Delivery) => void,
+) => () => void
 
 /** Follows no redirect, and reads no body. */
-const post: Attempt<URL> = (url, message, done) => {
+const postWebhook: Attempt<URL> = (url, message, done) => {
   const headers = {
     'Content-Type': 'application/json',
     'Content-Length': Buffer.byteLength(message),
@@ -43,54 +47,56 @@ const post: Attempt<URL> = (url, message, done) => {
   return () => request.destroy()
 }
 
-/** No shell, and nothing of the alert in arguments or environment. */
-const run: Attempt<readonly string[]> = ([program = '', ...words], message, done) => {
+/** Uses no shell, and passes no alert data in arguments or the environment. */
+const runCommand: Attempt<readonly string[]> = ([program = '', ...args], message, done) => {
   const hasGroup = process.platform !== 'win32'
-  const child = spawn(program, words, { stdio: ['pipe', 'ignore', 'pipe'], detached: hasGroup, windowsHide: true })
-  let complaint = ''
+  const child = spawn(program, args, { stdio: ['pipe', 'ignore', 'pipe'], detached: hasGroup, windowsHide: true })
+  let stderrTail = ''
   child.on('error', (error) => done(notDelivered(`The program did not start (${codeOf(error)}).`)))
-  child.on('exit', () => setTimeout(() => child.stderr.destroy(), LAST_WORDS_MS).unref())
+  child.on('exit', () => setTimeout(() => child.stderr.destroy(), STDERR_DRAIN_MS).unref())
   child.on('close', (code, signal) => {
     done(
       code === 0
         ? ok(null)
         : notDelivered(
-            `The program ended with ${signal ?? `exit code ${code}`}. ${complaint.replace(/\p{C}+/gu, ' ')}`.trim(),
+            `The program ended with ${signal ?? `exit code ${code}`}. ${stderrTail.replace(/\p{C}+/gu, ' ')}`.trim(),
           ),
     )
   })
   child.stderr
     .setEncoding('utf8')
-    .on('data', (text: string) => (complaint = (complaint + text).slice(-COMPLAINT_CHARACTERS_MAX)))
+    .on('data', (text: string) => (stderrTail = (stderrTail + text).slice(-STDERR_CHARACTERS_MAX)))
   // A program need not read its input: its exit code decides.
   child.stdin.on('error', () => undefined).end(message)
   return () => {
     try {
       if (child.pid !== undefined) process.kill(hasGroup ? -child.pid : child.pid, 'SIGKILL')
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 }
 
 export function deliver(target: NewReceiver['target'], message: string, stop: AbortSignal): Promise<Delivery> {
   return new Promise((resolve) => {
-    let breakOff = (): void => undefined
-    const giveUp = (): void => {
+    let cancel = (): void => undefined
+    const abortAttempt = (): void => {
       done(notDelivered(`There was no answer within ${DELIVERY_TIMEOUT_MS / 1000} s.`))
-      breakOff()
+      cancel()
     }
     const done = (delivery: Delivery): void => {
       clearTimeout(timer)
-      stop.removeEventListener('abort', giveUp)
+      stop.removeEventListener('abort', abortAttempt)
       resolve(delivery)
     }
-    const timer = setTimeout(giveUp, DELIVERY_TIMEOUT_MS)
-    if (stop.aborted) return giveUp()
-    stop.addEventListener('abort', giveUp)
+    const timer = setTimeout(abortAttempt, DELIVERY_TIMEOUT_MS)
+    if (stop.aborted) return abortAttempt()
+    stop.addEventListener('abort', abortAttempt)
     try {
-      breakOff =
-        target.kind === 'webhook' ? post(new URL(target.url), message, done) : run(target.command, message, done)
+      cancel =
+        target.kind === 'webhook'
+          ? postWebhook(new URL(target.url), message, done)
+          : runCommand(target.command, message, done)
     } catch (error) {
       done(notDelivered(`The receiver cannot be used (${codeOf(error)}).`))
     }

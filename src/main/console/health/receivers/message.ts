@@ -1,29 +1,33 @@
 /**
- * The webhook format of Alertmanager, version 4. Each alert is a group of its own, so the status of a message is that
- * of its alert.
+ * The Alertmanager webhook format, version 4. Each alert forms its own group, so a message has the status of its alert.
  */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
 import { timeMs } from '../../../../contract/fields'
-import { membersOf, type AlertState } from '../../../../contract/health'
-import type { Sentence } from '../../../../core/observe'
-import { inWords } from '../../words'
+import { alertMembersOf, type AlertState } from '../../../../contract/health'
+import type { LocalizedMessage } from '../../../../core/observe'
+import { formatInEnglish } from '../../words'
 
-/** Go's zero time: the end of an alert that has none. */
+/** Go's zero time, used as `endsAt` of an unresolved alert. */
 const NO_END = '0001-01-01T00:00:00Z'
-/** The latest time that a Date holds. */
+/** Limited to the latest time that a Date can hold. */
 export const dateMs = v.pipe(timeMs, v.maxValue(8.64e15))
 const texts = v.record(v.string(), v.string())
 
-/** An alert as receivers know it. */
-export const letterSchema = v.object({ labels: texts, annotations: texts, startsAtMs: dateMs, fingerprint: v.string() })
-export type Letter = v.InferOutput<typeof letterSchema>
+/** An alert as it is sent to receivers. */
+export const alertPayloadSchema = v.object({
+  labels: texts,
+  annotations: texts,
+  startsAtMs: dateMs,
+  fingerprint: v.string(),
+})
+export type AlertPayload = v.InferOutput<typeof alertPayloadSchema>
 
 const fingerprintOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16)
 
-export function letterOf(alert: AlertState, cluster: string, situation?: Sentence): Letter {
+export function toAlertPayload(alert: AlertState, cluster: string, situation?: LocalizedMessage): AlertPayload {
   const { code, clusterId, issueKey, severity, sentence, cause, advice } = alert
-  const member = membersOf(alert)
+  const member = alertMembersOf(alert)
     .map(({ name }) => name)
     .join(',')
   return {
@@ -36,24 +40,24 @@ export function letterOf(alert: AlertState, cluster: string, situation?: Sentenc
       ...(member !== '' && { member }),
     },
     annotations: {
-      summary: inWords(sentence),
-      description: [cause, advice].map((key) => inWords({ key, parameters: {} })).join(' '),
-      ...(situation && { situation: inWords(situation) }),
+      summary: formatInEnglish(sentence),
+      description: [cause, advice].map((key) => formatInEnglish({ key, parameters: {} })).join(' '),
+      ...(situation && { situation: formatInEnglish(situation) }),
     },
     startsAtMs: Math.round(alert.firedAtMs ?? alert.sinceMs),
     fingerprint: fingerprintOf(`${clusterId}/${issueKey}`),
   }
 }
 
-export const testLetter = (nowMs: number): Letter => ({
+export const testAlertPayload = (nowMs: number): AlertPayload => ({
   labels: { alertname: 'test', cluster: 'test', cluster_id: 'test', issue: 'test', severity: 'info' },
   annotations: { summary: 'A test from Quorate.', description: 'Nothing is wrong.' },
   startsAtMs: nowMs,
   fingerprint: fingerprintOf('test'),
 })
 
-export function messageOf(
-  { labels, annotations, startsAtMs, fingerprint }: Letter,
+export function toWebhookMessage(
+  { labels, annotations, startsAtMs, fingerprint }: AlertPayload,
   resolvedAtMs: number | null,
 ): string {
   const status = resolvedAtMs === null ? 'firing' : 'resolved'

@@ -1,46 +1,53 @@
 /**
- * What one receiver has yet to hear: the difference between the alerts that ring and those that it knows. Sends one
- * message at a time.
+ * The pending messages of one receiver: the difference between the alerts that notify and those already delivered to
+ * it. Sends one message at a time.
  */
 import * as v from 'valibot'
-import { isRinging, type AlertState } from '../../../../contract/health'
+import { isFiringUnsilenced, type AlertState } from '../../../../contract/health'
 import type { Receiver } from '../../../../contract/receivers'
 import type { Delivery } from './deliver'
-import { dateMs, letterSchema, messageOf, testLetter, type Letter } from './message'
+import { dateMs, alertPayloadSchema, toWebhookMessage, testAlertPayload, type AlertPayload } from './message'
 
 export const OUTBOX_LIMITS = {
-  /** The wait doubles with each failure in a row. */
+  /** The backoff doubles with each consecutive failure. */
   retryFirstMs: 1_000,
   retryMsMax: 60_000,
-  /** Of each message: about an hour. */
+  /** Per message; takes about an hour. */
   attemptsMax: 60,
-  /** The oldest resolved alert gives way; without one, further alerts wait. */
+  /** At the limit the oldest resolved alert is evicted. If there is none, further alerts wait. */
   alertsMax: 1_000,
 } as const
 
-/** `heard`: the severity that the receiver knows; null if it does not know the alert. */
+/**
+ * `letter` is the alert payload. `heard` is the severity last delivered to the receiver; null if the alert was never
+ * delivered.
+ */
 export const entrySchema = v.object({
   id: v.string(),
-  letter: letterSchema,
+  letter: alertPayloadSchema,
   heard: v.nullable(v.string()),
   resolvedAtMs: v.nullable(dateMs),
 })
-type KeptEntry = v.InferOutput<typeof entrySchema>
-type Entry = KeptEntry & { attempts: number; isQuiet: boolean }
+type StoredEntry = v.InferOutput<typeof entrySchema>
+type Entry = StoredEntry & { attempts: number; isQuiet: boolean }
 
 export interface OutboxPorts {
   readonly nowMs: () => number
-  readonly letterOf: (alert: AlertState) => Letter
+  readonly payloadOf: (alert: AlertState) => AlertPayload
   readonly send: (message: string, stop: AbortSignal) => Promise<Delivery>
-  /** All is delivered, or an attempt has failed. */
-  readonly onRest: () => void
+  /** Called when everything is delivered, or an attempt has failed. */
+  readonly onIdle: () => void
 }
 
 const severityOf = ({ letter }: Entry): string => letter.labels['severity'] ?? ''
-const isNews = (entry: Entry): boolean => !entry.isQuiet && entry.heard !== severityOf(entry)
-/** Who has heard an alert begin hears it end, also in a silence: a pager would stay open otherwise. */
+const needsFiringMessage = (entry: Entry): boolean => !entry.isQuiet && entry.heard !== severityOf(entry)
+/**
+ * A receiver that got the firing message also gets the resolved one, even during a silence. Otherwise its page would
+ * stay open.
+ */
 const isDue = (entry: Entry): boolean =>
-  entry.attempts < OUTBOX_LIMITS.attemptsMax && (isNews(entry) || (entry.resolvedAtMs !== null && entry.heard !== null))
+  entry.attempts < OUTBOX_LIMITS.attemptsMax &&
+  (needsFiringMessage(entry) || (entry.resolvedAtMs !== null && entry.heard !== null))
 
 export class Outbox {
   private readonly ports: OutboxPorts
@@ -49,17 +56,17 @@ export class Outbox {
   private retry: NodeJS.Timeout | undefined
   private isSending = false
   private testing: Promise<Delivery> | null = null
-  private failuresInRow = 0
+  private consecutiveFailures = 0
   private failure: Receiver['failure'] = null
   private deliveredAtMs: number | null = null
   private givenUp = 0
 
-  constructor(kept: readonly KeptEntry[], ports: OutboxPorts) {
+  constructor(stored: readonly StoredEntry[], ports: OutboxPorts) {
     this.ports = ports
-    this.entries = new Map(kept.map((each) => [each.id, { ...each, attempts: 0, isQuiet: false }]))
+    this.entries = new Map(stored.map((each) => [each.id, { ...each, attempts: 0, isQuiet: false }]))
   }
 
-  kept(): KeptEntry[] {
+  toStored(): StoredEntry[] {
     return [...this.entries.values()]
       .filter((each) => each.heard !== null || !each.isQuiet)
       .map(({ id, letter, heard, resolvedAtMs }) => ({ id, letter, heard, resolvedAtMs }))
@@ -75,19 +82,19 @@ export class Outbox {
     }
   }
 
-  /** Takes all alerts that are open now. */
-  follow(open: readonly AlertState[]): void {
+  /** Updates the outbox from the full list of open alerts. */
+  sync(open: readonly AlertState[]): void {
     const ids = new Set(open.map(({ id }) => id))
     for (const entry of this.entries.values()) if (!ids.has(entry.id)) entry.resolvedAtMs ??= this.ports.nowMs()
     for (const alert of open) {
       const entry = this.entries.get(alert.id)
       if (entry !== undefined) {
-        entry.isQuiet = !isRinging(alert)
+        entry.isQuiet = !isFiringUnsilenced(alert)
         if (alert.severity === 'critical') entry.letter.labels['severity'] = alert.severity
-      } else if (isRinging(alert) && this.makeRoom()) {
+      } else if (isFiringUnsilenced(alert) && this.makeRoom()) {
         this.entries.set(alert.id, {
           id: alert.id,
-          letter: this.ports.letterOf(alert),
+          letter: this.ports.payloadOf(alert),
           heard: null,
           resolvedAtMs: null,
           attempts: 0,
@@ -98,17 +105,19 @@ export class Outbox {
     if (this.retry === undefined) void this.drain()
   }
 
-  /** Tests that overlap share one attempt. */
+  /** Concurrent tests share one attempt. */
   test(): Promise<Delivery> {
-    return (this.testing ??= this.attempt(messageOf(testLetter(this.ports.nowMs()), null)).then((delivery) => {
-      this.testing = null
-      if (delivery.ok) for (const entry of this.entries.values()) entry.attempts = 0
-      this.rest()
-      return delivery
-    }))
+    return (this.testing ??= this.attempt(toWebhookMessage(testAlertPayload(this.ports.nowMs()), null)).then(
+      (delivery) => {
+        this.testing = null
+        if (delivery.ok) for (const entry of this.entries.values()) entry.attempts = 0
+        this.reportIdle()
+        return delivery
+      },
+    ))
   }
 
-  /** Sends what waits, without waiting for the next retry. */
+  /** Sends the pending messages now, without waiting for the next retry. */
   async drain(): Promise<void> {
     clearTimeout(this.retry)
     this.retry = undefined
@@ -118,7 +127,7 @@ export class Outbox {
     while (entry !== undefined && (await this.send(entry))) entry = this.next()
     this.isSending = false
     if (entry !== undefined) this.retryLater()
-    this.rest()
+    this.reportIdle()
   }
 
   close(): void {
@@ -126,33 +135,35 @@ export class Outbox {
     this.stop.abort()
   }
 
-  private rest(): void {
-    if (!this.stop.signal.aborted) this.ports.onRest()
+  private reportIdle(): void {
+    if (!this.stop.signal.aborted) this.ports.onIdle()
   }
 
   private retryLater(): void {
     if (this.stop.signal.aborted) return
-    const waitMs = Math.min(OUTBOX_LIMITS.retryMsMax, OUTBOX_LIMITS.retryFirstMs * 2 ** (this.failuresInRow - 1))
+    const waitMs = Math.min(OUTBOX_LIMITS.retryMsMax, OUTBOX_LIMITS.retryFirstMs * 2 ** (this.consecutiveFailures - 1))
     this.failure &&= { ...this.failure, retryAtMs: this.ports.nowMs() + waitMs }
     this.retry = setTimeout(() => void this.drain(), waitMs)
   }
 
   /**
-   * The least tried, so that a message that is always refused holds up no other. Alerts of one condition stay in order.
+   * Returns the entry with the fewest attempts, so that a message that is always rejected blocks no other. Alerts with
+   * the same fingerprint stay in order.
    */
   private next(): Entry | undefined {
     if (this.stop.signal.aborted) return undefined
-    const firsts = new Map<string, Entry>()
+    const firstByFingerprint = new Map<string, Entry>()
     for (const entry of this.entries.values()) {
-      if (isDue(entry)) firsts.set(entry.letter.fingerprint, firsts.get(entry.letter.fingerprint) ?? entry)
+      if (isDue(entry))
+        firstByFingerprint.set(entry.letter.fingerprint, firstByFingerprint.get(entry.letter.fingerprint) ?? entry)
       else if (entry.resolvedAtMs !== null) this.entries.delete(entry.id)
     }
-    return [...firsts.values()].sort((one, other) => one.attempts - other.attempts)[0]
+    return [...firstByFingerprint.values()].sort((one, other) => one.attempts - other.attempts)[0]
   }
 
   private async send(entry: Entry): Promise<boolean> {
-    const [resolvedAtMs, severity] = [isNews(entry) ? null : entry.resolvedAtMs, severityOf(entry)]
-    const { ok } = await this.attempt(messageOf(entry.letter, resolvedAtMs))
+    const [resolvedAtMs, severity] = [needsFiringMessage(entry) ? null : entry.resolvedAtMs, severityOf(entry)]
+    const { ok } = await this.attempt(toWebhookMessage(entry.letter, resolvedAtMs))
     entry.attempts = ok ? 0 : entry.attempts + 1
     if (entry.attempts === OUTBOX_LIMITS.attemptsMax) this.givenUp += 1
     if (ok) entry.heard = severity
@@ -163,7 +174,7 @@ export class Outbox {
   private async attempt(message: string): Promise<Delivery> {
     const delivery = await this.ports.send(message, this.stop.signal)
     const atMs = this.ports.nowMs()
-    this.failuresInRow = delivery.ok ? 0 : this.failuresInRow + 1
+    this.consecutiveFailures = delivery.ok ? 0 : this.consecutiveFailures + 1
     this.failure = delivery.ok
       ? null
       : { atMs, reason: delivery.error.message, retryAtMs: this.failure?.retryAtMs ?? null }

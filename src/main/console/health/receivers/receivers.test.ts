@@ -5,9 +5,9 @@ import { text } from 'node:stream/consumers'
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { AlertState } from '../../../../contract/health'
 import { ok } from '../../../../core/base'
-import { keptIn } from '../kept-list.fixture'
+import { inMemoryLists } from '../kept-list.fixture'
 import { deliver, DELIVERY_TIMEOUT_MS, notDelivered } from './deliver'
-import { letterOf } from './message'
+import { toAlertPayload } from './message'
 import { Outbox, OUTBOX_LIMITS } from './outbox'
 import { Receivers, type ReceiversPorts } from './receivers'
 
@@ -37,13 +37,13 @@ const PATIENT = { timeout: 20_000 }
 afterEach(() => void vi.useRealTimers())
 
 describe('an outbox', () => {
-  function outboxOf(accepts: (line: string) => boolean = () => true, kept: ReturnType<Outbox['kept']> = []) {
+  function outboxOf(accepts: (line: string) => boolean = () => true, kept: ReturnType<Outbox['toStored']> = []) {
     vi.useFakeTimers({ now: 0 })
     const [heard, triedAtMs]: [string[], number[]] = [[], []]
     const outbox = new Outbox(kept, {
       nowMs: Date.now,
-      letterOf: (each) => letterOf(each, 'orders'),
-      onRest: () => undefined,
+      payloadOf: (each) => toAlertPayload(each, 'orders'),
+      onIdle: () => undefined,
       send: (message) => {
         const { status, commonLabels } = JSON.parse(message) as { status: string; commonLabels: { issue: string } }
         const line = `${commonLabels.issue} ${status}`
@@ -54,7 +54,7 @@ describe('an outbox', () => {
     })
     const follow = async (...steps: AlertState[][]): Promise<void> => {
       for (const open of steps) {
-        outbox.follow(open)
+        outbox.sync(open)
         await vi.advanceTimersByTimeAsync(0)
       }
     }
@@ -74,7 +74,7 @@ describe('an outbox', () => {
   ])('%s', async (_name, changes, expected) => {
     const { heard, follow, outbox } = outboxOf()
     await follow(...changes.map((change) => [alert('n1', change)]), [])
-    expect([heard, outbox.kept()]).toEqual([expected, []])
+    expect([heard, outbox.toStored()]).toEqual([expected, []])
   })
 
   test('retries ever more slowly, then gives up and says so', async () => {
@@ -91,7 +91,7 @@ describe('an outbox', () => {
     await first.follow([alert('n1')], open)
     await vi.advanceTimersByTimeAsync(OUTBOX_LIMITS.retryFirstMs)
     first.outbox.close()
-    const next = outboxOf(undefined, first.outbox.kept())
+    const next = outboxOf(undefined, first.outbox.toStored())
     await next.follow(open)
     expect([first.heard, next.heard]).toEqual([['n2 firing'], ['n1 firing', 'n1 resolved', 'n1 firing']])
   })
@@ -100,12 +100,12 @@ describe('an outbox', () => {
 function receiversOf(change: Partial<ReceiversPorts> = {}) {
   const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
   const receivers = new Receivers({
-    kept: keptIn(files)('receivers'),
+    kept: inMemoryLists(files)('receivers'),
     nowMs: () => 9_000,
     nameOf: () => 'orders',
     mayRun: () => Promise.resolve(false),
     onFailure: (_receiver, reason) => failures.push(reason),
-    sentenceOf: () => ({ key: 'writes.go-on', parameters: {} }),
+    summaryOf: () => ({ key: 'writes.go-on', parameters: {} }),
     secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) },
     ...change,
   })
@@ -138,8 +138,8 @@ describe('a webhook', () => {
     const { got, target } = await serve((response) => response.write('and so on'))
     const { receivers } = receiversOf()
     await receivers.handlers['receivers.add']({ clusterId: 'c1', target })
-    receivers.follow([alert('n2', { clusterId: 'c2' }), alert('n1')])
-    receivers.follow([])
+    receivers.sync([alert('n2', { clusterId: 'c2' }), alert('n1')])
+    receivers.sync([])
     await expect.poll(() => got.length, PATIENT).toBe(2)
     const groupLabels = { alertname: 'node-failed', cluster_id: 'c1', issue: 'n1' }
     const [labels, annotations] = [

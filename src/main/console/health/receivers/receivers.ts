@@ -1,4 +1,4 @@
-/** The receivers that the user has set up, each with its outbox. */
+/** The receivers that the user has configured, each with its outbox. */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { CommonErrorCode } from '../../../../contract/define'
@@ -13,14 +13,14 @@ import {
   type receiversContract,
 } from '../../../../contract/receivers'
 import { fail, ok, type Result } from '../../../../core/base'
-import type { Sentence } from '../../../../core/observe'
+import type { LocalizedMessage } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
-import { readList, writeList, type KeptList } from '../kept-list'
+import { readList, writeList, type StoredList } from '../kept-list'
 import { deliver, notDelivered, type Delivery } from './deliver'
-import { letterOf } from './message'
+import { toAlertPayload } from './message'
 import { entrySchema, Outbox } from './outbox'
 
-const keptSchema = v.object({
+const storedReceiverSchema = v.object({
   id: v.string(),
   clusterId: v.nullable(v.string()),
   name: v.string(),
@@ -30,25 +30,25 @@ const keptSchema = v.object({
     v.object({ kind: v.literal('command'), command: commandSchema }),
   ]),
 })
-type Kept = v.InferOutput<typeof keptSchema>
-type Opened = Omit<Kept, 'alerts'> & { readonly outbox: Outbox }
+type StoredReceiver = v.InferOutput<typeof storedReceiverSchema>
+type ActiveReceiver = Omit<StoredReceiver, 'alerts'> & { readonly outbox: Outbox }
 
 export interface ReceiversPorts {
-  readonly kept: KeptList
+  readonly kept: StoredList
   readonly secrets: SecretStore
   readonly nowMs: () => number
   /** Null if there is no such cluster. */
   readonly nameOf: (clusterId: string) => string | null
-  /** The one sentence of a cluster, if it has been observed. */
-  readonly sentenceOf: (clusterId: string) => Sentence | undefined
-  /** Asks a person, outside of any page, whether this command may run. */
+  /** Returns the summary of a cluster, if it has been observed. */
+  readonly summaryOf: (clusterId: string) => LocalizedMessage | undefined
+  /** Prompts the user, outside any renderer page, whether this command may run. */
   readonly mayRun: (line: string) => Promise<boolean>
-  /** A receiver has begun to fail, or fails for another reason. Null: it fails no longer. */
+  /** Called when a receiver starts to fail or fails for a different reason, and with null when it recovers. */
   readonly onFailure: (receiver: Pick<Receiver, 'id' | 'name'>, reason: string | null) => void
 }
 
 const noSuchReceiver = fail('not-found', 'There is no such receiver.', 'It may have been removed.')
-const shown = ({ id, clusterId, name, target, outbox }: Opened): Receiver => ({
+const toReceiver = ({ id, clusterId, name, target, outbox }: ActiveReceiver): Receiver => ({
   id,
   clusterId,
   kind: target.kind,
@@ -59,20 +59,21 @@ const shown = ({ id, clusterId, name, target, outbox }: Opened): Receiver => ({
 export class Receivers {
   private readonly ports: ReceiversPorts
   private readonly listeners = new Set<() => void>()
-  private all: readonly Opened[]
-  /** Null until `follow` is called: no alert is sent before. */
+  private all: readonly ActiveReceiver[]
+  /** Null until `sync` is called. No alert is sent before that. */
   private alerts: readonly AlertState[] | null = null
-  private isAsking = false
+  private isPrompting = false
 
   constructor(ports: ReceiversPorts) {
     this.ports = ports
-    this.all = readList(ports.kept, keptSchema).map((each) => this.open(each))
+    this.all = readList(ports.kept, storedReceiverSchema).map((each) => this.open(each))
   }
 
   readonly handlers = {
-    'receivers.list': () => ok(this.all.map(shown)),
-    'receivers.add': async (wanted) => {
-      if (wanted.target.kind === 'webhook' || (await this.ask(wanted.target.command))) return this.add(wanted)
+    'receivers.list': () => ok(this.all.map(toReceiver)),
+    'receivers.add': async (requested) => {
+      if (requested.target.kind === 'webhook' || (await this.promptForConsent(requested.target.command)))
+        return this.add(requested)
       return fail(
         'needs-consent',
         'The command was not allowed.',
@@ -88,56 +89,60 @@ export class Receivers {
       return delivery
     },
     'receivers.watch': (_input, sink) => {
-      const push = (): void => sink.push(this.all.map(shown))
+      const push = (): void => sink.push(this.all.map(toReceiver))
       push()
       this.listeners.add(push)
       return ok(() => void this.listeners.delete(push))
     },
   } satisfies Handlers<typeof receiversContract>
 
-  /** In place of those above, for the command line: who types a command has seen it. */
-  readonly terminalHandlers = { 'receivers.add': (wanted: NewReceiver) => this.add(wanted) }
+  /** Overrides `handlers` for the CLI: a user who types a command needs no consent prompt. */
+  readonly terminalHandlers = { 'receivers.add': (requested: NewReceiver) => this.add(requested) }
 
-  /** Takes all alerts that are open now. */
-  follow(alerts: readonly AlertState[]): void {
+  /** Updates the outboxes from the full list of open alerts. */
+  sync(alerts: readonly AlertState[]): void {
     this.alerts = alerts
     for (const { clusterId, outbox } of this.all)
-      outbox.follow(alerts.filter((alert) => (clusterId ?? alert.clusterId) === alert.clusterId))
-    if (this.all.length > 0) this.changed()
+      outbox.sync(alerts.filter((alert) => (clusterId ?? alert.clusterId) === alert.clusterId))
+    if (this.all.length > 0) this.publishChange()
   }
 
   forget(clusterId: string): void {
     for (const each of this.all) if (each.clusterId === clusterId) this.remove(each.id)
   }
 
-  /** The next console delivers what still waits. */
+  /** Saves the pending messages, which are delivered after the next start. */
   close(): void {
     for (const { outbox } of this.all) outbox.close()
-    if (this.all.length > 0) this.keep(this.all)
+    if (this.all.length > 0) this.save(this.all)
   }
 
-  /** One question at a time: a page cannot bury the screen in dialogs. */
-  private async ask(command: readonly string[]): Promise<boolean> {
-    if (this.isAsking) return false
-    this.isAsking = true
-    return this.ports.mayRun(commandLine(command)).finally(() => (this.isAsking = false))
+  /** Allows one prompt at a time, so that a page cannot flood the screen with dialogs. */
+  private async promptForConsent(command: readonly string[]): Promise<boolean> {
+    if (this.isPrompting) return false
+    this.isPrompting = true
+    return this.ports.mayRun(commandLine(command)).finally(() => (this.isPrompting = false))
   }
 
   private async add({ clusterId, target }: NewReceiver): Promise<Result<Receiver, CommonErrorCode>> {
     const named =
-      target.kind === 'command' ? ok({ name: commandLine(target.command), target }) : await this.sealed(target.url)
+      target.kind === 'command'
+        ? ok({ name: commandLine(target.command), target })
+        : await this.sealWebhookUrl(target.url)
     if (!named.ok) return named
     if (clusterId !== null && this.ports.nameOf(clusterId) === null)
       return fail('not-found', 'There is no such cluster.', 'It may have been removed.')
     if (this.all.length >= RECEIVER_LIMITS.receiversMax)
       return fail('too-large', `There are ${RECEIVER_LIMITS.receiversMax} receivers already.`, 'Remove one first.')
     const added = this.open({ id: randomBytes(4).toString('hex'), clusterId, alerts: [], ...named.value })
-    const kept = this.keep([...this.all, added])
-    if (this.alerts !== null) this.follow(this.alerts)
-    return kept.ok ? ok(shown(added)) : kept
+    const saved = this.save([...this.all, added])
+    if (this.alerts !== null) this.sync(this.alerts)
+    return saved.ok ? ok(toReceiver(added)) : saved
   }
 
-  private async sealed(text: string): Promise<Result<Pick<Kept, 'name' | 'target'>, 'invalid-input'>> {
+  private async sealWebhookUrl(
+    text: string,
+  ): Promise<Result<Pick<StoredReceiver, 'name' | 'target'>, 'invalid-input'>> {
     const url = URL.canParse(text) ? new URL(text) : null
     if (url === null || !['http:', 'https:'].includes(url.protocol))
       return fail('invalid-input', 'This is no address of a webhook.', 'Begin it with https:// or http://.')
@@ -155,30 +160,31 @@ export class Receivers {
   private remove(receiverId: string): Result<null, CommonErrorCode> {
     const found = this.all.find(({ id }) => id === receiverId)
     if (found === undefined) return noSuchReceiver
-    const kept = this.keep(this.all.filter((each) => each !== found))
-    if (!kept.ok) return kept
+    const saved = this.save(this.all.filter((each) => each !== found))
+    if (!saved.ok) return saved
     found.outbox.close()
     this.ports.onFailure(found, null)
-    return kept
+    return saved
   }
 
-  private open({ alerts, ...receiver }: Kept): Opened {
-    const { nowMs, nameOf, sentenceOf, onFailure } = this.ports
-    let told: string | null = null
+  private open({ alerts, ...receiver }: StoredReceiver): ActiveReceiver {
+    const { nowMs, nameOf, summaryOf: sentenceOf, onFailure } = this.ports
+    let reportedReason: string | null = null
     const outbox: Outbox = new Outbox(alerts, {
       nowMs,
-      letterOf: (alert) => letterOf(alert, nameOf(alert.clusterId) ?? alert.clusterId, sentenceOf(alert.clusterId)),
+      payloadOf: (alert) =>
+        toAlertPayload(alert, nameOf(alert.clusterId) ?? alert.clusterId, sentenceOf(alert.clusterId)),
       send: (message, stop) => this.send(receiver.target, message, stop),
-      onRest: () => {
+      onIdle: () => {
         const reason = outbox.state().failure?.reason ?? null
-        if (reason !== told) onFailure(receiver, (told = reason))
-        this.keep(this.all)
+        if (reason !== reportedReason) onFailure(receiver, (reportedReason = reason))
+        this.save(this.all)
       },
     })
     return { ...receiver, outbox }
   }
 
-  private async send(target: Kept['target'], message: string, stop: AbortSignal): Promise<Delivery> {
+  private async send(target: StoredReceiver['target'], message: string, stop: AbortSignal): Promise<Delivery> {
     if (target.kind === 'command' || !target.isSealed) return deliver(target, message, stop)
     const url = await this.ports.secrets.unseal(target.url).catch(() => null)
     return url === null
@@ -186,17 +192,17 @@ export class Receivers {
       : deliver({ kind: 'webhook', url }, message, stop)
   }
 
-  private keep(all: readonly Opened[]): Result<null, 'internal'> {
+  private save(all: readonly ActiveReceiver[]): Result<null, 'internal'> {
     const written = writeList(
       this.ports.kept,
-      all.map(({ outbox, ...receiver }) => ({ ...receiver, alerts: outbox.kept() })),
+      all.map(({ outbox, ...receiver }) => ({ ...receiver, alerts: outbox.toStored() })),
     )
     if (written.ok) this.all = all
-    this.changed()
+    this.publishChange()
     return written
   }
 
-  private changed(): void {
+  private publishChange(): void {
     for (const listener of this.listeners) listener()
   }
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { AGENT_LIMITS } from '../../../../contract/agent'
-import { TRANSACTIONS_TOLD } from '../../../../core/observation'
+import { REPORTED_TRANSACTION_LIMITS } from '../../../../core/observation'
 import { GROUPS_MAX } from '../../../../core/shards'
 import { childProcesses } from './child-process'
 
@@ -27,5 +27,5 @@ test('lines that are too long are skipped, and the agent goes on', async () => {
 })
 
 test('the transactions and sagas of the most groups leave half of a line for the rest of an observation', () => {
-  expect(GROUPS_MAX * TRANSACTIONS_TOLD.bytesMax).toBeLessThan(AGENT_LIMITS.lineBytesMax / 2)
+  expect(GROUPS_MAX * REPORTED_TRANSACTION_LIMITS.bytesMax).toBeLessThan(AGENT_LIMITS.lineBytesMax / 2)
 })

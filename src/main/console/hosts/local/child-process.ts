@@ -1,16 +1,14 @@
-/**
- * Agents as child processes of plain Node: one line of core/base JSON for each message, over standard input and output.
- */
+/** Runs agents as plain Node child processes. Each message is one line of core/base JSON on stdin or stdout. */
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import { fail, fromJson, ok, toJson } from '../../../../core/base'
 import { AGENT_LIMITS } from '../../../../contract/agent'
-import { asAgent } from '../../../installed'
+import { agentArguments } from '../../../installed'
 import type { ForkAgent, ForkedProcess } from './local-host'
 
 export interface ChildProcessOptions {
-  /** The built agent: one file. */
+  /** Path of the bundled agent script. */
   readonly agentEntry: string
   readonly log: { warn(text: string): void }
 }
@@ -22,8 +20,8 @@ const STDERR_CHARACTERS_MAX = 2_000
 export function childProcesses({ agentEntry, log }: ChildProcessOptions): ForkAgent {
   return (name) =>
     new Promise((resolve) => {
-      // A group of its own: Ctrl+C in the console's terminal is the console's to handle.
-      const child = spawn(process.execPath, asAgent(agentEntry), {
+      // Separate process group, so that Ctrl+C in the terminal reaches only the console.
+      const child = spawn(process.execPath, agentArguments(agentEntry), {
         stdio: ['pipe', 'pipe', 'pipe'],
         detached: process.platform !== 'win32',
         windowsHide: true,
@@ -38,27 +36,27 @@ export function childProcesses({ agentEntry, log }: ChildProcessOptions): ForkAg
           ),
         ),
       )
-      child.once('spawn', () => resolve(ok(overPipes(child, name, log))))
+      child.once('spawn', () => resolve(ok(wrapChildProcess(child, name, log))))
     })
 }
 
-/** Only the variables that Node itself needs reach an agent. */
+/** Returns an agent's environment: only the variables that Node itself needs. */
 function agentEnvironment(): NodeJS.ProcessEnv {
-  const kept = ['PATH', 'HOME', 'LANG', 'TZ', 'TMPDIR', 'SystemRoot', 'TEMP', 'NODE_COMPILE_CACHE']
-  return Object.fromEntries(kept.flatMap((key) => (process.env[key] === undefined ? [] : [[key, process.env[key]]])))
+  const allowed = ['PATH', 'HOME', 'LANG', 'TZ', 'TMPDIR', 'SystemRoot', 'TEMP', 'NODE_COMPILE_CACHE']
+  return Object.fromEntries(allowed.flatMap((key) => (process.env[key] === undefined ? [] : [[key, process.env[key]]])))
 }
 
-function overPipes(child: Child, name: string, log: { warn(text: string): void }): ForkedProcess {
-  let complaints = ''
+function wrapChildProcess(child: Child, name: string, log: { warn(text: string): void }): ForkedProcess {
+  let stderr = ''
   child.stderr.setEncoding('utf8')
-  child.stderr.on('data', (text: string) => void (complaints = (complaints + text).slice(-STDERR_CHARACTERS_MAX)))
-  // A node that was killed leaves a broken pipe: its exit tells what happened.
+  child.stderr.on('data', (text: string) => void (stderr = (stderr + text).slice(-STDERR_CHARACTERS_MAX)))
+  // A killed node causes a broken pipe; its exit event reports the cause.
   child.stdin.on('error', () => {})
   return {
     pid: child.pid ?? -1,
     listen: (onMessage, onExit) => {
       let hasWarned = false
-      // The agent goes on: it may hold a vote, and would say the same again after a restart.
+      // Leave the agent running: it may be a voter, and would send the same line again after a restart.
       splitLines(
         child.stdout,
         AGENT_LIMITS.lineBytesMax,
@@ -71,8 +69,7 @@ function overPipes(child: Child, name: string, log: { warn(text: string): void }
       )
       // 'close', not 'exit': the last messages have been read by then.
       child.once('close', (code, signal) => {
-        if (code !== 0 && signal === null && complaints)
-          log.warn(`${name} ended with exit code ${code}: ${complaints.trim()}`)
+        if (code !== 0 && signal === null && stderr) log.warn(`${name} ended with exit code ${code}: ${stderr.trim()}`)
         onExit({ code, signal })
       })
     },
@@ -91,7 +88,7 @@ function parseLine(line: string): unknown {
   }
 }
 
-/** Cuts a stream of UTF-8 into lines and never holds more than one line. A line that is too long is skipped. */
+/** Splits a UTF-8 stream into lines, buffering at most one. Oversized lines are skipped. */
 function splitLines(
   stream: Readable,
   lineBytesMax: number,
@@ -99,7 +96,7 @@ function splitLines(
   onTooLong: () => void,
 ): void {
   const decoder = new StringDecoder('utf8')
-  /** Null while a line is skipped. */
+  /** Null while skipping an oversized line. */
   let parts: string[] | null = []
   let length = 0
   stream.on('data', (chunk: Buffer) => {

@@ -8,7 +8,7 @@ import type { Folder, HostCode } from '../host'
 /** Keys and credentials are far smaller. */
 const FILE_BYTES_MAX = 64 * 1024
 
-/** A folder on this machine's disk. */
+/** Returns a `Folder` on the local disk. */
 export function localFolder(directory: string): Folder {
   const write = async (file: string, text: string): ReturnType<Folder['write']> => {
     const target = path.join(directory, file)
@@ -26,7 +26,7 @@ export function localFolder(directory: string): Folder {
       await rename(temporary, target)
       return ok(null)
     } catch (error) {
-      return notWritten(error, directory)
+      return writeFailure(error, directory)
     }
   }
   const readPrivate = async (file: string): Promise<string | null> => {
@@ -43,7 +43,7 @@ export function localFolder(directory: string): Folder {
     readPrivate,
     write,
     makeKey: async (file, type) => {
-      const found = publicHalf(await readPrivate(file))
+      const found = publicKeyOf(await readPrivate(file))
       if (found !== null) return ok(found)
       const pair =
         type === 'ed25519'
@@ -57,18 +57,18 @@ export function localFolder(directory: string): Folder {
       try {
         if (await isPrivate(target)) return ok('private')
       } catch (error) {
-        return codeOf(error) === 'ENOENT' ? ok('missing') : notWritten(error, directory)
+        return codeOf(error) === 'ENOENT' ? ok('missing') : writeFailure(error, directory)
       }
-      // The file of another user cannot be closed: saying that it is open has to do.
+      // chmod fails on another user's file; reporting it as open is all that can be done.
       await chmod(target, 0o600).catch(() => undefined)
       return ok('open')
     },
-    remove: async (kept = []) => {
+    remove: async (except = []) => {
       try {
-        if (kept.length === 0) await rm(directory, { recursive: true, force: true, maxRetries: 3 })
+        if (except.length === 0) await rm(directory, { recursive: true, force: true, maxRetries: 3 })
         else
           for (const name of await readdir(directory))
-            if (!kept.includes(name))
+            if (!except.includes(name))
               await rm(path.join(directory, name), { recursive: true, force: true, maxRetries: 3 })
         return ok(null)
       } catch (error) {
@@ -84,8 +84,8 @@ export function localFolder(directory: string): Folder {
 
 const spki = (key: KeyObject): string => key.export({ type: 'spki', format: 'der' }).toString('base64')
 
-/** Null where the text holds no private key. */
-function publicHalf(text: string | null): string | null {
+/** Returns the public key, or null if the text is not a private key. */
+function publicKeyOf(text: string | null): string | null {
   try {
     return text === null ? null : spki(createPublicKey(text))
   } catch {
@@ -93,13 +93,13 @@ function publicHalf(text: string | null): string | null {
   }
 }
 
-/** Throws if there is no such file. */
+/** Checks for owner-only permissions. Throws if the file does not exist. */
 const isPrivate = async (file: string): Promise<boolean> =>
   process.platform === 'win32' ? (await stat(file)).isFile() : ((await stat(file)).mode & 0o077) === 0
 
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
-function notWritten(error: unknown, directory: string): { readonly ok: false; readonly error: Failure<HostCode> } {
+function writeFailure(error: unknown, directory: string): { readonly ok: false; readonly error: Failure<HostCode> } {
   const code = codeOf(error)
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return fail('no-space', `The disk with ${directory} is full.`, 'Free some space and try again.')

@@ -1,6 +1,6 @@
 /**
- * This machine as a host. Agents end with the console: by themselves once their channel closes, and by the reaper if
- * they are paused.
+ * The local machine as a host. Agents exit with the console: by themselves when their channel closes, or through the
+ * reaper if they are paused.
  */
 import { readdir } from 'node:fs/promises'
 import path from 'node:path'
@@ -10,16 +10,16 @@ import type { FromAgent, ToAgent } from '../../../../contract/agent'
 import type { Agent, AgentExit, AgentSignal, Host } from '../host'
 import { localFolder } from './folder'
 import { freePort, LOOPBACK, portOwner } from './ports'
-import { holdPort, tryReach } from './reach'
+import { holdPort, checkReachability } from './reach'
 import { createReaper } from './reaper'
 
-/** An agent process as Node or Electron gives it. */
+/** An agent process as provided by Node or Electron. */
 export interface ForkedProcess {
   readonly pid: number
-  /** Called once, as soon as the process is there. `message` is not parsed yet. */
+  /** Registers the listeners. Called once, right after the fork. `message` is not parsed yet. */
   listen(onMessage: (message: unknown) => void, onExit: (exit: AgentExit) => void): void
   post(message: ToAgent): void
-  /** Returns false if the process has ended. May throw. */
+  /** Returns false if the process has exited. May throw. */
   kill(signal: AgentSignal): boolean
 }
 
@@ -27,10 +27,10 @@ export interface ForkedProcess {
 export type ForkAgent = (name: string, program?: string) => Promise<Result<ForkedProcess, 'start-failed'>>
 
 export interface LocalHostOptions {
-  /** Holds the folders of all clusters. */
+  /** Parent directory of all cluster folders. */
   readonly directory: string
   readonly fork: ForkAgent
-  /** Returns null if no agent may send this. */
+  /** Parses an agent message. Returns null if it is invalid. */
   readonly parse: (message: unknown) => FromAgent | null
   readonly log: { warn(text: string): void }
 }
@@ -50,10 +50,10 @@ export function localHost({ directory, fork, parse, log }: LocalHostOptions): Ho
         ),
       ),
     // No other console can open the data folder.
-    claim: () => Promise.resolve(true),
+    setLock: () => Promise.resolve(true),
     freePort: (taken) => freePort(LOOPBACK, taken),
     portOwner,
-    tryReach,
+    checkReachability,
     holdPort: (port, isHeld) => holdPort(LOOPBACK, port, isHeld),
     start: async (name, program) => {
       const forked = await fork(name, program)
@@ -68,7 +68,7 @@ export function localHost({ directory, fork, parse, log }: LocalHostOptions): Ho
       agent.onExit(() => reaper.remove(pid))
       return ok(agent)
     },
-    leave: () => Promise.resolve(),
+    uninstall: () => Promise.resolve(),
     close: () => reaper.close(),
   }
 }
@@ -115,7 +115,7 @@ class LocalAgent implements Agent {
     try {
       if (this.exit === null && this.process.kill(signal)) return ok(null)
     } catch {
-      // The process ended a moment ago; its exit is on the way.
+      // The process has just exited; its exit event is still pending.
     }
     return fail('wrong-state', 'The process has just ended.')
   }

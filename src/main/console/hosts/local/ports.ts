@@ -1,4 +1,4 @@
-/** Free ports of this machine's loopback address, and who holds the others. */
+/** Finds free local ports and the owners of used ones. */
 import { randomInt } from 'node:crypto'
 import { readFile, readdir, readlink } from 'node:fs/promises'
 import { createServer } from 'node:net'
@@ -6,14 +6,12 @@ import { fail, ok } from '../../../../core/base'
 import type { Host } from '../host'
 
 export const LOOPBACK = '127.0.0.1'
-/**
- * Chosen ports lie below the usual ephemeral ranges, so that no outgoing connection takes the port of a stopped node.
- */
+/** Below the usual ephemeral ranges, so that no outgoing connection takes a stopped node's port. */
 const [PORT_LOW, PORT_HIGH] = [20_000, 32_000]
-/** How many ports are tried before giving up. */
+/** Maximum number of ports to try. */
 const TRIES_MAX = 2_000
 
-/** True if a server could listen there at this moment. */
+/** Returns true if a server can listen on the port right now. */
 export function isFree(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer()
@@ -37,7 +35,7 @@ export async function freePort(host: string, taken: ReadonlySet<number>): Return
 
 const LISTEN_STATE = '0A'
 
-/** Returns who listens on a port, as "process 12 (nginx)"; null if the system does not tell. Linux only. */
+/** Returns the process listening on a port, as "process 12 (nginx)", or null if unknown. Linux only. */
 export async function portOwner(port: number): Promise<string | null> {
   try {
     const inode = await listeningInode(port)

@@ -1,29 +1,29 @@
-/** Whether a connection from here gets through, and a listener for others to try. */
+/** TCP reachability check from this host, and a temporary listener for checks from other hosts. */
 import { connect, createServer, type Server } from 'node:net'
 import { fail, ok } from '../../../../core/base'
-import type { Host, Tried } from '../host'
+import type { Host, ReachabilityResult } from '../host'
 
-/** A firewall that drops says nothing at all. */
-const TRY_TIMEOUT_MS = 3_000
-/** A listener that nobody closed, because its console has gone. */
+/** A firewall that drops packets sends no error. */
+const CONNECT_TIMEOUT_MS = 3_000
+/** Lifetime of a listener whose console exited without closing it. */
 const HOLD_MS = 15_000
 
-const WHY: Readonly<Record<string, string>> = {
+const ERROR_REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'refused',
   EHOSTUNREACH: 'there is no way to it',
   ENETUNREACH: 'there is no way to it',
 }
 
-/** A busy machine makes a single connection slow. */
-const TRIES = 3
+/** A single connection can be slow on a busy machine, so the fastest of several counts. */
+const ATTEMPTS = 3
 
-export async function tryReach(host: string, port: number): Promise<Tried> {
+export async function checkReachability(host: string, port: number): Promise<ReachabilityResult> {
   let tookMs = Infinity
-  for (let tries = 0; tries < TRIES; tries += 1) {
-    const beganMs = performance.now()
+  for (let tries = 0; tries < ATTEMPTS; tries += 1) {
+    const startedAtMs = performance.now()
     const why = await connectOnce(host, port)
     if (why !== null) return { why, tookMs: 0 }
-    tookMs = Math.min(tookMs, performance.now() - beganMs)
+    tookMs = Math.min(tookMs, performance.now() - startedAtMs)
   }
   return { why: null, tookMs }
 }
@@ -36,19 +36,19 @@ const connectOnce = (host: string, port: number): Promise<string | null> =>
       socket.destroy()
       resolve(why)
     }
-    const timer = setTimeout(() => end(`no answer within ${TRY_TIMEOUT_MS / 1000} s`), TRY_TIMEOUT_MS)
+    const timer = setTimeout(() => end(`no answer within ${CONNECT_TIMEOUT_MS / 1000} s`), CONNECT_TIMEOUT_MS)
     socket
       .once('connect', () => end(null))
-      .once('error', ({ code = 'failed' }: NodeJS.ErrnoException) => end(WHY[code] ?? code))
+      .once('error', ({ code = 'failed' }: NodeJS.ErrnoException) => end(ERROR_REASONS[code] ?? code))
   })
 
-const held = new Map<string, Server>()
+const listeners = new Map<string, Server>()
 
-/** `isHeld`: listen until this is asked for with false. */
+/** Listens on the port until called again with `isHeld` false. */
 export async function holdPort(host: string, port: number, isHeld: boolean): ReturnType<Host['holdPort']> {
   const key = `${host}:${port}`
-  const server = held.get(key)
-  held.delete(key)
+  const server = listeners.get(key)
+  listeners.delete(key)
   if (server !== undefined) await new Promise((resolve) => server.close(resolve))
   if (!isHeld) return ok(null)
   const next = createServer((socket) => socket.on('error', () => undefined).destroy())
@@ -63,8 +63,8 @@ export async function holdPort(host: string, port: number, isHeld: boolean): Ret
       ),
     )
     next.listen({ host, port, exclusive: true }, () => {
-      held.set(key, next)
-      setTimeout(() => void (held.get(key) === next && holdPort(host, port, false)), HOLD_MS).unref()
+      listeners.set(key, next)
+      setTimeout(() => void (listeners.get(key) === next && holdPort(host, port, false)), HOLD_MS).unref()
       resolve(ok(null))
     })
   })

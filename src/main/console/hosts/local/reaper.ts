@@ -1,15 +1,14 @@
 /**
- * Kills agent processes that outlive the console. An agent ends by itself when its control channel closes, but one that
- * is stopped by SIGSTOP cannot notice. A tiny shell outside the console's process group reads `add PID` and `remove
- * PID` from a pipe; when the pipe ends, in whatever way the console died, it continues and kills the processes still
- * listed. The start time of each (or its command, where there is no /proc) guards against a process id that was given
- * away again.
+ * Kills agent processes that outlive the console. An agent exits when its control channel closes, but one paused by
+ * SIGSTOP cannot notice that. A small shell outside the console's process group reads `add PID` and `remove PID` from a
+ * pipe. When the pipe closes, however the console died, the shell kills and resumes the processes still listed. Each
+ * one's start time (or its command, without /proc) guards against PID reuse.
  */
 import { spawn, type ChildProcess } from 'node:child_process'
 import { existsSync } from 'node:fs'
 
 const SHELL = '/bin/sh'
-/** How often the shell is started again before it is given up. */
+/** Maximum number of shell restarts. */
 const RESTARTS_MAX = 5
 const SCRIPT = `
 trap '' INT TERM HUP QUIT
@@ -39,21 +38,21 @@ done 2>/dev/null
 export interface Reaper {
   add(pid: number): void
   remove(pid: number): void
-  /** Ends the shell. What is still listed is killed. */
+  /** Stops the shell, which kills the processes still listed. */
   close(): void
 }
 
-/** Does nothing where there is no /bin/sh: there agents have their control channel only. */
+/** Creates the reaper. It is a no-op without /bin/sh, where agents rely on their control channel alone. */
 export function createReaper(log: { warn(text: string): void }): Reaper {
   if (process.platform === 'win32' || !existsSync(SHELL)) return { add: () => {}, remove: () => {}, close: () => {} }
-  const listed = new Set<number>()
+  const pids = new Set<number>()
   let shell: ChildProcess | null = null
   let restarts = 0
   let closed = false
 
-  const say = (line: string): void => void shell?.stdin?.write(`${line}\n`)
+  const send = (line: string): void => void shell?.stdin?.write(`${line}\n`)
   const start = (): void => {
-    // A group of its own: Ctrl+C in the console's terminal must not end it first.
+    // Separate process group, so that Ctrl+C in the terminal does not kill it first.
     const child = spawn(SHELL, ['-c', SCRIPT], {
       detached: true,
       stdio: ['pipe', 'ignore', 'ignore'],
@@ -63,7 +62,7 @@ export function createReaper(log: { warn(text: string): void }): Reaper {
     shell = child
     child.unref()
     child.stdin.on('error', () => {})
-    const gone = (): void => {
+    const handleExit = (): void => {
       if (shell !== child) return
       shell = null
       if (closed) return
@@ -73,22 +72,22 @@ export function createReaper(log: { warn(text: string): void }): Reaper {
           'The process that ends left-over nodes keeps failing. Nodes that are paused may outlive the console.',
         )
       start()
-      for (const pid of listed) say(`add ${pid}`)
+      for (const pid of pids) send(`add ${pid}`)
     }
-    child.on('error', gone)
-    child.on('exit', gone)
+    child.on('error', handleExit)
+    child.on('exit', handleExit)
   }
 
   return {
     add: (pid) => {
-      listed.add(pid)
+      pids.add(pid)
       if (closed) return
       if (!shell) start()
-      say(`add ${pid}`)
+      send(`add ${pid}`)
     },
     remove: (pid) => {
-      listed.delete(pid)
-      say(`remove ${pid}`)
+      pids.delete(pid)
+      send(`remove ${pid}`)
     },
     close: () => {
       closed = true

@@ -1,37 +1,33 @@
-/**
- * Leads from a connection to a host to the keeper that runs on it: puts it there and starts it, where that is needed.
- */
+/** Connects to the host daemon over an SSH connection, installing and starting it if needed. */
 import { createHash, randomBytes } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Result } from '../../../../core/base'
-import type { EnterCode, ReachCode } from '../../../../contract/reach'
+import type { BootstrapErrorCode, SshErrorCode } from '../../../../contract/reach'
 import { isPackaged } from '../../../installed'
-import { quoted, type Connection } from '../../../ssh'
-import { bringNode, type TellSent } from './bring-node'
-import type { FromEntrance, ToEntrance } from './entrance'
+import { shellQuote, type Connection } from '../../../ssh'
+import { installNode, type UploadProgress } from './bring-node'
+import type { BootstrapMessage, BootstrapRequest } from './entrance'
 import { CHANGED_HINT, PROGRAM_FILES, VERSION_CHARACTERS, versionOf } from './integrity'
-import { Lines } from './lines'
-import { REMOTE_PLACES } from './places'
+import { LineReader } from './lines'
+import { REMOTE_PATHS } from './places'
 
 const LIMITS = {
-  /** From the first word to the keeper, the upload included. */
+  /** Covers the whole bootstrap, including the upload. */
   enterTimeoutMs: 60_000,
 } as const
 
-const COMPLAINT_CHARACTERS_MAX = 1_000
+const ERROR_CHARACTERS_MAX = 1_000
 
-/** The programs of the build that hosts need. */
+/** The built programs that remote hosts need. */
 export interface Programs {
-  /** Runs on the host as text. */
+  /** Source of the bootstrap script, passed to the host's Node as text. */
   readonly entrance: string
   readonly contents: readonly Buffer[]
-  /** What the host is told of them. The version is named by the content: another build is another version. */
-  readonly wanted: Omit<ToEntrance, 'mark'>
-  /**
-   * The release and the time of the build. A hash does not tell which of two versions is newer; this text sorts by age.
-   */
+  /** Manifest sent to the host. The version is a content hash, so a different build is a different version. */
+  readonly wanted: Omit<BootstrapRequest, 'mark'>
+  /** Release and build time. Unlike the hash, this string sorts by age. */
   readonly build: string
 }
 
@@ -45,8 +41,8 @@ export async function readPrograms(folder: string, release: string): Promise<Pro
     sha256: sha256(content),
   }))
   const version = versionOf(files.map((file) => file.sha256))
-  // Files inside of app.asar have no time of their own.
-  const { mtime } = await stat(isPackaged ? process.execPath : path.join(folder, REMOTE_PLACES.agent))
+  // Files inside app.asar have no modification time.
+  const { mtime } = await stat(isPackaged ? process.execPath : path.join(folder, REMOTE_PATHS.agent))
   return {
     entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'),
     contents,
@@ -55,16 +51,16 @@ export async function readPrograms(folder: string, release: string): Promise<Pro
   }
 }
 
-export interface Entered {
-  /** The keeper speaks on it. */
+export interface DaemonConnection {
+  /** Stream to the host daemon. */
   readonly stream: Duplex
-  /** Where it has the folders of clusters. */
+  /** Directory that holds the cluster folders on the host. */
   readonly directory: string
-  /** The address on which the host was reached, as it sees it itself. */
+  /** The address on which the host was reached, as seen by the host. */
   readonly address: string
 }
 
-const HINTS: Readonly<Record<Exclude<EnterCode, 'start-failed'>, string>> = {
+const HINTS: Readonly<Record<Exclude<BootstrapErrorCode, 'start-failed'>, string>> = {
   'no-node': 'Install Node 20 or newer there.',
   'node-too-old': 'Install Node 20 or newer there.',
   'no-space': 'Free some space in the home folder there.',
@@ -73,75 +69,77 @@ const HINTS: Readonly<Record<Exclude<EnterCode, 'start-failed'>, string>> = {
 }
 
 /**
- * One that was brought comes first: what else is there was too old. It runs only if it has the hash that names its
- * folder. Then Node is looked for where a login shell finds it, and where people install it.
+ * Returns the shell script that finds Node and runs the bootstrap. A Node installed by Quorate takes precedence, since
+ * any other was too old, and runs only if its hash matches its folder name. Otherwise the login shell's PATH and the
+ * usual install locations are searched.
  */
-const scriptFor = (entrance: string, mark: string): string => `
-node=$(ls "$HOME"/${REMOTE_PLACES.root}/${REMOTE_PLACES.node}/*/node 2>/dev/null | tail -n 1)
+const bootstrapScript = (entrance: string, mark: string): string => `
+node=$(ls "$HOME"/${REMOTE_PATHS.root}/${REMOTE_PATHS.node}/*/node 2>/dev/null | tail -n 1)
 if [ -n "$node" ] && [ "$(sha256sum < "$node" | cut -c 1-${VERSION_CHARACTERS})" != "$(basename "$(dirname "$node")")" ]; then
-  echo ${mark}; echo '{"kind":"failed","code":"agent-changed","text":"The Node in ~/${REMOTE_PLACES.root}/${REMOTE_PLACES.node} is not what Quorate put there. It was not started."}'; exit
+  echo ${mark}; echo '{"kind":"failed","code":"agent-changed","text":"The Node in ~/${REMOTE_PATHS.root}/${REMOTE_PATHS.node} is not what Quorate put there. It was not started."}'; exit
 fi
 [ -n "$node" ] || node=$(command -v node || for each in /usr/local/bin/node /opt/homebrew/bin/node "$HOME"/.nvm/versions/node/*/bin/node; do [ -x "$each" ] && echo "$each"; done | tail -n 1)
 if [ -z "$node" ]; then echo ${mark}; echo '{"kind":"failed","code":"no-node","text":"There is no Node."}'; exit; fi
-exec "$node" --input-type=module -e ${quoted(entrance)}`
+exec "$node" --input-type=module -e ${shellQuote(entrance)}`
 
-/** A host without a Node that fits gets one first. */
-export async function enterHost(
+/** Connects to the host daemon, installing Node first if the host has no suitable one. */
+export async function connectDaemon(
   connection: Connection,
   programs: Programs,
-  tell: TellSent,
+  onProgress: UploadProgress,
   nodeFile = '',
-): Promise<Result<Entered, EnterCode | ReachCode>> {
-  const entered = await enter(connection, programs)
-  if (entered.ok || (entered.error.code !== 'no-node' && entered.error.code !== 'node-too-old')) return entered
-  const brought = await bringNode(connection, entered.error, tell, nodeFile)
-  return brought.ok ? enter(connection, programs) : brought
+): Promise<Result<DaemonConnection, BootstrapErrorCode | SshErrorCode>> {
+  const connected = await runBootstrap(connection, programs)
+  if (connected.ok || (connected.error.code !== 'no-node' && connected.error.code !== 'node-too-old')) return connected
+  const installed = await installNode(connection, connected.error, onProgress, nodeFile)
+  return installed.ok ? runBootstrap(connection, programs) : installed
 }
 
-async function enter(
+async function runBootstrap(
   connection: Connection,
   { entrance, contents, wanted }: Programs,
-): Promise<Result<Entered, EnterCode | ReachCode>> {
+): Promise<Result<DaemonConnection, BootstrapErrorCode | SshErrorCode>> {
   const mark = randomBytes(16).toString('hex')
-  const process = await connection.run(scriptFor(entrance, mark))
+  const process = await connection.run(bootstrapScript(entrance, mark))
   if (!process.ok) return process
-  const { stream, complaints } = process.value
-  const lines = new Lines(stream)
+  const { stream, stderrTail } = process.value
+  const lines = new LineReader(stream)
   const timer = setTimeout(() => stream.destroy(), LIMITS.enterTimeoutMs)
-  stream.write(`${JSON.stringify({ mark, ...wanted } satisfies ToEntrance)}\n`)
+  stream.write(`${JSON.stringify({ mark, ...wanted } satisfies BootstrapRequest)}\n`)
   try {
     while ((await lines.next()) !== mark) {
-      /* what the login shell prints, whatever it says */
+      /* skip login shell output, whatever it contains */
     }
     for (let hasSent = false; ; hasSent = true) {
-      const said = JSON.parse(await lines.next()) as FromEntrance
-      if (said.kind === 'send' && !hasSent) for (const content of contents) stream.write(content)
-      else if (said.kind === 'open')
-        return ok({ stream: lines.rest(), directory: String(said.directory), address: String(said.address) })
+      const reported = JSON.parse(await lines.next()) as BootstrapMessage
+      if (reported.kind === 'send' && !hasSent) for (const content of contents) stream.write(content)
+      else if (reported.kind === 'open')
+        return ok({ stream: lines.release(), directory: String(reported.directory), address: String(reported.address) })
       else
-        return refuse(
+        return bootstrapFailure(
           stream,
-          said.kind === 'failed' ? said.code : '',
-          said.kind === 'failed' ? said.text : 'It asked for the same program again.',
+          reported.kind === 'failed' ? reported.code : '',
+          reported.kind === 'failed' ? reported.text : 'It asked for the same program again.',
         )
     }
   } catch (error) {
-    if (error instanceof RangeError) return refuse(stream, 'start-failed', 'Its login shell does not stop printing.')
-    return refuse(
+    if (error instanceof RangeError)
+      return bootstrapFailure(stream, 'start-failed', 'Its login shell does not stop printing.')
+    return bootstrapFailure(
       stream,
       'start-failed',
-      `Quorate could not start there. ${complaints().trim() || 'The host said nothing.'}`,
+      `Quorate could not start there. ${stderrTail().trim() || 'The host said nothing.'}`,
     )
   } finally {
     clearTimeout(timer)
   }
 }
 
-/** What the host says is text from outside. */
-function refuse(stream: Duplex, said: string, text: string): Result<never, EnterCode> {
+/** Closes the stream and builds the failure. The code and text from the host are untrusted. */
+function bootstrapFailure(stream: Duplex, reported: string, text: string): Result<never, BootstrapErrorCode> {
   stream.destroy()
-  const code = (Object.keys(HINTS) as (keyof typeof HINTS)[]).find((each) => each === said)
-  const message = String(text).slice(0, COMPLAINT_CHARACTERS_MAX)
+  const code = (Object.keys(HINTS) as (keyof typeof HINTS)[]).find((each) => each === reported)
+  const message = String(text).slice(0, ERROR_CHARACTERS_MAX)
   return code === undefined
     ? fail('start-failed', message, 'Log in there with ssh and look at ~/.quorate.')
     : fail(code, message, HINTS[code])

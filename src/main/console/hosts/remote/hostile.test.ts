@@ -7,12 +7,12 @@ import { expect, it, onTestFinished } from 'vitest'
 import { value } from '../../../../../test/integration/support/console'
 import { ok, seededRandom } from '../../../../core/base'
 import { parseFromAgent, parseToAgent, type FromAgent } from '../../../../contract/agent'
-import { keeperContract } from '../../../../contract/keeper'
+import { hostDaemonContract } from '../../../../contract/keeper'
 import { socketChannel } from '../../../../wire/channel'
 import { serveChannel } from '../../../../wire/serve'
 import type { Agent, Folder, Host } from '../host'
-import { Keeper } from './keeper'
-import { keeperChannel, Lines } from './lines'
+import { HostDaemon } from './keeper'
+import { daemonChannel, LineReader } from './lines'
 import { RemoteHost } from './remote-host'
 
 const FRAMES = Number(process.env['KEEPER_FRAMES'] ?? 2_000)
@@ -96,7 +96,7 @@ async function consoleEnd() {
     directory: '/d',
     log: { warn: ignore },
     program: async () => PROGRAM,
-    enter: async () => ok(keeperChannel(link.destroyed ? next : link)),
+    connectDaemon: async () => ok(daemonChannel(link.destroyed ? next : link)),
   })
   const starting = host.start(MEMBER.name)
   await settled()
@@ -168,8 +168,14 @@ function keeperEnd() {
     }),
     start: async (name: string, program: string) => (await note(name, program), ok(agent)),
   } as unknown as Host
-  const keeper = new Keeper({ host, bootId: 'b', program: PROGRAM, freePort: async () => ok(1), leave: () => false })
-  serveChannel(socketChannel(link), keeperContract, keeper.handlers(), {
+  const keeper = new HostDaemon({
+    host,
+    bootId: 'b',
+    program: PROGRAM,
+    freePort: async () => ok(1),
+    uninstall: () => false,
+  })
+  serveChannel(socketChannel(link), hostDaemonContract, keeper.handlers(), {
     log: { error: (text) => void errors.push(text), warn: ignore },
   })
   return { link, names, told, errors }
@@ -222,7 +228,7 @@ it('both ends hang up on a frame that does not end', async () => {
 
 it('the console hangs up on a keeper that reads nothing', () => {
   const link = new Duplex({ read: ignore, write: ignore })
-  const channel = keeperChannel(link)
+  const channel = daemonChannel(link)
   for (let megabytes = 0; megabytes < 4; megabytes += 1) channel.post('x'.repeat(1024 * 1024))
   expect(link.destroyed).toBe(true)
 })
@@ -230,7 +236,7 @@ it('the console hangs up on a keeper that reads nothing', () => {
 it('a login shell that prints lines without end is given up', async () => {
   const link = new Link()
   link.push(`${'Welcome. '.repeat(100)}\n`.repeat(1_000))
-  const lines = new Lines(link)
+  const lines = new LineReader(link)
   await expect(async () => {
     for (let read = 0; read < 1_000; read += 1) await lines.next()
   }).rejects.toThrow(RangeError)
@@ -242,14 +248,14 @@ it('a keeper that does not check programs is asked to start none that the entran
     ok: false,
     error: { code: 'agent-changed', message: 'agent.js is not what Quorate put there.' },
   } as const
-  const entrances = [ok(keeperChannel(link)), changed]
+  const entrances = [ok(daemonChannel(link)), changed]
   const host = new RemoteHost({
     name: 'db1',
     address: '10.0.0.5',
     directory: '/d',
     log: { warn: ignore },
     program: async () => PROGRAM,
-    enter: async () => entrances.shift() ?? changed,
+    connectDaemon: async () => entrances.shift() ?? changed,
   })
   onTestFinished(() => host.close())
   void host.folders()

@@ -1,10 +1,10 @@
 /**
- * The members that run on a host, for all consoles that are connected. It is this host's own `Host`, asked from afar:
- * what it starts goes on after a console has gone, and the next one takes it up.
+ * The host daemon supervises a host's members on behalf of all connected consoles. It serves the machine's local `Host`
+ * remotely: its agents outlive a console, and the next console adopts them.
  */
 import { fail, ok, type Result } from '../../../../core/base'
 import { parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '../../../../contract/agent'
-import type { EndedAgent, KeeperContract, KeeperNews, StartedAgent } from '../../../../contract/keeper'
+import type { EndedAgent, HostDaemonContract, HostDaemonEvent, StartedAgent } from '../../../../contract/keeper'
 import type { Handlers, StreamSink } from '../../../../wire/handlers'
 import type { Agent, Host, HostCode } from '../host'
 import { holdPort } from '../local/reach'
@@ -12,26 +12,24 @@ import { Backlog } from './backlog'
 import { isWithin } from './places'
 
 const LIMITS = {
-  /** Agents that ended while nobody watched, the newest kept. */
+  /** Exit records retained for agents that exited unobserved. The oldest are dropped. */
   endedMax: 64,
-  /** Questions to agents without an answer. */
+  /** Pending requests to agents. */
   questionsMax: 1_024,
 } as const
 
-export interface KeeperOptions {
+export interface HostDaemonOptions {
   readonly host: Host
   readonly bootId: string
-  /** The version of the keeper's own program. */
+  /** The daemon's own program version. */
   readonly program: string
-  /** A port of that address that nobody listens on. */
+  /** Returns an unused port on the address. */
   readonly freePort: (address: string, taken: ReadonlySet<number>) => ReturnType<Host['freePort']>
-  /**
-   * Removes everything of Quorate from this host and ends the process. Returns false if a cluster has a folder here.
-   */
-  readonly leave: () => boolean
+  /** Removes all Quorate files from this host and exits. Returns false if a cluster still has a folder here. */
+  readonly uninstall: () => boolean
 }
 
-interface Running {
+interface RunningAgent {
   readonly agent: Agent
   readonly program: string
   startedWith: NodeStart | null
@@ -39,42 +37,42 @@ interface Running {
   ready: FromAgent | null
 }
 
-export class Keeper {
-  private readonly options: KeeperOptions
-  private readonly running = new Map<string, Running>()
-  private readonly starting = new Map<string, Promise<Result<Running, HostCode>>>()
+export class HostDaemon {
+  private readonly options: HostDaemonOptions
+  private readonly running = new Map<string, RunningAgent>()
+  private readonly starting = new Map<string, Promise<Result<RunningAgent, HostCode>>>()
   private readonly ended = new Map<string, EndedAgent>()
   private readonly backlogs = new Map<string, Backlog>()
-  /** Which console changes a cluster. */
-  private readonly claims = new Map<string, object>()
-  private readonly watchers = new Set<StreamSink<KeeperNews>>()
-  /** By the number under which the agent was asked. Consoles number their questions each for itself. */
-  private readonly questions = new Map<
+  /** The console connection that holds each cluster's lock. */
+  private readonly locks = new Map<string, object>()
+  private readonly watchers = new Set<StreamSink<HostDaemonEvent>>()
+  /** Keyed by the daemon's own request id, because each console numbers its requests independently. */
+  private readonly pendingRequests = new Map<
     number,
-    { readonly agent: Agent; readonly give: (reply: FromAgent | null) => void }
+    { readonly agent: Agent; readonly resolve: (reply: FromAgent | null) => void }
   >()
-  private nextQuestion = 1
+  private nextRequestId = 1
 
-  constructor(options: KeeperOptions) {
+  constructor(options: HostDaemonOptions) {
     this.options = options
   }
 
-  /** No agent runs. */
+  /** True if no agent is running or starting. */
   get isEmpty(): boolean {
     return this.running.size === 0 && this.starting.size === 0
   }
 
-  /** A member has failed lately, and what led to that would be lost with this process. */
-  get knowsOfFailure(): boolean {
-    return [...this.backlogs.values()].some(({ tellsOfFailure }) => tellsOfFailure)
+  /** True if a member failed recently, and its backlog would be lost with this process. */
+  get hasRecentFailure(): boolean {
+    return [...this.backlogs.values()].some(({ hasRecentFailure: tellsOfFailure }) => tellsOfFailure)
   }
 
   get isWatched(): boolean {
     return this.watchers.size > 0
   }
 
-  /** For one connection. */
-  handlers(): Handlers<KeeperContract> {
+  /** Returns the handlers for one connection. */
+  handlers(): Handlers<HostDaemonContract> {
     const { host, freePort } = this.options
     const caller = {}
     return {
@@ -87,18 +85,19 @@ export class Keeper {
         this.dropBacklogs(folder)
         return host.folder(folder).remove(kept)
       },
-      'folder.claim': ({ folder, isHeld }) => ok(this.claim(folder, isHeld, caller)),
+      'folder.claim': ({ folder, isHeld }) => ok(this.setLock(folder, isHeld, caller)),
       'port.free': ({ address, taken }) => freePort(address, new Set(taken)),
-      'port.try': async ({ address, port }) => ok(await host.tryReach(address, port)),
+      'port.try': async ({ address, port }) => ok(await host.checkReachability(address, port)),
       'port.hold': ({ address, port, isHeld }) => holdPort(address, port, isHeld),
       'port.owner': async ({ port }) => ok(await host.portOwner(port)),
       'agent.start': ({ name, program, onlyLooks = false }) =>
         this.start(name, program ?? this.options.program, onlyLooks),
-      'agent.tell': ({ name, pid, message }) => this.tell(name, pid, message),
+      'agent.tell': ({ name, pid, message }) => this.forward(name, pid, message),
       'agent.backlog': ({ name, afterMs }) =>
         ok({ nowMs: performance.now(), packed: this.backlogs.get(name)?.page(afterMs) ?? null }),
-      'agent.signal': async ({ name, pid, signal }) => (await this.find(name, pid)?.agent.signal(signal)) ?? gone(),
-      'keeper.leave': () => ok(this.isEmpty && this.options.leave()),
+      'agent.signal': async ({ name, pid, signal }) =>
+        (await this.find(name, pid)?.agent.signal(signal)) ?? processExited(),
+      'keeper.leave': () => ok(this.isEmpty && this.options.uninstall()),
       'agents.watch': (_input, sink) => {
         const running = [...this.running].map(([name, { agent }]) => ({ name, pid: agent.pid }))
         sink.push({
@@ -110,21 +109,21 @@ export class Keeper {
         })
         this.watchers.add(sink)
         return ok(() => {
-          for (const [folder, holder] of this.claims) if (holder === caller) this.claims.delete(folder)
-          this.unwatched(sink)
+          for (const [folder, holder] of this.locks) if (holder === caller) this.locks.delete(folder)
+          this.removeWatcher(sink)
         })
       },
     }
   }
 
-  private claim(folder: string, isHeld: boolean, caller: object): boolean {
-    if ((this.claims.get(folder) ?? caller) !== caller) return false
-    if (isHeld) this.claims.set(folder, caller)
-    else this.claims.delete(folder)
+  private setLock(folder: string, isHeld: boolean, caller: object): boolean {
+    if ((this.locks.get(folder) ?? caller) !== caller) return false
+    if (isHeld) this.locks.set(folder, caller)
+    else this.locks.delete(folder)
     return true
   }
 
-  private find(name: string, pid: number): Running | undefined {
+  private find(name: string, pid: number): RunningAgent | undefined {
     const running = this.running.get(name)
     return running?.agent.pid === pid ? running : undefined
   }
@@ -148,23 +147,23 @@ export class Keeper {
     return ok({ pid: agent.pid, program: running, startedWith, ready, knowsShards: true })
   }
 
-  private async launch(name: string, program: string): Promise<Result<Running, HostCode>> {
+  private async launch(name: string, program: string): Promise<Result<RunningAgent, HostCode>> {
     const started = await this.options.host.start(name, program)
     if (!started.ok) return started
     const agent = started.value
-    const running: Running = { agent, program, startedWith: null, isLoad: false, ready: null }
+    const running: RunningAgent = { agent, program, startedWith: null, isLoad: false, ready: null }
     this.running.set(name, running)
     this.ended.delete(name)
     agent.onMessage((message) => {
       if (message.kind === 'ready') running.ready = message
       const isReply = message.kind === 'observation' || message.kind === 'control-outcome'
-      if (isReply) this.answer(message.id, message)
+      if (isReply) this.resolveRequest(message.id, message)
       else this.publish({ kind: 'said', name, pid: agent.pid, message })
     })
     agent.onExit(({ code, signal }) => {
       const ended: EndedAgent = { name, pid: agent.pid, code, signal }
       this.running.delete(name)
-      for (const [id, question] of this.questions) if (question.agent === agent) this.answer(id, null)
+      for (const [id, request] of this.pendingRequests) if (request.agent === agent) this.resolveRequest(id, null)
       this.ended.set(name, ended)
       for (const oldest of [...this.ended.keys()].slice(0, -LIMITS.endedMax)) this.ended.delete(oldest)
       this.publish({ kind: 'ended', ...ended })
@@ -172,27 +171,27 @@ export class Keeper {
     return ok(running)
   }
 
-  private async tell(name: string, pid: number, told: unknown): Promise<Result<unknown, 'wrong-state'>> {
+  private async forward(name: string, pid: number, raw: unknown): Promise<Result<unknown, 'wrong-state'>> {
     const running = this.find(name, pid)
-    if (running === undefined) return gone()
-    const message = parseToAgent(told)
+    if (running === undefined) return processExited()
+    const message = parseToAgent(raw)
     if (typeof message === 'string')
       return fail('wrong-state', `The host does not understand this console: ${message}.`, 'Upgrade the cluster.')
     if (message.kind === 'observe' || message.kind === 'control') {
-      const reply = await this.ask(running.agent, message)
-      return reply === null ? gone() : ok({ ...reply, id: message.id })
+      const reply = await this.sendRequest(running.agent, message)
+      return reply === null ? processExited() : ok({ ...reply, id: message.id })
     }
-    if (message.kind === 'start-node' && running.startedWith === null) this.keepBacklog(name, running.agent)
+    if (message.kind === 'start-node' && running.startedWith === null) this.recordBacklog(name, running.agent)
     if (message.kind === 'start-node') running.startedWith = message
     running.isLoad ||= message.kind === 'start-load' || message.kind === 'start-probe'
     running.agent.post(message)
     return ok(null)
   }
 
-  private keepBacklog(name: string, agent: Agent): void {
+  private recordBacklog(name: string, agent: Agent): void {
     const backlog = this.backlogs.get(name) ?? new Backlog()
     this.backlogs.set(name, backlog)
-    backlog.follow(agent, () => this.ask(agent, { kind: 'observe', id: 0 }))
+    backlog.record(agent, () => this.sendRequest(agent, { kind: 'observe', id: 0 }))
   }
 
   private dropBacklogs(folder: string): void {
@@ -200,32 +199,36 @@ export class Keeper {
       if (isWithin(folder, name) && this.backlogs.delete(name)) backlog.close()
   }
 
-  /** Resolves with null if the agent ends first. */
-  private ask(agent: Agent, question: Extract<ToAgent, { kind: 'observe' | 'control' }>): Promise<FromAgent | null> {
-    if (this.questions.size >= LIMITS.questionsMax) this.answer(this.questions.keys().next().value ?? 0, null)
-    const id = this.nextQuestion++
-    return new Promise((give) => {
-      this.questions.set(id, { agent, give })
-      agent.post({ ...question, id })
+  /** Sends a request to an agent. Resolves with null if the agent exits first. */
+  private sendRequest(
+    agent: Agent,
+    request: Extract<ToAgent, { kind: 'observe' | 'control' }>,
+  ): Promise<FromAgent | null> {
+    if (this.pendingRequests.size >= LIMITS.questionsMax)
+      this.resolveRequest(this.pendingRequests.keys().next().value ?? 0, null)
+    const id = this.nextRequestId++
+    return new Promise((resolve) => {
+      this.pendingRequests.set(id, { agent, resolve })
+      agent.post({ ...request, id })
     })
   }
 
-  private answer(id: number, reply: FromAgent | null): void {
-    const question = this.questions.get(id)
-    this.questions.delete(id)
-    question?.give(reply)
+  private resolveRequest(id: number, reply: FromAgent | null): void {
+    const request = this.pendingRequests.get(id)
+    this.pendingRequests.delete(id)
+    request?.resolve(reply)
   }
 
-  private publish(news: KeeperNews): void {
-    for (const each of this.watchers) each.push(news)
+  private publish(event: HostDaemonEvent): void {
+    for (const each of this.watchers) each.push(event)
   }
 
-  private unwatched(sink: StreamSink<KeeperNews>): void {
+  private removeWatcher(sink: StreamSink<HostDaemonEvent>): void {
     this.watchers.delete(sink)
-    // A load is for somebody who watches it.
+    // Load generators stop when no console is watching.
     if (this.watchers.size === 0)
       for (const { agent, isLoad } of this.running.values()) if (isLoad) agent.post({ kind: 'stop' })
   }
 }
 
-const gone = () => fail('wrong-state', 'The process has just ended.')
+const processExited = () => fail('wrong-state', 'The process has just ended.')

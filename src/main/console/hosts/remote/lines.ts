@@ -1,19 +1,19 @@
 import type { Duplex } from 'node:stream'
 import { socketChannel, type Channel } from '../../../../wire/channel'
 
-/** All lines together: what a login shell prints, and our own words. */
-const CHATTER_BYTES_MAX = 256 * 1024
-/** What may wait for a keeper that does not read. Short messages take ten times their length in memory. */
+/** Total size of all lines: login shell output plus bootstrap messages. */
+const PREAMBLE_BYTES_MAX = 256 * 1024
+/** Send buffer limit for a daemon that stops reading. Short messages use ten times their size in memory. */
 const UNSENT_BYTES_MAX = 2 * 1024 * 1024
 
-/** The console's end of the stream on which a keeper speaks. */
-export const keeperChannel = (stream: Duplex): Channel => socketChannel(stream, undefined, UNSENT_BYTES_MAX)
+/** Wraps the console's end of a host daemon stream in a channel. */
+export const daemonChannel = (stream: Duplex): Channel => socketChannel(stream, undefined, UNSENT_BYTES_MAX)
 
-/** Reads a stream line by line, then gives it back with everything behind the last line. */
-export class Lines {
+/** Reads a stream line by line, then releases it with the unread bytes put back. */
+export class LineReader {
   private readonly stream: Duplex
-  private held = Buffer.alloc(0)
-  private takenBytes = 0
+  private buffered = Buffer.alloc(0)
+  private consumedBytes = 0
 
   constructor(stream: Duplex) {
     this.stream = stream
@@ -21,25 +21,25 @@ export class Lines {
 
   async next(): Promise<string> {
     for (;;) {
-      const end = this.held.indexOf('\n')
-      if (this.takenBytes + (end >= 0 ? end : this.held.length) > CHATTER_BYTES_MAX)
+      const end = this.buffered.indexOf('\n')
+      if (this.consumedBytes + (end >= 0 ? end : this.buffered.length) > PREAMBLE_BYTES_MAX)
         throw new RangeError('too much text')
       if (end >= 0) {
-        this.takenBytes += end + 1
-        const line = this.held.toString('utf8', 0, end)
-        this.held = this.held.subarray(end + 1)
+        this.consumedBytes += end + 1
+        const line = this.buffered.toString('utf8', 0, end)
+        this.buffered = this.buffered.subarray(end + 1)
         return line
       }
-      this.held = Buffer.concat([this.held, await this.more()])
+      this.buffered = Buffer.concat([this.buffered, await this.readChunk()])
     }
   }
 
-  rest(): Duplex {
-    if (this.held.length > 0) this.stream.unshift(this.held)
+  release(): Duplex {
+    if (this.buffered.length > 0) this.stream.unshift(this.buffered)
     return this.stream
   }
 
-  private more(): Promise<Buffer> {
+  private readChunk(): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       if (this.stream.destroyed || this.stream.readableEnded) return reject(new Error('ended'))
       const read = (): void => {

@@ -1,22 +1,24 @@
 /**
- * Where things lie below the home folder of the user on a host. The entrance, the keeper and the console agree on it
- * here.
+ * File layout under the user's home folder on a host, shared by the bootstrap script, the host daemon and the console.
  */
-export const REMOTE_PLACES = {
-  /** Everything of Quorate. Nobody but its owner may enter. */
+export const REMOTE_PATHS = {
+  /** Owner-only root of all Quorate files. */
   root: '.quorate',
-  /** One folder for each version of the program, named by what it holds. */
+  /** One folder per program version, named by content hash. */
   programs: 'programs',
-  /** One folder for each Node that a console brought, because the host had none that fits. */
+  /** One folder per Node binary that a console installed because the host had no suitable one. */
   node: 'node',
-  /** The folders of clusters. */
+  /** Parent of the cluster folders. */
   clusters: 'clusters',
   keeper: 'keeper.js',
   agent: 'agent.js',
-  /** In the root: consoles of all versions share one keeper, or two processes would run one member. */
+  /**
+   * In the root, because consoles of all versions must share one daemon; otherwise two processes could run the same
+   * member.
+   */
   socket: 'keeper.sock',
   log: 'keeper.log',
 } as const
 
-/** Whether the agent `name` belongs to the folder of a cluster or member. */
+/** Returns true if the agent `name` belongs to the given cluster or member folder. */
 export const isWithin = (folder: string, name: string): boolean => `${name}/`.startsWith(`${folder}/`)

@@ -1,4 +1,4 @@
-/** Another machine as a host, through the keeper that runs on it. What it answers comes from outside and is parsed. */
+/** A remote machine as a `Host`, accessed through its host daemon. Responses are untrusted and are validated. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
@@ -11,38 +11,45 @@ import {
   type ToAgent,
 } from '../../../../contract/agent'
 import type { CallName, InputOf } from '../../../../contract/define'
-import type { EndedAgent, KeeperContract, KeeperNews } from '../../../../contract/keeper'
+import type { EndedAgent, HostDaemonContract, HostDaemonEvent } from '../../../../contract/keeper'
 import type { Channel } from '../../../../wire/channel'
 import { createClient, type ClientOf } from '../../../../wire/client'
 import {
-  isOutOfReach,
+  isHostAccessError,
   type Agent,
   type AgentExit,
   type AgentSignal,
   type Folder,
   type Host,
   type HostCode,
-  type OutOfReach,
+  type HostAccessCode,
   type Route,
-  type Tried,
+  type ReachabilityResult,
 } from '../host'
 import { readBacklog } from './backlog'
-import { KeeperRoute } from './keeper-route'
+import { DaemonRoute } from './keeper-route'
 import { isWithin } from './places'
-import { endOf, newerBuild, readNote, replaceNote, restartSince, type StartNote } from './start-note'
+import {
+  exitReason,
+  newerBuild,
+  readStartRecord,
+  replaceStartRecord,
+  rebootReason,
+  type StartRecord,
+} from './start-note'
 
 export interface RemoteHostOptions {
   readonly name: string
   readonly address: string
-  /** Where the keeper has the folders of clusters, in the notation of its host. */
+  /** Directory that holds the cluster folders, in the host's path syntax. */
   readonly directory: string
-  /** Returns the version of the programs that this console brings. */
+  /** Returns the version of the programs that this console installs. */
   readonly program: () => Promise<string>
-  /** Returns their build, for the notes in the members' folders; left out: no notes are written. */
+  /** Returns their build, for the start records in the member folders. If absent, no records are written. */
   readonly build?: () => Promise<string>
-  /** Leads to the keeper. Called again after each loss of the connection. */
-  readonly enter: () => Promise<Result<Channel>>
-  /** Checks the SSH connections that lead there; left out: there are none. */
+  /** Connects to the host daemon. Called again after every disconnect. */
+  readonly connectDaemon: () => Promise<Result<Channel>>
+  /** Checks the SSH connections on the route. Absent if there are none. */
   readonly findBreak?: Route['findBreak']
   readonly log: { warn(text: string): void }
 }
@@ -50,15 +57,15 @@ export interface RemoteHostOptions {
 const count = v.pipe(v.number(), v.integer(), v.minValue(1))
 const text = v.pipe(v.string(), v.maxLength(64 * 1024))
 const ended = { name: text, pid: count, code: v.nullable(v.number()), signal: v.nullable(text) }
-/** News that cannot be read, before the keeper is not listened to. */
-const UNREAD_MAX = 20
-const SHUNNED_MS = 60_000
-/** More than a host has clusters. */
+/** Invalid events tolerated before the daemon is quarantined. */
+const INVALID_EVENTS_MAX = 20
+const QUARANTINE_MS = 60_000
+/** Well above the number of clusters on a host. */
 const FOLDERS_MAX = 1_024
 const AGENTS_MAX = 1_024
-/** While an agent is being stopped. */
-const LOOK_EVERY_MS = 20
-const newsSchema: v.GenericSchema<unknown, KeeperNews> = v.variant('kind', [
+/** Check interval while waiting for an agent to stop. */
+const STOP_CHECK_INTERVAL_MS = 20
+const daemonEventSchema: v.GenericSchema<unknown, HostDaemonEvent> = v.variant('kind', [
   v.object({
     kind: v.literal('here'),
     bootId: text,
@@ -69,7 +76,7 @@ const newsSchema: v.GenericSchema<unknown, KeeperNews> = v.variant('kind', [
   v.object({ kind: v.literal('said'), name: text, pid: count, message: v.unknown() }),
   v.object({ kind: v.literal('ended'), ...ended }),
 ])
-const KEEPER_TOO_OLD: FromAgent = {
+const DAEMON_TOO_OLD: FromAgent = {
   kind: 'failed',
   code: 'bad-start',
   message: 'An older Quorate keeps the members on this host, and it knows no shards.',
@@ -86,27 +93,27 @@ const startedSchema = v.object({
 export class RemoteHost implements Host {
   readonly via = 'ssh'
   readonly keepsAgents = true
-  readonly route: KeeperRoute
+  readonly route: DaemonRoute
   private readonly options: RemoteHostOptions
   private readonly agents = new Map<string, RemoteAgent>()
-  /** Those that have ended, by name: another console may start them again. */
-  private readonly gone = new Map<string, RemoteAgent>()
-  private unread = 0
-  private shunnedUntilMs = 0
+  /** Exited agents by name. Another console may restart them. */
+  private readonly exitedAgents = new Map<string, RemoteAgent>()
+  private invalidEvents = 0
+  private quarantinedUntilMs = 0
   private bootId: string | null = null
-  /** The keeper checks a program each time it starts it. */
+  /** True if the daemon verifies a program on every start. */
   private checksPrograms = false
-  /** The process of each agent that runs there, as the keeper has told it. */
+  /** PID of each running agent, as reported by the daemon. */
   private running = new Map<string, number>()
-  /** Who had ended when the connection was made; null before that. */
-  private endedBefore: readonly EndedAgent[] | null = null
-  private client: ClientOf<KeeperContract> | null = null
-  /** How the last try to reach the host ended. */
-  private reached: Promise<Result<unknown>> = Promise.resolve(ok(null))
+  /** Agents that had already exited when the connection was established. Null until then. */
+  private exitedBeforeConnect: readonly EndedAgent[] | null = null
+  private client: ClientOf<HostDaemonContract> | null = null
+  /** Result of the last connection attempt. */
+  private lastConnectResult: Promise<Result<unknown>> = Promise.resolve(ok(null))
 
   constructor(options: RemoteHostOptions) {
     this.options = options
-    this.route = new KeeperRoute(options.name, options.findBreak ?? (() => Promise.resolve(null)))
+    this.route = new DaemonRoute(options.name, options.findBreak ?? (() => Promise.resolve(null)))
   }
 
   get name(): string {
@@ -130,9 +137,9 @@ export class RemoteHost implements Host {
       makeKey: (file, type) => this.call('folder.makeKey', { folder: name, file, type }, text),
       protect: (file) =>
         this.call('folder.protect', { folder: name, file }, v.picklist(['missing', 'private', 'open'])),
-      remove: async (kept = []) => {
+      remove: async (except = []) => {
         const stopped = await this.stopAgents(name)
-        return stopped.ok ? this.call('folder.remove', { folder: name, kept: [...kept] }, v.null()) : stopped
+        return stopped.ok ? this.call('folder.remove', { folder: name, kept: [...except] }, v.null()) : stopped
       },
     }
   }
@@ -145,23 +152,23 @@ export class RemoteHost implements Host {
     )
   }
 
-  /** A host that is out of reach holds up nobody. */
-  async claim(name: string, isHeld: boolean): Promise<boolean> {
-    const claimed = await this.call('folder.claim', { folder: name, isHeld }, v.boolean())
-    return !claimed.ok || claimed.value
+  /** An unreachable host counts as granting the lock, so it blocks no console. */
+  async setLock(name: string, isHeld: boolean): Promise<boolean> {
+    const locked = await this.call('folder.claim', { folder: name, isHeld }, v.boolean())
+    return !locked.ok || locked.value
   }
 
   freePort(taken: ReadonlySet<number>): Promise<Result<number, HostCode>> {
     return this.call('port.free', { address: this.address, taken: [...taken] }, v.pipe(count, v.maxValue(65_535)))
   }
 
-  async tryReach(address: string, port: number): Promise<Tried> {
-    const tried = await this.call(
+  async checkReachability(address: string, port: number): Promise<ReachabilityResult> {
+    const checked = await this.call(
       'port.try',
       { address, port },
       v.object({ why: v.nullable(text), tookMs: v.pipe(v.number(), v.minValue(0)) }),
     )
-    return tried.ok ? tried.value : { why: tried.error.message, tookMs: 0 }
+    return checked.ok ? checked.value : { why: checked.error.message, tookMs: 0 }
   }
 
   holdPort(port: number, isHeld: boolean): Promise<Result<null, HostCode>> {
@@ -174,66 +181,66 @@ export class RemoteHost implements Host {
   }
 
   async start(name: string): ReturnType<Host['start']> {
-    // An older keeper starts whatever it finds. The entrance checks the files with each new connection, so one is made
+    // An older daemon starts programs unverified. The bootstrap verifies the files on every new connection, so open one
     // for that.
     if (this.client?.state === 'connected' && !this.checksPrograms) {
-      const entered = await this.options.enter()
-      if (entered.ok) entered.value.close()
+      const connected = await this.options.connectDaemon()
+      if (connected.ok) connected.value.close()
       else
-        return entered.error.code === 'agent-changed'
-          ? fail('start-failed', entered.error.message, entered.error.hint)
-          : this.unreachable(entered.error)
+        return connected.error.code === 'agent-changed'
+          ? fail('start-failed', connected.error.message, connected.error.hint)
+          : this.unreachable(connected.error)
     }
-    return this.takeUp(name, false)
+    return this.startOrAdopt(name, false)
   }
 
   async find(name: string): ReturnType<Host['start']> {
-    const note = await readNote(this, name)
-    // A keeper of an earlier version would start what does not run.
-    if (this.endedBefore === null || this.running.has(name)) return this.takeUp(name, true)
-    return fail('start-failed', this.whyDown(name, note) ?? 'It was stopped.')
+    const startRecord = await readStartRecord(this, name)
+    // An older daemon would start an agent that is not running.
+    if (this.exitedBeforeConnect === null || this.running.has(name)) return this.startOrAdopt(name, true)
+    return fail('start-failed', this.whyDown(name, startRecord) ?? 'It was stopped.')
   }
 
-  /** Null if it was stopped on purpose. */
-  private whyDown(name: string, note: StartNote | null): string | null {
+  /** Returns why the agent is down, or null if it was stopped on request. */
+  private whyDown(name: string, startRecord: StartRecord | null): string | null {
     return (
-      restartSince(note, this, this.bootId) ??
-      endOf(
-        this.endedBefore?.find((each) => each.name === name),
+      rebootReason(startRecord, this, this.bootId) ??
+      exitReason(
+        this.exitedBeforeConnect?.find((each) => each.name === name),
         this,
       )
     )
   }
 
   async stopAgents(folder: string): Promise<Result<null, HostCode>> {
-    // The keeper tells who runs before it answers anything.
+    // The daemon reports its running agents before it responds to any request.
     const reached = await this.folders()
     if (!reached.ok) return reached
-    const left = () => [...this.running].flatMap(([name, pid]) => (isWithin(folder, name) ? [{ name, pid }] : []))
+    const remaining = () => [...this.running].flatMap(([name, pid]) => (isWithin(folder, name) ? [{ name, pid }] : []))
     for (const signal of ['SIGCONT', 'SIGKILL'] as const) {
-      for (const { name, pid } of left())
+      for (const { name, pid } of remaining())
         void Promise.all([
           this.call('agent.signal', { name, pid, signal }, v.null()),
-          this.tell(name, pid, { kind: 'stop' }),
+          this.send(name, pid, { kind: 'stop' }),
         ])
       for (
         const endMs = performance.now() + AGENT_LIMITS.stopTimeoutMs;
-        left().length > 0 && performance.now() < endMs;
+        remaining().length > 0 && performance.now() < endMs;
       )
-        await sleep(LOOK_EVERY_MS)
+        await sleep(STOP_CHECK_INTERVAL_MS)
     }
-    return left().length === 0
+    return remaining().length === 0
       ? ok(null)
       : this.unreachable({ code: 'unreachable', message: 'a process there did not end.' })
   }
 
-  private async takeUp(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
+  private async startOrAdopt(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
     const wanted = await this.options.program()
     const started = await this.call('agent.start', { name, program: wanted, onlyLooks }, startedSchema)
     if (!started.ok)
       return {
         ok: false,
-        error: { ...started.error, code: isOutOfReach(started.error.code) ? started.error.code : 'start-failed' },
+        error: { ...started.error, code: isHostAccessError(started.error.code) ? started.error.code : 'start-failed' },
       }
     const { pid, program = wanted, startedWith, ready, knowsShards = false } = started.value
     const before = parseToAgent(startedWith)
@@ -242,29 +249,29 @@ export class RemoteHost implements Host {
       isOutdated: program !== wanted,
       startedWith: typeof before !== 'string' && before.kind === 'start-node' ? before : null,
       ready: parseFromAgent(ready),
-      tell: (message) => {
+      send: (message) => {
         const isRefused = !knowsShards && message.kind === 'start-node' && message.shards !== undefined
-        if (isRefused) agent.heard(KEEPER_TOO_OLD)
-        return this.tell(name, pid, isRefused ? { kind: 'stop' } : message)
+        if (isRefused) agent.emitMessage(DAEMON_TOO_OLD)
+        return this.send(name, pid, isRefused ? { kind: 'stop' } : message)
       },
       signal: async (signal) => {
         const sent = await this.call('agent.signal', { name, pid, signal }, v.null())
-        return sent.ok || !isOutOfReach(sent.error.code)
+        return sent.ok || !isHostAccessError(sent.error.code)
           ? (sent as Awaited<ReturnType<Agent['signal']>>)
           : fail('wrong-state', sent.error.message, sent.error.hint)
       },
     })
     this.agents.set(name, agent)
-    this.gone.delete(name)
+    this.exitedAgents.delete(name)
     const build = await this.options.build?.()
     if (build === undefined) return ok(agent)
-    if (program !== wanted) agent.newerBuild = newerBuild(await readNote(this, name), program, build)
+    if (program !== wanted) agent.newerBuild = newerBuild(await readStartRecord(this, name), program, build)
     else if (startedWith === null && !onlyLooks)
-      agent.whyDown = this.whyDown(name, await replaceNote(this, name, { bootId: this.bootId, program, build }))
+      agent.whyDown = this.whyDown(name, await replaceStartRecord(this, name, { bootId: this.bootId, program, build }))
     return ok(agent)
   }
 
-  /** What the member `name` said after `fromMs`, as the keeper has kept it. */
+  /** Reads the observations of member `name` after `fromMs` from the daemon's backlog. */
   backlog(name: string, fromMs: number, nowMs: () => number): ReturnType<typeof readBacklog> {
     return readBacklog(
       async (afterMs) => {
@@ -280,135 +287,138 @@ export class RemoteHost implements Host {
     )
   }
 
-  async leave(): Promise<void> {
+  async uninstall(): Promise<void> {
     await this.call('keeper.leave', {}, v.boolean())
-    // Else it would be put there again.
+    // Reconnecting would install the daemon again.
     this.close()
   }
 
-  /** Connects now instead of after the present wait. */
+  /** Reconnects immediately, skipping the current backoff. */
   retry(): void {
     this.client?.retry()
   }
 
-  /** Its agents go on. */
+  /** Disconnects. The agents keep running. */
   close(): void {
     this.client?.close()
     this.client = null
   }
 
-  /** `observe` and `control` are answered by a reply; everything else is told, and nobody waits for it. */
-  private async tell(name: string, pid: number, message: ToAgent): Promise<void> {
-    const told = await this.call('agent.tell', { name, pid, message }, v.unknown())
-    const reply = told.ok && told.value !== null ? parseFromAgent(told.value) : null
-    if (reply !== null) this.agents.get(name)?.heard(reply)
-    else if (!told.ok && message.kind === 'control')
+  /** Sends a message to an agent. `observe` and `control` get a response; all others are fire-and-forget. */
+  private async send(name: string, pid: number, message: ToAgent): Promise<void> {
+    const result = await this.call('agent.tell', { name, pid, message }, v.unknown())
+    const reply = result.ok && result.value !== null ? parseFromAgent(result.value) : null
+    if (reply !== null) this.agents.get(name)?.emitMessage(reply)
+    else if (!result.ok && message.kind === 'control')
       this.agents
         .get(name)
-        ?.heard({ kind: 'control-outcome', id: message.id, outcome: { kind: 'unknown', why: 'timed-out' } })
+        ?.emitMessage({ kind: 'control-outcome', id: message.id, outcome: { kind: 'unknown', why: 'timed-out' } })
   }
 
-  private link(): ClientOf<KeeperContract> {
+  private ensureClient(): ClientOf<HostDaemonContract> {
     if (this.client !== null) return this.client
-    const client = createClient<KeeperContract>(() => {
-      const reached = this.options.enter()
-      this.reached = reached
+    const client = createClient<HostDaemonContract>(() => {
+      const reached = this.options.connectDaemon()
+      this.lastConnectResult = reached
       return reached
     })
     this.client = client
-    this.route.follow(client)
-    client.open('agents.watch', {}, (news) => this.receive(news))
+    this.route.attach(client)
+    client.open('agents.watch', {}, (event) => this.receive(event))
     return client
   }
 
-  /** Waits for a connection for as long as one try takes. What was sent is never sent again. */
-  private async call<Name extends CallName<KeeperContract>, Output>(
+  /** Calls the daemon, waiting for at most one connection attempt. A request is never resent. */
+  private async call<Name extends CallName<HostDaemonContract>, Output>(
     name: Name,
-    input: InputOf<KeeperContract[Name]>,
+    input: InputOf<HostDaemonContract[Name]>,
     schema: v.GenericSchema<unknown, Output>,
   ): Promise<Result<Output, HostCode>> {
-    if (performance.now() < this.shunnedUntilMs)
+    if (performance.now() < this.quarantinedUntilMs)
       return this.unreachable({ code: 'internal', message: 'its keeper says what cannot be read.' })
-    const client = this.link()
+    const client = this.ensureClient()
     if (client.state !== 'connected') {
-      const reached = await this.reached
+      const reached = await this.lastConnectResult
       if (!reached.ok) return this.unreachable(reached.error)
     }
-    const answer = await client.call(name, input)
-    if (!answer.ok)
-      return HOST_CODES.includes(answer.error.code)
-        ? { ok: false, error: answer.error as Failure<HostCode> }
-        : this.unreachable(answer.error)
-    const parsed = v.safeParse(schema, answer.value, { abortEarly: true })
+    const response = await client.call(name, input)
+    if (!response.ok)
+      return HOST_CODES.includes(response.error.code)
+        ? { ok: false, error: response.error as Failure<HostCode> }
+        : this.unreachable(response.error)
+    const parsed = v.safeParse(schema, response.value, { abortEarly: true })
     return parsed.success
       ? ok(parsed.output)
       : this.unreachable({ code: 'internal', message: 'its keeper answered something else than was asked.' })
   }
 
-  private unreachable({ code, message, hint }: Failure): Result<never, OutOfReach> {
+  private unreachable({ code, message, hint }: Failure): Result<never, HostAccessCode> {
     return fail(
-      isOutOfReach(code) ? code : 'unreachable',
+      isHostAccessError(code) ? code : 'unreachable',
       message.split(/[ :]/, 1)[0] === this.name ? message : `${this.name}: ${message}`,
       hint,
     )
   }
 
-  /** A keeper that goes on saying what cannot be read is not listened to for a while. */
-  private distrust(): void {
-    this.unread += 1
-    if (this.unread < UNREAD_MAX) return
-    this.unread = 0
-    this.shunnedUntilMs = performance.now() + SHUNNED_MS
+  /** Quarantines the daemon for a while if it keeps sending invalid events. */
+  private countInvalidEvent(): void {
+    this.invalidEvents += 1
+    if (this.invalidEvents < INVALID_EVENTS_MAX) return
+    this.invalidEvents = 0
+    this.quarantinedUntilMs = performance.now() + QUARANTINE_MS
     this.options.log.warn(
-      `The keeper on ${this.name} says what cannot be read. It is asked again in ${SHUNNED_MS / 1000} s.`,
+      `The keeper on ${this.name} says what cannot be read. It is asked again in ${QUARANTINE_MS / 1000} s.`,
     )
     this.close()
   }
 
   private receive(received: unknown): void {
-    const parsed = v.safeParse(newsSchema, received, { abortEarly: true })
-    if (!parsed.success) return this.distrust()
-    const news = parsed.output
-    if (news.kind === 'here') this.compare(news)
+    const parsed = v.safeParse(daemonEventSchema, received, { abortEarly: true })
+    if (!parsed.success) return this.countInvalidEvent()
+    const event = parsed.output
+    if (event.kind === 'here') this.reconcile(event)
     else {
-      if (news.kind === 'ended') this.running.delete(news.name)
-      else if (this.running.size < AGENTS_MAX) this.running.set(news.name, news.pid)
-      const agent = this.agents.get(news.name)
-      if (agent?.pid !== news.pid) return this.returned(news)
-      if (news.kind === 'ended') this.ended(news.name, agent, news)
+      if (event.kind === 'ended') this.running.delete(event.name)
+      else if (this.running.size < AGENTS_MAX) this.running.set(event.name, event.pid)
+      const agent = this.agents.get(event.name)
+      if (agent?.pid !== event.pid) return this.handleExternalRestart(event)
+      if (event.kind === 'ended') this.ended(event.name, agent, event)
       else {
-        const message = parseFromAgent(news.message)
-        if (message !== null) agent.heard(message)
+        const message = parseFromAgent(event.message)
+        if (message !== null) agent.emitMessage(message)
       }
     }
   }
 
-  /** Another console has restarted an agent. Only a ready agent is taken up: that console has configured it. */
-  private returned(news: Exclude<KeeperNews, { kind: 'here' }>): void {
-    if (news.kind !== 'said' || parseFromAgent(news.message)?.kind !== 'ready') return
-    this.gone.get(news.name)?.comeBack()
-    this.gone.delete(news.name)
+  /**
+   * Handles an agent restarted by another console. It is adopted only once it is ready, which means that console has
+   * configured it.
+   */
+  private handleExternalRestart(event: Exclude<HostDaemonEvent, { kind: 'here' }>): void {
+    if (event.kind !== 'said' || parseFromAgent(event.message)?.kind !== 'ready') return
+    this.exitedAgents.get(event.name)?.emitExternalRestart()
+    this.exitedAgents.delete(event.name)
   }
 
-  /** After a lost connection: who has ended meanwhile? */
-  private compare({ bootId, running, ended, checksPrograms }: Extract<KeeperNews, { kind: 'here' }>): void {
+  /** Finds the agents that exited while the connection was down. */
+  private reconcile({ bootId, running, ended, checksPrograms }: Extract<HostDaemonEvent, { kind: 'here' }>): void {
     const wasRestarted = this.bootId !== null && this.bootId !== bootId
     this.bootId = bootId
     this.checksPrograms = checksPrograms === true
     this.running = new Map(running.slice(0, AGENTS_MAX).map(({ name, pid }) => [name, pid]))
-    this.endedBefore = ended
+    this.exitedBeforeConnect = ended
     for (const [name, agent] of [...this.agents]) {
       if (running.some((each) => each.name === name && each.pid === agent.pid)) continue
-      const told = ended.find((each) => each.name === name && each.pid === agent.pid)
+      const result = ended.find((each) => each.name === name && each.pid === agent.pid)
       const why = wasRestarted ? `${this.name} was restarted.` : `All processes of Quorate on ${this.name} ended.`
-      this.ended(name, agent, told ?? { code: null, signal: null, why })
+      this.ended(name, agent, result ?? { code: null, signal: null, why })
     }
   }
 
   private ended(name: string, agent: RemoteAgent, { code, signal, why }: AgentExit & Partial<EndedAgent>): void {
     this.agents.delete(name)
-    this.gone.set(name, agent)
-    agent.end(why === undefined ? { code, signal } : { code, signal, why })
+    this.exitedAgents.set(name, agent)
+    agent.emitExit(why === undefined ? { code, signal } : { code, signal, why })
   }
 }
 
@@ -419,7 +429,7 @@ interface RemoteAgentOptions {
   readonly isOutdated: boolean
   readonly startedWith: NodeStart | null
   readonly ready: FromAgent | null
-  readonly tell: (message: ToAgent) => Promise<void>
+  readonly send: (message: ToAgent) => Promise<void>
   readonly signal: Agent['signal']
 }
 
@@ -430,43 +440,43 @@ class RemoteAgent implements Agent {
   readonly signal: (signal: AgentSignal) => ReturnType<Agent['signal']>
   newerBuild: string | null = null
   whyDown: string | null = null
-  private readonly tell: RemoteAgentOptions['tell']
-  /** What it said before anybody listened. */
-  private early: FromAgent[] | null
+  private readonly send: RemoteAgentOptions['send']
+  /** Messages received before the first listener was registered. */
+  private buffered: FromAgent[] | null
   private readonly listeners: ((message: FromAgent) => void)[] = []
   private readonly exitListeners: ((exit: AgentExit) => void)[] = []
   private exit: AgentExit | null = null
-  private returnListener: (() => void) | null = null
+  private restartListener: (() => void) | null = null
 
-  constructor({ pid, isOutdated, startedWith, ready, tell, signal }: RemoteAgentOptions) {
+  constructor({ pid, isOutdated, startedWith, ready, send, signal }: RemoteAgentOptions) {
     this.pid = pid
     this.isOutdated = isOutdated
     this.startedWith = startedWith
-    this.tell = tell
+    this.send = send
     this.signal = signal
-    this.early = ready === null ? [] : [ready]
+    this.buffered = ready === null ? [] : [ready]
   }
 
   post(message: ToAgent): void {
-    if (this.exit === null) void this.tell(message)
+    if (this.exit === null) void this.send(message)
   }
 
   onMessage(listener: (message: FromAgent) => void): void {
     this.listeners.push(listener)
-    // Once everybody has had the chance to listen.
+    // Deferred so that all listeners can register first.
     queueMicrotask(() => {
-      const early = this.early ?? []
-      this.early = null
-      for (const message of early) this.heard(message)
+      const early = this.buffered ?? []
+      this.buffered = null
+      for (const message of early) this.emitMessage(message)
     })
   }
 
-  onReturn(listener: () => void): void {
-    this.returnListener = listener
+  onExternalRestart(listener: () => void): void {
+    this.restartListener = listener
   }
 
-  comeBack(): void {
-    this.returnListener?.()
+  emitExternalRestart(): void {
+    this.restartListener?.()
   }
 
   onExit(listener: (exit: AgentExit) => void): void {
@@ -474,12 +484,12 @@ class RemoteAgent implements Agent {
     else listener(this.exit)
   }
 
-  heard(message: FromAgent): void {
-    if (this.early !== null) this.early.push(message)
+  emitMessage(message: FromAgent): void {
+    if (this.buffered !== null) this.buffered.push(message)
     else for (const listener of this.listeners) listener(message)
   }
 
-  end(exit: AgentExit): void {
+  emitExit(exit: AgentExit): void {
     if (this.exit !== null) return
     this.exit = exit
     for (const listener of this.exitListeners) listener(exit)

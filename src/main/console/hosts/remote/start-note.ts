@@ -1,31 +1,34 @@
 /**
- * What a console writes into a member's folder as it starts the member, for later consoles. Keepers of every version
- * can hold it, and it survives a reboot.
+ * The record that a console writes to a member's folder when starting it, for later consoles. It works with every
+ * daemon version and survives a reboot.
  */
 import * as v from 'valibot'
 import type { EndedAgent } from '../../../../contract/keeper'
 import type { Host } from '../host'
 
 const FILE = 'started.json'
-const noteSchema = v.object({
+const startRecordSchema = v.object({
   bootId: v.nullable(v.string()),
-  /** The version of the program, named by its content. */
+  /** Program version (a content hash). */
   program: v.string(),
-  /** As `Programs` has it. */
+  /** Same format as `Programs.build`. */
   build: v.pipe(v.string(), v.regex(/^[\w .,:+-]{1,100}$/)),
 })
-export type StartNote = v.InferOutput<typeof noteSchema>
+export type StartRecord = v.InferOutput<typeof startRecordSchema>
 
-/** Returns null if there is no note that can be read. */
-export async function readNote(host: Host, name: string): Promise<StartNote | null> {
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), noteSchema), await host.folder(name).readPrivate(FILE))
+/** Returns the record, or null if it is missing or invalid. */
+export async function readStartRecord(host: Host, name: string): Promise<StartRecord | null> {
+  const parsed = v.safeParse(
+    v.pipe(v.string(), v.parseJson(), startRecordSchema),
+    await host.folder(name).readPrivate(FILE),
+  )
   return parsed.success ? parsed.output : null
 }
 
-/** Returns the note before. Does not bring back the folder of a cluster that was removed. */
-export async function replaceNote(host: Host, name: string, note: StartNote): Promise<StartNote | null> {
-  const [before, clusters] = await Promise.all([readNote(host, name), host.folders()])
-  const text = JSON.stringify(note)
+/** Writes the record and returns the previous one. Does not recreate the folder of a removed cluster. */
+export async function replaceStartRecord(host: Host, name: string, record: StartRecord): Promise<StartRecord | null> {
+  const [before, clusters] = await Promise.all([readStartRecord(host, name), host.folders()])
+  const text = JSON.stringify(record)
   if (
     text !== JSON.stringify(before) &&
     clusters.ok &&
@@ -35,16 +38,16 @@ export async function replaceNote(host: Host, name: string, note: StartNote): Pr
   return before
 }
 
-/** Returns the build of the program that runs; null unless it is known to be newer than `own`. */
-export const newerBuild = (note: StartNote | null, running: string, own: string): string | null =>
-  note?.program === running && note.build.localeCompare(own, 'en', { numeric: true }) > 0 ? note.build : null
+/** Returns the build of the running program if it is known to be newer than `own`, otherwise null. */
+export const newerBuild = (record: StartRecord | null, running: string, own: string): string | null =>
+  record?.program === running && record.build.localeCompare(own, 'en', { numeric: true }) > 0 ? record.build : null
 
-/** Says that the host was restarted after the note was written; null if it was not. */
-export const restartSince = (note: StartNote | null, host: Host, bootId: string | null): string | null =>
-  bootId !== null && (note?.bootId ?? bootId) !== bootId ? `${host.name} was restarted.` : null
+/** Returns a message if the host rebooted after the record was written, otherwise null. */
+export const rebootReason = (record: StartRecord | null, host: Host, bootId: string | null): string | null =>
+  bootId !== null && (record?.bootId ?? bootId) !== bootId ? `${host.name} was restarted.` : null
 
-/** Says how a process ended, as far as its keeper remembers; null if it was told to. */
-export const endOf = (ended: EndedAgent | undefined, host: Host): string | null =>
+/** Describes how a process exited, as far as the daemon knows. Returns null if it was stopped on request. */
+export const exitReason = (ended: EndedAgent | undefined, host: Host): string | null =>
   ended?.code === 0
     ? null
     : `Its process on ${host.name} has ended${ended === undefined ? '' : ` (${ended.signal ?? `exit code ${ended.code}`})`}.`

@@ -5,10 +5,10 @@ import { ok } from '../../../../core/base'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
 import { changeTable, firstTable } from '../../../../core/shards'
 import { checkShards, type ShardChange } from '../../../../contract/shards'
-import { askedSandbox, FakeAgent, madeUpHome, startCluster, stateIn } from '../agents.fixture'
+import { polledManagedClusters, FakeAgent, fakeEnvironment, startCluster, stateIn } from '../agents.fixture'
 import { readClusterFiles } from '../cluster-file'
 import { changeShards, planShards } from './change'
-import { startShop } from './fleet.fixture'
+import { startShardedCluster } from './fleet.fixture'
 import { slotProgress } from './progress'
 
 it.each([
@@ -31,19 +31,19 @@ it('the members of each group and the voters of the configuration group stand in
   const {
     cluster: { file },
     fleet,
-  } = await startShop(onTestFinished, 4, 4, { zoneOf: (_clusterId, { nodeId }) => zoneOf(nodeId) })
+  } = await startShardedCluster(onTestFinished, 4, 4, { zoneOf: (_clusterId, { nodeId }) => zoneOf(nodeId) })
   expect(fleet.table.groups.map(({ wanted }) => new Set(wanted.map(zoneOf)).size)).toEqual([3, 3, 3, 3])
   expect(file.founders.map(({ member }) => member)).toEqual(['voter', 'learner', 'voter', 'voter'])
 })
 
 it('its file is of a kind that an older console does not know, so that console names it and leaves it alone', async () => {
-  const { directory, clusterId, cluster } = await startShop(onTestFinished, 3, 2)
+  const { directory, clusterId, cluster } = await startShardedCluster(onTestFinished, 3, 2)
   expect((await readClusterFiles(directory)).files).toMatchObject([{ protocol: 'raft', shards: cluster.file.shards }])
   const file = path.join(directory, clusterId, 'cluster.json')
   const stored = JSON.parse(readFileSync(file, 'utf8')) as { protocol: string }
   expect(PROTOCOL_NAMES).not.toContain(stored.protocol)
   // This console does with a later kind what an older one does with this kind.
-  const later = madeUpHome(onTestFinished, (pid, name) => new FakeAgent(pid, name))
+  const later = fakeEnvironment(onTestFinished, (pid, name) => new FakeAgent(pid, name))
   await later.host.folder(clusterId).write('cluster.json', '')
   writeFileSync(
     path.join(later.directory, clusterId, 'cluster.json'),
@@ -56,8 +56,8 @@ it('its file is of a kind that an older console does not know, so that console n
 })
 
 it('a cluster that was made without shards gets none, and is told what to do', async () => {
-  const { directory, host } = madeUpHome(onTestFinished, (pid, name) => new FakeAgent(pid, name))
-  const sandbox = askedSandbox(onTestFinished, directory, () => host)
+  const { directory, host } = fakeEnvironment(onTestFinished, (pid, name) => new FakeAgent(pid, name))
+  const sandbox = polledManagedClusters(onTestFinished, directory, () => host)
   const cluster = sandbox.cluster(await startCluster(sandbox))
   expect(cluster && (await changeShards(cluster, { kind: 'add' }))).toMatchObject({
     error: { code: 'not-sharded', hint: expect.stringContaining('--shards') as unknown },
@@ -65,7 +65,7 @@ it('a cluster that was made without shards gets none, and is told what to do', a
 })
 
 it('a dry run says what would move, and wrong input changes nothing', async () => {
-  const { cluster, fleet } = await startShop(onTestFinished, 3, 1)
+  const { cluster, fleet } = await startShardedCluster(onTestFinished, 3, 1)
   expect(await planShards(cluster, { kind: 'add' })).toMatchObject(
     ok({ added: [{ group: 2 }], moves: [{ from: 1, to: 2, bytes: 512_000 }], slots: 512, refused: null }),
   )
@@ -82,7 +82,7 @@ it('a dry run says what would move, and wrong input changes nothing', async () =
 })
 
 it('a group is added: the move waits and says why, is cancelled, goes on, is taken back with its reason, and ends at last', async () => {
-  const { cluster, fleet, sandbox, clusterId } = await startShop(onTestFinished, 3, 1)
+  const { cluster, fleet, sandbox, clusterId } = await startShardedCluster(onTestFinished, 3, 1)
   const operation = () => cluster.operations.operation
   await changeShards(cluster, { kind: 'add' })
   fleet.advance(['moving'])
@@ -115,7 +115,7 @@ it('a group is added: the move waits and says why, is cancelled, goes on, is tak
 })
 
 it('a removal whose group does not end can be cancelled', async () => {
-  const { cluster, fleet, sandbox, clusterId } = await startShop(onTestFinished, 3, 2)
+  const { cluster, fleet, sandbox, clusterId } = await startShardedCluster(onTestFinished, 3, 2)
   await changeShards(cluster, { kind: 'remove', group: 2 })
   fleet.advance(['moving', 'ending', 'done'])
   await sandbox.cancel(clusterId, 'shards')
@@ -124,7 +124,7 @@ it('a removal whose group does not end can be cancelled', async () => {
 })
 
 it('the next console goes on watching, and a plan that no journal names is shown from the table', async () => {
-  const { cluster, fleet, sandbox, clusterId, open } = await startShop(onTestFinished, 3, 1)
+  const { cluster, fleet, sandbox, clusterId, open } = await startShardedCluster(onTestFinished, 3, 1)
   await changeShards(cluster, { kind: 'add' })
   const { startedAtMs } = cluster.operations.operation ?? {}
   await sandbox.close()

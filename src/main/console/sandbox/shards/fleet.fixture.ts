@@ -1,5 +1,6 @@
 /**
- * The members of a sharded cluster, made up: they share one table, elect at once, and move slots when a test says so.
+ * Fake members of a sharded cluster. They share one table, elect leaders immediately, and move slots when the test
+ * requests it.
  */
 import type { GroupControl, ToAgent } from '../../../../contract/agent'
 import { present } from '../../../../core/base'
@@ -9,25 +10,25 @@ import type {
   Move,
   MoveProgress,
   NodeObservation,
-  PreparedBrief,
+  PreparedTransactionSummary,
   ShardTable,
 } from '../../../../core/observation'
 import { changeTable, decodeTableChange, isUnfinished, slotsIn, type TableChange } from '../../../../core/shards'
-import { askedSandbox, FakeAgent, madeUpHome, said, wordOf } from '../agents.fixture'
-import type { SandboxOptions } from '../owner'
-import type { Sandbox } from '../sandbox'
+import { polledManagedClusters, FakeAgent, fakeEnvironment, baseObservation, raftObservation } from '../agents.fixture'
+import type { ManagedClustersOptions } from '../owner'
+import type { ManagedClusters } from '../sandbox'
 
-export class Fleet {
+export class FakeShardedCluster {
   table!: ShardTable
   progress: readonly MoveProgress[] = []
-  /** By group. */
-  readonly prepared = new Map<number, readonly PreparedBrief[]>()
-  /** `n2/1`: n2 has not applied the end of the log of group 1. */
+  /** Prepared transactions, by group. */
+  readonly prepared = new Map<number, readonly PreparedTransactionSummary[]>()
+  /** Lagging replicas. `n2/1` means that n2 has not applied the end of group 1's log. */
   readonly behind = new Set<string>()
-  /** The starts and the transfers of leadership. */
-  readonly story: string[] = []
+  /** Log of starts and leadership transfers. */
+  readonly events: string[] = []
   readonly up = new Set<string>()
-  /** By group: its members, and whether they vote. */
+  /** Members of each group, and whether they vote. */
   readonly members = new Map<number, Map<string, boolean>>()
   private readonly leaders = new Map<number, string>()
 
@@ -38,7 +39,7 @@ export class Fleet {
     return { kind: 'done' }
   }
 
-  /** Takes every move that is not over through these states. */
+  /** Advances every unfinished move through these states. */
   advance(states: readonly Move['state'][], failure: Move['failure'] = null): void {
     for (const { id } of this.table.moves.filter(isUnfinished))
       for (const state of states) this.change({ kind: 'move-state', id, state, failure })
@@ -58,7 +59,7 @@ export class Fleet {
     const groups = [...(forced ? [{ group: 0, ...forced }] : []), ...(shards?.forced ?? [])]
     for (const { group, members: left } of groups)
       this.members.set(group, new Map(left.map((each) => [each.nodeId, each.nodeId === nodeId])))
-    this.story.push(`${nodeId} starts${groups.map(({ group }) => `, forced in ${group}`).join('')}`)
+    this.events.push(`${nodeId} starts${groups.map(({ group }) => `, forced in ${group}`).join('')}`)
     this.up.add(nodeId)
   }
 
@@ -74,34 +75,34 @@ export class Fleet {
         group,
         control.to ?? [...members].find(([id, votes]) => votes && id !== nodeId && this.up.has(id))?.[0] ?? nodeId,
       )
-      this.story.push(`${nodeId} hands on ${group}`)
+      this.events.push(`${nodeId} hands on ${group}`)
     } else
       for (const each of control.changes)
         void (each.kind === 'remove' ? members.delete(each.id) : members.set(each.id, each.member === 'voter'))
     return { kind: 'done' }
   }
 
-  word(nodeId: string): NodeObservation {
+  observationOf(nodeId: string): NodeObservation {
     for (const { id, wanted } of this.table.groups) {
       if (!this.members.has(id) || (this.leaderOf(id) !== null && wanted.every((each) => this.up.has(each))))
         this.members.set(id, new Map(wanted.map((each) => [each, true])))
     }
     const groups = [0, ...this.table.groups.map(({ id }) => id)].filter((id) => this.members.get(id)?.has(nodeId))
-    return { ...said, nodeId, groups: groups.map((id) => this.wordIn(nodeId, id)) }
+    return { ...baseObservation, nodeId, groups: groups.map((id) => this.groupObservationOf(nodeId, id)) }
   }
 
-  private wordIn(nodeId: string, id: number): GroupObservation {
+  private groupObservationOf(nodeId: string, id: number): GroupObservation {
     const members = [...(this.members.get(id) ?? [])].map(
       ([each, votes]) => [each, votes ? 'voter' : 'learner'] as const,
     )
     const plain = present(
-      wordOf(nodeId, this.leaderOf(id), members, this.behind.has(`${nodeId}/${id}`) ? 90n : 100n).groups[0],
+      raftObservation(nodeId, this.leaderOf(id), members, this.behind.has(`${nodeId}/${id}`) ? 90n : 100n).groups[0],
       'a group',
     )
-    const word = { ...plain, log: { ...plain.log, last: plain.log.applied } }
+    const observation = { ...plain, log: { ...plain.log, last: plain.log.applied } }
     if (id === 0)
       return {
-        ...word,
+        ...observation,
         groupId: 'configuration',
         kind: 'meta',
         placement: { table: this.table, progress: this.progress },
@@ -112,7 +113,7 @@ export class Fleet {
     ]
     const { length: keys } = slotsIn(slots)
     return {
-      ...word,
+      ...observation,
       groupId: String(id),
       kind: 'shard',
       shard: {
@@ -128,31 +129,31 @@ export class Fleet {
   }
 }
 
-/** A running cluster. `open` makes another console on its folder. */
-export async function startShop(
-  atEnd: Parameters<typeof madeUpHome>[0],
+/** Starts a sharded cluster. `open` creates another console on the same folder. */
+export async function startShardedCluster(
+  atEnd: Parameters<typeof fakeEnvironment>[0],
   nodes: number,
   shards: number,
-  heard: Partial<SandboxOptions> = {},
+  overrides: Partial<ManagedClustersOptions> = {},
 ) {
-  const fleet = new Fleet()
+  const fleet = new FakeShardedCluster()
   class Member extends FakeAgent {
     override post(message: ToAgent): void {
       const nodeId = this.name.split('/')[1] ?? ''
       if (message.kind === 'start-node') {
         fleet.start(message)
         this.onExit(() => fleet.up.delete(nodeId))
-      } else if (message.kind === 'observe') this.word = fleet.word(nodeId)
+      } else if (message.kind === 'observe') this.observation = fleet.observationOf(nodeId)
       else if (message.kind === 'control') this.outcome = fleet.control(nodeId, message)
       super.post(message)
     }
   }
-  const { directory, host } = madeUpHome(atEnd, (pid, name) => new Member(pid, name))
-  const open = (): Sandbox => askedSandbox(atEnd, directory, () => host, heard)
+  const { directory, host } = fakeEnvironment(atEnd, (pid, name) => new Member(pid, name))
+  const open = (): ManagedClusters => polledManagedClusters(atEnd, directory, () => host, overrides)
   const sandbox = open()
   const created = await sandbox.create('shop', nodes, 'raft', undefined, { shards })
   const { clusterId } = present(created.ok ? created.value : null, 'the cluster')
   await sandbox.start(clusterId)
-  fleet.story.length = 0
+  fleet.events.length = 0
   return { fleet, sandbox, clusterId, directory, open, cluster: present(sandbox.cluster(clusterId), 'the cluster') }
 }

@@ -1,4 +1,4 @@
-/** The groups of a sharded cluster, by the word of the members that answer. Pure. */
+/** The groups of a sharded cluster, as reported by the responding members. Pure. */
 import {
   isUnknown,
   type NodeObservation,
@@ -11,11 +11,11 @@ import { CONFIGURATION_GROUP } from '../../../../core/shards'
 import type { ShardsState } from '../../../../contract/shards'
 import { leadersFirst } from '../leadership'
 
-export interface Group {
+export interface ShardGroupState {
   readonly id: number
-  /** What each member says, as if it ran this group alone. The leader comes first. */
+  /** Each member's observation, reduced to this group. The leader comes first. */
   readonly words: readonly NodeObservation[]
-  /** Null unless a majority of the voters follows it. */
+  /** Null unless a majority of the voters follows the leader. */
   readonly leaderId: string | null
   readonly members: readonly string[]
   readonly voters: readonly string[]
@@ -23,14 +23,18 @@ export interface Group {
   readonly agreeing: readonly string[]
 }
 
-export const groupInWords = (id: number): string =>
+export const groupLabel = (id: number): string =>
   id === CONFIGURATION_GROUP ? 'The configuration group' : `Group ${id}`
 
-export const answeringIn = (observations: readonly NodeObservation[]): readonly string[] =>
+export const respondingNodes = (observations: readonly NodeObservation[]): readonly string[] =>
   observations.flatMap(({ nodeId, reachability }) => (reachability === 'ok' ? [nodeId] : []))
 
-/** `known` are its voters if no member answers. */
-export function groupIn(observations: readonly NodeObservation[], id: number, known: readonly string[] = []): Group {
+/** Returns one group's state. `known` supplies its voters if no member responds. */
+export function groupIn(
+  observations: readonly NodeObservation[],
+  id: number,
+  known: readonly string[] = [],
+): ShardGroupState {
   const [groupId, termName] =
     id === CONFIGURATION_GROUP ? ['configuration', 'lastTerm'] : [String(id), `lastTerm.${id}`]
   const words = leadersFirst(
@@ -43,8 +47,9 @@ export function groupIn(observations: readonly NodeObservation[], id: number, kn
     }),
   )
   const [first] = words
-  const said = first?.groups[0]?.members
-  const members = said === undefined || isUnknown(said) ? known.map((each) => ({ id: each, voter: true })) : said
+  const reported = first?.groups[0]?.members
+  const members =
+    reported === undefined || isUnknown(reported) ? known.map((each) => ({ id: each, voter: true })) : reported
   const voters = members.flatMap((each) => (each.voter ? [each.id] : []))
   const claimant = first?.groups[0]?.role === 'leader' ? first.nodeId : undefined
   const agreeing = words.flatMap(({ nodeId, groups }) =>
@@ -60,24 +65,24 @@ export function groupIn(observations: readonly NodeObservation[], id: number, kn
   }
 }
 
-export const groupOfEntry = (observations: readonly NodeObservation[], { id, members }: ShardEntry): Group =>
+export const groupOfEntry = (observations: readonly NodeObservation[], { id, members }: ShardEntry): ShardGroupState =>
   groupIn(observations, id, members)
 
-/** The configuration group comes first. */
-export const groupsIn = (observations: readonly NodeObservation[]): readonly Group[] => [
+/** Returns all groups, the configuration group first. */
+export const groupsIn = (observations: readonly NodeObservation[]): readonly ShardGroupState[] => [
   groupIn(observations, CONFIGURATION_GROUP),
   ...(placementIn(observations)?.table.groups ?? []).map((entry) => groupOfEntry(observations, entry)),
 ]
 
-/** True if the group keeps its quorum without this node. What is not known is no. */
-export const spares = ({ voters, agreeing }: Group, nodeId: string): boolean =>
+/** Returns true if the group retains its quorum without this node. Unknown counts as false. */
+export const groupKeepsQuorumWithout = ({ voters, agreeing }: ShardGroupState, nodeId: string): boolean =>
   voters.length > 0 &&
   (!voters.includes(nodeId) || 2 * agreeing.filter((each) => each !== nodeId).length > voters.length)
 
-export const hasMembers = ({ members, voters }: Group, wanted: readonly string[]): boolean =>
+export const hasMembers = ({ members, voters }: ShardGroupState, wanted: readonly string[]): boolean =>
   members.length === wanted.length && wanted.every((each) => voters.includes(each))
 
-export const sizeOf = ({ words }: Group): { readonly keys: number; readonly bytes: number } | undefined =>
+export const sizeOf = ({ words }: ShardGroupState): { readonly keys: number; readonly bytes: number } | undefined =>
   words[0]?.groups[0]?.shard
 
 export function stateOf(
@@ -102,12 +107,12 @@ export function stateOf(
 }
 
 /**
- * Returns the table if the leader has applied its whole log. A member that was just started reports old tables while it
- * reads its log.
+ * Returns the table if the leader has applied its whole log. A just-started member reports old tables while replaying
+ * its log.
  */
 export function currentTable(observations: readonly NodeObservation[]): ShardTable | null {
   const { leaderId, words } = groupIn(observations, CONFIGURATION_GROUP)
-  const word = leaderId === null ? undefined : words[0]?.groups[0]
-  if (word === undefined || isUnknown(word.log.applied) || isUnknown(word.log.last)) return null
-  return word.log.applied.value === word.log.last.value ? (word.placement?.table ?? null) : null
+  const leaderGroup = leaderId === null ? undefined : words[0]?.groups[0]
+  if (leaderGroup === undefined || isUnknown(leaderGroup.log.applied) || isUnknown(leaderGroup.log.last)) return null
+  return leaderGroup.log.applied.value === leaderGroup.log.last.value ? (leaderGroup.placement?.table ?? null) : null
 }

@@ -1,35 +1,36 @@
-/**
- * Leadership in the groups of a sharded cluster is handed on: because an operator asks, or before a node is restarted.
- */
+/** Leadership transfer in the groups of a sharded cluster, on operator request or before a node restart. */
 import { fail, ok, type Result } from '../../../../core/base'
 import type { NodeObservation } from '../../../../core/observation'
 import { placementIn } from '../../../../core/observe'
 import { CONFIGURATION_GROUP, groupOf, rangesOf } from '../../../../core/shards'
 import type { Cluster } from '../cluster'
 import type { ControlCode } from '../controls'
-import { committedAmong, hasCaughtUp, type Restart } from '../rollout-rules'
-import { groupIn, groupsIn, spares } from './groups'
-import { sendChange, steadyWords } from './table'
+import { highestCommitted, hasCaughtUp, type RestartStatus } from '../rollout-rules'
+import { groupIn, groupsIn, groupKeepsQuorumWithout } from './groups'
+import { sendChange, stableObservations } from './table'
 
 const transfer = (cluster: Cluster, group: number, to: string | null): Promise<Result<null, ControlCode>> =>
-  cluster.askLeader({ group, control: { kind: 'transfer-leadership', to } })
+  cluster.sendToLeader({ group, control: { kind: 'transfer-leadership', to } })
 
-/** The table then prefers the new leader. Else the group would soon go back to the old one. */
+/**
+ * Transfers leadership and records the new leader as preferred in the table. Otherwise the group would soon switch
+ * back.
+ */
 export async function transferInGroup(
   cluster: Cluster,
   id: number,
   to: string | null,
 ): Promise<Result<null, ControlCode | 'not-found'>> {
-  const ids = groupsIn((await cluster.observeAnew()).observations).map((group) => group.id)
+  const ids = groupsIn((await cluster.refresh()).observations).map((group) => group.id)
   if (!ids.includes(id))
     return fail(
       'not-found',
       `There is no group ${id}.`,
       `Choose one of the groups ${rangesOf(ids)}. Group 0 is the configuration group.`,
     )
-  const handed = await transfer(cluster, id, to)
-  if (!handed.ok || id === CONFIGURATION_GROUP) return handed
-  const observations = await steadyWords(cluster)
+  const transferred = await transfer(cluster, id, to)
+  if (!transferred.ok || id === CONFIGURATION_GROUP) return transferred
+  const observations = await stableObservations(cluster)
   const [table, preferredLeader] = [placementIn(observations)?.table, to ?? groupIn(observations, id).leaderId]
   const wanted = (table && groupOf(table, id)?.wanted) ?? []
   if (
@@ -43,12 +44,12 @@ export async function transferInGroup(
   return ok(null)
 }
 
-/** Returns a function that says what all groups of a node make of its restart. */
+/** Returns a function that evaluates a node's restart across all its groups. */
 export function restartInGroups(
   cluster: Cluster,
   nodeId: string,
-): (observations: readonly NodeObservation[]) => Restart {
-  /** By group: what was committed when the node was back. */
+): (observations: readonly NodeObservation[]) => RestartStatus {
+  /** Each group's commit index at the time the node came back. */
   const targets = new Map<number, bigint | null>()
   return (observations) => {
     const groups = groupsIn(observations)
@@ -56,13 +57,13 @@ export function restartInGroups(
     return {
       comesLast: led[0]?.id === CONFIGURATION_GROUP,
       leads: led.length > 0,
-      isSpared: groups.every((group) => spares(group, nodeId)),
-      handOn: async () => void (await Promise.all(led.map(({ id }) => transfer(cluster, id, null)))),
-      isBack: () =>
+      isSpared: groups.every((group) => groupKeepsQuorumWithout(group, nodeId)),
+      transferLeadership: async () => void (await Promise.all(led.map(({ id }) => transfer(cluster, id, null)))),
+      isCaughtUp: () =>
         groups
           .filter(({ id, members }) => id === CONFIGURATION_GROUP || members.includes(nodeId))
           .map(({ id, words, leaderId }) => {
-            targets.set(id, targets.get(id) ?? committedAmong(words))
+            targets.set(id, targets.get(id) ?? highestCommitted(words))
             return hasCaughtUp(
               words.find((each) => each.nodeId === nodeId),
               leaderId,

@@ -1,17 +1,17 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { ok } from '../../../../core/base'
-import type { SandboxMemberChange } from '../../../../contract/sandbox'
+import type { ManagedMemberChange } from '../../../../contract/sandbox'
 import { changeShards } from './change'
-import { startShop, type Fleet } from './fleet.fixture'
+import { startShardedCluster, type FakeShardedCluster } from './fleet.fixture'
 
-const votersOf = (fleet: Fleet): readonly string[] =>
+const votersOf = (fleet: FakeShardedCluster): readonly string[] =>
   [...(fleet.members.get(0) ?? [])].flatMap(([id, votes]) => (votes ? [id] : [])).sort()
-const holdersIn = (fleet: Fleet): readonly string[] =>
+const holdersIn = (fleet: FakeShardedCluster): readonly string[] =>
   [...new Set(fleet.table.groups.flatMap(({ wanted }) => wanted))].sort()
 
 it('nodes come and go: their replicas move, and the configuration group keeps three or five voters', async () => {
-  const { fleet, sandbox, clusterId, cluster } = await startShop(onTestFinished, 4, 4)
-  const change = async (wanted: SandboxMemberChange): Promise<void> => {
+  const { fleet, sandbox, clusterId, cluster } = await startShardedCluster(onTestFinished, 4, 4)
+  const change = async (wanted: ManagedMemberChange): Promise<void> => {
     expect(await sandbox.changeMembers(clusterId, wanted)).toMatchObject({ ok: true })
     await expect.poll(() => cluster.operations.operation).toMatchObject({ kind: wanted.kind, phase: 'done' })
   }
@@ -43,38 +43,38 @@ it('nodes come and go: their replicas move, and the configuration group keeps th
 })
 
 it('a node is restarted after it has handed on all that it leads, and the next one once it has caught up in every group', async () => {
-  const { fleet, sandbox, clusterId, cluster } = await startShop(onTestFinished, 3, 3)
+  const { fleet, sandbox, clusterId, cluster } = await startShardedCluster(onTestFinished, 3, 3)
   const led = fleet.table.groups.find(({ preferredLeader }) => preferredLeader === 'n2')?.id
   fleet.behind.add('n2/3')
   await sandbox.setOptions(clusterId, { forwarding: true })
   await expect.poll(() => cluster.operations.operation?.steps).toContainEqual({ nodeId: 'n2', step: 'catching-up' })
-  for (let look = 0; look < 4; look++) await cluster.observeAnew()
-  expect(fleet.story).toEqual([`n2 hands on ${led}`, 'n2 starts'])
+  for (let look = 0; look < 4; look++) await cluster.refresh()
+  expect(fleet.events).toEqual([`n2 hands on ${led}`, 'n2 starts'])
   fleet.behind.clear()
   await expect.poll(() => cluster.operations.operation?.phase).toBe('done')
-  expect(fleet.story.filter((line) => line.endsWith('starts'))).toEqual(['n2 starts', 'n3 starts', 'n1 starts'])
+  expect(fleet.events.filter((line) => line.endsWith('starts'))).toEqual(['n2 starts', 'n3 starts', 'n1 starts'])
 })
 
 it('no node is restarted that one of its groups cannot spare, though the configuration group can', async () => {
-  const { fleet, sandbox, clusterId, cluster } = await startShop(onTestFinished, 5, 1)
+  const { fleet, sandbox, clusterId, cluster } = await startShardedCluster(onTestFinished, 5, 1)
   const [, needed = '', killed = ''] = fleet.table.groups[0]?.wanted ?? []
   await sandbox.setOptions(clusterId, { forwarding: true })
   await cluster.act(killed, 'kill')
   await expect
     .poll(() => cluster.operations.operation?.steps)
     .toContainEqual({ nodeId: needed, step: 'awaiting-quorum' })
-  expect(fleet.story).not.toContain(`${needed} starts`)
+  expect(fleet.events).not.toContain(`${needed} starts`)
 })
 
 it('the table prefers the member to which leadership was handed', async () => {
-  const { fleet, sandbox, clusterId } = await startShop(onTestFinished, 3, 1)
+  const { fleet, sandbox, clusterId } = await startShardedCluster(onTestFinished, 3, 1)
   expect(await sandbox.transferLeadership(clusterId, 'n3', 1)).toEqual(ok(null))
   expect([fleet.leaderOf(0), fleet.leaderOf(1), fleet.table.groups[0]?.preferredLeader]).toEqual(['n1', 'n3', 'n3'])
   expect(await sandbox.transferLeadership(clusterId, 'n3', 2)).toMatchObject({ error: { code: 'not-found' } })
 })
 
 it('a recovery forces the groups without a majority, gives up one without members, and lists what may be half done, though a move waits', async () => {
-  const { fleet, sandbox, clusterId, cluster } = await startShop(onTestFinished, 5, 3)
+  const { fleet, sandbox, clusterId, cluster } = await startShardedCluster(onTestFinished, 5, 3)
   expect(await sandbox.recover(clusterId)).toMatchObject({ error: { code: 'still-quorate' } })
   const seats = [
     ['n1', 'n2', 'n3'],
@@ -104,7 +104,7 @@ it('a recovery forces the groups without a majority, gives up one without member
       },
     }),
   )
-  expect(fleet.story).toEqual(['n5 starts, forced in 0, forced in 3'])
+  expect(fleet.events).toEqual(['n5 starts, forced in 0, forced in 3'])
   // The entries that were lost may have given the id 4 away.
   expect([fleet.table.groups.map(({ id }) => id), holdersIn(fleet), votersOf(fleet)]).toEqual([
     [2, 3, 104],

@@ -1,38 +1,38 @@
 /**
- * Nodes join and leave a sharded cluster. A new node is a learner of the configuration group first, which tells it the
- * table.
+ * Adds and removes nodes of a sharded cluster. A new node first joins the configuration group as a learner, from which
+ * it gets the table.
  */
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../core/base'
 import { CONFIGURATION_GROUP, REPLICAS } from '../../../../core/shards'
-import { sandboxNodeId } from '../../../../contract/fields'
+import { managedNodeId } from '../../../../contract/fields'
 import type { MemberStep } from '../../../../contract/operations'
-import type { SandboxMemberChange } from '../../../../contract/sandbox'
-import type { Place } from '../../hosts'
-import type { Step, Work } from '../../operations'
+import type { ManagedMemberChange } from '../../../../contract/sandbox'
+import type { HostSpec } from '../../hosts'
+import type { OperationStep, OperationSpec } from '../../operations'
 import type { Cluster } from '../cluster'
-import { placeSchema } from '../cluster-file'
-import { addMember, nextNode, removeMember, type Changed, type MemberCode } from '../joining'
-import { SANDBOX_LIMITS } from '../limits'
-import { committedAmong, hasCaughtUp } from '../rollout-rules'
-import { answeringIn, groupIn, groupInWords, groupsIn } from './groups'
-import { regrouping } from './regroup'
-import { steadyWords } from './table'
+import { hostSpecSchema } from '../cluster-file'
+import { addMember, nextNodeId, removeMember, type MemberChangeResult, type MemberCode } from '../joining'
+import { MANAGED_LIMITS } from '../limits'
+import { highestCommitted, hasCaughtUp } from '../rollout-rules'
+import { respondingNodes, groupIn, groupLabel, groupsIn } from './groups'
+import { groupReconciler } from './regroup'
+import { stableObservations } from './table'
 
-/** `old` leaves, `by` joins, or `by` takes the place of `old`. */
+/** `old` is removed, `by` is added, or `by` replaces `old`. */
 export const nodeChangeSchema = v.object({
-  old: v.exactOptional(sandboxNodeId),
-  by: v.exactOptional(sandboxNodeId),
-  host: v.exactOptional(placeSchema),
+  old: v.exactOptional(managedNodeId),
+  by: v.exactOptional(managedNodeId),
+  host: v.exactOptional(hostSpecSchema),
 })
 type NodeChange = v.InferOutput<typeof nodeChangeSchema>
 
-/** Answers once the change has begun. */
+/** Starts a membership change. Resolves once it has begun. */
 export async function changeShardMembers(
   cluster: Cluster,
-  change: SandboxMemberChange,
-  host?: Place,
-): Promise<Changed> {
+  change: ManagedMemberChange,
+  host?: HostSpec,
+): Promise<MemberChangeResult> {
   if (change.kind === 'promote' || (change.kind === 'add' && (change.member ?? 'voter') !== 'voter')) {
     return fail(
       'protocol-unsupported',
@@ -48,7 +48,7 @@ export async function changeShardMembers(
       `Add a member first, or replace ${change.nodeId}.`,
     )
   }
-  const observations = await steadyWords(cluster)
+  const observations = await stableObservations(cluster)
   const leaderless = groupsIn(observations).find(
     ({ id, leaderId, members }) =>
       leaderId === null && (id === CONFIGURATION_GROUP || members.some((each) => each === old)),
@@ -56,11 +56,11 @@ export async function changeShardMembers(
   if (leaderless !== undefined) {
     return fail(
       'no-leader',
-      `${groupInWords(leaderless.id)} has no quorum, so it cannot change its members.`,
+      `${groupLabel(leaderless.id)} has no quorum, so it cannot change its members.`,
       'Bring its members back. If they are lost for good, use `quorate cluster recover NAME`.',
     )
   }
-  if (change.kind === 'remove' && answeringIn(observations).filter((each) => each !== old).length < REPLICAS) {
+  if (change.kind === 'remove' && respondingNodes(observations).filter((each) => each !== old).length < REPLICAS) {
     return fail(
       'group-refused',
       `Fewer than ${REPLICAS} other nodes answer, and every group needs ${REPLICAS}.`,
@@ -68,28 +68,31 @@ export async function changeShardMembers(
     )
   }
   return cluster.operations.start(
-    nodeChange(cluster, {
+    nodeChangeOperation(cluster, {
       ...(old !== undefined && { old }),
-      ...(change.kind !== 'remove' && { by: nextNode(cluster) }),
+      ...(change.kind !== 'remove' && { by: nextNodeId(cluster) }),
       ...(host && { host }),
     }),
   )
 }
 
-export function nodeChange(
+export function nodeChangeOperation(
   cluster: Cluster,
   data: NodeChange,
   isResumed = false,
-): Work<{ readonly nodeId: string }, MemberCode> {
+): OperationSpec<{ readonly nodeId: string }, MemberCode> {
   const { old, by, host } = data
-  const regroup = regrouping(cluster, { leaving: old === undefined ? [] : [old], by })
-  const whenRegrouped = async (meanwhile: MemberStep, then: () => ReturnType<Step['run']>): ReturnType<Step['run']> => {
+  const regroup = groupReconciler(cluster, { leaving: old === undefined ? [] : [old], by })
+  const whenRegrouped = async (
+    meanwhile: MemberStep,
+    then: () => ReturnType<OperationStep['run']>,
+  ): ReturnType<OperationStep['run']> => {
     const done = await regroup()
     return !done.ok ? done : done.value ? then() : ok(meanwhile)
   }
   const remove = async (nodeId: string): Promise<Result<MemberStep>> => {
-    const gone = await cluster.removeNode(nodeId)
-    return gone.ok ? ok('done') : gone
+    const removed = await cluster.removeNode(nodeId)
+    return removed.ok ? ok('done') : removed
   }
   if (by === undefined) {
     const nodeId = old ?? ''
@@ -101,7 +104,7 @@ export function nodeChange(
     }
   }
   const [catchUp, place] = [
-    catchingUp(cluster, by),
+    catchUpStep(cluster, by),
     host ? { host } : cluster.file.nodes.find(({ nodeId }) => nodeId === old),
   ]
   return {
@@ -121,11 +124,11 @@ export function nodeChange(
   }
 }
 
-/** The node has applied what the configuration group had committed one look before. */
-function catchingUp(cluster: Cluster, nodeId: string): Step['run'] {
+/** Waits until the node has applied what the configuration group had committed at the previous poll. */
+function catchUpStep(cluster: Cluster, nodeId: string): OperationStep['run'] {
   let target: bigint | null = null
   return async (_at, forMs) => {
-    const { words, leaderId } = groupIn((await cluster.observeAnew()).observations, CONFIGURATION_GROUP)
+    const { words, leaderId } = groupIn((await cluster.refresh()).observations, CONFIGURATION_GROUP)
     if (
       hasCaughtUp(
         words.find((each) => each.nodeId === nodeId),
@@ -134,8 +137,8 @@ function catchingUp(cluster: Cluster, nodeId: string): Step['run'] {
       )
     )
       return ok('changing')
-    target = committedAmong(words)
-    if (cluster.phase === 'running' && forMs < SANDBOX_LIMITS.replaceCatchUpTimeoutMs) return ok('catching-up')
+    target = highestCommitted(words)
+    if (cluster.phase === 'running' && forMs < MANAGED_LIMITS.replaceCatchUpTimeoutMs) return ok('catching-up')
     return fail(
       'not-caught-up',
       `${nodeId} has not caught up, and has no replicas.`,

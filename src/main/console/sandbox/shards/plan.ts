@@ -1,4 +1,4 @@
-/** What a change of the shards would do, and whether it can be done now. Pure. */
+/** Plans a shard change: its effects, and whether it is allowed now. Pure. */
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
 import type { NodeObservation, ShardTable } from '../../../../core/observation'
 import {
@@ -12,37 +12,42 @@ import {
   type ShardNode,
   type TableRefusal,
 } from '../../../../core/shards'
-import { EVEN_ALREADY, type ShardChange, type ShardsPlan, type ShardsRefusal } from '../../../../contract/shards'
-import { answeringIn, groupIn, groupInWords, groupOfEntry, hasMembers, sizeOf } from './groups'
+import {
+  ALREADY_BALANCED_MESSAGE,
+  type ShardChange,
+  type ShardsPlan,
+  type ShardsErrorCode,
+} from '../../../../contract/shards'
+import { respondingNodes, groupIn, groupLabel, groupOfEntry, hasMembers, sizeOf } from './groups'
 
-/** What a move takes on loopback, apart from its copy, and how fast that is. */
-const USUAL = { moveMs: 150, groupMs: 1_000, bytesPerSecond: 4_000_000 } as const
+/** Typical overhead of a move on loopback, excluding the data copy, and the copy throughput. */
+const ESTIMATES = { moveMs: 150, groupMs: 1_000, bytesPerSecond: 4_000_000 } as const
 
-export interface Scene {
+export interface PlanContext {
   readonly table: ShardTable
   readonly nodes: readonly ShardNode[]
   readonly observations: readonly NodeObservation[]
-  /** Of the slowest link, if a fault limits any. */
+  /** Bandwidth of the slowest link, if a fault limits any. */
   readonly bytesPerSecondMax?: number
 }
 
-export interface Planned {
+export interface PlannedShardChange {
   readonly plan: ShardsPlan
   readonly change: PlanChange
 }
 
-export function planChange(scene: Scene, wanted: ShardChange): Result<Planned, 'invalid-input'> {
-  const change = changeFor(scene, wanted)
-  const changed = changeTable(scene.table, change)
+export function planChange(context: PlanContext, wanted: ShardChange): Result<PlannedShardChange, 'invalid-input'> {
+  const change = changeFor(context, wanted)
+  const changed = changeTable(context.table, change)
   if (changed.ok) {
-    const plan = planOf(scene, changed.value, wanted.kind === 'balance')
-    return ok({ change, plan: { ...plan, refused: refusalOf(scene, plan) } })
+    const plan = planOf(context, changed.value, wanted.kind === 'balance')
+    return ok({ change, plan: { ...plan, refused: refusalOf(context, plan) } })
   }
   const { code, message, hint } = changed.error
   const refusal = STATE_REFUSALS[code]
   if (refusal === undefined) return fail('invalid-input', message, hint)
-  const nothing = {
-    table: scene.table,
+  const emptyPlan = {
+    table: context.table,
     added: [],
     removed: [],
     moves: [],
@@ -52,26 +57,26 @@ export function planChange(scene: Scene, wanted: ShardChange): Result<Planned, '
     bytes: 0,
     likelyMs: 0,
   }
-  return ok({ change, plan: { ...nothing, refused: { ...changed.error, code: refusal } } })
+  return ok({ change, plan: { ...emptyPlan, refused: { ...changed.error, code: refusal } } })
 }
 
-/** The other refusals of the table are wrong input. */
-const STATE_REFUSALS: Partial<Record<TableRefusal, ShardsRefusal>> = {
+/** Table errors caused by cluster state. All others are invalid input. */
+const STATE_REFUSALS: Partial<Record<TableRefusal, ShardsErrorCode>> = {
   'plan-running': 'wrong-state',
   'bad-nodes': 'wrong-state',
   'nothing-to-do': 'nothing-to-do',
 }
 
-function changeFor({ table, nodes, observations }: Scene, wanted: ShardChange): PlanChange {
+function changeFor({ table, nodes, observations }: PlanContext, wanted: ShardChange): PlanChange {
   const after = table.plan.id
-  const answering = nodes.filter(({ id }) => answeringIn(observations).includes(id))
+  const responding = nodes.filter(({ id }) => respondingNodes(observations).includes(id))
   switch (wanted.kind) {
     case 'balance':
       return { ...wanted, after, nodes }
-    // A new group begins with all of its members, if that is possible.
+    // A new group starts with all its members responding, if possible.
     case 'add':
     case 'undo':
-      return { ...wanted, after, nodes: answering.length >= REPLICAS ? answering : nodes }
+      return { ...wanted, after, nodes: responding.length >= REPLICAS ? responding : nodes }
     case 'remove':
     case 'move':
     case 'continue':
@@ -82,9 +87,12 @@ function changeFor({ table, nodes, observations }: Scene, wanted: ShardChange): 
 const sumOf = (parts: readonly (number | null)[]): number | null =>
   parts.reduce((sum, each) => (sum === null || each === null ? null : sum + each), 0)
 
-/** `isBalance`: members and leaders count that differ from the table, though the table stays as it is. */
+/**
+ * With `isBalance`, members and leaders that differ from the table count as changes even if the table itself is
+ * unchanged.
+ */
 function planOf(
-  { table: before, observations, bytesPerSecondMax = Infinity }: Scene,
+  { table: before, observations, bytesPerSecondMax = Infinity }: PlanContext,
   table: ShardTable,
   isBalance: boolean,
 ): Omit<ShardsPlan, 'refused'> {
@@ -101,14 +109,16 @@ function planOf(
       bytes: bytesOf(from, slotsIn(slots).length / slotsIn(groupOf(table, from)?.slots ?? '').length),
     }))
   const staying = table.groups.flatMap((entry) => {
-    const was = groupOf(before, entry.id)
-    return was === undefined || entry.isLeaving ? [] : [{ entry, was, group: groupOfEntry(observations, entry) }]
+    const previous = groupOf(before, entry.id)
+    return previous === undefined || entry.isLeaving
+      ? []
+      : [{ entry, was: previous, group: groupOfEntry(observations, entry) }]
   })
   const replicas = staying.flatMap(({ entry, group }) =>
     isBalance && !hasMembers(group, entry.wanted) ? [{ group: entry.id, from: group.members, to: entry.wanted }] : [],
   )
-  const leaders = staying.flatMap(({ entry: { id, preferredLeader: to }, was, group }) =>
-    to !== group.leaderId && (isBalance || to !== was.preferredLeader) ? [{ group: id, to }] : [],
+  const leaders = staying.flatMap(({ entry: { id, preferredLeader: to }, was: previous, group }) =>
+    to !== group.leaderId && (isBalance || to !== previous.preferredLeader) ? [{ group: id, to }] : [],
   )
   const added = table.groups.flatMap(({ id, wanted }) => (groupOf(before, id) ? [] : [{ group: id, members: wanted }]))
   const bytes = sumOf([
@@ -116,7 +126,7 @@ function planOf(
     ...replicas.map(({ group, from, to }) => bytesOf(group, to.filter((each) => !from.includes(each)).length)),
   ])
   const fixedMs =
-    moves.length * USUAL.moveMs + (added.length + replicas.length + leaders.length > 0 ? USUAL.groupMs : 0)
+    moves.length * ESTIMATES.moveMs + (added.length + replicas.length + leaders.length > 0 ? ESTIMATES.groupMs : 0)
   return {
     table,
     added,
@@ -127,14 +137,16 @@ function planOf(
     bytes,
     slots: moves.flatMap(({ slots }) => slotsIn(slots)).length,
     likelyMs:
-      bytes === null ? null : Math.round(fixedMs + (1_000 * bytes) / Math.min(USUAL.bytesPerSecond, bytesPerSecondMax)),
+      bytes === null
+        ? null
+        : Math.round(fixedMs + (1_000 * bytes) / Math.min(ESTIMATES.bytesPerSecond, bytesPerSecondMax)),
   }
 }
 
 function refusalOf(
-  { observations }: Scene,
+  { observations }: PlanContext,
   { added, removed, moves, replicas, leaders }: Omit<ShardsPlan, 'refused'>,
-): Failure<ShardsRefusal> | null {
+): Failure<ShardsErrorCode> | null {
   const involved = [
     ...moves.flatMap(({ from, to }) => [from, to]),
     ...removed,
@@ -146,20 +158,20 @@ function refusalOf(
   if (leaderless !== undefined)
     return fail(
       'no-leader',
-      `${groupInWords(leaderless)} has no leader, and this change needs it.`,
+      `${groupLabel(leaderless)} has no leader, and this change needs it.`,
       'Bring its members back first.',
     ).error
-  const silent = replicas
+  const unresponsive = replicas
     .flatMap(({ from, to }) => to.filter((each) => !from.includes(each)))
-    .find((each) => !answeringIn(observations).includes(each))
-  if (silent !== undefined)
+    .find((each) => !respondingNodes(observations).includes(each))
+  if (unresponsive !== undefined)
     return fail(
       'wrong-state',
-      `${silent} does not answer, and would get replicas.`,
+      `${unresponsive} does not answer, and would get replicas.`,
       'Bring it back, replace it or remove it first.',
     ).error
-  const mayLead = leaders.filter(({ to }) => answeringIn(observations).includes(to))
+  const mayLead = leaders.filter(({ to }) => respondingNodes(observations).includes(to))
   return [added, removed, moves, replicas, mayLead].some(({ length }) => length > 0)
     ? null
-    : fail('nothing-to-do', EVEN_ALREADY).error
+    : fail('nothing-to-do', ALREADY_BALANCED_MESSAGE).error
 }

@@ -1,15 +1,15 @@
-/** How far the members are with a change, and when the console stops waiting for them. */
+/** Progress of a shard change, and the timeouts for waiting on it. */
 import { fail, ok, type Result } from '../../../../core/base'
 import type { Move, MoveFailure, PlacementObservation, ShardTable } from '../../../../core/observation'
-import { ENGLISH } from '../../../../core/observe'
+import { ENGLISH_MESSAGES } from '../../../../core/observe'
 import { isRemovalOpen, isUnfinished, slotsIn } from '../../../../core/shards'
 import type { ShardsProgress } from '../../../../contract/operations'
-import { SANDBOX_LIMITS } from '../limits'
-import { groupInWords, hasMembers, type Group } from './groups'
+import { MANAGED_LIMITS } from '../limits'
+import { groupLabel, hasMembers, type ShardGroupState } from './groups'
 
 const slotsOf = (moves: readonly Move[]): number => moves.flatMap(({ slots }) => slotsIn(slots)).length
 
-/** Returns a function that estimates the time left from the pace since its first call. */
+/** Returns a function that estimates the remaining time from the rate since its first call. */
 export function slotProgress(): (placement: PlacementObservation, nowMs: number) => Omit<ShardsProgress, 'groupsLeft'> {
   let first: { readonly copied: number; readonly atMs: number } | undefined
   return ({ table: { groups, moves }, progress }, nowMs) => {
@@ -26,9 +26,11 @@ export function slotProgress(): (placement: PlacementObservation, nowMs: number)
     const waitsFor =
       progress.find((each) => each.waitsFor !== null && moves.some((move) => move.id === each.id && isUnfinished(move)))
         ?.waitsFor ?? null
-    const isGoing =
+    const isProgressing =
       waitsFor === null && copied > first.copied && copied < slots && moves.every(({ failure }) => failure === null)
-    const leftMs = isGoing ? Math.round(((nowMs - first.atMs) * (slots - copied)) / (copied - first.copied)) : null
+    const leftMs = isProgressing
+      ? Math.round(((nowMs - first.atMs) * (slots - copied)) / (copied - first.copied))
+      : null
     const ending = moves.some(isUnfinished) ? undefined : groups.find(({ isLeaving }) => isLeaving)
     return {
       slots,
@@ -47,8 +49,8 @@ const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, string>> = {
   'group-lost': 'Look at the groups.',
 }
 
-/** How a plan has ended whose moves are all over. */
-export function endOf(table: ShardTable): Result<'done' | 'cancelled', 'taken-back'> {
+/** Returns the outcome of a plan whose moves have all finished. */
+export function planOutcome(table: ShardTable): Result<'done' | 'cancelled', 'taken-back'> {
   const { moves } = table
   const [first] = moves.filter(({ state }) => state === 'taken-back')
   if (first === undefined) return ok(isRemovalOpen(table) ? 'cancelled' : 'done')
@@ -57,36 +59,40 @@ export function endOf(table: ShardTable): Result<'done' | 'cancelled', 'taken-ba
   const moved = `${slotsOf(moves.filter(({ state }) => state === 'done'))} of ${slotsOf(moves)} slots have moved.`
   return fail(
     'taken-back',
-    `The move from group ${from} to group ${to} was taken back: ${ENGLISH[`shards.failure.${failure}`]}. ${moved}`,
+    `The move from group ${from} to group ${to} was taken back: ${ENGLISH_MESSAGES[`shards.failure.${failure}`]}. ${moved}`,
     `${ADVICE[failure]} Then go on with --continue.`,
   )
 }
 
-/** What the console waits for. `isStuck`: the members cannot end it as they are. */
-export interface Hindrance {
+/** What the console is waiting for. `isStuck` means the members cannot resolve it in their current state. */
+export interface Blocker {
   readonly text: string
   readonly isStuck: boolean
 }
 
-/** Null if the group has the members that it is to have. */
-export function hindranceOf(group: Group, wanted: readonly string[], answering: readonly string[]): Hindrance | null {
+/** Returns what blocks the group's membership change, or null if it has its desired members. */
+export function blockerOf(
+  group: ShardGroupState,
+  wanted: readonly string[],
+  responding: readonly string[],
+): Blocker | null {
   if (hasMembers(group, wanted)) return null
-  const name = groupInWords(group.id)
+  const name = groupLabel(group.id)
   if (group.leaderId === null) return { text: `${name} has no leader, so it cannot change its members.`, isStuck: true }
-  const silent = wanted.find((each) => !group.voters.includes(each) && !answering.includes(each))
-  return silent === undefined
+  const unresponsive = wanted.find((each) => !group.voters.includes(each) && !responding.includes(each))
+  return unresponsive === undefined
     ? { text: `${name} has not copied its data to ${wanted.join(', ')}.`, isStuck: false }
-    : { text: `${name} waits for ${silent}, which does not answer.`, isStuck: true }
+    : { text: `${name} waits for ${unresponsive}, which does not answer.`, isStuck: true }
 }
 
-/** Returns a function that is true once the same hindrance has lasted too long. */
-export function patience(): (hindrance: Hindrance) => boolean {
-  let same: { readonly text: string; readonly sinceMs: number } | undefined
+/** Returns a function that reports true once the same blocker has lasted too long. */
+export function blockerTimeout(): (blocker: Blocker) => boolean {
+  let current: { readonly text: string; readonly sinceMs: number } | undefined
   return ({ text, isStuck }) => {
-    if (same?.text !== text) same = { text, sinceMs: performance.now() }
+    if (current?.text !== text) current = { text, sinceMs: performance.now() }
     return (
-      performance.now() - same.sinceMs >=
-      (isStuck ? SANDBOX_LIMITS.replaceChangeTimeoutMs : SANDBOX_LIMITS.replicaCopyTimeoutMs)
+      performance.now() - current.sinceMs >=
+      (isStuck ? MANAGED_LIMITS.replaceChangeTimeoutMs : MANAGED_LIMITS.replicaCopyTimeoutMs)
     )
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Brings all groups in line with the nodes of the cluster: replicas leave the nodes that go, and the configuration
- * group gets its three or five voters.
+ * Reconciles all groups with the cluster's nodes: moves replicas off departing nodes, and gives the configuration group
+ * its three or five voters.
  */
 import { fail, ok, type Result } from '../../../../core/base'
 import type { MemberChange } from '../../../../core/machine'
@@ -9,84 +9,91 @@ import { placementIn } from '../../../../core/observe'
 import { CONFIGURATION_GROUP, placeGroups, REPLICAS, type ShardNode } from '../../../../core/shards'
 import type { Cluster } from '../cluster'
 import { memberAddress } from '../joining'
-import { answeringIn, groupIn, groupOfEntry } from './groups'
-import { hindranceOf, patience, type Hindrance } from './progress'
+import { respondingNodes, groupIn, groupOfEntry } from './groups'
+import { blockerOf, blockerTimeout, type Blocker } from './progress'
 import { nodesOf, sendChange } from './table'
-import { votersAmong } from './voters'
+import { selectVoters } from './voters'
 
-export interface Regrouping {
+export interface ReconcileOptions {
   readonly leaving: readonly string[]
-  /** The node that gets the replicas of the one that leaves. Left out: they are spread. */
+  /** The node that receives the departing node's replicas. If absent, they are spread across nodes. */
   readonly by?: string | undefined
-  /** The nodes that leave are lost for good: no group is waited for, and a group with no other member is given up. */
+  /**
+   * True if the departing nodes are permanently lost: no group is waited for, and a group with no other member is
+   * abandoned.
+   */
   readonly isForced?: boolean
 }
 
-/** Returns the groups that need other members, with those. `nodes` stay and answer. */
-export function reassigned(
+/**
+ * Returns the groups that need different members, with their new assignment. `nodes` are the remaining nodes that
+ * respond.
+ */
+export function reassignGroups(
   groups: readonly ShardEntry[],
   nodes: readonly ShardNode[],
-  { leaving, by }: Regrouping,
+  { leaving, by }: ReconcileOptions,
 ): readonly ShardEntry[] {
-  const isDue = ({ wanted }: ShardEntry): boolean =>
+  const needsReassignment = ({ wanted }: ShardEntry): boolean =>
     wanted.some((id) => leaving.includes(id)) || wanted.length < Math.min(REPLICAS, nodes.length)
   const swapped = (id: string): string => (leaving.includes(id) ? (by ?? id) : id)
-  const due = groups.filter(isDue)
-  if (by !== undefined && due.some(({ wanted }) => wanted.some((id) => leaving.includes(id)))) {
-    return due.map((group) => ({
+  const affected = groups.filter(needsReassignment)
+  if (by !== undefined && affected.some(({ wanted }) => wanted.some((id) => leaving.includes(id)))) {
+    return affected.map((group) => ({
       ...group,
       wanted: [...new Set(group.wanted.map(swapped))],
       preferredLeader: swapped(group.preferredLeader),
     }))
   }
   if (nodes.length >= REPLICAS)
-    return due.length === 0
+    return affected.length === 0
       ? []
-      : placeGroups(groups, nodes, isDue).filter(({ id }) => due.some((each) => each.id === id))
+      : placeGroups(groups, nodes, needsReassignment).filter(({ id }) => affected.some((each) => each.id === id))
   const wanted = nodes.map(({ id }) => id)
-  return due.map((group) => ({ ...group, wanted, preferredLeader: wanted[group.id % wanted.length] ?? '' }))
+  return affected.map((group) => ({ ...group, wanted, preferredLeader: wanted[group.id % wanted.length] ?? '' }))
 }
 
 /**
- * Returns a function that does what is due, and says whether all is done. An earlier console may have done some of it.
+ * Returns a function that performs the next action and reports whether reconciliation is complete. An earlier console
+ * may have done part of it.
  */
-export function regrouping(
+export function groupReconciler(
   cluster: Cluster,
-  how: Regrouping,
+  options: ReconcileOptions,
 ): () => Promise<Result<boolean, 'wrong-state' | 'unknown-outcome'>> {
-  const isOver = patience()
+  const hasTimedOut = blockerTimeout()
   return async () => {
-    const { observations } = await cluster.observeAnew()
+    const { observations } = await cluster.refresh()
     if (cluster.phase !== 'running')
       return fail('wrong-state', 'The cluster was stopped meanwhile.', 'Start it, then ask for the change again.')
-    const hindrance =
-      (await moveReplicas(cluster, observations, how)) ?? (await chooseVoters(cluster, observations, how))
-    return hindrance !== null && isOver(hindrance)
-      ? fail('unknown-outcome', hindrance.text, 'Bring the members back, then ask for the change again.')
-      : ok(hindrance === null)
+    const blocker =
+      (await moveReplicas(cluster, observations, options)) ?? (await chooseVoters(cluster, observations, options))
+    return blocker !== null && hasTimedOut(blocker)
+      ? fail('unknown-outcome', blocker.text, 'Bring the members back, then ask for the change again.')
+      : ok(blocker === null)
   }
 }
 
-const staying = (cluster: Cluster, { leaving }: Regrouping): readonly ShardNode[] =>
+const remainingNodes = (cluster: Cluster, { leaving }: ReconcileOptions): readonly ShardNode[] =>
   nodesOf(cluster).filter(({ id }) => !leaving.includes(id))
 
 async function moveReplicas(
   cluster: Cluster,
   observations: readonly NodeObservation[],
-  how: Regrouping,
-): Promise<Hindrance | null> {
-  const [table, answering] = [placementIn(observations)?.table, answeringIn(observations)]
-  const nodes = staying(cluster, how).filter(({ id }) => answering.includes(id))
+  options: ReconcileOptions,
+): Promise<Blocker | null> {
+  const [table, responding] = [placementIn(observations)?.table, respondingNodes(observations)]
+  const nodes = remainingNodes(cluster, options).filter(({ id }) => responding.includes(id))
   if (table === undefined || nodes.length === 0) return { text: 'No member answers.', isStuck: true }
   const { version } = table
-  const groups = reassigned(table.groups, nodes, how)
+  const groups = reassignGroups(table.groups, nodes, options)
   if (groups.length > 0) {
-    // A member that is late for a moment must not cost a group its third replica.
-    if (how.isForced !== true && how.by === undefined && nodes.length < REPLICAS)
+    // A briefly slow member must not cost a group its third replica.
+    if (options.isForced !== true && options.by === undefined && nodes.length < REPLICAS)
       return { text: `Fewer than ${REPLICAS} of the other nodes answer.`, isStuck: true }
     const isGone = (entry: ShardEntry): boolean =>
-      groupOfEntry(observations, entry).words.length === 0 && entry.members.some((id) => how.leaving.includes(id))
-    const gone = how.isForced === true ? groups.find(isGone) : undefined
+      groupOfEntry(observations, entry).words.length === 0 && entry.members.some((id) => options.leaving.includes(id))
+    const gone = options.isForced === true ? groups.find(isGone) : undefined
     const sent = await sendChange(
       cluster,
       gone ? { kind: 'give-up', version, group: gone.id, members: gone.wanted } : { kind: 'assign', version, groups },
@@ -97,24 +104,24 @@ async function moveReplicas(
     .map((entry) => ({ entry, group: groupOfEntry(observations, entry) }))
     .filter(
       ({ entry, group }) =>
-        group.members.some((id) => how.leaving.includes(id)) || group.voters.length < entry.wanted.length,
+        group.members.some((id) => options.leaving.includes(id)) || group.voters.length < entry.wanted.length,
     )
-  return how.isForced === true
+  return options.isForced === true
     ? null
-    : (changing.flatMap(({ entry, group }) => hindranceOf(group, entry.wanted, answering) ?? [])[0] ?? null)
+    : (changing.flatMap(({ entry, group }) => blockerOf(group, entry.wanted, responding) ?? [])[0] ?? null)
 }
 
-/** A node leaves this group last: until then it needs the table. */
+/** Updates the configuration group. A node leaves this group last, because it needs the table until then. */
 async function chooseVoters(
   cluster: Cluster,
   observations: readonly NodeObservation[],
-  how: Regrouping,
-): Promise<Hindrance | null> {
-  const [nodes, group] = [staying(cluster, how), groupIn(observations, CONFIGURATION_GROUP)]
-  const voters = votersAmong(
+  options: ReconcileOptions,
+): Promise<Blocker | null> {
+  const [nodes, group] = [remainingNodes(cluster, options), groupIn(observations, CONFIGURATION_GROUP)]
+  const voters = selectVoters(
     nodes,
     group.voters,
-    nodes.map(({ id }) => id).filter((id) => !answeringIn(observations).includes(id)),
+    nodes.map(({ id }) => id).filter((id) => !respondingNodes(observations).includes(id)),
   )
   const changes: readonly MemberChange[] = [
     ...nodes.map(
@@ -127,7 +134,7 @@ async function chooseVoters(
           promote: false,
         }) as const,
     ),
-    ...how.leaving.filter((id) => group.members.includes(id)).map((id) => ({ kind: 'remove', id }) as const),
+    ...options.leaving.filter((id) => group.members.includes(id)).map((id) => ({ kind: 'remove', id }) as const),
   ]
   const changed = await cluster.control({ kind: 'change-members', mode: 'auto', changes })
   return changed.ok

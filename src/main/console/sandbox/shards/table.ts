@@ -1,4 +1,4 @@
-/** Reads the table of a running cluster, and changes it. */
+/** Reads and changes the shard table of a running cluster. */
 import { fail, ok, type Result } from '../../../../core/base'
 import type { NodeObservation, PlacementObservation } from '../../../../core/observation'
 import { placementIn } from '../../../../core/observe'
@@ -6,7 +6,7 @@ import { encodeTableChange, GROUPS_MAX, type ShardNode, type TableChange } from 
 import type { ShardsState } from '../../../../contract/shards'
 import type { Cluster } from '../cluster'
 import type { ControlCode } from '../controls'
-import { SANDBOX_LIMITS } from '../limits'
+import { MANAGED_LIMITS } from '../limits'
 import { groupsIn, stateOf } from './groups'
 
 export type TableCode = 'not-sharded' | 'no-table'
@@ -15,30 +15,32 @@ export const nodesOf = ({ file, options }: Cluster): readonly ShardNode[] =>
   file.nodes.map((node) => ({ id: node.nodeId, zone: options.zoneOf(file.clusterId, node) }))
 
 export const sendChange = (cluster: Cluster, change: TableChange): Promise<Result<null, ControlCode>> =>
-  cluster.askLeader({
+  cluster.sendToLeader({
     control: { kind: 'change-table', command: Buffer.from(encodeTableChange(change)).toString('base64') },
   })
 
-/** Asks the members until `holds` or the time is over. Returns what they said last. */
+/** Polls the members until `condition` holds or the timeout expires. Returns the last observations. */
 export async function observeUntil(
   cluster: Cluster,
   withinMs: number,
-  holds: (observations: readonly NodeObservation[]) => boolean,
+  condition: (observations: readonly NodeObservation[]) => boolean,
 ): Promise<readonly NodeObservation[]> {
   const endMs = performance.now() + withinMs
   for (;;) {
-    const { observations } = await cluster.observeAnew()
-    if (holds(observations) || cluster.phase !== 'running' || performance.now() >= endMs) return observations
-    await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.leaderSearchEveryMs))
+    const { observations } = await cluster.refresh()
+    if (condition(observations) || cluster.phase !== 'running' || performance.now() >= endMs) return observations
+    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
   }
 }
 
-export const areAllLed = (observations: readonly NodeObservation[]): boolean =>
+export const allGroupsHaveLeaders = (observations: readonly NodeObservation[]): boolean =>
   groupsIn(observations).every(({ leaderId }) => leaderId !== null)
 
-/** An election is no reason to refuse a change, or to give members up. */
-export const steadyWords = (cluster: Cluster): Promise<readonly NodeObservation[]> =>
-  observeUntil(cluster, SANDBOX_LIMITS.steadyTimeoutMs, areAllLed)
+/**
+ * Waits briefly for all groups to have leaders: an election is no reason to refuse a change or declare members lost.
+ */
+export const stableObservations = (cluster: Cluster): Promise<readonly NodeObservation[]> =>
+  observeUntil(cluster, MANAGED_LIMITS.steadyTimeoutMs, allGroupsHaveLeaders)
 
 export function placementOf(
   { file, phase }: Cluster,
@@ -62,7 +64,7 @@ export function placementOf(
 }
 
 export async function shardsState(cluster: Cluster): Promise<Result<ShardsState, TableCode>> {
-  const { observations } = await cluster.observeAnew()
+  const { observations } = await cluster.refresh()
   const placement = placementOf(cluster, observations)
   return placement.ok ? ok(stateOf(observations, placement.value)) : placement
 }

@@ -1,23 +1,21 @@
-/** Which nodes vote in the configuration group. The others are its learners. Pure. */
+/** Selects the voters of the configuration group. All other nodes are its learners. Pure. */
 import type { ShardNode } from '../../../../core/shards'
 
-const [VOTERS, VOTERS_OF_MANY] = [3, 5]
+const [VOTERS, VOTERS_LARGE_CLUSTER] = [3, 5]
 
-/**
- * Chooses different zones first, then the nodes that vote already, then those that answer. A silent learner comes last.
- */
-export function votersAmong(
+/** Prefers distinct zones, then current voters, then responding nodes. An unresponsive learner comes last. */
+export function selectVoters(
   nodes: readonly ShardNode[],
   voting: readonly string[] = [],
-  silent: readonly string[] = [],
+  unresponsive: readonly string[] = [],
 ): readonly string[] {
   const chosen: ShardNode[] = []
   const costOf = ({ id, zone }: ShardNode): number => {
-    const [isLearner, isSilent] = [!voting.includes(id), silent.includes(id)]
+    const [isLearner, isUnresponsive] = [!voting.includes(id), unresponsive.includes(id)]
     const neighbours = chosen.filter((each) => zone !== null && each.zone === zone).length
-    return 100 * Number(isLearner && isSilent) + 4 * neighbours + 2 * Number(isLearner) + Number(isSilent)
+    return 100 * Number(isLearner && isUnresponsive) + 4 * neighbours + 2 * Number(isLearner) + Number(isUnresponsive)
   }
-  while (chosen.length < Math.min(nodes.length, nodes.length < VOTERS_OF_MANY ? VOTERS : VOTERS_OF_MANY)) {
+  while (chosen.length < Math.min(nodes.length, nodes.length < VOTERS_LARGE_CLUSTER ? VOTERS : VOTERS_LARGE_CLUSTER)) {
     chosen.push(
       nodes
         .filter((each) => !chosen.includes(each))

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import type { SecretQuestion } from '../../connection'
-import { NOBODY } from '../../open'
+import type { SecretPrompt } from '../../connection'
+import { NON_INTERACTIVE } from '../../open'
 import type { HostSettings } from '../../settings'
-import { answerTo, QuestionFinder } from './ask'
+import { respondToPrompt, AskpassParser } from './ask'
 
 const settings = {
   name: 'db1',
@@ -13,14 +13,14 @@ const settings = {
   userKnownHostsFiles: ['/known'],
 } as unknown as HostSettings
 
-async function asked(text: string, marksServers = true): Promise<SecretQuestion | null> {
-  let seen: SecretQuestion | null = null
-  const secret = (question: SecretQuestion): Promise<null> => {
+async function asked(text: string, marksServers = true): Promise<SecretPrompt | null> {
+  let seen: SecretPrompt | null = null
+  const secret = (question: SecretPrompt): Promise<null> => {
     seen = question
     return Promise.resolve(null)
   }
-  await answerTo(text, false, {
-    questions: { ...NOBODY, secret },
+  await respondToPrompt(text, false, {
+    questions: { ...NON_INTERACTIVE, secret },
     settings,
     find: () => settings,
     marksServers,
@@ -51,9 +51,9 @@ test('a server that imitates a question of ssh gets no answer that was given bef
 })
 
 test('a question of several lines is found among other words, and only by its mark', () => {
-  const finder = new QuestionFinder('mark')
+  const finder = new AskpassParser('mark')
   const lines = ['debug1: one', 'mark 12 text', 'Two lines,', 'in one question?', 'mark', 'other 12 text']
-  expect(lines.map((line) => finder.take(line))).toEqual([
+  expect(lines.map((line) => finder.parseLine(line))).toEqual([
     'debug1: one',
     null,
     null,

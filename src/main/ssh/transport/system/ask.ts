@@ -1,76 +1,85 @@
 /**
- * What `ssh` asks a person. It runs a script for each question (SSH_ASKPASS), which speaks to us over the standard
- * error that it has from `ssh`: a pair of sockets without a name, which nobody else can open. So an answer is in no
- * file, no argument and no environment.
+ * Handles the prompts of `ssh`. For each prompt it runs a script (SSH_ASKPASS), which communicates with this process
+ * over the standard error inherited from `ssh`: an anonymous socket pair that no other process can open. So a response
+ * never appears in a file, an argument or the environment.
  */
-import type { Questions } from '../../connection'
+import type { Prompter } from '../../connection'
 import type { HostSettings } from '../../settings'
 
 /**
- * `head` reads the answer, so that no shell variable holds it. It fails and is tried again where another program, such
- * as a ProxyCommand, has made the shared standard error non-blocking. A question to which nobody answers (`none`) is
- * only shown.
+ * `head` reads the response, so that no shell variable holds it. It is retried, because it fails if another program,
+ * such as a ProxyCommand, has made the shared standard error non-blocking. A prompt that expects no response (`none`)
+ * is only shown.
  */
-export const ASK_SCRIPT = `#!/bin/sh
+export const ASKPASS_SCRIPT = `#!/bin/sh
 printf '\\n%s %s %s\\n%s\\n%s\\n' "$QUORATE_ASKS" "$PPID" "\${SSH_ASKPASS_PROMPT:-text}" "$1" "$QUORATE_ASKS" >&2
 [ "$SSH_ASKPASS_PROMPT" = none ] || until head -n 1 <&2 2>/dev/null; do sleep 0.1; done
 `
 
 const TEXT_CHARACTERS_MAX = 4_000
 
-export interface Asked {
-  /** The process that asks: jump hosts have one of their own. */
+export interface AskpassPrompt {
+  /** PID of the prompting process. Each jump host has its own. */
   readonly process: string
-  /** `none`: nothing is to be answered. */
+  /** `none` if no response is expected. */
   readonly kind: string
   readonly text: string
 }
 
-/** A server's words may be among the lines, so a question is known by a word that only the script has. */
-export class QuestionFinder {
+/**
+ * Extracts prompts from standard error. Text from the server may be mixed in, so prompts are delimited by a marker that
+ * only the script knows.
+ */
+export class AskpassParser {
   private readonly mark: string
-  private asked: { readonly process: string; readonly kind: string; readonly lines: string[] } | null = null
+  private current: { readonly process: string; readonly kind: string; readonly lines: string[] } | null = null
 
   constructor(mark: string) {
     this.mark = mark
   }
 
   /**
-   * Returns a question with its last line, null where the line belongs to one, and the line itself where it does not.
+   * Returns the prompt at its last line, null for its other lines, and the line itself if it is not part of a prompt.
    */
-  take(line: string): Asked | string | null {
-    if (this.asked === null) {
+  parseLine(line: string): AskpassPrompt | string | null {
+    if (this.current === null) {
       const [mark, process = '', kind = ''] = line.split(' ')
       if (mark !== this.mark) return line
-      this.asked = { process, kind, lines: [] }
+      this.current = { process, kind, lines: [] }
       return null
     }
     if (line !== this.mark) {
-      this.asked.lines.push(line)
+      this.current.lines.push(line)
       return null
     }
-    const { process, kind, lines } = this.asked
-    this.asked = null
+    const { process, kind, lines } = this.current
+    this.current = null
     return { process, kind, text: lines.join('\n') }
   }
 }
 
-export interface AskOptions {
-  readonly questions: Questions
+export interface AskpassOptions {
+  readonly questions: Prompter
   readonly settings: HostSettings
-  /** Returns what is known of the host that `ssh` calls so; the host itself if none on the way is called so. */
+  /**
+   * Returns the settings of the host that `ssh` refers to by this name, or those of the target if no host on the route
+   * matches.
+   */
   readonly find: (known: string) => HostSettings
-  /** False: any question but one for a key may be a server's, which must not get the answer to another. */
+  /**
+   * Whether `ssh` labels server prompts. If not, any prompt except a host key prompt may come from a server, which must
+   * not receive the response to another prompt.
+   */
   readonly marksServers: boolean
-  /** Every new key is right: the user has said so beforehand. */
+  /** Accepts every unknown host key, as the user has requested in advance. */
   readonly acceptNew: boolean
 }
 
-/** Returns the answer, or null if nobody gives one. */
-export async function answerTo(
+/** Returns the user's response, or null if there is none. */
+export async function respondToPrompt(
   text: string,
   isRepeated: boolean,
-  { questions, settings, find, marksServers, acceptNew }: AskOptions,
+  { questions, settings, find, marksServers, acceptNew }: AskpassOptions,
 ): Promise<string | null> {
   const [, known] = /^The authenticity of host '(.+?)(?: \(.*\))?' can't be established/.exec(text) ?? []
   if (known !== undefined) {
@@ -99,16 +108,16 @@ export async function answerTo(
   }
   const secret = (
     kind: 'password' | 'passphrase' | 'answer',
-    about: string,
+    promptText: string,
     host = settings.name,
   ): Promise<string | null> =>
-    questions.secret({ kind, host, text: about.slice(0, TEXT_CHARACTERS_MAX), isVisible: false, isRepeated })
+    questions.secret({ kind, host, text: promptText.slice(0, TEXT_CHARACTERS_MAX), isVisible: false, isRepeated })
   if (!marksServers) return secret('answer', text)
   const [, keyFile] = /^Enter passphrase for (?:key )?'?(.+?)'?: ?$/.exec(text) ?? []
   if (keyFile !== undefined) return secret('passphrase', keyFile)
   if (text.startsWith('Enter PIN for ')) return secret('passphrase', text.replace(/: ?$/, ''))
-  const [, user = '', place] = /^([^\s(]+)@(\S+)'s password: ?$/.exec(text) ?? []
-  if (place === undefined) return secret('answer', text)
-  const { name, address } = find(place)
+  const [, user = '', passwordHost] = /^([^\s(]+)@(\S+)'s password: ?$/.exec(text) ?? []
+  if (passwordHost === undefined) return secret('answer', text)
+  const { name, address } = find(passwordHost)
   return secret('password', `${user}@${address}`, name)
 }

@@ -1,51 +1,64 @@
 /**
- * What `ssh` writes on its way to a host (LogLevel DEBUG1), as steps and reasons. A server's words may be among it:
- * they are shown, and decide nothing about keys.
+ * Parses the log of a connecting `ssh` (LogLevel DEBUG1) into trace steps and failures. Text from the server may be
+ * mixed in: it is displayed, but never affects host key decisions.
  */
 import { ok, type Failure } from '../../../../core/base'
-import type { ReachCode, RouteBreak } from '../../../../contract/reach'
-import { stepOf, type Step } from '../../connection'
-import { acceptedKey, changedKey, knownKey, placeOf, revokedKey, unknownKey } from '../../trust'
+import type { SshErrorCode, SshRouteFailure } from '../../../../contract/reach'
+import { traceStep, type Step } from '../../connection'
+import {
+  acceptedKeyMessage,
+  changedKeyFailure,
+  knownKeyMessage,
+  formatLocation,
+  revokedKeyFailure,
+  unknownKeyFailure,
+} from '../../trust'
 import type { HostSettings } from '../../settings'
-import { agreedOn, weakAmong, type Agreed } from '../algorithms'
-import { broken, loginRejected, noCommonAlgorithm, noSsh, notSigned, partlyIn } from '../failures'
+import { describeAlgorithms, findWeakAlgorithms, type NegotiatedAlgorithms } from '../algorithms'
+import {
+  connectionBroken,
+  loginRejected,
+  noCommonAlgorithm,
+  notAnSshServer,
+  signingFailedMessage,
+  partialSuccessMessage,
+} from '../failures'
 
-const SAID_CHARACTERS_MAX = 4_000
+const ERROR_OUTPUT_CHARACTERS_MAX = 4_000
 const SHOWN_CHARACTERS_MAX = 300
 
-export interface LogOptions {
+export interface SshLogParserOptions {
   readonly settings: HostSettings
   readonly jumps?: readonly HostSettings[]
-  /** Returns the host on the way that `ssh` calls so. */
+  /** Returns the host on the route that `ssh` refers to by this name. */
   readonly find: (known: string) => HostSettings | undefined
-  readonly tell: (step: Step) => void
+  readonly onStep: (step: Step) => void
 }
 
 type Rule = readonly [pattern: RegExp, then: (first: string, second: string) => void]
 
-export class Log {
+export class SshLogParser {
   stage: 'connection' | 'greeting' | 'key-exchange' | 'login' | 'open' = 'connection'
-  /** Why the last channel was not opened. */
-  refusal = ''
+  /** Why the last channel failed to open. */
+  channelError = ''
   /**
-   * Since version 8.5 `ssh` puts user and host before what a server asks, so that nothing of it can pass for a question
-   * of its own.
+   * Since version 8.5, `ssh` prefixes server prompts with user and host, so that they cannot imitate its own prompts.
    */
   marksServers = false
-  /** Set if `ssh` agreed on a weak algorithm that the user did not ask for. */
-  tooWeak: Failure<ReachCode> | null = null
-  private readonly options: LogOptions
-  /** Warnings and errors, the last of them. */
-  private said = ''
-  private agreed: Agreed = { kex: '', hostKey: '', cipher: '', mac: '' }
-  /** Both ends use the strict key exchange, which stops Terrapin. */
+  /** Set if `ssh` negotiated a weak algorithm that the user did not configure. */
+  weakAlgorithmFailure: Failure<SshErrorCode> | null = null
+  private readonly options: SshLogParserOptions
+  /** The most recent warnings and errors. */
+  private errorOutput = ''
+  private negotiated: NegotiatedAlgorithms = { kex: '', hostKey: '', cipher: '', mac: '' }
+  /** True if both sides use strict key exchange, which prevents Terrapin. */
   private isStrict = false
-  private shownKey = ''
-  private knownAt = ''
+  private presentedKey = ''
+  private knownKeyLocation = ''
   private attempt: string | null = null
   private readonly attempts = { accepted: [] as string[], rejected: [] as string[], unusable: [] as string[] }
 
-  constructor(options: LogOptions) {
+  constructor(options: SshLogParserOptions) {
     this.options = options
   }
 
@@ -59,28 +72,36 @@ export class Log {
       /^debug1: Remote protocol version/,
       () => {
         this.connected()
-        this.done('greeting', 'An SSH server answered.', 'key-exchange')
+        this.reportStep('greeting', 'An SSH server answered.', 'key-exchange')
       },
     ],
-    [/^debug1: kex: algorithm: (\S+)/, (kex) => (this.agreed = { ...this.agreed, kex })],
-    [/^debug1: kex: host key algorithm: (\S+)/, (hostKey) => (this.agreed = { ...this.agreed, hostKey })],
-    // Plain zlib unpacks data before the login. No option keeps `ssh` from offering it.
+    [/^debug1: kex: algorithm: (\S+)/, (kex) => (this.negotiated = { ...this.negotiated, kex })],
+    [/^debug1: kex: host key algorithm: (\S+)/, (hostKey) => (this.negotiated = { ...this.negotiated, hostKey })],
+    // Plain zlib decompresses data before authentication. No option stops `ssh` from offering it.
     [
       /^debug1: kex: .* compression: (zlib)$/,
-      (name) => (this.tooWeak = noCommonAlgorithm(this.options.settings, name)),
+      (name) => (this.weakAlgorithmFailure = noCommonAlgorithm(this.options.settings, name)),
     ],
     [
       /^debug1: kex: client->server cipher: (\S+) MAC: (\S+)/,
-      (cipher, mac) => (this.agreed = { ...this.agreed, cipher, mac }),
+      (cipher, mac) => (this.negotiated = { ...this.negotiated, cipher, mac }),
     ],
-    [/^debug1: Server host (?:key|certificate): (\S+ SHA256:[\w+/]+)/, (key) => (this.shownKey = key)],
-    [/^debug1: Found (?:CA )?key in (.+):(\d+)$/, (file, line) => (this.knownAt = placeOf({ file, line }))],
+    [/^debug1: Server host (?:key|certificate): (\S+ SHA256:[\w+/]+)/, (key) => (this.presentedKey = key)],
+    [
+      /^debug1: Found (?:CA )?key in (.+):(\d+)$/,
+      (file, line) => (this.knownKeyLocation = formatLocation({ file, line })),
+    ],
     [/^debug1: .*resetting send seqnr/, () => (this.isStrict = true)],
     [
       /^debug1: SSH2_MSG_NEWKEYS sent/,
       () => {
-        this.done('host-key', this.knownAt === '' ? acceptedKey(this.shownKey) : knownKey(this.shownKey, this.knownAt))
-        this.judgeAlgorithms()
+        this.reportStep(
+          'host-key',
+          this.knownKeyLocation === ''
+            ? acceptedKeyMessage(this.presentedKey)
+            : knownKeyMessage(this.presentedKey, this.knownKeyLocation),
+        )
+        this.checkAlgorithms()
       },
     ],
     [
@@ -94,19 +115,19 @@ export class Log {
     [
       /^no such identity: (.+): No such file/,
       (file) =>
-        this.options.tell({ step: 'login', ok: false, code: null, text: `${file} does not exist.`, hint: null }),
+        this.options.onStep({ step: 'login', ok: false, code: null, text: `${file} does not exist.`, hint: null }),
     ],
-    [/^Load key "(.+)": (.+)/, (file, why) => this.unusable(`${file} was not used: ${why.trim()}.`)],
+    [/^Load key "(.+)": (.+)/, (file, reason) => this.unusable(`${file} was not used: ${reason.trim()}.`)],
     [
       /^sign_and_send_pubkey: signing failed.*: (.+)/,
-      (why) => this.unusable(notSigned(this.attempt ?? 'key', why.trim())),
+      (reason) => this.unusable(signingFailedMessage(this.attempt ?? 'key', reason.trim())),
     ],
     [
       /^Authenticated using "\S+" with partial success/,
       () => {
         if (this.attempt === null) return
         this.attempts.accepted.push(this.attempt)
-        this.done('login', partlyIn(this.attempt))
+        this.reportStep('login', partialSuccessMessage(this.attempt))
         this.attempt = null
       },
     ],
@@ -114,7 +135,7 @@ export class Log {
     [
       /^debug1: Entering interactive session/,
       () =>
-        this.done(
+        this.reportStep(
           'login',
           `Logged in as ${this.options.settings.user}${this.attempt === null ? '' : ` with ${this.attempt}`}.`,
           'open',
@@ -122,47 +143,48 @@ export class Log {
     ],
   ]
 
-  /** Returns true if it leads further. */
-  hear(line: string): boolean {
+  /** Parses one line. Returns true if it shows progress. */
+  parseLine(line: string): boolean {
     const refused = /^channel \d+: open failed: (.+)/.exec(line)
-    if (refused !== null) this.refusal = refused[1] ?? ''
+    if (refused !== null) this.channelError = refused[1] ?? ''
     if (this.stage === 'open') return false
     if (!line.startsWith('debug1: '))
-      this.said = `${this.said}${line.replace(/\p{Cc}/gu, '')}\n`.slice(-SAID_CHARACTERS_MAX)
-    for (const [pattern, then] of this.rules) {
+      this.errorOutput = `${this.errorOutput}${line.replace(/\p{Cc}/gu, '')}\n`.slice(-ERROR_OUTPUT_CHARACTERS_MAX)
+    for (const [pattern, onMatch] of this.rules) {
       const [found, first = '', second = ''] = pattern.exec(line) ?? []
       if (found === undefined) continue
-      then(first, second)
+      onMatch(first, second)
       return true
     }
     return false
   }
 
   /**
-   * A key has changed, and everything about it was said. With `StrictHostKeyChecking no` for a jump host, `ssh` would
-   * go on.
+   * True once the warning about a changed host key is complete. With `StrictHostKeyChecking no` for a jump host, `ssh`
+   * would continue.
    */
   get isKeyChanged(): boolean {
-    return /HAS CHANGED![^]*ssh-keygen .*-R .*\n/.test(this.said)
+    return /HAS CHANGED![^]*ssh-keygen .*-R .*\n/.test(this.errorOutput)
   }
 
-  /** Before this question is answered with a no, `ssh` has said nothing about the key. */
-  asksAboutKey(question: string): void {
-    this.said = `${question}\n`
+  /** Records a host key prompt, because `ssh` logs nothing about the key before the prompt is declined. */
+  noteHostKeyPrompt(promptText: string): void {
+    this.errorOutput = `${promptText}\n`
   }
 
-  private done(step: Step['step'], text: string, next = this.stage): void {
-    this.options.tell(stepOf(step, ok(null), text))
+  private reportStep(step: Step['step'], text: string, next = this.stage): void {
+    this.options.onStep(traceStep(step, ok(null), text))
     this.stage = next
   }
 
-  private judgeAlgorithms(): void {
-    const { settings, tell } = this.options
-    const weak = weakAmong(this.agreed, this.isStrict).join(', ')
-    if (weak !== '' && !settings.namesAlgorithms) return void (this.tooWeak = noCommonAlgorithm(settings, weak))
-    this.done('key-exchange', agreedOn(this.agreed), 'login')
+  private checkAlgorithms(): void {
+    const { settings, onStep } = this.options
+    const weak = findWeakAlgorithms(this.negotiated, this.isStrict).join(', ')
+    if (weak !== '' && !settings.namesAlgorithms)
+      return void (this.weakAlgorithmFailure = noCommonAlgorithm(settings, weak))
+    this.reportStep('key-exchange', describeAlgorithms(this.negotiated), 'login')
     if (weak !== '')
-      tell({
+      onStep({
         step: 'key-exchange',
         ok: false,
         code: null,
@@ -174,19 +196,19 @@ export class Log {
   private connected(): void {
     const { address, port } = this.options.settings
     if (this.stage === 'connection')
-      this.done('connection', `${address} port ${port} answered the system's ssh.`, 'greeting')
+      this.reportStep('connection', `${address} port ${port} answered the system's ssh.`, 'greeting')
   }
 
-  private unusable(why: string): void {
-    this.attempts.unusable.push(why)
+  private unusable(reason: string): void {
+    this.attempts.unusable.push(reason)
     this.attempt = null
-    this.options.tell({ step: 'login', ok: false, code: null, text: why, hint: null })
+    this.options.onStep({ step: 'login', ok: false, code: null, text: reason, hint: null })
   }
 
   private rejected(): void {
     if (this.attempt === null) return
     this.attempts.rejected.push(this.attempt)
-    this.options.tell({
+    this.options.onStep({
       step: 'login',
       ok: false,
       code: null,
@@ -196,10 +218,10 @@ export class Log {
     this.attempt = null
   }
 
-  /** Nobody, or nothing, is left to log in with. */
-  get noLogin(): Failure<ReachCode> {
+  /** The failure for when no credentials are left, or the user did not respond. */
+  get loginFailure(): Failure<SshErrorCode> {
     const { settings, find } = this.options
-    const [, at] = this.stage === 'connection' ? (/@(\S+?): Permission denied/.exec(this.said) ?? []) : []
+    const [, at] = this.stage === 'connection' ? (/@(\S+?): Permission denied/.exec(this.errorOutput) ?? []) : []
     if (at !== undefined)
       return loginRejected(find(at) ?? settings, { accepted: [], rejected: ['what ssh has for it'] })
     return loginRejected(settings, {
@@ -208,82 +230,89 @@ export class Log {
     })
   }
 
-  /** Why `ssh` ended before anybody was logged in. */
-  explain(): Failure<ReachCode> {
+  /** Returns why `ssh` exited before authentication completed. */
+  toFailure(): Failure<SshErrorCode> {
     const { settings } = this.options
-    const why = this.lastWords()
-    const has = (pattern: RegExp): boolean => pattern.test(this.said)
+    const reason = this.lastErrorLine()
+    const has = (pattern: RegExp): boolean => pattern.test(this.errorOutput)
     if (has(/exec: "?ssh"?: not found/))
       return {
         code: 'needs-system-ssh',
         message: `${settings.name} can only be reached by the program ssh, which is missing here.`,
         hint: 'Install the client of OpenSSH.',
       }
-    if (has(/Host key verification failed|HAS CHANGED!/)) return this.wrongKey()
-    if (has(/Permission denied \(|authentication failures|No supported authentication/)) return this.noLogin
-    if (has(/no matching .* found/i)) return noCommonAlgorithm(settings, why)
-    const jump = this.unreachedJump(why)
+    if (has(/Host key verification failed|HAS CHANGED!/)) return this.hostKeyFailure()
+    if (has(/Permission denied \(|authentication failures|No supported authentication/)) return this.loginFailure
+    if (has(/no matching .* found/i)) return noCommonAlgorithm(settings, reason)
+    const jump = this.jumpHostFailure(reason)
     if (jump !== null) return jump
     if (has(/Could not resolve hostname/))
       return {
         code: 'host-not-found',
-        message: `${settings.name} was not found: ${why}.`,
+        message: `${settings.name} was not found: ${reason}.`,
         hint: 'Check the spelling of HostName in your SSH configuration, and your name server.',
       }
     if (has(/configuration option|Bad owner/))
       return {
         code: 'ssh-failed',
-        message: `ssh did not take your configuration: ${why}.`,
+        message: `ssh did not take your configuration: ${reason}.`,
         hint: `Correct it until \`ssh ${settings.name}\` works.`,
       }
-    if (this.stage === 'greeting') return noSsh(settings, why)
+    if (this.stage === 'greeting') return notAnSshServer(settings, reason)
     return this.stage === 'connection'
       ? {
           code: 'not-reached',
-          message: `${settings.name} was not reached: ${why}.`,
+          message: `${settings.name} was not reached: ${reason}.`,
           hint: `Check that it runs, and that \`ssh ${settings.name}\` works.`,
         }
-      : broken(settings, why)
+      : connectionBroken(settings, reason)
   }
 
-  /** Null unless `ssh` names a jump host that it could not connect to. */
-  private unreachedJump(why: string): RouteBreak | null {
+  /** Returns null unless `ssh` names a jump host that it could not connect to. */
+  private jumpHostFailure(reason: string): SshRouteFailure | null {
     const jump = this.options.jumps?.find(({ address, port }) =>
       [`connect to host ${address} port ${port}:`, `resolve hostname ${address}:`].some((text) =>
-        this.said.includes(text),
+        this.errorOutput.includes(text),
       ),
     )
     if (jump === undefined) return null
-    const code = this.said.includes('resolve hostname') ? 'host-not-found' : 'not-reached'
+    const code = this.errorOutput.includes('resolve hostname') ? 'host-not-found' : 'not-reached'
     return {
       host: jump.name,
       code,
-      message: `${jump.name} was not reached: ${why}.`,
+      message: `${jump.name} was not reached: ${reason}.`,
       hint: `Check that it runs, and that \`ssh ${jump.name}\` works.`,
     }
   }
 
-  /** The host may be any on the way. Of jump hosts only the warnings are heard. */
-  private wrongKey(): Failure<ReachCode> {
+  /**
+   * Returns the host key failure, which may concern any host on the route. For jump hosts only the warnings are
+   * available.
+   */
+  private hostKeyFailure(): Failure<SshErrorCode> {
     const { settings, find } = this.options
-    const told = (pattern: RegExp): readonly string[] => pattern.exec(this.said)?.slice(1) ?? []
-    const [known = ''] = told(/(?:host key (?:is known )?for |authenticity of host '| -R ")([^\s'"]+)/i)
+    const capture = (pattern: RegExp): readonly string[] => pattern.exec(this.errorOutput)?.slice(1) ?? []
+    const [known = ''] = capture(/(?:host key (?:is known )?for |authenticity of host '| -R ")([^\s'"]+)/i)
     const name = known === '' ? settings.name : (find(known)?.name ?? known)
-    const [type = '', fingerprint = ''] = told(
+    const [type = '', fingerprint = ''] = capture(
       /(\S+) key (?:fingerprint is|sent by the remote host is)\s+(SHA256:[\w+/]+)/,
     )
-    const [unknown = 'unknown'] = told(/^No (\S+) host key is known/m)
-    const shown = this.shownKey || `${type || unknown} ${fingerprint}`.trim()
-    const [offending, file = '', line = ''] = told(/Offending (.+?) in (.+):(\d+)/)
+    const [unknown = 'unknown'] = capture(/^No (\S+) host key is known/m)
+    const presented = this.presentedKey || `${type || unknown} ${fingerprint}`.trim()
+    const [offending, file = '', line = ''] = capture(/Offending (.+?) in (.+):(\d+)/)
     if (offending !== undefined && this.isKeyChanged)
-      return changedKey(name, shown, offending, placeOf({ file, line })).error
-    if (!/revoked/i.test(this.said)) return unknownKey(name, shown).error
-    return revokedKey(name, shown, told(/revoked by file (\S+)/)[0] ?? settings.userKnownHostsFiles.join(' or ')).error
+      return changedKeyFailure(name, presented, offending, formatLocation({ file, line })).error
+    if (!/revoked/i.test(this.errorOutput)) return unknownKeyFailure(name, presented).error
+    return revokedKeyFailure(
+      name,
+      presented,
+      capture(/revoked by file (\S+)/)[0] ?? settings.userKnownHostsFiles.join(' or '),
+    ).error
   }
 
-  /** The last line that says something of its own. */
-  private lastWords(): string {
-    const lines = this.said
+  /** Returns the last error line that is not generic. */
+  private lastErrorLine(): string {
+    const lines = this.errorOutput
       .split('\n')
       .map((line) => line.trim().replace(/^ssh: |\.$/g, ''))
       .filter(

@@ -1,6 +1,6 @@
 /**
- * A connection made by the system's own `ssh`, for what the package ssh2 cannot do. One process holds it; what runs
- * over it joins by a socket file (ControlMaster).
+ * A connection made with the system's `ssh`, for features that the ssh2 package lacks. One master process holds it;
+ * channels attach through a control socket (ControlMaster).
  */
 import { spawn, type ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -9,59 +9,70 @@ import { connect as connectTo, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import type { ReachCode } from '../../../../contract/reach'
+import type { SshErrorCode } from '../../../../contract/reach'
 import {
-  stepOf,
+  traceStep,
   type Connection,
   type Destination,
-  type Questions,
+  type Prompter,
   type RemoteProcess,
   type Step,
 } from '../../connection'
 import { parseName, sshFlags, type HostName } from '../../config'
-import { nameOf } from '../../known-hosts'
+import { knownHostsName } from '../../known-hosts'
 import { SSH_LIMITS } from '../../limits'
 import type { HostSettings } from '../../settings'
 import { SHELL_COMMAND, scriptLine } from '../../shell'
-import { placeForSockets } from '../../socket-place'
-import { OFFERED_BY_SSH } from '../algorithms'
-import { Ending } from '../ending'
-import { ended, noChannel, nothingThere, silent, unanswered } from '../failures'
-import { isSilent } from '../silence'
-import { answerTo, ASK_SCRIPT, QuestionFinder, type Asked } from './ask'
-import { joinFiles, openChannel } from './channel'
-import { Log } from './log'
+import { socketDirectory } from '../../socket-place'
+import { SYSTEM_SSH_ALGORITHMS } from '../algorithms'
+import { CloseNotifier } from '../ending'
+import {
+  connectionClosed,
+  channelRefused,
+  destinationUnreachable,
+  connectionUnresponsive,
+  timeoutFailure,
+} from '../failures'
+import { isUnresponsive } from '../silence'
+import { respondToPrompt, ASKPASS_SCRIPT, AskpassParser, type AskpassPrompt } from './ask'
+import { forwardSocket, openChannel } from './channel'
+import { SshLogParser } from './log'
 
 export interface SystemSshOptions {
   readonly settings: HostSettings
-  /** Jump hosts from near to far. */
+  /** Jump hosts, nearest first. */
   readonly via: readonly string[]
-  /** What is known of every host before it. */
+  /** The settings of every jump host. */
   readonly jumps: readonly HostSettings[]
-  /** As `ssh -F`. */
+  /** The configuration file, as for `ssh -F`. */
   readonly config: string | null
-  readonly questions: Questions
+  readonly questions: Prompter
   readonly acceptNew: boolean
-  readonly tell: (step: Step) => void
+  readonly onStep: (step: Step) => void
 }
 
-type Reached = Result<Connection, ReachCode>
+type ConnectResult = Result<Connection, SshErrorCode>
 
 const FOLDER = 'quorate-ssh-'
 const SOCKET = 's'
-/** `ssh` makes the socket under a longer name first. */
+/** `ssh` first creates the socket under a longer name. */
 const LONGEST_SOCKET = path.join(`${FOLDER}123456`, `${SOCKET}.1234567890123456`)
 const LINE_CHARACTERS_MAX = 16 * 1024
-/** How long the last words are awaited after `ssh` has ended: a program that it started may hold them open. */
-const LAST_WORDS_MS = 300
+/**
+ * How long to wait for remaining error output after `ssh` has exited. A program that it started may hold the pipe open.
+ */
+const STDERR_DRAIN_MS = 300
 
 /**
- * Runs `ssh`, and beside it a guard that reads the third pipe. The pipe ends with us, however we end. Then the guard
- * ends `ssh` and what that has started, and removes the folder with the socket.
+ * Runs `ssh` alongside a watchdog that reads file descriptor 3. That pipe closes when this process exits, for whatever
+ * reason. The watchdog then kills `ssh` and its children, and removes the folder with the socket.
  */
-const GUARDED = `{ read -r _; trap '' TERM; kill 0; rm -rf -- "$0"; sleep 1; kill -9 0; } <&3 >/dev/null 2>&1 & exec ssh "$@" 3<&-`
+const WATCHDOG_SCRIPT = `{ read -r _; trap '' TERM; kill 0; rm -rf -- "$0"; sleep 1; kill -9 0; } <&3 >/dev/null 2>&1 & exec ssh "$@" 3<&-`
 
-/** Host keys are checked by `ssh` itself. What the configuration forwards would open ports here. */
+/**
+ * Returns the arguments of the master. `ssh` verifies host keys itself. Configured forwardings are cleared, because
+ * they would open local ports.
+ */
 function masterArguments(
   { settings, via, config, acceptNew }: SystemSshOptions,
   host: HostName,
@@ -75,8 +86,8 @@ function masterArguments(
     RekeyLimit: `${SSH_LIMITS.rekeyEveryBytes} ${SSH_LIMITS.rekeyEveryMs / 1000}`,
     ServerAliveInterval: SSH_LIMITS.keepaliveEveryMs / 1000,
     ServerAliveCountMax: SSH_LIMITS.keepalivesMissedMax,
-    ...(!settings.namesAlgorithms && OFFERED_BY_SSH),
-    // `no` would let a changed key pass.
+    ...(!settings.namesAlgorithms && SYSTEM_SSH_ALGORITHMS),
+    // `no` would accept a changed key.
     ...((acceptNew || settings.strictHostKeyChecking === 'no') && { StrictHostKeyChecking: 'accept-new' }),
   }
   return [
@@ -93,14 +104,14 @@ function masterArguments(
   ]
 }
 
-export function connectBySystemSsh(options: SystemSshOptions): Promise<Reached> {
+export function connectBySystemSsh(options: SystemSshOptions): Promise<ConnectResult> {
   const host = parseName(options.settings.name)
   if (!host.ok) return Promise.resolve(host)
   return new Promise((resolve) => {
     let folder = ''
     try {
-      folder = mkdtempSync(path.join(placeForSockets(LONGEST_SOCKET), FOLDER))
-      new Master(options, host.value, folder, resolve)
+      folder = mkdtempSync(path.join(socketDirectory(LONGEST_SOCKET), FOLDER))
+      new ControlMaster(options, host.value, folder, resolve)
     } catch (error) {
       rmSync(folder, { recursive: true, force: true })
       resolve(
@@ -114,139 +125,140 @@ export function connectBySystemSsh(options: SystemSshOptions): Promise<Reached> 
   })
 }
 
-class Master {
+class ControlMaster {
   private readonly options: SystemSshOptions
   private readonly socket: string
-  private readonly settle: (reached: Reached) => void
+  private readonly settle: (result: ConnectResult) => void
   private readonly process: ChildProcess
-  /** Both what `ssh` says and where its questions are answered. */
-  private readonly words: Socket
-  private readonly log: Log
-  private readonly finder: QuestionFinder
-  private readonly ending = new Ending()
-  private readonly answered = new Set<string>()
-  private touching: AbortController | null = null
-  private line = ''
+  /** Carries both the log of `ssh` and the responses to its prompts. */
+  private readonly stderrSocket: Socket
+  private readonly log: SshLogParser
+  private readonly askpassParser: AskpassParser
+  private readonly closeNotifier = new CloseNotifier()
+  private readonly seenPrompts = new Set<string>()
+  private touchPrompt: AbortController | null = null
+  private partialLine = ''
   private deadline: NodeJS.Timeout | undefined
 
-  constructor(options: SystemSshOptions, host: HostName, folder: string, settle: (reached: Reached) => void) {
+  constructor(options: SystemSshOptions, host: HostName, folder: string, settle: (result: ConnectResult) => void) {
     const mark = randomBytes(16).toString('hex')
-    const ask = path.join(folder, 'ask')
+    const askpassFile = path.join(folder, 'ask')
     this.options = options
     this.settle = settle
     this.socket = path.join(folder, SOCKET)
-    this.finder = new QuestionFinder(mark)
-    this.log = new Log({
+    this.askpassParser = new AskpassParser(mark)
+    this.log = new SshLogParser({
       settings: options.settings,
       jumps: options.jumps,
       find: (known) => this.find(known),
-      tell: options.tell,
+      onStep: options.onStep,
     })
-    writeFileSync(ask, ASK_SCRIPT, { mode: 0o700 })
-    this.process = spawn('/bin/sh', ['-c', GUARDED, folder, ...masterArguments(options, host, this.socket)], {
+    writeFileSync(askpassFile, ASKPASS_SCRIPT, { mode: 0o700 })
+    this.process = spawn('/bin/sh', ['-c', WATCHDOG_SCRIPT, folder, ...masterArguments(options, host, this.socket)], {
       detached: true,
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
-      env: { ...process.env, SSH_ASKPASS: ask, SSH_ASKPASS_REQUIRE: 'force', QUORATE_ASKS: mark },
+      env: { ...process.env, SSH_ASKPASS: askpassFile, SSH_ASKPASS_REQUIRE: 'force', QUORATE_ASKS: mark },
     })
-    this.words = this.process.stderr as Socket
-    this.words
+    this.stderrSocket = this.process.stderr as Socket
+    this.stderrSocket
       .setEncoding('utf8')
-      .on('data', (text: string) => this.hear(text))
+      .on('data', (text: string) => this.onStderr(text))
       .on('error', () => undefined)
     this.process.stdio[3]?.on('error', () => undefined)
-    const over = (): void => this.end(this.log.stage === 'open' ? ended(options.settings) : this.log.explain())
+    const onExit = (): void =>
+      this.end(this.log.stage === 'open' ? connectionClosed(options.settings) : this.log.toFailure())
     this.process
-      .once('error', over)
-      .once('close', over)
+      .once('error', onExit)
+      .once('close', onExit)
       .once('exit', () => {
-        this.release()
+        this.triggerWatchdog()
         clearTimeout(this.deadline)
-        if (this.ending.why === null) this.deadline = setTimeout(over, LAST_WORDS_MS)
+        if (this.closeNotifier.reason === null) this.deadline = setTimeout(onExit, STDERR_DRAIN_MS)
       })
-    this.expectProgress()
+    this.resetDeadline()
   }
 
-  private expectProgress(): void {
+  private resetDeadline(): void {
     clearTimeout(this.deadline)
-    // The hosts before it are logged in to as well, before it answers.
+    // The connection stage includes the logins to all jump hosts.
     const ms =
       this.log.stage === 'connection'
         ? SSH_LIMITS.connectTimeoutMs + SSH_LIMITS.handshakeTimeoutMs
         : SSH_LIMITS.loginTimeoutMs
-    if (this.ending.why === null && this.log.stage !== 'open')
-      this.deadline = setTimeout(() => this.end(unanswered(this.options.settings, ms, this.log.stage)), ms)
+    if (this.closeNotifier.reason === null && this.log.stage !== 'open')
+      this.deadline = setTimeout(() => this.end(timeoutFailure(this.options.settings, ms, this.log.stage)), ms)
   }
 
   private find(known: string): HostSettings | undefined {
     const { settings, jumps } = this.options
-    return [settings, ...jumps].find((host) => [nameOf(host), host.address, host.name].includes(known))
+    return [settings, ...jumps].find((host) => [knownHostsName(host), host.address, host.name].includes(known))
   }
 
-  private hear(text: string): void {
-    const lines = (this.line + text).split('\n')
-    this.line = (lines.pop() ?? '').slice(-LINE_CHARACTERS_MAX)
+  private onStderr(text: string): void {
+    const lines = (this.partialLine + text).split('\n')
+    this.partialLine = (lines.pop() ?? '').slice(-LINE_CHARACTERS_MAX)
     for (const line of lines) {
-      const taken = this.finder.take(line.replace(/\r$/, ''))
-      if (typeof taken === 'string') this.follow(taken)
-      else if (taken !== null) void this.ask(taken)
+      const parsed = this.askpassParser.parseLine(line.replace(/\r$/, ''))
+      if (typeof parsed === 'string') this.onLogLine(parsed)
+      else if (parsed !== null) void this.handlePrompt(parsed)
     }
   }
 
-  private follow(line: string): void {
+  private onLogLine(line: string): void {
     const before = this.log.stage
-    const isFurther = this.log.hear(line)
-    if (this.log.isKeyChanged) return this.end(this.log.explain())
-    if (this.log.tooWeak !== null) return this.end(this.log.tooWeak)
-    if (!isFurther) return
-    this.touching?.abort()
-    this.expectProgress()
+    const hasProgressed = this.log.parseLine(line)
+    if (this.log.isKeyChanged) return this.end(this.log.toFailure())
+    if (this.log.weakAlgorithmFailure !== null) return this.end(this.log.weakAlgorithmFailure)
+    if (!hasProgressed) return
+    this.touchPrompt?.abort()
+    this.resetDeadline()
     if (before !== 'open' && this.log.stage === 'open') this.settle(ok(this.connection()))
   }
 
-  private async ask({ process, kind, text }: Asked): Promise<void> {
+  private async handlePrompt({ process, kind, text }: AskpassPrompt): Promise<void> {
     const { settings, questions, acceptNew } = this.options
     clearTimeout(this.deadline)
     if (kind === 'none') {
-      this.deadline = setTimeout(() => this.end(this.log.noLogin), SSH_LIMITS.touchTimeoutMs)
-      this.touching = new AbortController()
-      return questions.touch({ host: settings.name, text }, this.touching.signal)
+      this.deadline = setTimeout(() => this.end(this.log.loginFailure), SSH_LIMITS.touchTimeoutMs)
+      this.touchPrompt = new AbortController()
+      return questions.touch({ host: settings.name, text }, this.touchPrompt.signal)
     }
-    if (text.startsWith('The authenticity of host')) this.log.asksAboutKey(text)
-    const about = `${process} ${text}`
-    const isRepeated = this.answered.has(about)
-    this.answered.add(about)
-    const answer = await answerTo(text, isRepeated, {
+    if (text.startsWith('The authenticity of host')) this.log.noteHostKeyPrompt(text)
+    const promptKey = `${process} ${text}`
+    const isRepeated = this.seenPrompts.has(promptKey)
+    this.seenPrompts.add(promptKey)
+    const response = await respondToPrompt(text, isRepeated, {
       questions,
       settings,
       acceptNew,
       marksServers: this.log.marksServers,
       find: (known) => this.find(known) ?? { ...settings, name: known },
     })
-    this.words.write(`${(answer ?? '').replaceAll('\n', '')}\n`)
-    // Without a passphrase the next key is tried. Without a password nothing is left, and `ssh` would send an empty
+    this.stderrSocket.write(`${(response ?? '').replaceAll('\n', '')}\n`)
+    // Without a passphrase, the next key is tried. Without a password nothing is left, and `ssh` would send an empty
     // one.
-    if (answer === null && !text.startsWith('Enter ')) this.end(this.log.noLogin)
-    this.expectProgress()
+    if (response === null && !text.startsWith('Enter ')) this.end(this.log.loginFailure)
+    this.resetDeadline()
   }
 
-  /** Lets the guard end what is left. */
-  private release(): void {
+  /** Closes the watchdog's pipe, so that it kills the remaining processes. */
+  private triggerWatchdog(): void {
     ;(this.process.stdio[3] as Socket | null)?.destroy()
   }
 
-  private end(why: Failure<ReachCode>): void {
-    if (this.ending.why !== null) return
+  private end(failure: Failure<SshErrorCode>): void {
+    if (this.closeNotifier.reason !== null) return
     clearTimeout(this.deadline)
-    this.touching?.abort()
-    this.release()
-    this.words.destroy()
+    this.touchPrompt?.abort()
+    this.triggerWatchdog()
+    this.stderrSocket.destroy()
     const { stage } = this.log
     if (stage !== 'open')
-      this.options.tell(
-        stepOf(/^host-(key|unknown)/.test(why.code) ? 'host-key' : stage, { ok: false, error: why }, ''),
+      this.options.onStep(
+        traceStep(/^host-(key|unknown)/.test(failure.code) ? 'host-key' : stage, { ok: false, error: failure }, ''),
       )
-    this.ending.tell(why)
-    this.settle({ ok: false, error: why })
+    this.closeNotifier.notify(failure)
+    this.settle({ ok: false, error: failure })
   }
 
   private connection(): Connection {
@@ -255,18 +267,19 @@ class Master {
       run: (script) => this.run(script),
       dial: (to) => this.dial(to),
       ping: () => this.ping(),
-      check: async () => void ((await isSilent(this.ping())) && this.end(silent(this.options.settings))),
-      onClose: (listener) => this.ending.on(listener),
-      close: () => this.end(ended(this.options.settings)),
+      check: async () =>
+        void ((await isUnresponsive(this.ping())) && this.end(connectionUnresponsive(this.options.settings))),
+      onClose: (listener) => this.closeNotifier.on(listener),
+      close: () => this.end(connectionClosed(this.options.settings)),
     }
   }
 
   /**
-   * `ssh` sends no keepalive on request. So the host is asked to connect to its own discard port, and a refusal is a
-   * reply too.
+   * `ssh` cannot send a keepalive on demand. Instead, the host is told to connect to its own discard port; a refusal
+   * also counts as a reply.
    */
   private async ping(): Promise<boolean> {
-    if (this.ending.why !== null) return false
+    if (this.closeNotifier.reason !== null) return false
     const opened = await openChannel(this.socket, ['-W', '127.0.0.1:9', '--', this.options.settings.address])
     if (opened.ok) opened.value.stream.destroy()
     return opened.ok || opened.error.message.includes('refused by peer')
@@ -275,41 +288,41 @@ class Master {
   private async channel(
     flags: readonly string[],
     command: readonly string[] = [],
-  ): Promise<Result<RemoteProcess, ReachCode>> {
+  ): Promise<Result<RemoteProcess, SshErrorCode>> {
     const { settings } = this.options
-    if (this.ending.why !== null) return { ok: false, error: this.ending.why }
+    if (this.closeNotifier.reason !== null) return { ok: false, error: this.closeNotifier.reason }
     const opened = await openChannel(this.socket, [...flags, '--', settings.address, ...command])
     if (opened.ok) return opened
-    if (this.ending.why !== null) return { ok: false, error: this.ending.why }
+    if (this.closeNotifier.reason !== null) return { ok: false, error: this.closeNotifier.reason }
     return {
       ok: false,
       error:
         opened.error.code === 'timeout'
-          ? unanswered(settings, SSH_LIMITS.channelTimeoutMs, 'channel')
-          : noChannel(settings, this.log.refusal || opened.error.message),
+          ? timeoutFailure(settings, SSH_LIMITS.channelTimeoutMs, 'channel')
+          : channelRefused(settings, this.log.channelError || opened.error.message),
     }
   }
 
-  private async run(script: string): Promise<Result<RemoteProcess, ReachCode>> {
+  private async run(script: string): Promise<Result<RemoteProcess, SshErrorCode>> {
     const opened = await this.channel(['-T'], [SHELL_COMMAND])
     if (opened.ok) opened.value.stream.write(scriptLine(script))
     return opened
   }
 
-  private async dial(to: Destination): Promise<Result<Duplex, ReachCode>> {
-    if ('path' in to) return this.dialFile(to.path)
+  private async dial(to: Destination): Promise<Result<Duplex, SshErrorCode>> {
+    if ('path' in to) return this.dialSocket(to.path)
     const opened = await this.channel(['-W', `[${to.host}]:${to.port}`])
     if (opened.ok) return ok(opened.value.stream)
-    return this.log.refusal.startsWith('connect failed')
-      ? { ok: false, error: nothingThere(this.options.settings, opened.error.message) }
+    return this.log.channelError.startsWith('connect failed')
+      ? { ok: false, error: destinationUnreachable(this.options.settings, opened.error.message) }
       : opened
   }
 
-  private async dialFile(file: string): Promise<Result<Duplex, ReachCode>> {
-    const near = path.join(path.dirname(this.socket), randomBytes(4).toString('hex'))
-    const stream = (await joinFiles(this.socket, near, file)) ? connectTo(near) : null
+  private async dialSocket(file: string): Promise<Result<Duplex, SshErrorCode>> {
+    const localPath = path.join(path.dirname(this.socket), randomBytes(4).toString('hex'))
+    const stream = (await forwardSocket(this.socket, localPath, file)) ? connectTo(localPath) : null
     return stream === null
-      ? { ok: false, error: noChannel(this.options.settings, this.log.refusal || 'it joins no socket files') }
+      ? { ok: false, error: channelRefused(this.options.settings, this.log.channelError || 'it joins no socket files') }
       : ok(stream.on('error', () => undefined))
   }
 }

@@ -2,8 +2,8 @@ import type { ChildProcessByStdio } from 'node:child_process'
 import { Duplex, type Readable, type Writable } from 'node:stream'
 
 /**
- * Standard input and output of a process as one stream. It ends with the process, once everything has been read;
- * destroying it ends the process.
+ * The standard input and output of a process as one stream. It ends after the process exits and all output is read;
+ * destroying it kills the process.
  */
 export class ProcessStream extends Duplex {
   private readonly process: ChildProcessByStdio<Writable, Readable, Readable>
@@ -16,7 +16,7 @@ export class ProcessStream extends Duplex {
       .on('error', () => undefined)
       .on('data', (data: Buffer) => void (this.push(data) || process.stdout.pause()))
       .once('close', () => this.push(null))
-    // The caller that destroys it has asked for the end, and hears of it by `close`.
+    // Errors are ignored: a caller that destroys the stream is notified by `close`.
     this.on('error', () => undefined)
   }
 
@@ -24,7 +24,7 @@ export class ProcessStream extends Duplex {
     this.process.stdout.resume()
   }
 
-  /** A process that reads no more ends by itself; what it wrote last is still to be read. */
+  /** Write errors are ignored: a process that stops reading exits by itself, and its last output must still be read. */
   override _write(data: Buffer, _encoding: BufferEncoding, done: () => void): void {
     this.process.stdin.write(data, () => done())
   }

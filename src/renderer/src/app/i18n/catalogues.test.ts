@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { CONSOLE_SENTENCES } from '../../../../contract/console-sentences'
-import { SENTENCES } from '../../../../core/observe'
+import { CONSOLE_MESSAGES } from '../../../../contract/console-sentences'
+import { MESSAGE_PARAMETERS } from '../../../../core/observe'
 import chinese from './zh-CN'
 import english from './en'
 import { createAppI18n, setLanguage, systemLanguage } from './index'
@@ -38,9 +38,12 @@ describe('the catalogues', () => {
     ['zh-CN', chinese],
   ] as const)('tell every sentence of the derivations in %s', (_language, catalogue) => {
     expect(Object.keys(catalogue.sentences).sort()).toEqual(
-      [...Object.keys(SENTENCES), ...Object.keys(CONSOLE_SENTENCES)].sort(),
+      [...Object.keys(MESSAGE_PARAMETERS), ...Object.keys(CONSOLE_MESSAGES)].sort(),
     )
-    for (const [key, parameters] of Object.entries(SENTENCES) as [keyof typeof SENTENCES, readonly string[]][]) {
+    for (const [key, parameters] of Object.entries(MESSAGE_PARAMETERS) as [
+      keyof typeof MESSAGE_PARAMETERS,
+      readonly string[],
+    ][]) {
       expect(
         placeholders(catalogue.sentences[key]).filter((name) => !parameters.includes(name)),
         key,

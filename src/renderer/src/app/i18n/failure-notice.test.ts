@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { defineComponent, h, type Plugin } from 'vue'
-import { useFailure } from '../../composables'
+import { useFailureFormatter } from '../../composables'
 import { FailureNotice } from '../../ui'
 import { createAppI18n, setLanguage } from './index'
 
@@ -15,7 +15,7 @@ async function shown(language: 'en' | 'zh-CN', given = failure): Promise<ReturnT
   const i18n = createAppI18n()
   await setLanguage(i18n, language)
   const told = defineComponent(() => {
-    const tell = useFailure()
+    const tell = useFailureFormatter()
     return () => h(FailureNotice, { words: tell(given) })
   })
   return mount(told, { global: { plugins: [i18n as unknown as Plugin] } })

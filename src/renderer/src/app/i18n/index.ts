@@ -1,18 +1,18 @@
-/** The languages of the window. English is at hand at once; others are fetched when they are wanted. */
+/** Supported UI languages. English is bundled; the others are loaded on demand. */
 import { createI18n, type I18n } from 'vue-i18n'
-import type { UiWords } from '../../ui'
+import type { UiMessages } from '../../ui'
 import english from './en'
-import { nestable } from './sentence-keys'
+import { escapeMessageKeys } from './sentence-keys'
 
 export type Language = 'en' | 'zh-CN'
 
 type Catalogue = typeof english
-const prepared = (catalogue: Catalogue): Catalogue => ({
+const prepareCatalogue = (catalogue: Catalogue): Catalogue => ({
   ...catalogue,
-  sentences: nestable(catalogue.sentences) as Catalogue['sentences'],
+  sentences: escapeMessageKeys(catalogue.sentences) as Catalogue['sentences'],
 })
 
-/** The best of the languages that the system prefers. */
+/** Returns the first supported language among those that the system prefers. */
 export function systemLanguage(preferred: readonly string[] = navigator.languages): Language {
   const first = preferred.find((tag) => /^(en|zh)\b/i.test(tag))
   return first !== undefined && /^zh\b/i.test(first) ? 'zh-CN' : 'en'
@@ -25,7 +25,7 @@ export function createAppI18n(): AppI18n {
     legacy: false,
     locale: 'en',
     fallbackLocale: 'en',
-    messages: { en: prepared(english) },
+    messages: { en: prepareCatalogue(english) },
     missingWarn: false,
     fallbackWarn: false,
   }) as unknown as AppI18n
@@ -34,11 +34,12 @@ export function createAppI18n(): AppI18n {
 export async function setLanguage(i18n: AppI18n, language: Language): Promise<void> {
   if (language === 'zh-CN' && !i18n.global.availableLocales.includes('zh-CN')) {
     const { default: chinese } = await import('./zh-CN')
-    i18n.global.setLocaleMessage('zh-CN', prepared(chinese as Catalogue))
+    i18n.global.setLocaleMessage('zh-CN', prepareCatalogue(chinese as Catalogue))
   }
   i18n.global.locale.value = language
   document.documentElement.lang = language
 }
 
-/** What components say by themselves, in the language set. */
-export const uiWords = (i18n: AppI18n): UiWords => i18n.global.getLocaleMessage<Catalogue>(i18n.global.locale.value).ui
+/** Returns the built-in messages of the UI components in the current language. */
+export const uiMessagesOf = (i18n: AppI18n): UiMessages =>
+  i18n.global.getLocaleMessage<Catalogue>(i18n.global.locale.value).ui

@@ -1,10 +1,10 @@
-import { sentencePath } from '../../composables/sentence/useSentence'
+import { messagePath } from '../../composables/sentence/useSentence'
 
 const PREFIX = 'sentences.'
 
-/** Sentence keys hold dots, which part levels in a catalogue: they are written with another sign there. */
-export function nestable(sentences: Readonly<Record<string, string>>): Record<string, string> {
+/** Escapes the dots in message keys, since a catalogue treats a dot as a path separator. */
+export function escapeMessageKeys(messages: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(sentences).map(([key, text]) => [sentencePath(key).slice(PREFIX.length), text]),
+    Object.entries(messages).map(([key, text]) => [messagePath(key).slice(PREFIX.length), text]),
   )
 }

@@ -1,10 +1,16 @@
 import { describe, expect, it } from 'vitest'
 import { kindText } from '../../composables/drawing/drawing'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
-import { FAULT_GROUPS, FIRST_CHOICES, nodeCounts, planOf, type Choices } from '../../composables/simulation/choices'
-import { faultOf, TOOLS } from '../../composables/simulation/faults'
-import { factsOf } from '../../features/simulator/facts'
-import { eventPhrase, faultPhrase, inWords, plannedPhrase, type Phrase } from '../../composables/simulation/phrases'
+import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from '../../composables/simulation/choices'
+import { faultOf, FAULT_TOOLS } from '../../composables/simulation/faults'
+import { summarizePlan } from '../../features/simulator/facts'
+import {
+  eventPhrase,
+  faultPhrase,
+  translatePhrase,
+  plannedPhrase,
+  type Phrase,
+} from '../../composables/simulation/phrases'
 import { SimulatorSession } from '../../composables/simulation/session'
 import english from './en'
 import chinese from './zh-CN'
@@ -19,7 +25,7 @@ const CATALOGUES = [english, chinese]
 /** In both languages, one after the other: a run is simulated once. */
 const say = (phrase: Phrase): string =>
   CATALOGUES.map((catalogue) =>
-    inWords(phrase, (key, parameters) => {
+    translatePhrase(phrase, (key, parameters) => {
       const text = lookUp(catalogue, key)
       if (typeof text !== 'string') throw new Error(`A catalogue has no text for ${key}.`)
       return text.replace(/\{(\w+)\}/g, (_whole, name: string) => String(parameters[name] ?? `{${name}}`))
@@ -28,7 +34,7 @@ const say = (phrase: Phrase): string =>
 
 describe('the simulator in both languages', () => {
   it('has words for every tool and for the fault that it makes', () => {
-    for (const tool of TOOLS) {
+    for (const tool of FAULT_TOOLS) {
       expect(say(faultPhrase(faultOf(tool, 'n1', ['n2', 'n3'], 1, 1_000)))).not.toMatch(/[{}]/)
       for (const catalogue of CATALOGUES)
         expect(lookUp(catalogue, `simulator.tools.${tool}`), tool).toBeTypeOf('string')
@@ -41,7 +47,7 @@ describe('the simulator in both languages', () => {
       for (const profile of Object.keys(english.simulator.profiles) as Choices['profile'][]) {
         for (let seed = 1; seed <= 10; seed++) {
           const plan = planOf({
-            ...FIRST_CHOICES,
+            ...DEFAULT_CHOICES,
             protocol,
             nodes: nodeCounts(protocol).at(-2) ?? 4,
             groups: FAULT_GROUPS,
@@ -49,7 +55,7 @@ describe('the simulator in both languages', () => {
             profile,
           })
           for (const fault of plan.faults) expect(say(plannedPhrase(fault))).not.toMatch(/[{}]|^leader /m)
-          for (const fact of factsOf(plan)) expect(say(fact)).not.toMatch(/[{}]/)
+          for (const fact of summarizePlan(plan)) expect(say(fact)).not.toMatch(/[{}]/)
         }
       }
     },
@@ -58,7 +64,7 @@ describe('the simulator in both languages', () => {
   it.each(PROTOCOL_NAMES)('has words for every event of a run of %s', (protocol) => {
     const session = new SimulatorSession(
       planOf({
-        ...FIRST_CHOICES,
+        ...DEFAULT_CHOICES,
         protocol,
         nodes: nodeCounts(protocol).at(-2) ?? 4,
         groups: ['process', 'network', 'disk', 'operator', 'byzantine'],
@@ -73,7 +79,7 @@ describe('the simulator in both languages', () => {
 
   it.each(PROTOCOL_NAMES)('has words for every message of %s under way, and for every entry of a log', (protocol) => {
     const session = new SimulatorSession(
-      planOf({ ...FIRST_CHOICES, protocol, nodes: nodeCounts(protocol).at(-2) ?? 4, profile: 'snapshots' }),
+      planOf({ ...DEFAULT_CHOICES, protocol, nodes: nodeCounts(protocol).at(-2) ?? 4, profile: 'snapshots' }),
       0,
     )
     const kinds = new Set<string>()

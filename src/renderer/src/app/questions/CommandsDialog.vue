@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** An SSH configuration that runs programs on this computer: may it? */
+/** Prompts for permission to run the local commands of an SSH configuration. */
 import { useI18n } from 'vue-i18n'
-import type { HostQuestion } from '../../../../contract/hosts'
+import type { HostPrompt } from '../../../../contract/hosts'
 import { Button, Dialog } from '../../ui'
-import { useSettled } from './settled'
+import { useClickGuard } from './settled'
 
-defineProps<{ question: Extract<HostQuestion, { kind: 'commands' }>; more: number }>()
+defineProps<{ question: Extract<HostPrompt, { kind: 'commands' }>; more: number }>()
 const emit = defineEmits<{ answer: [text: string | null] }>()
 const { t } = useI18n()
-const isSettled = useSettled()
+const isArmed = useClickGuard()
 </script>
 
 <template>
@@ -29,9 +29,7 @@ const isSettled = useSettled()
     <template #foot>
       <span v-if="more > 0" class="more">{{ t('hosts.more', { n: more }, more) }}</span>
       <Button data-first class="refuse" @press="emit('answer', null)">{{ t('hosts.commands.refuse') }}</Button>
-      <Button variant="primary" :disabled="!isSettled" @press="emit('answer', '')">{{
-        t('hosts.commands.run')
-      }}</Button>
+      <Button variant="primary" :disabled="!isArmed" @press="emit('answer', '')">{{ t('hosts.commands.run') }}</Button>
     </template>
   </Dialog>
 </template>
@@ -63,7 +61,7 @@ p {
   color: var(--text-3);
   font-size: var(--text-s);
 }
-/* The focus was not moved by a key, so the browser would not show it. */
+/* Focus is set programmatically, so the browser would not show the focus ring. */
 .refuse:focus {
   outline: 2px solid var(--focus);
   outline-offset: 1px;

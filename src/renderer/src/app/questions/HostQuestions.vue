@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** What connections to hosts ask a person, one dialog after the other, over whatever page is open. */
+/** Shows the prompts of SSH connections one dialog at a time, on top of the current page. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useHosts } from '../../composables'
 import { Button, Dialog } from '../../ui'
-import CommandsDialog from './CommandsDialog.vue'
-import NewKeyDialog from './NewKeyDialog.vue'
+import SshCommandsDialog from './CommandsDialog.vue'
+import HostKeyDialog from './NewKeyDialog.vue'
 import SecretDialog from './SecretDialog.vue'
 
 const { t } = useI18n()
@@ -18,14 +18,14 @@ const answer = (text: string | null, keep = false): void => {
 </script>
 
 <template>
-  <NewKeyDialog
+  <HostKeyDialog
     v-if="question?.kind === 'new-key'"
     :key="question.id"
     :question="question"
     :more="more"
     @answer="answer"
   />
-  <CommandsDialog
+  <SshCommandsDialog
     v-else-if="question?.kind === 'commands'"
     :key="question.id"
     :question="question"

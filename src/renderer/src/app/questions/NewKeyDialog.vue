@@ -1,21 +1,21 @@
 <script setup lang="ts">
-/** A host that was never seen: is its key the right one? */
+/** Prompts the user to verify the key of an unknown host. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ChevronRight, CircleCheck, CircleX } from 'lucide-vue-next'
-import type { HostQuestion } from '../../../../contract/hosts'
+import type { HostPrompt } from '../../../../contract/hosts'
 import { Button, CopyButton, Dialog, Field, TextInput } from '../../ui'
-import { compare, groupsOf, keyFileOf } from './fingerprint'
-import { useSettled } from './settled'
+import { compareFingerprint, fingerprintGroups, hostKeyFileOf } from './fingerprint'
+import { useClickGuard } from './settled'
 
-const props = defineProps<{ question: Extract<HostQuestion, { kind: 'new-key' }>; more: number }>()
+const props = defineProps<{ question: Extract<HostPrompt, { kind: 'new-key' }>; more: number }>()
 const emit = defineEmits<{ answer: [text: string | null] }>()
 const { t } = useI18n()
 const PASTED_CHARACTERS_MAX = 400
-const isSettled = useSettled()
+const isArmed = useClickGuard()
 const pasted = ref('')
-const comparison = computed(() => compare(pasted.value, props.question.fingerprint))
-const mayTrust = computed(() => isSettled.value && (comparison.value === 'none' || comparison.value === 'same'))
+const comparison = computed(() => compareFingerprint(pasted.value, props.question.fingerprint))
+const mayTrust = computed(() => isArmed.value && (comparison.value === 'none' || comparison.value === 'same'))
 </script>
 
 <template>
@@ -31,9 +31,9 @@ const mayTrust = computed(() => isSettled.value && (comparison.value === 'none' 
       <div class="key">
         <p class="type">{{ t('hosts.newKey.type', { type: question.type }) }}</p>
         <CopyButton :text="question.fingerprint" />
-        <!-- Gaps are drawn, so that copying gives the fingerprint whole. -->
+        <!-- The gaps are CSS spacing, so that the copied fingerprint contains no spaces. -->
         <p class="fingerprint" :aria-label="question.fingerprint">
-          <span v-for="(group, at) in groupsOf(question.fingerprint)" :key="at">{{ group }}</span>
+          <span v-for="(group, at) in fingerprintGroups(question.fingerprint)" :key="at">{{ group }}</span>
         </p>
       </div>
       <Field :label="t('hosts.newKey.given')" :hint="comparison === 'none' ? t('hosts.newKey.givenHint') : undefined">
@@ -59,7 +59,7 @@ const mayTrust = computed(() => isSettled.value && (comparison.value === 'none' 
           </dd>
         </template>
         <dt>{{ t('hosts.newKey.read') }}</dt>
-        <dd class="mono">ssh-keygen -lf {{ keyFileOf(question.type) }}</dd>
+        <dd class="mono">ssh-keygen -lf {{ hostKeyFileOf(question.type) }}</dd>
         <dt>{{ t('hosts.newKey.file') }}</dt>
         <dd class="mono">{{ question.file }}</dd>
       </dl>
@@ -140,7 +140,7 @@ dd {
   align-items: center;
   gap: 4px;
 }
-/* The focus was not moved by a key, so the browser would not show it. */
+/* Focus is set programmatically, so the browser would not show the focus ring. */
 .refuse:focus {
   outline: 2px solid var(--focus);
   outline-offset: 1px;

@@ -1,22 +1,22 @@
 <script setup lang="ts">
-/** A password, a passphrase, or an answer to the server's own question. */
+/** Prompts for a password, a passphrase or the response to a server's challenge. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { HostQuestion } from '../../../../contract/hosts'
+import type { HostPrompt } from '../../../../contract/hosts'
 import { useSystem } from '../../composables'
 import { Button, Checkbox, Dialog, Field, TextInput } from '../../ui'
 
-const props = defineProps<{ question: Extract<HostQuestion, { isRepeated: boolean }>; more: number }>()
+const props = defineProps<{ question: Extract<HostPrompt, { isRepeated: boolean }>; more: number }>()
 const emit = defineEmits<{ answer: [text: string | null, keep?: boolean] }>()
 const { t } = useI18n()
 const SECRET_CHARACTERS_MAX = 4_096
 const secret = ref('')
-const keep = ref(false)
+const shouldSave = ref(false)
 const { kind, host, text, isVisible, isRepeated } = props.question
 const system = useSystem()
-/** The server's own questions want another answer each time. */
-const mayKeep = computed(() => kind !== 'answer' && system.status?.secretStore === 'system')
-const give = (): void => emit('answer', secret.value, keep.value)
+/** Responses to a server's challenge differ each time, so they are never saved. */
+const canSave = computed(() => kind !== 'answer' && system.status?.secretStore === 'system')
+const submit = (): void => emit('answer', secret.value, shouldSave.value)
 </script>
 
 <template>
@@ -31,7 +31,7 @@ const give = (): void => emit('answer', secret.value, keep.value)
       <p class="about" :class="kind">{{ text }}</p>
       <Field
         :label="t(`hosts.secret.${kind}.label`)"
-        :hint="t(keep ? 'hosts.secret.kept' : `hosts.secret.${kind}.hint`)"
+        :hint="t(shouldSave ? 'hosts.secret.kept' : `hosts.secret.${kind}.hint`)"
         :error="isRepeated ? t(`hosts.secret.${kind}.wrong`) : null"
       >
         <TextInput
@@ -39,15 +39,15 @@ const give = (): void => emit('answer', secret.value, keep.value)
           :type="isVisible ? 'text' : 'password'"
           autocomplete="off"
           :maxlength="SECRET_CHARACTERS_MAX"
-          @enter="give"
+          @enter="submit"
         />
       </Field>
-      <Checkbox v-if="mayKeep" v-model="keep" :label="t('hosts.secret.keep')" />
+      <Checkbox v-if="canSave" v-model="shouldSave" :label="t('hosts.secret.keep')" />
     </div>
     <template #foot>
       <span v-if="more > 0" class="more">{{ t('hosts.more', { n: more }, more) }}</span>
       <Button @press="emit('answer', null)">{{ t('hosts.secret.refuse') }}</Button>
-      <Button variant="primary" @press="give">{{ t('hosts.secret.go') }}</Button>
+      <Button variant="primary" @press="submit">{{ t('hosts.secret.go') }}</Button>
     </template>
   </Dialog>
 </template>
@@ -64,7 +64,7 @@ const give = (): void => emit('answer', secret.value, keep.value)
   white-space: pre-line;
   overflow-wrap: anywhere;
 }
-/* In the server's own words. */
+/* The server's prompt, verbatim. */
 .about.answer {
   padding: var(--space-2) var(--space-3);
   border-left: 3px solid var(--line-strong);

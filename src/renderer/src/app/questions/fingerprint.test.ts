@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { compare, groupsOf, keyFileOf } from './fingerprint'
+import { compareFingerprint, fingerprintGroups, hostKeyFileOf } from './fingerprint'
 
 const SHOWN = 'SHA256:u7Kc2NwQe9ZrXh4VbT1mYdL8oJs6GfPa0RiUx3CnEvk'
 const OTHER = SHOWN.replace('Evk', 'Evj')
@@ -15,11 +15,12 @@ it.each([
   ['SHA256:u7Kc', 'part'],
   ['u7Kd', 'different'],
   ['MD5:16:27:ac:a5:76:28:2d:36:63:1b:56:4d:eb:df:a6:48', 'other'],
-])('%s is compared: %s', (pasted, expected) => expect(compare(pasted, SHOWN)).toBe(expected))
+])('%s is compared: %s', (pasted, expected) => expect(compareFingerprint(pasted, SHOWN)).toBe(expected))
 
-it('shows all 43 characters in groups', () => expect(groupsOf(SHOWN).join('')).toBe(SHOWN.slice('SHA256:'.length)))
+it('shows all 43 characters in groups', () =>
+  expect(fingerprintGroups(SHOWN).join('')).toBe(SHOWN.slice('SHA256:'.length)))
 it.each([
   ['ssh-ed25519', 'ed25519'],
   ['ecdsa-sha2-nistp256', 'ecdsa'],
   ['ssh-rsa', 'rsa'],
-])('%s lies in the file of %s', (type, name) => expect(keyFileOf(type)).toBe(`/etc/ssh/ssh_host_${name}_key.pub`))
+])('%s lies in the file of %s', (type, name) => expect(hostKeyFileOf(type)).toBe(`/etc/ssh/ssh_host_${name}_key.pub`))

@@ -1,12 +1,12 @@
 import { onScopeDispose, ref, type Ref } from 'vue'
 
-/** A dialog that comes in the place of the one before must not take the second half of a double click. */
-const SETTLES_AFTER_MS = 500
+/** A dialog that replaces another must not receive the second click of a double click. */
+const ARM_DELAY_MS = 500
 
-/** False until the dialog has been there for a moment. */
-export function useSettled(): Ref<boolean> {
-  const isSettled = ref(false)
-  const timer = setTimeout(() => (isSettled.value = true), SETTLES_AFTER_MS)
+/** Returns a flag that turns true once the dialog has been open for `ARM_DELAY_MS`. */
+export function useClickGuard(): Ref<boolean> {
+  const isArmed = ref(false)
+  const timer = setTimeout(() => (isArmed.value = true), ARM_DELAY_MS)
   onScopeDispose(() => clearTimeout(timer))
-  return isSettled
+  return isArmed
 }

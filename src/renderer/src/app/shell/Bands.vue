@@ -1,15 +1,20 @@
 <script setup lang="ts">
-/**
- * What concerns the whole window: a lost console, a past moment shown, the console's own notices, an error no page
- * took.
- */
+/** Window-wide banners: lost console connection, history playback, the console's notices and uncaught errors. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { History } from 'lucide-vue-next'
 import type { SystemNotice } from '../../../../contract/system'
-import { useConnection, useFailure, useFormat, useSentence, useSystem, useTime, useToasts } from '../../composables'
+import {
+  useConnection,
+  useFailureFormatter,
+  useFormat,
+  useMessageFormatter,
+  useSystem,
+  useTime,
+  useToasts,
+} from '../../composables'
 import { Button, Notice } from '../../ui'
-import { errorText, strayError } from '../errors'
+import { errorText, uncaughtError } from '../errors'
 
 const i18n = useI18n({ useScope: 'global' })
 const { t } = i18n
@@ -17,24 +22,27 @@ const connection = useConnection()
 const system = useSystem()
 const time = useTime()
 const format = useFormat()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const toasts = useToasts()
-const tellFailure = useFailure()
-const gone = computed(
+const formatFailure = useFailureFormatter()
+const isDisconnected = computed(
   () => connection.state === 'disconnected' || (connection.state === 'connecting' && connection.failure !== null),
 )
-/** In the user's language where the window itself found it out; else in the words that came with it. */
-const lost = computed(() => {
+/** Translated if the window itself detected the failure; otherwise the message that came with the failure. */
+const disconnectMessage = computed(() => {
   const failure = connection.failure
   const path = `shell.connection.failures.${failure?.code ?? ''}`
   if (i18n.te(`${path}.title`, 'en')) return { title: t(`${path}.title`), hint: t(`${path}.hint`) }
-  const words = failure && tellFailure(failure)
-  return { title: words?.text ?? t('shell.connection.lost'), hint: words?.hint || t('shell.connection.lostText') }
+  const formatted = failure && formatFailure(failure)
+  return {
+    title: formatted?.text ?? t('shell.connection.lost'),
+    hint: formatted?.hint || t('shell.connection.lostText'),
+  }
 })
 const viewing = computed(() =>
   t('shell.past.viewing', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }),
 )
-const strayText = computed(() => errorText(strayError.value).split('\n')[0])
+const uncaughtErrorText = computed(() => errorText(uncaughtError.value).split('\n')[0])
 const linkOf = ({ sentence }: SystemNotice): string | undefined =>
   /^https:\/\/\S+$/.exec(String(sentence.parameters['link']))?.[0]
 async function dismiss(id: string): Promise<void> {
@@ -45,8 +53,8 @@ async function dismiss(id: string): Promise<void> {
 
 <template>
   <div class="bands">
-    <Notice v-if="gone" band severity="critical" :title="lost.title">
-      {{ lost.hint }}
+    <Notice v-if="isDisconnected" band severity="critical" :title="disconnectMessage.title">
+      {{ disconnectMessage.hint }}
       <template #actions
         ><Button size="s" @press="connection.retry()">{{ t('shell.connection.retry') }}</Button></template
       >
@@ -72,17 +80,17 @@ async function dismiss(id: string): Promise<void> {
       :dismissible="notice.dismissible"
       @dismiss="dismiss(notice.id)"
     >
-      {{ tell(notice.sentence) }}
+      {{ formatMessage(notice.sentence) }}
       <a v-if="linkOf(notice)" :href="linkOf(notice)" target="_blank" rel="noreferrer">{{ linkOf(notice) }}</a>
     </Notice>
     <Notice
-      v-if="strayError"
+      v-if="uncaughtError"
       band
       severity="warning"
       :title="t('shell.error.title')"
       dismissible
-      @dismiss="strayError = null"
-      >{{ strayText }}</Notice
+      @dismiss="uncaughtError = null"
+      >{{ uncaughtErrorText }}</Notice
     >
   </div>
 </template>

@@ -1,18 +1,18 @@
 <script setup lang="ts">
-/** Switches the test write of a cluster on or off. */
+/** Enables or disables the canary write of a cluster. */
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CANARY_TIMEOUT_MS } from '../../../../contract/canary'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { EngineDescription } from '../../../../contract/engines'
-import { useConsole, useFailure, useRequest } from '../../composables'
+import { useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, Dialog, FailureNotice, Field, TextInput } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo; engine: EngineDescription }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const client = useConsole()
-const tellFailure = useFailure()
+const formatFailure = useFailureFormatter()
 const clusterId = props.cluster.id
 const form = reactive({ user: '', password: '' })
 const { run: read, value: status } = useRequest(() => client.call('canary.status', { clusterId }))
@@ -49,7 +49,7 @@ async function finish(isOn: boolean): Promise<void> {
       <Field :label="t('canary.password')"
         ><TextInput v-model="form.password" type="password" autocomplete="off" @enter="finish(true)"
       /></Field>
-      <FailureNotice v-if="failure" :words="tellFailure(failure)" />
+      <FailureNotice v-if="failure" :words="formatFailure(failure)" />
     </div>
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>

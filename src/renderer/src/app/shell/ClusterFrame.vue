@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A cluster's page: its name, its state in one sentence, its tabs, and the page chosen. */
+/** Layout of a cluster's pages: name, summary, tabs and the selected page. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
@@ -11,13 +11,13 @@ import {
   useFormat,
   useIncidents,
   useRanking,
-  useSight,
+  useHistorySubscription,
   useTime,
 } from '../../composables'
 import GroupScope from '../../composables/groups/GroupScope.vue'
-import { kindOf } from '../../composables/groups/noun'
-import NeedMark from '../../composables/ranking/NeedMark.vue'
-import StateSentence from '../../composables/ranking/StateSentence.vue'
+import { displayedGroupKind } from '../../composables/groups/noun'
+import UrgencyMark from '../../composables/ranking/NeedMark.vue'
+import StateSummary from '../../composables/ranking/StateSentence.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
 import { pagesOf } from '../cluster-pages'
 import ClusterLinks from './ClusterLinks.vue'
@@ -33,14 +33,14 @@ const clusters = useClusters()
 const incidents = useIncidents()
 const time = useTime()
 const ranking = useRanking()
-useSight(() => props.clusterId, 'page')
+useHistorySubscription(() => props.clusterId, 'page')
 const cluster = computed(() => clusters.byId(props.clusterId))
 const protocol = computed(() => PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === cluster.value?.engine))
 const status = computed(() => ranking.statusOf(props.clusterId))
 const { moment } = useClusterMoment(() => props.clusterId)
 const rank = computed(() => ranking.of(props.clusterId))
 const isSilenced = computed(() => rank.value?.isSilenced === true)
-/** Of a cluster that is stopped, starting or not known, the sentence says all. */
+/** No badge for a cluster that is stopped, starting or unknown: the summary is enough. */
 const need = computed(() =>
   isSilenced.value
     ? 'silenced'
@@ -48,27 +48,27 @@ const need = computed(() =>
       ? rank.value?.need
       : null,
 )
-/** The rank follows the sentence after two seconds. Until then its badge would contradict it. */
+/** The rank lags the summary by two seconds, during which its badge would contradict the summary. */
 const isRankBehind = computed(() => !isSilenced.value && rank.value?.need !== status.value?.need)
-const heardAtMs = computed(() =>
+const lastSeenAtMs = computed(() =>
   Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])),
 )
 const stale = computed(
   () =>
-    heardAtMs.value > 0 &&
-    time.atMs - heardAtMs.value > STALE_AFTER_MS &&
+    lastSeenAtMs.value > 0 &&
+    time.atMs - lastSeenAtMs.value > STALE_AFTER_MS &&
     status.value?.state !== 'stopped' &&
     status.value?.state !== 'behind',
 )
 const open = computed(() => incidents.countOf(props.clusterId))
 const derivation = useDerivation(() => props.clusterId)
-const store = computed(() => derivation.value?.store)
+const leaderless = computed(() => derivation.value?.store)
 const route = router.currentRoute
 const format = useFormat()
 const totals = computed(() => derivation.value?.totals)
 const tabs = computed(() => pagesOf(cluster.value, derivation.value, route.value.name))
-/** These pages speak of one group. The group that the user chose goes with them from one to the other. */
-const OF_ONE_GROUP: readonly unknown[] = ['consensus', 'replication']
+/** Pages scoped to one group. The selected group is retained when switching between them. */
+const GROUP_SCOPED_PAGES: readonly unknown[] = ['consensus', 'replication']
 const group = computed({
   get: () => (typeof route.value.query['group'] === 'string' ? route.value.query['group'] : null),
   set: (name) => void router.replace({ query: name === null ? {} : { group: name } }),
@@ -88,12 +88,12 @@ const group = computed({
           t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length)
         }}</span>
         <Badge v-if="cluster.critical" tone="lost" outline>{{ t('shell.header.critical') }}</Badge>
-        <StaleBadge v-if="stale" :at-ms="heardAtMs" :now-ms="time.viewMs" />
+        <StaleBadge v-if="stale" :at-ms="lastSeenAtMs" :now-ms="time.viewMs" />
         <ClusterMenu :cluster="cluster" />
       </div>
       <p class="state" role="status" aria-live="polite" aria-atomic="true">
         <Spinner v-if="ranking.isLoading(clusterId)" />
-        <NeedMark
+        <UrgencyMark
           v-else
           :class="{ behind: isRankBehind && need }"
           :need="rank?.need ?? 'watch'"
@@ -104,7 +104,7 @@ const group = computed({
         <Badge v-if="need" class="need" :class="{ behind: isRankBehind }" :tone="TONES[need]">{{
           t(`overview.needs.${need}`)
         }}</Badge>
-        <StateSentence :sentence="status?.sentence" />
+        <StateSummary :sentence="status?.sentence" />
       </p>
       <ClusterLinks :cluster="cluster" />
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
@@ -115,12 +115,14 @@ const group = computed({
           :to="{
             name: tab,
             params: { clusterId },
-            query: group !== null && OF_ONE_GROUP.includes(tab) ? { group } : {},
+            query: group !== null && GROUP_SCOPED_PAGES.includes(tab) ? { group } : {},
           }"
         >
           {{
             t(
-              tab === 'groups' && totals && !derivation?.shards ? `groups.tabs.${kindOf(totals)}` : `shell.tabs.${tab}`,
+              tab === 'groups' && totals && !derivation?.shards
+                ? `groups.tabs.${displayedGroupKind(totals)}`
+                : `shell.tabs.${tab}`,
             )
           }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
           <span v-else-if="tab === 'groups' && totals && !derivation?.shards" class="count plain">{{
@@ -129,7 +131,9 @@ const group = computed({
           <span v-else-if="tab === 'transactions' && derivation?.shards?.inDoubtCount" class="count">{{
             derivation.shards.inDoubtCount
           }}</span>
-          <span v-else-if="tab === 'conflicts' && store?.conflicts" class="count mild">{{ store.conflicts }}</span>
+          <span v-else-if="tab === 'conflicts' && leaderless?.conflicts" class="count mild">{{
+            leaderless.conflicts
+          }}</span>
         </RouterLink>
       </nav>
     </header>
@@ -138,7 +142,7 @@ const group = computed({
         v-slot="{ groupId }"
         v-model="group"
         :cluster-id="clusterId"
-        :is-of-one-group="OF_ONE_GROUP.includes(route.name)"
+        :is-of-one-group="GROUP_SCOPED_PAGES.includes(route.name)"
         :has-charts="route.name === 'replication'"
         @list="router.push({ name: 'groups', params: { clusterId } })"
       >

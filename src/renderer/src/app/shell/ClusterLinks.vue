@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * Under the summary of an attached cluster: where applications reach its leader, and the cluster that it depends on or
- * seems to.
+ * Line below the summary of an attached cluster: the leader's client address, and the configured or suggested
+ * dependency.
  */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -65,7 +65,7 @@ async function accept(on: string): Promise<void> {
 </template>
 
 <style scoped>
-/* The line keeps its height without a leader, so that the page does not jump in a failover. */
+/* Fixed height even without a leader, so that the page does not shift during a failover. */
 .links {
   display: flex;
   flex-wrap: wrap;

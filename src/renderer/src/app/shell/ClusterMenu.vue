@@ -1,17 +1,27 @@
 <script setup lang="ts">
-/** What can be done with a cluster as a whole. Dangerous things ask first; a critical cluster asks for its name. */
+/**
+ * Menu of cluster-wide actions. Destructive actions need confirmation; for a critical cluster the user must type its
+ * name.
+ */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { EllipsisVertical } from 'lucide-vue-next'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Result } from '../../../../core/base'
-import { lineOf, useCommands, useConsole, useEngines, useFailure, useToasts } from '../../composables'
-import { useSources } from '../../composables/charts/sources'
+import {
+  failureTextWithDetail,
+  useCommands,
+  useConsole,
+  useEngines,
+  useFailureFormatter,
+  useToasts,
+} from '../../composables'
+import { usePrometheusSources } from '../../composables/charts/sources'
 import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
 import { Button, Checkbox, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
 import CanaryDialog from './CanaryDialog.vue'
-import DependsDialog from './DependsDialog.vue'
+import DependencyDialog from './DependsDialog.vue'
 import PrometheusDialog from './PrometheusDialog.vue'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
@@ -20,24 +30,24 @@ const { t } = useI18n()
 const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
-const tellFailure = useFailure()
-const asking = ref<
+const formatFailure = useFailureFormatter()
+const activeDialog = ref<
   'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | 'canary' | 'depends' | null
 >(null)
 const engines = useEngines()
 const engine = computed(() => engines.value.find(({ id }) => id === props.cluster.kind))
-const sources = useSources()
+const sources = usePrometheusSources()
 const newName = ref('')
 const deleteHistory = ref(false)
 const busy = ref(false)
 const error = ref<string | null>(null)
-const isSandbox = computed(() => props.cluster.isManaged)
+const isManaged = computed(() => props.cluster.isManaged)
 const entries = computed<MenuEntry[]>(() => [
   { id: 'rename', text: t('shell.menu.rename') },
   { id: 'group', text: t('overview.group.menu') },
   { id: 'mark', text: props.cluster.critical ? t('shell.menu.unmarkCritical') : t('shell.menu.markCritical') },
   ...(sources.engines.includes(props.cluster.kind) ? [{ id: 'prometheus', text: t('prometheus.menu') }] : []),
-  ...(isSandbox.value
+  ...(isManaged.value
     ? [
         {
           id: props.cluster.paused ? 'start' : 'stop',
@@ -69,26 +79,29 @@ function choose(id: string): void {
   newName.value = id === 'group' ? (props.cluster.group ?? '') : props.cluster.name
   const clusterId = props.cluster.id
   if (id === 'mark')
-    void tryTo(client.call('clusters.mark', { clusterId, critical: !props.cluster.critical }), t('shell.failed.mark'))
-  else if (id === 'start') void tryTo(client.call('sandbox.start', { clusterId }), t('shell.failed.start'))
+    void callOrToast(
+      client.call('clusters.mark', { clusterId, critical: !props.cluster.critical }),
+      t('shell.failed.mark'),
+    )
+  else if (id === 'start') void callOrToast(client.call('sandbox.start', { clusterId }), t('shell.failed.start'))
   else if (id === 'credentials') void router.push({ name: 'credentials', params: { clusterId } })
-  else asking.value = id as typeof asking.value
+  else activeDialog.value = id as typeof activeDialog.value
 }
-async function tryTo(call: Promise<Result<unknown>>, failed: string): Promise<void> {
+async function callOrToast(call: Promise<Result<unknown>>, failed: string): Promise<void> {
   const result = await call
   if (!result.ok) toasts.fail(failed, result.error)
 }
-/** Runs what the open dialog asks about; the dialog stays open with the reason where it fails. */
-async function perform(call: Promise<Result<unknown>>, leaves: boolean): Promise<void> {
+/** Runs the action of the open dialog. On failure the dialog stays open and shows the error. */
+async function perform(call: Promise<Result<unknown>>, leavesPage: boolean): Promise<void> {
   busy.value = true
   const result = await call
   busy.value = false
   if (!result.ok) {
-    error.value = lineOf(tellFailure(result.error))
+    error.value = failureTextWithDetail(formatFailure(result.error))
     return
   }
-  asking.value = null
-  if (leaves) await router.push('/')
+  activeDialog.value = null
+  if (leavesPage) await router.push('/')
 }
 function rename(): void {
   const name = newName.value.trim()
@@ -102,17 +115,19 @@ const regroup = (): void =>
   )
 function confirmed(): void {
   const clusterId = props.cluster.id
-  if (asking.value === 'delete')
+  if (activeDialog.value === 'delete')
     void perform(client.call('sandbox.delete', { clusterId, name: props.cluster.name }), true)
-  else if (asking.value === 'detach')
+  else if (activeDialog.value === 'detach')
     void perform(client.call('engines.detach', { clusterId, deleteHistory: deleteHistory.value }), true)
   else void perform(client.call('sandbox.stop', { clusterId }), false)
 }
-const dangerous = computed(() =>
-  asking.value === 'delete' || asking.value === 'detach' || asking.value === 'stop' ? asking.value : null,
+const destructiveAction = computed(() =>
+  activeDialog.value === 'delete' || activeDialog.value === 'detach' || activeDialog.value === 'stop'
+    ? activeDialog.value
+    : null,
 )
 const setOpen = (open: boolean): void => {
-  if (!open) asking.value = null
+  if (!open) activeDialog.value = null
 }
 </script>
 
@@ -129,47 +144,65 @@ const setOpen = (open: boolean): void => {
       </button>
     </template>
   </DropdownMenu>
-  <Dialog :open="asking === 'rename'" :title="t('shell.rename.title', { name: cluster.name })" @update:open="setOpen">
+  <Dialog
+    :open="activeDialog === 'rename'"
+    :title="t('shell.rename.title', { name: cluster.name })"
+    @update:open="setOpen"
+  >
     <Field :label="t('shell.rename.label')" :error="error"
       ><TextInput v-model="newName" :maxlength="NAME_MAX" @enter="rename"
     /></Field>
     <template #foot>
-      <Button @press="asking = null">{{ t('ui.cancel') }}</Button>
+      <Button @press="activeDialog = null">{{ t('ui.cancel') }}</Button>
       <Button variant="primary" :busy="busy" @press="rename">{{ t('shell.rename.save') }}</Button>
     </template>
   </Dialog>
-  <Dialog :open="asking === 'group'" :title="t('overview.group.title', { name: cluster.name })" @update:open="setOpen">
+  <Dialog
+    :open="activeDialog === 'group'"
+    :title="t('overview.group.title', { name: cluster.name })"
+    @update:open="setOpen"
+  >
     <Field :label="t('overview.group.label')" :hint="t('overview.group.hint')" :error="error"
       ><TextInput v-model="newName" :maxlength="NAME_MAX" @enter="regroup"
     /></Field>
     <template #foot>
-      <Button @press="asking = null">{{ t('ui.cancel') }}</Button>
+      <Button @press="activeDialog = null">{{ t('ui.cancel') }}</Button>
       <Button variant="primary" :busy="busy" @press="regroup">{{ t('overview.group.save') }}</Button>
     </template>
   </Dialog>
-  <PrometheusDialog v-if="asking === 'prometheus'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
+  <PrometheusDialog
+    v-if="activeDialog === 'prometheus'"
+    :key="cluster.id"
+    :cluster="cluster"
+    @close="activeDialog = null"
+  />
   <CanaryDialog
-    v-if="asking === 'canary' && engine"
+    v-if="activeDialog === 'canary' && engine"
     :key="cluster.id"
     :cluster="cluster"
     :engine="engine"
-    @close="asking = null"
+    @close="activeDialog = null"
   />
-  <DependsDialog v-if="asking === 'depends'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
-  <AddEndpointDialog v-if="asking === 'address'" :cluster-id="cluster.id" @close="asking = null" />
+  <DependencyDialog
+    v-if="activeDialog === 'depends'"
+    :key="cluster.id"
+    :cluster="cluster"
+    @close="activeDialog = null"
+  />
+  <AddEndpointDialog v-if="activeDialog === 'address'" :cluster-id="cluster.id" @close="activeDialog = null" />
   <ConfirmDialog
-    v-if="dangerous"
+    v-if="destructiveAction"
     :open="true"
-    :title="t(`shell.${dangerous}.title`, { name: cluster.name })"
-    :description="t(`shell.${dangerous}.text`)"
-    :confirm="t(`shell.${dangerous}.confirm`)"
-    :type-name="dangerous === 'delete' || cluster.critical ? cluster.name : undefined"
+    :title="t(`shell.${destructiveAction}.title`, { name: cluster.name })"
+    :description="t(`shell.${destructiveAction}.text`)"
+    :confirm="t(`shell.${destructiveAction}.confirm`)"
+    :type-name="destructiveAction === 'delete' || cluster.critical ? cluster.name : undefined"
     :busy="busy"
     :error="error"
     @update:open="setOpen"
     @confirm="confirmed"
   >
-    <Checkbox v-if="dangerous === 'detach'" v-model="deleteHistory" :label="t('shell.detach.deleteHistory')" />
+    <Checkbox v-if="destructiveAction === 'detach'" v-model="deleteHistory" :label="t('shell.detach.deleteHistory')" />
   </ConfirmDialog>
 </template>
 

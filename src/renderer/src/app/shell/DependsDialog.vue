@@ -1,9 +1,9 @@
 <script setup lang="ts">
-/** Chooses the cluster that this one depends on. */
+/** Selects the cluster that this one depends on. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
-import { useClusters, useConsole, useFailure, useRequest } from '../../composables'
+import { useClusters, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { Button, Dialog, FailureNotice, Field, Select } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
@@ -11,9 +11,9 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const client = useConsole()
 const clusters = useClusters()
-const tellFailure = useFailure()
+const formatFailure = useFailureFormatter()
 const clusterId = props.cluster.id
-/** Empty: none. */
+/** Id of the selected cluster; empty for none. */
 const chosen = ref('')
 const { run: read, value: found } = useRequest(() => client.call('dependencies.get', { clusterId }))
 void read().then(() => {
@@ -43,7 +43,7 @@ async function save(): Promise<void> {
     <Field :label="t('depends.label')" :hint="suggested ? t('depends.suggested', { name: suggested.name }) : undefined"
       ><Select v-model="chosen" :options="options"
     /></Field>
-    <FailureNotice v-if="failure" :words="tellFailure(failure)" />
+    <FailureNotice v-if="failure" :words="formatFailure(failure)" />
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
       <Button variant="primary" :busy="busy" @press="save">{{ t('depends.save') }}</Button>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The right edge: details of what is chosen on the page. Pages teleport their content into it. */
+/** Drawer at the right edge with details of the page's selection. Pages teleport their content into it. */
 import { useI18n } from 'vue-i18n'
 import { X } from 'lucide-vue-next'
 import { useDrawer, useKeys } from '../../composables'

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** Keeps an error of one page from taking the window with it: says what happened and how to go on. */
+/** Catches a page's error so that the window stays usable; shows the error and recovery actions. */
 import { onErrorCaptured, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { Bug } from 'lucide-vue-next'
 import { Button, CopyButton } from '../../ui'
-import { breaksPage, errorText } from '../errors'
+import { isRenderError, errorText } from '../errors'
 
 const { t } = useI18n()
 const route = useRoute()
@@ -13,7 +13,7 @@ const router = useRouter()
 const failure = shallowRef<unknown>(null)
 const attempt = ref(0)
 onErrorCaptured((error, _instance, info) => {
-  if (!breaksPage(info)) return true
+  if (!isRenderError(info)) return true
   console.error(error)
   failure.value = error
   return false
@@ -22,7 +22,7 @@ function retry(): void {
   failure.value = null
   attempt.value += 1
 }
-// A page that opens a group in its drawer stays as it is.
+// Ignores `group`, so that opening a group in the drawer does not remount the page.
 watch(
   () => JSON.stringify([route.path, route.hash, { ...route.query, group: undefined }]),
   () => {

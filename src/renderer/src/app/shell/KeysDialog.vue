@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** All keys of the window and of the page shown. */
+/** Lists the keyboard shortcuts of the window and of the current page. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useKeyboard } from '../../composables'
@@ -8,7 +8,7 @@ import { Dialog, KeyHint } from '../../ui'
 const open = defineModel<boolean>('open', { required: true })
 const { t } = useI18n()
 const keyboard = useKeyboard()
-/** Groups of one name are shown as one, the page's own first. */
+/** Groups with the same name are merged; the page's own come first. */
 const groups = computed(() => {
   const byName = new Map<string, { keys: string; text: string; shown?: string }[]>()
   for (const group of keyboard.groups.toReversed()) {

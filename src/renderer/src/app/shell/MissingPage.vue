@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A page that this build does not hold. */
+/** Placeholder for a page that is not included in this build. */
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { Button, EmptyState } from '../../ui'

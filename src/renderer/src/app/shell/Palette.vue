@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Everything that can be done, found by a few letters. */
+/** Command palette with fuzzy search. */
 import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
 import { DialogContent, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
 import { useI18n } from 'vue-i18n'

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** Names the Prometheus that collects the metrics of a cluster's members, and shows what it has of each. */
+/** Configures the Prometheus server that scrapes a cluster's members, and shows the data it has for each member. */
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
-import { LABEL_SELECTOR, PROMETHEUS_URL, type MemberFound } from '../../../../contract/prometheus'
-import { useConsole, useFailure, useFormat, useRequest, useSystem } from '../../composables'
-import { useSources } from '../../composables/charts/sources'
+import { LABEL_SELECTOR, PROMETHEUS_URL, type PrometheusMemberMatch } from '../../../../contract/prometheus'
+import { useConsole, useFailureFormatter, useFormat, useRequest, useSystem } from '../../composables'
+import { usePrometheusSources } from '../../composables/charts/sources'
 import { Button, Dialog, FailureNotice, Field, Switch, TextInput } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
@@ -15,21 +15,21 @@ const { t } = useI18n()
 const client = useConsole()
 const system = useSystem()
 const format = useFormat()
-const tellFailure = useFailure()
+const formatFailure = useFailureFormatter()
 const clusterId = props.cluster.id
-const named = useSources().of(clusterId)
+const configured = usePrometheusSources().of(clusterId)
 const form = reactive({
-  url: named?.url ?? '',
-  selector: named?.selector ?? '',
-  isThroughHost: named?.isThroughHost ?? false,
-  user: named?.user ?? '',
-  ca: named?.ca ?? '',
+  url: configured?.url ?? '',
+  selector: configured?.selector ?? '',
+  isThroughHost: configured?.isThroughHost ?? false,
+  user: configured?.user ?? '',
+  ca: configured?.ca ?? '',
   secret: '',
 })
 const via = ref<string>()
-void client.call('engines.target', { clusterId }).then((told) => {
-  via.value = told.ok ? told.value.target.via : undefined
-  if (named === null && via.value !== undefined) form.isThroughHost = true
+void client.call('engines.target', { clusterId }).then((targetResult) => {
+  via.value = targetResult.ok ? targetResult.value.target.via : undefined
+  if (configured === null && via.value !== undefined) form.isThroughHost = true
 })
 
 const source = computed(() => ({
@@ -39,16 +39,16 @@ const source = computed(() => ({
   user: form.user.trim(),
   ca: form.ca.trim(),
 }))
-/** The console uses the secret that it holds only for the same server and user. */
-const holdsSecret = computed(
+/** The console reuses its stored secret only for the same server and user. */
+const hasStoredSecret = computed(
   () =>
-    (named?.secretHeld === 'kept' || named?.secretHeld === 'memory') &&
-    (['url', 'user', 'isThroughHost', 'ca'] as const).every((field) => named[field] === source.value[field]),
+    (configured?.secretHeld === 'kept' || configured?.secretHeld === 'memory') &&
+    (['url', 'user', 'isThroughHost', 'ca'] as const).every((field) => configured[field] === source.value[field]),
 )
 const secretHint = computed(() =>
-  holdsSecret.value
+  hasStoredSecret.value
     ? 'held'
-    : named?.secretHeld === 'missing'
+    : configured?.secretHeld === 'missing'
       ? 'missing'
       : system.status?.secretStore === 'system'
         ? 'kept'
@@ -57,10 +57,10 @@ const secretHint = computed(() =>
 const input = () => ({
   clusterId,
   source: source.value,
-  secret: form.secret === '' && holdsSecret.value ? null : form.secret,
+  secret: form.secret === '' && hasStoredSecret.value ? null : form.secret,
 })
-const isTried = ref(false)
-const wrong = computed(() => ({
+const wasSubmitted = ref(false)
+const invalid = computed(() => ({
   url: !PROMETHEUS_URL.test(source.value.url),
   selector: !LABEL_SELECTOR.test(source.value.selector),
 }))
@@ -74,14 +74,14 @@ watch(form, () => {
   check.cancel()
   check.value.value = null
 })
-function isRight(): boolean {
-  isTried.value = true
-  return !wrong.value.url && !wrong.value.selector
+function validate(): boolean {
+  wasSubmitted.value = true
+  return !invalid.value.url && !invalid.value.selector
 }
 async function finish(isRemoved: boolean): Promise<void> {
-  if ((isRemoved || isRight()) && (await change.run(isRemoved))?.ok) emit('close')
+  if ((isRemoved || validate()) && (await change.run(isRemoved))?.ok) emit('close')
 }
-function wordsOn({ instances, isAmbiguous, sinceMs, metrics }: MemberFound): string {
+function describeMember({ instances, isAmbiguous, sinceMs, metrics }: PrometheusMemberMatch): string {
   if (sinceMs === null) return t('prometheus.notFound')
   return t(isAmbiguous ? 'prometheus.ambiguous' : 'prometheus.found', {
     instances: instances.join(', '),
@@ -101,7 +101,7 @@ function wordsOn({ instances, isAmbiguous, sinceMs, metrics }: MemberFound): str
     @update:open="emit('close')"
   >
     <div class="fields">
-      <Field :label="t('prometheus.url')" :error="isTried && wrong.url ? t('prometheus.urlRule') : ''"
+      <Field :label="t('prometheus.url')" :error="wasSubmitted && invalid.url ? t('prometheus.urlRule') : ''"
         ><TextInput v-model="form.url" mono :placeholder="EXAMPLES.url"
       /></Field>
       <Field v-if="via !== undefined" inline :label="t('prometheus.through', { host: via })"
@@ -113,7 +113,7 @@ function wordsOn({ instances, isAmbiguous, sinceMs, metrics }: MemberFound): str
       <Field
         :label="t('prometheus.selector')"
         :hint="t('prometheus.selectorHint')"
-        :error="isTried && wrong.selector ? t('prometheus.selectorRule') : ''"
+        :error="wasSubmitted && invalid.selector ? t('prometheus.selectorRule') : ''"
       >
         <TextInput v-model="form.selector" mono :maxlength="1000" :placeholder="EXAMPLES.selector" />
       </Field>
@@ -127,18 +127,18 @@ function wordsOn({ instances, isAmbiguous, sinceMs, metrics }: MemberFound): str
           ><TextInput v-model="form.secret" type="password" autocomplete="off"
         /></Field>
       </div>
-      <FailureNotice v-if="failure" :words="tellFailure(failure)" />
+      <FailureNotice v-if="failure" :words="formatFailure(failure)" />
       <dl v-else-if="check.value.value" class="found" role="status">
         <template v-for="(member, at) of check.value.value" :key="at"
           ><dt>{{ member.name }}</dt>
-          <dd :title="member.metrics.join(', ')">{{ wordsOn(member) }}</dd></template
+          <dd :title="member.metrics.join(', ')">{{ describeMember(member) }}</dd></template
         >
       </dl>
     </div>
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
-      <Button v-if="named" @press="finish(true)">{{ t('prometheus.remove') }}</Button>
-      <Button :busy="check.busy.value" @press="isRight() && check.run()">{{ t('prometheus.check') }}</Button>
+      <Button v-if="configured" @press="finish(true)">{{ t('prometheus.remove') }}</Button>
+      <Button :busy="check.busy.value" @press="validate() && check.run()">{{ t('prometheus.check') }}</Button>
       <Button variant="primary" :busy="change.busy.value" @press="finish(false)">{{ t('prometheus.save') }}</Button>
     </template>
   </Dialog>

@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** The clusters at the left edge: worst first, as many as fit. Drag or Alt+arrows order those of the same need. */
+/**
+ * Navigation rail with as many clusters as fit, worst first. Dragging or Alt+arrows reorders clusters of equal urgency.
+ */
 import { computed, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -18,17 +20,18 @@ const ranking = useRanking()
 const MARK_PX = 47
 const heightPx = useHeight(useTemplateRef<HTMLElement>('marks'))
 const initials = computed(() => initialsOf(clusters.list ?? []))
-/** The order that the pointer found; null while the pointer is elsewhere. */
-const held = shallowRef<ReadonlyMap<string, number> | null>(null)
-const hold = (): void => void (held.value = new Map(ranking.ranked.map(({ cluster }, at) => [cluster.id, at])))
-const placeOf = (id: string): number => held.value?.get(id) ?? ranking.ranked.length
-/** The open cluster is always among them. */
+/** The order, frozen while the pointer is over the list; otherwise null. */
+const frozenOrder = shallowRef<ReadonlyMap<string, number> | null>(null)
+const freezeOrder = (): void =>
+  void (frozenOrder.value = new Map(ranking.ranked.map(({ cluster }, at) => [cluster.id, at])))
+const indexOf = (id: string): number => frozenOrder.value?.get(id) ?? ranking.ranked.length
+/** Visible clusters, always including the open one. */
 const shown = computed(() => {
-  const all = ranking.ranked.toSorted((one, other) => placeOf(one.cluster.id) - placeOf(other.cluster.id))
-  const room = Math.max(2, Math.floor(heightPx.value / MARK_PX))
-  if (all.length <= room) return all
-  const current = all.slice(room - 1).filter(({ cluster }) => cluster.id === route.params['clusterId'])
-  return [...all.slice(0, room - 1 - current.length), ...current]
+  const all = ranking.ranked.toSorted((one, other) => indexOf(one.cluster.id) - indexOf(other.cluster.id))
+  const capacity = Math.max(2, Math.floor(heightPx.value / MARK_PX))
+  if (all.length <= capacity) return all
+  const current = all.slice(capacity - 1).filter(({ cluster }) => cluster.id === route.params['clusterId'])
+  return [...all.slice(0, capacity - 1 - current.length), ...current]
 })
 const more = computed(() => ranking.ranked.length - shown.value.length)
 const dragged = ref<string | null>(null)
@@ -37,11 +40,11 @@ const over = ref<string | null>(null)
 function drop(): void {
   if (dragged.value !== null && over.value !== null)
     void clusters.move(dragged.value, over.value === 'end' ? null : over.value)
-  dragged.value = over.value = held.value = null
+  dragged.value = over.value = frozenOrder.value = null
 }
 function moveBy(clusterId: string, by: 1 | -1): void {
   const neighbour = ranking.ranked[ranking.ranked.findIndex(({ cluster }) => cluster.id === clusterId) + by]?.cluster.id
-  held.value = null
+  frozenOrder.value = null
   if (neighbour !== undefined) void (by < 0 ? clusters.move(clusterId, neighbour) : clusters.move(neighbour, clusterId))
 }
 const add = (id: string): void => void router.push({ name: id })
@@ -67,7 +70,14 @@ const add = (id: string): void => void router.push({ name: id })
       /></RouterLink>
     </Tooltip>
     <hr class="rule" />
-    <ol ref="marks" class="clusters" @pointerenter="hold" @pointerleave="held = null" @dragover.prevent @drop="drop">
+    <ol
+      ref="marks"
+      class="clusters"
+      @pointerenter="freezeOrder"
+      @pointerleave="frozenOrder = null"
+      @dragover.prevent
+      @drop="drop"
+    >
       <li
         v-for="{ cluster, ranked } in shown.map((each) => ({ cluster: each.cluster, ranked: each }))"
         :key="cluster.id"

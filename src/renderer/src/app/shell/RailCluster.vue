@@ -2,28 +2,28 @@
 /** One cluster in the rail. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useIncidents, useRanking, useSentence, useSight } from '../../composables'
-import type { Ranked } from '../../composables/ranking/model'
-import NeedMark from '../../composables/ranking/NeedMark.vue'
+import { useIncidents, useRanking, useMessageFormatter, useHistorySubscription } from '../../composables'
+import type { RankedCluster } from '../../composables/ranking/model'
+import UrgencyMark from '../../composables/ranking/NeedMark.vue'
 import { Tooltip } from '../../ui'
 
-const props = defineProps<{ ranked: Ranked; initials: string; current: boolean }>()
+const props = defineProps<{ ranked: RankedCluster; initials: string; current: boolean }>()
 const { t } = useI18n()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const ranking = useRanking()
 const incidents = useIncidents()
 const cluster = computed(() => props.ranked.cluster)
-useSight(() => cluster.value.id, 'row')
+useHistorySubscription(() => cluster.value.id, 'row')
 const status = computed(() => ranking.statusOf(cluster.value.id))
 const state = computed(() => status.value?.state ?? 'unknown')
-const sentence = computed(() => (status.value ? tell(status.value.sentence) : t('shell.header.waiting')))
-const standing = computed(() =>
+const summary = computed(() => (status.value ? formatMessage(status.value.sentence) : t('shell.header.waiting')))
+const displayStatus = computed(() =>
   ranking.isLoading(cluster.value.id) ? 'loading' : props.ranked.isSilenced ? 'silenced' : props.ranked.need,
 )
 const open = computed(() => incidents.countOf(cluster.value.id))
 const label = computed(() =>
   [
-    `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(standing.value === 'loading' ? 'page.loading' : `overview.needs.${standing.value}`)}`,
+    `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(displayStatus.value === 'loading' ? 'page.loading' : `overview.needs.${displayStatus.value}`)}`,
     ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
   ].join(', '),
 )
@@ -33,15 +33,15 @@ const label = computed(() =>
   <Tooltip side="right">
     <RouterLink
       class="cluster"
-      :class="[standing, { current, critical: cluster.critical }]"
+      :class="[displayStatus, { current, critical: cluster.critical }]"
       :to="{ name: 'topology', params: { clusterId: cluster.id } }"
       :aria-label="label"
       :aria-current="current ? 'page' : undefined"
       draggable="false"
     >
       <span class="initials" :data-text="initials" aria-hidden="true" />
-      <NeedMark
-        v-if="standing !== 'loading'"
+      <UrgencyMark
+        v-if="displayStatus !== 'loading'"
         class="mark"
         :need="ranked.need"
         :state="state"
@@ -50,7 +50,7 @@ const label = computed(() =>
       />
       <span v-if="open > 1" class="count" :data-text="open" aria-hidden="true" />
     </RouterLink>
-    <template #content> <strong>{{ cluster.name }}</strong><br />{{ sentence }} </template>
+    <template #content> <strong>{{ cluster.name }}</strong><br />{{ summary }} </template>
   </Tooltip>
 </template>
 

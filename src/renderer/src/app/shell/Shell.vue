@@ -1,19 +1,21 @@
 <script setup lang="ts">
-/** The frame of the window: rail, bands, page, drawer, time bar, and the palette and key list over them. */
+/**
+ * Window layout: navigation rail, banners, page, drawer and time bar, plus the command palette and shortcuts dialog.
+ */
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { useClusters, useConnection, useRanking, useSentence } from '../../composables'
+import { useClusters, useConnection, useRanking, useMessageFormatter } from '../../composables'
 import { useScenarioCommands } from '../../features/theory/commands'
 import { LoadingState } from '../../ui'
-import HostQuestions from '../questions/HostQuestions.vue'
-import Bands from './Bands.vue'
+import HostPrompts from '../questions/HostQuestions.vue'
+import GlobalBanners from './Bands.vue'
 import Drawer from './Drawer.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
-import KeysDialog from './KeysDialog.vue'
-import Palette from './Palette.vue'
-import Rail from './Rail.vue'
-import StatusCells from './StatusCells.vue'
+import ShortcutsDialog from './KeysDialog.vue'
+import CommandPalette from './Palette.vue'
+import NavigationRail from './Rail.vue'
+import ConsoleStatusBar from './StatusCells.vue'
 import TimeBar from './TimeBar.vue'
 import { useKeyDispatch } from './useKeyDispatch'
 import { useShellCommands } from './useShellCommands'
@@ -23,7 +25,7 @@ const route = useRoute()
 const clusters = useClusters()
 const connection = useConnection()
 const ranking = useRanking()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const paletteOpen = ref(false)
 const keysOpen = ref(false)
 const page = useTemplateRef<HTMLElement>('page')
@@ -42,7 +44,7 @@ const TITLES: Readonly<Record<string, string>> = {
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   const status = cluster && ranking.statusOf(cluster.id)
-  if (cluster) return [cluster.name, status && tell(status.sentence)].filter(Boolean).join(': ')
+  if (cluster) return [cluster.name, status && formatMessage(status.sentence)].filter(Boolean).join(': ')
   return t(TITLES[String(route.name)] ?? 'shell.rail.overview')
 })
 watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })
@@ -53,8 +55,8 @@ const skip = (): void => page.value?.focus()
 <template>
   <div class="shell">
     <a class="skip" href="#page" @click.prevent="skip">{{ t('shell.skip') }}</a>
-    <Rail @palette="paletteOpen = true" />
-    <Bands />
+    <NavigationRail @palette="paletteOpen = true" />
+    <GlobalBanners />
     <main id="page" ref="page" class="page" tabindex="-1">
       <ErrorBoundary>
         <RouterView v-if="ready" v-slot="{ Component }"><component :is="Component" :key="clusterId" /></RouterView>
@@ -67,12 +69,12 @@ const skip = (): void => page.value?.focus()
       </ErrorBoundary>
     </main>
     <Drawer />
-    <footer v-if="route.meta.ownTime" class="status-bar"><StatusCells /></footer>
+    <footer v-if="route.meta.ownTime" class="status-bar"><ConsoleStatusBar /></footer>
     <TimeBar v-else />
     <aside id="tooltips" class="tooltips" :aria-label="t('shell.tooltips')" />
-    <Palette v-model:open="paletteOpen" />
-    <KeysDialog v-model:open="keysOpen" />
-    <HostQuestions />
+    <CommandPalette v-model:open="paletteOpen" />
+    <ShortcutsDialog v-model:open="keysOpen" />
+    <HostPrompts />
   </div>
 </template>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** How the console fares, at the right end of the time bar. */
+/** Status of the console, at the right end of the time bar. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useClusters, useConnection, useFormat, useRanking, useSystem } from '../../composables'
@@ -13,7 +13,7 @@ const format = useFormat()
 const clusterCount = computed(() => clusters.list?.length ?? 0)
 const worst = computed(() => (['needs-you', 'watch'] as const).find((need) => ranking.countOf(need) > 0) ?? 'well')
 const count = computed(() => ranking.countOf(worst.value))
-/** That no cluster needs anybody is known only once all have arrived. */
+/** "All healthy" can be shown only after every cluster has loaded. */
 const isLoading = computed(
   () => worst.value === 'well' && (clusters.list?.some(({ id }) => ranking.isLoading(id)) ?? true),
 )

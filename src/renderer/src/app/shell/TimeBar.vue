@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Live, or any moment of recorded history; every page follows. With the status of the console at its end. */
+/** Selects live mode or a moment of recorded history for all pages, and shows the console's status at its end. */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
@@ -8,7 +8,7 @@ import { liveRange } from '../../composables/charts/range'
 import { SPEEDS, useConnection, useFormat, useIncidents, useTime, type Speed } from '../../composables'
 import IncidentSpans from '../../composables/incidents/IncidentSpans.vue'
 import { IconButton, Select } from '../../ui'
-import StatusCells from './StatusCells.vue'
+import ConsoleStatusBar from './StatusCells.vue'
 import TimeTrack from './TimeTrack.vue'
 import { RANGES_MS, windowAround, type TimeWindow } from './time-scale'
 import { useTimeTicks } from './useTimeTicks'
@@ -19,21 +19,21 @@ const time = useTime()
 const connection = useConnection()
 const format = useFormat()
 const rangeMs = ref<number>(RANGES_MS[1])
-/** In the past the window stands still, so that nothing moves under the pointer. */
-const held = shallowRef<TimeWindow | null>(null)
-const newest = (): TimeWindow => liveRange(time.nowMs, rangeMs.value, time.recordedFromMs)
-const window = computed<TimeWindow>(() => held.value ?? newest())
+/** The time window, frozen while viewing history so that nothing moves under the pointer. */
+const frozenWindow = shallowRef<TimeWindow | null>(null)
+const liveWindow = (): TimeWindow => liveRange(time.nowMs, rangeMs.value, time.recordedFromMs)
+const window = computed<TimeWindow>(() => frozenWindow.value ?? liveWindow())
 watch(
   () => time.isLive,
-  (live) => (held.value = live ? null : newest()),
+  (live) => (frozenWindow.value = live ? null : liveWindow()),
 )
 watch(rangeMs, () => {
-  if (held.value) held.value = windowAround(newest(), time.atMs, time.nowMs)
+  if (frozenWindow.value) frozenWindow.value = windowAround(liveWindow(), time.atMs, time.nowMs)
 })
 watch(
   () => time.atMs,
   (atMs) => {
-    if (held.value) held.value = windowAround(held.value, atMs, time.nowMs)
+    if (frozenWindow.value) frozenWindow.value = windowAround(frozenWindow.value, atMs, time.nowMs)
   },
 )
 
@@ -124,7 +124,7 @@ const playLabel = computed(() =>
     </button>
     <span class="clock">{{ format.clock(time.isLive ? time.nowMs : time.atMs) }}</span>
     <Select v-model="rangeMs" class="range" size="s" :label="t('shell.time.range')" :options="ranges" />
-    <StatusCells />
+    <ConsoleStatusBar />
   </section>
 </template>
 

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The track of the time bar: a slider over recorded time, with elections as ticks. */
 import { computed, ref, useTemplateRef } from 'vue'
-import { useRoom } from '../../ui/drawing/room'
-import { labelTimes, momentAt, shareOf, type TimeTick, type TimeWindow } from './time-scale'
+import { useElementSize } from '../../ui/drawing/room'
+import { labelTimes, momentAt, fractionOf, type TimeTick, type TimeWindow } from './time-scale'
 
 const props = defineProps<{
   window: TimeWindow
@@ -17,19 +17,19 @@ const props = defineProps<{
 const emit = defineEmits<{ seek: [atMs: number]; live: []; step: [byMs: number] }>()
 const LIVE_SHARE = 0.995
 const LABELS_MAX = 9
-const LABEL_ROOM_PX = 76
+const LABEL_WIDTH_PX = 76
 const STEP_MS = 1_000
 const PAGE_MS = 30_000
 const track = useTemplateRef<HTMLElement>('track')
-const room = useRoom(track)
-const labelsMax = computed(() => Math.max(1, Math.min(LABELS_MAX, Math.floor(room.value.width / LABEL_ROOM_PX))))
-const percent = (atMs: number): string => `${(shareOf(props.window, atMs) * 100).toFixed(3)}%`
+const size = useElementSize(track)
+const labelsMax = computed(() => Math.max(1, Math.min(LABELS_MAX, Math.floor(size.value.width / LABEL_WIDTH_PX))))
+const percent = (atMs: number): string => `${(fractionOf(props.window, atMs) * 100).toFixed(3)}%`
 const shownTicks = computed(() =>
   props.ticks.filter((tick) => tick.atMs >= props.window.fromMs && tick.atMs <= props.window.toMs),
 )
 const labels = computed(() =>
   labelTimes(props.window, labelsMax.value, -new Date(props.window.toMs).getTimezoneOffset() * 60_000).filter(
-    (at) => shareOf(props.window, at) > 0.02 && shareOf(props.window, at) < 0.96,
+    (at) => fractionOf(props.window, at) > 0.02 && fractionOf(props.window, at) < 0.96,
   ),
 )
 const short = (atMs: number): string =>

@@ -1,4 +1,4 @@
-/** The marks that could stand for a name, the plainest first: initials, then its first letter with a later one. */
+/** Returns candidate abbreviations of a name, simplest first: its initials, then its first letter with a later one. */
 function candidatesOf(name: string): string[] {
   const [[first = '?', ...rest] = [], ...others] = name
     .toLocaleUpperCase()
@@ -15,7 +15,7 @@ function candidatesOf(name: string): string[] {
   return seconds.length === 0 ? [first] : seconds.map((second) => `${first}${second}`)
 }
 
-/** A short mark for each cluster, by id, no two alike. An older cluster keeps its mark when another is added. */
+/** Returns unique initials by cluster id. Adding a cluster does not change the initials of older ones. */
 export function initialsOf(
   clusters: readonly { readonly id: string; readonly name: string; readonly createdAtMs: number }[],
 ): ReadonlyMap<string, string> {

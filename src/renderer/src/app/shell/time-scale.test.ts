@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
-import { labelTimes, momentAt, RANGES_MS, shareOf, windowAround } from './time-scale'
+import { labelTimes, momentAt, RANGES_MS, fractionOf, windowAround } from './time-scale'
 
 const MINUTE = 60_000
 describe('the scale of the time bar', () => {
@@ -9,7 +9,7 @@ describe('the scale of the time bar', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: 11_000 }),
-        (at) => Math.abs(momentAt(window, shareOf(window, at)) - at) < 1e-6,
+        (at) => Math.abs(momentAt(window, fractionOf(window, at)) - at) < 1e-6,
       ),
     )
   })

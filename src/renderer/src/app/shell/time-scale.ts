@@ -1,4 +1,4 @@
-/** The scale of the time bar: pure. */
+/** Visible range of the time bar. */
 export interface TimeWindow {
   readonly fromMs: number
   readonly toMs: number
@@ -29,13 +29,13 @@ const STEPS_MS = [
   DAY_MS,
 ]
 
-/** Where a moment lies on the track, 0 to 1. */
-export const shareOf = (window: TimeWindow, atMs: number): number =>
+/** Returns the position of a time on the track, from 0 to 1. */
+export const fractionOf = (window: TimeWindow, atMs: number): number =>
   Math.min(1, Math.max(0, (atMs - window.fromMs) / (window.toMs - window.fromMs)))
 export const momentAt = (window: TimeWindow, share: number): number =>
   window.fromMs + Math.min(1, Math.max(0, share)) * (window.toMs - window.fromMs)
 
-/** Round times for labels, at most `labelsMax`. `offsetMs` is the local time's distance from UTC. */
+/** Returns at most `labelsMax` round times for labels. `offsetMs` is the local time's offset from UTC. */
 export function labelTimes(window: TimeWindow, labelsMax: number, offsetMs: number): readonly number[] {
   const length = window.toMs - window.fromMs
   const step = STEPS_MS.find((each) => length / each <= labelsMax) ?? DAY_MS * Math.ceil(length / DAY_MS / labelsMax)
@@ -45,7 +45,7 @@ export function labelTimes(window: TimeWindow, labelsMax: number, offsetMs: numb
   return times
 }
 
-/** The window that shows `atMs`: as it is where it already does, else moved so that the moment lies in its middle. */
+/** Returns the window unchanged if it contains `atMs`, otherwise centred on it. */
 export function windowAround(window: TimeWindow, atMs: number, nowMs: number): TimeWindow {
   if (atMs >= window.fromMs && atMs <= window.toMs) return window
   const length = window.toMs - window.fromMs

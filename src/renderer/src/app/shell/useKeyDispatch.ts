@@ -1,9 +1,9 @@
 import { onScopeDispose } from 'vue'
-import { keysOf, takesKeys, useKeyboard } from '../../composables'
+import { keysOf, consumesKey, useKeyboard } from '../../composables'
 
 /**
- * One listener for all keys of the window. What was bound last goes first; an open dialog holds back all that is not
- * meant everywhere.
+ * Dispatches all shortcuts from one listener. The latest binding wins; an open dialog blocks all bindings not marked
+ * `everywhere`.
  */
 export function useKeyDispatch(): void {
   const keyboard = useKeyboard()
@@ -17,7 +17,7 @@ export function useKeyDispatch(): void {
       document.querySelector(
         '[role="dialog"][data-state="open"], [role="alertdialog"][data-state="open"], [role="menu"][data-state="open"]',
       ) !== null
-    if (!binding.everywhere && (dialogOpen || takesKeys(event.target, event))) return
+    if (!binding.everywhere && (dialogOpen || consumesKey(event.target, event))) return
     event.preventDefault()
     binding.run(event)
   }

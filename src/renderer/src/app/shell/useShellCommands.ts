@@ -1,4 +1,4 @@
-/** Keys and palette commands of the window itself: clusters, pages, time, appearance. */
+/** Number of clusters that get a Mod+digit shortcut. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -53,7 +53,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       { keys: 'Escape', text: t('shell.keys.close'), shownOnly: true, run: () => undefined },
     ],
   )
-  // Not in the list of keys one by one: the list says "Mod+1" for all nine.
+  // Hidden from the shortcuts dialog, which has one entry for all nine.
   useKeys('', (): KeyBinding[] => [
     ...list.value
       .slice(0, NUMBERED_MAX)
@@ -158,7 +158,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
   })
 }
 
-/** The filter of the page, if it has one: the first search field. */
+/** Focuses the first search field of the page, if any. */
 function focusFilter(): void {
   document.querySelector<HTMLInputElement>('main input[type="search"]')?.focus()
 }

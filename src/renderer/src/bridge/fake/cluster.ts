@@ -1,17 +1,17 @@
 /**
- * A cluster that is a function of time: from its story (who was down when) follows what each member says at any moment.
- * So its past needs no recording, and a scene looks the same each time.
+ * A period in which a member is down. A fake cluster is a function of time: every observation follows from its outages,
+ * so its history needs no recording and a scene is reproducible.
  */
 import type { ProtocolName } from '../../../../core/machine'
 import {
-  silentObservation,
+  unreachableObservation,
   unknown,
   type ClusterMoment,
   type GroupObservation,
   type LinkObservation,
   type NodeObservation,
   type Position,
-  type Vitals,
+  type MemberMetrics,
 } from '../../../../core/observation'
 import { PROTOCOLS } from '../../../../core/protocols'
 import { queuesOf } from './queues'
@@ -20,19 +20,19 @@ export interface Outage {
   readonly nodeId: string
   readonly kind: 'killed' | 'stopped' | 'paused'
   readonly fromMs: number
-  /** Infinity while it lasts. */
+  /** Infinity while ongoing. */
   toMs: number
 }
 
 export interface FakeCluster {
   readonly id: string
-  /** Its members run here: they measure their links, and their leader knows how far the others are. */
+  /** Managed members measure their links, and their leader reports replication progress. */
   readonly isManaged: boolean
   readonly protocol: ProtocolName
   readonly nodes: number
   readonly bornMs: number
   readonly operationsPerSecond: number
-  /** The member that is always behind, if any. */
+  /** The member that always lags, if any. */
   readonly slow?: string
   readonly queues?: number
   readonly oldEvents: number
@@ -42,25 +42,25 @@ export interface FakeCluster {
 const ELECTION_MS = 1_500
 const ENTRY_BYTES = 296
 const SLOW_ENTRIES = 1_400
-/** A larger cluster stands in racks, and each of its members measures only the links to its neighbours. */
+/** A larger cluster is split into racks, and each member measures only the links to its neighbours. */
 const MESH = { nodesMax: 60, rackNodes: 125 } as const
 
-/** Returns a function that computes a value of a cluster again only when its `version` differs. */
-export function perVersion<Value>(): (cluster: FakeCluster, version: string, make: () => Value) => Value {
-  const made = new WeakMap<FakeCluster, { readonly version: string; readonly value: Value }>()
-  return (cluster, version, make) => {
-    const known = made.get(cluster)
-    const value = known?.version === version ? known.value : make()
-    made.set(cluster, { version, value })
+/** Returns a per-cluster cache that recomputes its value only when `version` changes. */
+export function memoizeByVersion<Value>(): (cluster: FakeCluster, version: string, compute: () => Value) => Value {
+  const cache = new WeakMap<FakeCluster, { readonly version: string; readonly value: Value }>()
+  return (cluster, version, compute) => {
+    const cached = cache.get(cluster)
+    const value = cached?.version === version ? cached.value : compute()
+    cache.set(cluster, { version, value })
     return value
   }
 }
 
-const keptIds = perVersion<readonly string[]>()
-/** All answers share one list of members, as they do in the real console. */
-const keptMembers = perVersion<GroupObservation['members']>()
+const cachedIds = memoizeByVersion<readonly string[]>()
+/** All observations share one member list, as in the real console. */
+const cachedMembers = memoizeByVersion<GroupObservation['members']>()
 export const idsOf = (cluster: FakeCluster): readonly string[] =>
-  keptIds(cluster, '', () => Array.from({ length: cluster.nodes }, (_, i) => `n${i + 1}`))
+  cachedIds(cluster, '', () => Array.from({ length: cluster.nodes }, (_, i) => `n${i + 1}`))
 const peersOf = (cluster: FakeCluster, at: number): readonly string[] =>
   cluster.nodes <= MESH.nodesMax
     ? idsOf(cluster).toSpliced(at, 1)
@@ -68,28 +68,28 @@ const peersOf = (cluster: FakeCluster, at: number): readonly string[] =>
 export const outageOf = ({ outages }: FakeCluster, nodeId: string, atMs: number): Outage | undefined =>
   outages.find((each) => each.nodeId === nodeId && each.fromMs <= atMs && atMs < each.toMs)
 
-interface Reign {
+interface LeaderTerm {
   readonly leader: string | null
   readonly term: number
-  /** Entries of the log by then. */
+  /** Number of log entries at that time. */
   readonly entries: number
 }
 
-/** When a member went or came back. */
-export const changesOf = ({ outages }: FakeCluster, untilMs: number): readonly number[] =>
+/** Returns the times at which a member went down or came back, in order. */
+export const changeTimesOf = ({ outages }: FakeCluster, untilMs: number): readonly number[] =>
   outages
     .flatMap(({ fromMs, toMs }) => [fromMs, toMs])
     .filter((each) => each <= untilMs)
     .sort((one, other) => one - other)
 
-function reignAt(cluster: FakeCluster, atMs: number): Reign {
+function leaderTermAt(cluster: FakeCluster, atMs: number): LeaderTerm {
   const majority = Math.floor(cluster.nodes / 2) + 1
   let leader: string | null = null
   let term = 0
-  /** The leader is elected by then. */
+  /** Time at which the election completes. */
   let electedMs = cluster.bornMs
   let servedMs = 0
-  for (const changeMs of [cluster.bornMs, ...changesOf(cluster, atMs)]) {
+  for (const changeMs of [cluster.bornMs, ...changeTimesOf(cluster, atMs)]) {
     const up = idsOf(cluster).filter((nodeId) => !outageOf(cluster, nodeId, changeMs))
     if (leader !== null && up.includes(leader) && up.length >= majority) continue
     if (leader !== null) servedMs += Math.max(0, changeMs - electedMs)
@@ -107,12 +107,17 @@ function reignAt(cluster: FakeCluster, atMs: number): Reign {
   }
 }
 
-/** Between 0 and 1, and the same for the same time. */
-const wobble = (atMs: number, salt: number): number => (1 + Math.sin(atMs / 2_300 + salt * 2.4)) / 2
+/** Returns a deterministic value between 0 and 1. */
+const jitter = (atMs: number, salt: number): number => (1 + Math.sin(atMs / 2_300 + salt * 2.4)) / 2
 
-function vitalsOf({ operationsPerSecond, bornMs }: FakeCluster, salt: number, leads: boolean, atMs: number): Vitals {
+function fakeMetricsOf(
+  { operationsPerSecond, bornMs }: FakeCluster,
+  salt: number,
+  leads: boolean,
+  atMs: number,
+): MemberMetrics {
   const about = (value: number): number =>
-    value * (0.8 + 0.3 * wobble(atMs / 17, salt) + 0.1 * wobble(atMs / 3, salt + value))
+    value * (0.8 + 0.3 * jitter(atMs / 17, salt) + 0.1 * jitter(atMs / 3, salt + value))
   return {
     'flush-p50-ms': about(1.1),
     'flush-p99-ms': about(3.4),
@@ -132,7 +137,7 @@ function vitalsOf({ operationsPerSecond, bornMs }: FakeCluster, salt: number, le
 function groupOf(
   cluster: FakeCluster,
   nodeId: string,
-  { leader, term, entries }: Reign,
+  { leader, term, entries }: LeaderTerm,
   atMs: number,
 ): GroupObservation {
   const position = (value: number): Position => ({
@@ -151,7 +156,7 @@ function groupOf(
     role: roles[role] ?? role,
     ...(mayLie ? { rule: 'byzantine' } : {}),
     fence: { kind, value: BigInt(term), ...(kind === 'ballot' ? { label: `${term}.${leader ?? nodeId}` } : {}) },
-    members: keptMembers(cluster, '', () =>
+    members: cachedMembers(cluster, '', () =>
       idsOf(cluster).map((id, at) => ({ id, name: id, address: `127.0.0.1:${4700 + at}`, voter: true })),
     ),
     log: {
@@ -187,17 +192,23 @@ function groupOf(
   }
 }
 
-const keptQueues = perVersion<Map<string, readonly GroupObservation[]>>()
+const cachedQueues = memoizeByVersion<Map<string, readonly GroupObservation[]>>()
 
 function queuesAt(cluster: FakeCluster, queues: number, nodeId: string, atMs: number): readonly GroupObservation[] {
   const up = idsOf(cluster).filter((id) => !outageOf(cluster, id, atMs))
-  const [known, key] = [keptQueues(cluster, '', () => new Map()), [nodeId, ...up].join()]
-  const words = known.get(key) ?? queuesOf(queues, nodeId, idsOf(cluster), up)
-  known.set(key, words)
-  return words
+  const [cached, key] = [cachedQueues(cluster, '', () => new Map()), [nodeId, ...up].join()]
+  const queueGroups = cached.get(key) ?? queuesOf(queues, nodeId, idsOf(cluster), up)
+  cached.set(key, queueGroups)
+  return queueGroups
 }
 
-function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign, atMs: number): NodeObservation {
+function observe(
+  cluster: FakeCluster,
+  nodeId: string,
+  at: number,
+  leaderTerm: LeaderTerm,
+  atMs: number,
+): NodeObservation {
   const { isManaged } = cluster
   const endpoint = `127.0.0.1:${4700 + at}`
   const about = {
@@ -208,18 +219,19 @@ function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign,
     source: { endpoint, path: isManaged ? ('process' as const) : ('direct' as const) },
   }
   const outage = outageOf(cluster, nodeId, atMs)
-  if (outage?.kind === 'paused') return silentObservation(about, 'timeout', 'No answer within 1,000 ms.')
-  if (outage) return silentObservation(about, isManaged ? 'stopped' : 'refused', `connect ECONNREFUSED ${endpoint}`)
+  if (outage?.kind === 'paused') return unreachableObservation(about, 'timeout', 'No answer within 1,000 ms.')
+  if (outage)
+    return unreachableObservation(about, isManaged ? 'stopped' : 'refused', `connect ECONNREFUSED ${endpoint}`)
   const links = !isManaged
     ? []
     : peersOf(cluster, at).map((peerId, salt): LinkObservation => {
         const connected = !outageOf(cluster, peerId, atMs)
-        const carries = connected && (nodeId === reign.leader || peerId === reign.leader)
-        const perSecond = carries ? cluster.operationsPerSecond * (0.9 + wobble(atMs, salt) * 0.2) : 0
+        const carries = connected && (nodeId === leaderTerm.leader || peerId === leaderTerm.leader)
+        const perSecond = carries ? cluster.operationsPerSecond * (0.9 + jitter(atMs, salt) * 0.2) : 0
         return {
           peerId,
           connected,
-          rttMs: connected ? 0.35 + wobble(atMs, salt) * 0.4 : unknown('unreachable'),
+          rttMs: connected ? 0.35 + jitter(atMs, salt) * 0.4 : unknown('unreachable'),
           bytesPerSecond: connected ? perSecond * ENTRY_BYTES : unknown('unreachable'),
           messagesPerSecond: carries ? { append: Math.round(perSecond / 3) } : {},
           silentForMs: connected ? 20 : atMs - (outageOf(cluster, peerId, atMs)?.fromMs ?? atMs),
@@ -229,20 +241,20 @@ function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign,
     ...about,
     links,
     reachability: 'ok',
-    rttMs: 0.4 + wobble(atMs, at),
+    rttMs: 0.4 + jitter(atMs, at),
     alarms: [],
     version: isManaged ? '0.1.0' : '3.5.21',
     groups:
       cluster.queues === undefined
-        ? [groupOf(cluster, nodeId, reign, atMs)]
+        ? [groupOf(cluster, nodeId, leaderTerm, atMs)]
         : queuesAt(cluster, cluster.queues, nodeId, atMs),
     storage: {
-      usedBytes: BigInt(reign.entries * ENTRY_BYTES),
+      usedBytes: BigInt(leaderTerm.entries * ENTRY_BYTES),
       inUseBytes: unknown('not-reported'),
       quotaBytes: isManaged ? unknown('not-supported') : 2_147_483_648n,
     },
     extras: {},
-    vitals: vitalsOf(cluster, at, nodeId === reign.leader, atMs),
+    vitals: fakeMetricsOf(cluster, at, nodeId === leaderTerm.leader, atMs),
   }
 }
 
@@ -251,9 +263,9 @@ export function observationsOf(
   nodeIds: readonly string[] | null,
   atMs: number,
 ): readonly NodeObservation[] {
-  const reign = reignAt(cluster, atMs)
+  const leaderTerm = leaderTermAt(cluster, atMs)
   return idsOf(cluster).flatMap((id, at) =>
-    nodeIds?.includes(id) === false ? [] : [observe(cluster, id, at, reign, atMs)],
+    nodeIds?.includes(id) === false ? [] : [observe(cluster, id, at, leaderTerm, atMs)],
   )
 }
 

@@ -1,16 +1,16 @@
-/** Hosts of the fake console: two that are well, behind a jump host, and one that shows another key than before. */
-import type { HostWay, UsedHost } from '../../../../contract/hosts'
-import { REACH_STEPS, type ReachStep } from '../../../../contract/reach'
+/** Hosts of the fake console: two healthy ones behind a jump host, and one whose host key has changed. */
+import type { HostConnectionTrace, UsedHost } from '../../../../contract/hosts'
+import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/reach'
 
 const GIB = 1024 ** 3
-const passed = (step: ReachStep['step']): ReachStep<string> => ({
+const passed = (step: SshConnectionStep['step']): SshConnectionStep<string> => ({
   step,
   ok: true,
   code: null,
   text: 'As expected.',
   hint: null,
 })
-const CHANGED: ReachStep<string> = {
+const HOST_KEY_CHANGED: SshConnectionStep<string> = {
   step: 'host-key',
   ok: false,
   code: 'host-key-changed',
@@ -18,12 +18,12 @@ const CHANGED: ReachStep<string> = {
   hint: 'Ask its owner.',
 }
 
-export const WAYS: readonly HostWay[] = [
-  ...['bastion', 'db1', 'db2'].map((name) => ({ name, steps: REACH_STEPS.map(passed) })),
-  { name: 'db3', steps: [...REACH_STEPS.slice(0, 3).map(passed), CHANGED] },
+export const CONNECTION_TRACES: readonly HostConnectionTrace[] = [
+  ...['bastion', 'db1', 'db2'].map((name) => ({ name, steps: SSH_CONNECTION_STEPS.map(passed) })),
+  { name: 'db3', steps: [...SSH_CONNECTION_STEPS.slice(0, 3).map(passed), HOST_KEY_CHANGED] },
 ]
 
-/** Members of the cluster, in turn. */
+/** Returns the hosts, with the cluster's members assigned round-robin. */
 export const hostsOf = (clusterId: string, nodeIds: readonly string[], nowMs: number): readonly UsedHost[] =>
   ['db1', 'db2', 'db3'].map((name, at) => ({
     name,

@@ -2,7 +2,10 @@ import { ok } from '../../../../core/base'
 import { portChannel } from '../../../../wire/channel'
 import type { Connector } from '../../../../wire/client'
 
-/** Like the real console, this one takes no time from the page's thread. The benchmark reads `quorateRounds`. */
+/**
+ * Runs the fake console in a worker so that, like the real one, it does not load the page's thread. The benchmark reads
+ * `quorateRounds`.
+ */
 export function workerConnector(scene: string): Connector {
   const worker = new Worker(new URL('./worker.ts', import.meta.url), { type: 'module', name: scene })
   const counter = Object.assign(window, { quorateRounds: 0 })

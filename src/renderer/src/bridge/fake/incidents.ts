@@ -1,6 +1,6 @@
 /** The incidents of a fake cluster: one for each member that was killed or paused. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentPart } from '../../../../contract/incidents'
-import { perVersion, type FakeCluster } from './cluster'
+import { memoizeByVersion, type FakeCluster } from './cluster'
 import { alertsAt, eventsOf } from './past'
 
 const KINDS: Readonly<Record<string, IncidentPart['kind']>> = {
@@ -11,11 +11,11 @@ const KINDS: Readonly<Record<string, IncidentPart['kind']>> = {
   'link-up': 'link',
 }
 
-const RENEW_EVERY_MS = 4_000
-const kept = perVersion<readonly Incident[]>()
+const REFRESH_INTERVAL_MS = 4_000
+const cachedIncidents = memoizeByVersion<readonly Incident[]>()
 
 export const incidentsOf = (cluster: FakeCluster, nowMs: number): readonly Incident[] =>
-  kept(cluster, JSON.stringify([cluster.outages, Math.floor(nowMs / RENEW_EVERY_MS)]), () =>
+  cachedIncidents(cluster, JSON.stringify([cluster.outages, Math.floor(nowMs / REFRESH_INTERVAL_MS)]), () =>
     incidentsAt(cluster, nowMs),
   )
 

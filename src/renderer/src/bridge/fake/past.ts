@@ -1,8 +1,6 @@
-/**
- * What follows from the moments of a fake cluster, computed when it is asked for: its view, alerts, events and charts.
- */
+/** History of a fake cluster, computed on demand from its moments: views, alerts, events and series. */
 import type { ClusterView } from '../../../../contract/clusters'
-import type { WholeMoment } from '../../../../contract/groups'
+import type { DerivationInput } from '../../../../contract/groups'
 import type { AlertState } from '../../../../contract/health'
 import type { EventFilter, Metric, RecordedEvent, SeriesPoints } from '../../../../contract/history'
 import type { ClusterMoment } from '../../../../core/observation'
@@ -10,42 +8,44 @@ import {
   DEFAULT_THRESHOLDS,
   derive,
   eventsBetween,
-  recall,
+  buildDerivationState,
   samplesOf,
   samplesOfLag,
   withShownGroups,
-  type Earlier,
+  type DerivationState,
 } from '../../../../core/observe'
-import { changesOf, momentOf, observationsOf, perVersion, type FakeCluster } from './cluster'
+import { changeTimesOf, momentOf, observationsOf, memoizeByVersion, type FakeCluster } from './cluster'
 
 const PENDING_MS = 4_000
-/** How long after a change the members agree again. */
-const SETTLED_MS = 2_000
+/** Time after a change until the members agree again. */
+const CONVERGENCE_MS = 2_000
 
-/** Three moments of every change, in time order: before it, at it, and when the members have settled. */
-const turnsOf = (cluster: FakeCluster, untilMs: number): readonly number[] =>
-  [cluster.bornMs, ...changesOf(cluster, untilMs)]
-    .flatMap((atMs) => [atMs - 1, atMs, atMs + SETTLED_MS])
+/** Returns three times for every change, in order: just before it, at it, and after the members have converged. */
+const sampleTimesOf = (cluster: FakeCluster, untilMs: number): readonly number[] =>
+  [cluster.bornMs, ...changeTimesOf(cluster, untilMs)]
+    .flatMap((atMs) => [atMs - 1, atMs, atMs + CONVERGENCE_MS])
     .filter((atMs) => atMs >= cluster.bornMs && atMs <= untilMs)
     .sort((one, other) => one - other)
-const keptEarlier = perVersion<Earlier>()
-const keptIssues = perVersion<ClusterView['derivation']['issues']>()
-const keptEvents = perVersion<readonly RecordedEvent[]>()
+const cachedDerivationState = memoizeByVersion<DerivationState>()
+const cachedIssues = memoizeByVersion<ClusterView['derivation']['issues']>()
+const cachedEvents = memoizeByVersion<readonly RecordedEvent[]>()
 
-export function wholeOf(cluster: FakeCluster, atMs: number): WholeMoment {
+export function fullMomentOf(cluster: FakeCluster, atMs: number): DerivationInput {
   const moment = momentOf(cluster, atMs)
-  const turns = turnsOf(cluster, atMs)
-  const earlier = keptEarlier(cluster, turns.join(), () => recall(turns.map((each) => momentOf(cluster, each))))
-  return { moment, thresholds: DEFAULT_THRESHOLDS, earlier }
+  const sampleTimes = sampleTimesOf(cluster, atMs)
+  const derivationState = cachedDerivationState(cluster, sampleTimes.join(), () =>
+    buildDerivationState(sampleTimes.map((each) => momentOf(cluster, each))),
+  )
+  return { moment, thresholds: DEFAULT_THRESHOLDS, earlier: derivationState }
 }
 
 export function viewOf(cluster: FakeCluster, atMs: number): ClusterView {
-  const { moment, thresholds, earlier } = wholeOf(cluster, atMs)
-  const derivation = derive(moment, atMs, thresholds, earlier)
+  const { moment, thresholds, earlier: derivationState } = fullMomentOf(cluster, atMs)
+  const derivation = derive(moment, atMs, thresholds, derivationState)
   return { moment: withShownGroups(moment, derivation), derivation, thresholds }
 }
 
-/** A moment as recordings tell it: of many groups, with one or none. */
+/** Returns a moment as recordings store it: a cluster with many groups includes only `groupId`, or no group. */
 export function recordedAt(cluster: FakeCluster, atMs: number, groupId?: string): ClusterMoment {
   const moment = momentOf(cluster, atMs)
   if (cluster.queues === undefined) return moment
@@ -53,18 +53,18 @@ export function recordedAt(cluster: FakeCluster, atMs: number, groupId?: string)
     ...moment,
     observations: moment.observations.map((each) => ({
       ...each,
-      groups: each.groups.filter((word) => word.groupId === groupId),
+      groups: each.groups.filter((group) => group.groupId === groupId),
       ...(groupId === undefined && { hasMoreGroups: true }),
     })),
   }
 }
 
 export function alertsAt(cluster: FakeCluster, atMs: number): readonly AlertState[] {
-  const sinceMs = changesOf(cluster, atMs).at(-1) ?? cluster.bornMs
+  const sinceMs = changeTimesOf(cluster, atMs).at(-1) ?? cluster.bornMs
   const fires = atMs - sinceMs >= PENDING_MS
-  return keptIssues(
+  return cachedIssues(
     cluster,
-    `${turnsOf(cluster, atMs).join()} ${fires}`,
+    `${sampleTimesOf(cluster, atMs).join()} ${fires}`,
     () => viewOf(cluster, atMs).derivation.issues,
   ).map((issue): AlertState => ({
     id: `${cluster.id} ${issue.key}`,
@@ -88,11 +88,11 @@ export function alertsAt(cluster: FakeCluster, atMs: number): readonly AlertStat
   }))
 }
 
-/** In time order. Clusters are born a minute apart, so no two events have the same number. */
+/** Returns the events in time order. Clusters are created a minute apart, so event ids are unique. */
 export function eventsOf(cluster: FakeCluster, untilMs: number): readonly RecordedEvent[] {
-  const turns = turnsOf(cluster, untilMs)
-  return keptEvents(cluster, turns.join(), () =>
-    turns
+  const sampleTimes = sampleTimesOf(cluster, untilMs)
+  return cachedEvents(cluster, sampleTimes.join(), () =>
+    sampleTimes
       .map((atMs) => momentOf(cluster, atMs))
       .flatMap((moment, at, moments) => eventsBetween(moments[at - 1] ?? null, moment))
       .map((event, at) => ({
@@ -107,7 +107,7 @@ export function eventsOf(cluster: FakeCluster, untilMs: number): readonly Record
   )
 }
 
-/** A page of the events before the story, newest first. They are numbered from 1. */
+/** Returns a page of the events that predate the scene, newest first. Their ids start at 1. */
 export function oldEventsOf(
   { id: clusterId, bornMs, nodes, oldEvents }: FakeCluster,
   beforeId: number | null,
@@ -128,14 +128,14 @@ export function oldEventsOf(
   })
 }
 
-export function fits(event: RecordedEvent, filter: EventFilter): boolean {
-  const words = `${event.kind} ${Object.values(event.sentence.parameters).join(' ')}`.toLowerCase()
+export function matchesEventFilter(event: RecordedEvent, filter: EventFilter): boolean {
+  const searchText = `${event.kind} ${Object.values(event.sentence.parameters).join(' ')}`.toLowerCase()
   return (
     (filter.clusterId === null || event.clusterId === filter.clusterId) &&
     (filter.nodeIds.length === 0 || (event.nodeId !== null && filter.nodeIds.includes(event.nodeId))) &&
     (filter.kinds.length === 0 || filter.kinds.includes(event.kind)) &&
     (filter.severities.length === 0 || filter.severities.includes(event.severity)) &&
-    words.includes(filter.text.toLowerCase()) &&
+    searchText.includes(filter.text.toLowerCase()) &&
     event.atMs >= (filter.fromMs ?? 0) &&
     event.atMs <= (filter.toMs ?? Infinity)
   )

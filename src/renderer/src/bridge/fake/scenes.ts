@@ -1,6 +1,5 @@
 /**
- * What stands in the fake console at the start: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`, `?fake=thirty`,
- * and so on.
+ * Initial state of the fake console: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`, `?fake=thirty`, and so on.
  */
 import type { Outage } from './cluster'
 
@@ -15,20 +14,20 @@ export type SceneName =
   | 'chronicle'
   | 'queues'
 
-export interface PlannedCluster {
+export interface FakeClusterSpec {
   readonly id: string
   readonly name: string
-  /** With its version; a cluster of our own nodes if absent. */
+  /** Engine name and version; absent for a managed cluster. */
   readonly engine?: string
   readonly nodes: number
   readonly operationsPerSecond: number
   readonly critical?: boolean
   readonly slow?: string
-  /** How many queues it has. Left out: it is one group. */
+  /** Number of queues; absent for a cluster with one group. */
   readonly queues?: number
-  /** How many events it has from before its story. */
+  /** Number of events that predate the scene. */
   readonly oldEvents?: number
-  /** Who went and came back, in minutes before now; without `to`: is still away. */
+  /** Outages, in minutes before now. Without `to`, the member is still down. */
   readonly story?: readonly {
     readonly nodeId: string
     readonly kind: Outage['kind']
@@ -50,8 +49,10 @@ const SERVICES = [
   'locks',
 ]
 
-/** The first two need you, the next three are to be watched, and some others had trouble earlier. */
-const many = (count: number): PlannedCluster[] =>
+/**
+ * Generates clusters: the first two need attention, the next three are degraded, and some others had an earlier outage.
+ */
+const manyClusters = (count: number): FakeClusterSpec[] =>
   Array.from({ length: count }, (_, i) => ({
     id: `c${i}`,
     name: `${SERVICES[i % SERVICES.length]}-${Math.floor(i / SERVICES.length) + 1}`,
@@ -67,13 +68,17 @@ const many = (count: number): PlannedCluster[] =>
   }))
 
 export const SCENES: Readonly<
-  Record<SceneName, { readonly clusters: readonly PlannedCluster[]; readonly pastMinutes: number }>
+  Record<SceneName, { readonly clusters: readonly FakeClusterSpec[]; readonly pastMinutes: number }>
 > = {
   empty: { clusters: [], pastMinutes: 0 },
-  thirty: { clusters: many(30), pastMinutes: 400 },
-  hundreds: { clusters: many(300), pastMinutes: 400 },
+  thirty: { clusters: manyClusters(30), pastMinutes: 400 },
+  hundreds: { clusters: manyClusters(300), pastMinutes: 400 },
   hundred: {
-    clusters: many(100).map((each) => ({ ...each, nodes: 5, operationsPerSecond: each.operationsPerSecond / 4 })),
+    clusters: manyClusters(100).map((each) => ({
+      ...each,
+      nodes: 5,
+      operationsPerSecond: each.operationsPerSecond / 4,
+    })),
     pastMinutes: 1_500,
   },
   thousand: {

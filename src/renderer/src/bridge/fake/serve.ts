@@ -1,15 +1,13 @@
-/**
- * The fake console: the real serving end, with handlers that answer from scenes. What it has no answer for it refuses.
- */
+/** The fake console: the real server with handlers that respond from a scene. Calls without a handler are refused. */
 import { fail, ok, toJson, toPublicJson, type Result } from '../../../../core/base'
-import { SANDBOX_TIMING } from '../../../../contract/agent'
+import { LOOPBACK_TIMING } from '../../../../contract/agent'
 import { viewChanges, type ClusterInfo, type ClusterView } from '../../../../contract/clusters'
 import { consoleContract, type ConsoleContract } from '../../../../contract/console'
-import { viewIn } from '../../../../contract/groups'
+import { deriveView } from '../../../../contract/groups'
 import type { AlertState } from '../../../../contract/health'
 import { LOAD_DEFAULTS } from '../../../../contract/load'
-import type { SandboxState } from '../../../../contract/sandbox'
-import { isInForce, quietUntilMs, type Silence } from '../../../../contract/silences'
+import type { ManagedClusterState } from '../../../../contract/sandbox'
+import { isSilenceActive, silenceEndMs, type Silence } from '../../../../contract/silences'
 import { SETTINGS_DEFAULTS, type SystemStatus } from '../../../../contract/system'
 import { listGroups } from '../../../../core/observe'
 import { optionsOf, PROTOCOLS } from '../../../../core/protocols'
@@ -18,26 +16,26 @@ import type { Connector } from '../../../../wire/client'
 import type { Handlers, StreamSink } from '../../../../wire/handlers'
 import { serveChannel } from '../../../../wire/serve'
 import { idsOf, outageOf, type FakeCluster } from './cluster'
-import { hostsOf, WAYS } from './hosts'
+import { hostsOf, CONNECTION_TRACES } from './hosts'
 import { incidentsOf } from './incidents'
-import { alertsAt, eventsOf, fits, oldEventsOf, recordedAt, seriesOf, viewOf, wholeOf } from './past'
-import { SCENES, type PlannedCluster, type SceneName } from './scenes'
+import { alertsAt, eventsOf, matchesEventFilter, oldEventsOf, recordedAt, seriesOf, viewOf, fullMomentOf } from './past'
+import { SCENES, type FakeClusterSpec, type SceneName } from './scenes'
 
 export const TICK_MS = 500
 const MINUTE_MS = 60_000
 const DIRECTORY = '/home/user/.local/share/quorate'
 
-interface Member {
+interface ClusterEntry {
   info: ClusterInfo
   readonly cluster: FakeCluster
 }
 
-class World {
-  members: Member[] = []
+class FakeState {
+  members: ClusterEntry[] = []
   settings = SETTINGS_DEFAULTS
   silences: readonly Silence[] = []
-  /** What was said of alerts, by their id. */
-  readonly said = new Map<string, Partial<AlertState>>()
+  /** Changes made to alerts by calls, by alert id. */
+  readonly alertOverrides = new Map<string, Partial<AlertState>>()
   readonly listeners = new Set<() => void>()
 
   add(
@@ -52,7 +50,7 @@ class World {
       queues,
       oldEvents = 0,
       story = [],
-    }: PlannedCluster,
+    }: FakeClusterSpec,
     bornMs: number,
     protocol: FakeCluster['protocol'] = 'raft',
   ): ClusterInfo {
@@ -92,13 +90,13 @@ class World {
     return info
   }
 
-  on<Value>(clusterId: string, work: (member: Member) => Value) {
+  withCluster<Value>(clusterId: string, work: (member: ClusterEntry) => Value) {
     const member = this.members.find(({ info }) => info.id === clusterId)
     return member ? ok(work(member)) : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
   }
 
-  /** Tells the window how things are now. What a call changed is told this way too. */
-  tell(): void {
+  /** Publishes the current state to all streams, including changes made by calls. */
+  publish(): void {
     for (const listener of this.listeners) listener()
   }
 
@@ -108,25 +106,25 @@ class World {
       .flatMap(({ cluster }) => alertsAt(cluster, atMs))
     return found.map((alert) => ({
       ...alert,
-      ...this.said.get(alert.id),
-      silencedUntilMs: quietUntilMs(
-        this.silences.filter((each) => isInForce(each, atMs)),
+      ...this.alertOverrides.get(alert.id),
+      silencedUntilMs: silenceEndMs(
+        this.silences.filter((each) => isSilenceActive(each, atMs)),
         alert,
       ),
     }))
   }
 
-  /** Calls `look` now and at every tick, until the stream ends. */
-  follow(look: () => void): Result<() => void, never> {
-    look()
-    this.listeners.add(look)
-    return ok(() => void this.listeners.delete(look))
+  /** Calls `listener` now and on every tick until the stream ends. */
+  subscribe(listener: () => void): Result<() => void, never> {
+    listener()
+    this.listeners.add(listener)
+    return ok(() => void this.listeners.delete(listener))
   }
 
-  /** Pushes what `read` gives, and again whenever that has changed. */
+  /** Pushes the result of `read` now and whenever it changes. */
   watch<Value>(sink: StreamSink<Value>, read: () => Value | null): Result<() => void, never> {
     let last = ''
-    return this.follow(() => {
+    return this.subscribe(() => {
       const value = read()
       const text = toJson(value)
       if (value !== null && text !== last) sink.push(value)
@@ -135,7 +133,7 @@ class World {
   }
 }
 
-function act({ cluster }: Member, nodeId: string, kind: 'killed' | 'stopped' | 'paused' | null): null {
+function setOutage({ cluster }: ClusterEntry, nodeId: string, kind: 'killed' | 'stopped' | 'paused' | null): null {
   const nowMs = Date.now()
   const outage = outageOf(cluster, nodeId, nowMs)
   if (outage) outage.toMs = nowMs
@@ -143,7 +141,7 @@ function act({ cluster }: Member, nodeId: string, kind: 'killed' | 'stopped' | '
   return null
 }
 
-function sandboxState({ info, cluster }: Member): SandboxState {
+function managedClusterState({ info, cluster }: ClusterEntry): ManagedClusterState {
   const nowMs = Date.now()
   const options = optionsOf(cluster.protocol)
   const faults = cluster.outages
@@ -154,82 +152,98 @@ function sandboxState({ info, cluster }: Member): SandboxState {
     protocol: cluster.protocol,
     phase: info.paused ? 'stopped' : 'running',
     options,
-    timing: SANDBOX_TIMING,
+    timing: LOOPBACK_TIMING,
     operation: null,
     faults,
     credentialsFile: `${DIRECTORY}/sandbox/${info.id}/credentials.json`,
     nodes: idsOf(cluster).map((nodeId, at) => {
       const state = outageOf(cluster, nodeId, nowMs)?.kind ?? 'running'
-      const runs = state === 'running' || state === 'paused'
+      const isRunning = state === 'running' || state === 'paused'
       return {
         nodeId,
         member: 'voter',
         state,
-        pid: runs ? 40_210 + at : null,
+        pid: isRunning ? 40_210 + at : null,
         address: '127.0.0.1',
         port: 4_700 + at,
         directory: `${DIRECTORY}/sandbox/${info.id}/${nodeId}`,
         restarts: 0,
-        runsWith: runs ? options : null,
+        runsWith: isRunning ? options : null,
       }
     }),
   }
 }
 
-type Some = Partial<Handlers<ConsoleContract>>
-const HOW = { kill: 'killed', stop: 'stopped', pause: 'paused', start: null, restart: null, resume: null } as const
+type PartialHandlers = Partial<Handlers<ConsoleContract>>
+const OUTAGE_BY_ACTION = {
+  kill: 'killed',
+  stop: 'stopped',
+  pause: 'paused',
+  start: null,
+  restart: null,
+  resume: null,
+} as const
 
-function clusterHandlers(world: World): Some {
-  const infos = (): readonly ClusterInfo[] => world.members.map(({ info }) => info)
+function clusterHandlers(fakeState: FakeState): PartialHandlers {
+  const infos = (): readonly ClusterInfo[] => fakeState.members.map(({ info }) => info)
   const run = (clusterId: string, paused: boolean) =>
-    world.on(clusterId, (member) => {
+    fakeState.withCluster(clusterId, (member) => {
       member.info = { ...member.info, paused }
-      for (const nodeId of idsOf(member.cluster)) act(member, nodeId, paused ? 'stopped' : null)
+      for (const nodeId of idsOf(member.cluster)) setOutage(member, nodeId, paused ? 'stopped' : null)
       return null
     })
   return {
     'clusters.list': () => ok(infos()),
     'clusters.rename': ({ clusterId, name }) =>
-      world.on(clusterId, (member) => ((member.info = { ...member.info, name }), null)),
-    'clusters.zone': ({ clusterId }) => world.on(clusterId, () => null),
+      fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, name }), null)),
+    'clusters.zone': ({ clusterId }) => fakeState.withCluster(clusterId, () => null),
     'clusters.group': ({ clusterId, group }) =>
-      world.on(clusterId, (member) => ((member.info = { ...member.info, group }), null)),
+      fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, group }), null)),
     'clusters.mark': ({ clusterId, critical }) =>
-      world.on(clusterId, (member) => ((member.info = { ...member.info, critical }), null)),
-    'clusters.view': ({ clusterId }) => world.on(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
+      fakeState.withCluster(clusterId, (member) => ((member.info = { ...member.info, critical }), null)),
+    'clusters.view': ({ clusterId }) => fakeState.withCluster(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
     'groups.list': ({ clusterId, atMs, ...query }) =>
-      world.on(clusterId, ({ cluster }) => {
-        const { moment, thresholds, earlier } = wholeOf(cluster, atMs ?? Date.now())
+      fakeState.withCluster(clusterId, ({ cluster }) => {
+        const { moment, thresholds, earlier } = fullMomentOf(cluster, atMs ?? Date.now())
         return listGroups(query, moment, thresholds, earlier)
       }),
     'groups.view': ({ clusterId, atMs, groupId }) => {
-      const whole = world.on(clusterId, ({ cluster }) => wholeOf(cluster, atMs ?? Date.now()))
-      return whole.ok ? viewIn(whole.value, groupId) : whole
+      const whole = fakeState.withCluster(clusterId, ({ cluster }) => fullMomentOf(cluster, atMs ?? Date.now()))
+      return whole.ok ? deriveView(whole.value, groupId) : whole
     },
-    'clusters.watch': (_input, sink) => world.watch(sink, infos),
+    'clusters.watch': (_input, sink) => fakeState.watch(sink, infos),
     'clusters.views': (_input, sink) => {
-      const told = new Map<string, ClusterView>()
-      return world.follow(() =>
-        world.members.forEach(({ cluster }) => {
+      const published = new Map<string, ClusterView>()
+      return fakeState.subscribe(() =>
+        fakeState.members.forEach(({ cluster }) => {
           const view = viewOf(cluster, Date.now())
-          for (const change of viewChanges(told.get(cluster.id) ?? null, view)) sink.push(change)
-          told.set(cluster.id, view)
+          for (const change of viewChanges(published.get(cluster.id) ?? null, view)) sink.push(change)
+          published.set(cluster.id, view)
         }),
       )
     },
     'sandbox.create': ({ name, nodes, protocol = 'raft' }) =>
-      ok(world.add({ id: `c${Date.now().toString(36)}`, name, nodes, operationsPerSecond: 120 }, Date.now(), protocol)),
+      ok(
+        fakeState.add(
+          { id: `c${Date.now().toString(36)}`, name, nodes, operationsPerSecond: 120 },
+          Date.now(),
+          protocol,
+        ),
+      ),
     'sandbox.start': ({ clusterId }) => run(clusterId, false),
     'sandbox.stop': ({ clusterId }) => run(clusterId, true),
     'sandbox.delete': ({ clusterId }) =>
-      world.on(clusterId, (member) => ((world.members = world.members.filter((each) => each !== member)), null)),
-    'sandbox.state': ({ clusterId }) => world.on(clusterId, sandboxState),
+      fakeState.withCluster(
+        clusterId,
+        (member) => ((fakeState.members = fakeState.members.filter((each) => each !== member)), null),
+      ),
+    'sandbox.state': ({ clusterId }) => fakeState.withCluster(clusterId, managedClusterState),
     'sandbox.node': ({ clusterId, nodeId, action }) =>
-      world.on(clusterId, (member) => act(member, nodeId, HOW[action])),
+      fakeState.withCluster(clusterId, (member) => setOutage(member, nodeId, OUTAGE_BY_ACTION[action])),
     'sandbox.watch': ({ clusterId }, sink) =>
-      world.watch(sink, () => {
-        const member = world.members.find(({ info }) => info.id === clusterId)
-        return member ? sandboxState(member) : null
+      fakeState.watch(sink, () => {
+        const member = fakeState.members.find(({ info }) => info.id === clusterId)
+        return member ? managedClusterState(member) : null
       }),
     'load.watch': ({ clusterId }, sink) => {
       sink.push({
@@ -245,28 +259,31 @@ function clusterHandlers(world: World): Some {
   }
 }
 
-function pastHandlers(world: World): Some {
-  const events = (filter: Parameters<typeof fits>[1]) =>
-    world.members
+function historyHandlers(fakeState: FakeState): PartialHandlers {
+  const events = (filter: Parameters<typeof matchesEventFilter>[1]) =>
+    fakeState.members
       .flatMap(({ cluster }) => eventsOf(cluster, Date.now()))
-      .filter((event) => fits(event, filter))
+      .filter((event) => matchesEventFilter(event, filter))
       .sort((one, other) => other.atMs - one.atMs)
-  const say = (alertId: string, part: Partial<AlertState>): Result<null, never> => {
-    world.said.set(alertId, { ...world.said.get(alertId), ...part })
+  const overrideAlert = (alertId: string, part: Partial<AlertState>): Result<null, never> => {
+    fakeState.alertOverrides.set(alertId, { ...fakeState.alertOverrides.get(alertId), ...part })
     return ok(null)
   }
   return {
     'history.extent': ({ clusterId }) => {
-      const born = world.members
+      const born = fakeState.members
         .filter(({ info }) => clusterId === null || info.id === clusterId)
         .map(({ cluster }) => cluster.bornMs)
       return ok(born.length === 0 ? { fromMs: null, toMs: null } : { fromMs: Math.min(...born), toMs: Date.now() })
     },
     'history.series': ({ clusterId, metrics, nodeIds, fromMs, toMs, pointsMax }) =>
-      world.on(clusterId, ({ cluster }) => ({ series: seriesOf(cluster, metrics, nodeIds, fromMs, toMs, pointsMax) })),
-    'history.moment': ({ clusterId, atMs }) => world.on(clusterId, ({ cluster }) => recordedAt(cluster, atMs)),
+      fakeState.withCluster(clusterId, ({ cluster }) => ({
+        series: seriesOf(cluster, metrics, nodeIds, fromMs, toMs, pointsMax),
+      })),
+    'history.moment': ({ clusterId, atMs }) =>
+      fakeState.withCluster(clusterId, ({ cluster }) => recordedAt(cluster, atMs)),
     'history.recording': ({ clusterId, fromMs, toMs, changesMax, groupId }) =>
-      world.on(clusterId, ({ cluster }) => {
+      fakeState.withCluster(clusterId, ({ cluster }) => {
         const stepMs = Math.max(1_000, Math.ceil(((toMs - fromMs) * cluster.nodes) / changesMax))
         const times = Array.from(
           { length: Math.floor((toMs - fromMs) / stepMs) },
@@ -279,13 +296,13 @@ function pastHandlers(world: World): Some {
         }
       }),
     'history.events': ({ filter, beforeId, limit }) => {
-      const told = events(filter)
-      const from = beforeId === null ? 0 : told.findIndex(({ id }) => id === beforeId) + 1 || told.length
+      const published = events(filter)
+      const from = beforeId === null ? 0 : published.findIndex(({ id }) => id === beforeId) + 1 || published.length
       const found = [
-        ...told.slice(from),
-        ...world.members
+        ...published.slice(from),
+        ...fakeState.members
           .flatMap(({ cluster }) => oldEventsOf(cluster, beforeId, limit + 1))
-          .filter((event) => fits(event, filter)),
+          .filter((event) => matchesEventFilter(event, filter)),
       ]
       return ok({ events: found.slice(0, limit), more: found.length > limit })
     },
@@ -298,18 +315,18 @@ function pastHandlers(world: World): Some {
         truncated: false,
       }),
     'history.tail': ({ filter }, sink) => {
-      let toldMs = Date.now()
-      return world.follow(() => {
+      let lastPublishedMs = Date.now()
+      return fakeState.subscribe(() => {
         for (const event of events(filter)
-          .filter(({ atMs }) => atMs > toldMs)
+          .filter(({ atMs }) => atMs > lastPublishedMs)
           .reverse())
           sink.push(event)
-        toldMs = Date.now()
+        lastPublishedMs = Date.now()
       })
     },
-    'health.list': ({ clusterId }) => ok(world.alerts(clusterId, Date.now())),
-    'health.at': ({ clusterId, atMs }) => ok(world.alerts(clusterId, atMs)),
-    'health.acknowledge': ({ alertId, note }) => say(alertId, { acknowledged: { atMs: Date.now(), note } }),
+    'health.list': ({ clusterId }) => ok(fakeState.alerts(clusterId, Date.now())),
+    'health.at': ({ clusterId, atMs }) => ok(fakeState.alerts(clusterId, atMs)),
+    'health.acknowledge': ({ alertId, note }) => overrideAlert(alertId, { acknowledged: { atMs: Date.now(), note } }),
     'silences.add': (wanted) => {
       const silence = {
         ...wanted,
@@ -317,25 +334,25 @@ function pastHandlers(world: World): Some {
         fromMs: wanted.fromMs ?? Date.now(),
         createdAtMs: Date.now(),
       }
-      world.silences = [silence, ...world.silences.filter(({ id }) => id !== wanted.replaces)]
+      fakeState.silences = [silence, ...fakeState.silences.filter(({ id }) => id !== wanted.replaces)]
       return ok(silence)
     },
     'silences.end': ({ silenceId }) => {
-      world.silences = world.silences.filter(({ id }) => id !== silenceId)
+      fakeState.silences = fakeState.silences.filter(({ id }) => id !== silenceId)
       return ok(null)
     },
-    'silences.watch': (_input, sink) => world.watch(sink, () => world.silences),
-    'receivers.watch': (_input, sink) => world.watch(sink, () => []),
+    'silences.watch': (_input, sink) => fakeState.watch(sink, () => fakeState.silences),
+    'receivers.watch': (_input, sink) => fakeState.watch(sink, () => []),
     'health.ruleSet': () => ok(null),
     'health.rules': () => ok([]),
     'health.watch': (_input, sink) =>
-      world.watch(sink, () => world.alerts(null, Date.now()).map((alert) => ({ ...alert, seenAtMs: 0 }))),
+      fakeState.watch(sink, () => fakeState.alerts(null, Date.now()).map((alert) => ({ ...alert, seenAtMs: 0 }))),
   }
 }
 
-function incidentHandlers(world: World): Some {
+function incidentHandlers(fakeState: FakeState): PartialHandlers {
   const all = () =>
-    world.members
+    fakeState.members
       .flatMap(({ cluster }) => incidentsOf(cluster, Date.now()))
       .sort((one, other) => other.sinceMs - one.sinceMs)
   return {
@@ -357,12 +374,12 @@ function incidentHandlers(world: World): Some {
         ...sink,
         push: (incidents: ReturnType<typeof all>) => incidents.forEach((incident) => sink.push(incident)),
       }
-      return world.watch(each, () => all().filter(({ untilMs }) => (untilMs ?? Infinity) >= openedMs))
+      return fakeState.watch(each, () => all().filter(({ untilMs }) => (untilMs ?? Infinity) >= openedMs))
     },
   }
 }
 
-function systemHandlers(world: World): Some {
+function systemHandlers(fakeState: FakeState): PartialHandlers {
   const status: SystemStatus = {
     version: '0.1.0',
     transport: 'loopback',
@@ -387,41 +404,41 @@ function systemHandlers(world: World): Some {
     'dependencies.get': () => ok({ on: null, suggested: null }),
     'hosts.list': () => ok([]),
     'hosts.used': (_input, sink) =>
-      world.watch(sink, () =>
-        world.members.slice(-1).flatMap(({ cluster }) => hostsOf(cluster.id, idsOf(cluster), Date.now())),
+      fakeState.watch(sink, () =>
+        fakeState.members.slice(-1).flatMap(({ cluster }) => hostsOf(cluster.id, idsOf(cluster), Date.now())),
       ),
-    'hosts.watch': (_input, sink) => world.watch(sink, () => WAYS),
-    'hosts.questions': (_input, sink) => world.watch(sink, () => []),
+    'hosts.watch': (_input, sink) => fakeState.watch(sink, () => CONNECTION_TRACES),
+    'hosts.questions': (_input, sink) => fakeState.watch(sink, () => []),
     'metrics.access': () =>
       ok({
         token: 'made-up',
         tokenFile: `${DIRECTORY}/metrics-token`,
-        address: world.settings.metrics && `127.0.0.1:${world.settings.metrics.port}`,
+        address: fakeState.settings.metrics && `127.0.0.1:${fakeState.settings.metrics.port}`,
         failure: null,
       }),
-    'prometheus.watch': (_input, sink) => world.watch(sink, () => ({ sources: [], engines: [] })),
+    'prometheus.watch': (_input, sink) => fakeState.watch(sink, () => ({ sources: [], engines: [] })),
     'system.status': () => ok(status),
-    'system.settings': () => ok(world.settings),
-    'system.setSettings': (change) => ok((world.settings = Object.assign({}, world.settings, change))),
-    'system.watch': (_input, sink) => world.watch(sink, () => status),
+    'system.settings': () => ok(fakeState.settings),
+    'system.setSettings': (change) => ok((fakeState.settings = Object.assign({}, fakeState.settings, change))),
+    'system.watch': (_input, sink) => fakeState.watch(sink, () => status),
   }
 }
 
 export interface FakeConsole {
   readonly connector: Connector
   serve(channel: Channel): void
-  /** Tells the window how things are now; done by itself where `runs` was asked for. */
+  /** Publishes the current state. Called on a timer if the console was created with `isRunning`. */
   tick(): void
-  /** Ends every connection, as if the service had died. `gone` refuses new ones until it is set back. */
+  /** Closes all connections, as if the service had crashed. New connections are refused while `gone` is set. */
   drop(): void
   gone: boolean
   stop(): void
 }
 
-export function createFakeConsole(scene: SceneName, runs = true): FakeConsole {
-  const world = new World()
+export function createFakeConsole(scene: SceneName, isRunning = true): FakeConsole {
+  const fakeState = new FakeState()
   const { clusters, pastMinutes } = SCENES[scene]
-  clusters.forEach((plan, at) => world.add(plan, Date.now() - (pastMinutes + at) * MINUTE_MS))
+  clusters.forEach((plan, at) => fakeState.add(plan, Date.now() - (pastMinutes + at) * MINUTE_MS))
   const refuse = () =>
     fail('not-found', 'A console inside the page cannot do this.', 'Use the real one: npm start -- --serve')
   const refusals = Object.fromEntries(
@@ -429,13 +446,13 @@ export function createFakeConsole(scene: SceneName, runs = true): FakeConsole {
   ) as unknown as Handlers<ConsoleContract>
   const handlers = {
     ...refusals,
-    ...clusterHandlers(world),
-    ...pastHandlers(world),
-    ...incidentHandlers(world),
-    ...systemHandlers(world),
+    ...clusterHandlers(fakeState),
+    ...historyHandlers(fakeState),
+    ...incidentHandlers(fakeState),
+    ...systemHandlers(fakeState),
   } as Handlers<ConsoleContract>
   const channels = new Set<Channel>()
-  const timer = runs ? setInterval(() => world.tell(), TICK_MS) : undefined
+  const timer = isRunning ? setInterval(() => fakeState.publish(), TICK_MS) : undefined
   const fake: FakeConsole = {
     gone: false,
     connector: async () => {
@@ -448,7 +465,7 @@ export function createFakeConsole(scene: SceneName, runs = true): FakeConsole {
       channels.add(channel)
       serveChannel(channel, consoleContract, handlers, { log: console })
     },
-    tick: () => world.tell(),
+    tick: () => fakeState.publish(),
     drop: () => {
       for (const channel of channels) channel.close()
       channels.clear()

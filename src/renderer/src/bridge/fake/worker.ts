@@ -1,6 +1,5 @@
 /**
- * The fake console in a worker, which is named after its scene. It serves each port that it is sent, and reports each
- * round.
+ * Runs the fake console in a worker named after its scene. Serves each port that it receives, and reports each round.
  */
 import { portChannel } from '../../../../wire/channel'
 import { sceneOf } from './scenes'
@@ -9,7 +8,7 @@ import { createFakeConsole, TICK_MS } from './serve'
 const fake = createFakeConsole(sceneOf(self.name), false)
 self.addEventListener('message', ({ ports }) => ports.forEach((port) => fake.serve(portChannel(port))))
 
-/** On a slow machine rounds come later, so that time is left to deliver them. */
+/** Runs one tick. Rounds are spaced further apart on a slow machine, to leave time for delivery. */
 function round(): void {
   const startMs = performance.now()
   fake.tick()

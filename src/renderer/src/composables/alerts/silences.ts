@@ -4,20 +4,20 @@ import type { NewSilence, Silence } from '../../../../contract/silences'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 
-/** Silences of all clusters: planned, in force and over. */
+/** Silences of all clusters: pending, active and expired. */
 export const useSilences = defineStore('silences', () => {
   const client = useConsole()
-  /** Null until the console has told. */
+  /** Null until first received. */
   const all = shallowRef<readonly Silence[] | null>(null)
   useStream('silences.watch', {}, (silences) => (all.value = silences))
-  /** Those of a cluster, and those for all clusters. */
+  /** Returns the silences of a cluster, including those that apply to all clusters. */
   const of = (clusterId: string): readonly Silence[] =>
     (all.value ?? []).filter((each) => (each.clusterId ?? clusterId) === clusterId)
   return {
     all,
     of,
-    /** Those that were in force or planned at a moment, the earliest start first. */
-    standing: (clusterId: string, atMs: number): readonly Silence[] =>
+    /** Returns the silences that are active or pending at `atMs`, earliest start first. */
+    unexpiredAt: (clusterId: string, atMs: number): readonly Silence[] =>
       of(clusterId)
         .filter(({ untilMs }) => untilMs > atMs)
         .toReversed(),

@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** The one time axis below charts that have none of their own. */
+/** Shared time axis below charts that have no axis of their own. */
 import { computed } from 'vue'
 import { tickStepMs, tickText, timeTicks } from './axis'
-import { shareOf, type TimeRange } from './range'
+import { fractionOf, type TimeRange } from './range'
 
 const props = defineProps<{ range: TimeRange; ticksMax: number; locale: string }>()
 const ticks = computed(() => {
@@ -14,7 +14,7 @@ const ticks = computed(() => {
   } = props
   return timeTicks(fromMs, toMs, ticksMax, new Date(toMs).getTimezoneOffset()).map((atMs) => ({
     atMs,
-    share: shareOf(range, atMs),
+    share: fractionOf(range, atMs),
     text: tickText(atMs, tickStepMs(toMs - fromMs, ticksMax), locale),
   }))
 })

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /**
- * A chart over time. It keeps its scale while it is read (pointer or focus on it); arrow keys move the crosshair, whose
- * values are announced; Enter or a click goes to that moment.
+ * Time series chart. Its scale is frozen while it has the pointer or focus. Arrow keys move the crosshair, whose values
+ * are announced; Enter or a double click seeks to that moment.
  */
 import { computed, inject, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { clockText } from './axis'
-import { BORROWED, LENDER } from './borrowed'
+import { BACKFILLED_RANGES, BACKFILL_SOURCE } from './borrowed'
 import {
   bytesOfDataUrl,
   highestOf,
@@ -27,16 +27,16 @@ const props = defineProps<{
   toMs: number
   locale: string
   formatValue: (value: number) => string
-  /** What is said of a series that has no value at the crosshair. */
+  /** Text announced for a series that has no value at the crosshair. */
   noValueText: string
-  /** The moment the time bar stands at; null while live. */
+  /** Position of the time bar; null while live. */
   momentMs?: number | null
-  /** The scale reaches at least this far up. */
+  /** Lower bound for the top of the scale. */
   ceilingAtLeast?: number
-  /** The scale ends at `ceilingAtLeast`. A higher peak is cut off, and its value is written beside the scale. */
+  /** Ends the scale at `ceilingAtLeast`. A higher peak is clipped, and its value is shown beside the scale. */
   cutsPeaks?: boolean
   marks?: readonly ChartMark[]
-  /** Without axes and legend: the page draws one axis for several charts, and tells the values. */
+  /** Hides axes and legend; the page draws one axis for several charts and shows the values itself. */
   bare?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
@@ -45,30 +45,30 @@ const root = useTemplateRef<HTMLElement>('root')
 const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
 const crosshair = useCrosshair()
 const colours = useThemeTokens(root)
-const reading = ref(false)
-const offered = inject(BORROWED, null)
-/** The stretches in which this chart has points of a Prometheus. */
-const borrowed = computed(() =>
-  (offered?.value ?? []).filter(({ fromMs, toMs }) =>
+const isInspected = ref(false)
+const prometheusRanges = inject(BACKFILLED_RANGES, null)
+/** Time ranges in which this chart shows points from Prometheus. */
+const backfilledRanges = computed(() =>
+  (prometheusRanges?.value ?? []).filter(({ fromMs, toMs }) =>
     props.series.some(({ points }) => points.some(({ x, y }) => x >= fromMs && x <= toMs && !Number.isNaN(y))),
   ),
 )
 const timeText = (atMs: number): string =>
   clockText(atMs, props.locale, props.toMs - props.fromMs) +
-  (borrowed.value.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs) ? ` · ${LENDER}` : '')
+  (backfilledRanges.value.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs) ? ` · ${BACKFILL_SOURCE}` : '')
 
-function ceilingNow(): number {
+function computeCeiling(): number {
   const highest = highestOf(props.series, props.fromMs, props.toMs)
-  // A share of 100 % needs no room above it.
+  // A percentage needs no headroom above 100 %.
   return props.ceilingAtLeast && (props.cutsPeaks || highest <= props.ceilingAtLeast)
     ? props.ceilingAtLeast
     : niceCeiling(highest * 1.05)
 }
-/** Frozen while this chart is read, or another with the same crosshair. */
-const isFrozen = computed(() => (reading.value && !props.bare) || crosshair.value !== null)
-const scale = ref({ fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() })
+/** True while this chart, or another that shares its crosshair, is being inspected. */
+const isFrozen = computed(() => (isInspected.value && !props.bare) || crosshair.value !== null)
+const scale = ref({ fromMs: props.fromMs, toMs: props.toMs, ceiling: computeCeiling() })
 watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.ceilingAtLeast, isFrozen], () => {
-  if (!isFrozen.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() }
+  if (!isFrozen.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: computeCeiling() }
 })
 
 const scaleText = computed(() => {
@@ -85,22 +85,22 @@ const chart = useChart(canvas, () => ({
   momentMs: props.momentMs ?? null,
   formatValue: props.formatValue,
   marks: props.marks ?? [],
-  borrowed: borrowed.value,
+  borrowed: backfilledRanges.value,
   scaleText: props.bare ? scaleText.value : null,
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
 watch([crosshair, () => props.momentMs, () => props.marks], () => chart.draw(), { flush: 'post' })
 
-const readAtMs = computed(() => crosshair.value ?? props.momentMs ?? null)
+const inspectedAtMs = computed(() => crosshair.value ?? props.momentMs ?? null)
 const readings = computed(() => {
-  const at = readAtMs.value
+  const at = inspectedAtMs.value
   return props.series.map((series) => {
     const point = at === null ? newestPoint(series.points, scale.value.toMs) : pointAt(series.points, at)
     return { ...series, text: point ? props.formatValue(point.y) : '–', known: point !== undefined }
   })
 })
-/** The marks within one step of the arrow keys. */
+/** Text of the marks within one arrow key step of the crosshair. */
 const marksText = computed(() => {
   const [at, reachMs] = [crosshair.value ?? Infinity, (scale.value.toMs - scale.value.fromMs) / 100]
   return (props.marks ?? [])
@@ -109,7 +109,7 @@ const marksText = computed(() => {
     .join(' ')
 })
 const valueText = computed(() => {
-  const at = readAtMs.value ?? scale.value.toMs
+  const at = inspectedAtMs.value ?? scale.value.toMs
   return `${timeText(at)}: ${readings.value.map((one) => `${one.label} ${one.known ? one.text : props.noValueText}`).join(', ')} ${marksText.value}`.trim()
 })
 
@@ -119,11 +119,11 @@ function onMove(event: PointerEvent): void {
   crosshair.value = at === null ? null : Math.min(scale.value.toMs, Math.max(scale.value.fromMs, at))
 }
 function leave(): void {
-  reading.value = false
+  isInspected.value = false
   crosshair.value = null
 }
 onBeforeUnmount(() => {
-  if (reading.value) leave()
+  if (isInspected.value) leave()
 })
 function onKey(event: KeyboardEvent): void {
   const span = scale.value.toMs - scale.value.fromMs
@@ -150,7 +150,12 @@ defineExpose({
 </script>
 
 <template>
-  <figure ref="root" class="time-chart" :data-label="label" :data-borrowed="borrowed.length > 0 ? LENDER : undefined">
+  <figure
+    ref="root"
+    class="time-chart"
+    :data-label="label"
+    :data-borrowed="backfilledRanges.length > 0 ? BACKFILL_SOURCE : undefined"
+  >
     <ul v-if="series.length > 1 && !bare" class="legend" aria-hidden="true">
       <li v-for="one of readings" :key="one.id" :style="{ '--colour': colourOf(one, colours) }">
         <i :class="{ dashed: one.dashed }" />{{ one.label }} <b>{{ one.text }}</b>
@@ -163,20 +168,20 @@ defineExpose({
       :aria-label="label"
       :aria-valuemin="scale.fromMs"
       :aria-valuemax="scale.toMs"
-      :aria-valuenow="Math.round(readAtMs ?? scale.toMs)"
+      :aria-valuenow="Math.round(inspectedAtMs ?? scale.toMs)"
       :aria-valuetext="valueText"
-      @pointerenter="reading = true"
+      @pointerenter="isInspected = true"
       @pointermove="onMove"
       @pointerleave="leave"
-      @focus="reading = true"
+      @focus="isInspected = true"
       @blur="leave"
       @keydown="onKey"
       @dblclick="crosshair !== null && emit('seek', Math.round(crosshair))"
     >
       <canvas ref="canvas" aria-hidden="true" />
-      <output v-if="crosshair !== null && (reading || !bare)" class="at" aria-hidden="true">
+      <output v-if="crosshair !== null && (isInspected || !bare)" class="at" aria-hidden="true">
         {{ timeText(crosshair) }}<template v-if="series.length === 1"> · <b>{{ readings[0]?.text }}</b></template>
-        <template v-if="reading && marksText"> · {{ marksText }}</template>
+        <template v-if="isInspected && marksText"> · {{ marksText }}</template>
       </output>
     </div>
   </figure>

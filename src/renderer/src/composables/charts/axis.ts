@@ -1,4 +1,4 @@
-/** Ticks of a time axis, without a date library: round local times, at most as many as there is room for. */
+/** Ticks of a time axis, without a date library: round local times, limited to the available width. */
 import { dateFormat } from '../../ui/intl'
 
 const SECOND = 1_000
@@ -32,7 +32,7 @@ export function tickStepMs(spanMs: number, ticksMax: number): number {
   return TICK_STEPS_MS.find((step) => spanMs / step <= ticksMax) ?? Math.ceil(spanMs / ticksMax / DAY) * DAY
 }
 
-/** `offsetMinutes` is what Date.getTimezoneOffset gives: minutes behind UTC. */
+/** Returns the tick times. `offsetMinutes` is the result of Date.getTimezoneOffset: minutes behind UTC. */
 export function timeTicks(fromMs: number, toMs: number, ticksMax: number, offsetMinutes: number): readonly number[] {
   if (toMs <= fromMs) return []
   const step = tickStepMs(toMs - fromMs, ticksMax)
@@ -42,14 +42,14 @@ export function timeTicks(fromMs: number, toMs: number, ticksMax: number, offset
   return ticks
 }
 
-/** As much of the time as the distance between ticks needs. */
+/** Formats a tick with the precision that the tick interval needs. */
 export function tickText(atMs: number, stepMs: number, locale: string): string {
   if (stepMs >= DAY) return dateFormat(locale, { month: 'short', day: 'numeric' }).format(atMs)
   const clock = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const
   return dateFormat(locale, stepMs < MINUTE ? { ...clock, second: '2-digit' } : clock).format(atMs)
 }
 
-/** With the day if the axis spans more than one. */
+/** Formats a time of day, with the date if the axis spans more than a day. */
 export function clockText(atMs: number, locale: string, spanMs = 0): string {
   return dateFormat(locale, {
     ...(spanMs > DAY && { month: 'short', day: 'numeric' }),

@@ -1,19 +1,25 @@
-/** Points that come from a Prometheus, and how charts learn where they lie. */
+/** Merges points from Prometheus into recorded series, and exposes their time ranges to charts. */
 import type { InjectionKey, Ref } from 'vue'
 import type { SeriesPoints } from '../../../../contract/history'
-import type { Stretch } from '../../../../contract/prometheus'
+import type { TimeInterval } from '../../../../contract/prometheus'
 
-/** `useSeries` provides it to the charts below its component, so that none can show such points without saying so. */
-export const BORROWED: InjectionKey<Readonly<Ref<readonly Stretch[]>>> = Symbol('borrowed')
-export const LENDER = 'Prometheus'
+/** Provided by `useSeries` to all descendant charts, so that every chart labels points from Prometheus. */
+export const BACKFILLED_RANGES: InjectionKey<Readonly<Ref<readonly TimeInterval[]>>> = Symbol('borrowed')
+export const BACKFILL_SOURCE = 'Prometheus'
 
 const keyOf = ({ key: { nodeId, metric, peerId } }: SeriesPoints): string => JSON.stringify([nodeId, metric, peerId])
 
-/** One series for each key. All get the wider step, since the step of one series may tell the gaps of another. */
-export function withBorrowed(own: readonly SeriesPoints[], borrowed: readonly SeriesPoints[]): readonly SeriesPoints[] {
-  if (borrowed.length === 0) return own
-  const stepMs = Math.max(...borrowed.map((each) => each.stepMs))
-  return [...Map.groupBy([...own, ...borrowed], keyOf).values()].flatMap((parts) => {
+/**
+ * Merges into one series per key. All get the larger step, since one series' step may be used to detect gaps in
+ * another.
+ */
+export function mergeBackfill(
+  recorded: readonly SeriesPoints[],
+  backfill: readonly SeriesPoints[],
+): readonly SeriesPoints[] {
+  if (backfill.length === 0) return recorded
+  const stepMs = Math.max(...backfill.map((each) => each.stepMs))
+  return [...Map.groupBy([...recorded, ...backfill], keyOf).values()].flatMap((parts) => {
     const points = parts
       .flatMap((part) => part.atMs.map((atMs, i) => ({ atMs, part, i })))
       .sort((one, other) => one.atMs - other.atMs)

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { tickStepMs, timeTicks } from './axis'
-import { newestPoint, niceCeiling, peaksOf, pointAt, pointsWithGaps, seriesCsv, usualHighestOf } from './points'
+import { newestPoint, niceCeiling, peaksOf, pointAt, pointsWithGaps, seriesCsv, highestWithoutOutliers } from './points'
 
 describe('points', () => {
   it('leaves a gap where nothing was measured and none where it was', () => {
@@ -77,7 +77,7 @@ describe('time axis', () => {
 
 it('leaves a past outlier out of the scale, but not one that lasts or is new', () => {
   const slowFrom = (from: number, to: number): number =>
-    usualHighestOf([
+    highestWithoutOutliers([
       {
         id: '',
         label: '',

@@ -1,4 +1,4 @@
-/** Points as charts want them: time order, gaps as NaN, never a zero for what was not measured. */
+/** A chart point. Points are in time order, and a gap is NaN, never zero. */
 import type { SeriesPoints } from '../../../../contract/history'
 
 export interface ChartPoint {
@@ -8,10 +8,10 @@ export interface ChartPoint {
 
 export type ChartTone = 'leader' | 'lost' | 'risk' | 'plain' | 'faint' | 'strong'
 
-/** An event, as a vertical line. */
+/** An event, drawn as a vertical line. */
 export interface ChartMark {
   readonly atMs: number
-  /** Stands beside the line where there is room: a number or a few words. */
+  /** Short text or number, shown beside the line if it fits. */
   readonly label?: string
   /** Shown and announced while the crosshair is on the mark. */
   readonly text: string
@@ -21,13 +21,15 @@ export interface ChartMark {
 export interface ChartSeries {
   readonly id: string
   readonly label: string
-  /** 1 to 7: which series colour. Or what the line means; such a line has no area below it. */
+  /** A series colour from 1 to 7, or a semantic tone. A line with a tone has no filled area. */
   readonly colour: number | ChartTone
   readonly dashed?: boolean
   readonly points: readonly ChartPoint[]
 }
 
-/** A hole longer than this many steps is a gap. The step that history tells already allows for a late sample. */
+/**
+ * An interval longer than this many steps is a gap. The step reported by the history already allows for a late sample.
+ */
 const GAP_STEPS = 1.5
 
 export function pointsWithGaps(
@@ -45,17 +47,17 @@ export function pointsWithGaps(
     points.push({ x, y })
   })
   const last = points.at(-1)
-  // What ended is over: a value is not read on for ever.
+  // Terminate the series, so that its last value does not extend indefinitely.
   if (last) points.push({ x: last.x + stepMs * GAP_STEPS, y: Number.NaN })
   return points
 }
 
-/** The peaks of recorded points: what a bucket reached at most, so that a short spike is not hidden. */
+/** Returns the maximum of each bucket, so that short spikes stay visible. */
 export function peaksOf(series: SeriesPoints): readonly ChartPoint[] {
   return pointsWithGaps(series.atMs, series.maximum, series.stepMs)
 }
 
-/** The last point at or before a time, unless a gap lies between; undefined where nothing was measured then. */
+/** Returns the last point at or before a time; undefined if the time is in a gap. */
 export function pointAt(points: readonly ChartPoint[], atMs: number): ChartPoint | undefined {
   let [low, high] = [0, points.length]
   while (low < high) {
@@ -67,16 +69,16 @@ export function pointAt(points: readonly ChartPoint[], atMs: number): ChartPoint
   return point && !Number.isNaN(point.y) ? point : undefined
 }
 
-/** Recording and reading back take this long at most; a value that young is still the newest. */
+/** Maximum delay of recording and querying; a value within it still counts as current. */
 const NEWEST_WITHIN_MS = 10_000
 
-/** While nobody reads a moment: the newest value, unless it has ended. */
+/** Returns the current value to show when no time is inspected; undefined if the series has ended. */
 export function newestPoint(points: readonly ChartPoint[], toMs: number): ChartPoint | undefined {
   const newest = points.findLast((point) => !Number.isNaN(point.y))
   return newest && newest.x >= toMs - NEWEST_WITHIN_MS ? newest : pointAt(points, toMs)
 }
 
-/** A ceiling that leaves headroom and changes rarely: 1, 2 or 5 times a power of ten. */
+/** Rounds up to 1, 2 or 5 times a power of ten, so that the scale has headroom and rarely changes. */
 export function niceCeiling(value: number): number {
   if (!(value > 0)) return 1
   const power = 10 ** Math.floor(Math.log10(value))
@@ -90,11 +92,14 @@ export function highestOf(series: readonly ChartSeries[], fromMs: number, toMs: 
   return highest
 }
 
-/** At most this share of a line can be outliers, and they are so many times higher than the rest. */
+/** Outliers are at most `shareMax` of a line's points, and more than `timesMin` times higher than the rest. */
 const OUTLIERS = { shareMax: 0.05, timesMin: 5 } as const
 
-/** The highest value, without a few outliers that would flatten all else. The newest value of a line is never one. */
-export function usualHighestOf(series: readonly ChartSeries[]): number {
+/**
+ * Returns the highest value, ignoring outliers that would flatten the chart. The newest value of a line is never an
+ * outlier.
+ */
+export function highestWithoutOutliers(series: readonly ChartSeries[]): number {
   const lines = series.map(({ points }) => points.map(({ y }) => y).filter((y) => y > 0))
   const usual = Math.max(
     0,
@@ -106,11 +111,11 @@ export function usualHighestOf(series: readonly ChartSeries[]): number {
   return lines.flat().reduce((highest, y) => (y <= usual * OUTLIERS.timesMin ? Math.max(highest, y) : highest), 0)
 }
 
-/** The one ceiling of charts that are compared. */
+/** Returns a common ceiling for charts that are compared. */
 export const sharedCeiling = (charts: readonly (readonly ChartSeries[])[], fromMs: number, toMs: number): number =>
   niceCeiling(highestOf(charts.flat(), fromMs, toMs) * 1.05)
 
-/** One row per time, one column per series; an empty cell where nothing was measured. RFC 4180. */
+/** Formats series as CSV (RFC 4180): one row per time, one column per series, and an empty cell for a gap. */
 export function seriesCsv(series: readonly ChartSeries[]): string {
   const rows = new Map<number, (number | undefined)[]>()
   series.forEach((one, column) => {
@@ -129,7 +134,7 @@ export function seriesCsv(series: readonly ChartSeries[]): string {
   return [head, ...lines, ''].join('\r\n')
 }
 
-/** The bytes of a picture given as a data address. */
+/** Decodes the bytes of a base64 data URL. */
 export function bytesOfDataUrl(dataUrl: string): Uint8Array<ArrayBuffer> {
   const binary = atob(dataUrl.slice(dataUrl.indexOf(',') + 1))
   return Uint8Array.from(binary, (character) => character.charCodeAt(0))

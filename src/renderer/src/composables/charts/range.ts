@@ -1,20 +1,22 @@
-/** The stretch of time that a page shows around the time bar. Pure. */
+/** Time range that a page shows around the time bar's position. */
 
 export interface TimeRange {
   readonly fromMs: number
   readonly toMs: number
 }
 
-/** Where a past moment stands in the stretch when it is laid anew: most of what is shown came before it. */
+/** Position of a past moment in a repositioned range, so that most of the range precedes it. */
 const MOMENT_AT_SHARE = 0.7
-/** A moment this close to an edge lays the stretch anew; until then it stands still while one scrubs. */
+/**
+ * The range is repositioned when the moment comes this close to an edge; until then it stays fixed during scrubbing.
+ */
 const EDGE_SHARE = 0.04
-/** However little is recorded, a stretch is not shorter. */
+/** Minimum length of a range, however little is recorded. */
 const SPAN_MS_MIN = 60_000
 
 /**
- * The last `spanMs`; only what is recorded of it where that is less, so that a young cluster is not a sliver at the
- * edge. `recordedFromMs` null: not known.
+ * Returns the last `spanMs`, clamped to recorded history so that a new cluster is not a sliver at the edge.
+ * `recordedFromMs` is null if unknown.
  */
 export function liveRange(nowMs: number, spanMs: number, recordedFromMs: number | null): TimeRange {
   return {
@@ -24,11 +26,11 @@ export function liveRange(nowMs: number, spanMs: number, recordedFromMs: number 
 }
 
 /**
- * `atMs` is null while live. The stretch before (null: none, or of another span) is kept where it still holds the
- * moment, so that charts do not slide while scrubbed.
+ * Returns the range to show for `atMs`, which is null while live. Retains `previous` (null if there is none or the span
+ * changed) while it contains the moment, so that charts do not slide during scrubbing.
  */
 export function rangeAround(
-  before: TimeRange | null,
+  previous: TimeRange | null,
   atMs: number | null,
   nowMs: number,
   spanMs: number,
@@ -36,11 +38,11 @@ export function rangeAround(
 ): TimeRange {
   const live = liveRange(nowMs, spanMs, recordedFromMs)
   if (atMs === null) return live
-  if (before && atMs >= before.fromMs && atMs <= before.toMs) {
-    const edge = (before.toMs - before.fromMs) * EDGE_SHARE
-    const isNearStart = atMs < before.fromMs + edge && before.fromMs > (recordedFromMs ?? 0)
-    const isNearEnd = atMs > before.toMs - edge && before.toMs < nowMs - edge
-    if (!isNearStart && !isNearEnd) return before
+  if (previous && atMs >= previous.fromMs && atMs <= previous.toMs) {
+    const edge = (previous.toMs - previous.fromMs) * EDGE_SHARE
+    const isNearStart = atMs < previous.fromMs + edge && previous.fromMs > (recordedFromMs ?? 0)
+    const isNearEnd = atMs > previous.toMs - edge && previous.toMs < nowMs - edge
+    if (!isNearStart && !isNearEnd) return previous
   }
   const length = live.toMs - live.fromMs
   const toMs = Math.round(
@@ -49,5 +51,5 @@ export function rangeAround(
   return { fromMs: toMs - length, toMs }
 }
 
-/** Where a time stands in a stretch: 0 at its start, 1 at its end. */
-export const shareOf = ({ fromMs, toMs }: TimeRange, atMs: number): number => (atMs - fromMs) / (toMs - fromMs)
+/** Returns the position of a time in a range: 0 at its start, 1 at its end. */
+export const fractionOf = ({ fromMs, toMs }: TimeRange, atMs: number): number => (atMs - fromMs) / (toMs - fromMs)

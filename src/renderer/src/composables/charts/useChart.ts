@@ -1,4 +1,4 @@
-/** The life of one Chart.js chart: made on mount, updated without animation, destroyed on unmount. */
+/** Lifecycle of a Chart.js chart: created on mount, updated without animation, destroyed on unmount. */
 import {
   Chart,
   Filler,
@@ -48,21 +48,21 @@ export function useChart(canvas: Readonly<Ref<HTMLCanvasElement | null>>, view: 
       if (y) Object.assign(y, { max: now.ceiling, ticks: { ...y.ticks, stepSize: now.ceiling / 2 } })
       chart.update('none')
     },
-    /** Only the crosshair moved. */
+    /** Redraws without updating the data, for when only the crosshair moved. */
     draw: () => chart?.draw(),
-    /** The time under a place on the canvas, in CSS pixels from its left edge. */
-    timeAt: (place: number): number | null => (chart ? (chart.scales['x']?.getValueForPixel(place) ?? null) : null),
-    png: (): string | null => (chart ? pictureOf(chart.canvas, view().colours.ground) : null),
+    /** Returns the time at a position on the canvas, given in CSS pixels from its left edge. */
+    timeAt: (xPx: number): number | null => (chart ? (chart.scales['x']?.getValueForPixel(xPx) ?? null) : null),
+    png: (): string | null => (chart ? toPngDataUrl(chart.canvas, view().colours.ground) : null),
   }
 }
 
-/** The chart on its ground: a canvas is transparent, and light text on nothing cannot be read elsewhere. */
-function pictureOf(canvas: HTMLCanvasElement, ground: string): string | null {
+/** Exports the chart on an opaque background, since light text on a transparent canvas is unreadable elsewhere. */
+function toPngDataUrl(canvas: HTMLCanvasElement, background: string): string | null {
   const picture = document.createElement('canvas')
   Object.assign(picture, { width: canvas.width, height: canvas.height })
   const context = picture.getContext('2d')
   if (!context) return null
-  context.fillStyle = ground
+  context.fillStyle = background
   context.fillRect(0, 0, picture.width, picture.height)
   context.drawImage(canvas, 0, 0)
   return picture.toDataURL('image/png')
@@ -71,9 +71,9 @@ function pictureOf(canvas: HTMLCanvasElement, ground: string): string | null {
 function datasetOf(series: ChartSeries, colours: ChartColours): ChartDataset<'line'> {
   const colour = colourOf(series, colours)
   const isGap = (index: number): boolean => Number.isNaN(series.points[index]?.y ?? Number.NaN)
-  // A value between two gaps makes no line, so it gets a dot.
+  // A value between two gaps has no line, so it is drawn as a dot.
   const radii = series.points.map((_, index) => (!isGap(index) && isGap(index - 1) && isGap(index + 1) ? 1 : 0))
-  const isBehind = series.colour === 'plain' || series.colour === 'faint'
+  const isBackground = series.colour === 'plain' || series.colour === 'faint'
   return {
     label: series.label,
     data: [...series.points],
@@ -81,8 +81,8 @@ function datasetOf(series: ChartSeries, colours: ChartColours): ChartDataset<'li
     normalized: true,
     spanGaps: false,
     borderColor: colour,
-    order: isBehind ? 1 : 0,
-    borderWidth: isBehind ? 1 : 1.6,
+    order: isBackground ? 1 : 0,
+    borderWidth: isBackground ? 1 : 1.6,
     borderDash: series.dashed ? [5, 3] : [],
     pointRadius: radii.includes(1) ? radii : 0,
     pointHitRadius: 0,
@@ -146,7 +146,7 @@ function configurationOf(view: () => ChartView): ChartConfiguration<'line'> {
           max: first.ceiling,
           grid: { color: () => view().colours.grid, drawTicks: false },
           border: { display: false },
-          // One width for all charts, so that the same moment stands at the same place in each.
+          // A fixed axis width aligns the time axes of all charts.
           afterFit: (scale) => {
             scale.width = hasAxes ? 62 : 0
           },

@@ -1,7 +1,7 @@
-/** One crosshair for all charts of a page: where one is read, the others show the same moment. */
+/** Crosshair shared by all charts of a page, so that they all show the inspected moment. */
 import { inject, provide, shallowRef, type InjectionKey, type ShallowRef } from 'vue'
 
-/** The moment being read, in ms of the console clock; null where nobody reads. */
+/** The inspected moment, in ms of the console clock; null if no chart is inspected. */
 export type Crosshair = ShallowRef<number | null>
 const CROSSHAIR: InjectionKey<Crosshair> = Symbol('crosshair')
 

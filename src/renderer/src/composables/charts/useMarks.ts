@@ -1,11 +1,11 @@
-/** The incidents and events of a cluster, as marks for all its charts. */
+/** Event kinds that are marked on a cluster's charts, in addition to its incidents. */
 import { computed, shallowRef, watch, type Ref } from 'vue'
 import type { RecordedEvent } from '../../../../contract/history'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useStream } from '../connection/useStream'
 import { useIncidents } from '../incidents/incidents'
-import { useSentence } from '../sentence/useSentence'
+import { useMessageFormatter } from '../sentence/useSentence'
 import type { ChartMark } from './points'
 import type { TimeRange } from './range'
 
@@ -15,14 +15,14 @@ const LIMITS = { eventsMax: 200, readEveryMs: 10 * 60_000 } as const
 export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kinds = KINDS) {
   const client = useConsole()
   const incidents = useIncidents()
-  const tell = useSentence()
+  const formatMessage = useMessageFormatter()
   const filter = { clusterId, nodeIds: [], kinds, severities: [], text: '', fromMs: null, toMs: null }
   const recorded = useRequest((signal, toMs: number) =>
     client.call('history.events', { filter: { ...filter, toMs }, beforeId: null, limit: LIMITS.eventsMax }, { signal }),
   )
-  const heard = shallowRef<readonly RecordedEvent[]>([])
+  const streamed = shallowRef<readonly RecordedEvent[]>([])
   useStream('history.tail', { filter }, (event) => {
-    heard.value = [...heard.value, event].slice(-LIMITS.eventsMax)
+    streamed.value = [...streamed.value, event].slice(-LIMITS.eventsMax)
   })
   watch(
     () => Math.ceil(range.value.toMs / LIMITS.readEveryMs) * LIMITS.readEveryMs,
@@ -30,20 +30,22 @@ export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kin
     { immediate: true },
   )
 
-  /** Oldest first; also those before the range. */
+  /** Oldest first, including events before the range. */
   const events = computed(() =>
     [
-      ...new Map([...(recorded.value.value?.events ?? []), ...heard.value].map((event) => [event.id, event])).values(),
+      ...new Map(
+        [...(recorded.value.value?.events ?? []), ...streamed.value].map((event) => [event.id, event]),
+      ).values(),
     ].sort((one, other) => one.atMs - other.atMs),
   )
   const marks = computed((): readonly ChartMark[] => [
-    ...events.value.map(({ atMs, sentence }) => ({ atMs, text: tell(sentence) })),
+    ...events.value.map(({ atMs, sentence }) => ({ atMs, text: formatMessage(sentence) })),
     ...incidents
       .of(clusterId)
       .map(({ sinceMs, need, what }): ChartMark => ({
         atMs: sinceMs,
         tone: need === 'needs-you' ? 'lost' : 'risk',
-        text: what.slice(0, 1).map(tell).join(''),
+        text: what.slice(0, 1).map(formatMessage).join(''),
       })),
   ])
   return { events, marks }

@@ -1,4 +1,4 @@
-/** Colours of the theme for what is painted and not styled; follows a change of theme while the window is open. */
+/** Theme colours for canvas drawing, which CSS cannot style. `useThemeTokens` updates them when the theme changes. */
 import { onBeforeUnmount, onMounted, shallowRef, type Ref, type ShallowRef } from 'vue'
 import type { ChartSeries, ChartTone } from './points'
 
@@ -21,7 +21,7 @@ const tonesOf = (token: (name: string) => string): ChartColours['tones'] => ({
   faint: token('--line-strong'),
   strong: token('--text-1'),
 })
-const BEFORE: ChartColours = {
+const FALLBACK_COLOURS: ChartColours = {
   series: ['#888'],
   tones: tonesOf(() => '#888'),
   grid: '#8884',
@@ -52,7 +52,7 @@ export function readChartColours(element: Element): ChartColours {
 }
 
 export function useThemeTokens(element: Readonly<Ref<Element | null>>): ShallowRef<ChartColours> {
-  const colours = shallowRef(BEFORE)
+  const colours = shallowRef(FALLBACK_COLOURS)
   let observer: MutationObserver | undefined
   const read = (): void => {
     if (element.value) colours.value = readChartColours(element.value)

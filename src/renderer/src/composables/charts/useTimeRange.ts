@@ -1,26 +1,26 @@
-/** The stretch of time shown of a cluster, following the time bar. */
+/** The time range shown for a cluster, following the time bar. */
 import { shallowRef, toValue, watch, type MaybeRefOrGetter, type ShallowRef } from 'vue'
 import { useClusters } from '../clusters/clusters'
 import { useTime } from '../time/time'
 import { rangeAround, type TimeRange } from './range'
-import { useSources } from './sources'
+import { usePrometheusSources } from './sources'
 
-/** The stretches that a user can choose, in minutes. */
-export const SPANS_MIN = [5, 15, 60, 360, 1440] as const
-/** And with a Prometheus. */
-export const LONG_SPANS_MIN = [10_080, 43_200, 129_600] as const
+/** Selectable range lengths. */
+export const SPAN_MINUTES = [5, 15, 60, 360, 1440] as const
+/** Additional lengths for a cluster with a Prometheus source. */
+export const LONG_SPAN_MINUTES = [10_080, 43_200, 129_600] as const
 
-/** `isOfSeries`: the stretch is for charts, which a Prometheus takes back beyond what is recorded. */
+/** `isForCharts`: the range may extend beyond recorded history if the cluster has a Prometheus source. */
 export function useTimeRange(
   spanMs: MaybeRefOrGetter<number>,
   clusterId: string,
-  isOfSeries = true,
+  isForCharts = true,
 ): Readonly<ShallowRef<TimeRange>> {
   const time = useTime()
   const clusters = useClusters()
-  const sources = useSources()
+  const sources = usePrometheusSources()
   const recordedFromMs = (): number =>
-    isOfSeries && sources.of(clusterId) !== null
+    isForCharts && sources.of(clusterId) !== null
       ? 0
       : Math.max(time.recordedFromMs ?? 0, clusters.byId(clusterId)?.createdAtMs ?? 0)
   const range = shallowRef(rangeAround(null, time.viewMs, Date.now(), toValue(spanMs), recordedFromMs()))

@@ -4,7 +4,7 @@ import type { ClusterInfo } from '../../../../contract/clusters'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 
-/** The clusters that the console knows, in the user's order. `list` is null until the console has told. */
+/** The console's clusters, in the user's order. `list` is null until first received. */
 export const useClusters = defineStore('clusters', () => {
   const client = useConsole()
   const list = shallowRef<readonly ClusterInfo[] | null>(null)
@@ -12,7 +12,7 @@ export const useClusters = defineStore('clusters', () => {
 
   const byId = (clusterId: string): ClusterInfo | null =>
     list.value?.find((cluster) => cluster.id === clusterId) ?? null
-  /** Moves a cluster before another (or to the end), shown at once. */
+  /** Moves a cluster before another, or to the end. Updates the list optimistically. */
   async function move(clusterId: string, beforeId: string | null): Promise<void> {
     const moved = byId(clusterId)
     if (!list.value || !moved || clusterId === beforeId) return

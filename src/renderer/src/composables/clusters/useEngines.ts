@@ -2,14 +2,14 @@ import { shallowRef, type ShallowRef } from 'vue'
 import type { EngineDescription } from '../../../../contract/engines'
 import { useConsole } from '../connection/console'
 
-/** By console. The list is large and never changes, and a page needs it for its first drawing. */
-const lists = new WeakMap<object, ShallowRef<readonly EngineDescription[]>>()
+/** Cached because the list is large, never changes, and is needed for a page's first render. */
+const enginesByClient = new WeakMap<object, ShallowRef<readonly EngineDescription[]>>()
 
-/** The engines that the console can attach to; empty until it has told them. */
+/** Returns the engines that the console can attach to; empty until loaded. */
 export function useEngines(): ShallowRef<readonly EngineDescription[]> {
   const client = useConsole()
-  const engines = lists.get(client) ?? shallowRef<readonly EngineDescription[]>([])
-  lists.set(client, engines)
+  const engines = enginesByClient.get(client) ?? shallowRef<readonly EngineDescription[]>([])
+  enginesByClient.set(client, engines)
   if (engines.value.length === 0)
     void client.call('engines.known', {}).then((known) => {
       if (known.ok) engines.value = known.value

@@ -2,7 +2,7 @@ import { defineStore } from 'pinia'
 import { onScopeDispose, shallowRef } from 'vue'
 import { useConsole } from './console'
 
-/** Whether the console service is there. */
+/** State of the connection to the console service. */
 export const useConnection = defineStore('connection', () => {
   const client = useConsole()
   const state = shallowRef(client.state)

@@ -8,7 +8,7 @@ export function provideConsole(app: App, client: ConsoleClient): void {
   app.provide(CONSOLE, client)
 }
 
-/** The connection to the console service: `call(name, input)` and `open(name, input, onItem)`. */
+/** Returns the client of the console service: `call(name, input)` and `open(name, input, onItem)`. */
 export function useConsole(): ConsoleClient {
   return present(inject(CONSOLE), 'the app provides a console client')
 }

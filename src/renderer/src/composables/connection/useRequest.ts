@@ -1,9 +1,9 @@
 import { onScopeDispose, readonly, shallowRef, type Ref } from 'vue'
 import type { Failure, Result } from '../../../../core/base'
 
-/** A call with its state for a screen: busy, failed, or a value. Ends with the component. */
+/** Wraps a call in reactive state: busy, failure and value. The call is cancelled when the component is disposed. */
 export function useRequest<Arguments extends unknown[], Value>(
-  perform: (signal: AbortSignal, ...given: Arguments) => Promise<Result<Value>>,
+  perform: (signal: AbortSignal, ...args: Arguments) => Promise<Result<Value>>,
 ) {
   const busy = shallowRef(false)
   const failure = shallowRef<Failure | null>(null)
@@ -14,14 +14,14 @@ export function useRequest<Arguments extends unknown[], Value>(
     current = null
     busy.value = false
   }
-  /** Runs it; an earlier run that is still under way is cancelled and its answer dropped. */
-  const run = async (...given: Arguments): Promise<Result<Value> | null> => {
+  /** Runs the call. An earlier call still in flight is cancelled and its response discarded. */
+  const run = async (...args: Arguments): Promise<Result<Value> | null> => {
     current?.abort()
-    const mine = (current = new AbortController())
+    const controller = (current = new AbortController())
     busy.value = true
     failure.value = null
-    const result = await perform(mine.signal, ...given)
-    if (current !== mine) return null
+    const result = await perform(controller.signal, ...args)
+    if (current !== controller) return null
     current = null
     busy.value = false
     if (result.ok) value.value = result.value

@@ -4,7 +4,7 @@ import type { ConsoleContract } from '../../../../contract/console'
 import type { InputOf, PayloadOf, StreamName } from '../../../../contract/define'
 import { useConsole } from './console'
 
-/** Opens a stream for as long as the component or store lives. */
+/** Opens a stream for the lifetime of the component or store. */
 export function useStream<Name extends StreamName<ConsoleContract>>(
   name: Name,
   input: InputOf<ConsoleContract[Name]>,

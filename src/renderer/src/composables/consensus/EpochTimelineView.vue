@@ -1,16 +1,17 @@
 <script setup lang="ts">
 /**
- * Swimlanes of roles and epochs. Role as pattern, epoch as hue with its number, elections as marks, silence as a gap.
+ * Swimlanes of roles and epochs: role as pattern, epoch as hue and number, elections as marks, unreachable periods as
+ * gaps.
  */
 import { computed, ref, useId, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { clockText, tickStepMs, tickText, timeTicks } from '../charts/axis'
-import { useRoom } from '../../ui/drawing/room'
+import { useElementSize } from '../../ui/drawing/room'
 import { EPOCH_HUES, epochColour } from '../../ui/epoch'
-import { isUnknown, type Fence, type Measured, type Route } from '../../../../core/observation'
-import { fenceNumber, fenceText } from '../fence/fence'
-import { sentencePath } from '../sentence/useSentence'
-import { epochText, kindOf, nextChange, spanAt, type Lane, type LaneSpan, type TimeRange } from './lanes'
+import { isUnknown, type Epoch, type Measured, type ReplicationRoute } from '../../../../core/observation'
+import { epochNumber, formatEpoch } from '../fence/fence'
+import { messagePath } from '../sentence/useSentence'
+import { epochText, spanKindOf, nextChange, spanAt, type Lane, type LaneSpan, type TimeRange } from './lanes'
 import { namesWidthPx } from '../format/names'
 
 const props = defineProps<{
@@ -18,12 +19,12 @@ const props = defineProps<{
   range: TimeRange
   momentMs: number | null
   pending: boolean
-  /** Until then the lanes repeat those of another timeline, and are pale. */
+  /** Before this time the lanes repeat those of another timeline, and are dimmed. */
   forkMs?: number | undefined
-  /** Another timeline stands below and has the axis for both. */
+  /** Another timeline is stacked below and shows the axis for both. */
   stacked?: boolean
-  /** Primary-backup and chain have words of their own for the roles. */
-  route?: Route | undefined
+  /** Primary-backup and chain replication have their own role names. */
+  route?: ReplicationRoute | undefined
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t, locale } = useI18n()
@@ -31,56 +32,56 @@ const { t, locale } = useI18n()
 const LANE = 40
 const AXIS = 22
 const root = useTemplateRef<HTMLElement>('root')
-const room = useRoom(root)
+const size = useElementSize(root)
 const NARROW_PX = 560
-/** The room for names before the lanes. */
-const names = computed(() =>
-  room.value.width < NARROW_PX ? 52 : Math.max(96, namesWidthPx(props.lanes.map(({ name }) => name)) + 12),
+/** Width of the member names left of the lanes. */
+const nameColumnPx = computed(() =>
+  size.value.width < NARROW_PX ? 52 : Math.max(96, namesWidthPx(props.lanes.map(({ name }) => name)) + 12),
 )
 const id = useId()
 const cursorMs = ref<number | null>(null)
 const laneAt = ref(0)
 
-const width = computed(() => Math.max(120, room.value.width - names.value - 8))
+const width = computed(() => Math.max(120, size.value.width - nameColumnPx.value - 8))
 const height = computed(() => props.lanes.length * LANE + AXIS)
 const spanMs = computed(() => Math.max(1, props.range.toMs - props.range.fromMs))
-const placeOf = (atMs: number): number => names.value + ((atMs - props.range.fromMs) / spanMs.value) * width.value
+const xOf = (atMs: number): number => nameColumnPx.value + ((atMs - props.range.fromMs) / spanMs.value) * width.value
 const ticks = computed(() => {
   const max = Math.max(2, width.value / 84)
   const step = tickStepMs(spanMs.value, max)
   return timeTicks(props.range.fromMs, props.range.toMs, max, new Date(props.range.toMs).getTimezoneOffset())
-    .map((atMs) => ({ atMs, x: placeOf(atMs), text: tickText(atMs, step, locale.value) }))
-    .filter((tick) => tick.x < names.value + width.value - 16)
+    .map((atMs) => ({ atMs, x: xOf(atMs), text: tickText(atMs, step, locale.value) }))
+    .filter((tick) => tick.x < nameColumnPx.value + width.value - 16)
 })
 
-/** Thinner than this a stretch cannot be seen; a reign is drawn at least this wide, so that short ones are not lost. */
-const SEEN_PX = 0.5
+/** Narrower spans are not drawn. A leader term is at least `LEADING_MIN_PX` wide, so that short ones stay visible. */
+const VISIBLE_MIN_PX = 0.5
 const LEADING_MIN_PX = 2
 interface Bar {
   readonly key: string
   readonly x: number
   readonly width: number
-  readonly kind: ReturnType<typeof kindOf>
+  readonly kind: ReturnType<typeof spanKindOf>
   readonly hue: string
   readonly hueIndex: number
   readonly text: string | null
 }
 function barOf(span: LaneSpan, index: number, before: LaneSpan | undefined): Bar | null {
-  const kind = kindOf(span)
+  const kind = spanKindOf(span)
   const wide = (span.end - span.start) * width.value
-  if (wide < SEEN_PX && kind !== 'leading' && kind !== 'candidate') return null
+  if (wide < VISIBLE_MIN_PX && kind !== 'leading' && kind !== 'candidate') return null
   const shown = Math.max(wide, kind === 'leading' || kind === 'candidate' ? LEADING_MIN_PX : 0)
   const epoch = epochText(span.fence)
-  const isNew = !before || epochText(before.fence) !== epoch || kindOf(before) !== kind
+  const isNew = !before || epochText(before.fence) !== epoch || spanKindOf(before) !== kind
   const label = epoch !== null && isNew && shown > epoch.length * 7 + 12 ? epoch : null
   return {
     key: `${span.fromMs}-${index}`,
-    x: names.value + span.start * width.value,
+    x: nameColumnPx.value + span.start * width.value,
     width: shown,
     kind,
     text: label,
-    hue: isUnknown(span.fence) ? 'var(--state-unknown)' : epochColour(fenceNumber(span.fence)),
-    hueIndex: isUnknown(span.fence) ? 0 : Number(fenceNumber(span.fence) % BigInt(EPOCH_HUES)) + 1,
+    hue: isUnknown(span.fence) ? 'var(--state-unknown)' : epochColour(epochNumber(span.fence)),
+    hueIndex: isUnknown(span.fence) ? 0 : Number(epochNumber(span.fence) % BigInt(EPOCH_HUES)) + 1,
   }
 }
 const drawn = computed(() =>
@@ -90,23 +91,25 @@ const drawn = computed(() =>
   })),
 )
 
-/** With the word of its kind: term 7, ballot 7.n2, view 3. */
-function epochWords(fence: Measured<Fence>): string {
-  return isUnknown(fence) ? '–' : `${t(sentencePath(`fence.${fence.kind}`))} ${fenceText(fence)}`
+/** Formats an epoch with its kind: term 7, ballot 7.n2, view 3. */
+function epochLabel(measuredEpoch: Measured<Epoch>): string {
+  return isUnknown(measuredEpoch)
+    ? '–'
+    : `${t(messagePath(`fence.${measuredEpoch.kind}`))} ${formatEpoch(measuredEpoch)}`
 }
 function describe(lane: Lane, atMs: number): string {
   const span = spanAt(lane, atMs)
   if (!span) return t('consensus.timeline.nothing', { name: lane.name })
   const epoch = epochText(span.fence)
-  const kind = kindOf(span)
-  const isPlaced = props.route !== undefined && kind !== 'candidate' && span.role !== 'witness'
+  const kind = spanKindOf(span)
+  const hasRouteRole = props.route !== undefined && kind !== 'candidate' && span.role !== 'witness'
   const role =
     kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role)
       ? t(`consensus.kinds.${kind}`)
-      : t(isPlaced ? `route.${props.route}.roles.${kind}` : `drawing.roles.${span.role}`)
+      : t(hasRouteRole ? `route.${props.route}.roles.${kind}` : `drawing.roles.${span.role}`)
   return epoch === null
     ? `${lane.name}: ${role}`
-    : t('consensus.timeline.reading', { name: lane.name, role, epoch: epochWords(span.fence) })
+    : t('consensus.timeline.reading', { name: lane.name, role, epoch: epochLabel(span.fence) })
 }
 const readings = computed(() =>
   cursorMs.value === null ? [] : props.lanes.map((lane) => describe(lane, cursorMs.value ?? 0)),
@@ -129,7 +132,7 @@ const nearCursor = computed(() => {
 
 function onMove(event: PointerEvent): void {
   const box = root.value?.getBoundingClientRect()
-  const x = event.clientX - (box?.left ?? 0) - names.value
+  const x = event.clientX - (box?.left ?? 0) - nameColumnPx.value
   cursorMs.value = x < 0 || x > width.value ? null : Math.round(props.range.fromMs + (x / width.value) * spanMs.value)
 }
 function onKey(event: KeyboardEvent): void {
@@ -201,7 +204,7 @@ function onClick(): void {
         :transform="`translate(0 ${index * LANE})`"
       >
         <text class="name" x="0" :y="LANE / 2 + 4">{{ lane.name }}</text>
-        <line class="base" :x1="names" :x2="names + width" :y1="LANE / 2" :y2="LANE / 2" />
+        <line class="base" :x1="nameColumnPx" :x2="nameColumnPx + width" :y1="LANE / 2" :y2="LANE / 2" />
         <g v-for="bar of lane.bars" :key="bar.key" :class="bar.kind" :style="{ '--hue': bar.hue }">
           <rect
             v-if="bar.kind === 'leading'"
@@ -261,7 +264,7 @@ function onClick(): void {
           :key="`${mark.kind}${mark.atMs}`"
           class="mark"
           :class="mark.kind"
-          :transform="`translate(${placeOf(mark.atMs)} 0)`"
+          :transform="`translate(${xOf(mark.atMs)} 0)`"
         >
           <path v-if="mark.kind === 'leader-elected'" d="M0 7L-4.5 0H4.5Z" />
           <path v-else-if="mark.kind === 'election-started'" d="M0 0L4 4L0 8L-4 4Z" />
@@ -269,31 +272,31 @@ function onClick(): void {
         </g>
       </g>
       <g v-if="forkMs !== undefined" class="fork">
-        <rect :x="names" :width="placeOf(forkMs) - names" :height="height - AXIS" />
-        <path :d="`M${placeOf(forkMs)} 0V${height - AXIS}`" />
+        <rect :x="nameColumnPx" :width="xOf(forkMs) - nameColumnPx" :height="height - AXIS" />
+        <path :d="`M${xOf(forkMs)} 0V${height - AXIS}`" />
       </g>
       <line
         v-if="momentMs !== null && momentMs >= range.fromMs && momentMs <= range.toMs"
         class="moment"
-        :x1="placeOf(momentMs)"
-        :x2="placeOf(momentMs)"
+        :x1="xOf(momentMs)"
+        :x2="xOf(momentMs)"
         y1="0"
         :y2="height - AXIS"
       />
       <line
         v-if="cursorMs !== null"
         class="cursor"
-        :x1="placeOf(cursorMs)"
-        :x2="placeOf(cursorMs)"
+        :x1="xOf(cursorMs)"
+        :x2="xOf(cursorMs)"
         y1="0"
         :y2="height - AXIS"
       />
     </svg>
-    <p class="readout" aria-hidden="true" :style="{ paddingLeft: `${names}px` }">
+    <p class="readout" aria-hidden="true" :style="{ paddingLeft: `${nameColumnPx}px` }">
       <template v-if="cursorMs !== null">
         <b>{{ clockText(cursorMs, locale) }}</b><span v-for="reading of readings" :key="reading">{{ reading }}</span>
         <em v-for="mark of nearCursor" :key="`${mark.kind}${mark.atMs}${mark.nodeId}`">{{
-          t(`consensus.marks.${mark.kind}`, { name: mark.name, epoch: epochWords(mark.fence) })
+          t(`consensus.marks.${mark.kind}`, { name: mark.name, epoch: epochLabel(mark.fence) })
         }}</em>
       </template>
       <span v-else-if="!stacked" class="hint">{{ t('consensus.timeline.hint') }}</span>

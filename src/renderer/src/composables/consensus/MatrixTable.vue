@@ -1,29 +1,29 @@
 <script setup lang="ts">
 /**
- * Who says what. What differs is marked by shape and word as well as by colour; each cell tells whose word it is and
- * how old.
+ * Matrix of what each member reports. Differences are marked by symbol and label as well as colour; each cell shows its
+ * source and age.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn } from '../../../../core/observe/types'
-import type { Fence, Route } from '../../../../core/observation'
-import { numberOfText } from '../fence/fence'
-import ClaimText from '../../ui/ClaimText.vue'
+import type { Epoch, ReplicationRoute } from '../../../../core/observation'
+import { parseEpochNumber } from '../fence/fence'
+import ReportedValue from '../../ui/ClaimText.vue'
 import EpochChip from '../../ui/EpochChip.vue'
-import { spanText, useUiWords } from '../../ui/words'
+import { spanText, useUiMessages } from '../../ui/words'
 import { numberFormat } from '../../ui/intl'
 
 const props = defineProps<{
   matrix: DisagreementMatrix
   nowMs: number
   noLeader: string
-  /** What the epochs of this cluster are, for their word. */
-  fenceKind?: Fence['kind']
-  route?: Route | undefined
+  /** The kind of epoch that this cluster uses, for labels. */
+  fenceKind?: Epoch['kind']
+  route?: ReplicationRoute | undefined
 }>()
 const { t, locale } = useI18n()
-const words = useUiWords()
-const FIGURES: readonly MatrixColumn[] = ['last', 'committed', 'applied']
+const uiMessages = useUiMessages()
+const NUMERIC_COLUMNS: readonly MatrixColumn[] = ['last', 'committed', 'applied']
 
 function headingOf(column: MatrixColumn): string {
   if (props.route && column === 'leader') return t(`route.${props.route}.first`)
@@ -32,14 +32,15 @@ function headingOf(column: MatrixColumn): string {
 function textOf(cell: MatrixCell): string {
   if (!('value' in cell.claim)) return '–'
   const { value } = cell.claim
-  if (cell.column === 'age') return spanText(Math.max(0, props.nowMs - Number(value)), words.value.units)
+  if (cell.column === 'age') return spanText(Math.max(0, props.nowMs - Number(value)), uiMessages.value.units)
   if (cell.column === 'leader' && value === props.noLeader) return t('consensus.matrix.noLeader')
-  if (FIGURES.includes(cell.column) && /^\d+$/.test(value)) return numberFormat(locale.value).format(BigInt(value))
+  if (NUMERIC_COLUMNS.includes(cell.column) && /^\d+$/.test(value))
+    return numberFormat(locale.value).format(BigInt(value))
   return value
 }
 const epochOf = (cell: MatrixCell): bigint | null =>
-  cell.column === 'fence' && 'value' in cell.claim ? numberOfText(cell.claim.value) : null
-const epochWord = (cell: MatrixCell): string =>
+  cell.column === 'fence' && 'value' in cell.claim ? parseEpochNumber(cell.claim.value) : null
+const epochLabel = (cell: MatrixCell): string =>
   props.fenceKind === undefined ? textOf(cell) : t(`drawing.epochs.${props.fenceKind}`, { value: textOf(cell) })
 const differing = computed(() =>
   props.matrix.rows.flatMap((row) =>
@@ -66,7 +67,7 @@ const differing = computed(() =>
             v-for="column of matrix.columns"
             :key="column"
             scope="col"
-            :class="{ figure: FIGURES.includes(column) || column === 'age' }"
+            :class="{ figure: NUMERIC_COLUMNS.includes(column) || column === 'age' }"
           >
             {{ headingOf(column) }}
           </th>
@@ -78,7 +79,7 @@ const differing = computed(() =>
           <td
             v-for="cell of row.cells"
             :key="cell.column"
-            :class="[cell.verdict, { figure: FIGURES.includes(cell.column) || cell.column === 'age' }]"
+            :class="[cell.verdict, { figure: NUMERIC_COLUMNS.includes(cell.column) || cell.column === 'age' }]"
             :data-cell="`${row.nodeId}/${cell.column}`"
           >
             <span class="cell">
@@ -96,15 +97,15 @@ const differing = computed(() =>
                 :aria-label="t('consensus.matrix.verdicts.behind')"
                 >◂</span
               >
-              <ClaimText :claim="cell.claim" :by-name="row.name" :now-ms="nowMs" :text="textOf(cell)">
+              <ReportedValue :claim="cell.claim" :by-name="row.name" :now-ms="nowMs" :text="textOf(cell)">
                 <EpochChip
                   v-if="epochOf(cell) !== null"
                   :value="epochOf(cell) ?? 0n"
                   :shown="textOf(cell)"
-                  :word="epochWord(cell)"
+                  :word="epochLabel(cell)"
                   bare
                 /><template v-else>{{ textOf(cell) }}</template>
-              </ClaimText>
+              </ReportedValue>
             </span>
           </td>
         </tr>

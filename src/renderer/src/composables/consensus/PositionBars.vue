@@ -1,24 +1,24 @@
 <script setup lang="ts">
-/** How far each log reaches, all on one scale: first, applied, committed, persisted, last. */
+/** Log positions of each member on a common scale: first, applied, committed, persisted and last. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, positionLabel, type Measured, type Position } from '../../../../core/observation'
 import { namesWidthPx } from '../format/names'
-import { reachOf, type PositionBar, type PositionScale } from './positions'
+import { logEndOf, type PositionBar, type PositionScale } from './positions'
 
 const props = defineProps<{ scale: PositionScale }>()
 const { t, locale } = useI18n()
 const number = computed(() => new Intl.NumberFormat(locale.value))
-const figure = (value: bigint): string => number.value.format(value)
-const place = (value: bigint): string =>
-  props.scale.notation === undefined ? figure(value) : positionLabel({ value, notation: props.scale.notation })
-const said = (position: Measured<Position>): string =>
-  isUnknown(position) ? '–' : position.streams ? positionLabel(position) : place(position.value)
+const formatNumber = (value: bigint): string => number.value.format(value)
+const formatOffset = (value: bigint): string =>
+  props.scale.notation === undefined ? formatNumber(value) : positionLabel({ value, notation: props.scale.notation })
+const formatPosition = (position: Measured<Position>): string =>
+  isUnknown(position) ? '–' : position.streams ? positionLabel(position) : formatOffset(position.value)
 const percent = (share: number | null): string => `${(share ?? 0) * 100}%`
 const FIELDS = ['firstAvailable', 'applied', 'committed', 'persisted', 'last'] as const
 
 function describe(bar: PositionBar): string {
-  const parts = FIELDS.map((field) => `${t(`consensus.positions.${field}`)} ${said(bar.positions[field])}`)
+  const parts = FIELDS.map((field) => `${t(`consensus.positions.${field}`)} ${formatPosition(bar.positions[field])}`)
   return `${bar.name}: ${parts.join(', ')}`
 }
 function missingText(bar: PositionBar): string {
@@ -26,7 +26,9 @@ function missingText(bar: PositionBar): string {
   if (bar.missing === null) return t('consensus.positions.silent')
   return bar.missing === 0n
     ? t('consensus.positions.level')
-    : t('consensus.positions.missing', { count: `${figure(bar.missing)}${props.scale.unit === 'bytes' ? ' B' : ''}` })
+    : t('consensus.positions.missing', {
+        count: `${formatNumber(bar.missing)}${props.scale.unit === 'bytes' ? ' B' : ''}`,
+      })
 }
 </script>
 
@@ -88,11 +90,13 @@ function missingText(bar: PositionBar): string {
         </template>
         <span v-else class="unheard" />
       </span>
-      <span class="figures"><b>{{ said(reachOf(bar.positions)) }}</b><small>{{ missingText(bar) }}</small></span>
+      <span class="figures"
+        ><b>{{ formatPosition(logEndOf(bar.positions)) }}</b><small>{{ missingText(bar) }}</small></span
+      >
     </div>
     <p class="scale" aria-hidden="true">
-      <span>{{ place(scale.from) }}</span><span>{{ t(`consensus.positions.${scale.unit}`) }}</span
-      ><span>{{ place(scale.to) }}</span>
+      <span>{{ formatOffset(scale.from) }}</span><span>{{ t(`consensus.positions.${scale.unit}`) }}</span
+      ><span>{{ formatOffset(scale.to) }}</span>
     </p>
   </div>
 </template>

@@ -1,10 +1,10 @@
-/** The epoch timeline as lanes of rectangles over a range of time. Pure. */
-import { isUnknown, type Fence, type Measured } from '../../../../core/observation'
-import { fenceText } from '../fence/fence'
+/** A span of the epoch timeline, positioned within a time range. */
+import { isUnknown, type Epoch, type Measured } from '../../../../core/observation'
+import { formatEpoch } from '../fence/fence'
 import type { EpochTimeline, TimelineMark, TimelineSpan } from '../../../../core/observe/types'
 
 export interface LaneSpan extends TimelineSpan {
-  /** Share of the range, 0 to 1. */
+  /** Fraction of the range, from 0 to 1. */
   readonly start: number
   readonly end: number
 }
@@ -42,8 +42,8 @@ export function lanesOf(
 
 export type SpanKind = 'leading' | 'following' | 'candidate' | 'learning' | 'unreachable' | 'unknown'
 
-/** The pattern a span is drawn with. */
-export function kindOf(span: Pick<TimelineSpan, 'role' | 'reachability'>): SpanKind {
+/** Returns the pattern that a span is drawn with. */
+export function spanKindOf(span: Pick<TimelineSpan, 'role' | 'reachability'>): SpanKind {
   if (span.reachability === 'unknown') return 'unknown'
   if (span.reachability !== 'ok') return 'unreachable'
   if (isUnknown(span.role)) return 'unknown'
@@ -65,7 +65,7 @@ export function kindOf(span: Pick<TimelineSpan, 'role' | 'reachability'>): SpanK
   }
 }
 
-/** What a member was at a time; undefined in a gap. */
+/** Returns a member's span at a time; undefined in a gap. */
 export function spanAt(lane: Lane, atMs: number): LaneSpan | undefined {
   return (
     lane.spans.find((span) => span.fromMs <= atMs && atMs < span.toMs) ??
@@ -73,32 +73,32 @@ export function spanAt(lane: Lane, atMs: number): LaneSpan | undefined {
   )
 }
 
-/** Elections counted by the distinct epochs that got a leader. */
-export function electionsIn(lanes: readonly Lane[]): number {
+/** Counts the distinct epochs in which a leader was elected. */
+export function countElections(lanes: readonly Lane[]): number {
   const won = lanes.flatMap((lane) => lane.marks.filter((mark) => mark.kind === 'leader-elected'))
   return new Set(won.map((mark) => `${epochText(mark.fence) ?? mark.atMs}`)).size
 }
 
 /**
- * How often another member came to stand first. Reigns are ordered by epoch, since a deposed member may go on claiming
- * its place.
+ * Counts how often leadership moved to another member. Leader terms are ordered by epoch, since a deposed leader may
+ * still claim leadership.
  */
-export function takeoversIn(lanes: readonly Lane[]): number {
-  const reigns = lanes.flatMap(({ nodeId, spans }) =>
+export function countLeaderChanges(lanes: readonly Lane[]): number {
+  const leaderTerms = lanes.flatMap(({ nodeId, spans }) =>
     spans.flatMap((span) =>
-      kindOf(span) === 'leading' && !isUnknown(span.fence) ? [{ nodeId, epoch: Number(span.fence.value) }] : [],
+      spanKindOf(span) === 'leading' && !isUnknown(span.fence) ? [{ nodeId, epoch: Number(span.fence.value) }] : [],
     ),
   )
-  return reigns
+  return leaderTerms
     .sort((one, other) => one.epoch - other.epoch)
-    .filter(({ nodeId }, at) => at > 0 && nodeId !== reigns[at - 1]?.nodeId).length
+    .filter(({ nodeId }, at) => at > 0 && nodeId !== leaderTerms[at - 1]?.nodeId).length
 }
 
-export function epochText(fence: Measured<Pick<Fence, 'value' | 'label'>>): string | null {
-  return isUnknown(fence) ? null : fenceText(fence)
+export function epochText(measuredEpoch: Measured<Pick<Epoch, 'value' | 'label'>>): string | null {
+  return isUnknown(measuredEpoch) ? null : formatEpoch(measuredEpoch)
 }
 
-/** The moment of the next or previous change in any lane, for the keyboard; null where there is none. */
+/** Returns the time of the next or previous change in any lane, for keyboard navigation; null if there is none. */
 export function nextChange(lanes: readonly Lane[], atMs: number, direction: -1 | 1): number | null {
   const changes = lanes.flatMap((lane) => [
     ...lane.spans.map((span) => span.fromMs),

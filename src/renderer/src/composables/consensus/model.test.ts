@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { unknown, type Position } from '../../../../core/observation'
 import type { EpochTimeline, LogPositions, TimelineSpan } from '../../../../core/observe/types'
-import { electionsIn, kindOf, lanesOf, nextChange, spanAt, takeoversIn } from './lanes'
+import { countElections, spanKindOf, lanesOf, nextChange, spanAt, countLeaderChanges } from './lanes'
 import { positionScale } from './positions'
 
 const span = (nodeId: string, fromMs: number, toMs: number, over: Partial<TimelineSpan> = {}): TimelineSpan => ({
@@ -58,7 +58,7 @@ describe('epoch timeline', () => {
     const head = (nodeId: string, fromMs: number, value: bigint) =>
       span(nodeId, fromMs, fromMs + 100, { role: 'leader', fence: { kind: 'configuration', value } })
     const spans = [head('n1', 0, 1n), head('n2', 200, 2n), head('n1', 300, 1n), head('n2', 400, 3n)]
-    expect(takeoversIn(lanesOf({ spans, marks: [] }, members, { fromMs: 0, toMs: 1000 }))).toBe(1)
+    expect(countLeaderChanges(lanesOf({ spans, marks: [] }, members, { fromMs: 0, toMs: 1000 }))).toBe(1)
   })
   it('clips spans to the range and leaves gaps as gaps', () => {
     const lane = lanesOf(timeline, members, { fromMs: 250, toMs: 750 })[1]
@@ -71,15 +71,15 @@ describe('epoch timeline', () => {
   })
   it('counts elections and walks from change to change', () => {
     const lanes = lanesOf(timeline, members, { fromMs: 0, toMs: 1000 })
-    expect(electionsIn(lanes)).toBe(1)
+    expect(countElections(lanes)).toBe(1)
     expect(nextChange(lanes, 500, 1)).toBe(600)
     expect(nextChange(lanes, 700, -1)).toBe(640)
     expect(nextChange(lanes, 700, 1)).toBeNull()
   })
   it('draws one that does not answer as unreachable, whatever role it had', () => {
-    expect(kindOf({ role: 'leader', reachability: 'timeout' })).toBe('unreachable')
-    expect(kindOf({ role: unknown('not-reported'), reachability: 'ok' })).toBe('unknown')
-    expect(kindOf({ role: 'primary', reachability: 'ok' })).toBe('leading')
+    expect(spanKindOf({ role: 'leader', reachability: 'timeout' })).toBe('unreachable')
+    expect(spanKindOf({ role: unknown('not-reported'), reachability: 'ok' })).toBe('unknown')
+    expect(spanKindOf({ role: 'primary', reachability: 'ok' })).toBe('leading')
   })
 })
 

@@ -1,4 +1,4 @@
-/** Log positions as bars on one scale. Positions compare only within one unit and lineage. Pure. */
+/** Part of the logs that the position bars show. Positions are comparable only within one unit and lineage. */
 import { isUnknown, type Measured, type Position } from '../../../../core/observation'
 import type { LogPositions } from '../../../../core/observe/types'
 
@@ -7,13 +7,13 @@ export type Scope = 'tail' | 'whole'
 export interface PositionBar {
   readonly nodeId: string
   readonly name: string
-  /** Shares of the scale, 0 to 1; null where the member does not say, or counts in another lineage. */
+  /** Fractions of the scale, from 0 to 1; null if the member does not report the position or is on another lineage. */
   readonly first: number | null
   readonly applied: number | null
   readonly committed: number | null
   readonly persisted: number | null
   readonly last: number | null
-  /** Entries the leader's log has and this one does not; null where it is not known. */
+  /** Number of entries in the leader's log that this log lacks; null if unknown. */
   readonly missing: bigint | null
   readonly foreignLineage: boolean
   readonly positions: LogPositions
@@ -26,36 +26,38 @@ export interface PositionScale extends Omit<Position, 'value'> {
 }
 
 const FIELDS = ['firstAvailable', 'applied', 'committed', 'persisted', 'last'] as const
-/** The tail shows at least so much, so that a difference of one entry is seen and one of a million still fits. */
+/** Minimum length of the tail, so that a difference of one entry is visible while one of a million still fits. */
 const TAIL_ENTRIES_MIN = 20n
 const SHARE_PARTS = 100_000n
 
 const known = (value: Measured<Position>): Position | null => (isUnknown(value) ? null : value)
 
-/** How far a log is known to reach. */
-export const reachOf = ({ last, committed, applied }: LogPositions): Measured<Position> =>
+/** Returns the last known position of a log. */
+export const logEndOf = ({ last, committed, applied }: LogPositions): Measured<Position> =>
   known(last) ?? known(committed) ?? known(applied) ?? last
 
 export function positionScale(positions: readonly LogPositions[], scope: Scope): PositionScale | null {
   const base = majorityLineage(positions)
   if (!base) return null
-  const mine = (value: Measured<Position>): bigint | null => {
+  const comparableValue = (value: Measured<Position>): bigint | null => {
     const position = known(value)
     return position && position.unit === base.unit && position.lineage === base.lineage ? position.value : null
   }
-  const all = positions.flatMap((one) => FIELDS.map((field) => mine(one[field]))).filter((value) => value !== null)
-  const tails = positions
-    .flatMap((one) => [mine(one.applied), mine(one.committed), mine(one.last)])
+  const all = positions
+    .flatMap((one) => FIELDS.map((field) => comparableValue(one[field])))
     .filter((value) => value !== null)
-  // An empty log begins behind its end: where it begins says nothing of how far it reaches.
+  const tails = positions
+    .flatMap((one) => [comparableValue(one.applied), comparableValue(one.committed), comparableValue(one.last)])
+    .filter((value) => value !== null)
+  // An empty log's first position is past its end, so first positions do not count towards the end of the scale.
   const to = positions
-    .flatMap((one) => [mine(one.persisted), ...tails])
+    .flatMap((one) => [comparableValue(one.persisted), ...tails])
     .reduce<bigint>((a, b) => (b === null || a > b ? a : b), 0n)
   const lowest = (scope === 'whole' ? all : tails).reduce((a, b) => (a < b ? a : b), to)
   const pad = scope === 'whole' ? 0n : bigMax((to - lowest) / 3n, TAIL_ENTRIES_MIN - (to - lowest))
   const from = bigMax(0n, lowest - bigMax(0n, pad))
   const span = bigMax(1n, to - from)
-  // The first entry of a log lies behind its left edge.
+  // A bar starts just before the log's first entry.
   const beforeFirst = (value: bigint | null): bigint | null =>
     value === null || base.unit === 'bytes' ? value : bigMax(0n, value - 1n)
   const share = (value: bigint | null): number | null => {
@@ -70,18 +72,18 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
     from,
     to,
     bars: positions.map((one) => {
-      const last = mine(reachOf(one))
+      const last = comparableValue(logEndOf(one))
       return {
         nodeId: one.nodeId,
         name: one.name,
-        first: share(beforeFirst(mine(one.firstAvailable))),
-        applied: share(mine(one.applied)),
-        committed: share(mine(one.committed)),
-        persisted: share(mine(one.persisted)),
+        first: share(beforeFirst(comparableValue(one.firstAvailable))),
+        applied: share(comparableValue(one.applied)),
+        committed: share(comparableValue(one.committed)),
+        persisted: share(comparableValue(one.persisted)),
         last: share(last),
         missing: last === null ? null : to - last,
         positions: one,
-        foreignLineage: FIELDS.some((field) => known(one[field]) !== null && mine(one[field]) === null),
+        foreignLineage: FIELDS.some((field) => known(one[field]) !== null && comparableValue(one[field]) === null),
       }
     }),
   }
@@ -90,7 +92,7 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
 function majorityLineage(positions: readonly LogPositions[]): Position | null {
   const counts = new Map<string, Position & { members: number }>()
   for (const one of positions) {
-    const position = known(reachOf(one))
+    const position = known(logEndOf(one))
     if (!position) continue
     const key = `${position.unit}\n${position.lineage}`
     const entry = counts.get(key) ?? { ...position, members: 0 }

@@ -1,17 +1,17 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, shallowRef, toValue, watch, type MaybeRefOrGetter } from 'vue'
 
-/** The element into which a page teleports what its drawer shows: `<Teleport defer to="#shell-drawer">`. */
+/** Teleport target for a page's drawer content: `<Teleport defer to="#shell-drawer">`. */
 export const DRAWER_TARGET = '#shell-drawer'
 
-interface Open {
+interface DrawerContent {
   readonly title: string
   readonly close: () => void
 }
 
-/** The drawer at the right edge. One page at a time shows something in it. */
+/** State of the drawer at the right edge. One page uses it at a time. */
 export const useDrawer = defineStore('drawer', () => {
-  const open = shallowRef<Open | null>(null)
+  const open = shallowRef<DrawerContent | null>(null)
   return {
     open,
     title: computed(() => open.value?.title ?? ''),
@@ -20,19 +20,19 @@ export const useDrawer = defineStore('drawer', () => {
   }
 })
 
-/** Keeps the drawer open while `title` is not null; `onClose` is called when the user closes it. */
+/** Opens the drawer while `title` is not null. `onClose` is called when the user closes it. */
 export function useDrawerContent(title: MaybeRefOrGetter<string | null>, onClose: () => void): void {
   const drawer = useDrawer()
-  let mine: Open | null = null
+  let ownContent: DrawerContent | null = null
   const release = (): void => {
-    if (drawer.open === mine) drawer.open = null
-    mine = null
+    if (drawer.open === ownContent) drawer.open = null
+    ownContent = null
   }
   watch(
     () => toValue(title),
     (next) => {
       if (next === null) return release()
-      drawer.open = mine = { title: next, close: onClose }
+      drawer.open = ownContent = { title: next, close: onClose }
     },
     { immediate: true },
   )

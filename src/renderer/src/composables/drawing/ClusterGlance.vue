@@ -1,22 +1,22 @@
 <script setup lang="ts">
-/** The drawing of a cluster, for a page that has room for it. */
+/** Panel with a cluster's topology, for pages that have space for it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { Panel } from '../../ui'
 import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
-import { useClusterMoment, useDerivation, useSight } from '../moments/moments'
-import { followsOf } from './drawing'
+import { useClusterMoment, useDerivation, useHistorySubscription } from '../moments/moments'
+import { replicationEdgesOf } from './drawing'
 import { useDrawing } from './useDrawing'
 
 const props = defineProps<{ cluster: ClusterInfo; heading?: string }>()
 defineEmits<{ open: [] }>()
-useSight(() => props.cluster.id, 'page')
+useHistorySubscription(() => props.cluster.id, 'page')
 const { kind, nodes, wires, links: all } = useDrawing(() => props.cluster.id)
 const links = computed(() => all.value.filter(({ state }) => state !== 'unknown'))
 const { moment } = useClusterMoment(() => props.cluster.id)
-const follows = computed(() => (links.value.length === 0 ? followsOf(moment.value?.observations ?? []) : []))
+const follows = computed(() => (links.value.length === 0 ? replicationEdgesOf(moment.value?.observations ?? []) : []))
 const { t } = useI18n()
 const derivation = useDerivation(() => props.cluster.id)
 const note = computed(() => (derivation.value?.shards ? t('shards.rolesInBrief') : ''))

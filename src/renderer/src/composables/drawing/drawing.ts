@@ -1,25 +1,33 @@
-/** From a derivation to what `ui/drawing` shows, which knows nothing of clusters: glyphs, words and weights. Pure. */
-import { fenceNumber, fenceText } from '../fence/fence'
+/**
+ * Translates a catalogue key. Used to map a derivation to the glyphs, labels and weights of `ui/drawing`, which has no
+ * knowledge of clusters.
+ */
+import { epochNumber, formatEpoch } from '../fence/fence'
 import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
-import type { ClusterDerivation, Place, TopologyLink, TopologyNode } from '../../../../core/observe/types'
-import type { FaultInForce, NodeProcessState } from '../../../../contract/sandbox'
+import type { ClusterDerivation, ChainPosition, TopologyLink, TopologyNode } from '../../../../core/observe/types'
+import type { ActiveFault, NodeProcessState } from '../../../../contract/sandbox'
 import type { DrawingLink, DrawingNode, Glyph } from '../../ui/drawing/glyphs'
 import { numberFormat } from '../../ui/intl'
 
-export type Say = (key: string, parameters?: Readonly<Record<string, string | number>>) => string
+export type TranslateFn = (key: string, parameters?: Readonly<Record<string, string | number>>) => string
 
-/** Whom each member says it follows, where links are not measured at all; nothing is said of the leader itself. */
-export function followsOf(
+/**
+ * Returns an edge from each member to the source that it reports following, for clusters without measured links. A
+ * leader has no edge.
+ */
+export function replicationEdgesOf(
   observations: readonly NodeObservation[],
 ): readonly { readonly from: string; readonly to: string }[] {
-  /** One that does not name its source follows the only member that lists it, or that leads its group. */
+  /**
+   * A member that does not report its source follows the only member that lists it as a peer, or that leads its group.
+   */
   const sourceOf = (nodeId: string, own: GroupObservation): string | null => {
     if (!isUnknown(own.leaderId)) return own.leaderId
     const feeds = ({ groupId, role, peers }: GroupObservation): boolean =>
       groupId === own.groupId && (own.rule === 'primary' ? peers.some(({ id }) => id === nodeId) : role === 'leader')
-    const [source, rival] =
+    const [source, otherSource] =
       own.rule === 'primary' || own.followsUnnamed ? observations.filter(({ groups }) => groups.some(feeds)) : []
-    return rival === undefined ? (source?.nodeId ?? null) : null
+    return otherSource === undefined ? (source?.nodeId ?? null) : null
   }
   return observations.flatMap((observation) => {
     const leaders = new Set(
@@ -35,11 +43,11 @@ export function followsOf(
   })
 }
 
-/** What the sandbox knows of its processes, by member; empty elsewhere. */
+/** Process states of a managed cluster, by member; empty for other clusters. */
 export type ProcessStates = ReadonlyMap<string, NodeProcessState>
 
-/** What is drawn of a member. */
-export const DRAWN = [
+/** The member fields that affect the drawing. */
+export const DRAWN_FIELDS = [
   'id',
   'name',
   'role',
@@ -55,9 +63,9 @@ export const DRAWN = [
   'isUnobserved',
   'isRefilling',
 ] as const
-type Drawn = Pick<TopologyNode, (typeof DRAWN)[number]>
+type DrawnMember = Pick<TopologyNode, (typeof DRAWN_FIELDS)[number]>
 
-export function glyphOf(node: Drawn, processes: ProcessStates): Glyph {
+export function glyphOf(node: DrawnMember, processes: ProcessStates): Glyph {
   if (processes.get(node.id) === 'paused') return 'paused'
   if (node.reachability === 'unknown' || node.isUnobserved) return 'unknown'
   if (node.reachability === 'stopped') return 'stopped'
@@ -66,56 +74,56 @@ export function glyphOf(node: Drawn, processes: ProcessStates): Glyph {
   return node.isDeposed ? 'deposed' : node.role
 }
 
-/** The word for what is drawn: more than one state is drawn as down. */
-export function roleKeyOf(node: Drawn, glyph: Glyph): Glyph | Place | 'damaged' | 'refilling' {
+/** Returns the label key for a glyph; several states share the `down` glyph. */
+export function roleKeyOf(node: DrawnMember, glyph: Glyph): Glyph | ChainPosition | 'damaged' | 'refilling' {
   if (glyph === 'down' && node.reachability === 'damaged') return 'damaged'
   if (node.place !== undefined && glyph === node.role) return node.place
   return glyph === 'learner' && node.isRefilling ? 'refilling' : glyph
 }
 
 export function drawingNodes(
-  nodes: readonly Drawn[],
+  nodes: readonly DrawnMember[],
   processes: ProcessStates,
-  translate: Say,
+  translate: TranslateFn,
 ): readonly DrawingNode[] {
-  // A thousand members share a handful of words.
-  const words: Record<string, string> = {}
-  const say = (key: string): string => (words[key] ??= translate(key))
+  // Cache the translations: a thousand members share a few labels.
+  const translated: Record<string, string> = {}
+  const t = (key: string): string => (translated[key] ??= translate(key))
   return nodes.map((node) => {
     const glyph = glyphOf(node, processes)
-    const roleText = say(
+    const roleText = t(
       `drawing.roles.${glyph === 'down' && processes.get(node.id) === 'killed' ? 'killed' : roleKeyOf(node, glyph)}`,
     )
     const voting =
       node.half !== undefined
-        ? `${roleText} · ${say(`drawing.halves.${node.half}`)}`
+        ? `${roleText} · ${t(`drawing.halves.${node.half}`)}`
         : node.voter || node.place !== undefined
           ? roleText
-          : `${roleText} · ${say('drawing.nonVoter')}`
+          : `${roleText} · ${t('drawing.nonVoter')}`
     const epoch = isUnknown(node.fence) ? null : node.fence
-    const epochText = epoch === null ? null : `${say(`drawing.epochLetter.${epoch.kind}`)}${fenceText(epoch)}`
-    const shownRole = node.stale && glyph !== 'down' ? `${voting} · ${say('drawing.stale')}` : voting
-    // What is read out begins with what is seen.
-    const seen = [node.name, shownRole, epochText].filter(Boolean).join(' ')
+    const epochText = epoch === null ? null : `${t(`drawing.epochLetter.${epoch.kind}`)}${formatEpoch(epoch)}`
+    const shownRole = node.stale && glyph !== 'down' ? `${voting} · ${t('drawing.stale')}` : voting
+    // The accessible description starts with the visible text.
+    const visibleText = [node.name, shownRole, epochText].filter(Boolean).join(' ')
     return {
       id: node.id,
       name: node.name,
       glyph,
       roleText: shownRole,
       epochText,
-      epoch: epoch === null ? null : fenceNumber(epoch),
+      epoch: epoch === null ? null : epochNumber(epoch),
       stale: node.stale,
       domain: node.domain,
       fedBy: node.fedBy,
       isHead: node.place === 'head',
-      description: [seen, node.stale && glyph === 'down' ? say('drawing.stale') : null, node.domain]
+      description: [visibleText, node.stale && glyph === 'down' ? t('drawing.stale') : null, node.domain]
         .filter(Boolean)
         .join(', '),
     }
   })
 }
 
-/** Heavier is nearer: a link within a host is 4 px, one around the world 1 px. */
+/** Returns the stroke width for an RTT: 4 px within a host, down to 1 px for an intercontinental link. */
 export function weightOf(rttMs: Measured<number>): number {
   if (isUnknown(rttMs)) return 1.5
   return Math.round(Math.max(1, Math.min(4, 3.4 - Math.log10(Math.max(0.05, rttMs)) * 0.9)) * 10) / 10
@@ -127,7 +135,7 @@ export function rttText(rttMs: Measured<number>, locale: string): string | null 
   return `${numberFormat(locale, { minimumFractionDigits: digits, maximumFractionDigits: digits }).format(rttMs)} ms`
 }
 
-/** The kinds sent on a link now, the busiest first, each per second; null where nothing is sent. */
+/** Returns the messages per second of each kind sent on a link, highest first; empty if nothing is sent. */
 export function ratesOf(link: TopologyLink): readonly { readonly kind: string; readonly perSecond: number }[] {
   return Object.entries(link.messagesPerSecond)
     .map(([kind, perSecond]) => ({ kind, perSecond }))
@@ -135,28 +143,28 @@ export function ratesOf(link: TopologyLink): readonly { readonly kind: string; r
     .sort((a, b) => b.perSecond - a.perSecond || a.kind.localeCompare(b.kind))
 }
 
-/** Kinds named on one link; the rest is added up. */
+/** Number of message kinds listed per link; the rest are summed. */
 const RATE_KINDS_SHOWN = 2
 
-export function rateText(link: TopologyLink, say: Say, locale: string): string | null {
+export function rateText(link: TopologyLink, t: TranslateFn, locale: string): string | null {
   const rates = ratesOf(link)
   if (rates.length === 0) return null
   const number = numberFormat(locale, { maximumSignificantDigits: 3 })
   const named = rates
     .slice(0, RATE_KINDS_SHOWN)
-    .map((rate) => `${kindText(rate.kind, say)} ${number.format(rate.perSecond)}`)
+    .map((rate) => `${kindText(rate.kind, t)} ${number.format(rate.perSecond)}`)
   const rest = rates.slice(RATE_KINDS_SHOWN).reduce((sum, rate) => sum + rate.perSecond, 0)
   return `${named.join(' · ')}${rest > 0 ? ` · +${number.format(rest)}` : ''}/s`
 }
 
-/** In the user's words where the catalogue has them; otherwise the protocol's own word. */
-export function kindText(kind: string, say: Say): string {
+/** Translates a message kind; falls back to the protocol's own name for it. */
+export function kindText(kind: string, t: TranslateFn): string {
   const key = `drawing.kinds.${kind}`
-  const words = say(key)
-  return words === key ? kind : words
+  const translated = t(key)
+  return translated === key ? kind : translated
 }
 
-export function faultedLinks(faults: readonly FaultInForce[]): ReadonlySet<string> {
+export function faultedLinks(faults: readonly ActiveFault[]): ReadonlySet<string> {
   const links = new Set<string>()
   for (const { fault } of faults) {
     if (fault.kind !== 'link') continue
@@ -168,26 +176,23 @@ export function faultedLinks(faults: readonly FaultInForce[]): ReadonlySet<strin
 
 export function drawingLinks(
   derivation: ClusterDerivation,
-  faults: readonly FaultInForce[],
-  say: Say,
+  faults: readonly ActiveFault[],
+  t: TranslateFn,
   locale: string,
 ): readonly DrawingLink[] {
   const names = new Map(derivation.topology.nodes.map((node) => [node.id, node.name]))
   const faulted = faultedLinks(faults)
   return derivation.topology.links.map((link) => {
     const rtt = rttText(link.rttMs, locale)
-    const rates = rateText(link, say, locale)
-    const title = say('drawing.linkTitle', {
-      from: names.get(link.from) ?? link.from,
-      to: names.get(link.to) ?? link.to,
-    })
+    const rates = rateText(link, t, locale)
+    const title = t('drawing.linkTitle', { from: names.get(link.from) ?? link.from, to: names.get(link.to) ?? link.to })
     const isFaulted = faulted.has(`${link.from}>${link.to}`)
     const behind =
       derivation.configuration &&
       derivation.lag.find(({ by, nodeId }) => by === link.from && nodeId === link.to)?.entries
     return {
       ...(typeof behind === 'bigint' && {
-        lagText: say('route.behind', { amount: numberFormat(locale, {}).format(behind) }),
+        lagText: t('route.behind', { amount: numberFormat(locale, {}).format(behind) }),
       }),
       from: link.from,
       to: link.to,
@@ -196,13 +201,7 @@ export function drawingLinks(
       rttText: rtt,
       rateText: rates,
       faulted: isFaulted,
-      description: [
-        title,
-        say(`drawing.linkState.${link.state}`),
-        rtt,
-        rates,
-        isFaulted ? say('drawing.faulted') : null,
-      ]
+      description: [title, t(`drawing.linkState.${link.state}`), rtt, rates, isFaulted ? t('drawing.faulted') : null]
         .filter((part) => part !== null)
         .join(', '),
     }

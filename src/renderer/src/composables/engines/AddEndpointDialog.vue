@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** Adds the address of a member that the others do not tell. */
+/** Adds the address of a member that the other members do not advertise. */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { THROUGH_HOST_TIMEOUT_MS } from '../../../../contract/attaching'
+import { VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
 import { Button, Dialog, Field, TextInput } from '../../ui'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { isEndpoint } from './endpoint'
-import Remedy from './Remedy.vue'
+import FailureAdvice from './Remedy.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const emit = defineEmits<{ close: [] }>()
@@ -19,7 +19,7 @@ const { run, busy, failure } = useRequest((signal: AbortSignal, endpoint: string
   client.call(
     'engines.addEndpoint',
     { clusterId: props.clusterId, endpoint },
-    { signal, timeoutMs: THROUGH_HOST_TIMEOUT_MS },
+    { signal, timeoutMs: VIA_SSH_TIMEOUT_MS },
   ),
 )
 
@@ -35,7 +35,7 @@ async function add(): Promise<void> {
     <Field :label="t('attach.member.address')" :hint="t('attach.member.addressHint')" :error="error"
       ><TextInput v-model="text" mono placeholder="host:port" :maxlength="300" @enter="add"
     /></Field>
-    <Remedy v-if="failure" role="alert" :failure="failure" />
+    <FailureAdvice v-if="failure" role="alert" :failure="failure" />
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
       <Button variant="primary" :busy="busy" @press="add">{{ t('attach.member.go') }}</Button>

@@ -1,20 +1,20 @@
 <script setup lang="ts">
 /**
- * Why a member is out of reach, and what to do. The console's own hint is shown in every language and can be copied, as
- * it may hold a command.
+ * Shows why a member is unreachable and how to fix it. The console's English hint is shown in every language and can be
+ * copied, since it may contain a command.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
 import { CopyButton } from '../../ui'
-import { useFailure } from '../failure/useFailure'
+import { useFailureFormatter } from '../failure/useFailure'
 
 const props = defineProps<{ failure: Failure }>()
 const { t } = useI18n()
-const tellFailure = useFailure()
-const words = computed(() => tellFailure(props.failure))
-const isTranslated = computed(() => words.value.text !== props.failure.message)
-/** A command follows the first colon of a hint that grants a right. */
+const formatFailure = useFailureFormatter()
+const formatted = computed(() => formatFailure(props.failure))
+const isTranslated = computed(() => formatted.value.text !== props.failure.message)
+/** In a `no-rights` hint, the command that grants the privilege follows the first colon. */
 const hint = computed(() => {
   const { code, hint: whole = '' } = props.failure
   const [, advice = whole, command = null] = (code === 'no-rights' && /^(.*?:) (.+)$/s.exec(whole)) || []
@@ -24,8 +24,8 @@ const hint = computed(() => {
 
 <template>
   <div class="remedy">
-    <p class="what">{{ words.text }}</p>
-    <p v-if="isTranslated">{{ words.hint }}</p>
+    <p class="what">{{ formatted.text }}</p>
+    <p v-if="isTranslated">{{ formatted.hint }}</p>
     <p :class="{ faint: isTranslated }" lang="en">
       {{ isTranslated ? failure.message : '' }} {{ hint.advice }}
       <CopyButton

@@ -1,29 +1,29 @@
 <script setup lang="ts">
-/** "What runs here?": the engines on one host, each with the offer to attach it. */
+/** Discovers the engines on a host and offers to attach each. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { THROUGH_HOST_TIMEOUT_MS } from '../../../../contract/attaching'
+import { VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
 import { addressOf } from '../../../../contract/engines'
 import { Button } from '../../ui'
 import { useEngines } from '../clusters/useEngines'
 import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
-import Remedy from './Remedy.vue'
+import FailureAdvice from './Remedy.vue'
 
 const props = defineProps<{ via: string; sshConfig?: string | undefined }>()
 const emit = defineEmits<{ attach: [address: string] }>()
 const { t } = useI18n()
 const client = useConsole()
 const engines = useEngines()
-const survey = useRequest((signal: AbortSignal) =>
+const discovery = useRequest((signal: AbortSignal) =>
   client.call(
     'engines.survey',
     { via: props.via, ...(props.sshConfig && { sshConfig: props.sshConfig }) },
-    { signal, timeoutMs: THROUGH_HOST_TIMEOUT_MS },
+    { signal, timeoutMs: VIA_SSH_TIMEOUT_MS },
   ),
 )
 const rows = computed(() =>
-  survey.value.value?.map(({ engine: id, endpoint, answers, isSecure, hasProcess, file }) => {
+  discovery.value.value?.map(({ engine: id, endpoint, answers, isSecure, hasProcess, file }) => {
     const engine = engines.value.find((each) => each.id === id)
     const state = answers ? 'answers' : endpoint === null ? (hasProcess ? 'silent' : 'configured') : 'secure'
     return {
@@ -40,10 +40,10 @@ const rows = computed(() =>
 <template>
   <section class="survey" :aria-label="t('attach.found.title', { host: via })">
     <p class="ask">
-      <Button :busy="survey.busy.value" @press="survey.run()">{{ t('attach.found.ask') }}</Button
+      <Button :busy="discovery.busy.value" @press="discovery.run()">{{ t('attach.found.ask') }}</Button
       ><small>{{ t('attach.found.hint', { host: via }) }}</small>
     </p>
-    <Remedy v-if="survey.failure.value" role="alert" :failure="survey.failure.value" />
+    <FailureAdvice v-if="discovery.failure.value" role="alert" :failure="discovery.failure.value" />
     <p v-else-if="rows?.length === 0" role="status">{{ t('attach.found.none', { host: via }) }}</p>
     <ul v-else-if="rows">
       <li v-for="(row, at) of rows" :key="at">

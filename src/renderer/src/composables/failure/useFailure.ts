@@ -1,12 +1,12 @@
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
-import { factsOf, type FailureWords } from './words'
+import { failureDetailOf, type FailureMessage } from './words'
 
 /**
- * Tells a failure in the user's language. English has the service's own sentences; other languages have one for each
- * code, with the English beside it where it carries facts.
+ * Returns a function that formats a failure in the user's language. English uses the service's own message; other
+ * languages use one message per code, plus the English text if it contains specifics.
  */
-export function useFailure(): (failure: Failure) => FailureWords {
+export function useFailureFormatter(): (failure: Failure) => FailureMessage {
   const i18n = useI18n({ useScope: 'global' })
   return (failure) => {
     if (i18n.locale.value === 'en') return { text: failure.message, hint: failure.hint ?? '', detail: null }
@@ -20,7 +20,7 @@ export function useFailure(): (failure: Failure) => FailureWords {
     return {
       text: i18n.t(`failures.${failure.code}.text`),
       hint: i18n.t(`failures.${failure.code}.hint`),
-      detail: factsOf(failure),
+      detail: failureDetailOf(failure),
     }
   }
 }

@@ -1,27 +1,29 @@
-/** What of a failure's English is worth showing beside a translation: sentences that carry facts. Pure. */
+/** A failure, formatted for display. */
 import type { Failure } from '../../../../core/base'
 
-export interface FailureWords {
+export interface FailureMessage {
   readonly text: string
   readonly hint: string
-  /** In English whatever the language: facts such as ports, paths and endpoints. */
+  /** Specifics such as ports, paths and endpoints; always in English. */
   readonly detail: string | null
 }
 
-/** Numbers, paths, quotations and error names; a sentence without any says no more than its code. */
-const FACT = /[\d/\\"“]|\b[A-Z]{4,}\b/
+/** Matches numbers, paths, quotations and error names. A message without any adds nothing to its code. */
+const DETAIL_PATTERN = /[\d/\\"“]|\b[A-Z]{4,}\b/
 
-export function factsOf({ message, hint }: Failure): string | null {
-  const facts = [message, hint ?? ''].filter((sentence) => FACT.test(sentence))
-  return facts.length === 0 ? null : facts.join(' ')
+export function failureDetailOf({ message, hint }: Failure): string | null {
+  const details = [message, hint ?? ''].filter((sentence) => DETAIL_PATTERN.test(sentence))
+  return details.length === 0 ? null : details.join(' ')
 }
 
-/** Sentences one after the other; a Chinese full stop holds its own space. */
-const joined = (sentences: readonly string[]): string => sentences.filter(Boolean).join(' ').replaceAll('。 ', '。')
+/** Joins sentences with spaces, except after a Chinese full stop, which includes its own spacing. */
+const joinSentences = (sentences: readonly string[]): string =>
+  sentences.filter(Boolean).join(' ').replaceAll('。 ', '。')
 
-/** What happened and what to do, in one line. */
-export const sentencesOf = ({ text, hint }: Pick<FailureWords, 'text' | 'hint'>): string => joined([text, hint])
+/** Returns the message and hint in one line. */
+export const failureText = ({ text, hint }: Pick<FailureMessage, 'text' | 'hint'>): string =>
+  joinSentences([text, hint])
 
-/** The same with the facts, for places that take plain text only. */
-export const lineOf = ({ text, hint, detail }: FailureWords): string =>
-  joined([text, hint, detail === null ? '' : `(${detail})`])
+/** Returns the message, hint and detail in one line, for places that accept only plain text. */
+export const failureTextWithDetail = ({ text, hint, detail }: FailureMessage): string =>
+  joinSentences([text, hint, detail === null ? '' : `(${detail})`])

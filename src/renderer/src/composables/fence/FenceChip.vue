@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** A term, ballot or view with its word, on its hue. */
+/** Shows a term, ballot or view in an `EpochChip`, labelled with its kind. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Fence } from '../../../../core/observation'
+import type { Epoch } from '../../../../core/observation'
 import EpochChip from '../../ui/EpochChip.vue'
-import { fenceNumber, fenceText } from './fence'
+import { epochNumber, formatEpoch } from './fence'
 
-const props = defineProps<{ fence: Fence; bare?: boolean }>()
+const props = defineProps<{ fence: Epoch; bare?: boolean }>()
 const { t } = useI18n({ useScope: 'global' })
-const text = computed(() => fenceText(props.fence))
+const text = computed(() => formatEpoch(props.fence))
 </script>
 
 <template>
   <EpochChip
-    :value="fenceNumber(fence)"
+    :value="epochNumber(fence)"
     :shown="text"
     :word="t(`drawing.epochs.${fence.kind}`, { value: text })"
     :bare="bare"

@@ -1,17 +1,17 @@
-/** An epoch as it is written and coloured. Pure. */
-import type { Fence } from '../../../../core/observation'
+/** Formats epochs and derives the number that selects their hue. Pure. */
+import type { Epoch } from '../../../../core/observation'
 
-/** As the protocol itself writes it: the bare number, or a ballot with its owner. */
-export const fenceText = (fence: Pick<Fence, 'value' | 'label'>): string => fence.label ?? String(fence.value)
+/** Formats an epoch in its protocol's notation: a plain number, or a ballot with its owner. */
+export const formatEpoch = (epoch: Pick<Epoch, 'value' | 'label'>): string => epoch.label ?? String(epoch.value)
 
-/** What decides the hue: the number that rises. A ballot's owner does not count. */
-export function fenceNumber(fence: Pick<Fence, 'value' | 'label'>): bigint {
-  const leading = /^\d+/.exec(fence.label ?? '')?.[0]
-  return leading === undefined ? fence.value : BigInt(leading)
+/** Returns the increasing number that selects the hue, ignoring a ballot's owner. */
+export function epochNumber(epoch: Pick<Epoch, 'value' | 'label'>): bigint {
+  const leading = /^\d+/.exec(epoch.label ?? '')?.[0]
+  return leading === undefined ? epoch.value : BigInt(leading)
 }
 
-/** The same of a text, as a matrix holds it; null where it is none. */
-export function numberOfText(text: string): bigint | null {
+/** Parses that number from a formatted epoch, as in a matrix cell; null if the text is not an epoch. */
+export function parseEpochNumber(text: string): bigint | null {
   const leading = /^(\d+)(?:\.|$)/.exec(text)?.[1]
   return leading === undefined ? null : BigInt(leading)
 }

@@ -1,4 +1,4 @@
-/** Numbers and times in the user's language: tabular, with units, with sensible precision. */
+/** Formats numbers and times in the user's locale, with units and suitable precision. */
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { dateFormat, numberFormat } from '../../ui/intl'
@@ -30,24 +30,24 @@ export function createFormat(locale: string, unit: (name: 'ms' | 's' | 'min' | '
     second: '2-digit',
     hourCycle: 'h23',
   })
-  const two = (ms: number, big: number, bigName: string, small: number, smallName: string): string => {
+  const twoUnits = (ms: number, big: number, bigName: string, small: number, smallName: string): string => {
     const rest = Math.floor((ms % big) / small)
     return `${number(Math.floor(ms / big))} ${bigName}${rest > 0 ? ` ${rest} ${smallName}` : ''}`
   }
-  /** 12 s, 3 min 4 s, 2 h 10 min. */
+  /** Formats a duration in up to two units: 12 s, 3 min 4 s, 2 h 10 min. */
   const span = (spanMs: number): string => {
     const ms = Math.max(0, Math.round(spanMs))
     if (ms < SECOND_MS) return `${ms} ${unit('ms')}`
     if (ms < MINUTE_MS) return `${Math.floor(ms / SECOND_MS)} ${unit('s')}`
-    if (ms < HOUR_MS) return two(ms, MINUTE_MS, unit('min'), SECOND_MS, unit('s'))
-    if (ms < DAY_MS) return two(ms, HOUR_MS, unit('h'), MINUTE_MS, unit('min'))
-    return two(ms, DAY_MS, unit('d'), HOUR_MS, unit('h'))
+    if (ms < HOUR_MS) return twoUnits(ms, MINUTE_MS, unit('min'), SECOND_MS, unit('s'))
+    if (ms < DAY_MS) return twoUnits(ms, HOUR_MS, unit('h'), MINUTE_MS, unit('min'))
+    return twoUnits(ms, DAY_MS, unit('d'), HOUR_MS, unit('h'))
   }
   return {
     locale,
     number,
     span,
-    /** In one unit, rounded down, as one says it: 12 s, 119 s, 3 min. */
+    /** Formats a duration in one unit, rounded down: 12 s, 119 s, 3 min. */
     duration: (ms: number): string =>
       ms < SECOND_MS
         ? `${Math.max(0, Math.round(ms))} ${unit('ms')}`
@@ -82,7 +82,7 @@ export function createFormat(locale: string, unit: (name: 'ms' | 's' | 'min' | '
               : `${number(value / SECOND_MS, 2)} ${unit('s')}`,
     /** 12:04:07 */
     clock: (atMs: number): string => clockFormat.format(atMs),
-    /** The time, with the date where it is not today. */
+    /** Formats a time, with the date unless it is today. */
     when: (atMs: number, nowMs = Date.now()): string =>
       new Date(atMs).toDateString() === new Date(nowMs).toDateString()
         ? clockFormat.format(atMs)

@@ -1,14 +1,14 @@
-/** Names of members in narrow places. Pure. */
+/** Limits for member names in narrow columns. */
 
 const LIMITS = { shortCharactersMax: 8, characterPx: 7.6, widthPxMax: 160 } as const
 
 const longestOf = (names: readonly string[]): number => Math.max(0, ...names.map(({ length }) => length))
 
-/** The room that the longest of these names takes. */
+/** Returns the width of the longest name. */
 export const namesWidthPx = (names: readonly string[]): number =>
   Math.min(LIMITS.widthPxMax, Math.ceil(longestOf(names) * LIMITS.characterPx))
 
-/** Long names without the end, and then without the beginning, that all of them share: `rb1…`, `…:7201`. */
+/** Shortens long names by dropping their common suffix, then their common prefix: `rb1…`, `…:7201`. */
 export function shortNames(names: readonly string[]): readonly string[] {
   const without = (all: readonly string[], end: 'last' | 'first'): readonly string[] => {
     if (all.length < 2 || longestOf(all) <= LIMITS.shortCharactersMax) return all

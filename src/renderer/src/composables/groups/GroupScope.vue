@@ -1,25 +1,27 @@
 <script setup lang="ts">
 /**
- * Around a page that speaks of one group: in a cluster of several it says which group that is, and lets the user choose
- * another.
+ * Wraps a page that is scoped to one group. In a cluster with several groups, shows which one is selected and lets the
+ * user change it.
  */
 import { computed, provide } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Button, FailureNotice, Select } from '../../ui'
-import { useFailure } from '../failure/useFailure'
+import { useFailureFormatter } from '../failure/useFailure'
 import { SHOWN_GROUP, useMoments } from '../moments/moments'
-import { useSteady } from '../moments/useSteady'
+import { useStable } from '../moments/useSteady'
 import { useGroupView } from './useGroupView'
 
-/** Null: the worst group. */
+/** Null selects the worst group. */
 const chosen = defineModel<string | null>({ required: true })
 const props = defineProps<{ clusterId: string; isOfOneGroup: boolean; hasCharts: boolean }>()
 defineEmits<{ list: [] }>()
 const { t } = useI18n()
-const tellFailure = useFailure()
-const whole = useMoments().derivationOf(props.clusterId)
+const formatFailure = useFailureFormatter()
+const clusterDerivation = useMoments().derivationOf(props.clusterId)
 const groupId = computed(() =>
-  props.isOfOneGroup && whole.value?.totals ? (chosen.value ?? whole.value.groupId ?? null) : null,
+  props.isOfOneGroup && clusterDerivation.value?.totals
+    ? (chosen.value ?? clusterDerivation.value.groupId ?? null)
+    : null,
 )
 const { view, failure } = useGroupView(props.clusterId, () => groupId.value)
 provide(
@@ -27,17 +29,17 @@ provide(
   computed(() => (groupId.value === null ? null : { groupId: groupId.value, view: view.value })),
 )
 
-const options = useSteady(() => [
-  { value: '', text: t('groups.scope.worst', { name: whole.value?.groupId ?? '' }) },
+const options = useStable(() => [
+  { value: '', text: t('groups.scope.worst', { name: clusterDerivation.value?.groupId ?? '' }) },
   ...[
     ...new Set([
       ...(chosen.value === null ? [] : [chosen.value]),
-      ...(whole.value?.groups ?? []).map((each) => each.groupId),
+      ...(clusterDerivation.value?.groups ?? []).map((each) => each.groupId),
     ]),
   ].map((id) => ({ value: id, text: id })),
 ])
 const chartsSeveral = computed(
-  () => props.hasCharts && whole.value?.totals?.members.some(({ groups }) => groups > 1) === true,
+  () => props.hasCharts && clusterDerivation.value?.totals?.members.some(({ groups }) => groups > 1) === true,
 )
 </script>
 
@@ -54,7 +56,7 @@ const chartsSeveral = computed(
     <Button size="s" variant="quiet" @press="$emit('list')">{{ t('groups.scope.all') }}</Button>
     <span v-if="chartsSeveral" class="faint">{{ t('groups.scope.largestLag') }}</span>
   </div>
-  <FailureNotice v-if="failure" class="failure" :title="t('groups.unavailable')" :words="tellFailure(failure)" />
+  <FailureNotice v-if="failure" class="failure" :title="t('groups.unavailable')" :words="formatFailure(failure)" />
   <slot v-if="failure?.code !== 'not-found'" :group-id="groupId" />
 </template>
 

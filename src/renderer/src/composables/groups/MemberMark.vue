@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /**
- * What a member is in one group, by shape: a hexagon leads, a disc follows, a ring does not follow, a cross says
- * nothing.
+ * A member's role in one group, as a shape: hexagon (leader), disc (follower), ring (not following), cross (not
+ * responding).
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { GroupBrief } from '../../../../core/observe'
+import type { GroupOverview } from '../../../../core/observe'
 
-const props = defineProps<{ member: GroupBrief['members'][number] }>()
+const props = defineProps<{ member: GroupOverview['members'][number] }>()
 const { t } = useI18n()
 const shape = computed(() => {
   const { role, agrees } = props.member

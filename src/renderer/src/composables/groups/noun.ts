@@ -1,11 +1,11 @@
 import type { GroupKind } from '../../../../core/observation'
-import { takesWrites, type GroupTotals } from '../../../../core/observe'
+import { isWritableKind, type GroupTotals } from '../../../../core/observe'
 
 /**
- * What the groups of a cluster are called: by their kind, if the cluster is made of one. Consumers go with their
- * streams.
+ * Returns the kind that a cluster's groups are labelled with, if the cluster consists of one kind. Consumers count with
+ * their streams.
  */
-export function kindOf({ kinds }: GroupTotals): GroupKind {
+export function displayedGroupKind({ kinds }: GroupTotals): GroupKind {
   const [first] = kinds
-  return first !== undefined && takesWrites(first.kind) ? first.kind : 'data'
+  return first !== undefined && isWritableKind(first.kind) ? first.kind : 'data'
 }

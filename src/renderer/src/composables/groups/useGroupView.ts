@@ -1,23 +1,23 @@
 import { computed } from 'vue'
-import { asOf } from '../../../../core/observe'
+import { withStaleness } from '../../../../core/observe'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
-import { useAsked } from './useAsked'
+import { useMomentQuery } from './useAsked'
 
 /**
- * One group as if it were a cluster of its own, at the moment of the time bar. The view is null while it loads, and if
- * the group does not exist then.
+ * Returns the view of one group as a standalone cluster, at the time bar's moment. The view is null while loading, or
+ * if the group does not exist at that time.
  */
 export function useGroupView(clusterId: string, groupId: () => string | null) {
   const [client, time] = [useConsole(), useTime()]
-  const asked = useAsked(clusterId, groupId, (id, atMs, signal) =>
+  const query = useMomentQuery(clusterId, groupId, (id, atMs, signal) =>
     client.call('groups.view', { clusterId, atMs, groupId: id }, { signal }),
   )
-  const failure = computed(() => (groupId() === null ? null : asked.failure.value))
+  const failure = computed(() => (groupId() === null ? null : query.failure.value))
   const view = computed(() => {
-    const { input, value } = asked.answer.value ?? {}
+    const { input, value } = query.answer.value ?? {}
     if (value === undefined || input !== groupId() || failure.value?.code === 'not-found') return null
-    return time.isLive ? { ...value, derivation: asOf(value.derivation, time.nowMs, value.thresholds) } : value
+    return time.isLive ? { ...value, derivation: withStaleness(value.derivation, time.nowMs, value.thresholds) } : value
   })
   return { view, failure }
 }

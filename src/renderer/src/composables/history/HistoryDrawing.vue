@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** Some requests as a drawing. With `step`, those after that place are left out. */
+/** Draws a history of client requests. Requests after index `step` are hidden. */
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { layOut, SIZES, type DrawnRequest, type Room } from './layout'
+import { layOutHistory, SIZES, type DrawnRequest, type HistoryDimensions } from './layout'
 
-const props = defineProps<{ requests: readonly DrawnRequest[]; step: number | null; room?: Room }>()
+const props = defineProps<{ requests: readonly DrawnRequest[]; step: number | null; room?: HistoryDimensions }>()
 const { t } = useI18n()
 const tip = useId()
 const nameOf = (client: DrawnRequest['client']): string =>
@@ -18,7 +18,7 @@ const noteOf = ({ by, outcome, fromMs }: DrawnRequest): string =>
   ]
     .filter(Boolean)
     .join(' · ')
-const drawn = computed(() => layOut(props.requests, labelOf, props.room))
+const drawn = computed(() => layOutHistory(props.requests, labelOf, props.room))
 const last = computed(() => props.step ?? props.requests.length)
 </script>
 

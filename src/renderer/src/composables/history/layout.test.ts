@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { ProbeRequest } from '../../../../contract/probe'
-import { layOut } from './layout'
+import type { ConsistencyTestRequest } from '../../../../contract/probe'
+import { layOutHistory } from './layout'
 
 const request = (
   client: number,
@@ -8,10 +8,10 @@ const request = (
   values: string[],
   fromMs: number,
   untilMs: number,
-): ProbeRequest => ({ client, f, key: 'k', values, outcome: 'ok', by: [], fromMs, untilMs, isWrong: false })
+): ConsistencyTestRequest => ({ client, f, key: 'k', values, outcome: 'ok', by: [], fromMs, untilMs, isWrong: false })
 
 it('requests overlap in the drawing only if they did in time, and a read is tied to its write', () => {
-  const { boxes, arrows, lanes } = layOut(
+  const { boxes, arrows, lanes } = layOutHistory(
     [request(2, 'put', ['a'], 0, 2), request(5, 'get', ['a'], 1, 3), request(5, 'get', [], 9_000, 9_001)],
     ({ f }) => f,
   )

@@ -1,15 +1,18 @@
 /**
- * Lays out the smallest failing part: a lane for each client, requests in the order of their beginnings and ends.
- * Distances tell order, not time.
+ * Lays out a minimal failing history: one lane per client, with requests ordered by their start and end. Distances show
+ * order, not time.
  */
-import type { ProbeRequest } from '../../../../contract/probe'
+import type { ConsistencyTestRequest } from '../../../../contract/probe'
 
-/** A client has a number or a name. */
-export type DrawnRequest = Omit<ProbeRequest, 'client' | 'f'> & { readonly client: number | string; readonly f: string }
+/** A request whose client is identified by number or name. */
+export type DrawnRequest = Omit<ConsistencyTestRequest, 'client' | 'f'> & {
+  readonly client: number | string
+  readonly f: string
+}
 
 export const SIZES = { marginPx: 84, lanePx: 84, boxPx: 30, gapPx: 26, characterPx: 7.4, widthPxMin: 660 } as const
 
-export type Room = Readonly<Record<'lanePx' | 'widthPxMin', number>>
+export type HistoryDimensions = Readonly<Record<'lanePx' | 'widthPxMin', number>>
 
 export interface Box {
   readonly request: DrawnRequest
@@ -26,10 +29,13 @@ const hasRead = (read: DrawnRequest, write: DrawnRequest): boolean =>
   read.key === write.key &&
   write.values.some((value) => read.values.includes(value))
 
-/** From the end of a write to the beginning of a read of its value. Within a lane it arches over what lies between. */
+/**
+ * Returns the path from the end of a write to the start of a read of its value. Within a lane it arches over the
+ * requests between them.
+ */
 function arrow(write: Box, read: Box): string {
   const [leaves, enters] = [Math.sign(read.y - write.y) || -1, Math.sign(write.y - read.y) || -1]
-  // Where the two overlap, it still points forward in time.
+  // If the two overlap, the arrow still points forward in time.
   const x0 = read.left < write.right ? write.left + 8 : write.right - 8
   const [y0, x1, y1] = [
     write.y + (leaves * SIZES.boxPx) / 2,
@@ -39,10 +45,10 @@ function arrow(write: Box, read: Box): string {
   return `M${x0},${y0} C${x0},${y0 + leaves * 34} ${x1},${y1 + enters * 34} ${x1},${y1}`
 }
 
-export function layOut(
+export function layOutHistory(
   requests: readonly DrawnRequest[],
   labelOf: (request: DrawnRequest) => string,
-  { lanePx, widthPxMin }: Room = SIZES,
+  { lanePx, widthPxMin }: HistoryDimensions = SIZES,
 ) {
   const clients = [...new Set(requests.map(({ client }) => client))]
   const yOf = (client: DrawnRequest['client']): number => (clients.indexOf(client) + 0.55) * lanePx
@@ -73,7 +79,7 @@ export function layOut(
     heightPx: clients.length * lanePx + 6,
     lanes: clients.map((client) => ({ client, y: yOf(client) })),
     boxes: boxes.map((box) => ({ ...box, x: middle(box) })),
-    /** `step`: the place of the later of its two requests. */
+    /** `step` is the index of the later of the arrow's two requests. */
     arrows: boxes.flatMap((read, to) =>
       boxes.flatMap((write, from) =>
         hasRead(read.request, write.request) ? [{ path: arrow(write, read), step: Math.max(from, to) }] : [],

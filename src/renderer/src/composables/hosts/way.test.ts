@@ -1,14 +1,12 @@
 import { expect, it } from 'vitest'
-import type { ReachStep } from '../../../../contract/reach'
-import { wayState } from './way'
+import type { SshConnectionStep } from '../../../../contract/reach'
+import { hostConnectionState } from './way'
 
-const step = (name: ReachStep['step'], code: string | null = null, ok = code === null): ReachStep<string> => ({
-  step: name,
-  ok,
-  code,
-  text: '',
-  hint: null,
-})
+const step = (
+  name: SshConnectionStep['step'],
+  code: string | null = null,
+  ok = code === null,
+): SshConnectionStep<string> => ({ step: name, ok, code, text: '', hint: null })
 
 it.each([
   ['nothing was tried', [], 'waiting'],
@@ -17,4 +15,4 @@ it.each([
   ['it let the user in', [step('host-key'), step('login')], 'entering'],
   ['Quorate works there', [step('login'), step('channel')], 'ready'],
   ['it has no Node', [step('login'), step('channel', 'no-node')], 'failed'],
-] as const)('%s: %s', (_story, steps, state) => expect(wayState(steps)).toBe(state))
+] as const)('%s: %s', (_story, steps, state) => expect(hostConnectionState(steps)).toBe(state))

@@ -1,14 +1,14 @@
-/** How far a connection to a host has come, told by its steps. Pure. */
-import type { ReachStep } from '../../../../contract/reach'
+/** Derives the state of a host connection from the steps of its trace. Pure. */
+import type { SshConnectionStep } from '../../../../contract/reach'
 
-/** `asking`: a person has to answer. `entering`: logged in; Quorate is put there and started. */
-export type WayState = 'waiting' | 'connecting' | 'asking' | 'entering' | 'ready' | 'failed'
+/** `asking`: waiting for the user to respond to a prompt. `entering`: logged in, uploading and starting Quorate. */
+export type HostConnectionState = 'waiting' | 'connecting' | 'asking' | 'entering' | 'ready' | 'failed'
 
-export function wayState(steps: readonly ReachStep<string>[]): WayState {
+export function hostConnectionState(steps: readonly SshConnectionStep<string>[]): HostConnectionState {
   const last = steps.at(-1)
   if (last === undefined) return 'waiting'
   if (!last.ok) return last.code === null ? 'connecting' : 'failed'
-  // Something is still being sent there.
+  // An upload is still in progress.
   if (last.share !== undefined) return 'entering'
   return last.step === 'channel' ? 'ready' : last.step === 'login' ? 'entering' : 'connecting'
 }

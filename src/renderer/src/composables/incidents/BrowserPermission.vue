@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Says so if notifications are on and the browser does not allow them. A browser asks its user only after a press. */
+/**
+ * Warns if notifications are enabled but the browser does not allow them. A browser prompts for permission only after a
+ * click.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Button } from '../../ui'
@@ -9,11 +12,11 @@ import { useTime } from '../time/time'
 const { t } = useI18n()
 const [system, time] = [useSystem(), useTime()]
 const permission = computed(() => {
-  // Read at each tick: the user can change it in the browser at any time.
+  // Re-evaluated on each tick, since the user can change the permission at any time.
   void time.nowMs
   return typeof Notification === 'undefined' ? 'denied' : Notification.permission
 })
-const ask = (): void => void Notification.requestPermission()
+const requestPermission = (): void => void Notification.requestPermission()
 </script>
 
 <template>
@@ -22,7 +25,9 @@ const ask = (): void => void Notification.requestPermission()
     class="permission"
   >
     {{ t(`settings.browser.${permission}`) }}
-    <Button v-if="permission === 'default'" size="s" @press="ask">{{ t('settings.browser.allow') }}</Button>
+    <Button v-if="permission === 'default'" size="s" @press="requestPermission">{{
+      t('settings.browser.allow')
+    }}</Button>
   </p>
 </template>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One disturbance: what happened, what it cost, what to do, how it went. `brief` fits a side column. */
+/** Card of one incident: summary, impact, advice and timeline. `brief` fits a side column. */
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
@@ -9,14 +9,14 @@ import type { Incident, IncidentPart } from '../../../../contract/incidents'
 import { CONSOLE } from '../../../../core/observe'
 import { saveFile } from '../../bridge/desktop'
 import { Badge, Button, CopyButton, TextInput } from '../../ui'
-import { useAlerts, useClusters, useConsole, useFormat, useSentence, useTime, useToasts } from '../index'
+import { useAlerts, useClusters, useConsole, useFormat, useMessageFormatter, useTime, useToasts } from '../index'
 import IncidentMark from './IncidentMark.vue'
-import IncidentParts from './IncidentParts.vue'
-import { isNewPrimary, partsLeftOut, standingOf, visibleAtMs } from './model'
-import { useIncidentWords } from './useIncidentWords'
+import IncidentEntries from './IncidentParts.vue'
+import { isNewPrimary, omittedPartCount, incidentStatusAt, visibleAtMs } from './model'
+import { useIncidentText } from './useIncidentWords'
 
 /**
- * `alerts` are those of the cluster at the moment shown. The `leading` card has the main button, and begins unfolded.
+ * `alerts` are the cluster's alerts at the moment shown. The `leading` card has the primary button and starts expanded.
  */
 const props = defineProps<{
   incident: Incident
@@ -32,29 +32,34 @@ const router = useRouter()
 const client = useConsole()
 const time = useTime()
 const toasts = useToasts()
-const say = useSentence()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
-const words = useIncidentWords()
+const incidentText = useIncidentText()
 const clusters = useClusters()
 const live = useAlerts()
 
-const standing = computed(() => standingOf(props.incident, time.viewMs))
-/** An incident of a stack has alerts of several clusters. */
-const known = computed(() => (props.incident.dependents && time.isLive ? (live.active ?? []) : props.alerts))
-const own = computed(() =>
-  standing.value === 'over' ? [] : known.value.filter(({ id }) => props.incident.alertIds.includes(id)),
+const displayStatus = computed(() => incidentStatusAt(props.incident, time.viewMs))
+/** An incident with dependent clusters has alerts in several clusters. */
+const candidateAlerts = computed(() => (props.incident.dependents && time.isLive ? (live.active ?? []) : props.alerts))
+const incidentAlerts = computed(() =>
+  displayStatus.value === 'over' ? [] : candidateAlerts.value.filter(({ id }) => props.incident.alertIds.includes(id)),
 )
-const unseen = computed(() => own.value.filter(({ acknowledged }) => acknowledged === null))
-const seen = computed(
-  () => own.value.flatMap(({ acknowledged }) => acknowledged ?? []).sort((one, other) => other.atMs - one.atMs)[0],
+const unacknowledged = computed(() => incidentAlerts.value.filter(({ acknowledged }) => acknowledged === null))
+const lastAcknowledgement = computed(
+  () =>
+    incidentAlerts.value
+      .flatMap(({ acknowledged }) => acknowledged ?? [])
+      .sort((one, other) => other.atMs - one.atMs)[0],
 )
-const silentUntilMs = computed(() => Math.min(...own.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)))
+const silenceEndsAtMs = computed(() =>
+  Math.min(...incidentAlerts.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)),
+)
 const damaged = computed(() =>
-  own.value.flatMap(({ code, nodeId }) => (code === 'member-damaged' && nodeId !== null ? [nodeId] : [])),
+  incidentAlerts.value.flatMap(({ code, nodeId }) => (code === 'member-damaged' && nodeId !== null ? [nodeId] : [])),
 )
 
-const wantsUnfolded = ref<boolean | null>(null)
-const isUnfolded = computed(() => wantsUnfolded.value ?? (props.leading && !props.brief))
+const expandedOverride = ref<boolean | null>(null)
+const isExpanded = computed(() => expandedOverride.value ?? (props.leading && !props.brief))
 const steps = computed(() =>
   props.incident.parts.filter(({ kind }) => kind !== 'link' && kind !== 'alert').slice(0, STEPS_MAX),
 )
@@ -68,7 +73,7 @@ const counted = computed(() =>
 )
 function noteOf({ alertId, atMs }: IncidentPart): string {
   if (alertId === undefined || atMs > (time.viewMs ?? Infinity)) return ''
-  const alert = known.value.find(({ id }) => id === alertId)
+  const alert = candidateAlerts.value.find(({ id }) => id === alertId)
   if (!alert) return props.incident.dependents && !time.isLive ? '' : t('incidents.alert.resolved')
   const names = (props.alerts.some(({ id }) => id === alertId) ? alert.by : [])
     .map((id) => (id === CONSOLE ? t('incidents.console') : props.nameOf(id)))
@@ -81,8 +86,8 @@ function noteOf({ alertId, atMs }: IncidentPart): string {
     .join(' · ')
 }
 
-/** The card of a stack is shown for several clusters, so it says in which one the cause lies. */
-const storeName = computed(() => props.incident.dependents && clusters.byId(props.incident.clusterId)?.name)
+/** An incident with dependents is shown for several clusters, so its card names the cluster with the root cause. */
+const rootClusterName = computed(() => props.incident.dependents && clusters.byId(props.incident.clusterId)?.name)
 const clusterOf = ({ clusterId = props.incident.clusterId }: IncidentPart): string =>
   (props.incident.dependents && clusters.byId(clusterId)?.name) ?? ''
 
@@ -91,7 +96,7 @@ function open(atMs: number, clusterId = props.incident.clusterId): void {
   time.goTo(Math.min(atMs, Date.now() - 1))
 }
 
-/** The card of a lone alert is made in the window, so the console has no report of it. */
+/** The card of a standalone alert is built in the window, so the console has no report for it. */
 const isRecorded = computed(() => !props.incident.alertIds.includes(props.incident.id))
 const isSaving = ref(false)
 async function saveReport(): Promise<void> {
@@ -108,20 +113,20 @@ async function saveReport(): Promise<void> {
 
 const card = useTemplateRef<HTMLElement>('card')
 const field = useTemplateRef<{ focus(): void }>('field')
-/** Null unless a note is being written. */
+/** Null unless a note is being edited. */
 const note = ref<string | null>(null)
-async function write(text: string | null): Promise<void> {
+async function editNote(text: string | null): Promise<void> {
   note.value = text
   await nextTick()
   ;(field.value ?? card.value)?.focus()
 }
 async function acknowledge(): Promise<void> {
   const text = note.value?.trim() ?? ''
-  for (const { id } of unseen.value) {
+  for (const { id } of unacknowledged.value) {
     const result = await client.call('health.acknowledge', { alertId: id, note: text })
     if (!result.ok) return toasts.fail(t('incidents.notAcknowledged'), result.error)
   }
-  await write(null)
+  await editNote(null)
 }
 </script>
 
@@ -129,60 +134,63 @@ async function acknowledge(): Promise<void> {
   <article
     ref="card"
     class="card"
-    :class="[standing, { brief }]"
+    :class="[displayStatus, { brief }]"
     tabindex="-1"
     :data-incident="incident.id"
-    :aria-label="words.head(incident)"
+    :aria-label="incidentText.head(incident)"
   >
     <div class="top">
-      <IncidentMark class="mark" :standing="standing" :size-px="16" />
+      <IncidentMark class="mark" :standing="displayStatus" :size-px="16" />
       <h2>
-        <time>{{ format.when(incident.sinceMs) }}</time> {{ storeName && `${storeName} · ` }}{{ words.head(incident) }}
+        <time>{{ format.when(incident.sinceMs) }}</time> {{ rootClusterName && `${rootClusterName} · `
+        }}{{ incidentText.head(incident) }}
       </h2>
-      <p v-if="incident.what.length > 1">{{ words.rest(incident) }}</p>
+      <p v-if="incident.what.length > 1">{{ incidentText.rest(incident) }}</p>
       <p class="life faint tabular">
-        <Badge v-if="standing === 'silenced'" tone="unknown">{{
-          silentUntilMs < Infinity
-            ? t('incidents.silentUntil', { when: words.short(silentUntilMs) })
+        <Badge v-if="displayStatus === 'silenced'" tone="unknown">{{
+          silenceEndsAtMs < Infinity
+            ? t('incidents.silentUntil', { when: incidentText.short(silenceEndsAtMs) })
             : t('incidents.alert.silenced')
         }}</Badge>
-        <span v-if="standing !== 'over'">{{
+        <span v-if="displayStatus !== 'over'">{{
           t(time.isLive ? 'incidents.openFor' : 'incidents.openThen', {
             span: format.duration(Math.max(1_000, time.atMs - incident.sinceMs)),
           })
         }}</span>
         <span v-if="incident.untilMs !== null">{{
-          t('incidents.overAt', { when: format.when(incident.untilMs), span: words.lasted(incident) })
+          t('incidents.overAt', { when: format.when(incident.untilMs), span: incidentText.lasted(incident) })
         }}</span>
-        <template v-if="seen"
+        <template v-if="lastAcknowledgement"
           ><Badge
-            ><Check :size="12" aria-hidden="true" />{{ t('incidents.seen', { when: words.short(seen.atMs) }) }}</Badge
-          ><q v-if="seen.note">{{ seen.note }}</q></template
+            ><Check :size="12" aria-hidden="true" />{{
+              t('incidents.seen', { when: incidentText.short(lastAcknowledgement.atMs) })
+            }}</Badge
+          ><q v-if="lastAcknowledgement.note">{{ lastAcknowledgement.note }}</q></template
         >
       </p>
       <dl>
         <template v-if="!brief"
           ><dt>{{ t('incidents.cause') }}</dt>
-          <dd>{{ say({ key: incident.likelyCause, parameters: {} }) }}</dd></template
+          <dd>{{ formatMessage({ key: incident.likelyCause, parameters: {} }) }}</dd></template
         >
-        <template v-if="standing !== 'over'"
+        <template v-if="displayStatus !== 'over'"
           ><dt>{{ t('incidents.advice') }}</dt>
-          <dd>{{ say({ key: incident.advice, parameters: {} }) }}</dd></template
+          <dd>{{ formatMessage({ key: incident.advice, parameters: {} }) }}</dd></template
         >
       </dl>
       <div class="tools">
         <Button size="s" :variant="leading ? 'primary' : 'default'" @press="open(visibleAtMs(incident))"
           ><template #icon><Clock3 :size="13" aria-hidden="true" /></template>{{ t('incidents.openMoment') }}</Button
         >
-        <CopyButton :text="() => words.report(incident)" :label="t('incidents.copy')" />
+        <CopyButton :text="() => incidentText.report(incident)" :label="t('incidents.copy')" />
         <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"
           ><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button
         >
-        <template v-if="time.isLive && standing !== 'over'">
-          <Button v-if="standing !== 'silenced'" size="s" @press="emit('silence')"
+        <template v-if="time.isLive && displayStatus !== 'over'">
+          <Button v-if="displayStatus !== 'silenced'" size="s" @press="emit('silence')"
             ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
           >
-          <Button v-if="!brief && unseen.length > 0 && note === null" size="s" @press="write('')">{{
+          <Button v-if="!brief && unacknowledged.length > 0 && note === null" size="s" @press="editNote('')">{{
             t('incidents.acknowledge')
           }}</Button>
           <Button v-for="nodeId of damaged" :key="nodeId" size="s" @press="emit('refill', nodeId)"
@@ -194,7 +202,7 @@ async function acknowledge(): Promise<void> {
         v-if="note !== null && time.isLive"
         class="note"
         @submit.prevent="acknowledge"
-        @keydown.esc.stop="write(null)"
+        @keydown.esc.stop="editNote(null)"
       >
         <TextInput
           ref="field"
@@ -204,10 +212,10 @@ async function acknowledge(): Promise<void> {
           :maxlength="500"
         />
         <Button type="submit">{{ t('incidents.acknowledge') }}</Button>
-        <Button variant="quiet" @press="write(null)">{{ t('page.cancel') }}</Button>
+        <Button variant="quiet" @press="editNote(null)">{{ t('page.cancel') }}</Button>
       </form>
     </div>
-    <IncidentParts
+    <IncidentEntries
       v-if="brief && steps.length > 0"
       class="section steps"
       :parts="steps"
@@ -216,23 +224,23 @@ async function acknowledge(): Promise<void> {
       @open="open"
     />
     <div v-if="incident.parts.length > (brief ? steps.length : 0)" class="section">
-      <button type="button" class="fold" :aria-expanded="isUnfolded" @click="wantsUnfolded = !isUnfolded">
+      <button type="button" class="fold" :aria-expanded="isExpanded" @click="expandedOverride = !isExpanded">
         <ChevronRight :size="13" aria-hidden="true" />{{
           counted.length > 0
             ? t('incidents.parts', { list: counted.join(t('incidents.comma')) })
             : t('incidents.course')
         }}
       </button>
-      <template v-if="isUnfolded">
-        <IncidentParts
+      <template v-if="isExpanded">
+        <IncidentEntries
           :parts="incident.parts"
           :view-ms="time.viewMs"
           :cluster-of="clusterOf"
           :note-of="noteOf"
           @open="open"
         />
-        <p v-if="partsLeftOut(incident) > 0" class="left-out faint">
-          {{ t('incidents.leftOut', { count: partsLeftOut(incident) }) }}
+        <p v-if="omittedPartCount(incident) > 0" class="left-out faint">
+          {{ t('incidents.leftOut', { count: omittedPartCount(incident) }) }}
         </p>
       </template>
     </div>

@@ -1,21 +1,21 @@
 <script setup lang="ts">
-/** An incident in one line: when, what, how long. */
+/** One-line summary of an incident: start time, headline and duration. */
 import { ChevronRight } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
 import IncidentMark from './IncidentMark.vue'
-import { useIncidentWords } from './useIncidentWords'
+import { useIncidentText } from './useIncidentWords'
 
 defineProps<{ incident: Incident; brief?: boolean }>()
 const emit = defineEmits<{ choose: [incident: Incident] }>()
-const words = useIncidentWords()
+const incidentText = useIncidentText()
 </script>
 
 <template>
   <button type="button" class="incident-line" @click="emit('choose', incident)">
-    <time class="faint">{{ words.short(incident.sinceMs) }}</time>
+    <time class="faint">{{ incidentText.short(incident.sinceMs) }}</time>
     <IncidentMark :standing="incident.isSilenced ? 'silenced' : incident.need" />
-    <span class="said">{{ brief ? words.head(incident) : words.whole(incident) }}</span>
-    <small class="tabular">{{ words.lasted(incident) }}</small>
+    <span class="said">{{ brief ? incidentText.head(incident) : incidentText.whole(incident) }}</span>
+    <small class="tabular">{{ incidentText.lasted(incident) }}</small>
     <ChevronRight :size="13" aria-hidden="true" />
   </button>
 </template>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** How an incident stands, by shape. */
+/** Icon for the status of an incident. */
 import { useI18n } from 'vue-i18n'
 import { BellOff, Check, OctagonAlert, TriangleAlert } from 'lucide-vue-next'
-import type { Standing } from './model'
+import type { IncidentStatus } from './model'
 
-withDefaults(defineProps<{ standing: Standing; sizePx?: number }>(), { sizePx: 14 })
+withDefaults(defineProps<{ standing: IncidentStatus; sizePx?: number }>(), { sizePx: 14 })
 const { t } = useI18n()
 const ICONS = { 'needs-you': OctagonAlert, watch: TriangleAlert, silenced: BellOff, over: Check } as const
 </script>

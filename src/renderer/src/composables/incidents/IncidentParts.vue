@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** How an incident went, line by line. A line opens its moment; lines after the moment shown are faint. */
+/** Timeline of an incident. Clicking an entry opens its moment; entries after the moment shown are dimmed. */
 import { useI18n } from 'vue-i18n'
 import { Bell, Crown, EyeOff, FlaskConical, Server, Unlink } from 'lucide-vue-next'
 import type { IncidentPart } from '../../../../contract/incidents'
 import { useFormat } from '../format/format'
-import { useSentence } from '../sentence/useSentence'
+import { useMessageFormatter } from '../sentence/useSentence'
 
 defineProps<{
   parts: readonly IncidentPart[]
@@ -14,7 +14,7 @@ defineProps<{
 }>()
 const emit = defineEmits<{ open: [atMs: number, clusterId: string | undefined] }>()
 const { t } = useI18n()
-const say = useSentence()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
 const ICONS = {
   fault: FlaskConical,
@@ -36,7 +36,9 @@ const ICONS = {
       >
         <component :is="ICONS[part.kind]" :size="13" aria-hidden="true" />
         <time>{{ format.clock(part.atMs) }}.{{ Math.floor((part.atMs % 1000) / 100) }}</time>
-        <span class="said"><b v-if="clusterOf?.(part)">{{ clusterOf(part) }}</b>{{ say(part.sentence) }}</span>
+        <span class="said"
+          ><b v-if="clusterOf?.(part)">{{ clusterOf(part) }}</b>{{ formatMessage(part.sentence) }}</span
+        >
         <small v-if="noteOf">{{ noteOf(part) }}</small>
       </button>
     </li>

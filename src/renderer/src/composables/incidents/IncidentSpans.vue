@@ -1,14 +1,14 @@
 <script setup lang="ts">
 /**
- * Incidents as spans on an axis that fills the parent. Worse is higher. All spans are one stop of the Tab key, and
- * arrows walk them.
+ * Incidents as spans on an axis that fills the parent; more severe ones are taller. The spans share one Tab stop and
+ * are navigated with the arrow keys.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Incident } from '../../../../contract/incidents'
 import { useClusters } from '../clusters/clusters'
-import { placeOn } from './model'
-import { useIncidentWords } from './useIncidentWords'
+import { spanStyleOn } from './model'
+import { useIncidentText } from './useIncidentWords'
 
 const props = defineProps<{
   incidents: readonly Incident[]
@@ -19,23 +19,23 @@ const props = defineProps<{
 const emit = defineEmits<{ choose: [incident: Incident] }>()
 const SPANS_MAX = 200
 const { t } = useI18n()
-const words = useIncidentWords()
+const incidentText = useIncidentText()
 const clusters = useClusters()
-/** Oldest first, so that a span lies above the longer one in which it begins. */
+/** Oldest first, so that a span is drawn on top of the longer one in which it starts. */
 const spans = computed(() =>
   props.incidents
     .flatMap((incident) => {
-      const place = placeOn(props.axis, incident.sinceMs, Math.min(incident.untilMs ?? Infinity, props.nowMs))
+      const place = spanStyleOn(props.axis, incident.sinceMs, Math.min(incident.untilMs ?? Infinity, props.nowMs))
       return place ? [{ incident, place }] : []
     })
     .sort((one, other) => one.incident.sinceMs - other.incident.sinceMs)
     .slice(-SPANS_MAX)
     .map((span) => ({
       ...span,
-      text: `${props.namesCluster ? `${clusters.byId(span.incident.clusterId)?.name}: ` : ''}${words.line(span.incident)}`,
+      text: `${props.namesCluster ? `${clusters.byId(span.incident.clusterId)?.name}: ` : ''}${incidentText.line(span.incident)}`,
     })),
 )
-const walk = (event: Event, to: 'previousElementSibling' | 'nextElementSibling'): void =>
+const focusSibling = (event: Event, to: 'previousElementSibling' | 'nextElementSibling'): void =>
   ((event.target as Element)[to] as HTMLElement | null)?.focus()
 </script>
 
@@ -45,8 +45,8 @@ const walk = (event: Event, to: 'previousElementSibling' | 'nextElementSibling')
     class="spans"
     role="toolbar"
     :aria-label="t('incidents.title')"
-    @keydown.left.stop.prevent="walk($event, 'previousElementSibling')"
-    @keydown.right.stop.prevent="walk($event, 'nextElementSibling')"
+    @keydown.left.stop.prevent="focusSibling($event, 'previousElementSibling')"
+    @keydown.right.stop.prevent="focusSibling($event, 'nextElementSibling')"
   >
     <button
       v-for="({ incident, place, text }, at) of spans"

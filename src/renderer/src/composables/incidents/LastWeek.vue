@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** The incidents of the seven days up to the moment shown, on a line that is heavy where history reaches. */
+/** Incidents of the seven days up to the moment shown, on an axis that is bold where history is recorded. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Incident } from '../../../../contract/incidents'
 import { useClusters } from '../clusters/clusters'
 import { useTime } from '../time/time'
 import IncidentSpans from './IncidentSpans.vue'
-import { placeOn } from './model'
+import { spanStyleOn } from './model'
 
 const props = defineProps<{ clusterId: string; incidents: readonly Incident[] }>()
 const emit = defineEmits<{ choose: [incident: Incident] }>()
@@ -23,7 +23,7 @@ const days = computed(() =>
   ),
 )
 const recorded = computed(() =>
-  placeOn(axis.value, Math.max(time.fromMs, clusters.byId(props.clusterId)?.createdAtMs ?? 0), time.atMs),
+  spanStyleOn(axis.value, Math.max(time.fromMs, clusters.byId(props.clusterId)?.createdAtMs ?? 0), time.atMs),
 )
 </script>
 

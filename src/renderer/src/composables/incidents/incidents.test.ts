@@ -8,8 +8,8 @@ import { createFakeConsole } from '../../bridge/fake/serve'
 import { provideConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { useIncidents } from './incidents'
-import { listsAt, loneAlerts, visibleAtMs } from './model'
-import { reportOf } from './report'
+import { partitionIncidents, standaloneAlertIncidents, visibleAtMs } from './model'
+import { incidentReportOf } from './report'
 
 const part = (atMs: number, kind: IncidentPart['kind'], key: string): IncidentPart => ({
   atMs,
@@ -45,8 +45,8 @@ describe('incidents at a moment', () => {
   ]
 
   it('are those of that moment, the worst first and the silenced last', () => {
-    expect(Object.values(listsAt(night, 2_000)).map(ids)).toEqual([['worst', 'quiet'], []])
-    expect(Object.values(listsAt(night, null)).map(ids)).toEqual([['late', 'quiet'], ['worst']])
+    expect(Object.values(partitionIncidents(night, 2_000)).map(ids)).toEqual([['worst', 'quiet'], []])
+    expect(Object.values(partitionIncidents(night, null)).map(ids)).toEqual([['late', 'quiet'], ['worst']])
   })
 
   it('open where all that failed together is seen to be down, before any of it is back', () => {
@@ -68,7 +68,7 @@ describe('incidents at a moment', () => {
       { id: 'lone', firedAtMs: 1 },
       { id: 'pending', firedAtMs: null },
     ] as AlertState[]
-    expect(ids(loneAlerts(alerts, [incident({ alertIds: ['folded'] })]))).toEqual(['lone'])
+    expect(ids(standaloneAlertIncidents(alerts, [incident({ alertIds: ['folded'] })]))).toEqual(['lone'])
   })
 })
 
@@ -76,12 +76,12 @@ it('the report lets no member write Markdown', () => {
   const hostile = part(1_000, 'member', '- ![x](https://a.example)\n\n# <b>`\u001b\u202e')
   const words = {
     t: (key: string, values: object) => Object.values(values).join(': ') || key,
-    say: ({ key }: { key: string }) => key,
+    formatMessage: ({ key }: { key: string }) => key,
     span: String,
     clock: String,
     dated: String,
   }
-  const report = reportOf(
+  const report = incidentReportOf(
     incident({ what: [hostile.sentence, hostile.sentence], parts: [hostile] }),
     { name: hostile.sentence.key, engine: 'e' },
     words,

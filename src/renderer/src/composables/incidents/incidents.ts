@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, shallowRef, watch } from 'vue'
-import { clustersOf, INCIDENTS_LISTED_MAX, type Incident } from '../../../../contract/incidents'
+import { affectedClusterIds, INCIDENTS_LISTED_MAX, type Incident } from '../../../../contract/incidents'
 import type { Failure } from '../../../../core/base'
 import { useClusters } from '../clusters/clusters'
 import { useConnection } from '../connection/connection'
@@ -13,7 +13,7 @@ const HOUR_MS = 3_600_000
 export const INCIDENT_LIMITS = { recentMs: 7 * 24 * HOUR_MS, keptMax: 4 * INCIDENTS_LISTED_MAX } as const
 const NONE: readonly Incident[] = []
 
-/** The open incidents of all clusters, and those of the week before the moment shown. Newest first. */
+/** Open incidents of all clusters, plus those of the week before the moment shown, newest first. */
 export const useIncidents = defineStore('incidents', () => {
   const client = useConsole()
   const connection = useConnection()
@@ -21,11 +21,11 @@ export const useIncidents = defineStore('incidents', () => {
   const time = useTime()
   const byId = shallowReactive(new Map<string, Incident>())
 
-  /** False until the last week has been read once. */
+  /** False until the last week has been loaded once. */
   const isRead = shallowRef(false)
 
-  /** Over the limit, the past incidents that were read longest ago leave. */
-  function keep(incident: Incident): void {
+  /** Caches an incident. Above the limit, evicts the resolved incidents that were loaded longest ago. */
+  function upsert(incident: Incident): void {
     byId.delete(incident.id)
     if (incident.partOf === undefined) byId.set(incident.id, incident)
     for (const { id, untilMs } of byId.values()) {
@@ -33,7 +33,7 @@ export const useIncidents = defineStore('incidents', () => {
       if (untilMs !== null) byId.delete(id)
     }
   }
-  /** Adds incidents from the history. What the stream tells meanwhile is newer, and stays. */
+  /** Loads incidents from the history. Stream updates received meanwhile are newer and take precedence. */
   async function read(clusterId: string | null, fromMs: number, toMs: number | null): Promise<Failure | null> {
     const before = new Map(byId)
     const listed = await client.call('incidents.list', {
@@ -44,16 +44,16 @@ export const useIncidents = defineStore('incidents', () => {
     })
     if (!listed.ok) return listed.error
     for (const incident of listed.value.toReversed())
-      if (byId.get(incident.id) === before.get(incident.id)) keep(incident)
+      if (byId.get(incident.id) === before.get(incident.id)) upsert(incident)
     return null
   }
   const readWeek = (toMs: number | null) => read(null, (toMs ?? Date.now()) - INCIDENT_LIMITS.recentMs, toMs)
 
   useStream('incidents.watch', {}, (incident, dropped) => {
-    keep(incident)
+    upsert(incident)
     if (dropped > 0) void readWeek(null)
   })
-  // An incident that was open, and that a new connection does not tell again, is no longer open.
+  // An open incident that is not reported again after a reconnect is no longer open.
   watch(
     () => connection.state === 'connected',
     async (isConnected) => {
@@ -65,24 +65,24 @@ export const useIncidents = defineStore('incidents', () => {
     },
     { immediate: true },
   )
-  /** The end of the hour that is shown, so that scrubbing reads once an hour. Null while live. */
+  /** End of the hour shown, so that scrubbing loads once per hour of history. Null while live. */
   const horizonMs = computed(() => (time.viewMs === null ? null : Math.ceil(time.viewMs / HOUR_MS) * HOUR_MS))
   watch(horizonMs, readWeek)
 
   const all = computed(() => {
     const known = new Set(clusters.list?.map(({ id }) => id))
     return [...byId.values()]
-      .filter((each) => clustersOf(each).some((id) => known.has(id)))
+      .filter((each) => affectedClusterIds(each).some((id) => known.has(id)))
       .sort((one, other) => other.sinceMs - one.sinceMs || one.id.localeCompare(other.id))
   })
   const byCluster = computed(() => {
     const lists = new Map<string, Incident[]>()
     for (const incident of all.value)
-      for (const id of clustersOf(incident)) (lists.get(id) ?? lists.set(id, []).get(id))?.push(incident)
+      for (const id of affectedClusterIds(incident)) (lists.get(id) ?? lists.set(id, []).get(id))?.push(incident)
     return lists
   })
   const of = (clusterId: string): readonly Incident[] => byCluster.value.get(clusterId) ?? NONE
-  /** How many incidents are open at the moment shown, and not silenced. */
+  /** Counts the unsilenced incidents that are open at the moment shown. */
   const countOf = (clusterId: string): number =>
     of(clusterId).filter((incident) => !incident.isSilenced && isOpenAt(incident, time.viewMs)).length
   return { all, isRead, of, countOf, read, horizonMs }

@@ -1,42 +1,41 @@
-/** Incidents at a moment of the time bar. A `viewMs` is null while live. Pure. */
-import { membersOf, type AlertState } from '../../../../contract/health'
+/** Limits for evaluating incidents at the time bar's moment. In this file `viewMs` is null while live. */
+import { alertMembersOf, type AlertState } from '../../../../contract/health'
 import type { Incident, IncidentPart } from '../../../../contract/incidents'
 
 const LIMITS = {
-  /** What shows later than this after the start is no longer the disturbance itself. */
+  /** Events later than this after the start are no longer part of the initial failure. */
   noticedWithinMs: 15_000,
-  /** Members and links that fail together are noticed within this time. */
+  /** Members and links that fail together are detected within this time. */
   togetherMs: 1_500,
 } as const
 
 export const isOpenAt = ({ sinceMs, untilMs }: Incident, viewMs: number | null): boolean =>
   viewMs === null ? untilMs === null : sinceMs <= viewMs && viewMs <= (untilMs ?? Infinity)
 
-export type Standing = Incident['need'] | 'silenced' | 'over'
-export const standingOf = (incident: Incident, viewMs: number | null): Standing =>
+export type IncidentStatus = Incident['need'] | 'silenced' | 'over'
+export const incidentStatusAt = (incident: Incident, viewMs: number | null): IncidentStatus =>
   !isOpenAt(incident, viewMs) ? 'over' : incident.isSilenced ? 'silenced' : incident.need
 
 const rankOf = ({ isSilenced, need }: Incident): number => (isSilenced ? 2 : need === 'watch' ? 1 : 0)
 
 /**
- * The open incidents with the worst first, and the past ones with the newest first. Those that begin later are in
- * neither list.
+ * Splits incidents into open (worst first) and past (newest first). Incidents that start after `viewMs` are omitted.
  */
-export function listsAt(
+export function partitionIncidents(
   incidents: readonly Incident[],
   viewMs: number | null,
 ): { readonly open: readonly Incident[]; readonly past: readonly Incident[] } {
-  const begun = incidents
+  const started = incidents
     .filter(({ sinceMs }) => sinceMs <= (viewMs ?? Infinity))
     .sort((one, other) => other.sinceMs - one.sinceMs)
   return {
-    open: begun.filter((each) => isOpenAt(each, viewMs)).sort((one, other) => rankOf(one) - rankOf(other)),
-    past: begun.filter((each) => !isOpenAt(each, viewMs)),
+    open: started.filter((each) => isOpenAt(each, viewMs)).sort((one, other) => rankOf(one) - rankOf(other)),
+    past: started.filter((each) => !isOpenAt(each, viewMs)),
   }
 }
 
 /**
- * Returns when the drawing first shows the disturbance. At the very start of an incident no member has noticed it yet.
+ * Returns when the topology first shows the failure. At the very start of an incident no member has detected it yet.
  */
 export function visibleAtMs({ sinceMs, untilMs, parts }: Incident): number {
   const early = parts.filter(({ atMs }) => atMs >= sinceMs && atMs <= sinceMs + LIMITS.noticedWithinMs)
@@ -51,11 +50,14 @@ export function visibleAtMs({ sinceMs, untilMs, parts }: Incident): number {
   return Math.min(Math.ceil(last?.atMs ?? sinceMs + LIMITS.togetherMs), untilMs ?? Infinity)
 }
 
-/** Gives a card of its own to each alert that fired and is part of no incident. */
-export function loneAlerts(alerts: readonly AlertState[], incidents: readonly Incident[]): readonly Incident[] {
-  const folded = new Set(incidents.flatMap(({ alertIds }) => alertIds))
+/** Creates an incident for each alert that fired and belongs to no incident, so that it gets its own card. */
+export function standaloneAlertIncidents(
+  alerts: readonly AlertState[],
+  incidents: readonly Incident[],
+): readonly Incident[] {
+  const groupedAlertIds = new Set(incidents.flatMap(({ alertIds }) => alertIds))
   return alerts
-    .filter(({ id, firedAtMs }) => firedAtMs !== null && !folded.has(id))
+    .filter(({ id, firedAtMs }) => firedAtMs !== null && !groupedAlertIds.has(id))
     .map((alert) => ({
       id: alert.id,
       clusterId: alert.clusterId,
@@ -63,7 +65,7 @@ export function loneAlerts(alerts: readonly AlertState[], incidents: readonly In
       untilMs: alert.resolvedAtMs,
       need: alert.severity === 'critical' ? 'needs-you' : 'watch',
       cause: alert.code,
-      nodeIds: membersOf(alert).map(({ id }) => id),
+      nodeIds: alertMembersOf(alert).map(({ id }) => id),
       faultIds: [],
       alertIds: [alert.id],
       what: [alert.sentence],
@@ -76,12 +78,12 @@ export function loneAlerts(alerts: readonly AlertState[], incidents: readonly In
     }))
 }
 
-/** How many parts of a long incident were not kept. */
-export const partsLeftOut = ({ counts, parts }: Incident): number =>
+/** Returns how many timeline entries of a long incident were not stored. */
+export const omittedPartCount = ({ counts, parts }: Incident): number =>
   Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
 
-/** Where a stretch of time lies on an axis, as a style. Null if it lies outside. */
-export function placeOn(
+/** Returns the CSS position of a time range on an axis; null if it is outside. */
+export function spanStyleOn(
   axis: { readonly fromMs: number; readonly toMs: number },
   fromMs: number,
   toMs: number,
@@ -91,6 +93,6 @@ export function placeOn(
   return startMs > endMs ? null : { left: percent(startMs - axis.fromMs), width: percent(endMs - startMs) }
 }
 
-/** Whether an event, of one group or of several, tells of a primary that nobody elected. */
+/** Returns whether an event, for one group or several, reports a primary that took over without an election. */
 export const isNewPrimary = ({ key, parameters }: IncidentPart['sentence']): boolean =>
   ['event.new-primary', 'event.took-over'].includes(String(parameters['groupKey'] ?? key))

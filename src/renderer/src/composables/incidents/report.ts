@@ -1,55 +1,55 @@
-/** An incident as a report in Markdown. Pure. */
+/** Formatters used to render an incident as a Markdown report. */
 import type { Incident } from '../../../../contract/incidents'
-import type { Sentence } from '../../../../core/observe'
-import { partsLeftOut } from './model'
+import type { LocalizedMessage } from '../../../../core/observe'
+import { omittedPartCount } from './model'
 
-export interface ReportWords {
+export interface ReportFormatters {
   readonly t: (key: string, values: Readonly<Record<string, string | number>>) => string
-  readonly say: (sentence: Sentence) => string
+  readonly formatMessage: (sentence: LocalizedMessage) => string
   readonly span: (ms: number) => string
   readonly clock: (atMs: number) => string
-  /** With date and time zone: the reader may be elsewhere. */
+  /** Formats a time with date and time zone, since the reader may be in another zone. */
   readonly dated: (atMs: number) => string
 }
 
-/** Members choose their names and messages. None of that becomes markup, a link, or a line of its own. */
-export const plain = (text: string): string =>
+/** Escapes untrusted text, such as member names and messages, so that it cannot become markup, a link or a new line. */
+export const escapeMarkdown = (text: string): string =>
   text
     .replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, ' ')
     .trim()
     .replace(/[\\`*_[\]<>|#~&$@]|:(?=\/\/)|(?<=www)\.|^[-+=]|(?<=^\d+)[.)]/gi, '\\$&')
 
-export function reportOf(
+export function incidentReportOf(
   incident: Incident,
   cluster: { readonly name: string; readonly engine: string },
-  { t, say, span, clock, dated }: ReportWords,
+  { t, formatMessage, span, clock, dated }: ReportFormatters,
 ): string {
   const { sinceMs, untilMs, what, cost, parts } = incident
-  const word = (key: string, values = {}): string => t(`incidents.${key}`, values)
-  const [head = '', ...rest] = what.map(say)
+  const label = (key: string, values = {}): string => t(`incidents.${key}`, values)
+  const [head = '', ...rest] = what.map(formatMessage)
   const facts = [
     ['report.cluster', `${cluster.name} (${cluster.engine})`],
     ['report.began', dated(sinceMs)],
-    ['report.ended', untilMs === null ? word('report.lasts') : `${dated(untilMs)} (${span(untilMs - sinceMs)})`],
+    ['report.ended', untilMs === null ? label('report.lasts') : `${dated(untilMs)} (${span(untilMs - sinceMs)})`],
     [
       cost.hasNoElections ? 'report.writeless' : cost.hasPrimary ? 'report.noPrimary' : 'report.leaderless',
       cost.leaderlessMs > 0 && cost.leaderlessSinceMs === null ? span(cost.leaderlessMs) : null,
     ],
-    ['cause', say({ key: incident.likelyCause, parameters: {} })],
-    ['advice', say({ key: incident.advice, parameters: {} })],
+    ['cause', formatMessage({ key: incident.likelyCause, parameters: {} })],
+    ['advice', formatMessage({ key: incident.advice, parameters: {} })],
   ] as const
-  const leftOut = partsLeftOut(incident)
+  const omitted = omittedPartCount(incident)
   const blocks = [
-    `# ${clock(sinceMs)} ${plain(head)}`,
-    plain(rest.join(' ')),
+    `# ${clock(sinceMs)} ${escapeMarkdown(head)}`,
+    escapeMarkdown(rest.join(' ')),
     facts
       .flatMap(([key, text]) =>
-        text === null ? [] : [`- ${word('report.fact', { name: `**${word(key)}**`, text: plain(text) })}`],
+        text === null ? [] : [`- ${label('report.fact', { name: `**${label(key)}**`, text: escapeMarkdown(text) })}`],
       )
       .join('\n'),
-    parts.length > 0 ? `## ${word('course')}` : '',
-    parts.map(({ atMs, sentence }) => `- ${clock(atMs)} ${plain(say(sentence))}`).join('\n'),
-    leftOut > 0 ? word('leftOut', { count: leftOut }) : '',
+    parts.length > 0 ? `## ${label('course')}` : '',
+    parts.map(({ atMs, sentence }) => `- ${clock(atMs)} ${escapeMarkdown(formatMessage(sentence))}`).join('\n'),
+    omitted > 0 ? label('leftOut', { count: omitted }) : '',
   ]
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`
 }

@@ -1,4 +1,4 @@
-/** The incidents and alerts of one cluster at the moment of the time bar. */
+/** Incidents and alerts of one cluster at the time bar's moment. */
 import { computed, onScopeDispose, shallowRef, watch } from 'vue'
 import type { AlertState } from '../../../../contract/health'
 import type { Failure } from '../../../../core/base'
@@ -8,10 +8,10 @@ import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useTime } from '../time/time'
 import { useIncidents } from './incidents'
-import { listsAt, loneAlerts } from './model'
+import { partitionIncidents, standaloneAlertIncidents } from './model'
 
-/** While the past is played or scrubbed, its alerts are read at most this often. */
-const READ_EVERY_MS = 250
+/** Minimum interval between alert queries during playback or scrubbing. */
+const QUERY_THROTTLE_MS = 250
 
 export function useClusterIncidents(clusterId: string) {
   const client = useConsole()
@@ -20,49 +20,51 @@ export function useClusterIncidents(clusterId: string) {
   const live = useAlerts()
   const store = useIncidents()
   const isRead = shallowRef(false)
-  const unread = shallowRef<Failure | null>(null)
-  // The store has one week, which all clusters share.
+  const loadFailure = shallowRef<Failure | null>(null)
+  // The store itself loads only one week, shared by all clusters.
   watch(
     [() => store.horizonMs, () => connection.state],
     async () => {
       if (connection.state !== 'connected') return
-      unread.value = await store.read(clusterId, 0, store.horizonMs)
-      isRead.value ||= unread.value === null
+      loadFailure.value = await store.read(clusterId, 0, store.horizonMs)
+      isRead.value ||= loadFailure.value === null
     },
     { immediate: true },
   )
 
-  const earlier = useRequest((signal) => client.call('health.at', { clusterId, atMs: time.atMs }, { signal }))
+  const pastAlerts = useRequest((signal) => client.call('health.at', { clusterId, atMs: time.atMs }, { signal }))
   let timer: ReturnType<typeof setTimeout> | undefined
   watch(
     () => time.viewMs,
     (viewMs) => {
-      if (viewMs === null) return void (earlier.value.value = null)
+      if (viewMs === null) return void (pastAlerts.value.value = null)
       timer ??= setTimeout(() => {
         timer = undefined
-        void earlier.run()
-      }, READ_EVERY_MS)
+        void pastAlerts.run()
+      }, QUERY_THROTTLE_MS)
     },
     { immediate: true },
   )
   onScopeDispose(() => clearTimeout(timer))
 
-  /** Pending or firing. */
+  /** Pending or firing alerts. */
   const alerts = computed<readonly AlertState[]>(() =>
-    ((time.isLive ? live.active : earlier.value.value) ?? []).filter(
+    ((time.isLive ? live.active : pastAlerts.value.value) ?? []).filter(
       (alert) => alert.clusterId === clusterId && alert.phase !== 'resolved',
     ),
   )
-  const lists = computed(() => listsAt(store.of(clusterId), time.viewMs))
+  const lists = computed(() => partitionIncidents(store.of(clusterId), time.viewMs))
   return {
     isRead,
     alerts,
-    /** False until `alerts` have arrived. */
-    hasAlerts: computed(() => (time.isLive ? live.active : earlier.value.value) !== null),
-    failure: computed(() => unread.value ?? (time.isLive ? null : earlier.failure.value)),
+    /** False until `alerts` has loaded. */
+    hasAlerts: computed(() => (time.isLive ? live.active : pastAlerts.value.value) !== null),
+    failure: computed(() => loadFailure.value ?? (time.isLive ? null : pastAlerts.failure.value)),
     open: computed(() => lists.value.open),
     past: computed(() => lists.value.past),
-    /** Firing alerts that are part of no incident. */
-    lone: computed(() => listsAt(loneAlerts(alerts.value, store.of(clusterId)), time.viewMs).open),
+    /** Firing alerts that belong to no incident. */
+    lone: computed(
+      () => partitionIncidents(standaloneAlertIncidents(alerts.value, store.of(clusterId)), time.viewMs).open,
+    ),
   }
 }

@@ -2,26 +2,27 @@ import { useI18n } from 'vue-i18n'
 import type { Incident } from '../../../../contract/incidents'
 import { useClusters } from '../clusters/clusters'
 import { useFormat } from '../format/format'
-import { useSentence } from '../sentence/useSentence'
-import { reportOf } from './report'
+import { useMessageFormatter } from '../sentence/useSentence'
+import { incidentReportOf } from './report'
 import { dateFormat } from '../../ui/intl'
 
-/** The words of an incident, the same wherever it is shown. */
-export function useIncidentWords() {
+/** Returns the formatters for an incident's text, shared by every place that shows it. */
+export function useIncidentText() {
   const { t, locale } = useI18n({ useScope: 'global' })
-  const say = useSentence()
+  const formatMessage = useMessageFormatter()
   const format = useFormat()
   const clusters = useClusters()
   const dated = (atMs: number): string =>
     dateFormat(locale.value, { dateStyle: 'medium', timeStyle: 'long', hourCycle: 'h23' }).format(atMs)
-  const told = (sentences: Incident['what']): string => sentences.map(say).join(' ').replaceAll('。 ', '。')
+  const joinMessages = (messages: Incident['what']): string =>
+    messages.map(formatMessage).join(' ').replaceAll('。 ', '。')
   return {
-    head: ({ what }: Incident): string => told(what.slice(0, 1)),
-    rest: ({ what }: Incident): string => told(what.slice(1)),
-    whole: ({ what }: Incident): string => told(what),
-    line: ({ sinceMs, what }: Incident): string => `${format.value.when(sinceMs)} ${told(what)}`,
+    head: ({ what }: Incident): string => joinMessages(what.slice(0, 1)),
+    rest: ({ what }: Incident): string => joinMessages(what.slice(1)),
+    whole: ({ what }: Incident): string => joinMessages(what),
+    line: ({ sinceMs, what }: Incident): string => `${format.value.when(sinceMs)} ${joinMessages(what)}`,
     lasted: ({ sinceMs, untilMs }: Incident): string => (untilMs === null ? '' : format.value.span(untilMs - sinceMs)),
-    /** The time of day if it is today, else the day and the minute. */
+    /** Formats a time of day if it is today, otherwise the date, hour and minute. */
     short: (atMs: number): string =>
       new Date(atMs).toDateString() === new Date().toDateString()
         ? format.value.clock(atMs)
@@ -33,16 +34,16 @@ export function useIncidentWords() {
             hourCycle: 'h23',
           }).format(atMs),
     report: (incident: Incident): string =>
-      reportOf(incident, clusters.byId(incident.clusterId) ?? { name: incident.clusterId, engine: '' }, {
+      incidentReportOf(incident, clusters.byId(incident.clusterId) ?? { name: incident.clusterId, engine: '' }, {
         ...format.value,
         t,
-        say,
+        formatMessage,
         dated,
       }),
   }
 }
 
-/** Where the card of an incident is. */
+/** Returns the route to an incident's card. */
 export const cardRoute = ({ id, clusterId }: Incident) => ({
   name: 'alerts',
   params: { clusterId },

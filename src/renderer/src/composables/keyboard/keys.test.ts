@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { keysOf, takesKeys } from './keys'
+import { keysOf, consumesKey } from './keys'
 
 const press = (key: string, held: KeyboardEventInit = {}): KeyboardEvent =>
   new KeyboardEvent('keydown', { key, ...held })
@@ -24,18 +24,18 @@ describe('what has the focus', () => {
     document.body.innerHTML = html
     return document.body.firstElementChild as Element
   }
-  it('keeps letters while typing', () => expect(takesKeys(made('<input type="text">'), press('l'))).toBe(true))
+  it('keeps letters while typing', () => expect(consumesKey(made('<input type="text">'), press('l'))).toBe(true))
   it('keeps Space on a button, and leaves it letters', () => {
     const button = made('<button>x</button>')
-    expect(takesKeys(button, press(' '))).toBe(true)
-    expect(takesKeys(button, press('l'))).toBe(false)
+    expect(consumesKey(button, press(' '))).toBe(true)
+    expect(consumesKey(button, press('l'))).toBe(false)
   })
   it('keeps Enter on a link, which does nothing with Space', () => {
     const link = made('<a href="#/simulator">x</a>')
-    expect(takesKeys(link, press('Enter'))).toBe(true)
-    expect(takesKeys(link, press(' '))).toBe(false)
+    expect(consumesKey(link, press('Enter'))).toBe(true)
+    expect(consumesKey(link, press(' '))).toBe(false)
   })
   it('keeps the arrows on a slider', () =>
-    expect(takesKeys(made('<div role="slider"></div>'), press('ArrowLeft'))).toBe(true))
-  it('keeps nothing on the page itself', () => expect(takesKeys(document.body, press(' '))).toBe(false))
+    expect(consumesKey(made('<div role="slider"></div>'), press('ArrowLeft'))).toBe(true))
+  it('keeps nothing on the page itself', () => expect(consumesKey(document.body, press(' '))).toBe(false))
 })

@@ -1,4 +1,4 @@
-/** Keys of the window and of the page shown. `?` lists them all. */
+/** A keyboard shortcut of the window or the current page. `?` lists them all. */
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, shallowReactive, toValue, type MaybeRefOrGetter } from 'vue'
 
@@ -6,11 +6,11 @@ export interface KeyBinding {
   /** "Mod+Shift+P", "Space", "ArrowLeft", "?". Mod is Command on a Mac and Ctrl elsewhere. */
   readonly keys: string
   readonly text: string
-  /** How the list of keys shows it, where that differs: "ArrowLeft ArrowRight", "Mod+1–9". */
+  /** Display form in the shortcuts dialog, if different: "ArrowLeft ArrowRight", "Mod+1–9". */
   readonly shown?: string
-  /** Works while a text field has the focus, too. */
+  /** Also works while a text field has focus. */
   readonly everywhere?: boolean
-  /** Said only in the list of keys; something else handles it. */
+  /** Only listed in the shortcuts dialog; handled elsewhere. */
   readonly shownOnly?: boolean
   run(event: KeyboardEvent): void
 }
@@ -28,7 +28,7 @@ export const useKeyboard = defineStore('keyboard', () => {
   return { sources, groups }
 })
 
-/** Binds keys for as long as the component lives. A later binding of the same keys goes before an earlier one. */
+/** Binds keys for the lifetime of the component. A later binding of the same keys takes precedence. */
 export function useKeys(name: MaybeRefOrGetter<string>, bindings: MaybeRefOrGetter<readonly KeyBinding[]>): void {
   const keyboard = useKeyboard()
   const group: Group = { name, bindings }
@@ -41,8 +41,8 @@ export function isMac(): boolean {
 }
 
 /**
- * The name of the keys held in an event, as in KeyBinding.keys. Shift is named only where it does not change the
- * character.
+ * Returns an event's key combination in the format of `KeyBinding.keys`. Shift is included only where it does not
+ * change the character.
  */
 export function keysOf(event: KeyboardEvent, mac = isMac()): string {
   const mod = mac ? event.metaKey : event.ctrlKey
@@ -53,8 +53,8 @@ export function keysOf(event: KeyboardEvent, mac = isMac()): string {
     .join('+')
 }
 
-/** Whether the keys belong to what has the focus: typing, choosing, sliding. */
-export function takesKeys(target: EventTarget | null, event: KeyboardEvent): boolean {
+/** Returns whether the focused element handles the key itself, as inputs, menus and sliders do. */
+export function consumesKey(target: EventTarget | null, event: KeyboardEvent): boolean {
   if (!(target instanceof HTMLElement)) return false
   if (target.isContentEditable || target instanceof HTMLTextAreaElement || target instanceof HTMLSelectElement)
     return true

@@ -1,6 +1,6 @@
 import { shallowRef, watch, type Ref } from 'vue'
 
-/** The height of an element in pixels; that of the window until it is measured. */
+/** Returns the height of an element in pixels; the window's height until the element is measured. */
 export function useHeight(element: Readonly<Ref<HTMLElement | null>>): Readonly<Ref<number>> {
   const heightPx = shallowRef(window.innerHeight)
   watch(element, (target, _before, onCleanup) => {

@@ -7,7 +7,7 @@ import { createFakeConsole } from '../../bridge/fake/serve'
 import { provideConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { useMoments } from './moments'
-import { OBSERVATIONS_KEPT_MAX, Shelf } from './shelf'
+import { CACHED_OBSERVATIONS_MAX, RecordingCache } from './shelf'
 
 async function open() {
   vi.useFakeTimers()
@@ -66,8 +66,8 @@ it('the time bar fetches a stretch for a page, a moment for a row, and nothing o
 })
 
 it('the recordings of all clusters share one bound, and the oldest leave', () => {
-  const shelf = new Shelf()
-  const changes = Array.from<NodeObservation>({ length: OBSERVATIONS_KEPT_MAX / 4 - 1 })
+  const shelf = new RecordingCache()
+  const changes = Array.from<NodeObservation>({ length: CACHED_OBSERVATIONS_MAX / 4 - 1 })
   for (const [fromMs, clusterId] of ['a', 'b', 'b', 'c', 'c', 'c'].entries())
     shelf.add(clusterId, { fromMs, untilMs: fromMs, changes, checkpoints: [] })
   expect(['a', 'b', 'c'].map((id) => shelf.of(id).map(({ fromMs }) => fromMs))).toEqual([[0], [2], [4, 5]])

@@ -1,6 +1,6 @@
 /**
- * Every cluster at the moment that the time bar shows: live as the console sees it, past from recordings. Derivations
- * are shared by all that show the cluster.
+ * Loading status of a cluster's view at the time bar's moment. Live views come from the console and past ones from
+ * recordings; derivations are shared by all components that show the cluster.
  */
 import { defineStore } from 'pinia'
 import {
@@ -15,31 +15,31 @@ import {
 } from 'vue'
 import type { ClusterView } from '../../../../contract/clusters'
 import type { ClusterMoment } from '../../../../core/observation'
-import { asOf, DEFAULT_THRESHOLDS, derive, type ClusterDerivation } from '../../../../core/observe'
+import { withStaleness, DEFAULT_THRESHOLDS, derive, type ClusterDerivation } from '../../../../core/observe'
 import { useTime } from '../time/time'
-import { holding, momentAt, type MomentView } from './recording'
+import { findRecording, momentAt, type MomentView } from './recording'
 import { useLiveViews } from './useLiveViews'
 import { usePastViews } from './usePastViews'
-import { useRecordings, type Sight } from './useRecordings'
+import { useRecordings, type HistorySubscription } from './useRecordings'
 
 export type ViewStatus = 'loading' | 'ready' | 'unavailable'
 
 /**
- * Around a page that speaks of one group of several: that group, which then stands for the cluster. Its view is null
- * while it loads.
+ * The selected group on a page scoped to one of several groups; it replaces the cluster there. Its view is null while
+ * loading.
  */
 type ShownGroup = ComputedRef<{ readonly groupId: string; readonly view: ClusterView | null } | null>
 export const SHOWN_GROUP: InjectionKey<ShownGroup> = Symbol('shown group')
 export const useShownGroup = (): ShownGroup =>
   (hasInjectionContext() ? inject(SHOWN_GROUP, null) : null) ?? computed(() => null)
 
-/** One of each per cluster, made when it is first asked for. */
+/** Caches one computed value per cluster, created on first use. */
 function perCluster<Value>(make: (clusterId: string) => ComputedRef<Value>): (clusterId: string) => ComputedRef<Value> {
-  const made = new Map<string, ComputedRef<Value>>()
+  const cache = new Map<string, ComputedRef<Value>>()
   return (clusterId) => {
-    const known = made.get(clusterId) ?? make(clusterId)
-    made.set(clusterId, known)
-    return known
+    const cached = cache.get(clusterId) ?? make(clusterId)
+    cache.set(clusterId, cached)
+    return cached
   }
 }
 
@@ -55,7 +55,7 @@ export const useMoments = defineStore('moments', () => {
       if (time.isLive) return live.has(clusterId) ? 'ready' : 'loading'
       if (lacksGroups(clusterId) && !past.isShown(clusterId))
         return past.failures.has(clusterId) ? 'unavailable' : 'loading'
-      return holding(recordings.of(clusterId), time.atMs)
+      return findRecording(recordings.of(clusterId), time.atMs)
         ? 'ready'
         : recordings.failures.has(clusterId)
           ? 'unavailable'
@@ -63,8 +63,10 @@ export const useMoments = defineStore('moments', () => {
     }),
   )
   const viewOf = perCluster((clusterId) => {
-    // Until the moment is fetched, the nearest moment of the last fetch stands in.
-    const recording = computed(() => holding(recordings.of(clusterId), time.atMs) ?? recordings.of(clusterId).at(-1))
+    // Until the moment is fetched, use the nearest moment of the last fetch.
+    const recording = computed(
+      () => findRecording(recordings.of(clusterId), time.atMs) ?? recordings.of(clusterId).at(-1),
+    )
     const atMs = computed(() =>
       Math.max(recording.value?.fromMs ?? 0, Math.min(recording.value?.untilMs ?? 0, time.atMs)),
     )
@@ -82,9 +84,9 @@ export const useMoments = defineStore('moments', () => {
     computed<ClusterDerivation | null>(() => {
       const now = viewOf(clusterId).value
       if (!now) return null
-      if ('derivation' in now) return time.isLive ? asOf(now.derivation, time.nowMs, now.thresholds) : now.derivation
-      // One function derives in the console and here, so that scrubbing waits for no answer. The limits are those of
-      // the console.
+      if ('derivation' in now)
+        return time.isLive ? withStaleness(now.derivation, time.nowMs, now.thresholds) : now.derivation
+      // Derive locally, with the console's function and thresholds, so that scrubbing does not wait for a response.
       return derive(now.moment, now.moment.atMs, thresholdsOf(clusterId).value, now.earlier)
     }),
   )
@@ -92,22 +94,22 @@ export const useMoments = defineStore('moments', () => {
   return { statusOf, viewOf, derivationOf, liveMoment, sights: recordings.sights, failures: recordings.failures }
 })
 
-/** Has the past of a cluster fetched for as long as the component lives. */
-export function useSight(clusterId: MaybeRefOrGetter<string>, as: Sight['as']): void {
+/** Has a cluster's history fetched for the lifetime of the component. */
+export function useHistorySubscription(clusterId: MaybeRefOrGetter<string>, as: HistorySubscription['as']): void {
   const { sights } = useMoments()
   watch(
     () => toValue(clusterId),
     (id, _before, onEnd) => {
-      const sight = { clusterId: id, as }
-      sights.add(sight)
-      onEnd(() => sights.delete(sight))
+      const subscription = { clusterId: id, as }
+      sights.add(subscription)
+      onEnd(() => sights.delete(subscription))
     },
     { immediate: true },
   )
 }
 
 /**
- * The cluster at the moment of the time bar. While a past stretch loads the last moment shown stays, with status
+ * Returns the cluster at the time bar's moment. While history loads, the last moment shown is retained, with status
  * `loading`.
  */
 export function useClusterMoment(clusterId: MaybeRefOrGetter<string>) {
@@ -119,7 +121,7 @@ export function useClusterMoment(clusterId: MaybeRefOrGetter<string>) {
   }
 }
 
-/** What the derivations make of the cluster at the moment of the time bar; null until something is known. */
+/** Returns the cluster's derivation at the time bar's moment; null until data has arrived. */
 export function useDerivation(clusterId: MaybeRefOrGetter<string>): ComputedRef<ClusterDerivation | null> {
   const [moments, group] = [useMoments(), useShownGroup()]
   return computed(() =>

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
 import { applyChange } from '../../../../core/observe'
-import { silentObservation, type ClusterMoment, type NodeObservation } from '../../../../core/observation'
+import { unreachableObservation, type ClusterMoment, type NodeObservation } from '../../../../core/observation'
 import { createRecording, momentAt } from './recording'
 
 const said = (nodeId: string, atMs: number): NodeObservation =>
-  silentObservation(
+  unreachableObservation(
     { clusterId: 'c', nodeId, name: nodeId, atMs, source: { endpoint: nodeId, path: 'process' } },
     'timeout',
     `at ${atMs}`,

@@ -1,49 +1,54 @@
-/** A stretch of recorded history that can be scrubbed through: pure, so that any moment of it is found at once. */
+/** A range of recorded history with checkpoints, so that scrubbing finds any moment quickly. Pure. */
 import type { ClusterMoment, NodeObservation } from '../../../../core/observation'
-import { applyChange, NOTHING_EARLIER, remember, type Earlier } from '../../../../core/observe'
+import {
+  applyChange,
+  INITIAL_DERIVATION_STATE,
+  advanceDerivationState,
+  type DerivationState,
+} from '../../../../core/observe'
 
-/** What came before is remembered at this grain. */
+/** Interval between checkpoints of the derivation state. */
 const CHECKPOINT_MS = 1_000
 
 interface Checkpoint {
   readonly atMs: number
-  /** How many changes lie before it. */
+  /** Number of changes before the checkpoint. */
   readonly changes: number
   readonly moment: ClusterMoment
-  readonly earlier: Earlier
+  readonly earlier: DerivationState
 }
 export interface Recording {
   readonly fromMs: number
   readonly untilMs: number
   readonly changes: readonly NodeObservation[]
   readonly checkpoints: readonly Checkpoint[]
-  /** The groups of some member are left out, so that nothing can be derived from it here. */
+  /** Some member's groups are omitted, so the window cannot derive from this recording. */
   readonly lacksGroups?: boolean
-  /** Fetched for a page: it knows what came before the moment that was asked for. */
+  /** Fetched for a page: also covers the time before the requested moment. */
   readonly isOfStretch?: boolean
 }
 export interface MomentView {
   readonly moment: ClusterMoment
-  readonly earlier: Earlier
+  readonly earlier: DerivationState
 }
 
-/** `before` is what was remembered at the end of the stretch that ends where this one begins. */
+/** `initialState` is the derivation state at the end of the immediately preceding range. */
 export function createRecording(
   base: ClusterMoment,
   changes: readonly NodeObservation[],
   fromMs: number,
   untilMs: number,
-  before: Earlier = NOTHING_EARLIER,
+  initialState: DerivationState = INITIAL_DERIVATION_STATE,
 ): Recording {
   let moment = base
-  let earlier = remember(before, base)
-  const checkpoints: Checkpoint[] = [{ atMs: fromMs, changes: 0, moment, earlier }]
+  let derivationState = advanceDerivationState(initialState, base)
+  const checkpoints: Checkpoint[] = [{ atMs: fromMs, changes: 0, moment, earlier: derivationState }]
   changes.forEach((change, at) => {
     const last = checkpoints.at(-1) as Checkpoint
     if (change.atMs - last.atMs >= CHECKPOINT_MS) {
       const atMs = Math.floor(change.atMs / CHECKPOINT_MS) * CHECKPOINT_MS
-      earlier = remember(earlier, { ...moment, atMs })
-      checkpoints.push({ atMs, changes: at, moment, earlier })
+      derivationState = advanceDerivationState(derivationState, { ...moment, atMs })
+      checkpoints.push({ atMs, changes: at, moment, earlier: derivationState })
     }
     moment = applyChange(moment, change)
   })
@@ -56,13 +61,13 @@ export function createRecording(
   }
 }
 
-/** The recording that knows most of this moment. */
-export function holding(recordings: readonly Recording[], atMs: number): Recording | undefined {
+/** Returns the recording that contains `atMs`, preferring one fetched for a page. */
+export function findRecording(recordings: readonly Recording[], atMs: number): Recording | undefined {
   const found = recordings.filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs)
   return found.find(({ isOfStretch }) => isOfStretch) ?? found[0]
 }
 
-/** The cluster as it was at `atMs`, which lies within the recording. */
+/** Returns the cluster as it was at `atMs`, which must be within the recording. */
 export function momentAt(recording: Recording, atMs: number): MomentView {
   let low = 0
   let high = recording.checkpoints.length - 1

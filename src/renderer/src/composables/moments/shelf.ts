@@ -1,14 +1,14 @@
-/** The recordings of all clusters, within one bound of memory. Pure. */
+/** Memory-bounded cache of the recordings of all clusters. Pure. */
 import type { Recording } from './recording'
 
-/** Of all clusters together. One takes about 3 KB. */
-export const OBSERVATIONS_KEPT_MAX = 15_000
+/** Total across all clusters. An observation takes about 3 KB. */
+export const CACHED_OBSERVATIONS_MAX = 15_000
 const RECORDINGS_PER_CLUSTER_MAX = 24
 
 const weightOf = ({ changes, checkpoints }: Recording): number =>
   1 + changes.length + (checkpoints[0]?.moment.observations.length ?? 0)
 
-export class Shelf {
+export class RecordingCache {
   /** Oldest first. */
   readonly byCluster = new Map<string, readonly Recording[]>()
   private readonly owners = new Map<Recording, string>()
@@ -18,14 +18,16 @@ export class Shelf {
     return this.byCluster.get(clusterId) ?? []
   }
 
-  /** The oldest recordings make room. The newest of each cluster stays, or it would be fetched again and again. */
+  /**
+   * Adds a recording and evicts the oldest. The newest of each cluster is retained, or it would be refetched endlessly.
+   */
   add(clusterId: string, recording: Recording): void {
     this.byCluster.set(clusterId, [...this.of(clusterId), recording])
     this.owners.set(recording, clusterId)
     this.observations += weightOf(recording)
     for (const old of this.of(clusterId).slice(0, -RECORDINGS_PER_CLUSTER_MAX)) this.remove(clusterId, old)
     for (const [old, owner] of this.owners) {
-      if (this.observations <= OBSERVATIONS_KEPT_MAX) break
+      if (this.observations <= CACHED_OBSERVATIONS_MAX) break
       if (old !== this.of(owner).at(-1)) this.remove(owner, old)
     }
   }

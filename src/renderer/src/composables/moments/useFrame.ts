@@ -1,10 +1,10 @@
 import { onScopeDispose } from 'vue'
 
 /**
- * Returns a function that has `work` run before the next frame, once however often it is called. A hidden page has no
- * frames: there it runs at once.
+ * Returns a function that schedules `work` once before the next frame, however often it is called. A hidden page has no
+ * frames, so there it runs immediately.
  */
-export function useFrame(work: () => void): () => void {
+export function useFrameThrottle(work: () => void): () => void {
   let frame: number | null = null
   onScopeDispose(() => frame !== null && cancelAnimationFrame(frame))
   return () => {

@@ -1,26 +1,26 @@
-/**
- * Each cluster as the console sees it now. News is shown with the next frame; figures wait for the next tick of the
- * clock.
- */
+/** Live views of all clusters. State changes are shown on the next frame; metrics wait for the next clock tick. */
 import { onScopeDispose, shallowReactive, watch } from 'vue'
 import type { ClusterView } from '../../../../contract/clusters'
 import { applyPatch } from '../../../../core/base'
 import type { ClusterDerivation } from '../../../../core/observe'
 import { useNow } from '../../ui/ticking'
 import { useConsole } from '../connection/console'
-import { useFrame } from './useFrame'
-import { differ } from './useSteady'
+import { useFrameThrottle } from './useFrame'
+import { differInKeys } from './useSteady'
 
-/** A page that reads changes this late skips them and asks for all views again, at most this often. */
-const LATE_MS = 6_000
+/** A page that lags this far behind the stream reopens it to get full views, at most this often. */
+const LAG_MS_MAX = 6_000
 
-/** Whether more than figures changed. A patch leaves the parts that it does not change identical. */
-const isNews = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
-  differ([before], [after], ['state', 'need', 'margin', 'totals']) ||
-  differ(before.issues, after.issues, ['key']) ||
-  differ(before.topology.links, after.topology.links, ['state']) ||
+/**
+ * Returns whether anything besides metrics changed. A patch preserves the identity of the parts that it does not
+ * change.
+ */
+const hasStateChange = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
+  differInKeys([before], [after], ['state', 'need', 'margin', 'totals']) ||
+  differInKeys(before.issues, after.issues, ['key']) ||
+  differInKeys(before.topology.links, after.topology.links, ['state']) ||
   before.shards?.table !== after.shards?.table ||
-  differ(before.topology.nodes, after.topology.nodes, [
+  differInKeys(before.topology.nodes, after.topology.nodes, [
     'id',
     'role',
     'fence',
@@ -35,32 +35,36 @@ const isNews = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
 export function useLiveViews(): ReadonlyMap<string, ClusterView> {
   const client = useConsole()
   const shown = shallowReactive(new Map<string, ClusterView>())
-  const heard = new Map<string, ClusterView>()
+  const received = new Map<string, ClusterView>()
   const partial = new Map<string, ClusterView>()
-  const news = new Set<string>()
+  const changedIds = new Set<string>()
   function show(isWanted: (clusterId: string) => boolean): void {
-    for (const [clusterId, view] of heard) if (isWanted(clusterId)) shown.set(clusterId, view)
-    news.clear()
+    for (const [clusterId, view] of received) if (isWanted(clusterId)) shown.set(clusterId, view)
+    changedIds.clear()
   }
-  const showNews = useFrame(() => show((clusterId) => news.has(clusterId)))
-  // At once, so that no view is judged by a newer clock.
+  const showStateChanges = useFrameThrottle(() => show((clusterId) => changedIds.has(clusterId)))
+  // Synchronous, so that no view is evaluated against a newer clock.
   const nowMs = useNow()
   watch(nowMs, () => show(() => true), { flush: 'sync' })
 
-  // Only changes come. Where one was missed, all views are asked for again.
+  // The stream sends only patches. If one was missed, reopen it to get full views.
   const open = (): (() => void) =>
     client.open('clusters.views', {}, ({ clusterId, patch, isPartial }, missed) => {
       if (missed > 0) return reopen()
-      const view = applyPatch(partial.get(clusterId) ?? heard.get(clusterId), patch) as ClusterView
+      const view = applyPatch(partial.get(clusterId) ?? received.get(clusterId), patch) as ClusterView
       if (isPartial) return void partial.set(clusterId, view)
       partial.delete(clusterId)
-      heard.set(clusterId, view)
-      if (Date.now() - Math.max(openedAtMs, view.moment.atMs) > LATE_MS) reopen()
+      received.set(clusterId, view)
+      if (Date.now() - Math.max(openedAtMs, view.moment.atMs) > LAG_MS_MAX) reopen()
       const before = shown.get(clusterId)?.derivation
-      if (before && nowMs.value - before.atMs <= view.thresholds.staleAfterMs && !isNews(before, view.derivation))
+      if (
+        before &&
+        nowMs.value - before.atMs <= view.thresholds.staleAfterMs &&
+        !hasStateChange(before, view.derivation)
+      )
         return
-      news.add(clusterId)
-      showNews()
+      changedIds.add(clusterId)
+      showStateChanges()
     })
   let [close, openedAtMs] = [open(), Date.now()]
   function reopen(): void {

@@ -1,15 +1,19 @@
 <script setup lang="ts">
 /**
- * The need of a cluster by shape. A cluster that is stopped, starting or not known has the shape of that state. The
- * words stand elsewhere.
+ * Icon for the urgency of a cluster, without a label. A cluster that is stopped, starting or unknown gets the icon of
+ * that state.
  */
 import { computed } from 'vue'
 import { BellOff } from 'lucide-vue-next'
-import type { ClusterState, Need } from '../../../../core/observe'
+import type { ClusterState, AttentionLevel } from '../../../../core/observe'
 import { StateMark } from '../../ui'
 
-const props = defineProps<{ need: Need; state: ClusterState; sizePx: number; isSilenced?: boolean }>()
-const SHAPES: Readonly<Record<Need, ClusterState>> = { 'needs-you': 'no-quorum', watch: 'at-risk', well: 'quorate' }
+const props = defineProps<{ need: AttentionLevel; state: ClusterState; sizePx: number; isSilenced?: boolean }>()
+const SHAPES: Readonly<Record<AttentionLevel, ClusterState>> = {
+  'needs-you': 'no-quorum',
+  watch: 'at-risk',
+  well: 'quorate',
+}
 const shape = computed(() => (Object.values(SHAPES).includes(props.state) ? SHAPES[props.need] : props.state))
 </script>
 

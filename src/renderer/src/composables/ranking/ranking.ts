@@ -1,21 +1,21 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
 import { hasOutage } from '../../../../contract/incidents'
-import { isInForce, quietUntilMs } from '../../../../contract/silences'
+import { isSilenceActive, silenceEndMs } from '../../../../contract/silences'
 import { diff } from '../../../../core/base'
-import type { ClusterDerivation, Need } from '../../../../core/observe'
+import type { ClusterDerivation, AttentionLevel } from '../../../../core/observe'
 import { useAlerts } from '../alerts/alerts'
 import { useSilences } from '../alerts/silences'
 import { useClusters } from '../clusters/clusters'
 import { useIncidents } from '../incidents/incidents'
 import { isOpenAt } from '../incidents/model'
 import { useMoments } from '../moments/moments'
-import { useSteady } from '../moments/useSteady'
+import { useStable } from '../moments/useSteady'
 import { useTime } from '../time/time'
-import { sectionOf, steady, worstFirst, type Rank, type Ranked, type SteadyRank } from './model'
+import { sectionOf, debounceRank, worstFirst, type Rank, type RankedCluster, type DebouncedRank } from './model'
 
 export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly'>
-/** A cluster of which nothing has arrived by then is one to watch. */
+/** A cluster with no data after this time is ranked `watch`. */
 const LOADING_MS_MAX = 10_000
 const rankOf = (status: Status | null): Rank => ({
   need: status?.need ?? 'watch',
@@ -23,7 +23,7 @@ const rankOf = (status: Status | null): Rank => ({
   isStopped: status?.state === 'stopped',
 })
 
-/** All clusters at the moment of the time bar: worst first, then in the user's order. */
+/** All clusters at the time bar's moment: worst first, then in the user's order. */
 export const useRanking = defineStore('ranking', () => {
   const [clusters, moments, time, alerts, silences, incidents] = [
     useClusters(),
@@ -50,30 +50,32 @@ export const useRanking = defineStore('ranking', () => {
   )
 
   /**
-   * What the members say, and what only their hosts know. A cluster with an open incident is not well. Null until
-   * something is known.
+   * Returns the status derived from the members, combined with host alerts. A cluster with an open incident is not
+   * healthy. Null until data has arrived.
    */
   function statusOf(clusterId: string): Status | null {
     const found = moments.derivationOf(clusterId).value
-    const ofHost = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
+    const hostAlert = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
     if (found?.need !== 'well' || found.state !== 'quorate') return found
-    if (ofHost === undefined) return open.value.has(clusterId) ? { ...found, need: 'watch' } : found
+    if (hostAlert === undefined) return open.value.has(clusterId) ? { ...found, need: 'watch' } : found
     return {
       ...found,
       need: 'watch',
-      sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) },
+      sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, hostAlert.sentence) },
     }
   }
   function isSilenced(clusterId: string): boolean {
-    const inForce = silences.of(clusterId).filter((each) => isInForce(each, time.atMs))
-    if (quietUntilMs(inForce, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
-    const quiet =
+    const activeSilences = silences.of(clusterId).filter((each) => isSilenceActive(each, time.atMs))
+    if (silenceEndMs(activeSilences, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
+    const silencedFlags =
       firing.value.get(clusterId)?.map(({ silencedUntilMs }) => silencedUntilMs !== null) ??
       (open.value.get(clusterId) ?? []).map((each) => each.isSilenced)
-    return quiet.length > 0 && quiet.every(Boolean)
+    return silencedFlags.length > 0 && silencedFlags.every(Boolean)
   }
 
-  /** Until the moment of a cluster is fetched, its incidents tell its rank at once. */
+  /**
+   * Returns the rank at a past moment. Until that moment is fetched, the rank is inferred from the cluster's incidents.
+   */
   function pastRank(clusterId: string): Rank {
     const status = statusOf(clusterId)
     if (moments.statusOf(clusterId).value !== 'loading') return rankOf(status)
@@ -87,9 +89,9 @@ export const useRanking = defineStore('ranking', () => {
     }
   }
 
-  const ranks = shallowRef<ReadonlyMap<string, SteadyRank>>(new Map())
+  const ranks = shallowRef<ReadonlyMap<string, DebouncedRank>>(new Map())
   const listedAtMs = new Map<string, number>()
-  // Once a second, not at each word of each member.
+  // Updated once per second, not on every observation.
   watch(
     [() => time.isLive, () => time.nowMs, () => clusters.list],
     ([isLive]) => {
@@ -97,8 +99,8 @@ export const useRanking = defineStore('ranking', () => {
         (clusters.list ?? []).flatMap(({ id }) => {
           const status = isLive ? statusOf(id) : null
           if (!listedAtMs.has(id)) listedAtMs.set(id, time.nowMs)
-          const isAwaited = status === null && (!isLive || time.nowMs - (listedAtMs.get(id) ?? 0) < LOADING_MS_MAX)
-          return isAwaited ? [] : [[id, steady(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
+          const isPending = status === null && (!isLive || time.nowMs - (listedAtMs.get(id) ?? 0) < LOADING_MS_MAX)
+          return isPending ? [] : [[id, debounceRank(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
         }),
       )
       if (diff([...ranks.value], [...next]) !== undefined) ranks.value = next
@@ -106,23 +108,23 @@ export const useRanking = defineStore('ranking', () => {
     { immediate: true },
   )
 
-  const ranked = useSteady(() =>
+  const ranked = useStable(() =>
     (clusters.list ?? [])
-      .map((cluster): Ranked => {
+      .map((cluster): RankedCluster => {
         const rank = time.isLive ? (ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))) : pastRank(cluster.id)
         return { ...rank, cluster, isSilenced: rank.need !== 'well' && isSilenced(cluster.id) }
       })
       .sort(worstFirst),
   )
   const byId = computed(() => new Map(ranked.value.map((each) => [each.cluster.id, each])))
-  /** Nothing has arrived of the cluster yet, so it has no need. */
+  /** True while no data has arrived for the cluster, so that it has no urgency yet. */
   const isLoading = (clusterId: string): boolean =>
     time.isLive && !ranks.value.has(clusterId) && statusOf(clusterId) === null
-  const countOf = (need: Need): number =>
+  const countOf = (need: AttentionLevel): number =>
     ranked.value.filter((each) => sectionOf(each) === need && !isLoading(each.cluster.id)).length
   return {
     ranked,
-    of: (clusterId: string): Ranked | undefined => byId.value.get(clusterId),
+    of: (clusterId: string): RankedCluster | undefined => byId.value.get(clusterId),
     statusOf,
     isLoading,
     countOf,

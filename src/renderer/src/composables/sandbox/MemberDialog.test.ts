@@ -4,8 +4,8 @@ import { ref } from 'vue'
 import { createI18n } from 'vue-i18n'
 import { derive } from '../../../../core/observe'
 import { leaderless } from '../../../../core/observe/kinds.fixture'
-import MemberDialog from './MemberDialog.vue'
-import type { Sandbox } from './useSandbox'
+import MembershipDialog from './MemberDialog.vue'
+import type { ManagedClusterHandle } from './useSandbox'
 
 const i18n = createI18n({ legacy: false, locale: 'en', missingWarn: false, fallbackWarn: false })
 
@@ -23,8 +23,12 @@ function open(
   members = membersOf(['n3']),
 ) {
   const changeMembers = vi.fn()
-  const sandbox = { protocol: ref(protocol), state: ref({ options, nodes: [] }), changeMembers } as unknown as Sandbox
-  const dialog = shallowMount(MemberDialog, {
+  const sandbox = {
+    protocol: ref(protocol),
+    state: ref({ options, nodes: [] }),
+    changeMembers,
+  } as unknown as ManagedClusterHandle
+  const dialog = shallowMount(MembershipDialog, {
     props: { sandbox, cluster: 'carts', critical: false, members, modelValue },
     global: { plugins: [i18n] },
   })

@@ -1,31 +1,31 @@
 <script setup lang="ts">
 /**
- * The options of a local cluster as fields of a form, made of their descriptions. Options that are held cannot be
- * chosen now, and say why.
+ * Form fields for a managed cluster's options, generated from their descriptions. Options in `held` are disabled and
+ * show the reason.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { optionsOffered } from '../../../../contract/shards'
+import { supportedOptions } from '../../../../contract/shards'
 import type { OptionValue, ProtocolName } from '../../../../core/machine'
 import { countsMembers, levelsOf, optionOf, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
 import { Field, Notice, NumberInput, Segmented, Switch } from '../../ui'
 import PreferenceList from './PreferenceList.vue'
 
-/** An option that is left out has its default. */
+/** An omitted option has its default value. */
 const chosen = defineModel<ProtocolOptions>({ required: true })
 const props = defineProps<{
   protocol: ProtocolName
   isSharded: boolean
-  /** The members with data. */ members: readonly string[]
+  /** The members that store data. */ members: readonly string[]
   held?: Partial<Readonly<Record<OptionName, string>>>
   disabled?: boolean
 }>()
 const { t } = useI18n({ useScope: 'global' })
 const fields = computed(() =>
-  optionsOffered(props.protocol, props.isSharded).map((name) => {
+  supportedOptions(props.protocol, props.isSharded).map((name) => {
     const option = optionOf(props.protocol, name)
     const value: OptionValue = chosen.value[name] ?? option.default
-    // Each way of a choice has a hint of its own.
+    // Each value of a choice has its own hint.
     const hint = props.held?.[name] ?? t(`options.hints.${option.kind === 'choice' ? String(value) : name}`)
     return {
       name,
@@ -41,12 +41,12 @@ const counts = computed(() => [
   { value: 0, text: t('options.majority') },
   ...props.members.map((_, at) => ({ value: at + 1, text: String(at + 1) })),
 ])
-const areSetsApart = computed(
+const mayQuorumsBeDisjoint = computed(
   () =>
     fields.value.some(({ option }) => countsMembers(option)) &&
     !levelsOf(props.protocol, chosen.value, props.members.length).includes('strong'),
 )
-/** Bytes are typed in KiB. */
+/** Byte values are entered in KiB. */
 const scaleOf = (unit: string): number => (unit === 'bytes' ? 1024 : 1)
 const change = (name: OptionName, value: OptionValue | null): void => {
   if (value !== null) chosen.value = { ...chosen.value, [name]: value }
@@ -66,7 +66,7 @@ const change = (name: OptionName, value: OptionValue | null): void => {
         v-if="option.kind === 'choice'"
         :model-value="String(value)"
         :label="label"
-        :options="option.choices.map((way) => ({ value: way, text: t(`options.ways.${way}`) }))"
+        :options="option.choices.map((choice) => ({ value: choice, text: t(`options.ways.${choice}`) }))"
         :disabled="isHeld"
         @update:model-value="change(name, $event)"
       />
@@ -103,7 +103,7 @@ const change = (name: OptionName, value: OptionValue | null): void => {
         @update:model-value="change(name, $event)"
       />
     </Field>
-    <Notice v-if="areSetsApart" severity="warning">{{ t('options.setsApart', { n: members.length }) }}</Notice>
+    <Notice v-if="mayQuorumsBeDisjoint" severity="warning">{{ t('options.setsApart', { n: members.length }) }}</Notice>
   </div>
 </template>
 

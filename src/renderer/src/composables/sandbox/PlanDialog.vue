@@ -1,14 +1,13 @@
 <script setup lang="ts" generic="Value">
 /**
- * Asks before a cluster is changed: what would happen, how many failures it tolerates before and after, and why it
- * would be refused.
+ * Confirms a change to a cluster: shows its effect, the fault tolerance before and after, and any reason for refusal.
  */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure, Result } from '../../../../core/base'
 import { ConfirmDialog, FailureNotice, Notice } from '../../ui'
-import { useFailure } from '../failure/useFailure'
-import { lineOf } from '../failure/words'
+import { useFailureFormatter } from '../failure/useFailure'
+import { failureTextWithDetail } from '../failure/words'
 import { useToasts } from '../toasts/toasts'
 
 const props = defineProps<{
@@ -16,22 +15,22 @@ const props = defineProps<{
   text: string
   confirm: string
   typeName?: string | undefined
-  /** There is nothing to confirm yet. */
+  /** Disables confirmation while there is nothing to confirm yet. */
   held?: boolean
-  /** How many more voters may fail, and when that is so. */ tolerates?: readonly {
+  /** How many more voters may fail, with a label for each stage. */ tolerates?: readonly {
     readonly canLose: number
     readonly when: string
   }[]
   warnings?: readonly string[]
   refused?: Failure | null
   run: () => Promise<Result<Value>>
-  /** Titles of how it ended. */ failed: string
+  /** Titles for failure and success. */ failed: string
   done: (value: Value) => string
 }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n({ useScope: 'global' })
 const toasts = useToasts()
-const tellFailure = useFailure()
+const formatFailure = useFailureFormatter()
 const busy = ref(false)
 const error = ref<string | null>(null)
 
@@ -39,7 +38,7 @@ async function confirmed(): Promise<void> {
   busy.value = true
   const result = await props.run()
   busy.value = false
-  if (!result.ok) return void (error.value = `${props.failed}. ${lineOf(tellFailure(result.error))}`)
+  if (!result.ok) return void (error.value = `${props.failed}. ${failureTextWithDetail(formatFailure(result.error))}`)
   toasts.update('operation', props.done(result.value))
   emit('close')
 }
@@ -63,7 +62,7 @@ async function confirmed(): Promise<void> {
     @confirm="confirmed"
   >
     <slot :busy="busy" />
-    <FailureNotice v-if="refused" :words="tellFailure(refused)" />
+    <FailureNotice v-if="refused" :words="formatFailure(refused)" />
     <table v-else-if="tolerates?.length" class="standing">
       <caption class="visually-hidden">
         {{ t('lab.members.tolerates') }}

@@ -1,28 +1,26 @@
 <script setup lang="ts">
-/**
- * Who is to lead rather than others: members are pressed in the order of preference, and pressed again to be left out.
- */
+/** Selects preferred leaders: click members in order of preference, and again to deselect. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 
 const chosen = defineModel<readonly string[]>({ required: true })
 const props = defineProps<{
   members: readonly string[]
-  /** How many can be chosen. */ max: number
+  /** Maximum number of selected members. */ max: number
   disabled?: boolean
 }>()
 const { t } = useI18n({ useScope: 'global' })
 
-/** Those that were named before they are members can be seen and left out too. */
+/** Includes preferred names that are not members yet, so that they can be seen and deselected. */
 const names = computed(() => [...props.members, ...chosen.value.filter((name) => !props.members.includes(name))])
-const placeOf = (name: string): number => chosen.value.indexOf(name) + 1
+const priorityOf = (name: string): number => chosen.value.indexOf(name) + 1
 const isFull = computed(() => chosen.value.length >= props.max)
 
 function press(name: string): void {
-  chosen.value = placeOf(name) > 0 ? chosen.value.filter((each) => each !== name) : [...chosen.value, name]
+  chosen.value = priorityOf(name) > 0 ? chosen.value.filter((each) => each !== name) : [...chosen.value, name]
 }
 const labelOf = (name: string): string =>
-  placeOf(name) > 0 ? t('options.preferred', { name, place: placeOf(name) }) : name
+  priorityOf(name) > 0 ? t('options.preferred', { name, place: priorityOf(name) }) : name
 </script>
 
 <template>
@@ -32,12 +30,12 @@ const labelOf = (name: string): string =>
       :key="name"
       type="button"
       class="member"
-      :aria-pressed="placeOf(name) > 0"
+      :aria-pressed="priorityOf(name) > 0"
       :aria-label="labelOf(name)"
-      :disabled="disabled || (isFull && placeOf(name) === 0)"
+      :disabled="disabled || (isFull && priorityOf(name) === 0)"
       @click="press(name)"
     >
-      <span v-if="placeOf(name) > 0" class="place" aria-hidden="true">{{ placeOf(name) }}</span>
+      <span v-if="priorityOf(name) > 0" class="place" aria-hidden="true">{{ priorityOf(name) }}</span>
       {{ name }}
     </button>
   </div>

@@ -1,5 +1,5 @@
-/** What can be done to a process, and which links are cut. Pure. */
-import type { FaultInForce, NodeProcessState } from '../../../../contract/sandbox'
+/** An action on a member's process. */
+import type { ActiveFault, NodeProcessState } from '../../../../contract/sandbox'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
 const ACTIONS: readonly string[] = [
@@ -11,10 +11,10 @@ const ACTIONS: readonly string[] = [
   'resume',
 ] satisfies readonly NodeAction[]
 export const isNodeAction = (text: string): text is NodeAction => ACTIONS.includes(text)
-/** Ends a process: shown as dangerous. */
-export const isHarsh = (action: NodeAction): boolean => action === 'kill' || action === 'stop'
+/** Returns whether an action terminates the process, and is therefore shown as dangerous. */
+export const isDestructive = (action: NodeAction): boolean => action === 'kill' || action === 'stop'
 
-/** What can be done to a process in its state, the gentle first. */
+/** Returns the actions available in a process state, least disruptive first. */
 export function actionsFor(state: NodeProcessState): readonly NodeAction[] {
   switch (state) {
     case 'unknown':
@@ -32,8 +32,8 @@ export function actionsFor(state: NodeProcessState): readonly NodeAction[] {
   }
 }
 
-/** Directed links that are cut, as "from>to". */
-export function cutLinks(faults: readonly FaultInForce[]): ReadonlySet<string> {
+/** Returns the directed links that are cut, as "from>to". */
+export function cutLinks(faults: readonly ActiveFault[]): ReadonlySet<string> {
   const cut = new Set<string>()
   for (const { fault } of faults) {
     if (fault.kind !== 'link' || !fault.cut) continue

@@ -1,16 +1,16 @@
-/** A local cluster as pages act on it. Every call that fails says so in a toast and gives false. */
+/** State and actions of a managed cluster, for pages. A failed action shows a toast and returns false. */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure, Result } from '../../../../core/base'
 import type { Behaviour } from '../../../../contract/agent'
-import type { Cancellable } from '../../../../contract/operations'
+import type { CancellableOperation } from '../../../../contract/operations'
 import {
   CREATE_TIMEOUT_MS,
   type NodeProcessState,
   type Fault,
-  type FaultInForce,
-  type SandboxMemberChange,
-  type SandboxState,
+  type ActiveFault,
+  type ManagedMemberChange,
+  type ManagedClusterState,
 } from '../../../../contract/sandbox'
 import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
 import { useClusters } from '../clusters/clusters'
@@ -20,23 +20,23 @@ import { useTime } from '../time/time'
 import { useToasts } from '../toasts/toasts'
 import { cutLinks, type NodeAction } from './actions'
 
-const NO_FAULTS: readonly FaultInForce[] = []
+const NO_FAULTS: readonly ActiveFault[] = []
 
-export type Sandbox = ReturnType<typeof useSandbox>
+export type ManagedClusterHandle = ReturnType<typeof useManagedCluster>
 
-export function useSandbox(clusterId: string) {
+export function useManagedCluster(clusterId: string) {
   const { t } = useI18n({ useScope: 'global' })
   const client = useConsole()
   const toasts = useToasts()
   const clusters = useClusters()
   const time = useTime()
-  /** Null until the console has told, and for clusters that are not local. */
-  const state = shallowRef<SandboxState | null>(null)
+  /** Null until first received, and for clusters that are not managed. */
+  const state = shallowRef<ManagedClusterState | null>(null)
   const failure = shallowRef<Failure | null>(null)
-  /** What is under way: a node id, a fault id, or the name of the call. */
+  /** Actions in progress, each identified by a node id, a fault id or the name of the call. */
   const busy = shallowRef<ReadonlySet<string>>(new Set())
-  const isSandbox = computed(() => clusters.byId(clusterId)?.isManaged === true)
-  const canAct = computed(() => isSandbox.value && time.isLive && state.value !== null)
+  const isManaged = computed(() => clusters.byId(clusterId)?.isManaged === true)
+  const canAct = computed(() => isManaged.value && time.isLive && state.value !== null)
 
   useStream(
     'sandbox.watch',
@@ -45,18 +45,18 @@ export function useSandbox(clusterId: string) {
     (error) => (failure.value = error),
   )
 
-  async function act(what: string, title: string, call: () => Promise<Result<unknown>>): Promise<boolean> {
-    busy.value = new Set([...busy.value, what])
+  async function runAction(busyKey: string, title: string, call: () => Promise<Result<unknown>>): Promise<boolean> {
+    busy.value = new Set([...busy.value, busyKey])
     const result = await call()
-    busy.value = new Set([...busy.value].filter((one) => one !== what))
-    if (result.ok) toasts.withdraw(`${clusterId} ${what}`)
-    else toasts.fail(title, result.error, `${clusterId} ${what}`)
+    busy.value = new Set([...busy.value].filter((one) => one !== busyKey))
+    if (result.ok) toasts.withdraw(`${clusterId} ${busyKey}`)
+    else toasts.fail(title, result.error, `${clusterId} ${busyKey}`)
     return result.ok
   }
-  /** Faults act on the present: in the past they are neither shown nor changed. */
+  /** Faults apply to the live cluster; they are neither shown nor changed while viewing history. */
   const faults = computed(() => (time.isLive ? (state.value?.faults ?? NO_FAULTS) : NO_FAULTS))
   return {
-    isSandbox,
+    isManaged,
     state,
     failure,
     busy,
@@ -71,29 +71,33 @@ export function useSandbox(clusterId: string) {
     protocol: computed(() => state.value?.protocol ?? null),
     mayLie: computed(() => state.value !== null && PROTOCOLS[state.value.protocol].mayLie),
     node: (nodeId: string, action: NodeAction) =>
-      act(nodeId, t(`sandbox.failed.${action}`, { name: nodeId }), () =>
+      runAction(nodeId, t(`sandbox.failed.${action}`, { name: nodeId }), () =>
         client.call('sandbox.node', { clusterId, nodeId, action }),
       ),
     addFault: (fault: Fault) =>
-      act('addFault', t('sandbox.failed.addFault'), () => client.call('sandbox.addFault', { clusterId, fault })),
+      runAction('addFault', t('sandbox.failed.addFault'), () => client.call('sandbox.addFault', { clusterId, fault })),
     removeFault: (faultId: string) =>
-      act(faultId, t('sandbox.failed.removeFault'), () => client.call('sandbox.removeFault', { clusterId, faultId })),
+      runAction(faultId, t('sandbox.failed.removeFault'), () =>
+        client.call('sandbox.removeFault', { clusterId, faultId }),
+      ),
     lie: (nodeId: string, behaviour: Behaviour) =>
-      act(`lie:${nodeId}`, t('sandbox.failed.lie', { name: nodeId }), () =>
+      runAction(`lie:${nodeId}`, t('sandbox.failed.lie', { name: nodeId }), () =>
         client.call('sandbox.lie', { clusterId, nodeId, behaviour }),
       ),
     trust: (nodeId: string) =>
-      act(`trust:${nodeId}`, t('sandbox.failed.trust', { name: nodeId }), () =>
+      runAction(`trust:${nodeId}`, t('sandbox.failed.trust', { name: nodeId }), () =>
         client.call('sandbox.trust', { clusterId, nodeId }),
       ),
-    cancel: (kind: Cancellable) =>
-      act('cancel', t('operations.cancelFailed'), () => client.call('sandbox.cancel', { clusterId, kind })),
-    upgrade: () => act('upgrade', t('lab.life.upgradeFailed'), () => client.call('sandbox.upgrade', { clusterId })),
-    healAll: () => act('healAll', t('sandbox.failed.healAll'), () => client.call('sandbox.healAll', { clusterId })),
-    start: () => act('life', t('sandbox.failed.startAll'), () => client.call('sandbox.start', { clusterId })),
-    stop: () => act('life', t('sandbox.failed.stopAll'), () => client.call('sandbox.stop', { clusterId })),
-    // These say nothing by themselves: whoever asked tells how it ended. `name` repeats the name of the cluster.
-    changeMembers: (change: SandboxMemberChange) =>
+    cancel: (kind: CancellableOperation) =>
+      runAction('cancel', t('operations.cancelFailed'), () => client.call('sandbox.cancel', { clusterId, kind })),
+    upgrade: () =>
+      runAction('upgrade', t('lab.life.upgradeFailed'), () => client.call('sandbox.upgrade', { clusterId })),
+    healAll: () =>
+      runAction('healAll', t('sandbox.failed.healAll'), () => client.call('sandbox.healAll', { clusterId })),
+    start: () => runAction('life', t('sandbox.failed.startAll'), () => client.call('sandbox.start', { clusterId })),
+    stop: () => runAction('life', t('sandbox.failed.stopAll'), () => client.call('sandbox.stop', { clusterId })),
+    // These calls show no toast; the caller reports the result. `name` repeats the cluster's name as confirmation.
+    changeMembers: (change: ManagedMemberChange) =>
       client.call('sandbox.member', { clusterId, change }, { timeoutMs: CREATE_TIMEOUT_MS }),
     transfer: (to: string | null) => client.call('sandbox.transfer', { clusterId, to }),
     recover: (name: string) => client.call('sandbox.recover', { clusterId, name }),

@@ -1,46 +1,46 @@
 import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { sentencesOfRules, type EngineRule } from '../../../../contract/engines'
-import { counted, type Sentence } from '../../../../core/observe'
+import { messagesOfRules, type EngineRule } from '../../../../contract/engines'
+import { pluralCount, type LocalizedMessage } from '../../../../core/observe'
 import { useFormat } from '../format/format'
 
-/** A key of a sentence as it stands in the catalogues: dots part levels there, so they are written as `·`. */
-export const sentencePath = (key: string): string => `sentences.${key.replaceAll('.', '·')}`
+/** Returns the catalogue path of a message key. Dots separate levels in a catalogue, so they are replaced with `·`. */
+export const messagePath = (key: string): string => `sentences.${key.replaceAll('.', '·')}`
 
 const SHORT_MS = 1_000
-const TEXTS_KEPT_MAX = 2_000
-/** By language and sentence: many rows say the same, again and again. */
-const texts = new Map<string, string>()
+const CACHE_ENTRIES_MAX = 2_000
+/** Formatted messages by language, key and parameters, since many rows repeat the same message. */
+const cache = new Map<string, string>()
 
 /**
- * By language: the sentences that engines bring with their rules. They hold signs that mean something else in a
- * catalogue.
+ * Messages of the engines' rules, by language. Stored outside the catalogues, since they contain characters that are
+ * special there.
  */
-const ofEngines = shallowRef<Readonly<Record<string, Readonly<Record<string, string>>>>>({})
+const engineMessages = shallowRef<Readonly<Record<string, Readonly<Record<string, string>>>>>({})
 
-export function learnRules(rules: readonly EngineRule[]): void {
-  texts.clear()
-  ofEngines.value = { en: sentencesOfRules(rules, 'en'), 'zh-CN': sentencesOfRules(rules, 'zh-CN') }
+export function registerRuleMessages(rules: readonly EngineRule[]): void {
+  cache.clear()
+  engineMessages.value = { en: messagesOfRules(rules, 'en'), 'zh-CN': messagesOfRules(rules, 'zh-CN') }
 }
 
-/** A sentence within a sentence is not told within itself. */
-const without = (parameters: Sentence['parameters'], key: string): Sentence['parameters'] =>
+/** Removes a nested message's own parameter, to prevent infinite recursion. */
+const without = (parameters: LocalizedMessage['parameters'], key: string): LocalizedMessage['parameters'] =>
   Object.fromEntries(Object.entries(parameters).filter(([name]) => name !== key))
 
 /**
- * Tells a sentence in the user's language. A parameter whose name ends in `Key` is itself a sentence; one that ends in
- * `AtMs` is a time of day; any other that ends in `Ms` is a length of time.
+ * Returns a function that formats a message in the user's language. A parameter whose name ends in `Key` is a nested
+ * message, one ending in `AtMs` is a time of day, and any other ending in `Ms` is a duration.
  */
-export function useSentence(): (sentence: Sentence) => string {
+export function useMessageFormatter(): (message: LocalizedMessage) => string {
   const i18n = useI18n({ useScope: 'global' })
   const format = useFormat()
-  const tell = (key: string, parameters: Sentence['parameters']): string => {
-    const path = sentencePath(key)
-    const brought = ofEngines.value[i18n.locale.value]?.[key]
-    if (brought === undefined && !i18n.te(path) && !i18n.te(path, 'en')) return key
+  const render = (key: string, parameters: LocalizedMessage['parameters']): string => {
+    const path = messagePath(key)
+    const engineTemplate = engineMessages.value[i18n.locale.value]?.[key]
+    if (engineTemplate === undefined && !i18n.te(path) && !i18n.te(path, 'en')) return key
     const values: Record<string, string> = {}
     for (const [name, value] of Object.entries(parameters)) {
-      if (name.endsWith('Key') && typeof value === 'string') values[name] = tell(value, without(parameters, name))
+      if (name.endsWith('Key') && typeof value === 'string') values[name] = render(value, without(parameters, name))
       else if (name.endsWith('AtMs') && typeof value === 'number') values[name] = format.value.clock(value)
       else if (name.endsWith('Ms') && typeof value === 'number')
         values[name] = value < SHORT_MS ? format.value.milliseconds(value) : format.value.duration(value)
@@ -48,20 +48,20 @@ export function useSentence(): (sentence: Sentence) => string {
         values[name] = typeof value === 'number' ? format.value.number(value, Number.isInteger(value) ? 0 : 1) : value
     }
     return (
-      brought?.replaceAll(/\{(\w+)\}/g, (_match, name: string) => values[name] ?? '') ??
-      i18n.t(path, values, counted(parameters) ?? 2)
+      engineTemplate?.replaceAll(/\{(\w+)\}/g, (_match, name: string) => values[name] ?? '') ??
+      i18n.t(path, values, pluralCount(parameters) ?? 2)
     )
   }
-  const recall = (key: string, parameters: Sentence['parameters']): string => {
+  const renderCached = (key: string, parameters: LocalizedMessage['parameters']): string => {
     const name = JSON.stringify([i18n.locale.value, key, parameters])
-    const text = texts.get(name) ?? tell(key, parameters)
-    if (texts.size >= TEXTS_KEPT_MAX) texts.clear()
-    if (text !== key) texts.set(name, text)
+    const text = cache.get(name) ?? render(key, parameters)
+    if (cache.size >= CACHE_ENTRIES_MAX) cache.clear()
+    if (text !== key) cache.set(name, text)
     return text
   }
   return (first) =>
     [first, ...(first.rest ?? [])]
-      .map(({ key, parameters }) => recall(key, parameters))
+      .map(({ key, parameters }) => renderCached(key, parameters))
       .join(' ')
       .replaceAll('。 ', '。')
 }

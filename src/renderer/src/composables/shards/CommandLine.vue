@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * The command that does the same as a page, ready to copy. `words` follow `quorate`, and are quoted where a shell needs
- * it.
+ * Shows the CLI equivalent of a page's action, ready to copy. `words` are the arguments of `quorate`, shell-quoted
+ * where needed.
  */
 import { computed } from 'vue'
 import { CopyButton } from '../../ui'

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * How a transaction came to wait: the coordinator asks, groups say yes and lock their keys, and the outcome does not
- * come. Only the two ends of the axis are measured.
+ * Sequence diagram of an in-doubt transaction: the coordinator sends prepare, the groups vote yes and lock their keys,
+ * and no decision arrives. Only the two ends of the axis are measured.
  */
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -10,7 +10,7 @@ import { useFormat } from '../format/format'
 
 const props = defineProps<{ transaction: Omit<TransactionInDoubt, 'id' | 'sinceAtMs'> }>()
 const X = { start: 112, asked: 200, answered: 270, stuck: 296, now: 640 } as const
-const ASKS_AT = [470, 510, 550, 590]
+const STATUS_QUERY_XS = [470, 510, 550, 590]
 const [TOP, PITCH, LANES_MAX, KEY_CHARACTERS_MAX] = [42, 62, 6, 24]
 const { t } = useI18n({ useScope: 'global' })
 const format = useFormat()
@@ -76,7 +76,7 @@ const summary = computed(() =>
         <path class="arrow" :d="`M${X.asked + 10} ${y - 10}L${X.answered} ${TOP + 7}`" :marker-end="`url(#${head})`" />
         <template v-if="!isBlocking(group)">
           <path
-            v-for="x of ASKS_AT"
+            v-for="x of STATUS_QUERY_XS"
             :key="x"
             class="arrow asks"
             :d="`M${x} ${y - 10}V${TOP + 15}`"
@@ -97,7 +97,7 @@ const summary = computed(() =>
     <text
       v-if="lanes.some(({ group, holder }) => holder && !isBlocking(group))"
       class="end"
-      :x="(ASKS_AT[0] ?? 0) - 10"
+      :x="(STATUS_QUERY_XS[0] ?? 0) - 10"
       :y="TOP + 36"
     >
       {{ t('transactions.drawing.waits') }}

@@ -1,30 +1,30 @@
 <script setup lang="ts">
-/** A saga, read down on the left and up on the right. It turns at the step that failed. */
+/** Diagram of a saga: steps run down the left side, and compensations run up the right side from the failed step. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Check, Undo2, X } from 'lucide-vue-next'
-import type { SagaBrief, SagaStepBrief } from '../../../../core/observation'
-import { waitInWords } from '../../../../core/observe'
-import { useSentence } from '../sentence/useSentence'
+import type { SagaSummary, SagaStepSummary } from '../../../../core/observation'
+import { waitParameters } from '../../../../core/observe'
+import { useMessageFormatter } from '../sentence/useSentence'
 
-/** `names` replace "Step 1" and so on. */
+/** `names` replace the default labels "Step 1", "Step 2" and so on. */
 const props = defineProps<{
-  saga: Pick<SagaBrief, 'state' | 'steps' | 'failure' | 'waitsFor'>
+  saga: Pick<SagaSummary, 'state' | 'steps' | 'failure' | 'waitsFor'>
   names?: readonly string[]
 }>()
 const { t } = useI18n({ useScope: 'global' })
-const say = useSentence()
-const turnsAt = computed(() => props.saga.steps.findIndex(({ state }) => state === 'failed'))
-const isActive = ({ state }: SagaStepBrief): boolean => state === 'doing' || state === 'undoing'
+const formatMessage = useMessageFormatter()
+const failedIndex = computed(() => props.saga.steps.findIndex(({ state }) => state === 'failed'))
+const isActive = ({ state }: SagaStepSummary): boolean => state === 'doing' || state === 'undoing'
 
-function wordsOf(step: SagaStepBrief): string {
+function stepStatusText(step: SagaStepSummary): string {
   const { waitsFor, failure } = props.saga
   if (step.state === 'failed') return t(`transactions.saga.failed.${failure ?? 'mismatch'}`)
-  if (step.state === 'waiting' && turnsAt.value >= 0) return t('transactions.saga.steps.never')
-  if (step.state === 'done' && turnsAt.value >= 0) return t('transactions.saga.steps.toUndo')
+  if (step.state === 'waiting' && failedIndex.value >= 0) return t('transactions.saga.steps.never')
+  if (step.state === 'done' && failedIndex.value >= 0) return t('transactions.saga.steps.toUndo')
   if (!isActive(step) || waitsFor === null) return t(`transactions.saga.steps.${step.state}`)
-  const { waitsKey, ...parameters } = waitInWords(waitsFor)
-  return t(`transactions.saga.waits.${step.state}`, { what: say({ key: String(waitsKey), parameters }) })
+  const { waitsKey, ...parameters } = waitParameters(waitsFor)
+  return t(`transactions.saga.waits.${step.state}`, { what: formatMessage({ key: String(waitsKey), parameters }) })
 }
 </script>
 
@@ -35,19 +35,23 @@ function wordsOf(step: SagaStepBrief): string {
       :key="at"
       :class="[
         step.state,
-        { stuck: isActive(step) && saga.waitsFor !== null, back: at < turnsAt, beyond: turnsAt >= 0 && at > turnsAt },
+        {
+          stuck: isActive(step) && saga.waitsFor !== null,
+          back: at < failedIndex,
+          beyond: failedIndex >= 0 && at > failedIndex,
+        },
       ]"
     >
       <div class="rails" aria-hidden="true">
-        <i v-if="at === turnsAt" class="turn" />
-        <template v-else><i class="rail down" /><i v-if="at < turnsAt" class="rail up" /></template>
+        <i v-if="at === failedIndex" class="turn" />
+        <template v-else><i class="rail down" /><i v-if="at < failedIndex" class="rail up" /></template>
         <span class="mark forth"
           ><X v-if="step.state === 'failed'" :size="12" :stroke-width="3" /><Check
             v-else-if="step.state !== 'waiting' && step.state !== 'doing'"
             :size="12"
             :stroke-width="3"
         /></span>
-        <span v-if="at < turnsAt" class="mark return"
+        <span v-if="at < failedIndex" class="mark return"
           ><Undo2 v-if="step.state === 'undone'" :size="11" :stroke-width="3"
         /></span>
       </div>
@@ -58,7 +62,7 @@ function wordsOf(step: SagaStepBrief): string {
           }}</small>
         </p>
         <p class="mono keys">{{ step.keys.join(', ') }}</p>
-        <p class="how">{{ wordsOf(step) }}</p>
+        <p class="how">{{ stepStatusText(step) }}</p>
       </div>
       <small class="seen">{{ t(`transactions.saga.seen.${step.state}`) }}</small>
     </li>

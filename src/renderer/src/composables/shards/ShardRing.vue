@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /**
- * The slots as a ring with a lane for each group. The middle says where `sought` lives, or tells of the slot under the
- * pointer.
+ * Slots as a ring with one lane per group. The centre shows the slot and owner of the key `sought`, or of the slot
+ * under the pointer.
  */
 import { computed, ref, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { hasStopped, isMoveOver } from '../../../../core/observe'
+import { isGroupUnavailable, isMoveFinished } from '../../../../core/observe'
 import { slotOf, SLOTS, slotsIn } from '../../../../core/shards'
 import { useFormat } from '../format/format'
 import { arcsOf, laneOf, lanesOf, pathOf, pointAt, RING, slotAt, type RingGroup, type RingMove } from './ring'
@@ -14,28 +14,28 @@ const props = withDefaults(
   defineProps<{ groups: readonly RingGroup[]; moves?: readonly RingMove[]; sought?: string }>(),
   { moves: () => [], sought: '' },
 )
-/** The group whose lane is lit. */
+/** The group whose lane is highlighted. */
 const lit = defineModel<number | null>('lit', { default: null })
 const TICKS = Array.from({ length: 32 }, (_, at) => (at * SLOTS) / 32)
 const LEGEND = ['owns', 'moves', 'comes', 'stopped'] as const
 const { t } = useI18n({ useScope: 'global' })
 const format = useFormat()
 const hatching = useId()
-const pointed = ref<number | null>(null)
+const hoveredSlot = ref<number | null>(null)
 const owners = computed(
   () => new Map(props.groups.flatMap((group) => slotsIn(group.slots).map((slot) => [slot, group] as const))),
 )
-const soughtSlot = computed(() => (props.sought === '' ? null : slotOf(props.sought)))
-const slot = computed(() => soughtSlot.value ?? pointed.value)
+const searchedSlot = computed(() => (props.sought === '' ? null : slotOf(props.sought)))
+const slot = computed(() => searchedSlot.value ?? hoveredSlot.value)
 const owner = computed(() => owners.value.get(slot.value ?? -1))
 const lanes = computed(() => lanesOf(props.groups, lit.value ?? owner.value?.id ?? null))
 const arcs = computed(() => arcsOf(lanes.value, props.groups, props.moves))
-const stopped = computed(() => new Set<number | null>(props.groups.filter(hasStopped).map(({ id }) => id)))
+const stopped = computed(() => new Set<number | null>(props.groups.filter(isGroupUnavailable).map(({ id }) => id)))
 const note = computed(() => {
   const move = props.moves.find(
-    (each) => !isMoveOver(each) && each.to !== owner.value?.id && slotsIn(each.slots).includes(slot.value ?? -1),
+    (each) => !isMoveFinished(each) && each.to !== owner.value?.id && slotsIn(each.slots).includes(slot.value ?? -1),
   )
-  if (owner.value && hasStopped(owner.value)) return t('shards.ring.unreachable')
+  if (owner.value && isGroupUnavailable(owner.value)) return t('shards.ring.unreachable')
   return move === undefined
     ? ''
     : t(move.state === 'waiting' ? 'shards.ring.willMove' : 'shards.ring.moves', { group: move.to })
@@ -58,11 +58,11 @@ function point(event: PointerEvent): void {
     (offset) => ((2 * offset) / width - 1) * RING.half,
   )
   const radius = Math.hypot(x, y)
-  pointed.value = radius <= RING.outer && radius >= (lanes.value.at(-1)?.inner ?? 0) ? slotAt(x, y) : null
-  lit.value = owners.value.get(pointed.value ?? -1)?.id ?? null
+  hoveredSlot.value = radius <= RING.outer && radius >= (lanes.value.at(-1)?.inner ?? 0) ? slotAt(x, y) : null
+  lit.value = owners.value.get(hoveredSlot.value ?? -1)?.id ?? null
 }
 function leave(): void {
-  pointed.value = lit.value = null
+  hoveredSlot.value = lit.value = null
 }
 </script>
 
@@ -110,7 +110,9 @@ function leave(): void {
         <template v-if="slot !== null">
           <small v-if="sought !== ''">{{ t('shards.ring.slot', { slot }) }}</small>
           <b class="big">{{ sought === '' ? t('shards.ring.slot', { slot }) : sought }}</b>
-          <b v-if="owner" :class="{ lost: hasStopped(owner) }">{{ t('shards.ring.lives', { group: owner.id }) }}</b>
+          <b v-if="owner" :class="{ lost: isGroupUnavailable(owner) }">{{
+            t('shards.ring.lives', { group: owner.id })
+          }}</b>
           <small>{{ note }}</small>
         </template>
         <template v-else>

@@ -1,16 +1,14 @@
 <script setup lang="ts">
-/**
- * One strip for the groups that have lost their majority: who is missing, and a button that brings those members back.
- */
+/** Banner for the groups that have lost quorum: lists the missing members and offers to start or resume them. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Play } from 'lucide-vue-next'
 import type { ShardsDerivation } from '../../../../core/observe'
 import { Button, Notice } from '../../ui'
 import { actionsFor } from '../sandbox/actions'
-import type { Sandbox } from '../sandbox/useSandbox'
+import type { ManagedClusterHandle } from '../sandbox/useSandbox'
 
-const props = defineProps<{ shards: ShardsDerivation; sandbox: Sandbox }>()
+const props = defineProps<{ shards: ShardsDerivation; sandbox: ManagedClusterHandle }>()
 const { t } = useI18n({ useScope: 'global' })
 const lost = computed(() => props.shards.groups.filter(({ state }) => state === 'lost'))
 const missing = computed(() => {
@@ -26,7 +24,7 @@ const missing = computed(() => {
 const damaged = computed(() =>
   missing.value.filter((nodeId) => props.sandbox.processes.value.get(nodeId) === 'damaged'),
 )
-const cures = computed(() =>
+const recoveryActions = computed(() =>
   missing.value.flatMap((nodeId) => {
     const state = props.sandbox.processes.value.get(nodeId)
     return (state === undefined || state === 'damaged' ? [] : actionsFor(state))
@@ -39,7 +37,8 @@ const title = computed(() =>
     ? t('shards.stopped.configuration')
     : t('shards.stopped.title', { groups: lost.value.map(({ id }) => id).join(', ') }, lost.value.length),
 )
-const cure = (): void => cures.value.forEach(({ nodeId, action }) => void props.sandbox.node(nodeId, action))
+const recoverMembers = (): void =>
+  recoveryActions.value.forEach(({ nodeId, action }) => void props.sandbox.node(nodeId, action))
 </script>
 
 <template>
@@ -48,10 +47,15 @@ const cure = (): void => cures.value.forEach(({ nodeId, action }) => void props.
     <template v-if="damaged.length > 0">{{
       t('shards.stopped.damaged', { names: damaged.join(', ') }, damaged.length)
     }}</template>
-    <template v-if="cures.length > 0 && sandbox.canAct.value" #actions>
-      <Button size="s" variant="primary" :busy="missing.some((nodeId) => sandbox.busy.value.has(nodeId))" @press="cure">
+    <template v-if="recoveryActions.length > 0 && sandbox.canAct.value" #actions>
+      <Button
+        size="s"
+        variant="primary"
+        :busy="missing.some((nodeId) => sandbox.busy.value.has(nodeId))"
+        @press="recoverMembers"
+      >
         <template #icon><Play :size="12" aria-hidden="true" /></template
-        >{{ t('shards.stopped.start', { names: cures.map(({ nodeId }) => nodeId).join(', ') }) }}
+        >{{ t('shards.stopped.start', { names: recoveryActions.map(({ nodeId }) => nodeId).join(', ') }) }}
       </Button>
     </template>
   </Notice>

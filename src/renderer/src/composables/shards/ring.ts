@@ -1,6 +1,6 @@
-/** The geometry of the ring. Slots run clockwise from the top, and each group has a lane. The centre is at 0, 0. */
+/** A group on the ring. Slots run clockwise from the top, each group has a lane, and the centre is at 0, 0. */
 import { knownOr } from '../../../../core/observation'
-import { hasStopped, isMoveOver, type ShardGroup, type ShardMove } from '../../../../core/observe'
+import { isGroupUnavailable, isMoveFinished, type ShardGroup, type ShardMove } from '../../../../core/observe'
 import { SLOTS, slotsIn } from '../../../../core/shards'
 
 export type RingGroup = Pick<ShardGroup, 'id' | 'slots' | 'state'>
@@ -8,11 +8,11 @@ export type RingMove = Pick<ShardMove, 'slots' | 'from' | 'to' | 'state'> &
   Partial<Pick<ShardMove, 'copiedBytes' | 'totalBytes'>>
 
 export const RING = { half: 300, outer: 256, depthMax: 108, pitchMax: 24, lanesMax: 8 } as const
-/** The ring is open at the top, where the lanes have their names. In radians, on each side. */
+/** Gap at the top of the ring for the lane labels, in radians on each side. */
 const OPENING = 0.13
 
 export interface Lane {
-  /** Null: all groups that have no lane of their own. */
+  /** Null for the lane shared by all groups without their own. */
   readonly group: number | null
   readonly outer: number
   readonly inner: number
@@ -21,8 +21,8 @@ export interface Lane {
 export interface Arc {
   readonly group: number
   /**
-   * owns · stopped and unknown: owns, and takes or may take no writes · leaves and comes: will move · moves: moves now
-   * · awaited: its place at the target.
+   * `owns`: owned slots. `stopped`, `unknown`: owned by a group that accepts no writes, or may not. `leaves`, `comes`:
+   * source and target of a pending move. `moves`: being moved. `awaited`: reserved at the target.
    */
   readonly kind: 'owns' | 'stopped' | 'unknown' | 'leaves' | 'comes' | 'moves' | 'awaited'
   readonly path: string
@@ -35,7 +35,7 @@ export const pointAt = (slot: number, radius: number): { x: number; y: number } 
   y: Math.round(-100 * radius * Math.cos(angleOf(slot))) / 100,
 })
 
-/** Returns null in the opening. */
+/** Returns the slot at a point; null in the gap at the top. */
 export function slotAt(x: number, y: number): number | null {
   const slot = Math.floor(
     ((((Math.atan2(x, -y) + 2 * Math.PI) % (2 * Math.PI)) - OPENING) / (2 * (Math.PI - OPENING))) * SLOTS,
@@ -43,14 +43,14 @@ export function slotAt(x: number, y: number): number | null {
   return slot >= 0 && slot < SLOTS ? slot : null
 }
 
-/** The outline of the slots from `first` to before `end` in one lane. */
+/** Returns the outline of the slots from `first` up to but excluding `end` in one lane. */
 export function pathOf({ outer, inner }: Lane, first: number, end: number): string {
   const at = (slot: number, radius: number): string => Object.values(pointAt(slot, radius)).join(' ')
   const large = Number(angleOf(end) - angleOf(first) > Math.PI)
   return `M${at(first, outer)}A${outer} ${outer} 0 ${large} 1 ${at(end, outer)}L${at(end, inner)}A${inner} ${inner} 0 ${large} 0 ${at(first, inner)}Z`
 }
 
-/** Of too many groups only `chosen` has a lane of its own. */
+/** Returns the lanes. With more than `lanesMax` groups, only `chosen` gets its own. */
 export function lanesOf(groups: readonly RingGroup[], chosen: number | null): Lane[] {
   const ids = groups.length > RING.lanesMax ? [chosen ?? groups[0]?.id ?? null, null] : groups.map(({ id }) => id)
   const pitch = Math.min(RING.pitchMax, RING.depthMax / ids.length)
@@ -70,8 +70,8 @@ function runsOf(slots: readonly number[]): [first: number, end: number][] {
   return runs
 }
 
-/** How much of a move is copied, from 0 to 1. */
-export function shareOf({ state, copiedBytes = 0, totalBytes = 0 }: RingMove): number {
+/** Returns the copied fraction of a move, from 0 to 1. */
+export function moveProgressOf({ state, copiedBytes = 0, totalBytes = 0 }: RingMove): number {
   const total = knownOr(totalBytes, 0)
   return state === 'done' || state === 'ending'
     ? 1
@@ -97,21 +97,25 @@ export function arcsOf(lanes: readonly Lane[], groups: readonly RingGroup[], mov
         ]
   }
   const owned = groups.flatMap((group) =>
-    arc(group.id, hasStopped(group) ? 'stopped' : group.state === 'going' ? 'owns' : 'unknown', slotsIn(group.slots)),
+    arc(
+      group.id,
+      isGroupUnavailable(group) ? 'stopped' : group.state === 'going' ? 'owns' : 'unknown',
+      slotsIn(group.slots),
+    ),
   )
   return [
     ...owned,
     ...moves
-      .filter((move) => !isMoveOver(move) && move.state !== 'taking-back')
+      .filter((move) => !isMoveFinished(move) && move.state !== 'taking-back')
       .flatMap((move) => {
         const slots = slotsIn(move.slots)
-        const isStuck = groups.some((group) => group.id === move.from && hasStopped(group))
+        const isStuck = groups.some((group) => group.id === move.from && isGroupUnavailable(group))
         if (move.state === 'waiting' || isStuck)
           return [...(isStuck ? [] : arc(move.from, 'leaves', slots)), ...arc(move.to, 'comes', slots)]
         return [
           ...(move.state === 'moving' ? arc(move.from, 'moves', slots) : []),
           ...arc(move.to, 'awaited', slots),
-          ...arc(move.to, 'moves', slots.slice(0, Math.round(shareOf(move) * slots.length))),
+          ...arc(move.to, 'moves', slots.slice(0, Math.round(moveProgressOf(move) * slots.length))),
         ]
       }),
   ]

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** Who led when in each branch, one above the other on one time axis. */
+/** Epoch timelines of all branches, stacked on a shared time axis. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import EpochTimelineView from '../consensus/EpochTimelineView.vue'
-import { electionsIn, lanesOf } from '../consensus/lanes'
+import { countElections, lanesOf } from '../consensus/lanes'
 import { Badge, Button } from '../../ui'
 import type { Branch } from './messages'
-import { clockOf, faultPhrase, inWords } from './phrases'
+import { formatVirtualTime, faultPhrase, translatePhrase } from './phrases'
 
 const props = defineProps<{
   branches: readonly Branch[]
@@ -19,7 +19,7 @@ const emit = defineEmits<{ seek: [atMs: number]; show: [number: number] }>()
 const { t } = useI18n()
 const range = computed(() => ({
   fromMs: props.originMs,
-  toMs: props.originMs + Math.max(1_000, ...props.branches.map(({ seenToMs }) => seenToMs)),
+  toMs: props.originMs + Math.max(1_000, ...props.branches.map(({ simulatedToMs: seenToMs }) => seenToMs)),
 }))
 const rows = computed(() =>
   props.branches.map(({ name: { number, parent }, plan, timeline, violation, isShown }) => {
@@ -36,7 +36,11 @@ const rows = computed(() =>
         range.value,
       ),
       origin: fault
-        ? t('simulator.branches.forked', { parent, time: clockOf(fault.atMs), fault: inWords(faultPhrase(fault), t) })
+        ? t('simulator.branches.forked', {
+            parent,
+            time: formatVirtualTime(fault.atMs),
+            fault: translatePhrase(faultPhrase(fault), t),
+          })
         : t('simulator.branches.first'),
     }
   }),
@@ -59,7 +63,7 @@ const rows = computed(() =>
         {{ row.origin }}
         <Badge v-if="row.violation" tone="lost">{{ t('simulator.violation.heading') }}</Badge>
       </template>
-      <small>{{ t('consensus.timeline.elections', electionsIn(row.lanes)) }}</small>
+      <small>{{ t('consensus.timeline.elections', countElections(row.lanes)) }}</small>
     </p>
     <EpochTimelineView
       :lanes="row.lanes"

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** What happened, the newest first; pressing one goes to its moment. */
+/** Simulation events, newest first. Clicking one seeks to its time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SimulationPlan, TraceEvent } from '../../../../sim'
 import { Checkbox } from '../../ui'
-import { clockOf, EVENT_GROUPS, eventPhrase, groupOfEvent, inWords, type EventGroup } from './phrases'
+import { formatVirtualTime, EVENT_GROUPS, eventPhrase, groupOfEvent, translatePhrase, type EventGroup } from './phrases'
 
 const props = defineProps<{
   events: readonly TraceEvent[]
@@ -24,7 +24,7 @@ const shown = computed(() =>
     .slice(-ROWS_MAX)
     .reverse(),
 )
-const textOf = (event: TraceEvent): string => inWords(eventPhrase(event, props.protocol), t)
+const textOf = (event: TraceEvent): string => translatePhrase(eventPhrase(event, props.protocol), t)
 const show = (group: EventGroup, on: boolean): void => {
   hidden.value = on ? hidden.value.filter((one) => one !== group) : [...hidden.value, group]
 }
@@ -43,7 +43,7 @@ const show = (group: EventGroup, on: boolean): void => {
   <ol v-if="shown.length > 0" class="events">
     <li v-for="(event, at) of shown" :key="`${event.atMs}-${shown.length - at}`" :class="event.kind">
       <button type="button" @click="emit('seek', event.atMs)">
-        <time>{{ clockOf(event.atMs) }}</time><span>{{ textOf(event) }}</span>
+        <time>{{ formatVirtualTime(event.atMs) }}</time><span>{{ textOf(event) }}</span>
       </button>
     </li>
   </ol>

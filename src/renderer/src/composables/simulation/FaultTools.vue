@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** Faults to add at this moment. From then on it is another run: a fork. */
+/** Injects a fault at the current time, which forks the run. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { FaultEvent } from '../../../../sim'
 import { Field, Select } from '../../ui'
 import ForkForm from './ForkForm.vue'
-import { faultOf, NEEDS_NODE, TOOLS, type Tool } from './faults'
+import { faultOf, NEEDS_NODE, FAULT_TOOLS, type FaultTool } from './faults'
 
 const props = defineProps<{
   ids: readonly string[]
@@ -16,9 +16,9 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ inject: [fault: FaultEvent] }>()
 const { t } = useI18n()
-const tool = ref<Tool>('crash')
+const tool = ref<FaultTool>('crash')
 const node = ref('n1')
-const lastsSeconds = ref(5)
+const durationSeconds = ref(5)
 const needsNode = computed(() => NEEDS_NODE.has(tool.value))
 watch(
   () => props.selected,
@@ -40,7 +40,7 @@ function inject(): void {
       node.value,
       props.ids.filter((id) => id !== node.value),
       Math.ceil(props.nowMs),
-      lastsSeconds.value * 1000,
+      durationSeconds.value * 1000,
     ),
   )
 }
@@ -48,7 +48,7 @@ function inject(): void {
 
 <template>
   <ForkForm
-    v-model="lastsSeconds"
+    v-model="durationSeconds"
     :seconds-max="tool === 'transfer-leadership' ? null : 120"
     :disabled="disabled"
     :hint="disabled ? t('simulator.fork.over') : (hint ?? t('simulator.fork.hint'))"
@@ -57,7 +57,7 @@ function inject(): void {
     <Field :label="t('simulator.fork.fault')"
       ><Select
         v-model="tool"
-        :options="TOOLS.map((value) => ({ value, text: t(`simulator.tools.${value}`) }))"
+        :options="FAULT_TOOLS.map((value) => ({ value, text: t(`simulator.tools.${value}`) }))"
         :disabled="disabled"
     /></Field>
     <Field v-if="needsNode" :label="t('simulator.fork.node')"

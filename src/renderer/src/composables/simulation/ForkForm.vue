@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * The form that adds a fault to a run. The slot holds the fields that say which fault; if `secondsMax` is null, the
- * fault has no duration.
+ * Form that injects a fault into a run. The slot contains the fields that select the fault; if `secondsMax` is null,
+ * the fault has no duration.
  */
 import { useI18n } from 'vue-i18n'
 import { GitFork } from 'lucide-vue-next'

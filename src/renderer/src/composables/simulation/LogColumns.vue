@@ -1,18 +1,16 @@
 <script setup lang="ts">
-/**
- * The logs of all members side by side: the same places in the same rows, so that a conflict is a row with two hues.
- */
+/** Logs of all members side by side, one row per index, so that a conflict appears as a row with two hues. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LogRow } from '../../../../sim'
-import { numberOfText } from '../fence/fence'
+import { parseEpochNumber } from '../fence/fence'
 import { epochColour } from '../../ui/epoch'
 import type { NodeLog } from './messages'
 
 const props = defineProps<{ logs: readonly NodeLog[] }>()
 const { t } = useI18n()
 
-const whatOf = (row: LogRow): string => row.command ?? t(`simulator.logs.kinds.${row.kind.replace(' ', '-')}`)
+const entryText = (row: LogRow): string => row.command ?? t(`simulator.logs.kinds.${row.kind.replace(' ', '-')}`)
 const indexes = computed(() => {
   const all = props.logs.flatMap((log) => log.rows.map((row) => row.index))
   if (all.length === 0) return []
@@ -51,10 +49,10 @@ const rows = computed(() =>
               v-if="cell.row"
               class="entry"
               :class="cell.row.state"
-              :style="{ '--hue': epochColour(numberOfText(cell.row.epoch) ?? 0) }"
-              :title="`${t(`simulator.logs.states.${cell.row.state}`)} · ${whatOf(cell.row)}`"
+              :style="{ '--hue': epochColour(parseEpochNumber(cell.row.epoch) ?? 0) }"
+              :title="`${t(`simulator.logs.states.${cell.row.state}`)} · ${entryText(cell.row)}`"
             >
-              <b>{{ cell.row.epoch }}</b><span class="what">{{ whatOf(cell.row) }}</span
+              <b>{{ cell.row.epoch }}</b><span class="what">{{ entryText(cell.row) }}</span
               ><span class="visually-hidden">{{ t(`simulator.logs.states.${cell.row.state}`) }}</span>
             </span>
             <span v-else-if="cell.isCompacted" class="gone">{{ t('simulator.logs.compacted') }}</span>

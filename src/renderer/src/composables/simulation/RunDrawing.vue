@@ -1,8 +1,5 @@
 <script setup lang="ts">
-/**
- * One moment of a simulation, drawn as a real cluster is: its state in a sentence, members, links and the messages
- * under way.
- */
+/** One frame of a simulation, drawn like a real cluster: summary, members, links and in-flight messages. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { derive } from '../../../../core/observe'
@@ -10,7 +7,7 @@ import { StateMark } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { hueOfKind, MESSAGE_SHAPE, type DrawingLink, type DrawingMessage } from '../../ui/drawing/glyphs'
 import { drawingNodes, kindText } from '../drawing/drawing'
-import { useSentence } from '../sentence/useSentence'
+import { useMessageFormatter } from '../sentence/useSentence'
 import { cutLinks, processesOf } from './faults'
 import type { SimulatorFrame } from './messages'
 
@@ -18,15 +15,17 @@ const selected = defineModel<string | null>('selected', { required: true })
 const props = defineProps<{ frame: SimulatorFrame; drawsLine?: boolean }>()
 const emit = defineEmits<{ split: [groups: readonly (readonly string[])[]] }>()
 const { t } = useI18n()
-const say = useSentence()
+const formatMessage = useMessageFormatter()
 
 const derivation = computed(() => derive(props.frame.moment, props.frame.moment.atMs))
 const ids = computed(() => props.frame.nodes.map((node) => node.id))
 const processes = computed(() => processesOf(props.frame.nodes))
-const liars = computed(() => new Set(props.frame.nodes.filter((node) => node.isByzantine).map((node) => node.id)))
+const byzantineIds = computed(
+  () => new Set(props.frame.nodes.filter((node) => node.isByzantine).map((node) => node.id)),
+)
 const nodes = computed(() =>
   drawingNodes(derivation.value.topology.nodes, processes.value, t).map((node) =>
-    liars.value.has(node.id)
+    byzantineIds.value.has(node.id)
       ? {
           ...node,
           roleText: `${node.roleText} · ${t('simulator.lies')}`,
@@ -69,13 +68,13 @@ const messages = computed((): readonly DrawingMessage[] => {
     progress: (now.nowMs - one.sentMs) / Math.max(1, one.arrivesMs - one.sentMs),
   }))
 })
-const sentence = computed(() => say(derivation.value.sentence))
+const summary = computed(() => formatMessage(derivation.value.sentence))
 const kinds = computed(() => [...new Set(messages.value.map((message) => message.kind))].sort())
 </script>
 
 <template>
   <div class="run-drawing">
-    <p class="state"><StateMark bare :state="derivation.state" :size-px="14" aria-hidden="true" /> {{ sentence }}</p>
+    <p class="state"><StateMark bare :state="derivation.state" :size-px="14" aria-hidden="true" /> {{ summary }}</p>
     <div class="members">
       <ClusterDrawing
         :label="t('simulator.drawing')"

@@ -1,47 +1,50 @@
 <script setup lang="ts">
-/** The film's controls: play, pause, step, speed, and a track with every fault on it. */
+/** Playback controls: play, pause, step, speed, and a track that shows every fault. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Pause, Play, SkipBack, SkipForward, StepForward } from 'lucide-vue-next'
 import { Button, IconButton, Segmented, Slider } from '../../ui'
-import { clockOf, faultPhrase, inWords, plannedPhrase } from './phrases'
-import type { Track } from './messages'
+import { formatVirtualTime, faultPhrase, translatePhrase, plannedPhrase } from './phrases'
+import type { PlaybackState } from './messages'
 import { SPEEDS, type Speed } from './player'
 
 const speed = defineModel<Speed>('speed', { required: true })
-const props = withDefaults(defineProps<{ frame: Track; isPlaying: boolean; speeds?: readonly Speed[] }>(), {
+const props = withDefaults(defineProps<{ frame: PlaybackState; isPlaying: boolean; speeds?: readonly Speed[] }>(), {
   speeds: () => SPEEDS,
 })
 const emit = defineEmits<{ play: []; pause: []; step: []; seek: [atMs: number] }>()
 const { t } = useI18n()
 
-const place = computed({ get: () => Math.round(props.frame.nowMs), set: (atMs: number) => emit('seek', atMs) })
+const positionMs = computed({ get: () => Math.round(props.frame.nowMs), set: (atMs: number) => emit('seek', atMs) })
 /**
- * Healing usually takes a small part of the time it is given: the track is as long as the run, or as it will probably
- * be.
+ * Healing usually takes a small part of its time budget, so the track is sized to the actual or expected length of the
+ * run.
  */
 const HEALING_SHARE = 0.25
 const lastMs = computed(() =>
   props.frame.isDone
-    ? props.frame.seenToMs
-    : Math.min(props.frame.endMs, Math.max(props.frame.plan.durationMs * (1 + HEALING_SHARE), props.frame.seenToMs)),
+    ? props.frame.simulatedToMs
+    : Math.min(
+        props.frame.endMs,
+        Math.max(props.frame.plan.durationMs * (1 + HEALING_SHARE), props.frame.simulatedToMs),
+      ),
 )
 const share = (atMs: number): string =>
   `${((Math.min(atMs, lastMs.value) / Math.max(1, lastMs.value)) * 100).toFixed(2)}%`
-/** Where a fault was seen to begin and end; before that, where the plan has it. */
+/** Fault bars at their observed times, or at their planned times until observed. */
 const bars = computed(() => {
-  const seen = new Map(props.frame.faults.map((fault) => [fault.at, fault]))
+  const observed = new Map(props.frame.faults.map((fault) => [fault.at, fault]))
   return props.frame.plan.faults.map((fault, at) => {
-    const was = seen.get(at)
-    const fromMs = was?.fromMs ?? fault.atMs
+    const observedFault = observed.get(at)
+    const fromMs = observedFault?.fromMs ?? fault.atMs
     const lengthMs = 'untilMs' in fault ? fault.untilMs - fault.atMs : 0
-    const untilMs = was?.untilMs ?? fromMs + lengthMs
+    const untilMs = observedFault?.untilMs ?? fromMs + lengthMs
     return {
       key: at,
       left: share(fromMs),
       width: share(Math.max(0, untilMs - fromMs)),
-      text: `${clockOf(fromMs)} ${inWords(was ? faultPhrase(was.what) : plannedPhrase(fault), t)}`,
-      isOn: was?.isInForce === true,
+      text: `${formatVirtualTime(fromMs)} ${translatePhrase(observedFault ? faultPhrase(observedFault.what) : plannedPhrase(fault), t)}`,
+      isOn: observedFault?.isInForce === true,
     }
   })
 })
@@ -80,12 +83,12 @@ const bars = computed(() => {
         <em class="healing" :style="{ left: share(frame.plan.durationMs) }" :title="t('simulator.transport.healing')" />
       </div>
       <Slider
-        v-model="place"
+        v-model="positionMs"
         :label="t('simulator.transport.track')"
         :min="0"
         :max="Math.max(1, Math.ceil(lastMs))"
         :step="10"
-        :text="clockOf(frame.nowMs)"
+        :text="formatVirtualTime(frame.nowMs)"
       />
     </div>
     <output
@@ -93,7 +96,7 @@ const bars = computed(() => {
       :class="{ settling: !frame.isSettled }"
       :aria-busy="!frame.isSettled"
       :aria-label="t('simulator.transport.time')"
-      >{{ clockOf(frame.nowMs) }} <span>/ {{ clockOf(lastMs) }}</span></output
+      >{{ formatVirtualTime(frame.nowMs) }} <span>/ {{ formatVirtualTime(lastMs) }}</span></output
     >
   </div>
 </template>

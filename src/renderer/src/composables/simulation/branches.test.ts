@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { Branches, FIRST_BRANCH } from './branches'
-import { FIRST_CHOICES, planOf } from './choices'
+import { DEFAULT_CHOICES, planOf } from './choices'
 import { faultOf } from './faults'
 
 const begin = (): Branches =>
   new Branches(
-    [{ name: FIRST_BRANCH, plan: planOf({ ...FIRST_CHOICES, profile: 'calm', groups: [] }), isShown: true }],
+    [{ name: FIRST_BRANCH, plan: planOf({ ...DEFAULT_CHOICES, profile: 'calm', groups: [] }), isShown: true }],
     0,
   )
 const crash = faultOf('crash', 'n2', [], 0, 2_000)
@@ -15,7 +15,7 @@ it('keeps the run that a fork came from, and runs it along without the fault', (
   branches.session.goTo(300)
   branches.fork(crash)
   while (!branches.advance(1_000));
-  expect(branches.outlines().map(({ seenToMs, isShown }) => [seenToMs, isShown])).toEqual([
+  expect(branches.outlines().map(({ simulatedToMs: seenToMs, isShown }) => [seenToMs, isShown])).toEqual([
     [1_000, false],
     [1_000, true],
   ])

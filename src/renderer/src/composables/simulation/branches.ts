@@ -1,24 +1,24 @@
-/** A run and its forks. One is shown; the others run along, so that they can be compared up to the same moment. */
+/** A run and its forks. One is shown; the others advance with it, so that all can be compared up to the same time. */
 import type { FaultEvent } from '../../../../sim'
 import type { Branch } from './messages'
 import { SimulatorSession } from './session'
 
-/** Each branch costs a whole simulation. One more takes the place of the oldest fork. */
+/** Each branch is a full simulation. Beyond this limit a new fork replaces the oldest. */
 const BRANCHES_MAX = 4
 export const FIRST_BRANCH: Branch['name'] = { number: 1, parent: null, added: 0 }
 
-interface Kept {
+interface BranchSession {
   readonly name: Branch['name']
   readonly session: SimulatorSession
 }
 
 export class Branches {
-  #all: readonly Kept[]
-  #shown: Kept
+  #all: readonly BranchSession[]
+  #shown: BranchSession
 
   constructor(branches: readonly Pick<Branch, 'name' | 'plan' | 'isShown'>[], originMs: number) {
     this.#all = branches.map(({ name, plan }) => ({ name, session: new SimulatorSession(plan, originMs) }))
-    this.#shown = this.#all[branches.findIndex(({ isShown }) => isShown)] as Kept
+    this.#shown = this.#all[branches.findIndex(({ isShown }) => isShown)] as BranchSession
   }
 
   get session(): SimulatorSession {
@@ -40,10 +40,10 @@ export class Branches {
     this.#all = [...this.#all.filter((each) => each !== dropped), this.#shown]
   }
 
-  /** Runs each branch a stretch of the way to `atMs`; true once all have been there. */
+  /** Advances each branch one increment towards `atMs`; returns true once all have reached it. */
   advance(atMs: number): boolean {
     return this.#all
-      .map(({ session }) => (session !== this.session && session.seenToMs >= atMs) || session.advance(atMs))
+      .map(({ session }) => (session !== this.session && session.simulatedToMs >= atMs) || session.advance(atMs))
       .every(Boolean)
   }
 

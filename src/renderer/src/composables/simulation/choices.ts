@@ -1,4 +1,4 @@
-/** From what a person chooses to the plan of a simulation. Pure. */
+/** Builds a simulation plan from the user's choices. Pure. */
 import { failuresTolerated } from '../../../../core/observe'
 import { PROTOCOLS } from '../../../../core/protocols'
 import {
@@ -11,7 +11,7 @@ import {
 } from '../../../../sim'
 
 export type Protocol = SimulationPlan['protocol']
-/** One member alone has nobody to disagree with. */
+/** Returns the selectable cluster sizes, excluding a single member, which cannot disagree with anyone. */
 export const nodeCounts = (protocol: Protocol): readonly number[] => PROTOCOLS[protocol].sizes.slice(1)
 
 export type FaultGroup = 'process' | 'network' | 'clock' | 'disk' | 'operator' | 'byzantine'
@@ -54,12 +54,13 @@ export interface Choices {
   readonly synchrony: Synchrony['kind'] | 'drawn'
   readonly groups: readonly FaultGroup[]
   /**
-   * More liars than the protocol tolerates, or clocks that drift more than a lease allows for: shows what then breaks.
+   * Breaks an assumption of the protocol to show the effect: more Byzantine members than it tolerates, or more clock
+   * drift than a lease allows.
    */
   readonly beyond: boolean
 }
 
-export const FIRST_CHOICES: Choices = {
+export const DEFAULT_CHOICES: Choices = {
   protocol: 'raft',
   nodes: 5,
   seed: 1,
@@ -68,23 +69,24 @@ export const FIRST_CHOICES: Choices = {
   groups: ['process', 'network', 'clock', 'disk', 'operator'],
   beyond: false,
 }
-export const isSuited = (profile: Profile, protocol: Protocol): boolean => possibleProfiles(protocol).includes(profile)
+export const supportsProfile = (profile: Profile, protocol: Protocol): boolean =>
+  possibleProfiles(protocol).includes(profile)
 export const SEED_MAX = 2 ** 31 - 1
-/** A bound on delays that a link on one continent keeps. */
+/** Upper bound on message delay for a link within one continent. */
 const DELTA_MS = 200
-const DRIFT_BEYOND = 4
-const SLOW = 'n1'
+const EXCESSIVE_DRIFT_FACTOR = 4
+const SLOW_CLOCK_NODE = 'n1'
 /**
- * In shortest election timeouts: when the slow one is made the leader, how long it leads before it is cut off, and for
- * how long.
+ * In minimum election timeouts: when the slow node becomes leader, how long it leads before it is isolated, and for how
+ * long it is isolated.
  */
 const EPISODE = { times: 4, firstElections: 3, everyElections: 8, leadsElections: 1, cutElections: 5 } as const
-const CROWD = { clients: 6, operationsPerSecond: 40 } as const
+const CONCURRENT_WORKLOAD = { clients: 6, operationsPerSecond: 40 } as const
 /**
- * Reads that go to whoever answers, of one key that is written all the time; who waits in vain for one that is cut off
- * soon asks another.
+ * Reads from any member, of one key that is written continuously. The short timeout makes a client of an isolated
+ * member try another soon.
  */
-const READERS = { ...CROWD, readShare: 0.6, reads: 'any', keys: 1, timeoutMs: 250 } as const
+const READ_HEAVY_WORKLOAD = { ...CONCURRENT_WORKLOAD, readShare: 0.6, reads: 'any', keys: 1, timeoutMs: 250 } as const
 
 const synchronyOf = (kind: Synchrony['kind'], durationMs: number): Synchrony =>
   kind === 'asynchronous'
@@ -95,64 +97,67 @@ const synchronyOf = (kind: Synchrony['kind'], durationMs: number): Synchrony =>
 
 export function planOf(choices: Choices): SimulationPlan {
   const { protocol, nodes, seed, profile, synchrony, groups, beyond } = choices
-  const drawn = drawPlan(protocol, seed, { nodes, profile })
+  const generated = drawPlan(protocol, seed, { nodes, profile })
   const has = (group: FaultGroup): boolean => groups.includes(group)
   const network = has('network')
-    ? drawn.network
-    : { ...drawn.network, lossShare: 0, duplicationShare: 0, reorderingShare: 0, clogShare: 0 }
+    ? generated.network
+    : { ...generated.network, lossShare: 0, duplicationShare: 0, reorderingShare: 0, clogShare: 0 }
   const plan: SimulationPlan = {
-    ...drawn,
+    ...generated,
     network,
-    synchrony: synchrony === 'drawn' ? drawn.synchrony : synchronyOf(synchrony, drawn.durationMs),
-    clocks: has('clock') ? drawn.clocks : [],
-    byzantine: has('byzantine') ? drawn.byzantine : [],
-    faults: drawn.faults.filter((fault) => has(groupOf(fault.kind))),
+    synchrony: synchrony === 'drawn' ? generated.synchrony : synchronyOf(synchrony, generated.durationMs),
+    clocks: has('clock') ? generated.clocks : [],
+    byzantine: has('byzantine') ? generated.byzantine : [],
+    faults: generated.faults.filter((fault) => has(groupOf(fault.kind))),
   }
-  return beyond ? beyondTheModel(plan) : plan
+  return beyond ? withBrokenAssumption(plan) : plan
 }
 
-/** Only liars and leases have an assumption that can be broken here. */
-export const hasBeyond = (protocol: Protocol): boolean =>
+/** Only Byzantine protocols and leases have an assumption that can be broken here. */
+export const hasBreakableAssumption = (protocol: Protocol): boolean =>
   PROTOCOLS[protocol].mayLie || 'reads' in PROTOCOLS[protocol].options
 
-/** The same plan with one assumption of its protocol broken, and what shows it brought about. */
-export const beyondTheModel = (plan: SimulationPlan): SimulationPlan =>
-  PROTOCOLS[plan.protocol].mayLie ? withTooManyLiars(plan) : withSlowClock(plan)
+/** Returns the plan with one assumption of its protocol broken, and a workload that exposes the effect. */
+export const withBrokenAssumption = (plan: SimulationPlan): SimulationPlan =>
+  PROTOCOLS[plan.protocol].mayLie ? withTooManyByzantine(plan) : withSlowClock(plan)
 
-function withTooManyLiars(plan: SimulationPlan): SimulationPlan {
-  const liars = Array.from({ length: failuresTolerated('byzantine', plan.nodes) + 1 }, (_, i) => `n${i + 1}`)
-  const honest = Array.from({ length: plan.nodes - liars.length }, (_, i) => `n${liars.length + i + 1}`)
+function withTooManyByzantine(plan: SimulationPlan): SimulationPlan {
+  const byzantineNodes = Array.from({ length: failuresTolerated('byzantine', plan.nodes) + 1 }, (_, i) => `n${i + 1}`)
+  const honest = Array.from(
+    { length: plan.nodes - byzantineNodes.length },
+    (_, i) => `n${byzantineNodes.length + i + 1}`,
+  )
   const middle = Math.ceil(honest.length / 2)
   const halves = [honest.slice(0, middle), honest.slice(middle)] as const
   return {
     ...plan,
-    // Requests from many at a time reach the two faces of a primary in different orders.
-    workload: { ...plan.workload, ...CROWD },
-    // Each half sees a quorum: its own members and one face of every liar.
-    byzantine: liars.map((node) => ({ node, kind: 'twins' as const, reshuffleMs: plan.durationMs, halves })),
+    // Concurrent requests reach the two twins of a primary in different orders.
+    workload: { ...plan.workload, ...CONCURRENT_WORKLOAD },
+    // Each half sees a quorum: its own members and one twin of every Byzantine member.
+    byzantine: byzantineNodes.map((node) => ({ node, kind: 'twins' as const, reshuffleMs: plan.durationMs, halves })),
   }
 }
 
 /**
- * A leader with a slow clock takes its lease for valid when the others have elected another: it is made the leader, and
- * cut off.
+ * Makes a node with a slow clock the leader and isolates it, so that it considers its lease valid after the others have
+ * elected a new leader.
  */
 function withSlowClock(plan: SimulationPlan): SimulationPlan {
   const electionMs = plan.timing.electionTicks * plan.timing.tickMs
-  const begins = Array.from(
+  const startTimes = Array.from(
     { length: EPISODE.times },
     (_, i) => (EPISODE.firstElections + i * EPISODE.everyElections) * electionMs,
   )
-  const episodes = begins.flatMap((atMs): FaultEvent[] => {
+  const episodes = startTimes.flatMap((atMs): FaultEvent[] => {
     const cutMs = atMs + EPISODE.leadsElections * electionMs
     return [
-      { atMs, kind: 'transfer-leadership', to: SLOW },
+      { atMs, kind: 'transfer-leadership', to: SLOW_CLOCK_NODE },
       {
         atMs: cutMs,
         untilMs: cutMs + EPISODE.cutElections * electionMs,
         kind: 'partition',
         shape: 'isolate',
-        node: SLOW,
+        node: SLOW_CLOCK_NODE,
       },
     ]
   })
@@ -164,10 +169,10 @@ function withSlowClock(plan: SimulationPlan): SimulationPlan {
     ),
     clocks: Array.from({ length: plan.nodes }, (_, i) => ({
       node: `n${i + 1}`,
-      rate: i === 0 ? 1 / DRIFT_BEYOND : 1,
+      rate: i === 0 ? 1 / EXCESSIVE_DRIFT_FACTOR : 1,
       skewMs: 0,
     })),
-    workload: { ...plan.workload, ...READERS },
+    workload: { ...plan.workload, ...READ_HEAVY_WORKLOAD },
     options: { ...plan.options, readMode: 'lease', leadershipTransfer: true },
     faults: [...plan.faults, ...episodes].sort((one, other) => one.atMs - other.atMs),
   }

@@ -1,13 +1,13 @@
-/** The faults that a person adds to a run, and what faults do to its drawing. Pure. */
+/** Faults that the user injects into a run, and their effect on its drawing. Pure. */
 import { supported } from '../../../../core/protocols'
 import type { FaultEvent, NodeSummary, SimulationPlan } from '../../../../sim'
 import { cutsOf } from '../../../../sim/network'
 
 /**
- * The plan in which `fault`, its last one, may happen. Where the protocol does not support that leadership is handed
- * over, the plan has to allow it, and what was drawn of it did nothing: it goes, so that what was seen stays as it was.
+ * Returns a plan that permits `fault`, its last fault. If the protocol does not support leadership transfer, the option
+ * is enabled and the generated transfers, which had no effect, are removed so that the run so far stays the same.
  */
-export function allowing(fault: FaultEvent, plan: SimulationPlan): SimulationPlan {
+export function planAllowing(fault: FaultEvent, plan: SimulationPlan): SimulationPlan {
   if (
     fault.kind !== 'transfer-leadership' ||
     supported(plan.protocol, 'transfer-leadership').ok ||
@@ -22,8 +22,8 @@ export function allowing(fault: FaultEvent, plan: SimulationPlan): SimulationPla
   }
 }
 
-/** Faults that a person adds while it runs. */
-export const TOOLS = [
+/** Faults that the user can inject during a run. */
+export const FAULT_TOOLS = [
   'crash',
   'pause',
   'isolate',
@@ -40,9 +40,9 @@ export const TOOLS = [
   'transfer-leadership',
   'power-loss',
 ] as const
-export type Tool = (typeof TOOLS)[number]
-/** Tools that ask which member. */
-export const NEEDS_NODE: ReadonlySet<Tool> = new Set([
+export type FaultTool = (typeof FAULT_TOOLS)[number]
+/** Tools that need a target member. */
+export const NEEDS_NODE: ReadonlySet<FaultTool> = new Set([
   'crash',
   'pause',
   'isolate',
@@ -60,13 +60,13 @@ const LOSS_SHARE = 0.3
 const DELAY_FACTOR = 5
 
 export function faultOf(
-  tool: Tool,
+  tool: FaultTool,
   node: string,
   others: readonly string[],
   atMs: number,
-  lastsMs: number,
+  durationMs: number,
 ): FaultEvent {
-  const span = { atMs, untilMs: atMs + lastsMs }
+  const span = { atMs, untilMs: atMs + durationMs }
   switch (tool) {
     case 'crash':
       return { ...span, kind: 'crash', node }
@@ -87,7 +87,7 @@ export function faultOf(
     case 'delay':
       return { ...span, kind: 'delay', factor: DELAY_FACTOR, shape: 'exponential' }
     case 'clock-jump':
-      return { atMs, kind: 'clock-jump', node, byMs: lastsMs }
+      return { atMs, kind: 'clock-jump', node, byMs: durationMs }
     case 'torn-write':
       return { ...span, kind: 'torn-write', node }
     case 'fsync-error':
@@ -101,16 +101,14 @@ export function faultOf(
   }
 }
 
-/** A line drawn through the picture: its two sides stop hearing each other. */
-export const splitFault = (groups: readonly (readonly string[])[], atMs: number, lastsMs: number): FaultEvent => ({
-  atMs,
-  untilMs: atMs + lastsMs,
-  kind: 'partition',
-  shape: 'groups',
-  groups,
-})
+/** Returns a partition between the groups on either side of a line drawn through the topology. */
+export const partitionFault = (
+  groups: readonly (readonly string[])[],
+  atMs: number,
+  durationMs: number,
+): FaultEvent => ({ atMs, untilMs: atMs + durationMs, kind: 'partition', shape: 'groups', groups })
 
-/** Links over which nothing passes now, as `from>to`. `ids` are all members, those that stand by, too. */
+/** Returns the links that are cut now, as `from>to`. `ids` lists all members, including spare ones. */
 export function cutLinks(faults: readonly FaultEvent[], ids: readonly string[]): ReadonlySet<string> {
   return new Set(
     faults.flatMap((fault) =>
@@ -119,7 +117,7 @@ export function cutLinks(faults: readonly FaultEvent[], ids: readonly string[]):
   )
 }
 
-/** Members whose process does not run, and those that stand still, for the drawing. */
+/** Returns the process state of each member, for the drawing. */
 export function processesOf(nodes: readonly NodeSummary[]): ReadonlyMap<string, 'running' | 'paused' | 'killed'> {
   return new Map(nodes.map((node) => [node.id, node.isPaused ? 'paused' : node.isUp ? 'running' : 'killed']))
 }

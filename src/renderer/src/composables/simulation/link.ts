@@ -1,4 +1,4 @@
-/** The line to the worker that simulates. Of several places asked for while it is busy only the latest counts. */
+/** Client of the simulator's worker. Of several seeks requested while the worker is busy, only the latest is sent. */
 import workerUrl from './worker?worker&url'
 import type { FromSimulator, ToSimulator } from './messages'
 
@@ -10,7 +10,7 @@ interface PolicyFactory {
 }
 let policy: UrlPolicy | undefined
 
-/** The one script that may run as a worker; everything else stays forbidden by the page's policy. */
+/** Returns the only script URL that may run as a worker; the page's Trusted Types policy forbids all others. */
 function trustedWorkerUrl(): string {
   const factory = (window as { trustedTypes?: PolicyFactory }).trustedTypes
   if (!factory) return workerUrl
@@ -25,11 +25,11 @@ function trustedWorkerUrl(): string {
 
 export const startWorker = (): Worker => new Worker(trustedWorkerUrl(), { type: 'module', name: 'simulator' })
 
-export class SimulatorLink {
+export class SimulatorClient {
   readonly #receive: (message: FromSimulator) => void
   #worker: Worker | null = null
-  /** Requests that are not answered yet. */
-  #asked = 0
+  /** Number of requests that await a response. */
+  #pendingRequests = 0
   #nextMs: number | null = null
 
   constructor(receive: (message: FromSimulator) => void) {
@@ -37,50 +37,50 @@ export class SimulatorLink {
   }
 
   get isIdle(): boolean {
-    return this.#asked === 0
+    return this.#pendingRequests === 0
   }
 
-  /** A fresh worker; whatever the one before was doing is given up. */
-  begin(): void {
-    this.end()
+  /** Starts a new worker, aborting the previous one. */
+  start(): void {
+    this.stop()
     const worker = startWorker()
     worker.onmessage = (event: MessageEvent<FromSimulator>) => {
-      this.#heard(event.data)
+      this.#onMessage(event.data)
     }
     worker.onerror = (event) => {
-      this.#heard({ kind: 'failed', message: event.message })
+      this.#onMessage({ kind: 'failed', message: event.message })
     }
     this.#worker = worker
   }
 
-  end(): void {
+  stop(): void {
     this.#worker?.terminate()
     this.#worker = null
-    this.#asked = 0
+    this.#pendingRequests = 0
     this.#nextMs = null
   }
 
-  ask(message: ToSimulator): void {
-    if (message.kind !== 'explain') this.#asked++
-    // The plan may come from reactive state; only plain data crosses.
+  send(message: ToSimulator): void {
+    if (message.kind !== 'explain') this.#pendingRequests++
+    // The plan may come from reactive state, and only plain data can be posted.
     this.#worker?.postMessage(JSON.parse(JSON.stringify(message)))
   }
 
   goTo(atMs: number): void {
-    if (this.isIdle) this.ask({ kind: 'go-to', atMs })
+    if (this.isIdle) this.send({ kind: 'go-to', atMs })
     else this.#nextMs = atMs
   }
 
-  stay(): void {
+  cancelSeek(): void {
     this.#nextMs = null
-    if (this.#worker) this.ask({ kind: 'stay' })
+    if (this.#worker) this.send({ kind: 'stay' })
   }
 
-  #heard(message: FromSimulator): void {
+  #onMessage(message: FromSimulator): void {
     if (message.kind === 'failed' || (message.kind === 'frame' && message.isAnswer))
-      this.#asked = Math.max(0, this.#asked - 1)
+      this.#pendingRequests = Math.max(0, this.#pendingRequests - 1)
     if (this.#nextMs !== null && this.isIdle && message.kind === 'frame') {
-      this.ask({ kind: 'go-to', atMs: this.#nextMs })
+      this.send({ kind: 'go-to', atMs: this.#nextMs })
       this.#nextMs = null
     }
     this.#receive(message)

@@ -1,4 +1,4 @@
-/** What the page asks of the worker that simulates, and what it is told. Plain data both ways. */
+/** Messages between the page and the simulator's worker. Plain data in both directions. */
 import type { ClusterMoment } from '../../../../core/observation'
 import type { EpochTimeline } from '../../../../core/observe/types'
 import type {
@@ -14,39 +14,39 @@ import type {
   Violation,
 } from '../../../../sim'
 
-/** Midnight of a day, in the clock's time: a simulation begins at 00:00:00. */
+/** A local midnight, so that a simulation starts at 00:00:00. */
 export const ORIGIN_MS = new Date(2000, 0, 1).getTime()
 
 export type ToSimulator =
   | { readonly kind: 'open'; readonly plan: SimulationPlan; readonly originMs: number }
-  /** Takes up the branches of a worker that was ended. */
+  /** Restores the branches of a terminated worker. */
   | {
       readonly kind: 'reopen'
       readonly branches: readonly Pick<Branch, 'name' | 'plan' | 'isShown'>[]
       readonly originMs: number
     }
-  /** Shows another branch at the same moment. */
+  /** Shows another branch at the same time. */
   | { readonly kind: 'switch'; readonly number: number }
-  /** Earlier than now: runs again from the start. */
+  /** Seeking backwards replays from the start. */
   | { readonly kind: 'go-to'; readonly atMs: number }
-  /** Goes no further than what is shown. */
+  /** Cancels a seek beyond what is shown. */
   | { readonly kind: 'stay' }
-  /** To the next event that people look at, beginning with the one after now. */
+  /** Advances to the next notable event. */
   | { readonly kind: 'step' }
-  /** Adds a fault now, in a new branch. */
+  /** Injects a fault now, in a new branch. */
   | { readonly kind: 'inject'; readonly fault: FaultEvent }
-  /** Looks for the shortest run that breaks the same invariant. May take long; end the worker to give up. */
+  /** Searches for the shortest run that violates the same invariant. May take long; terminate the worker to abort. */
   | { readonly kind: 'explain' }
-  /** Runs a plan of the comparison, and keeps nothing of it. */
+  /** Runs a plan for the protocol comparison, retaining no state. */
   | { readonly kind: 'measure'; readonly plan: SimulationPlan }
 
 export interface MeasuredRun {
   readonly plan: SimulationPlan
-  /** Null if an invariant broke first. */
+  /** Metrics of the run; null if an invariant was violated first. */
   readonly figures: Figures | null
 }
 
-export interface MessageUnderWay {
+export interface InFlightMessage {
   readonly id: number
   readonly from: string
   readonly to: string
@@ -62,13 +62,13 @@ export interface NodeLog {
   readonly rows: readonly LogRow[]
 }
 
-/** A fault that was seen to begin, by its place in the plan's schedule. */
-export interface FaultSeen {
+/** A fault that has started, identified by its index in the plan's schedule. */
+export interface ObservedFault {
   readonly at: number
-  /** With the members that it struck. */
+  /** The fault, with its target members resolved. */
   readonly what: FaultEvent
   readonly fromMs: number
-  /** Null while its end was not seen; of one that is over at once, its beginning. */
+  /** Null until its end is observed; equals `fromMs` for an instantaneous fault. */
   readonly untilMs: number | null
   readonly isInForce: boolean
 }
@@ -78,43 +78,42 @@ export interface SimulatorFrame {
   readonly endMs: number
   readonly isDone: boolean
   /**
-   * False while the simulation is on its way: members and logs are of the last sample before this moment, or more of
-   * the way is to come.
+   * False while seeking: members and logs come from the last sample before this time, or the target has not been
+   * reached yet.
    */
   readonly isSettled: boolean
-  /** How far this plan was simulated; scrubbing up to here shows what was seen. */
-  readonly seenToMs: number
+  /** Furthest time simulated for this plan; scrubbing up to it shows recorded data. */
+  readonly simulatedToMs: number
   readonly plan: SimulationPlan
-  /** Known from when it was first seen, wherever one scrubs to since then. */
+  /** Set once first observed, regardless of the playback position. */
   readonly violation: Violation | null
-  /**
-   * What the histories of the clients were found to be; null until the end was seen, and where an invariant was broken
-   * before.
-   */
+  /** Verdict on the clients' histories; null until the run has ended, and if an invariant was violated first. */
   readonly verdict: LinearizabilityVerdict | null
-  /** Times are `originMs` later than the simulation's, so that clocks show the time since its start. */
+  /** Times are offset by `originMs`, so that clocks show the time since the simulation's start. */
   readonly moment: ClusterMoment
   readonly timeline: EpochTimeline
   readonly nodes: readonly NodeSummary[]
-  readonly messages: readonly MessageUnderWay[]
-  /** The same stretch of every node's log. */
+  readonly messages: readonly InFlightMessage[]
+  /** The same index range of every node's log. */
   readonly logs: readonly NodeLog[]
-  /** The latest up to now, without single messages; the newest last. */
+  /** The latest events up to now, excluding individual messages; newest last. */
   readonly events: readonly TraceEvent[]
-  readonly faults: readonly FaultSeen[]
+  readonly faults: readonly ObservedFault[]
   readonly counts: SimulationCounts
 }
 
-/** What the controls of a film need to know. */
-export type Track = Pick<
+/** The state that the playback controls need. */
+export type PlaybackState = Pick<
   SimulatorFrame,
-  'nowMs' | 'endMs' | 'isDone' | 'isSettled' | 'seenToMs' | 'violation' | 'faults'
+  'nowMs' | 'endMs' | 'isDone' | 'isSettled' | 'simulatedToMs' | 'violation' | 'faults'
 > & { readonly plan: Pick<SimulationPlan, 'durationMs' | 'faults'> }
 
-export type Outline = Pick<SimulatorFrame, 'plan' | 'seenToMs' | 'violation' | 'timeline'>
+export type RunOutline = Pick<SimulatorFrame, 'plan' | 'simulatedToMs' | 'violation' | 'timeline'>
 
-export interface Branch extends Outline {
-  /** `parent` is null for the first run. `added` counts the faults added by hand: they are the last of its plan. */
+export interface Branch extends RunOutline {
+  /**
+   * `parent` is null for the first run. `added` counts the manually injected faults, which are the last in its plan.
+   */
   readonly name: { readonly number: number; readonly parent: number | null; readonly added: number }
   readonly isShown: boolean
 }
@@ -122,13 +121,13 @@ export interface Branch extends Outline {
 export interface ShortestRun {
   readonly plan: SimulationPlan
   readonly explanation: Explanation
-  /** What was taken away to get there. */
+  /** The shrinking steps that produced the plan. */
   readonly steps: readonly string[]
   readonly runs: number
 }
 
 export type FromSimulator =
-  /** An answer to a request, or how it goes on after one. */
+  /** A response to a request, or a progress update after one. */
   | {
       readonly kind: 'frame'
       readonly isAnswer: boolean
@@ -137,5 +136,5 @@ export type FromSimulator =
     }
   | { readonly kind: 'measured'; readonly run: MeasuredRun }
   | { readonly kind: 'explained'; readonly shortest: ShortestRun }
-  /** The simulator itself broke; its text is for a report. */
+  /** The simulator itself failed; `message` is for a bug report. */
   | { readonly kind: 'failed'; readonly message: string }

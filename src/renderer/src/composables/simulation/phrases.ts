@@ -1,4 +1,4 @@
-/** Events and faults as a key of the catalogue with its parameters, which may be phrases, too. Pure. */
+/** A catalogue key with its parameters, which may be nested phrases. Describes an event or a fault. */
 import { PROTOCOLS } from '../../../../core/protocols'
 import type { FaultEvent, SimulationPlan, TraceEvent } from '../../../../sim'
 
@@ -8,21 +8,25 @@ export interface Phrase {
 }
 type Translate = (key: string, parameters: Readonly<Record<string, string | number>>) => string
 
-export function inWords({ key, parameters }: Phrase, t: Translate): string {
+export function translatePhrase({ key, parameters }: Phrase, t: Translate): string {
   return t(
     key,
     Object.fromEntries(
-      Object.entries(parameters).map(([name, value]) => [name, typeof value === 'object' ? inWords(value, t) : value]),
+      Object.entries(parameters).map(([name, value]) => [
+        name,
+        typeof value === 'object' ? translatePhrase(value, t) : value,
+      ]),
     ),
   )
 }
 
-const whoever = (which: string): Phrase => ({ key: `simulator.whoever.${which}`, parameters: {} })
-/** A member, or a role that decides who it will be. */
-const named = (node: string): string | Phrase => (node === 'leader' || node === 'follower' ? whoever(node) : node)
+const placeholderPhrase = (which: string): Phrase => ({ key: `simulator.whoever.${which}`, parameters: {} })
+/** Returns a member's name, or the phrase for the role that selects the member. */
+const nodeOrRole = (node: string): string | Phrase =>
+  node === 'leader' || node === 'follower' ? placeholderPhrase(node) : node
 const percent = (share: number): number => Math.round(share * 1000) / 10
 
-/** Of one that waits for its moment, also what for. */
+/** Describes a planned fault, including its trigger if it has one. */
 export function plannedPhrase(fault: FaultEvent): Phrase {
   const phrase = faultPhrase(fault)
   return fault.when === undefined
@@ -57,7 +61,7 @@ function parametersOf(fault: FaultEvent): Phrase['parameters'] {
     case 'disk-loss':
     case 'memory-flip':
     case 'disk-stall':
-      return { node: named(fault.node) }
+      return { node: nodeOrRole(fault.node) }
     case 'power-loss':
       return {}
     case 'partition':
@@ -67,12 +71,12 @@ function parametersOf(fault: FaultEvent): Phrase['parameters'] {
     case 'reordering':
       return { percent: percent(fault.share) }
     case 'clog':
-      return { from: named(fault.from), to: named(fault.to) }
+      return { from: nodeOrRole(fault.from), to: nodeOrRole(fault.to) }
     case 'late':
       return {
-        messages: fault.messages?.join(', ') ?? whoever('kind'),
-        from: fault.from ?? whoever('member'),
-        to: fault.to ?? whoever('member'),
+        messages: fault.messages?.join(', ') ?? placeholderPhrase('kind'),
+        from: fault.from ?? placeholderPhrase('member'),
+        to: fault.to ?? placeholderPhrase('member'),
         ms: fault.byMs,
       }
     case 'delay':
@@ -80,11 +84,11 @@ function parametersOf(fault: FaultEvent): Phrase['parameters'] {
     case 'drop':
       return { from: fault.from, to: fault.to, nth: fault.nth }
     case 'clock-jump':
-      return { node: named(fault.node), seconds: Math.round(fault.byMs / 100) / 10 }
+      return { node: nodeOrRole(fault.node), seconds: Math.round(fault.byMs / 100) / 10 }
     case 'clock-drift':
-      return { node: named(fault.node), rate: Math.round(fault.rate * 100) / 100 }
+      return { node: nodeOrRole(fault.node), rate: Math.round(fault.rate * 100) / 100 }
     case 'transfer-leadership':
-      return fault.to === null ? {} : { node: named(fault.to) }
+      return fault.to === null ? {} : { node: nodeOrRole(fault.to) }
     case 'change-members':
       return {
         changes: fault.changes
@@ -100,20 +104,20 @@ function partitionParameters(fault: Extract<FaultEvent, { kind: 'partition' }>):
       return { groups: fault.groups.map((group) => group.join(' ')).join(' | ') }
     case 'one-way':
       return {
-        from: fault.from.length === 1 ? named(fault.from[0] ?? '') : fault.from.join(', '),
+        from: fault.from.length === 1 ? nodeOrRole(fault.from[0] ?? '') : fault.from.join(', '),
         to: fault.to.join(', '),
       }
     case 'ring':
       return {}
     case 'bridge':
-      return { node: named(fault.bridge) }
+      return { node: nodeOrRole(fault.bridge) }
     case 'isolate':
-      return { node: named(fault.node) }
+      return { node: nodeOrRole(fault.node) }
   }
 }
 
-/** Reasons that the simulator gives; what a node says of its own end is its own. */
-const ENDS: Readonly<Record<string, string>> = {
+/** Catalogue keys of the simulator's crash reasons. A reason reported by a node itself is shown verbatim. */
+const CRASH_REASON_KEYS: Readonly<Record<string, string>> = {
   'it is killed': 'killed',
   'it is killed in the middle of a write': 'torn',
   'the power fails': 'power',
@@ -121,10 +125,12 @@ const ENDS: Readonly<Record<string, string>> = {
   'it stays down': 'down',
   'its storage has failed': 'storage',
 }
-const why = (reason: string): string | Phrase =>
-  ENDS[reason] === undefined ? reason : { key: `simulator.ends.${ENDS[reason]}`, parameters: {} }
+const crashReason = (reason: string): string | Phrase =>
+  CRASH_REASON_KEYS[reason] === undefined
+    ? reason
+    : { key: `simulator.ends.${CRASH_REASON_KEYS[reason]}`, parameters: {} }
 
-/** What the list of events says of one. */
+/** Describes an event for the event list. */
 export function eventPhrase(event: TraceEvent, protocol: SimulationPlan['protocol']): Phrase {
   const epoch = (text: string): Phrase => ({ key: `simulator.epochs.${protocol}`, parameters: { epoch: text } })
   const phrase = (parameters: Phrase['parameters'], key: string = event.kind): Phrase => ({
@@ -159,7 +165,7 @@ export function eventPhrase(event: TraceEvent, protocol: SimulationPlan['protoco
     case 'misbehaviour':
       return phrase({ node: event.node, of: event.of, what: event.what })
     case 'crash':
-      return phrase({ node: event.node, why: why(event.why) })
+      return phrase({ node: event.node, why: crashReason(event.why) })
     case 'restart':
       return phrase({ node: event.node, n: event.records })
     case 'rotten':
@@ -193,7 +199,7 @@ export function eventPhrase(event: TraceEvent, protocol: SimulationPlan['protoco
 export type EventGroup = 'elections' | 'faults' | 'clients' | 'state'
 export const EVENT_GROUPS: readonly EventGroup[] = ['elections', 'faults', 'clients', 'state']
 
-/** The filter that an event falls under; null for what is always shown. */
+/** Returns the filter group of an event; null for events that are always shown. */
 export function groupOfEvent(event: TraceEvent): EventGroup | null {
   switch (event.kind) {
     case 'role':
@@ -217,8 +223,8 @@ export function groupOfEvent(event: TraceEvent): EventGroup | null {
   }
 }
 
-/** Virtual time as `m:ss.mmm`. */
-export function clockOf(atMs: number): string {
+/** Formats virtual time as `m:ss.mmm`. */
+export function formatVirtualTime(atMs: number): string {
   const whole = Math.max(0, Math.round(atMs))
   const minutes = Math.floor(whole / 60_000)
   const seconds = String(Math.floor(whole / 1000) % 60).padStart(2, '0')

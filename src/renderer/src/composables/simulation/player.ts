@@ -1,10 +1,10 @@
-/** Plays a simulation like a film: virtual time follows the clock at the speed chosen. */
+/** Plays back a simulation: virtual time follows the wall clock at the selected speed. */
 import { onScopeDispose, ref, type Ref } from 'vue'
 
-/** Virtual milliseconds in one of the clock's. */
+/** Virtual milliseconds per wall clock millisecond. */
 export const SPEEDS = [0.05, 0.2, 1, 5, 20, 100] as const
 export type Speed = (typeof SPEEDS)[number]
-/** A page that was hidden does not make up for the time it slept. */
+/** Caps the time per frame, so that a page that was hidden does not jump ahead. */
 const FRAME_MS_MAX = 200
 
 export interface Player {
@@ -14,29 +14,29 @@ export interface Player {
   readonly pause: () => void
 }
 
-export interface Screen {
+export interface PlaybackTarget {
   readonly show: (atMs: number) => void
-  /** While it is, no other moment is asked for. */
+  /** No other time is requested while this returns true. */
   readonly isBusy: () => boolean
   readonly shownMs: () => number
 }
 
-/** Where the simulation cannot follow, the film is as fast as it can be. */
-export function usePlayer({ show, isBusy, shownMs }: Screen): Player {
+/** If the simulation cannot sustain the selected speed, playback runs as fast as it can. */
+export function usePlayer({ show, isBusy, shownMs }: PlaybackTarget): Player {
   const isPlaying = ref(false)
   const speed = ref<Speed>(1)
-  let wantedMs = 0
+  let targetMs = 0
   let lastTickMs: number | null = null
   let request = 0
   function tick(atMs: number): void {
     if (!isPlaying.value) return
     const aheadMsMax = FRAME_MS_MAX * speed.value
-    wantedMs = Math.min(
-      wantedMs + Math.min(FRAME_MS_MAX, atMs - (lastTickMs ?? atMs)) * speed.value,
+    targetMs = Math.min(
+      targetMs + Math.min(FRAME_MS_MAX, atMs - (lastTickMs ?? atMs)) * speed.value,
       shownMs() + aheadMsMax,
     )
     lastTickMs = atMs
-    if (!isBusy()) show(wantedMs)
+    if (!isBusy()) show(targetMs)
     request = requestAnimationFrame(tick)
   }
   const pause = (): void => {
@@ -51,7 +51,7 @@ export function usePlayer({ show, isBusy, shownMs }: Screen): Player {
     play: (fromMs) => {
       if (isPlaying.value) return
       isPlaying.value = true
-      wantedMs = fromMs
+      targetMs = fromMs
       lastTickMs = null
       request = requestAnimationFrame(tick)
     },

@@ -1,25 +1,25 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { FIRST_CHOICES, planOf, type Choices } from './choices'
+import { DEFAULT_CHOICES, planOf, type Choices } from './choices'
 import { faultOf } from './faults'
 import type { FromSimulator, SimulatorFrame, ToSimulator } from './messages'
-import { Pursuit, PURSUIT_LIMITS } from './pursuit'
+import { SimulatorServer, SIMULATOR_SERVER_LIMITS } from './pursuit'
 import { SimulatorSession } from './session'
 
-const plan = (change: Partial<Choices> = {}) => planOf({ ...FIRST_CHOICES, ...change })
+const plan = (change: Partial<Choices> = {}) => planOf({ ...DEFAULT_CHOICES, ...change })
 
 let told: FromSimulator[]
 let waiting: (() => void)[]
 let clockMs: number
-let pursuit: Pursuit
+let pursuit: SimulatorServer
 /** A clock on which every look takes as long as all the patience: each request runs one stretch. */
 beforeEach(() => {
   told = []
   waiting = []
   clockMs = 0
-  pursuit = new Pursuit({
-    tell: (message) => void told.push(message),
-    nowMs: () => (clockMs += PURSUIT_LIMITS.stretchMs),
-    later: (run) => void waiting.push(run),
+  pursuit = new SimulatorServer({
+    publish: (message) => void told.push(message),
+    nowMs: () => (clockMs += SIMULATOR_SERVER_LIMITS.sliceMs),
+    defer: (run) => void waiting.push(run),
   })
   pursuit.receive({ kind: 'open', plan: plan(), originMs: 0 })
 })
@@ -65,7 +65,7 @@ describe('a moment that the simulation has to run to', () => {
     settle()
     const shown = ask({ kind: 'go-to', atMs: 5_120 })
     const then = exact(5_120)
-    expect([shown.isSettled, shown.nowMs, shown.seenToMs]).toEqual([false, 5_120, 9_000])
+    expect([shown.isSettled, shown.nowMs, shown.simulatedToMs]).toEqual([false, 5_120, 9_000])
     // Only whoever saw further knows which message will be lost.
     expect(shown.messages.map(({ id }) => id)).toEqual(
       expect.arrayContaining(then.messages.filter(({ lost }) => !lost).map(({ id }) => id)),
@@ -106,7 +106,7 @@ describe('a moment that the simulation has to run to', () => {
     expect([stepped.isSettled, stepped.nowMs >= 5_000, stepped.nowMs < 6_000]).toEqual([true, true, true])
     ask({ kind: 'go-to', atMs: 4_000 })
     const forked = ask({ kind: 'inject', fault: faultOf('crash', 'n2', [], 4_000, 2_000) })
-    expect([forked.isSettled, forked.nowMs, forked.seenToMs]).toEqual([true, 4_001, 4_001])
+    expect([forked.isSettled, forked.nowMs, forked.simulatedToMs]).toEqual([true, 4_001, 4_001])
     settle()
     expect(last()).toEqual(forked)
   })

@@ -1,59 +1,59 @@
 /**
- * Answers what the page asks, at once: where the simulation has to run first, what was recorded of the moment wanted,
- * or how far it has come. Then it runs in stretches, hears what is asked meanwhile, and tells the frame of that very
- * moment once it is there.
+ * The worker responds to each request immediately; if the simulation must run first, with the recorded frame or the
+ * progress so far. It then runs in time slices, handles requests between them, and publishes the exact frame once it
+ * reaches the target.
  */
 import { Simulation, type SimulationPlan } from '../../../../sim'
 import { Branches, FIRST_BRANCH } from './branches'
 import type { SimulatorSession } from './session'
 import type { FromSimulator, ToSimulator } from './messages'
 
-export const PURSUIT_LIMITS = {
-  /** What takes no longer than this is waited for before anything is shown. */
-  patienceMs: 16,
-  /** It runs for so long before it hears what was asked meanwhile. */
-  stretchMs: 40,
-  /** The page is told at least so often how far it is. */
-  tellEveryMs: 250,
+export const SIMULATOR_SERVER_LIMITS = {
+  /** A seek that finishes within this time is completed before anything is shown. */
+  initialBudgetMs: 16,
+  /** Time to run before handling queued requests. */
+  sliceMs: 40,
+  /** Maximum interval between progress updates. */
+  progressIntervalMs: 250,
 } as const
 
-export interface Surroundings {
-  readonly tell: (message: FromSimulator) => void
+export interface WorkerEnvironment {
+  readonly publish: (message: FromSimulator) => void
   readonly nowMs: () => number
-  /** Calls back once what has been asked meanwhile was heard. */
-  readonly later: (run: () => void) => void
+  /** Calls `run` after the queued requests have been handled. */
+  readonly defer: (run: () => void) => void
 }
 
-export class Pursuit {
-  readonly #around: Surroundings
+export class SimulatorServer {
+  readonly #environment: WorkerEnvironment
   #branches: Branches | null = null
-  /** Where the simulation still has to get to. */
-  #wantedMs: number | null = null
-  #toldMs = 0
+  /** Target of the seek in progress. */
+  #targetMs: number | null = null
+  #lastPublishedMs = 0
   #isScheduled = false
 
-  constructor(around: Surroundings) {
-    this.#around = around
+  constructor(environment: WorkerEnvironment) {
+    this.#environment = environment
   }
 
   receive(request: ToSimulator): void {
     try {
       if (request.kind === 'measure') this.#measure(request.plan)
-      else this.#answer(request)
+      else this.#respond(request)
     } catch (error) {
-      this.#broke(error)
+      this.#fail(error)
     }
   }
 
   #measure(plan: SimulationPlan): void {
     const simulation = new Simulation(plan)
     simulation.runUntil(plan.durationMs)
-    this.#around.tell({ kind: 'measured', run: { plan, figures: simulation.meter?.figures ?? null } })
+    this.#environment.publish({ kind: 'measured', run: { plan, figures: simulation.meter?.figures ?? null } })
   }
 
-  #answer(request: ToSimulator): void {
+  #respond(request: ToSimulator): void {
     if (request.kind === 'open' || request.kind === 'reopen') {
-      this.#wantedMs = null
+      this.#targetMs = null
       this.#branches = new Branches(
         request.kind === 'open' ? [{ name: FIRST_BRANCH, plan: request.plan, isShown: true }] : request.branches,
         request.originMs,
@@ -63,75 +63,78 @@ export class Pursuit {
     if (!branches) return
     const { session } = branches
     if (request.kind === 'go-to' || request.kind === 'switch') {
-      this.#wantedMs = request.kind === 'go-to' ? request.atMs : (this.#wantedMs ?? session.nowMs)
+      this.#targetMs = request.kind === 'go-to' ? request.atMs : (this.#targetMs ?? session.nowMs)
       if (request.kind === 'switch') branches.show(request.number)
-      this.#run(branches, PURSUIT_LIMITS.patienceMs)
-      return this.#show(branches, true)
+      this.#run(branches, SIMULATOR_SERVER_LIMITS.initialBudgetMs)
+      return this.#publishFrame(branches, true)
     }
-    // Beyond what was seen nothing was shown yet of where it is going: it stays where it is.
-    if (this.#wantedMs !== null && this.#wantedMs > session.seenToMs) this.#wantedMs = session.seenToMs
+    // Nothing beyond the simulated range has been shown yet, so the seek stops at its end.
+    if (this.#targetMs !== null && this.#targetMs > session.simulatedToMs) this.#targetMs = session.simulatedToMs
     if (request.kind === 'explain') return this.#explain(session)
-    if (request.kind !== 'stay') this.#arrive(session)
+    if (request.kind !== 'stay') this.#finishSeek(session)
     if (request.kind === 'step') session.step()
     else if (request.kind === 'inject') branches.fork(request.fault)
-    this.#show(branches, true)
+    this.#publishFrame(branches, true)
   }
 
-  /** It asks for no frame: the one on its way goes on its way. */
+  /** Publishes no frame; a seek in progress continues. */
   #explain(session: SimulatorSession): void {
     const shortest = session.explain()
-    if (shortest) this.#around.tell({ kind: 'explained', shortest })
+    if (shortest) this.#environment.publish({ kind: 'explained', shortest })
   }
 
-  #arrive(session: SimulatorSession): void {
-    if (this.#wantedMs !== null) session.goTo(this.#wantedMs)
-    this.#wantedMs = null
+  #finishSeek(session: SimulatorSession): void {
+    if (this.#targetMs !== null) session.goTo(this.#targetMs)
+    this.#targetMs = null
   }
 
   #run(branches: Branches, forMs: number): void {
-    const endMs = this.#around.nowMs() + forMs
-    while (this.#wantedMs !== null) {
-      if (branches.advance(this.#wantedMs)) this.#wantedMs = null
-      else if (this.#around.nowMs() >= endMs) break
+    const endMs = this.#environment.nowMs() + forMs
+    while (this.#targetMs !== null) {
+      if (branches.advance(this.#targetMs)) this.#targetMs = null
+      else if (this.#environment.nowMs() >= endMs) break
     }
-    this.#goOnLater()
+    this.#scheduleSlice()
   }
 
-  #goOnLater(): void {
-    if (this.#wantedMs === null || this.#isScheduled) return
+  #scheduleSlice(): void {
+    if (this.#targetMs === null || this.#isScheduled) return
     this.#isScheduled = true
-    this.#around.later(() => {
+    this.#environment.defer(() => {
       this.#isScheduled = false
       try {
-        this.#goOn()
+        this.#runSlice()
       } catch (error) {
-        this.#broke(error)
+        this.#fail(error)
       }
     })
   }
 
-  #goOn(): void {
+  #runSlice(): void {
     const branches = this.#branches
-    if (!branches || this.#wantedMs === null) return
-    this.#run(branches, PURSUIT_LIMITS.stretchMs)
-    if (this.#wantedMs === null || this.#around.nowMs() >= this.#toldMs + PURSUIT_LIMITS.tellEveryMs)
-      this.#show(branches, false)
+    if (!branches || this.#targetMs === null) return
+    this.#run(branches, SIMULATOR_SERVER_LIMITS.sliceMs)
+    if (
+      this.#targetMs === null ||
+      this.#environment.nowMs() >= this.#lastPublishedMs + SIMULATOR_SERVER_LIMITS.progressIntervalMs
+    )
+      this.#publishFrame(branches, false)
   }
 
-  #show(branches: Branches, isAnswer: boolean): void {
+  #publishFrame(branches: Branches, isResponse: boolean): void {
     const { session } = branches
-    const recorded = this.#wantedMs === null ? null : session.recorded(this.#wantedMs)
-    this.#toldMs = this.#around.nowMs()
-    this.#around.tell({
+    const recorded = this.#targetMs === null ? null : session.recorded(this.#targetMs)
+    this.#lastPublishedMs = this.#environment.nowMs()
+    this.#environment.publish({
       kind: 'frame',
-      isAnswer,
+      isAnswer: isResponse,
       branches: branches.outlines(),
-      frame: recorded ?? { ...session.frame(), isSettled: this.#wantedMs === null },
+      frame: recorded ?? { ...session.frame(), isSettled: this.#targetMs === null },
     })
   }
 
-  #broke(error: unknown): void {
-    this.#wantedMs = null
-    this.#around.tell({ kind: 'failed', message: error instanceof Error ? error.message : String(error) })
+  #fail(error: unknown): void {
+    this.#targetMs = null
+    this.#environment.publish({ kind: 'failed', message: error instanceof Error ? error.message : String(error) })
   }
 }

@@ -1,22 +1,22 @@
-/** What was seen of one run, to be shown again at any moment of it without running the simulation. */
+/** Limits of a run's recording, from which any past time can be shown without running the simulation. */
 import type { ClusterMoment } from '../../../../core/observation'
 import type { NodeSummary, SimulationCounts, TraceEvent } from '../../../../sim'
-import type { FaultSeen, MessageUnderWay, NodeLog } from './messages'
+import type { ObservedFault, InFlightMessage, NodeLog } from './messages'
 
 export const RECORDING_LIMITS = {
-  /** Events of the list. */
+  /** Maximum length of the event list. */
   eventsShownMax: 400,
-  /** Messages looked at, back from now, for those under way. */
-  messagesLookedAtMax: 4_000,
+  /** Number of recent messages scanned for those in flight. */
+  messagesScannedMax: 4_000,
   messagesShownMax: 120,
-  /** Where there are more, every other one is forgotten. */
+  /** At this limit, every second sample is dropped. */
   samplesMax: 1_000,
 } as const
 
-/** A message that is lost is drawn for so long. */
+/** How long a lost message is drawn. */
 const LOST_SHOWN_MS = 120
 
-export const QUIET_KINDS: ReadonlySet<TraceEvent['kind']> = new Set<TraceEvent['kind']>([
+export const ROUTINE_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set<TraceEvent['kind']>([
   'sent',
   'delivered',
   'dropped',
@@ -28,7 +28,7 @@ type Sent = Extract<TraceEvent, { kind: 'sent' }>
 type Dropped = Extract<TraceEvent, { kind: 'dropped' }>
 type FaultTrace = Extract<TraceEvent, { kind: 'fault-began' | 'fault-ended' }>
 
-/** What the simulation alone can say, as it was at one moment. */
+/** Snapshot of the state that only the running simulation can provide. */
 export interface Sample {
   readonly nowMs: number
   readonly isDone: boolean
@@ -38,11 +38,11 @@ export interface Sample {
   readonly counts: SimulationCounts
 }
 
-export class Recording {
+export class RunRecording {
   readonly #events: TraceEvent[] = []
   readonly #sent: Sent[] = []
   readonly #lost = new Map<number, Dropped>()
-  /** Beginnings and ends of faults, each with its place among all events. */
+  /** Start and end events of faults, each with its position among all events. */
   readonly #faults: { readonly place: number; readonly event: FaultTrace }[] = []
   #samples: Sample[] = []
 
@@ -58,34 +58,34 @@ export class Recording {
       this.#faults.push({ place: this.#events.length, event })
   }
 
-  /** Later than all that were kept before. */
-  keep(sample: Sample): void {
+  /** Appends a sample, which must be later than all earlier ones. */
+  addSample(sample: Sample): void {
     if (this.#samples.length >= RECORDING_LIMITS.samplesMax)
       this.#samples = this.#samples.filter((_, at) => at % 2 === 0)
     this.#samples.push(sample)
   }
 
-  /** The last one that was taken no later than `atMs`; null before the first. */
+  /** Returns the last sample at or before `atMs`; null before the first. */
   sampleAt(atMs: number): Sample | null {
-    return this.#samples[placeAfter(this.#samples, atMs, ({ nowMs }) => nowMs) - 1] ?? null
+    return this.#samples[indexAfter(this.#samples, atMs, ({ nowMs }) => nowMs) - 1] ?? null
   }
 
-  /** How many events had been by `atMs`. */
+  /** Counts the events up to `atMs`. */
   countAt(atMs: number): number {
-    return placeAfter(this.#events, atMs, timeOf)
+    return indexAfter(this.#events, atMs, timeOf)
   }
 
   between(from: number, to: number): readonly TraceEvent[] {
     return this.#events.slice(from, to)
   }
 
-  messagesAt(atMs: number): MessageUnderWay[] {
-    const found: MessageUnderWay[] = []
-    let at = placeAfter(this.#sent, atMs, timeOf) - 1
+  messagesAt(atMs: number): InFlightMessage[] {
+    const found: InFlightMessage[] = []
+    let at = indexAfter(this.#sent, atMs, timeOf) - 1
     for (
-      let looked = 0;
-      at >= 0 && looked < RECORDING_LIMITS.messagesLookedAtMax && found.length < RECORDING_LIMITS.messagesShownMax;
-      at--, looked++
+      let scanned = 0;
+      at >= 0 && scanned < RECORDING_LIMITS.messagesScannedMax && found.length < RECORDING_LIMITS.messagesShownMax;
+      at--, scanned++
     ) {
       const sent = this.#sent[at] as Sent
       const dropped = this.#lost.get(sent.id)
@@ -104,32 +104,33 @@ export class Recording {
     return found
   }
 
-  /** The latest of the first `count`, without single messages; the newest last. */
+  /** Returns the latest of the first `count` events, excluding individual messages; newest last. */
   eventsUpTo(count: number): TraceEvent[] {
     const shown: TraceEvent[] = []
     for (let at = count - 1; at >= 0 && shown.length < RECORDING_LIMITS.eventsShownMax; at--) {
       const event = this.#events[at] as TraceEvent
-      if (!QUIET_KINDS.has(event.kind)) shown.push(event)
+      if (!ROUTINE_EVENT_KINDS.has(event.kind)) shown.push(event)
     }
     return shown.reverse()
   }
 
-  /** All that were ever seen; those are in force that were after the first `count` events. */
-  faultsUpTo(count: number): FaultSeen[] {
-    const seen = new Map<number, FaultSeen>()
+  /** Returns all observed faults. `isInForce` reflects the state after the first `count` events. */
+  faultsUpTo(count: number): ObservedFault[] {
+    const seen = new Map<number, ObservedFault>()
     for (const { place, event } of this.#faults) {
       const isPast = place <= count
-      const began = seen.get(event.fault)
+      const started = seen.get(event.fault)
       if (event.kind === 'fault-began') {
-        const lasts = 'untilMs' in event.what
+        const hasDuration = 'untilMs' in event.what
         seen.set(event.fault, {
           at: event.fault,
           what: event.what,
           fromMs: event.atMs,
-          untilMs: lasts ? null : event.atMs,
-          isInForce: lasts && isPast,
+          untilMs: hasDuration ? null : event.atMs,
+          isInForce: hasDuration && isPast,
         })
-      } else if (began) seen.set(event.fault, { ...began, untilMs: event.atMs, isInForce: began.isInForce && !isPast })
+      } else if (started)
+        seen.set(event.fault, { ...started, untilMs: event.atMs, isInForce: started.isInForce && !isPast })
     }
     return [...seen.values()]
   }
@@ -137,8 +138,8 @@ export class Recording {
 
 const timeOf = ({ atMs }: { readonly atMs: number }): number => atMs
 
-/** The place of the first one after `atMs`, of those in the order of time. */
-function placeAfter<T>(list: readonly T[], atMs: number, time: (one: T) => number): number {
+/** Returns the index of the first item after `atMs` in a list sorted by time. */
+function indexAfter<T>(list: readonly T[], atMs: number, time: (one: T) => number): number {
   let low = 0
   let high = list.length
   while (low < high) {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { drawPlan } from '../../../../sim'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
-import { FAULT_GROUPS, FIRST_CHOICES, nodeCounts, planOf, type Choices } from './choices'
-import { cutLinks, faultOf, splitFault } from './faults'
-import { clockOf } from './phrases'
+import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from './choices'
+import { cutLinks, faultOf, partitionFault } from './faults'
+import { formatVirtualTime } from './phrases'
 import { SimulatorSession } from './session'
 
-const choices = (change: Partial<Choices>): Choices => ({ ...FIRST_CHOICES, ...change })
+const choices = (change: Partial<Choices>): Choices => ({ ...DEFAULT_CHOICES, ...change })
 const begin = (change: Partial<Choices> = {}): SimulatorSession => new SimulatorSession(planOf(choices(change)), 0)
 const AT_MS = 3_000
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -22,7 +22,7 @@ describe('a session', () => {
     session.goTo(AT_MS)
     const again = session.frame()
     expect({ ...again, seenToMs: 0, timeline: null }).toEqual({ ...first, seenToMs: 0, timeline: null })
-    expect(again.seenToMs).toBe(2 * AT_MS)
+    expect(again.simulatedToMs).toBe(2 * AT_MS)
     expect(again.timeline).toEqual(later.timeline)
     session.goTo(2 * AT_MS)
     expect(session.frame()).toEqual(later)
@@ -149,7 +149,7 @@ describe('choices', () => {
 
 describe('faults', () => {
   it('cut the links that they cut', () => {
-    expect([...cutLinks([splitFault([['n1', 'n2'], ['n3']], 0, 1)], ['n1', 'n2', 'n3'])].sort()).toEqual([
+    expect([...cutLinks([partitionFault([['n1', 'n2'], ['n3']], 0, 1)], ['n1', 'n2', 'n3'])].sort()).toEqual([
       'n1>n3',
       'n2>n3',
       'n3>n1',
@@ -169,6 +169,6 @@ describe('faults', () => {
 })
 
 it('time is told in minutes, seconds and milliseconds', () => {
-  expect(clockOf(0)).toBe('0:00.000')
-  expect(clockOf(61_234.4)).toBe('1:01.234')
+  expect(formatVirtualTime(0)).toBe('0:00.000')
+  expect(formatVirtualTime(61_234.4)).toBe('1:01.234')
 })

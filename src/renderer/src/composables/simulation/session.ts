@@ -1,7 +1,7 @@
 /**
- * One simulation as a window looks at it: forward, back, and sideways into a fork. A simulation is a pure function of
- * its plan, so going back is running it again from the start, and only what lies beyond the furthest point seen is
- * news. Until it has run there again, what was recorded of that moment can be shown.
+ * Limits of a session, which seeks forwards and backwards in one simulation and forks it. A simulation is a pure
+ * function of its plan, so seeking backwards replays it from the start, and only events beyond the furthest point are
+ * new. The recording is shown until the replay reaches the target.
  */
 import type { ClusterMoment, NodeObservation } from '../../../../core/observation'
 import { startTimeline, type TimelineBuilder } from '../../../../core/observe'
@@ -15,24 +15,24 @@ import {
   type TraceEvent,
   type Violation,
 } from '../../../../sim'
-import { allowing } from './faults'
-import type { NodeLog, Outline, ShortestRun, SimulatorFrame } from './messages'
-import { QUIET_KINDS, Recording, type Sample } from './recording'
+import { planAllowing } from './faults'
+import type { NodeLog, RunOutline, ShortestRun, SimulatorFrame } from './messages'
+import { ROUTINE_EVENT_KINDS, RunRecording, type Sample } from './recording'
 
 export const SESSION_LIMITS = {
-  /** Places of each log shown. */
+  /** Number of entries shown of each log. */
   logRowsMax: 14,
-  /** The timeline hears of every node at least so often, in virtual milliseconds. */
+  /** Maximum interval between timeline samples of every node, in virtual milliseconds. */
   sampleEveryMs: 250,
-  /** Events of one step, at most, until something that people look at has happened. */
+  /** Maximum number of events that one step runs while waiting for a notable one. */
   stepEventsMax: 20_000,
   shrinkRunsMax: 250,
 } as const
 
-/** A member not heard of for so long is drawn as a gap; in a simulation every one is heard at every sample. */
+/** A member not seen for this long is drawn as a gap; in a simulation every sample includes every member. */
 const STALE_AFTER_MS = 3_600_000
 
-const BEGUN_MS = 1
+const FAULT_START_MARGIN_MS = 1
 
 const STATE_KINDS = new Set<TraceEvent['kind']>([
   'role',
@@ -50,11 +50,11 @@ export class SimulatorSession {
   readonly #originMs: number
   readonly #plan: SimulationPlan
   #simulation: Simulation
-  /** Events of the running simulation so far; those beyond the recording are news. */
+  /** Number of events of the running simulation so far; those beyond the recording are new. */
   #count = 0
-  readonly #recording = new Recording()
+  readonly #recording = new RunRecording()
   readonly #timeline: TimelineBuilder
-  #seenToMs = 0
+  #simulatedToMs = 0
   #sampledMs = -Infinity
   #isSampleDue = false
   #violation: Violation | null = null
@@ -63,21 +63,21 @@ export class SimulatorSession {
   constructor(plan: SimulationPlan, originMs: number) {
     this.#plan = plan
     this.#originMs = originMs
-    this.#simulation = this.#begin()
+    this.#simulation = this.#createSimulation()
     this.#timeline = startTimeline(this.#moment(), originMs, STALE_AFTER_MS)
     this.#sample()
   }
 
-  #begin(): Simulation {
+  #createSimulation(): Simulation {
     this.#count = 0
     return new Simulation(this.#plan, {
       onEvent: (event) => {
-        this.#heard(event)
+        this.#onEvent(event)
       },
     })
   }
 
-  #heard(event: TraceEvent): void {
+  #onEvent(event: TraceEvent): void {
     this.#count++
     if (this.#count <= this.#recording.length) return
     this.#recording.add(event)
@@ -88,8 +88,8 @@ export class SimulatorSession {
     return this.#simulation.nowMs
   }
 
-  get seenToMs(): number {
-    return this.#seenToMs
+  get simulatedToMs(): number {
+    return this.#simulatedToMs
   }
 
   get isDone(): boolean {
@@ -100,7 +100,7 @@ export class SimulatorSession {
     return this.#simulation
   }
 
-  /** All that were seen so far. */
+  /** All events recorded so far. */
   get events(): readonly TraceEvent[] {
     return this.#recording.between(0, this.#recording.length)
   }
@@ -109,11 +109,11 @@ export class SimulatorSession {
     while (!this.advance(atMs));
   }
 
-  /** A stretch of the way to `atMs`, which is the same in every call; true once it is there. */
+  /** Advances one increment towards `atMs`, which must be the same in every call; returns true once it is reached. */
   advance(atMs: number): boolean {
-    if (atMs < this.#simulation.nowMs) this.#simulation = this.#begin()
+    if (atMs < this.#simulation.nowMs) this.#simulation = this.#createSimulation()
     if (!this.#isAt(atMs)) {
-      // A change is sampled when it happens: else the timeline would depend on how fast the run was played.
+      // Sample each change as it happens, so that the timeline does not depend on playback speed.
       this.#simulation.runUntil(Math.min(atMs, this.#simulation.nowMs + SESSION_LIMITS.sampleEveryMs), () => {
         if (this.#isSampleDue) this.#sample()
       })
@@ -126,32 +126,32 @@ export class SimulatorSession {
     return this.#simulation.isDone || this.#simulation.nowMs >= atMs
   }
 
-  /** One event that is not a mere message, or the delivery of one message. */
+  /** Advances to the next notable event or message delivery. */
   step(): void {
     const before = this.#count
     for (let i = 0; i < SESSION_LIMITS.stepEventsMax && !this.#simulation.isDone; i++) {
       if (!this.#simulation.step()) break
       const fresh = this.#recording.between(before, this.#count)
-      if (fresh.some((event) => event.kind === 'delivered' || !QUIET_KINDS.has(event.kind))) break
+      if (fresh.some((event) => event.kind === 'delivered' || !ROUTINE_EVENT_KINDS.has(event.kind))) break
     }
     this.#sample()
   }
 
-  /** Returns the run that goes on from now with one more fault. This run stays as it is. */
+  /** Returns a new session that continues from now with one more fault. This session is unchanged. */
   fork(fault: FaultEvent): SimulatorSession {
-    const forked = new SimulatorSession(allowing(fault, this.#simulation.inject(fault)), this.#originMs)
-    // The queue rounds times up: a moment on, so that the fault has begun.
-    forked.goTo(this.nowMs + BEGUN_MS)
+    const forked = new SimulatorSession(planAllowing(fault, this.#simulation.inject(fault)), this.#originMs)
+    // The event queue rounds times up, so advance slightly to make sure that the fault has started.
+    forked.goTo(this.nowMs + FAULT_START_MARGIN_MS)
     return forked
   }
 
-  /** What is known of the run as a whole. */
-  outline(): Outline {
+  /** Returns what is known about the whole run. */
+  outline(): RunOutline {
     return {
       plan: this.#plan,
-      seenToMs: this.#seenToMs,
+      simulatedToMs: this.#simulatedToMs,
       violation: this.#violation,
-      timeline: this.#timeline.until(this.#originMs + this.#seenToMs),
+      timeline: this.#timeline.until(this.#originMs + this.#simulatedToMs),
     }
   }
 
@@ -166,16 +166,16 @@ export class SimulatorSession {
     if (this.#count < this.#recording.length) return
     this.#violation ??= this.#simulation.violation
     if (this.#simulation.isDone && this.#violation === null) this.#verdict = this.#simulation.report().linearizability
-    this.#seenToMs = Math.max(this.#seenToMs, nowMs)
+    this.#simulatedToMs = Math.max(this.#simulatedToMs, nowMs)
     if (!this.#isSampleDue && nowMs - this.#sampledMs < SESSION_LIMITS.sampleEveryMs) return
     this.#isSampleDue = false
     this.#sampledMs = nowMs
-    const sample = this.#now()
-    this.#recording.keep(sample)
+    const sample = this.#snapshot()
+    this.#recording.addSample(sample)
     for (const observation of sample.moment.observations) this.#timeline.add(observation)
   }
 
-  #now(): Sample {
+  #snapshot(): Sample {
     const simulation = this.#simulation
     const moment = this.#moment()
     return {
@@ -198,19 +198,19 @@ export class SimulatorSession {
   }
 
   frame(): SimulatorFrame {
-    return this.#shown(this.#now(), this.#simulation.nowMs, this.#count, true)
+    return this.#buildFrame(this.#snapshot(), this.#simulation.nowMs, this.#count, true)
   }
 
   /**
-   * What was recorded of a moment seen before: messages, events and faults of that very moment, the rest of the last
-   * sample before it.
+   * Returns the recorded frame for a time already simulated: messages, events and faults are exact; the rest comes from
+   * the preceding sample.
    */
   recorded(atMs: number): SimulatorFrame | null {
-    const sample = atMs <= this.#seenToMs ? this.#recording.sampleAt(atMs) : null
-    return sample === null ? null : this.#shown(sample, atMs, this.#recording.countAt(atMs), false)
+    const sample = atMs <= this.#simulatedToMs ? this.#recording.sampleAt(atMs) : null
+    return sample === null ? null : this.#buildFrame(sample, atMs, this.#recording.countAt(atMs), false)
   }
 
-  #shown(
+  #buildFrame(
     { isDone, moment, nodes, logs, counts }: Sample,
     nowMs: number,
     count: number,
@@ -233,7 +233,7 @@ export class SimulatorSession {
     }
   }
 
-  /** The same stretch of all logs: up to the furthest place that any of them reaches. */
+  /** Returns the same index range of all logs, ending at the highest index in any of them. */
   #logs(moment: ClusterMoment): NodeLog[] {
     const positions = moment.observations.map((observation) => ({
       nodeId: observation.nodeId,

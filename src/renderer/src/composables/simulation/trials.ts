@@ -1,17 +1,20 @@
-/** What the worker does for the page Theory: it runs scenarios until they have a verdict, and films their runs. */
+/**
+ * The worker's service for the Theory page: runs scenarios until they have a verdict, and records their runs for
+ * playback.
+ */
 import { assert, present } from '../../../../core/base'
 import type { ScriptedOperation, SimulationPlan, TraceEvent } from '../../../../sim'
 import type { Question, Scenario, Settings, Verdict } from '../../../../theory'
-// Not through the index: the scenarios come as data, and the worker's bundle need not hold them.
+// Not imported through the index: scenarios arrive as data, so the worker's bundle need not include them.
 import { Inquiry } from '../../../../theory/inquiry'
 import type { ShardFork } from '../../../../theory/shards/types'
 import { judgePlans, shardTrial, type PlannedSide, type Trial } from '../../../../theory/trial'
-import { ORIGIN_MS, type MessageUnderWay, type SimulatorFrame } from './messages'
+import { ORIGIN_MS, type InFlightMessage, type SimulatorFrame } from './messages'
 import { SimulatorSession } from './session'
 
-/** An inquiry goes on for so long before it says how far it is. */
-const STRETCH_MS = 120
-const STOPS: ReadonlySet<TraceEvent['kind']> = new Set([
+/** Time that a scenario check runs before it reports progress. */
+const SLICE_MS = 120
+const NOTABLE_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([
   'invoked',
   'completed',
   'fault-began',
@@ -22,16 +25,16 @@ const STOPS: ReadonlySet<TraceEvent['kind']> = new Set([
   'violated',
 ])
 
-/** A whole run. */
-export interface Reel {
+/** A complete run, for playback. */
+export interface RunReplay {
   readonly endMs: number
   readonly operations: readonly ScriptedOperation[]
-  readonly messages: readonly MessageUnderWay[]
-  /** When something happens that a reader looks at. */
+  readonly messages: readonly InFlightMessage[]
+  /** Times of the notable events. */
   readonly stopsMs: readonly number[]
 }
 
-function reelOf(session: SimulatorSession): Reel {
+function replayOf(session: SimulatorSession): RunReplay {
   const { simulation } = session
   session.goTo(simulation.endMs)
   const { events } = session
@@ -40,7 +43,7 @@ function reelOf(session: SimulatorSession): Reel {
   return {
     endMs: simulation.nowMs,
     operations: simulation.script?.operations() ?? [],
-    stopsMs: events.filter(({ kind }) => STOPS.has(kind)).map(({ atMs }) => atMs),
+    stopsMs: events.filter(({ kind }) => NOTABLE_EVENT_KINDS.has(kind)).map(({ atMs }) => atMs),
     messages: sent.map(({ id, from, to, message, atMs, deliverAtMs }) => ({
       id,
       from,
@@ -67,7 +70,7 @@ export class Trials {
     this.#nowMs = nowMs
   }
 
-  /** Takes the place of the inquiry before. */
+  /** Starts checking a scenario, replacing the previous check. */
   begin(scenario: Scenario, question: Question): Verdict {
     this.#inquiry = new Inquiry(scenario, question)
     return this.goOn()
@@ -75,29 +78,29 @@ export class Trials {
 
   goOn(): Verdict {
     const inquiry = present(this.#inquiry, 'an inquiry has begun')
-    const untilMs = this.#nowMs() + STRETCH_MS
+    const untilMs = this.#nowMs() + SLICE_MS
     let verdict = inquiry.step()
     while (!verdict.isDone && this.#nowMs() < untilMs) verdict = inquiry.step()
     return verdict
   }
 
-  /** The verdict of one run with plans of the reader's own. */
+  /** Returns the verdict of one run with user-supplied plans. */
   judge(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Verdict {
     return verdictOf(scenario, settings, judgePlans(scenario, settings, sides))
   }
 
-  /** The verdict of one run with shards, and with faults of the reader's own. */
+  /** Returns the verdict of one sharded run with user-supplied faults. */
   forkShards(scenario: Scenario, settings: Settings, seed: number, forks: readonly ShardFork[]): Verdict {
     assert(scenario.runs.kind === 'shards', 'the scenario has shards')
     return verdictOf(scenario, settings, shardTrial(scenario.runs, settings, seed, forks))
   }
 
-  film(plans: readonly SimulationPlan[]): readonly Reel[] {
+  film(plans: readonly SimulationPlan[]): readonly RunReplay[] {
     this.#sessions = plans.map((plan) => new SimulatorSession(plan, ORIGIN_MS))
-    return this.#sessions.map(reelOf)
+    return this.#sessions.map(replayOf)
   }
 
-  /** One frame of each plan that was filmed last. */
+  /** Returns one frame of each plan last passed to `film`. */
   show(atMs: number): readonly SimulatorFrame[] {
     return this.#sessions.map((session) => {
       session.goTo(Math.min(atMs, session.simulation.endMs))
@@ -110,9 +113,9 @@ export interface TrialsCall {
   readonly method: keyof Trials
   readonly values: readonly unknown[]
 }
-export type TrialsAnswer = { readonly value: unknown } | { readonly failure: string }
+export type TrialsResponse = { readonly value: unknown } | { readonly failure: string }
 
-export function answerOf(trials: Trials, { method, values }: TrialsCall): TrialsAnswer {
+export function handleTrialsCall(trials: Trials, { method, values }: TrialsCall): TrialsResponse {
   try {
     return { value: (trials[method] as (...values: readonly unknown[]) => unknown)(...values) }
   } catch (error) {

@@ -1,15 +1,15 @@
-/** The worker in which the simulator runs, for its own page and for the page Theory. */
+/** The simulator's worker, used by the Simulator and Theory pages. */
 import type { ToSimulator } from './messages'
-import { Pursuit } from './pursuit'
-import { answerOf, Trials, type TrialsCall } from './trials'
+import { SimulatorServer } from './pursuit'
+import { handleTrialsCall, Trials, type TrialsCall } from './trials'
 
-const pursuit = new Pursuit({
-  tell: (message) => {
+const server = new SimulatorServer({
+  publish: (message) => {
     self.postMessage(message)
   },
   nowMs: () => performance.now(),
-  // Requests that came meanwhile are tasks that stand before it.
-  later: (run) => {
+  // Requests received meanwhile are queued ahead of this task.
+  defer: (run) => {
     setTimeout(run, 0)
   },
 })
@@ -17,6 +17,6 @@ const pursuit = new Pursuit({
 const trials = new Trials(() => performance.now())
 
 self.addEventListener('message', ({ data }: MessageEvent<ToSimulator | TrialsCall>) => {
-  if ('method' in data) self.postMessage(answerOf(trials, data))
-  else pursuit.receive(data)
+  if ('method' in data) self.postMessage(handleTrialsCall(trials, data))
+  else server.receive(data)
 })

@@ -1,25 +1,25 @@
 <script setup lang="ts">
 /**
- * Chooses how much time the charts of a cluster show. With a Prometheus there is more to choose, and a word on whose
- * data is shown.
+ * Selects the time range of a cluster's charts. With a Prometheus source it offers longer ranges and names the data
+ * source.
  */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Segmented } from '../../ui'
-import { useFailure } from '../failure/useFailure'
-import { lineOf } from '../failure/words'
-import { useSources } from '../charts/sources'
-import { LONG_SPANS_MIN, SPANS_MIN } from '../charts/useTimeRange'
+import { useFailureFormatter } from '../failure/useFailure'
+import { failureTextWithDetail } from '../failure/words'
+import { usePrometheusSources } from '../charts/sources'
+import { LONG_SPAN_MINUTES, SPAN_MINUTES } from '../charts/useTimeRange'
 
 const props = defineProps<{ clusterId: string }>()
 const spanMs = defineModel<number>({ required: true })
 const { t } = useI18n()
-const tellFailure = useFailure()
-const sources = useSources()
+const formatFailure = useFailureFormatter()
+const sources = usePrometheusSources()
 const source = computed(() => sources.of(props.clusterId))
 const failure = computed(() => sources.failures.get(props.clusterId))
 const options = computed(() =>
-  [...SPANS_MIN, ...(source.value ? LONG_SPANS_MIN : [])].map((minutes) => ({
+  [...SPAN_MINUTES, ...(source.value ? LONG_SPAN_MINUTES : [])].map((minutes) => ({
     value: minutes * 60_000,
     text: t(`page.spans.${minutes}`),
   })),
@@ -30,7 +30,7 @@ watch(options, (now) => (spanMs.value = Math.min(spanMs.value, now.at(-1)?.value
 <template>
   <Segmented v-model="spanMs" :label="t('page.range')" :options="options" />
   <p v-if="failure" class="whose failed" role="status">
-    {{ t('prometheus.failed') }} {{ lineOf(tellFailure(failure)) }}
+    {{ t('prometheus.failed') }} {{ failureTextWithDetail(formatFailure(failure)) }}
   </p>
   <p v-else-if="source" class="whose" :title="source.url">
     {{ t('prometheus.shaded', { server: source.url.split('/')[2] }) }}

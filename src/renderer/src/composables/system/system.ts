@@ -5,7 +5,7 @@ import { SETTINGS_DEFAULTS, type Settings, type SystemStatus } from '../../../..
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
 
-/** The console itself: its status and the user's settings. */
+/** The console's status and the user's settings. */
 export const useSystem = defineStore('system', () => {
   const client = useConsole()
   const status = shallowRef<SystemStatus | null>(null)
@@ -18,7 +18,7 @@ export const useSystem = defineStore('system', () => {
     settings.value = result.value
     settingsLoaded.value = true
   }
-  /** Shown at once; put back where the console declines. */
+  /** Applies settings optimistically; rolls them back if the console rejects them. */
   async function change(part: Partial<Settings>): Promise<Result<Settings>> {
     const before = settings.value
     settings.value = { ...before, ...part }

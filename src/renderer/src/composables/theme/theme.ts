@@ -2,8 +2,8 @@ import { onScopeDispose, readonly, shallowRef, toValue, watchEffect, type MaybeR
 
 export type Theme = 'light' | 'dark'
 
-/** Sets `data-theme` on the document: the one asked for, or the system's, following it as it changes. */
-export function useTheme(asked: MaybeRefOrGetter<'system' | Theme>): Readonly<Ref<Theme>> {
+/** Sets `data-theme` on the document to the preferred theme, or tracks the system's theme. */
+export function useTheme(preference: MaybeRefOrGetter<'system' | Theme>): Readonly<Ref<Theme>> {
   const query = window.matchMedia('(prefers-color-scheme: dark)')
   const systemIsDark = shallowRef(query.matches)
   const follow = (event: MediaQueryListEvent): void => void (systemIsDark.value = event.matches)
@@ -11,7 +11,7 @@ export function useTheme(asked: MaybeRefOrGetter<'system' | Theme>): Readonly<Re
   onScopeDispose(() => query.removeEventListener('change', follow))
   const theme = shallowRef<Theme>('light')
   watchEffect(() => {
-    const wanted = toValue(asked)
+    const wanted = toValue(preference)
     theme.value = wanted === 'system' ? (systemIsDark.value ? 'dark' : 'light') : wanted
     document.documentElement.dataset['theme'] = theme.value
   })

@@ -1,11 +1,11 @@
 /**
- * The moment that every view shows: live, or any moment of recorded history. Playing moves the moment on at 1x to 60x
- * until it has caught up with the present.
+ * Timing of the moment that all views show: live, or any moment of recorded history. Playback advances it at 1x to 60x
+ * until it reaches the present.
  */
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
 import { useConsole } from '../connection/console'
-import { useEvery, useNow } from '../../ui/ticking'
+import { useInterval, useNow } from '../../ui/ticking'
 
 export const TIME_LIMITS = {
   tickMs: 1_000,
@@ -23,16 +23,16 @@ export const useTime = defineStore('time', () => {
   const client = useConsole()
   const nowMs = useNow()
   const mode = shallowRef<'live' | 'at'>('live')
-  const heldAtMs = shallowRef(Date.now())
+  const selectedAtMs = shallowRef(Date.now())
   const playing = shallowRef(false)
   const speed = shallowRef<Speed>(1)
   const extentFromMs = shallowRef<number | null>(null)
 
   const isLive = computed(() => mode.value === 'live')
-  /** The moment shown. Live, it is the clock, read every second. */
-  const atMs = computed(() => (isLive.value ? nowMs.value : heldAtMs.value))
-  /** For components that show ages: the held moment, or null where the clock ticks by itself. */
-  const viewMs = computed(() => (isLive.value ? null : heldAtMs.value))
+  /** The moment shown. While live, the current time, updated every second. */
+  const atMs = computed(() => (isLive.value ? nowMs.value : selectedAtMs.value))
+  /** The selected past moment, for components that show ages; null while live. */
+  const viewMs = computed(() => (isLive.value ? null : selectedAtMs.value))
   /** The oldest moment that can be shown. */
   const fromMs = computed(() => Math.min(extentFromMs.value ?? nowMs.value, nowMs.value))
 
@@ -43,11 +43,11 @@ export const useTime = defineStore('time', () => {
   function goTo(moment: number): void {
     const now = Date.now()
     if (moment >= now) return goLive()
-    heldAtMs.value = Math.max(Math.round(moment), extentFromMs.value ?? 0)
+    selectedAtMs.value = Math.max(Math.round(moment), extentFromMs.value ?? 0)
     mode.value = 'at'
   }
-  const step = (byMs: number): void => goTo((isLive.value ? Date.now() : heldAtMs.value) + byMs)
-  /** Live is held at this moment; a held moment plays on or stops. */
+  const step = (byMs: number): void => goTo((isLive.value ? Date.now() : selectedAtMs.value) + byMs)
+  /** Pauses at the current moment if live; otherwise starts or stops playback. */
   function togglePause(): void {
     if (isLive.value) goTo(Date.now() - 1)
     else playing.value = !playing.value
@@ -57,26 +57,26 @@ export const useTime = defineStore('time', () => {
     if (result.ok) extentFromMs.value = result.value.fromMs
   }
   let lastFrameMs = 0
-  function playOn(): void {
+  function advancePlayback(): void {
     const now = Date.now()
-    const passed = now - lastFrameMs
+    const elapsedMs = now - lastFrameMs
     lastFrameMs = now
-    const next = heldAtMs.value + passed * speed.value
+    const next = selectedAtMs.value + elapsedMs * speed.value
     if (next >= now - TIME_LIMITS.liveWithinMs && speed.value > 1) goLive()
-    else heldAtMs.value = Math.min(next, now)
+    else selectedAtMs.value = Math.min(next, now)
   }
   watch(
     () => playing.value && !isLive.value,
     (plays, _before, onEnd) => {
       if (!plays) return
       lastFrameMs = Date.now()
-      const timer = setInterval(() => document.hidden || playOn(), TIME_LIMITS.frameMs)
+      const timer = setInterval(() => document.hidden || advancePlayback(), TIME_LIMITS.frameMs)
       onEnd(() => clearInterval(timer))
     },
   )
-  useEvery(TIME_LIMITS.extentEveryMs, () => void readExtent())
-  // A fresh console has recorded nothing yet: its first moment is wanted soon.
-  useEvery(TIME_LIMITS.firstExtentEveryMs, () => extentFromMs.value === null && void readExtent())
+  useInterval(TIME_LIMITS.extentEveryMs, () => void readExtent())
+  // A new console has no history yet, so poll more often until its first moment is recorded.
+  useInterval(TIME_LIMITS.firstExtentEveryMs, () => extentFromMs.value === null && void readExtent())
   void readExtent()
   return {
     nowMs,

@@ -7,16 +7,16 @@ export interface Toast {
   readonly severity: 'info' | 'warning' | 'critical'
   readonly title: string
   readonly text?: string
-  /** Told in the language of the window when it is shown. */
+  /** Formatted in the window's language when shown. */
   readonly failure?: Failure
-  /** What it is about. Only the latest word on a subject is shown. */
+  /** Deduplication key: only the latest toast for a subject is shown. */
   readonly subject?: string | undefined
 }
 const TOASTS_MAX = 4
-/** A window without the focus holds its toasts. Only failures are worth that wait. */
-const NEWS_SHOWN_MS_MAX = 12_000
+/** Toasts do not expire while the window is unfocused. Only failures are worth retaining that long. */
+const INFO_SHOWN_MS_MAX = 12_000
 
-/** Short messages about what was just done. */
+/** Short notifications about completed actions. */
 export const useToasts = defineStore('toasts', () => {
   const messages = shallowRef<readonly Toast[]>([])
   let nextId = 1
@@ -24,14 +24,14 @@ export const useToasts = defineStore('toasts', () => {
     const id = nextId++
     if (toast.subject !== undefined) withdraw(toast.subject)
     messages.value = [...messages.value, { ...toast, id }].slice(-TOASTS_MAX)
-    if (toast.severity === 'info') setTimeout(() => remove(id), NEWS_SHOWN_MS_MAX)
+    if (toast.severity === 'info') setTimeout(() => remove(id), INFO_SHOWN_MS_MAX)
   }
   const show = (title: string, text?: string, severity: Toast['severity'] = 'info'): void =>
     add(text === undefined ? { severity, title } : { severity, title, text })
   const fail = (title: string, failure: Failure, subject = title): void =>
     add({ severity: 'critical', title, failure, subject })
   const update = (subject: string, title: string): void => add({ severity: 'info', title, subject })
-  /** Takes back what is no longer true. */
+  /** Removes the toast for a subject that no longer applies. */
   const withdraw = (subject: string): void =>
     void (messages.value = messages.value.filter((toast) => toast.subject !== subject))
   const remove = (id: number): void => void (messages.value = messages.value.filter((toast) => toast.id !== id))

@@ -1,30 +1,30 @@
-/** When a database reaches its quota. Pure. */
+/** Limits for forecasting when a database reaches its quota. */
 import type { ChartPoint } from '../charts/points'
 
 const LIMITS = {
   pointsMin: 10,
   spanMsMin: 10 * 60_000,
-  /** A fall to this share is a defragmentation: what came before says nothing. */
+  /** A drop below this fraction is a defragmentation; earlier points are ignored. */
   shrunkShare: 0.95,
-  /** The share of the variance that the line must explain. */
+  /** Minimum fraction of the variance that the line must explain (R²). */
   fitMin: 0.9,
-  /** How many times faster or slower the last quarter may grow. */
+  /** Maximum factor by which growth in the last quarter may be faster or slower than overall. */
   paceRatioMax: 2,
-  /** How many times further the line reaches ahead than back. */
+  /** Maximum ratio of the forecast horizon to the observed range. */
   reachMax: 50,
 } as const
 
-/** Least squares. */
-function lineThrough(points: readonly ChartPoint[]): { readonly slope: number; readonly fit: number } {
+/** Fits a line by least squares. */
+function linearRegression(points: readonly ChartPoint[]): { readonly slope: number; readonly fit: number } {
   const mean = (of: (point: ChartPoint) => number): number =>
     points.reduce((sum, point) => sum + of(point), 0) / points.length
   const [meanX, meanY] = [mean(({ x }) => x), mean(({ y }) => y)]
-  const together = mean(({ x, y }) => (x - meanX) * (y - meanY))
-  const slope = together / mean(({ x }) => (x - meanX) ** 2)
-  return { slope, fit: (slope * together) / mean(({ y }) => (y - meanY) ** 2) }
+  const covariance = mean(({ x, y }) => (x - meanX) * (y - meanY))
+  const slope = covariance / mean(({ x }) => (x - meanX) ** 2)
+  return { slope, fit: (slope * covariance) / mean(({ y }) => (y - meanY) ** 2) }
 }
 
-/** Null if there is no clear trend. */
+/** Returns when the quota is reached; null if there is no clear trend. */
 export function fullAtMs(sizes: readonly ChartPoint[], quota: number): number | null {
   const known = sizes.filter(({ y }) => !Number.isNaN(y))
   const points = known.slice(
@@ -35,9 +35,13 @@ export function fullAtMs(sizes: readonly ChartPoint[], quota: number): number | 
   )
   const [first, last] = [points[0], points.at(-1)]
   if (!first || !last || points.length < LIMITS.pointsMin || last.x - first.x < LIMITS.spanMsMin) return null
-  const { slope, fit } = lineThrough(points)
-  const pace = lineThrough(points.slice(-Math.ceil(points.length / 4))).slope / slope
+  const { slope, fit } = linearRegression(points)
+  const recentSlopeRatio = linearRegression(points.slice(-Math.ceil(points.length / 4))).slope / slope
   const leftMs = (quota - last.y) / slope
-  const holds = slope > 0 && fit >= LIMITS.fitMin && pace <= LIMITS.paceRatioMax && pace >= 1 / LIMITS.paceRatioMax
-  return holds && leftMs <= (last.x - first.x) * LIMITS.reachMax ? last.x + Math.max(0, leftMs) : null
+  const isReliable =
+    slope > 0 &&
+    fit >= LIMITS.fitMin &&
+    recentSlopeRatio <= LIMITS.paceRatioMax &&
+    recentSlopeRatio >= 1 / LIMITS.paceRatioMax
+  return isReliable && leftMs <= (last.x - first.x) * LIMITS.reachMax ? last.x + Math.max(0, leftMs) : null
 }

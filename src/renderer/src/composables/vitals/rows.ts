@@ -1,25 +1,25 @@
-/** The figures that are shown of each member. */
+/** Units of the metrics shown for each member. */
 import type { EngineMetric } from '../../../../contract/engines'
 import type { IssueCode } from '../../../../core/observe'
-import { VITALS, type EngineMetricName, type VitalName } from '../../../../core/observation'
+import { MEMBER_METRICS, type EngineMetricName, type MemberMetricName } from '../../../../core/observation'
 
-const UNITS = { ...VITALS, 'rtt-ms': 'ms', 'storage-bytes': 'bytes' } as const
+const UNITS = { ...MEMBER_METRICS, 'rtt-ms': 'ms', 'storage-bytes': 'bytes' } as const
 export type Percentile = 'p50' | 'p99'
 
-export interface Row {
+export interface MetricRow {
   readonly id: string
   readonly metric: keyof typeof UNITS | EngineMetricName
-  /** Of a metric that only one engine has: its unit and its words. */
+  /** Unit and labels of an engine-specific metric. */
   readonly own?: EngineMetric
-  /** How the values of members make that of the cluster. */
+  /** How member values are aggregated for the cluster. */
   readonly whole: 'sum' | 'highest' | 'lowest'
-  /** The rule that judges it. */
+  /** The rule that evaluates the metric. */
   readonly issue?: IssueCode
   /** Rows with a percentile are compared, so they share one scale. */
   readonly percentile?: Percentile
 }
 
-export const recentRows = (percentile: Percentile): readonly Row[] => [
+export const recentRows = (percentile: Percentile): readonly MetricRow[] => [
   { id: 'flush', metric: `flush-${percentile}-ms`, whole: 'highest', issue: 'slow-disk', percentile },
   { id: 'commit', metric: `commit-${percentile}-ms`, whole: 'highest', percentile },
   { id: 'requests', metric: 'requests-per-second', whole: 'sum' },
@@ -32,25 +32,28 @@ export const recentRows = (percentile: Percentile): readonly Row[] => [
   { id: 'clock', metric: 'clock-offset-ms', whole: 'highest', issue: 'clock-offset' },
 ]
 
-export const DATABASE: Row = { id: 'database', metric: 'storage-bytes', whole: 'highest', issue: 'quota' }
-export const CERTIFICATE: Row = {
+export const DATABASE_ROW: MetricRow = { id: 'database', metric: 'storage-bytes', whole: 'highest', issue: 'quota' }
+export const CERTIFICATE_ROW: MetricRow = {
   id: 'certificate',
   metric: 'certificate-ends-at',
   whole: 'lowest',
   issue: 'certificate-expiry',
 }
-export const COMING_ROWS: readonly Row[] = [
-  DATABASE,
-  CERTIFICATE,
+export const FORECAST_ROWS: readonly MetricRow[] = [
+  DATABASE_ROW,
+  CERTIFICATE_ROW,
   { id: 'snapshot', metric: 'snapshot-taken-at', whole: 'highest' },
 ]
 
-export const unitOf = ({ metric, own }: Row) => own?.unit ?? UNITS[metric as keyof typeof UNITS]
+export const unitOf = ({ metric, own }: MetricRow) => own?.unit ?? UNITS[metric as keyof typeof UNITS]
 
-/** The rows for the metrics that an engine declares, and those that the console measures itself. */
-export function engineRows(metrics: readonly (EngineMetric | VitalName)[], percentile: Percentile): readonly Row[] {
+/** Returns the rows for the metrics that an engine declares, plus those that the console measures itself. */
+export function engineRows(
+  metrics: readonly (EngineMetric | MemberMetricName)[],
+  percentile: Percentile,
+): readonly MetricRow[] {
   const shared = recentRows(percentile)
-  const rowsOf = (each: EngineMetric | VitalName | 'rtt-ms'): readonly Row[] =>
+  const rowsOf = (each: EngineMetric | MemberMetricName | 'rtt-ms'): readonly MetricRow[] =>
     typeof each === 'string'
       ? shared.filter(({ metric }) => metric === each.replace(/p50|p99|sustained/, percentile))
       : [{ id: each.name, metric: each.name, own: each, whole: each.whole, ...(each.rule && { issue: each.rule }) }]

@@ -1,4 +1,4 @@
-/** The database that is nearest to its quota, and when it will be full, as of the moment shown. */
+/** Limits for forecasting when the database nearest to its quota will be full, as of the moment shown. */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'
@@ -10,7 +10,7 @@ import { useClusterMoment } from '../moments/moments'
 import { useTime } from '../time/time'
 import { fullAtMs } from './forecast'
 import { pointsOf } from './model'
-import { DATABASE } from './rows'
+import { DATABASE_ROW } from './rows'
 import { dateFormat } from '../../ui/intl'
 
 const DAY_MS = 86_400_000
@@ -22,7 +22,7 @@ export function useForecast(clusterId: string) {
   const time = useTime()
   const { moment } = useClusterMoment(clusterId)
   const range = useTimeRange(LIMITS.backMs, clusterId)
-  const read = computed<TimeRange>((before) =>
+  const throttledRange = computed<TimeRange>((before) =>
     before && time.isLive && Math.abs(range.value.toMs - before.toMs) < LIMITS.readEveryMs ? before : range.value,
   )
   const nearest = computed(() =>
@@ -37,18 +37,18 @@ export function useForecast(clusterId: string) {
   )
   const { series } = useSeries(
     clusterId,
-    shallowRef([DATABASE.metric]),
-    read,
+    shallowRef([DATABASE_ROW.metric]),
+    throttledRange,
     () => nearest.value.map(({ nodeId }) => nodeId).sort(),
     () => LIMITS.pointsMax,
   )
 
-  /** Null if no member tells a quota. */
+  /** Null if no member reports a quota. */
   const forecast = computed(() => {
     const [fullest] = nearest.value
     if (fullest === undefined) return null
     const sizes = pointsOf(
-      DATABASE,
+      DATABASE_ROW,
       (series.value ?? []).filter(({ key }) => key.nodeId === fullest.nodeId),
     ).filter(({ x }) => x <= time.atMs)
     const isFull =

@@ -1,13 +1,16 @@
 import { computed, type ComputedRef } from 'vue'
 import { useClusters } from '../clusters/clusters'
 import { useEngines } from '../clusters/useEngines'
-import { engineRows, type Percentile, type Row } from './rows'
+import { engineRows, type Percentile, type MetricRow } from './rows'
 
 /**
- * The rows that the engine of a cluster declares, in its order; null for a managed cluster. Empty until the console has
- * listed its engines.
+ * Returns the rows that a cluster's engine declares, in its order; null for a managed cluster. Empty until the engines
+ * have loaded.
  */
-export function useEngineRows(clusterId: string, percentile: () => Percentile): ComputedRef<readonly Row[] | null> {
+export function useEngineRows(
+  clusterId: string,
+  percentile: () => Percentile,
+): ComputedRef<readonly MetricRow[] | null> {
   const [clusters, engines] = [useClusters(), useEngines()]
   return computed(() => {
     const cluster = clusters.byId(clusterId)

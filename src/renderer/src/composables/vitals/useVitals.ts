@@ -1,6 +1,6 @@
 /**
- * Lines and values of some rows. The charts below the caller share one crosshair and one stretch of time, which stands
- * still while it is read.
+ * Chart lines and values for metric rows. Descendant charts share one crosshair and one time range, which is frozen
+ * while they are inspected.
  */
 import { computed, shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -10,7 +10,7 @@ import {
   highestOf,
   niceCeiling,
   pointAt,
-  usualHighestOf,
+  highestWithoutOutliers,
   type ChartPoint,
   type ChartSeries,
   type ChartTone,
@@ -20,45 +20,47 @@ import { provideCrosshair } from '../charts/useCrosshair'
 import { useSeries } from '../charts/useSeries'
 import { useFormat } from '../format/format'
 import { useClusterMoment, useDerivation } from '../moments/moments'
-import { useSteady, useSteadyIn } from '../moments/useSteady'
+import { useStable, useStableList } from '../moments/useSteady'
 import { TIME_LIMITS, useTime } from '../time/time'
-import { isUnreported, pointsOf, valueOf, wholeLine } from './model'
-import { CERTIFICATE, unitOf, type Row } from './rows'
+import { isUnreported, pointsOf, valueOf, aggregateLine } from './model'
+import { CERTIFICATE_ROW, unitOf, type MetricRow } from './rows'
 
-/** Points of one line and of all lines together; an answer must fit the wire. */
+/** Points per line and in total; a response must fit the message size limit. */
 const LIMITS = { pointsMin: 2, pointsMax: 300, allPointsMax: 24_000 } as const
-/** A certificate that is valid for a thousand years has no end. */
-export const ENDLESS_MS = 1_000 * 365 * 86_400_000
+/** A certificate valid for more than a thousand years is shown as never expiring. */
+export const NO_EXPIRY_MS = 1_000 * 365 * 86_400_000
 
 export interface Cell {
   readonly nodeId: string
   readonly name: string
   readonly value: Measured<number>
-  /** The last value of a member that is silent now. */
+  /** The last value of a member that is unreachable now. */
   readonly last: ChartPoint | undefined
   readonly tone: ChartTone
 }
 
-/** Live charts move on when that shows: by a point's width, and with every second tick of the clock at most. */
+/**
+ * Live charts advance only when the change is visible: by one point's width, and at most on every second clock tick.
+ */
 const isNear = (one: TimeRange, other: TimeRange, everyMs: number): boolean =>
   Math.max(Math.abs(one.fromMs - other.fromMs), Math.abs(one.toMs - other.toMs)) <
   Math.max(everyMs, (other.toMs - other.fromMs) / LIMITS.pointsMax) - TIME_LIMITS.tickMs / 2
 
-/** Sizes are round in their own unit. */
-function ceilingAbove(row: Row, highest: number): number {
+/** Returns a ceiling that is a round number in the row's display unit. */
+function ceilingAbove(row: MetricRow, highest: number): number {
   if (unitOf(row) === 'share') return niceCeiling(Math.max(1, highest * 105)) / 100
   const unit = unitOf(row).startsWith('bytes') ? 1024 ** Math.floor(Math.log2(highest * 1.1 + 1) / 10) : 1
   return niceCeiling(Math.max(1, (highest * 1.05) / unit)) * unit
 }
 
 /**
- * The members with what colours their lines. Stays the same object while that does, so that charts are not drawn again
- * with each observation.
+ * Returns the members with the fields that colour their lines. The result retains its identity while those are
+ * unchanged, so that charts are not redrawn on every observation.
  */
-function useCast(clusterId: string) {
+function useChartMembers(clusterId: string) {
   const derivation = useDerivation(clusterId)
-  const members = useSteadyIn(() => derivation.value?.topology.nodes ?? [], ['id', 'name', 'stale', 'reachability'])
-  const issues = useSteadyIn(() => derivation.value?.issues ?? [], ['nodeId', 'code'])
+  const members = useStableList(() => derivation.value?.topology.nodes ?? [], ['id', 'name', 'stale', 'reachability'])
+  const issues = useStableList(() => derivation.value?.issues ?? [], ['nodeId', 'code'])
   // In a sharded cluster the members' roles are those of the configuration group.
   const leaderId = computed(() =>
     derivation.value?.shards
@@ -67,7 +69,7 @@ function useCast(clusterId: string) {
         ? leaderOf(derivation.value)
         : null,
   )
-  return useSteady(() =>
+  return useStable(() =>
     members.value.map(({ id, name, stale, reachability }) => ({
       id,
       name,
@@ -79,12 +81,15 @@ function useCast(clusterId: string) {
   )
 }
 
-/** Those of the rows that some member reports. While no member answers, they stay as they were. */
-export function useReported(clusterId: string, rows: () => readonly Row[]) {
+/** Returns the rows that some member reports. The result is unchanged while no member is reachable. */
+export function useReportedRows(clusterId: string, rows: () => readonly MetricRow[]) {
   const { moment } = useClusterMoment(clusterId)
-  /** A metric that only a primary reports is missing in a failover, when its chart matters most. */
+  /**
+   * Engine metrics reported at least once. One that only a primary reports is missing during a failover, when its chart
+   * matters most.
+   */
   const seen = new Set<string>()
-  const leftOut = computed<string>((before = '') =>
+  const omittedIds = computed<string>((before = '') =>
     rows()
       .filter(({ id, metric, own }) => {
         const isMissing = isUnreported(metric, moment.value?.observations ?? [])
@@ -94,14 +99,14 @@ export function useReported(clusterId: string, rows: () => readonly Row[]) {
       .map(({ id }) => id)
       .join(' '),
   )
-  return computed(() => rows().filter(({ id }) => !leftOut.value.split(' ').includes(id)))
+  return computed(() => rows().filter(({ id }) => !omittedIds.value.split(' ').includes(id)))
 }
 
-/** Of more than `linesMax` members only some have lines: the leader and those with issues first. */
-export function useVitals(
+/** With more than `linesMax` members only some get lines: the leader first, then those with issues. */
+export function useMemberMetrics(
   clusterId: string,
-  rows: Readonly<Ref<readonly Row[]>>,
-  wanted: Readonly<Ref<TimeRange>>,
+  rows: Readonly<Ref<readonly MetricRow[]>>,
+  requestedRange: Readonly<Ref<TimeRange>>,
   { everyMs = (): number => 0, linesMax = Infinity } = {},
 ) {
   const time = useTime()
@@ -110,11 +115,11 @@ export function useVitals(
   const range = computed<TimeRange>((before) =>
     before &&
     (crosshair.value !== null ||
-      (time.isLive && isNear(before, wanted.value, Math.max(2 * TIME_LIMITS.tickMs, everyMs()))))
+      (time.isLive && isNear(before, requestedRange.value, Math.max(2 * TIME_LIMITS.tickMs, everyMs()))))
       ? before
-      : wanted.value,
+      : requestedRange.value,
   )
-  const members = useCast(clusterId)
+  const members = useChartMembers(clusterId)
   const isSample = computed(() => members.value.length > linesMax)
   const charted = computed(() =>
     isSample.value
@@ -136,29 +141,32 @@ export function useVitals(
     () => (isSample.value ? charted.value.map(({ id }) => id) : null),
     pointsMax,
   )
-  // Live, the axis moves when the points come, so that a chart is drawn once for both.
-  const read = shallowRef(range.value)
-  watch([series, failure, () => time.isLive], () => (read.value = range.value), { flush: 'sync' })
-  const drawn = computed(() => (time.isLive ? read.value : range.value))
+  // While live, the axis moves when the points arrive, so that a chart is drawn once for both.
+  const loadedRange = shallowRef(range.value)
+  watch([series, failure, () => time.isLive], () => (loadedRange.value = range.value), { flush: 'sync' })
+  const drawn = computed(() => (time.isLive ? loadedRange.value : range.value))
   const points = computed(() => {
     const byMember = [...Map.groupBy(series.value ?? [], ({ key }) => key.nodeId)]
     return new Map(
-      rows.value.map((row) => [row.id, new Map(byMember.map(([nodeId, its]) => [nodeId, pointsOf(row, its)]))]),
+      rows.value.map((row) => [
+        row.id,
+        new Map(byMember.map(([nodeId, memberSeries]) => [nodeId, pointsOf(row, memberSeries)])),
+      ]),
     )
   })
-  const lineOf = (row: Row, nodeId: string): readonly ChartPoint[] => points.value.get(row.id)?.get(nodeId) ?? []
-  const said = computed(() => new Map(moment.value?.observations.map((each) => [each.nodeId, each])))
+  const lineOf = (row: MetricRow, nodeId: string): readonly ChartPoint[] => points.value.get(row.id)?.get(nodeId) ?? []
+  const observationsById = computed(() => new Map(moment.value?.observations.map((each) => [each.nodeId, each])))
 
-  const toneOf = (row: Row, member: (typeof members.value)[number] | undefined): ChartTone =>
+  const toneOf = (row: MetricRow, member: (typeof members.value)[number] | undefined): ChartTone =>
     member?.issues.includes(row.issue ?? '') ? 'risk' : member?.leads ? 'leader' : 'plain'
 
-  /** The values at the crosshair, else at the moment shown. */
-  const cellsOf = (row: Row): readonly Cell[] =>
+  /** Returns the members' values at the crosshair, or else at the moment shown. */
+  const cellsOf = (row: MetricRow): readonly Cell[] =>
     members.value.map(({ id, name, stale, reachability }, index) => {
       const [line, atMs] = [lineOf(row, id), isSample.value ? null : crosshair.value]
       const value =
         atMs === null
-          ? valueOf(row, stale ? undefined : said.value.get(id))
+          ? valueOf(row, stale ? undefined : observationsById.value.get(id))
           : (pointAt(line, atMs)?.y ?? unknown('not-measured'))
       const last =
         atMs === null && (stale || reachability !== 'ok')
@@ -166,10 +174,10 @@ export function useVitals(
           : undefined
       return { nodeId: id, name, value, last, tone: toneOf(row, members.value[index]) }
     })
-  /** Why no member has a value at the moment shown; null if one has. */
-  const whyNone = (row: Row): UnknownReason | null => {
+  /** Returns why no member has a value at the moment shown; null if one has. */
+  const whyNone = (row: MetricRow): UnknownReason | null => {
     const valueBy = ({ id, stale }: (typeof members.value)[number]): Measured<number> =>
-      valueOf(row, stale ? undefined : said.value.get(id))
+      valueOf(row, stale ? undefined : observationsById.value.get(id))
     if (members.value.some((member) => !isUnknown(valueBy(member)))) return null
     return (
       members.value
@@ -179,13 +187,13 @@ export function useVitals(
     )
   }
 
-  /** `wholeLabel` gives the label of a row that is drawn as one line for the cluster, and null for a line each. */
-  function chartsOf(wholeLabel: (row: Row) => string | null) {
+  /** `aggregateLabel` returns the label of a row drawn as one line for the cluster, or null for one line per member. */
+  function chartsOf(aggregateLabel: (row: MetricRow) => string | null) {
     const charts = rows.value.map((row) => {
-      // A clock that is behind is as far off as one that is ahead.
+      // Plot the magnitude: a negative clock offset is as significant as a positive one.
       const height = ({ x, y }: ChartPoint): ChartPoint => ({
         x,
-        y: row === CERTIFICATE ? Math.max(0, y) : Math.abs(y),
+        y: row === CERTIFICATE_ROW ? Math.max(0, y) : Math.abs(y),
       })
       const each = charted.value.map((member): ChartSeries => ({
         id: member.id,
@@ -193,7 +201,7 @@ export function useVitals(
         colour: toneOf(row, member),
         points: lineOf(row, member.id).map(height),
       }))
-      const label = isSample.value ? null : wholeLabel(row)
+      const label = isSample.value ? null : aggregateLabel(row)
       const lines =
         label === null
           ? each
@@ -202,7 +210,7 @@ export function useVitals(
                 id: '',
                 label,
                 colour: 1,
-                points: wholeLine(
+                points: aggregateLine(
                   row,
                   each.map((line) => line.points),
                 ),
@@ -212,7 +220,7 @@ export function useVitals(
         row,
         lines,
         isEmpty: lines.every((line) => line.points.length === 0),
-        highest: row.percentile ? usualHighestOf(lines) : highestOf(lines, 0, Infinity),
+        highest: row.percentile ? highestWithoutOutliers(lines) : highestOf(lines, 0, Infinity),
       }
     })
     const compared = Math.max(...charts.map(({ row, highest }) => (row.percentile ? highest : 0)))
@@ -234,26 +242,26 @@ export function useVitals(
   }
 }
 
-export function useVitalWords(clusterId: string) {
+export function useMetricFormatter(clusterId: string) {
   const derivation = useDerivation(clusterId)
   const { t, locale } = useI18n()
-  const wordsOf = ({ own }: Row) => own?.words[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
+  const labelsOf = ({ own }: MetricRow) => own?.words[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
   const format = useFormat()
   return {
-    titleOf: (row: Row): string =>
-      wordsOf(row)?.title ?? `${t(`health.rows.${row.id}`)} ${row.percentile ?? ''}`.trim(),
-    hintOf: (row: Row): string => wordsOf(row)?.help ?? t(`health.hints.${row.id}`),
-    reasonOf: ({ id, percentile }: Row, why: UnknownReason): string =>
+    titleOf: (row: MetricRow): string =>
+      labelsOf(row)?.title ?? `${t(`health.rows.${row.id}`)} ${row.percentile ?? ''}`.trim(),
+    hintOf: (row: MetricRow): string => labelsOf(row)?.help ?? t(`health.hints.${row.id}`),
+    reasonOf: ({ id, percentile }: MetricRow, reason: UnknownReason): string =>
       t(
         derivation.value?.state === 'stopped'
           ? 'health.none.stopped'
-          : why === 'not-measured' && (percentile || id === 'snapshot')
+          : reason === 'not-measured' && (percentile || id === 'snapshot')
             ? `health.none.${id}`
-            : why === 'not-supported' && id === CERTIFICATE.id
+            : reason === 'not-supported' && id === CERTIFICATE_ROW.id
               ? 'health.none.certificate'
-              : `ui.unknownBecause.${why}`,
+              : `ui.unknownBecause.${reason}`,
       ),
-    textOf: (row: Row, value: number): string => {
+    textOf: (row: MetricRow, value: number): string => {
       switch (unitOf(row)) {
         case 'share':
           return format.value.percent(value)
@@ -268,7 +276,7 @@ export function useVitalWords(clusterId: string) {
         case 'count':
           return format.value.number(value)
         case 'time':
-          return value > ENDLESS_MS
+          return value > NO_EXPIRY_MS
             ? t('health.endless')
             : value < 0
               ? t('health.expired')

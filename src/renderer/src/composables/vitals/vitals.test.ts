@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
 import { pointsWithGaps } from '../charts/points'
 import { fullAtMs } from './forecast'
-import { pointsOf, wholeLine } from './model'
-import { DATABASE } from './rows'
+import { pointsOf, aggregateLine } from './model'
+import { DATABASE_ROW } from './rows'
 
 const HOUR_MS = 3_600_000
 const sizes = (at: (hour: number) => number) =>
@@ -43,8 +43,8 @@ test('a figure that is seldom told has gaps, and so has the line of the whole cl
     last: [1, 2],
     stepMs,
   })
-  const line = pointsOf(DATABASE, [series('storage-bytes', 150_000), series('up', 1_250)])
-  expect(wholeLine({ ...DATABASE, whole: 'sum' }, [line, line]).map(({ y }) => y)).toEqual([2, NaN, 4, NaN])
+  const line = pointsOf(DATABASE_ROW, [series('storage-bytes', 150_000), series('up', 1_250)])
+  expect(aggregateLine({ ...DATABASE_ROW, whole: 'sum' }, [line, line]).map(({ y }) => y)).toEqual([2, NaN, 4, NaN])
 })
 
 test('the work of a member that died is not counted twice when another takes it over', () => {
@@ -52,5 +52,5 @@ test('the work of a member that died is not counted twice when another takes it 
     pointsWithGaps([0, 10], [200, 200], 10),
     pointsWithGaps([0, 10, 20, 30, 40], [0, 0, 200, 200, 200], 10),
   ]
-  expect(wholeLine({ ...DATABASE, whole: 'sum' }, lines).map(({ y }) => y)).toEqual([200, 200, 200, NaN])
+  expect(aggregateLine({ ...DATABASE_ROW, whole: 'sum' }, lines).map(({ y }) => y)).toEqual([200, 200, 200, NaN])
 })

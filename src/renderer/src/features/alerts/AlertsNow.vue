@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** The rules that have alerts at the moment shown, and what would keep an alert from reaching the user. */
+/** Lists the rules with active alerts at the selected time, and anything that would block a notification. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { AlertState } from '../../../../contract/health'
-import { useSentence, useTime } from '../../composables'
+import { useMessageFormatter, useTime } from '../../composables'
 import BrowserPermission from '../../composables/incidents/BrowserPermission.vue'
 import { Badge, Panel } from '../../ui'
 import { useRules } from './useRules'
-import { useRuleWords } from './useRuleWords'
+import { useRuleLabels } from './useRuleWords'
 
 const props = defineProps<{ clusterId: string; alerts: readonly AlertState[]; isLoading: boolean }>()
 const TONES = { firing: 'risk', pending: 'neutral', silenced: 'unknown' } as const
 const { t } = useI18n()
-const ruleWords = useRuleWords()
-const say = useSentence()
+const ruleLabels = useRuleLabels()
+const formatMessage = useMessageFormatter()
 const time = useTime()
 const { rules } = useRules(() => props.clusterId)
 const stateOf = ({ phase, silencedUntilMs }: AlertState): keyof typeof TONES =>
@@ -24,10 +24,10 @@ const rows = computed(() =>
     byState: Map.groupBy(own, stateOf),
   })),
 )
-const off = computed(() =>
+const disabledRuleNames = computed(() =>
   (rules.value ?? [])
     .filter(({ enabled }) => !enabled)
-    .map(({ code }) => ruleWords.title(code))
+    .map(({ code }) => ruleLabels.title(code))
     .join(t('incidents.comma')),
 )
 </script>
@@ -36,17 +36,19 @@ const off = computed(() =>
   <Panel :heading="t('incidents.byRule')">
     <div class="lines">
       <p v-for="{ code, byState } of rows" :key="code" class="rule">
-        <span class="name" :title="ruleWords.hint(code)">{{ ruleWords.title(code) }}</span>
+        <span class="name" :title="ruleLabels.hint(code)">{{ ruleLabels.title(code) }}</span>
         <Badge
           v-for="[state, own] of byState"
           :key="state"
           :tone="state === 'firing' && own.some(({ severity }) => severity === 'critical') ? 'lost' : TONES[state]"
-          :title="own.map(({ sentence }) => say(sentence)).join('\n')"
+          :title="own.map(({ sentence }) => formatMessage(sentence)).join('\n')"
           >{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge
         >
       </p>
       <p v-if="rows.length === 0" class="faint">{{ t(isLoading ? 'page.loading' : 'incidents.alert.none') }}</p>
-      <p v-if="off && time.isLive" class="faint">{{ t('incidents.alert.off', { names: off }) }}</p>
+      <p v-if="disabledRuleNames && time.isLive" class="faint">
+        {{ t('incidents.alert.off', { names: disabledRuleNames }) }}
+      </p>
       <BrowserPermission />
     </div>
   </Panel>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /**
- * Incidents, silences and maintenance on one axis around the moment shown. A silence that is being written is dashed.
+ * Shows incidents, silences and maintenance windows on one time axis around the selected time. A draft silence is
+ * dashed.
  */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -9,19 +10,19 @@ import { isMaintenance, type Silence } from '../../../../contract/silences'
 import { useTime } from '../../composables'
 import { tickStepMs, tickText, timeTicks } from '../../composables/charts/axis'
 import IncidentSpans from '../../composables/incidents/IncidentSpans.vue'
-import { placeOn } from '../../composables/incidents/model'
-import { useIncidentWords } from '../../composables/incidents/useIncidentWords'
-import { useRoom } from '../../ui/drawing/room'
+import { spanStyleOn } from '../../composables/incidents/model'
+import { useIncidentText } from '../../composables/incidents/useIncidentWords'
+import { useElementSize } from '../../ui/drawing/room'
 import { axisAround } from './band-axis'
 
-type Stretch = Pick<Silence, 'fromMs' | 'untilMs'>
-const props = defineProps<{ incidents: readonly Incident[]; silences: readonly Silence[]; draft: Stretch | null }>()
+type Interval = Pick<Silence, 'fromMs' | 'untilMs'>
+const props = defineProps<{ incidents: readonly Incident[]; silences: readonly Silence[]; draft: Interval | null }>()
 const emit = defineEmits<{ choose: [incident: Incident] }>()
 const LIMITS = { barsMax: 4, tickRoomPx: 90 } as const
 const { t, locale } = useI18n()
 const time = useTime()
-const words = useIncidentWords()
-const room = useRoom(useTemplateRef<HTMLElement>('scale'))
+const incidentText = useIncidentText()
+const elementSize = useElementSize(useTemplateRef<HTMLElement>('scale'))
 const axis = computed(() =>
   axisAround(time.atMs, [
     ...props.incidents.map(({ sinceMs, untilMs }) => ({
@@ -33,21 +34,21 @@ const axis = computed(() =>
   ]),
 )
 const spanMs = computed(() => axis.value.toMs - axis.value.fromMs)
-const leftOf = (atMs: number) => ({ left: placeOn(axis.value, atMs, atMs)?.left })
+const leftOf = (atMs: number) => ({ left: spanStyleOn(axis.value, atMs, atMs)?.left })
 const ticks = computed(() => {
-  const count = Math.max(2, Math.floor(room.value.width / LIMITS.tickRoomPx))
-  // Labels keep clear of the word for the moment shown, and of the edge.
+  const count = Math.max(2, Math.floor(elementSize.value.width / LIMITS.tickRoomPx))
+  // Tick labels must not overlap the label of the selected time or the edge.
   const clearMs = spanMs.value / count / 2
   return timeTicks(axis.value.fromMs, axis.value.toMs - clearMs / 2, count, new Date(time.atMs).getTimezoneOffset())
     .filter((atMs) => Math.abs(atMs - time.atMs) > clearMs)
     .map((atMs) => ({ atMs, text: tickText(atMs, tickStepMs(spanMs.value - clearMs / 2, count), locale.value) }))
 })
 
-function barOf({ fromMs, untilMs }: Stretch, what: string, kind: string) {
-  const place = placeOn(axis.value, fromMs, untilMs)
-  const text = t('incidents.band.until', { what, when: words.short(untilMs) })
+function barOf({ fromMs, untilMs }: Interval, what: string, kind: string) {
+  const place = spanStyleOn(axis.value, fromMs, untilMs)
+  const text = t('incidents.band.until', { what, when: incidentText.short(untilMs) })
   if (!place) return []
-  // The words stand after a short bar, before a late one, and in a long one.
+  // The label goes after a short bar, before a late bar, and inside a long bar.
   const middleMs = axis.value.toMs - spanMs.value / 3
   const label =
     untilMs < middleMs

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /**
- * The open incidents with the latest past ones below, or all past ones. A past incident is a line until it is chosen.
+ * Lists the open incidents followed by the latest resolved ones, or all resolved ones. A resolved incident is one row
+ * until it is selected.
  */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -10,11 +11,11 @@ import type { Incident } from '../../../../contract/incidents'
 import { useFormat } from '../../composables'
 import IncidentCard from '../../composables/incidents/IncidentCard.vue'
 import IncidentLine from '../../composables/incidents/IncidentLine.vue'
-import LastWeek from '../../composables/incidents/LastWeek.vue'
+import IncidentWeek from '../../composables/incidents/LastWeek.vue'
 import { Button, EmptyState, Panel } from '../../ui'
 
-/** A new object for each choice, so that choosing a card again brings it into sight again. */
-const chosen = defineModel<{ readonly id: string } | null>('chosen', { required: true })
+/** A new object for each selection, so that selecting a card again scrolls it into view again. */
+const selected = defineModel<{ readonly id: string } | null>('chosen', { required: true })
 const props = defineProps<{
   clusterId: string
   isRead: boolean
@@ -29,11 +30,11 @@ const emit = defineEmits<{ silence: [incident: Incident]; refill: [nodeId: strin
 const LINES = { earlier: 5, page: 50 } as const
 const { t } = useI18n()
 const format = useFormat()
-const choose = ({ id }: Incident): void => void (chosen.value = { id })
+const select = ({ id }: Incident): void => void (selected.value = { id })
 const linesMax = ref<number>(props.onlyPast ? LINES.page : LINES.earlier)
-const lines = computed(() => props.past.filter(({ id }, at) => at < linesMax.value || id === chosen.value?.id))
+const lines = computed(() => props.past.filter(({ id }, at) => at < linesMax.value || id === selected.value?.id))
 const cards = computed(() => [...props.open, ...props.lone])
-const calm = computed(() =>
+const emptyTitle = computed(() =>
   props.past.length === 0
     ? t('incidents.nothingOpen')
     : t('incidents.nothingOpenSince', {
@@ -42,27 +43,27 @@ const calm = computed(() =>
 )
 
 const root = useTemplateRef<HTMLElement>('root')
-const isAmong = (wanted?: string): boolean => [...cards.value, ...props.past].some(({ id }) => id === wanted)
-const isListed = computed(() => isAmong(chosen.value?.id))
+const hasIncident = (wanted?: string): boolean => [...cards.value, ...props.past].some(({ id }) => id === wanted)
+const isListed = computed(() => hasIncident(selected.value?.id))
 watch(
-  [root, chosen, isListed],
+  [root, selected, isListed],
   () =>
     [...(root.value?.querySelectorAll('article') ?? [])]
-      .find(({ dataset }) => dataset['incident'] === chosen.value?.id)
+      .find(({ dataset }) => dataset['incident'] === selected.value?.id)
       ?.focus(),
   { flush: 'post' },
 )
-// A card that ends or changes its rank while it has the focus stays a card, and keeps the focus.
+// A focused card that is resolved or reordered stays expanded and keeps the focus.
 watch(cards, async () => {
   const id = document.activeElement?.closest('article')?.dataset['incident']
   await nextTick()
-  if (id !== undefined && document.activeElement === document.body && isAmong(id)) chosen.value = { id }
+  if (id !== undefined && document.activeElement === document.body && hasIncident(id)) selected.value = { id }
 })
 </script>
 
 <template>
   <div ref="root" class="cards">
-    <p v-if="chosen && !isListed && !onlyPast" class="faint" role="status">{{ t('incidents.gone') }}</p>
+    <p v-if="selected && !isListed && !onlyPast" class="faint" role="status">{{ t('incidents.gone') }}</p>
     <template v-if="!onlyPast">
       <template v-for="(incident, at) of cards" :key="incident.id">
         <h2 v-if="at === open.length" class="faint">{{ t('incidents.lone') }}</h2>
@@ -76,21 +77,21 @@ watch(cards, async () => {
         />
       </template>
       <Panel v-if="cards.length === 0" flush
-        ><EmptyState :icon="CheckCheck" :title="calm" :text="t('incidents.nothingHint')"
+        ><EmptyState :icon="CheckCheck" :title="emptyTitle" :text="t('incidents.nothingHint')"
       /></Panel>
     </template>
     <Panel class="past" flush :heading="t('incidents.earlier')">
-      <LastWeek :cluster-id="clusterId" :incidents="past" @choose="choose" />
+      <IncidentWeek :cluster-id="clusterId" :incidents="past" @choose="select" />
       <ul>
         <li v-for="incident of lines" :key="incident.id">
           <IncidentCard
-            v-if="incident.id === chosen?.id"
+            v-if="incident.id === selected?.id"
             leading
             :incident="incident"
             :alerts="alerts"
             :name-of="nameOf"
           />
-          <IncidentLine v-else :incident="incident" @choose="choose" />
+          <IncidentLine v-else :incident="incident" @choose="select" />
         </li>
         <li v-if="past.length === 0" class="end faint">{{ t(isRead ? 'incidents.nonePast' : 'page.loading') }}</li>
         <li v-if="past.length > lines.length" class="end">

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The limit of a rule, in a unit that suits it. */
+/** Edits the threshold of a rule in a suitable unit. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { NumberInput } from '../../ui'
@@ -8,7 +8,7 @@ import { scaleOf, type Limit } from './scale'
 const props = defineProps<{ limit: Limit; label: string; disabled: boolean }>()
 const emit = defineEmits<{ set: [value: number] }>()
 const { t } = useI18n()
-/** It stays while the user types and steps, so that the number does not jump. */
+/** The unit is stable while the user types or steps, so that the number does not jump. */
 const scale = computed<ReturnType<typeof scaleOf>>((before) =>
   before !== undefined && Number.isInteger(props.limit.value / before.size) ? before : scaleOf(props.limit),
 )

@@ -1,23 +1,23 @@
 <script setup lang="ts">
 /**
- * The incidents of one cluster at the moment of the time bar, with its silences and rules. `?incident=ID` goes to that
- * card; `&silence` also opens the form for it.
+ * The incidents of one cluster at the selected time, with its silences and rules. `?incident=ID` selects that card;
+ * `&silence` also opens the silence form for it.
  */
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter, type LocationQuery } from 'vue-router'
 import { BellOff, CalendarClock } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
-import { useClusters, useDerivation, useFailure, useIncidents, useSilences, useTime } from '../../composables'
-import ClusterGlance from '../../composables/drawing/ClusterGlance.vue'
+import { useClusters, useDerivation, useFailureFormatter, useIncidents, useSilences, useTime } from '../../composables'
+import ClusterPreview from '../../composables/drawing/ClusterGlance.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
-import type { Asking } from '../../composables/sandbox/membership'
-import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
-import { useSandbox } from '../../composables/sandbox/useSandbox'
+import type { MembershipRequest } from '../../composables/sandbox/membership'
+import MembershipDialog from '../../composables/sandbox/MemberDialog.vue'
+import { useManagedCluster } from '../../composables/sandbox/useSandbox'
 import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
-import AlertsNow from './AlertsNow.vue'
-import Band from './Band.vue'
-import Cards from './Cards.vue'
+import ActiveAlerts from './AlertsNow.vue'
+import IncidentTimeline from './Band.vue'
+import IncidentList from './Cards.vue'
 import Receivers from './Receivers.vue'
 import RuleTable from './RuleTable.vue'
 import SilenceForm from './SilenceForm.vue'
@@ -27,17 +27,17 @@ const props = defineProps<{ clusterId: string }>()
 const VIEWS = ['open', 'past', 'silences', 'rules'] as const
 const SPARSE_LINES_MAX = 3
 const { t } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const router = useRouter()
 const time = useTime()
 const clusters = useClusters()
 const incidents = useIncidents()
 const allSilences = useSilences()
 const derivation = useDerivation(() => props.clusterId)
-const sandbox = useSandbox(props.clusterId)
+const managed = useManagedCluster(props.clusterId)
 const { open, past, lone, alerts, hasAlerts, isRead, failure } = useClusterIncidents(props.clusterId)
 const info = computed(() => clusters.byId(props.clusterId))
-const asking = ref<Asking | null>(null)
+const memberPrompt = ref<MembershipRequest | null>(null)
 const nameOf = (id: string): string => derivation.value?.topology.nodes.find((node) => node.id === id)?.name ?? id
 const silences = computed(() =>
   allSilences.of(props.clusterId).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity)),
@@ -53,7 +53,7 @@ const views = computed(() => {
   }
   return VIEWS.map((value) => ({ value, text: `${t(`incidents.views.${value}`)} ${counts[value] || ''}`.trim() }))
 })
-/** With little to list, the drawing takes the room below the lists instead of that beside them. */
+/** When the lists are short, the cluster diagram goes below them instead of beside them. */
 const isSparse = computed(
   () =>
     view.value === 'silences' ||
@@ -61,13 +61,13 @@ const isSparse = computed(
       past.value.length <= SPARSE_LINES_MAX &&
       (view.value === 'past' || open.value.length + lone.value.length === 0)),
 )
-const chosen = shallowRef<{ readonly id: string } | null>(null)
-function choose(id: string): void {
+const selected = shallowRef<{ readonly id: string } | null>(null)
+function select(id: string): void {
   view.value = 'open'
-  chosen.value = { id }
+  selected.value = { id }
 }
 
-/** What the form begins with; null while no silence is being written. */
+/** Initial values of the silence form; null while it is closed. */
 const form = shallowRef<{
   readonly members?: readonly string[]
   readonly rule?: string | null
@@ -75,70 +75,70 @@ const form = shallowRef<{
 } | null>(null)
 const draft = shallowRef<{ fromMs: number; untilMs: number } | null>(null)
 let opener: HTMLElement | null = null
-function write(wanted: typeof form.value): void {
+function openSilenceForm(wanted: typeof form.value): void {
   opener = document.activeElement?.closest('article') ?? (document.activeElement as HTMLElement | null)
   form.value = wanted
 }
-function close(): void {
+function closeSilenceForm(): void {
   form.value = null
   opener?.focus()
 }
 /**
- * Where one rule is all of it, only that rule is offered: a silence for a certificate must not hide that its member
- * dies.
+ * Opens the silence form for an incident. If one rule accounts for all its alerts, only that rule is preselected: a
+ * silence for a certificate must not hide a crash of that member.
  */
 function silence({ clusterId, nodeIds, alertIds, cause }: Incident): void {
-  // The members of a store are none of this cluster's.
-  if (clusterId !== props.clusterId) return write({})
+  // The members of a backing store do not belong to this cluster.
+  if (clusterId !== props.clusterId) return openSilenceForm({})
   const codes = new Set(alerts.value.filter(({ id }) => alertIds.includes(id)).map(({ code }) => code))
-  write({ members: nodeIds, rule: codes.size === 1 && codes.has(cause) ? cause : null })
+  openSilenceForm({ members: nodeIds, rule: codes.size === 1 && codes.has(cause) ? cause : null })
 }
 watch(
   () => time.isLive,
   () => (form.value = null),
 )
 
-function follow({ incident: id, silence: wanted }: LocationQuery): void {
+function applyRouteQuery({ incident: id, silence: wanted }: LocationQuery): void {
   if (typeof id !== 'string') return
   const incident = [...incidents.of(props.clusterId), ...lone.value].find((each) => each.id === id)
   if (incident && incident.sinceMs > (time.viewMs ?? Infinity)) time.goLive()
   if (incident && wanted !== undefined && time.isLive) silence(incident)
-  else choose(id)
+  else select(id)
 }
-follow(useRoute().query)
-// Also when the address stays the same: the second notification of an incident leads to the same card.
-onScopeDispose(router.afterEach(({ query }) => follow(query)))
+applyRouteQuery(useRoute().query)
+// Runs even if the URL is unchanged: a second notification of an incident links to the same card.
+onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
 </script>
 
 <template>
   <div class="incidents">
     <div class="bar">
-      <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="chosen = null" />
+      <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="selected = null" />
       <template v-if="time.isLive">
-        <Button size="s" @press="write({})"
+        <Button size="s" @press="openSilenceForm({})"
           ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.newSilence') }}</Button
         >
-        <Button size="s" @press="write({ planned: true })"
+        <Button size="s" @press="openSilenceForm({ planned: true })"
           ><template #icon><CalendarClock :size="13" aria-hidden="true" /></template>{{ t('incidents.plan') }}</Button
         >
       </template>
     </div>
-    <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('incidents.unavailable')" />
-    <Band
+    <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('incidents.unavailable')" />
+    <IncidentTimeline
       v-if="view !== 'rules'"
       :incidents="[...open, ...past]"
       :silences="silences"
       :draft="form && draft"
-      @choose="choose($event.id)"
+      @choose="select($event.id)"
     />
     <div class="columns" :class="[view, { sparse: isSparse }]">
       <div class="column wide">
         <RuleTable v-if="view === 'rules'" :cluster-id="clusterId" />
         <SilenceList v-else-if="view === 'silences'" :cluster-id="clusterId" with-past />
-        <Cards
+        <IncidentList
           v-else-if="isRead || open.length + lone.length > 0"
           :key="view"
-          v-model:chosen="chosen"
+          v-model:chosen="selected"
           :cluster-id="clusterId"
           :is-read="isRead"
           :only-past="view === 'past'"
@@ -148,7 +148,7 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
           :alerts="alerts"
           :name-of="nameOf"
           @silence="silence"
-          @refill="asking = { kind: 'refill', nodeId: $event }"
+          @refill="memberPrompt = { kind: 'refill', nodeId: $event }"
         />
         <LoadingState v-else-if="!failure" />
       </div>
@@ -159,13 +159,13 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
           :cluster-id="clusterId"
           v-bind="form"
           @draft="draft = $event"
-          @close="close"
+          @close="closeSilenceForm"
         />
         <Receivers v-if="view === 'rules'" :cluster-id="clusterId" />
         <template v-else>
           <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
-          <AlertsNow v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" :is-loading="!hasAlerts" />
-          <ClusterGlance
+          <ActiveAlerts v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" :is-loading="!hasAlerts" />
+          <ClusterPreview
             v-if="info && !form && !isSparse"
             class="glance"
             :cluster="info"
@@ -175,16 +175,16 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
         </template>
       </div>
     </div>
-    <ClusterGlance
+    <ClusterPreview
       v-if="info && isSparse"
       class="glance"
       :cluster="info"
       :heading="t('incidents.drawing')"
       @open="router.push({ name: 'topology', params: { clusterId } })"
     />
-    <MemberDialog
-      v-model="asking"
-      :sandbox="sandbox"
+    <MembershipDialog
+      v-model="memberPrompt"
+      :sandbox="managed"
       :cluster="info?.name ?? ''"
       :critical="info?.critical ?? false"
       :members="derivation?.topology.nodes ?? []"

@@ -1,27 +1,28 @@
 <script setup lang="ts">
 /**
- * Adds a webhook or a command. Where a command is not allowed from here, it shows the line that adds it in a terminal.
+ * Adds a webhook or command receiver. If this client may not add a command, shows the equivalent command line for a
+ * terminal.
  */
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { commandLine, RECEIVER_LIMITS, type NewReceiver } from '../../../../contract/receivers'
-import { useConsole, useFailure, useRequest, useSystem } from '../../composables'
+import { useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
 import { Button, CopyButton, FailureNotice, Field, Segmented, Select, TextInput } from '../../ui'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
-const [client, system, tellFailure] = [useConsole(), useSystem(), useFailure()]
+const [client, system, describeFailure] = [useConsole(), useSystem(), useFailureFormatter()]
 
 const kind = ref<NewReceiver['target']['kind']>('webhook')
 const scope = ref<'cluster' | 'all'>('all')
-const [url, program, words] = [ref(''), ref(''), ref('')]
+const [url, program, argumentLines] = [ref(''), ref(''), ref('')]
 const kinds = computed(() =>
   (['webhook', 'command'] as const).map((value) => ({ value, text: t(`receivers.kinds.${value}`) })),
 )
 const scopes = computed(() =>
   (['all', 'cluster'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })),
 )
-const command = computed(() => [program.value.trim(), ...words.value.split('\n').filter((word) => word !== '')])
+const command = computed(() => [program.value.trim(), ...argumentLines.value.split('\n').filter((word) => word !== '')])
 const terminalLine = computed(() =>
   commandLine([
     'quorate',
@@ -35,19 +36,19 @@ const terminalLine = computed(() =>
   ]),
 )
 
-const triedKind = shallowRef(kind.value)
+const submittedKind = shallowRef(kind.value)
 const { run, busy, failure } = useRequest((signal, wanted: NewReceiver) =>
   client.call('receivers.add', wanted, { signal, timeoutMs: RECEIVER_LIMITS.consentTimeoutMs }),
 )
 async function add(): Promise<void> {
   if (busy.value) return
-  triedKind.value = kind.value
+  submittedKind.value = kind.value
   const target =
     kind.value === 'webhook'
       ? { kind: kind.value, url: url.value.trim() }
       : { kind: kind.value, command: command.value }
   const added = await run({ clusterId: scope.value === 'all' ? null : props.clusterId, target })
-  if (added?.ok) for (const field of [url, program, words]) field.value = ''
+  if (added?.ok) for (const field of [url, program, argumentLines]) field.value = ''
 }
 </script>
 
@@ -68,15 +69,15 @@ async function add(): Promise<void> {
       <Field :label="t('receivers.program')" :hint="t('receivers.programHint')"
         ><TextInput v-model="program" mono placeholder="/usr/local/bin/page"
       /></Field>
-      <Field :label="t('receivers.words')"><TextInput v-model="words" mono :rows="2" /></Field>
+      <Field :label="t('receivers.words')"><TextInput v-model="argumentLines" mono :rows="2" /></Field>
     </template>
-    <template v-if="failure && triedKind === kind">
+    <template v-if="failure && submittedKind === kind">
       <div v-if="failure.code === 'needs-consent'" class="terminal" role="status">
         <p>{{ t('receivers.inTerminal') }}</p>
         <code>{{ terminalLine }}</code>
         <CopyButton :text="terminalLine" :label="t('receivers.copy')" />
       </div>
-      <FailureNotice v-else :words="tellFailure(failure)" />
+      <FailureNotice v-else :words="describeFailure(failure)" />
     </template>
     <div><Button type="submit" :busy="busy">{{ t('receivers.add') }}</Button></div>
   </form>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The webhooks and commands that get the alerts of a cluster, and how the last delivery to each went. */
+/** Lists the webhooks and commands that receive a cluster's alerts, with the result of the last delivery to each. */
 import { computed, reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { SquareTerminal, Trash2, Webhook } from 'lucide-vue-next'
@@ -13,11 +13,11 @@ const { t } = useI18n()
 const [client, format, toasts] = [useConsole(), useFormat(), useToasts()]
 const all = shallowRef<readonly Receiver[] | null>(null)
 useStream('receivers.watch', {}, (receivers) => (all.value = receivers))
-const own = computed(() =>
+const clusterReceivers = computed(() =>
   (all.value ?? []).filter(({ clusterId }) => clusterId === null || clusterId === props.clusterId),
 )
 
-const factsOf = ({ clusterId, waiting, givenUp, failure }: Receiver): string =>
+const detailsOf = ({ clusterId, waiting, givenUp, failure }: Receiver): string =>
   [
     t(`rules.scopes.${clusterId === null ? 'all' : 'cluster'}`),
     waiting > 0 && t('receivers.waiting', { n: waiting }),
@@ -32,7 +32,7 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
   busy.add(receiverId)
   const result = await client.call(`receivers.${action}`, { receiverId })
   busy.delete(receiverId)
-  // The row itself tells a failed delivery.
+  // A failed delivery is already shown in its row.
   if (!result.ok && result.error.code !== 'not-delivered') toasts.fail(t(`receivers.failed.${action}`), result.error)
 }
 </script>
@@ -40,9 +40,9 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
 <template>
   <Panel :heading="t('receivers.title')">
     <LoadingState v-if="all === null" />
-    <p v-else-if="own.length === 0" class="faint none">{{ t('receivers.none') }}</p>
+    <p v-else-if="clusterReceivers.length === 0" class="faint none">{{ t('receivers.none') }}</p>
     <ul v-else>
-      <li v-for="receiver of own" :key="receiver.id">
+      <li v-for="receiver of clusterReceivers" :key="receiver.id">
         <component
           :is="receiver.kind === 'webhook' ? Webhook : SquareTerminal"
           :size="15"
@@ -71,7 +71,7 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
               t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) })
             }}</Badge>
           </p>
-          <small>{{ factsOf(receiver) }}</small>
+          <small>{{ detailsOf(receiver) }}</small>
         </div>
       </li>
     </ul>

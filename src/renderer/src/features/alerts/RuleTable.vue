@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** When a condition becomes an alert: in this cluster, or by default in all. */
+/** Edits the alert rules of this cluster, or the defaults of all clusters. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
-import { useFailure, useTime } from '../../composables'
+import { useFailureFormatter, useTime } from '../../composables'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
 import LimitInput from './LimitInput.vue'
 import { useRules } from './useRules'
-import { useRuleWords } from './useRuleWords'
+import { useRuleLabels } from './useRuleWords'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
-const ruleWords = useRuleWords()
-const [time, tellFailure] = [useTime(), useFailure()]
+const ruleLabels = useRuleLabels()
+const [time, describeFailure] = [useTime(), useFailureFormatter()]
 const DURATION_SECONDS_MAX = 24 * 3600
 const DURATIONS = ['pendingForMs', 'resolveAfterMs'] as const
 
@@ -28,7 +28,7 @@ const sets = computed(() =>
 const disabled = computed(() => !time.isLive)
 
 const labelOf = ({ code }: AlertRule, column: string): string =>
-  `${ruleWords.title(code)}: ${t(`rules.columns.${column}`)}`
+  `${ruleLabels.title(code)}: ${t(`rules.columns.${column}`)}`
 </script>
 
 <template>
@@ -45,7 +45,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
       />
       <small>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : (set ?? 'none')}`) }}</small>
     </div>
-    <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('rules.unavailable')" />
+    <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('rules.unavailable')" />
     <LoadingState v-else-if="rules === null" />
     <div v-else class="scroll">
       <table :aria-label="t('rules.title')">
@@ -60,9 +60,9 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
         <tbody>
           <tr v-for="rule of rules" :key="rule.code" :class="{ off: !rule.enabled }">
             <th scope="row">
-              {{ ruleWords.title(rule.code)
+              {{ ruleLabels.title(rule.code)
               }}<small
-                >{{ ruleWords.hint(rule.code) }}
+                >{{ ruleLabels.hint(rule.code) }}
                 <template v-if="rule.source">{{ t('rules.source', { source: rule.source }) }}</template></small
               >
             </th>

@@ -1,22 +1,38 @@
 <script setup lang="ts">
 /**
- * Writes a silence, or with `planned` a maintenance window, and says beforehand what it quiets and what still rings.
- * `replaces` edits one.
+ * Creates a silence, or a maintenance window if `planned`, and previews which alerts it mutes and which still notify.
+ * `replaces` edits an existing silence.
  */
 import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff, X } from 'lucide-vue-next'
 import {
-  isInForce,
-  quietUntilMs,
+  isSilenceActive,
+  silenceEndMs,
   SILENCE_LIMITS,
   type NewSilence,
   type Silence,
   type SilenceScope as Scope,
 } from '../../../../contract/silences'
-import { useAlerts, useFailure, useFormat, useRequest, useSentence, useSilences, useTime } from '../../composables'
+import {
+  useAlerts,
+  useFailureFormatter,
+  useFormat,
+  useRequest,
+  useMessageFormatter,
+  useSilences,
+  useTime,
+} from '../../composables'
 import { Button, FailureNotice, Field, IconButton, Panel, Segmented, TextInput } from '../../ui'
-import { flawOf, fullHourAfter, HOUR_MS, inputOf, morningAfter, shortTime, stillRinging } from './silence-draft'
+import {
+  silenceRangeError,
+  fullHourAfter,
+  HOUR_MS,
+  toDateTimeInput,
+  morningAfter,
+  shortTime,
+  unsilencedAlerts,
+} from './silence-draft'
 import SilenceScope from './SilenceScope.vue'
 
 const props = defineProps<{
@@ -28,22 +44,22 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ draft: [span: { fromMs: number; untilMs: number }]; close: [] }>()
 const { t, locale } = useI18n()
-const [time, alerts, silences, format, say, tellFailure] = [
+const [time, alerts, silences, format, formatMessage, describeFailure] = [
   useTime(),
   useAlerts(),
   useSilences(),
   useFormat(),
-  useSentence(),
-  useFailure(),
+  useMessageFormatter(),
+  useFailureFormatter(),
 ]
-const RINGING_SHOWN_MAX = 3
+const UNSILENCED_SHOWN_MAX = 3
 
 const scope = shallowRef<Scope>(
   props.replaces ?? { clusterId: props.clusterId, members: props.members ?? [], rule: props.rule ?? null },
 )
 const reason = ref(props.replaces?.reason ?? '')
-const from = ref(inputOf(props.replaces?.fromMs ?? fullHourAfter(time.nowMs)))
-const until = ref(inputOf(props.replaces?.untilMs ?? fullHourAfter(time.nowMs) + HOUR_MS))
+const from = ref(toDateTimeInput(props.replaces?.fromMs ?? fullHourAfter(time.nowMs)))
+const until = ref(toDateTimeInput(props.replaces?.untilMs ?? fullHourAfter(time.nowMs) + HOUR_MS))
 const end = ref<number | 'morning' | 'chosen'>(props.replaces ? 'chosen' : HOUR_MS)
 
 const fromMs = computed(() => Math.max(time.nowMs, props.planned ? Date.parse(from.value) : 0))
@@ -54,11 +70,11 @@ const untilMs = computed(() =>
       ? morningAfter(fromMs.value)
       : fromMs.value + end.value,
 )
-const flaw = computed(() => flawOf(fromMs.value, untilMs.value, time.nowMs))
+const rangeError = computed(() => silenceRangeError(fromMs.value, untilMs.value, time.nowMs))
 watch(
   [fromMs, untilMs],
   () => {
-    if (flaw.value === null) emit('draft', { fromMs: fromMs.value, untilMs: untilMs.value })
+    if (rangeError.value === null) emit('draft', { fromMs: fromMs.value, untilMs: untilMs.value })
   },
   { immediate: true },
 )
@@ -71,23 +87,25 @@ const ends = computed(() => [
 ])
 const heading = computed(() => t(props.planned ? 'silences.maintenance' : 'silences.silence'))
 const action = computed(() =>
-  flaw.value === null
+  rangeError.value === null
     ? t(props.planned ? 'silences.plan' : 'silences.set', { from: at(fromMs.value), until: at(untilMs.value) })
     : heading.value,
 )
 
-/** What would ring without this silence. */
+/** The firing alerts that would notify without this silence. */
 const firing = computed(() => {
-  const others = (silences.all ?? []).filter((each) => each.id !== props.replaces?.id && isInForce(each, time.nowMs))
+  const others = (silences.all ?? []).filter(
+    (each) => each.id !== props.replaces?.id && isSilenceActive(each, time.nowMs),
+  )
   const open = props.planned ? [] : (alerts.active ?? [])
   return open.filter(
     (alert) =>
       alert.phase === 'firing' &&
       alert.clusterId === (scope.value.clusterId ?? alert.clusterId) &&
-      quietUntilMs(others, alert) === null,
+      silenceEndMs(others, alert) === null,
   )
 })
-const ringing = computed(() => stillRinging(scope.value, firing.value))
+const unsilenced = computed(() => unsilencedAlerts(scope.value, firing.value))
 const reach = computed(() => (scope.value.rule !== null ? 'rule' : scope.value.members.length > 0 ? 'members' : 'all'))
 
 const reasonInput = useTemplateRef<{ focus(): void }>('reasonInput')
@@ -96,12 +114,12 @@ onMounted(() => {
   form.value?.scrollIntoView({ block: 'nearest' })
   reasonInput.value?.focus()
 })
-const wasTried = ref(false)
+const wasSubmitted = ref(false)
 const { run, busy, failure } = useRequest((_signal, wanted: NewSilence) => silences.add(wanted))
 async function set(): Promise<void> {
-  wasTried.value = true
+  wasSubmitted.value = true
   if (reason.value.trim() === '') return reasonInput.value?.focus()
-  if (flaw.value !== null || busy.value) return
+  if (rangeError.value !== null || busy.value) return
   const added = await run({
     clusterId: scope.value.clusterId,
     members: [...scope.value.members],
@@ -139,17 +157,17 @@ function onKey(event: KeyboardEvent): void {
         <legend>{{ t('silences.until') }}</legend>
         <div class="line">
           <Segmented v-model="end" :label="t('silences.until')" :options="ends" />
-          <small v-if="flaw === null && typeof end !== 'number'">{{
+          <small v-if="rangeError === null && typeof end !== 'number'">{{
             t('silences.lasts', { span: format.span(untilMs - fromMs) })
           }}</small>
           <TextInput v-if="end === 'chosen'" v-model="until" type="datetime-local" :label="t('silences.endsAt')" />
-          <p v-if="flaw" class="flaw" role="alert">{{ t(`silences.flaws.${flaw}`) }}</p>
+          <p v-if="rangeError" class="flaw" role="alert">{{ t(`silences.flaws.${rangeError}`) }}</p>
         </div>
       </fieldset>
       <Field
         :label="t('silences.reason')"
         required
-        :error="wasTried && reason.trim() === '' ? t('silences.flaws.reason') : null"
+        :error="wasSubmitted && reason.trim() === '' ? t('silences.flaws.reason') : null"
       >
         <TextInput
           ref="reasonInput"
@@ -163,19 +181,19 @@ function onKey(event: KeyboardEvent): void {
         <div>
           <p>
             <strong v-if="firing.length > 0">{{
-              t('silences.quiets', { count: firing.length - ringing.length, n: firing.length }, firing.length)
+              t('silences.quiets', { count: firing.length - unsilenced.length, n: firing.length }, firing.length)
             }}</strong>
             {{ t(`silences.reach.${reach}`) }}
           </p>
-          <p v-for="alert of ringing.slice(0, RINGING_SHOWN_MAX)" :key="alert.id">
-            {{ t('silences.rings', { what: say(alert.sentence) }) }}
+          <p v-for="alert of unsilenced.slice(0, UNSILENCED_SHOWN_MAX)" :key="alert.id">
+            {{ t('silences.rings', { what: formatMessage(alert.sentence) }) }}
           </p>
-          <p v-if="ringing.length > RINGING_SHOWN_MAX">
-            {{ t('silences.more', { n: ringing.length - RINGING_SHOWN_MAX }) }}
+          <p v-if="unsilenced.length > UNSILENCED_SHOWN_MAX">
+            {{ t('silences.more', { n: unsilenced.length - UNSILENCED_SHOWN_MAX }) }}
           </p>
         </div>
       </div>
-      <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('silences.notSet')" />
+      <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('silences.notSet')" />
       <div class="line">
         <Button variant="primary" type="submit" :busy="busy" aria-keyshortcuts="Control+Enter">{{ action }}</Button>
         <Button variant="quiet" @press="emit('close')">{{ t('page.cancel') }}</Button>

@@ -1,22 +1,28 @@
 <script setup lang="ts">
 /**
- * The silences of a cluster that are in force or planned at the moment of the time bar. `withPast` adds those that are
- * over, and what each quiets now.
+ * Lists a cluster's active and scheduled silences at the selected time. `withPast` adds the expired ones, and the
+ * alerts that each silence currently mutes.
  */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
-import { isMaintenance, quietUntilMs, type Silence } from '../../../../contract/silences'
-import { useAlerts, useDerivation, useSentence, useSilences, useTime, useToasts } from '../../composables'
+import { isMaintenance, silenceEndMs, type Silence } from '../../../../contract/silences'
+import { useAlerts, useDerivation, useMessageFormatter, useSilences, useTime, useToasts } from '../../composables'
 import { Button, EmptyState, LoadingState, Panel } from '../../ui'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
-import { useRuleWords } from './useRuleWords'
+import { useRuleLabels } from './useRuleWords'
 
 const props = defineProps<{ clusterId: string; withPast?: boolean }>()
 const { t, locale } = useI18n()
-const ruleWords = useRuleWords()
-const [time, silences, toasts, alerts, say] = [useTime(), useSilences(), useToasts(), useAlerts(), useSentence()]
+const ruleLabels = useRuleLabels()
+const [time, silences, toasts, alerts, formatMessage] = [
+  useTime(),
+  useSilences(),
+  useToasts(),
+  useAlerts(),
+  useMessageFormatter(),
+]
 const derivation = useDerivation(() => props.clusterId)
 const edited = shallowRef<string | null>(null)
 const list = useTemplateRef<HTMLElement>('list')
@@ -34,24 +40,24 @@ function rowOf(silence: Silence, isOver: boolean) {
     t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times),
     clusterId === null && t('silences.allClusters'),
     members.map(nameOf).join(', ') || t('silences.allMembers'),
-    rule === null ? t('silences.allRules') : ruleWords.title(rule),
+    rule === null ? t('silences.allRules') : ruleLabels.title(rule),
   ]
   const open = props.withPast && time.isLive && !isOver && !isPlanned ? (alerts.active ?? []) : []
   const quiet = open.filter(
     (alert) =>
-      alert.phase === 'firing' && alert.clusterId === props.clusterId && quietUntilMs([silence], alert) !== null,
+      alert.phase === 'firing' && alert.clusterId === props.clusterId && silenceEndMs([silence], alert) !== null,
   )
   return { silence, isPlanned, isOver, quiet, facts: facts.filter(Boolean).join(' · ') }
 }
 const rows = computed(() => {
-  const standing = silences
-    .standing(props.clusterId, time.atMs)
+  const unexpired = silences
+    .unexpiredAt(props.clusterId, time.atMs)
     .filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity))
-  const over = props.withPast ? silences.of(props.clusterId).filter(({ untilMs }) => untilMs <= time.atMs) : []
-  return [...standing.map((each) => rowOf(each, false)), ...over.map((each) => rowOf(each, true))]
+  const expired = props.withPast ? silences.of(props.clusterId).filter(({ untilMs }) => untilMs <= time.atMs) : []
+  return [...unexpired.map((each) => rowOf(each, false)), ...expired.map((each) => rowOf(each, true))]
 })
 
-/** The button that had the focus is gone by now. */
+/** Moves the focus to the list, because the focused button has been removed. */
 async function backToList(): Promise<void> {
   edited.value = null
   await nextTick()
@@ -89,7 +95,9 @@ async function end(silenceId: string): Promise<void> {
             <div class="words" :class="{ planned: isPlanned, over: isOver }">
               <strong>{{ silence.reason }}</strong>
               <small>{{ facts }}</small>
-              <p v-for="alert of quiet" :key="alert.id">{{ t('silences.quiet', { what: say(alert.sentence) }) }}</p>
+              <p v-for="alert of quiet" :key="alert.id">
+                {{ t('silences.quiet', { what: formatMessage(alert.sentence) }) }}
+              </p>
             </div>
             <template v-if="time.isLive && !isOver">
               <Button

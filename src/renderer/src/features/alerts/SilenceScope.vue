@@ -1,17 +1,17 @@
 <script setup lang="ts">
-/** What a silence matches: a cluster, some of its members, a rule. */
+/** Edits the matchers of a silence: cluster, members and rule. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SilenceScope } from '../../../../contract/silences'
 import { useClusters, useDerivation } from '../../composables'
 import { Select } from '../../ui'
 import { useRules } from './useRules'
-import { useRuleWords } from './useRuleWords'
+import { useRuleLabels } from './useRuleWords'
 
 const scope = defineModel<SilenceScope>({ required: true })
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
-const ruleWords = useRuleWords()
+const ruleLabels = useRuleLabels()
 const clusters = useClusters()
 const derivation = useDerivation(() => props.clusterId)
 const { rules } = useRules(() => props.clusterId)
@@ -22,9 +22,9 @@ const clusterOptions = computed(() => [
 ])
 const ruleOptions = computed(() => [
   { value: '', text: t('silences.allRules') },
-  ...(rules.value ?? []).map(({ code }) => ({ value: code, text: ruleWords.title(code) })),
+  ...(rules.value ?? []).map(({ code }) => ({ value: code, text: ruleLabels.title(code) })),
 ])
-/** A silence may name members that the cluster does not have now. */
+/** The selectable members, including those that the silence names but the cluster currently lacks. */
 const members = computed(() => {
   const nodes = derivation.value?.topology.nodes ?? []
   const absent = scope.value.members.filter((member) => !nodes.some(({ id, name }) => member === id || member === name))

@@ -2,7 +2,7 @@ import type { AlertRule } from '../../../../contract/health'
 
 export type Limit = Pick<NonNullable<AlertRule['limit']>, 'value' | 'unit'>
 
-/** Largest first. */
+/** Unit sizes, largest first. */
 const SIZES: Partial<Record<Limit['unit'], Readonly<Record<string, number>>>> = {
   share: { share: 0.01 },
   ms: { min: 60_000, s: 1_000, ms: 1 },
@@ -10,7 +10,8 @@ const SIZES: Partial<Record<Limit['unit'], Readonly<Record<string, number>>>> = 
 }
 
 /**
- * The unit in which a limit is edited: the largest of which it is more than one and a whole number, else the usual one.
+ * Returns the unit in which a threshold is edited: the largest in which the value is an integer above 1, or else the
+ * default unit.
  */
 export function scaleOf({ value, unit }: Limit): { readonly name: string; readonly size: number } {
   const sizes = SIZES[unit] ?? {}

@@ -1,12 +1,12 @@
-/** The times of a silence as its form edits them, and what it would quiet. Pure. */
+/** Time helpers for the silence form, and a preview of the alerts that a draft would mute. Pure. */
 import type { AlertState } from '../../../../contract/health'
-import { quietUntilMs, SILENCE_LIMITS, type SilenceScope } from '../../../../contract/silences'
+import { silenceEndMs, SILENCE_LIMITS, type SilenceScope } from '../../../../contract/silences'
 import { dateFormat } from '../../ui/intl'
 
 export const HOUR_MS = 3_600_000
 const MORNING_HOUR = 8
 
-/** The next 08:00 in local time. */
+/** Returns the next 08:00 in local time. */
 export function morningAfter(atMs: number): number {
   const day = new Date(atMs)
   return new Date(
@@ -19,20 +19,24 @@ export function morningAfter(atMs: number): number {
 
 export const fullHourAfter = (atMs: number): number => new Date(atMs + HOUR_MS).setMinutes(0, 0, 0)
 
-/** As an input of the type `datetime-local` holds it. `Date.parse` reads it back. */
-export const inputOf = (atMs: number): string =>
+/** Formats a time for a `datetime-local` input. `Date.parse` is the inverse. */
+export const toDateTimeInput = (atMs: number): string =>
   new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 16)
 
-/** Null if the console will accept these times. */
-export function flawOf(fromMs: number, untilMs: number, nowMs: number): 'incomplete' | 'backwards' | 'far' | null {
+/** Validates the time range of a silence. Returns null if the console will accept it. */
+export function silenceRangeError(
+  fromMs: number,
+  untilMs: number,
+  nowMs: number,
+): 'incomplete' | 'backwards' | 'far' | null {
   if (Number.isNaN(fromMs + untilMs)) return 'incomplete'
   return untilMs <= fromMs ? 'backwards' : untilMs > nowMs + SILENCE_LIMITS.aheadMsMax ? 'far' : null
 }
 
-export const stillRinging = (scope: SilenceScope, alerts: readonly AlertState[]): AlertState[] =>
-  alerts.filter((alert) => quietUntilMs([{ ...scope, untilMs: Infinity }], alert) === null)
+export const unsilencedAlerts = (scope: SilenceScope, alerts: readonly AlertState[]): AlertState[] =>
+  alerts.filter((alert) => silenceEndMs([{ ...scope, untilMs: Infinity }], alert) === null)
 
-/** 08:00 today, Mon 09:00 within a week, else with the date. */
+/** Formats a time as "08:00" for today, "Mon 09:00" within a week, and with the date otherwise. */
 export function shortTime(atMs: number, nowMs: number, locale: string): string {
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString()
   const day: Intl.DateTimeFormatOptions = isToday

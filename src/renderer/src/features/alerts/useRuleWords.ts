@@ -1,14 +1,15 @@
 import { useI18n } from 'vue-i18n'
 import { isEngineRule } from '../../../../core/observe'
-import { useSentence } from '../../composables'
+import { useMessageFormatter } from '../../composables'
 
-/** What a rule is called and what it is for, whether Quorate or an engine brings it. */
-export function useRuleWords(): Record<'title' | 'hint', (code: string) => string> {
+/** Returns the localized title and description of a rule, whether it is built in or defined by an engine. */
+export function useRuleLabels(): Record<'title' | 'hint', (code: string) => string> {
   const { t } = useI18n()
-  const say = useSentence()
+  const formatMessage = useMessageFormatter()
   return {
-    title: (code) => (isEngineRule(code) ? say({ key: `rule.${code}`, parameters: {} }) : t(`alerts.codes.${code}`)),
+    title: (code) =>
+      isEngineRule(code) ? formatMessage({ key: `rule.${code}`, parameters: {} }) : t(`alerts.codes.${code}`),
     hint: (code) =>
-      isEngineRule(code) ? say({ key: `cause.${code}`, parameters: {} }) : t(`alerts.codeHints.${code}`),
+      isEngineRule(code) ? formatMessage({ key: `cause.${code}`, parameters: {} }) : t(`alerts.codeHints.${code}`),
   }
 }

@@ -4,7 +4,10 @@ import type { AlertRule, RuleChange, RuleSetName } from '../../../../contract/he
 import { ok, type Failure, type Result } from '../../../../core/base'
 import { useConsole, useToasts } from '../../composables'
 
-/** The rules of a cluster, or with null the defaults of all. Each change is saved at once. */
+/**
+ * Loads and edits the alert rules of a cluster, or the defaults of all clusters if the id is null. Each change is saved
+ * immediately.
+ */
 export function useRules(clusterId: () => string | null) {
   const { t } = useI18n()
   const [client, toasts] = [useConsole(), useToasts()]
@@ -15,14 +18,14 @@ export function useRules(clusterId: () => string | null) {
 
   async function read(): Promise<void> {
     const id = clusterId()
-    const [listed, chosen] = await Promise.all([
+    const [listed, ruleSet] = await Promise.all([
       client.call('health.rules', scope(id)),
       id === null ? ok(null) : client.call('health.ruleSet', { clusterId: id }),
     ])
     if (id !== clusterId()) return
     failure.value = listed.ok ? null : listed.error
     if (listed.ok) rules.value = listed.value
-    if (chosen.ok) set.value = chosen.value
+    if (ruleSet.ok) set.value = ruleSet.value
   }
   watch(clusterId, () => void read(), { immediate: true })
 

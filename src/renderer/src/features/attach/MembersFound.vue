@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** The members that would be observed, each by its own word. */
+/** Lists the members that would be observed, each with the status that it reports. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ProbeReport } from '../../../../contract/engines'
+import type { ConnectionTestReport } from '../../../../contract/engines'
 import { knownOr } from '../../../../core/observation'
 import { useFormat } from '../../composables'
 
-const props = defineProps<{ report: ProbeReport }>()
+const props = defineProps<{ report: ConnectionTestReport }>()
 const COLUMNS = ['member', 'address', 'role', 'version', 'time'] as const
 const { t } = useI18n()
 const format = useFormat()

@@ -1,26 +1,26 @@
 <script setup lang="ts">
-/** Attach a cluster that others run, or give the credentials of one again. */
+/** Attaches an externally managed cluster, or updates the credentials of an attached one. */
 import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { PASTED_CHARACTERS_MAX, THROUGH_HOST_TIMEOUT_MS } from '../../../../contract/attaching'
-import { addressOf, type ProbeReport, type ProbeStep } from '../../../../contract/engines'
+import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
+import { addressOf, type ConnectionTestReport, type ConnectionTestStep } from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
 import type { Failure, Result } from '../../../../core/base'
-import { lineOf, useClusters, useConsole, useFailure, useToasts } from '../../composables'
-import Remedy from '../../composables/engines/Remedy.vue'
-import WhatRuns from '../../composables/engines/WhatRuns.vue'
+import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter, useToasts } from '../../composables'
+import FailureAdvice from '../../composables/engines/Remedy.vue'
+import EngineDiscovery from '../../composables/engines/WhatRuns.vue'
 import { Button, Field, LoadingState, Panel, TextInput } from '../../ui'
-import MembersFound from './MembersFound.vue'
-import { errorsOf, formOf, usualName } from './model'
-import ProbeSteps from './ProbeSteps.vue'
+import DiscoveredMembers from './MembersFound.vue'
+import { errorsOf, formOf, defaultClusterName } from './model'
+import ConnectionTestSteps from './ProbeSteps.vue'
 import TargetFields from './TargetFields.vue'
 import { useAttachForm } from './useAttachForm'
 
 const props = defineProps<{ clusterId?: string }>()
-const PATIENT = { timeoutMs: THROUGH_HOST_TIMEOUT_MS }
+const LONG_TIMEOUT = { timeoutMs: VIA_SSH_TIMEOUT_MS }
 const { t } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const [route, router] = [useRoute(), useRouter()]
 const client = useConsole()
 const clusters = useClusters()
@@ -28,25 +28,30 @@ const toasts = useToasts()
 const { form, engines, engine, pasted, answer, isAsking, complete, request } = useAttachForm()
 const editing = computed(() => (props.clusterId === undefined ? null : clusters.byId(props.clusterId)))
 const loaded = ref(props.clusterId === undefined)
-const tried = ref(false)
-const doing = ref<'test' | 'submit' | null>(null)
+const wasSubmitted = ref(false)
+const pendingAction = ref<'test' | 'submit' | null>(null)
 const failure = shallowRef<Failure | null>(null)
-const report = shallowRef<ProbeReport | null>(null)
+const report = shallowRef<ConnectionTestReport | null>(null)
 const errors = computed(() => errorsOf(form, engine.value))
 const draft = computed(() => pasted.understood.value?.draft)
-/** The engine's own name for the cluster at these endpoints, once a test has found it. */
-const ownName = ref<string>()
+/** The cluster name that the engine reports at these endpoints, after a connection test. */
+const reportedName = ref<string>()
 watch(
   () => `${form.engine} ${form.endpoints} ${form.via}`,
   () => {
-    ownName.value = undefined
+    reportedName.value = undefined
   },
 )
 const name = computed(() => {
-  const isFree = !clusters.list?.some((each) => each.name === ownName.value)
-  return (isFree && ownName.value) || (draft.value?.name?.slice(0, CLUSTER_NAME_CHARACTERS_MAX) ?? usualName(form))
+  const isFree = !clusters.list?.some((each) => each.name === reportedName.value)
+  return (
+    (isFree && reportedName.value) ||
+    (draft.value?.name?.slice(0, CLUSTER_NAME_CHARACTERS_MAX) ?? defaultClusterName(form))
+  )
 })
-const pasteError = computed(() => (pasted.failure.value ? lineOf(tellFailure(pasted.failure.value)) : null))
+const pasteError = computed(() =>
+  pasted.failure.value ? failureTextWithDetail(describeFailure(pasted.failure.value)) : null,
+)
 const pasteHint = computed(() => {
   if (draft.value?.ignored) return t('attach.paste.ignored', { names: draft.value.ignored.join(', ') })
   return t(
@@ -65,11 +70,11 @@ const engineNote = computed(() => {
       )
     : undefined
 })
-/** A report is about the target that was tried. */
+/** Discards the report when the target changes. */
 watch(
   () => JSON.stringify(request.value),
   () => {
-    if (doing.value === null) report.value = failure.value = null
+    if (pendingAction.value === null) report.value = failure.value = null
   },
 )
 
@@ -84,30 +89,30 @@ onMounted(async () => {
   loaded.value = true
 })
 
-/** Completes and checks the form, then makes the call. Null if that did not succeed. */
+/** Completes and validates the form, then makes the call. Returns null on failure. */
 async function perform<Value>(
   what: 'test' | 'submit',
   call: () => Promise<Result<Value>>,
 ): Promise<{ readonly value: Value } | null> {
-  if (doing.value !== null) return null
-  doing.value = what
+  if (pendingAction.value !== null) return null
+  pendingAction.value = what
   report.value = failure.value = null
   const completed = await complete()
-  tried.value = true
+  wasSubmitted.value = true
   const result = completed?.ok
     ? engine.value && Object.keys(errors.value).length === 0
       ? await call()
       : null
     : completed
   if (result?.ok === false) failure.value = result.error
-  doing.value = null
+  pendingAction.value = null
   return result?.ok ? result : null
 }
 async function test(): Promise<void> {
-  report.value = (await perform('test', () => client.call('engines.probe', request.value, PATIENT)))?.value ?? null
-  ownName.value = report.value?.clusterName
+  report.value = (await perform('test', () => client.call('engines.probe', request.value, LONG_TIMEOUT)))?.value ?? null
+  reportedName.value = report.value?.clusterName
 }
-function testInstead({ engine: found, isSecure }: NonNullable<ProbeStep['instead']>): void {
+function testWithDetectedEngine({ engine: found, isSecure }: NonNullable<ConnectionTestStep['instead']>): void {
   Object.assign(form, { engine: found }, isSecure && form.security === 'plain' && { security: 'full' })
   void test()
 }
@@ -115,11 +120,11 @@ async function submit(): Promise<void> {
   const cluster = editing.value
   const done = cluster
     ? (await perform('submit', () =>
-        client.call('engines.authenticate', { clusterId: cluster.id, ...request.value }, PATIENT),
+        client.call('engines.authenticate', { clusterId: cluster.id, ...request.value }, LONG_TIMEOUT),
       )) && cluster
     : (
         await perform('submit', () =>
-          client.call('engines.attach', { name: form.name.trim() || name.value, ...request.value }, PATIENT),
+          client.call('engines.attach', { name: form.name.trim() || name.value, ...request.value }, LONG_TIMEOUT),
         )
       )?.value
   if (!done) return
@@ -153,10 +158,10 @@ async function submit(): Promise<void> {
           :is-engine-fixed="editing !== null"
           :engine-note="engineNote"
           :store="draft?.store"
-          :errors="tried ? errors : {}"
+          :errors="wasSubmitted ? errors : {}"
         />
       </Panel>
-      <WhatRuns
+      <EngineDiscovery
         v-if="!editing && form.via.trim() !== ''"
         :key="`${form.via} ${form.sshConfig}`"
         :via="form.via.trim()"
@@ -177,14 +182,16 @@ async function submit(): Promise<void> {
     </div>
     <div v-if="loaded" class="column">
       <Panel :heading="t('attach.report.title')">
-        <template #tools><Button :busy="doing === 'test'" @press="test">{{ t('attach.test') }}</Button></template>
-        <LoadingState v-if="doing !== null" :rows="3" />
-        <Remedy v-else-if="failure" role="alert" :failure="failure" />
-        <ProbeSteps v-else-if="report" :report="report" :engines="engines" @instead="testInstead" />
-        <p v-else class="faint">{{ tried && answer?.engine === null ? engineNote : t('attach.report.idle') }}</p>
+        <template #tools
+          ><Button :busy="pendingAction === 'test'" @press="test">{{ t('attach.test') }}</Button></template
+        >
+        <LoadingState v-if="pendingAction !== null" :rows="3" />
+        <FailureAdvice v-else-if="failure" role="alert" :failure="failure" />
+        <ConnectionTestSteps v-else-if="report" :report="report" :engines="engines" @instead="testWithDetectedEngine" />
+        <p v-else class="faint">{{ wasSubmitted && answer?.engine === null ? engineNote : t('attach.report.idle') }}</p>
       </Panel>
       <Panel v-if="report?.membersFound.length" flush :heading="t('attach.members.title')"
-        ><MembersFound :report="report"
+        ><DiscoveredMembers :report="report"
       /></Panel>
       <Panel>
         <div class="foot">
@@ -192,7 +199,7 @@ async function submit(): Promise<void> {
             ><TextInput v-model="form.name" :placeholder="name" :maxlength="CLUSTER_NAME_CHARACTERS_MAX"
           /></Field>
           <Button variant="quiet" @press="router.back()">{{ t('attach.cancel') }}</Button>
-          <Button variant="primary" type="submit" :busy="doing === 'submit'">{{
+          <Button variant="primary" type="submit" :busy="pendingAction === 'submit'">{{
             editing ? t('attach.save') : t('attach.attach')
           }}</Button>
         </div>

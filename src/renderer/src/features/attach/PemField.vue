@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** PEM text, pasted or read from a file; or the path of a file that the console reads. */
+/** Input for PEM text, pasted or loaded from a file, or for the path of a file that the console reads. */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { openTextFile } from '../../bridge'
@@ -10,7 +10,7 @@ const model = defineModel<string>({ required: true })
 const props = defineProps<{ label: string; hint: string; error?: string | null }>()
 const { t } = useI18n()
 const toasts = useToasts()
-const chosen = ref<string | null>(null)
+const fileName = ref<string | null>(null)
 const PEM_CHARACTERS_MAX = 256 * 1024
 
 async function choose(): Promise<void> {
@@ -18,13 +18,13 @@ async function choose(): Promise<void> {
   if (!result.ok) return toasts.fail(t('attach.errors.file'), result.error)
   if (result.value === null) return
   model.value = result.value.text
-  chosen.value = result.value.name
+  fileName.value = result.value.name
 }
 </script>
 
 <template>
   <div class="pem">
-    <Field :label="label" :hint="chosen ? t('attach.chosen', { name: chosen }) : hint" :error="error">
+    <Field :label="label" :hint="fileName ? t('attach.chosen', { name: fileName }) : hint" :error="error">
       <TextInput v-model="model" mono :rows="2" :maxlength="PEM_CHARACTERS_MAX" placeholder="-----BEGIN" />
     </Field>
     <Button class="choose" size="s" @press="choose">{{ t('attach.choose') }}</Button>

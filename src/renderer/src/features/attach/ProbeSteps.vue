@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** How far a test of the connection got, endpoint by endpoint and step by step. */
+/** Shows the result of a connection test for each endpoint and step. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Check, X } from 'lucide-vue-next'
-import type { EngineDescription, ProbeReport, ProbeStep } from '../../../../contract/engines'
-import { useSentence } from '../../composables'
-import Remedy from '../../composables/engines/Remedy.vue'
+import type { EngineDescription, ConnectionTestReport, ConnectionTestStep } from '../../../../contract/engines'
+import { useMessageFormatter } from '../../composables'
+import FailureAdvice from '../../composables/engines/Remedy.vue'
 import { Button, Notice } from '../../ui'
 
-const props = defineProps<{ report: ProbeReport; engines: readonly EngineDescription[] }>()
-const emit = defineEmits<{ instead: [found: NonNullable<ProbeStep['instead']>] }>()
+const props = defineProps<{ report: ConnectionTestReport; engines: readonly EngineDescription[] }>()
+const emit = defineEmits<{ instead: [found: NonNullable<ConnectionTestStep['instead']>] }>()
 const { t } = useI18n()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const endpoints = computed(() => {
-  const byEndpoint = new Map<string, ProbeStep[]>()
+  const byEndpoint = new Map<string, ConnectionTestStep[]>()
   for (const step of props.report.steps) byEndpoint.set(step.endpoint, [...(byEndpoint.get(step.endpoint) ?? []), step])
   return [...byEndpoint]
 })
@@ -39,8 +39,8 @@ const summary = computed(() =>
             :aria-label="step.ok ? t('attach.report.passed') : t('attach.report.failedStep')"
           />
           <span class="what">{{ t(`attach.steps.${step.step}`) }}</span>
-          <Remedy v-if="step.code" :failure="{ code: step.code, message: step.text, hint: step.hint ?? '' }" />
-          <span v-else-if="step.sentence" class="text">{{ tell(step.sentence) }}</span>
+          <FailureAdvice v-if="step.code" :failure="{ code: step.code, message: step.text, hint: step.hint ?? '' }" />
+          <span v-else-if="step.sentence" class="text">{{ formatMessage(step.sentence) }}</span>
           <span v-else class="text" lang="en">{{ step.text }} {{ step.hint }}</span>
           <Button v-if="step.instead" class="instead" size="s" @press="emit('instead', step.instead)">{{
             t('attach.report.instead', { name: engines.find(({ id }) => id === step.instead?.engine)?.name })

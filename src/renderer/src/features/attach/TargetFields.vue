@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What was understood, in fields that can be corrected. */
+/** The parsed connection target, as editable fields. */
 import { computed, shallowRef, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { EngineDescription, TargetField } from '../../../../contract/engines'
@@ -21,8 +21,8 @@ const SECURITIES = ['plain', 'full', 'ca', 'none'] as const
 const { t, locale } = useI18n()
 const system = useSystem()
 const engine = computed(() => props.engines.find(({ id }) => id === form.value.engine))
-const takes = (field: TargetField): boolean => engine.value?.fields.includes(field) ?? true
-/** The options of an engine that manages databases belong to the database login. */
+const acceptsField = (field: TargetField): boolean => engine.value?.fields.includes(field) ?? true
+/** For an engine that manages databases, the options apply to the database login. */
 const options = computed(() =>
   engine.value?.takesDbAuth && form.value.dbUser.trim() === '' ? [] : engine.value?.options,
 )
@@ -41,8 +41,8 @@ void useConsole()
   })
 useStream('hosts.used', {}, (all) => (used.value = all))
 const hosts = computed(() => [...new Set([...used.value.map(({ name }) => name), ...configured.value])])
-/** A host that a cluster uses brings its SSH configuration. */
-function goThrough(via: string): void {
+/** Sets the SSH host. A host that a cluster already uses also sets its SSH configuration. */
+function setViaHost(via: string): void {
   const known = used.value.find(({ name }) => name === via)
   Object.assign(form.value, { via }, known && { sshConfig: known.sshConfig ?? '' })
 }
@@ -73,14 +73,14 @@ function goThrough(via: string): void {
     >
       <TextInput v-model="form.endpoints" mono :placeholder="`host:${engine?.defaultPort ?? 'port'}`" />
     </Field>
-    <Field v-if="takes('user')" :label="t('attach.user')" :error="errorOf('user')"
+    <Field v-if="acceptsField('user')" :label="t('attach.user')" :error="errorOf('user')"
       ><TextInput v-model="form.user" :placeholder="engine?.defaultUser" :maxlength="256"
     /></Field>
-    <div v-if="takes('password') && form.isPasswordHeld" class="held">
+    <div v-if="acceptsField('password') && form.isPasswordHeld" class="held">
       <span>{{ t('attach.held') }}</span
       ><Button size="s" @press="form.isPasswordHeld = false">{{ t('attach.replace') }}</Button>
     </div>
-    <Field v-else-if="takes('password')" :label="t('attach.password')"
+    <Field v-else-if="acceptsField('password')" :label="t('attach.password')"
       ><TextInput v-model="form.password" type="password" autocomplete="new-password" :maxlength="4096"
     /></Field>
     <Field v-if="engine?.secondPassword" :label="engine.secondPassword[locale === 'zh-CN' ? locale : 'en']">
@@ -112,21 +112,21 @@ function goThrough(via: string): void {
         :error="errorOf('ca')"
       />
       <PemField
-        v-if="takes('certificate')"
+        v-if="acceptsField('certificate')"
         v-model="form.certificate"
         :label="t('attach.certificate')"
         :hint="t('attach.pemHint')"
         :error="errorOf('certificate')"
       />
       <PemField
-        v-if="takes('key')"
+        v-if="acceptsField('key')"
         v-model="form.key"
         :label="t('attach.key')"
         :hint="t('attach.pemHint')"
         :error="errorOf('key')"
       />
       <Field
-        v-if="takes('serverName') && form.security === 'full'"
+        v-if="acceptsField('serverName') && form.security === 'full'"
         class="wide"
         :label="t('attach.serverName')"
         :hint="t('attach.serverNameHint')"
@@ -140,7 +140,7 @@ function goThrough(via: string): void {
         :list="hostsId"
         :placeholder="t('attach.direct')"
         :maxlength="1024"
-        @update:model-value="goThrough"
+        @update:model-value="setViaHost"
       />
       <datalist :id="hostsId"><option v-for="name of hosts" :key="name" :value="name" /></datalist>
     </Field>

@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import type { EngineDescription } from '../../../../contract/engines'
-import { EMPTY_FORM, endpointsOf, errorsOf, fieldsOf, formOf, targetOf, usualName, type AttachForm } from './model'
+import {
+  EMPTY_FORM,
+  endpointsOf,
+  errorsOf,
+  fieldsOf,
+  formOf,
+  targetOf,
+  defaultClusterName,
+  type AttachForm,
+} from './model'
 
 const PEM = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'
 const KV: EngineDescription = {
@@ -101,7 +110,7 @@ describe('the target', () => {
   })
   it('goes through a host only if one is named, by the SSH configuration that it was attached with', () => {
     expect(targetOf(form({ via: ' ', sshConfig: '/etc/other' }), KV)).not.toHaveProperty('sshConfig')
-    expect(usualName(form({ via: ' db1 ' }))).toBe('kv-db1')
+    expect(defaultClusterName(form({ via: ' db1 ' }))).toBe('kv-db1')
   })
   it('comes back into the form', () => {
     const target = targetOf(

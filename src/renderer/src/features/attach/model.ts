@@ -1,16 +1,16 @@
-/** What is typed into the form, and the target it stands for. Pure. */
-import { targetOfDraft, type Understood } from '../../../../contract/attaching'
+/** The attach form, and its conversion to and from a target. Pure. */
+import { targetOfDraft, type ParsedConnectionText } from '../../../../contract/attaching'
 import type { EngineDescription, Target, Verification } from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
 import { isEndpoint } from '../../composables/engines/endpoint'
 
 export interface AttachForm {
-  /** Empty: the port is asked. */
+  /** Empty: the engine is detected by connecting to the port. */
   engine: string
   /** Empty: the cluster is named after its engine and its first host. */
   name: string
   endpoints: string
-  /** Empty: the members are reached from here. */
+  /** The SSH host. Empty: the members are reached directly. */
   via: string
   sshConfig: string
   security: 'plain' | Verification
@@ -24,16 +24,16 @@ export interface AttachForm {
   /** Empty: the databases that the members manage are not queried. */
   dbUser: string
   dbPassword: string
-  /** The console holds the password of the pasted text, and that one counts. */
+  /** The console holds the password from the pasted text, and that password takes precedence. */
   isPasswordHeld: boolean
   options: Record<string, string>
 }
 
-/** All that a pasted text can say. The way to the members and the name are the user's own. */
+/** Returns the fields that pasted text can set. The SSH route and the name come only from the user. */
 export const fieldsOf = ({
   draft,
   hasPassword,
-}: Pick<Understood, 'draft' | 'hasPassword'>): Omit<
+}: Pick<ParsedConnectionText, 'draft' | 'hasPassword'>): Omit<
   AttachForm,
   'name' | 'via' | 'sshConfig' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'
 > => {
@@ -73,7 +73,7 @@ export const EMPTY_FORM: AttachForm = {
   ...fieldsOf({ draft: {}, hasPassword: false }),
 }
 
-/** What is wrong with a field: a key of attach.errors, with the text it is about. */
+/** A validation error: a key of attach.errors, with the offending text. */
 export interface FormError {
   readonly key: 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user'
   readonly text?: string
@@ -98,15 +98,19 @@ function endpointError(text: string): FormError | undefined {
   const endpoints = endpointsOf(text)
   if (endpoints.length === 0) return { key: 'endpoints' }
   if (endpoints.length > ENDPOINTS_MAX) return { key: 'many' }
-  const wrong = endpoints.find((each) => !isEndpoint(withPort(each, 1)))
-  // A whole address may hold a password, and is not repeated.
-  return wrong === undefined ? undefined : /@|:\/\//.test(wrong) ? { key: 'scheme' } : { key: 'endpoint', text: wrong }
+  const invalid = endpoints.find((each) => !isEndpoint(withPort(each, 1)))
+  // A full URL may contain a password, so it is not echoed.
+  return invalid === undefined
+    ? undefined
+    : /@|:\/\//.test(invalid)
+      ? { key: 'scheme' }
+      : { key: 'endpoint', text: invalid }
 }
 
 const isPemOrPath = (text: string): boolean => text.includes('-----BEGIN') || /^(\/|[a-z]:[\\/])/i.test(text)
 const hasPassword = (form: AttachForm): boolean => form.isPasswordHeld || form.password !== ''
 
-/** Nothing for a field that is right. `engine` is undefined as long as it is not known. */
+/** Validates the form; valid fields have no entry. `engine` is undefined until it is known. */
 export function errorsOf(form: AttachForm, engine: EngineDescription | undefined): FormErrors {
   const errors: FormErrors = {}
   const endpoints = endpointError(form.endpoints)
@@ -130,45 +134,46 @@ export function errorsOf(form: AttachForm, engine: EngineDescription | undefined
   return errors
 }
 
-export const wayOf = ({ via, sshConfig }: AttachForm): Pick<Target, 'via' | 'sshConfig'> =>
+export const sshRouteOf = ({ via, sshConfig }: AttachForm): Pick<Target, 'via' | 'sshConfig'> =>
   via.trim() === '' ? {} : { via: via.trim(), ...(sshConfig.trim() !== '' && { sshConfig: sshConfig.trim() }) }
 
-const filled = (entries: readonly (readonly [string, string | undefined])[]): Record<string, string> =>
+const nonEmpty = (entries: readonly (readonly [string, string | undefined])[]): Record<string, string> =>
   Object.fromEntries(entries.flatMap(([name, text = '']) => (text.trim() === '' ? [] : [[name, text.trim()]])))
 
-/** Holds only what the engine takes. */
+/** Returns the target, with only the fields that the engine accepts. */
 export function targetOf(form: AttachForm, engine: EngineDescription | undefined): Target {
   const fields = engine?.fields ?? ['ca', 'certificate', 'key', 'serverName']
-  const options = filled((engine?.options ?? []).map(({ name }) => [name, form.options[name]]))
+  const options = nonEmpty((engine?.options ?? []).map(({ name }) => [name, form.options[name]]))
   return {
     ...targetOfDraft(
       {
         ...(engine && { engine: engine.id }),
         endpoints: endpointsOf(form.endpoints).map((each) => (engine ? withPort(each, engine.defaultPort) : each)),
         security: form.security,
-        ...filled(fields.flatMap((field) => (field === 'password' ? [] : [[field, form[field]]]))),
+        ...nonEmpty(fields.flatMap((field) => (field === 'password' ? [] : [[field, form[field]]]))),
         ...(Object.keys(options).length > 0 && { options }),
         ...(fields.includes('password') && hasPassword(form) && { password: form.isPasswordHeld ? '' : form.password }),
         ...(engine?.secondPassword !== undefined &&
           form.secondPassword !== '' && { secondPassword: form.secondPassword }),
-        ...(engine?.takesDbAuth && { ...filled([['dbUser', form.dbUser]]), dbPassword: form.dbPassword }),
+        ...(engine?.takesDbAuth && { ...nonEmpty([['dbUser', form.dbUser]]), dbPassword: form.dbPassword }),
       },
       engine?.defaultUser,
     ),
-    ...wayOf(form),
+    ...sshRouteOf(form),
   }
 }
 
 /**
- * For a cluster that the user does not name. Behind another host, that one says more than an address of its loopback.
+ * Returns the name of a cluster that the user leaves unnamed. An SSH host is preferred, since it is more descriptive
+ * than its loopback address.
  */
-export const usualName = (form: AttachForm): string =>
+export const defaultClusterName = (form: AttachForm): string =>
   [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$/, '')]
     .filter(Boolean)
     .join('-')
     .slice(0, CLUSTER_NAME_CHARACTERS_MAX)
 
-/** The form for a target that is already known; its secrets are not in it. */
+/** Returns the form for an existing target, without its secrets. */
 export const formOf = ({
   engine = '',
   endpoints,

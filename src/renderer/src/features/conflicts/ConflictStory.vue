@@ -1,18 +1,21 @@
 <script setup lang="ts">
-/** One conflict: its writes on a lane for each member, what kept them apart, and a table that says the same. */
+/**
+ * Shows one conflict: its writes on a lane per member, the network fault that separated them, and the same data as a
+ * table.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ConflictView, VersionView } from '../../../../contract/conflicts'
-import { useDerivation, useFormat, useIncidents, useSentence, useTime } from '../../composables'
+import { useDerivation, useFormat, useIncidents, useMessageFormatter, useTime } from '../../composables'
 import { Badge, Button, Panel } from '../../ui'
-import { valueText, verdictOf } from './model'
+import { valueText, resolutionText } from './model'
 
 const props = defineProps<{ clusterId: string; conflict: ConflictView; versions: readonly VersionView[] }>()
 const COLUMNS = ['version', 'value', 'written', 'member', 'client', 'stamp'] as const
-/** The part of a lane that the writes take: their words need the rest. */
+/** The fraction of a lane used for writes; their labels need the rest. */
 const LANE = { from: 0.08, width: 0.68 } as const
 const { t } = useI18n()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
 const time = useTime()
 const incidents = useIncidents()
@@ -39,8 +42,8 @@ function placeOf(atMs: number): string {
   const [fromMs, toMs] = [Math.min(...times.value), Math.max(...times.value)]
   return `${100 * Math.max(0, LANE.from + (LANE.width * (atMs - fromMs)) / Math.max(1, toMs - fromMs))}%`
 }
-/** A cut in the network during which one of the versions was written. */
-const cut = computed(() =>
+/** A partition or link failure during which one of the versions was written. */
+const networkIncident = computed(() =>
   incidents
     .of(props.clusterId)
     .find(
@@ -58,14 +61,16 @@ const cut = computed(() =>
       ><Button size="s" @press="time.goTo(conflict.sinceMs)">{{ t('conflicts.moment') }}</Button></template
     >
     <div class="drawing">
-      <p v-if="cut?.what[0]" class="why">{{ format.when(cut.sinceMs) }} {{ tell(cut.what[0]) }}</p>
+      <p v-if="networkIncident?.what[0]" class="why">
+        {{ format.when(networkIncident.sinceMs) }} {{ formatMessage(networkIncident.what[0]) }}
+      </p>
       <div class="lanes" aria-hidden="true">
         <i
-          v-if="cut"
+          v-if="networkIncident"
           class="cut"
           :style="{
-            left: placeOf(cut.sinceMs),
-            right: `calc(100% - ${placeOf(Math.min(conflict.sinceMs, cut.untilMs ?? Infinity))})`,
+            left: placeOf(networkIncident.sinceMs),
+            right: `calc(100% - ${placeOf(Math.min(conflict.sinceMs, networkIncident.untilMs ?? Infinity))})`,
           }"
         />
         <span class="met" :style="{ left: placeOf(conflict.sinceMs) }">{{
@@ -86,7 +91,7 @@ const cut = computed(() =>
   <Panel
     class="versions"
     :heading="t(conflict.winner ? 'conflicts.whyWon' : 'conflicts.whyOpen')"
-    :note="conflict.winner ? verdictOf(conflict, t, format.span) : t('conflicts.whyOpenNote')"
+    :note="conflict.winner ? resolutionText(conflict, t, format.span) : t('conflicts.whyOpenNote')"
     flush
   >
     <div class="scrolls" tabindex="0" role="group" :aria-label="t('conflicts.columns.version')">

@@ -1,20 +1,20 @@
 <script setup lang="ts">
-/** The conflicts that the members know now: first those that wait for a person. */
+/** Lists the conflicts that the members currently report, starting with those that need manual resolution. */
 import { computed, nextTick, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, TriangleAlert } from 'lucide-vue-next'
 import { CONFLICT_LIMITS, type ConflictView } from '../../../../contract/conflicts'
-import { useConsole, useFailure, useFormat, useKeys, useTime } from '../../composables'
+import { useConsole, useFailureFormatter, useFormat, useKeys, useTime } from '../../composables'
 import { EmptyState, FailureNotice, LoadingState, Notice, TextInput } from '../../ui'
-import ConflictStory from './ConflictStory.vue'
+import ConflictTimeline from './ConflictStory.vue'
 import MergeForm from './MergeForm.vue'
-import { inSteadyOrder, verdictOf } from './model'
+import { inStableOrder, resolutionText } from './model'
 import { usePolled } from './usePolled'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const client = useConsole()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const format = useFormat()
 const time = useTime()
 const prefix = ref('')
@@ -34,18 +34,20 @@ const sections = computed(() =>
     rows: conflicts.value.filter(({ outcome }) => (outcome === 'open') === (id === 'open')),
   })),
 )
-const chosen = shallowRef<ConflictView | undefined>()
-// A conflict that only a silent member knows stays in sight, and so does what was typed for it.
+const selected = shallowRef<ConflictView | undefined>()
+// A conflict known only to an unreachable member stays selected, along with the text typed for it.
 watch(list, (now) => {
-  const isUnheard = chosen.value?.nodeIds.some((id) => now?.unheard.includes(id))
-  chosen.value =
-    conflicts.value.find(({ key }) => key === chosen.value?.key) ?? (isUnheard ? chosen.value : conflicts.value[0])
+  const isUnreachable = selected.value?.nodeIds.some((id) => now?.unheard.includes(id))
+  selected.value =
+    conflicts.value.find(({ key }) => key === selected.value?.key) ??
+    (isUnreachable ? selected.value : conflicts.value[0])
 })
 
 const rows = useTemplateRef<HTMLElement>('rows')
 const filter = useTemplateRef<{ focus(): void }>('filter')
-async function walk(by: number): Promise<void> {
-  chosen.value = conflicts.value[conflicts.value.findIndex(({ key }) => key === chosen.value?.key) + by] ?? chosen.value
+async function moveSelection(by: number): Promise<void> {
+  selected.value =
+    conflicts.value[conflicts.value.findIndex(({ key }) => key === selected.value?.key) + by] ?? selected.value
   await nextTick()
   rows.value?.querySelector<HTMLElement>('[aria-current="true"]')?.focus()
 }
@@ -54,8 +56,8 @@ useKeys(
   () =>
     time.isLive
       ? [
-          { keys: 'J', text: t('conflicts.keys.next'), run: () => void walk(1) },
-          { keys: 'K', text: t('conflicts.keys.previous'), run: () => void walk(-1) },
+          { keys: 'J', text: t('conflicts.keys.next'), run: () => void moveSelection(1) },
+          { keys: 'K', text: t('conflicts.keys.previous'), run: () => void moveSelection(-1) },
           { keys: '/', text: t('conflicts.filter'), run: () => filter.value?.focus() },
         ]
       : [],
@@ -66,7 +68,7 @@ useKeys(
   <div class="live">
     <FailureNotice
       v-if="failure"
-      :words="tellFailure(failure)"
+      :words="describeFailure(failure)"
       :title="t(list ? 'conflicts.stale' : 'conflicts.unavailable')"
     />
     <Notice v-else-if="list?.unheard.length" severity="warning">{{
@@ -78,8 +80,8 @@ useKeys(
         ref="rows"
         class="list"
         :aria-label="t('shell.tabs.conflicts')"
-        @keydown.down.prevent="walk(1)"
-        @keydown.up.prevent="walk(-1)"
+        @keydown.down.prevent="moveSelection(1)"
+        @keydown.up.prevent="moveSelection(-1)"
       >
         <p>
           <TextInput
@@ -98,25 +100,25 @@ useKeys(
             :key="row.key"
             type="button"
             :class="section.id"
-            :aria-current="row.key === chosen?.key"
-            :tabindex="row.key === chosen?.key ? 0 : -1"
-            @click="chosen = row"
+            :aria-current="row.key === selected?.key"
+            :tabindex="row.key === selected?.key ? 0 : -1"
+            @click="selected = row"
           >
             <component :is="section.id === 'open' ? TriangleAlert : CircleCheck" :size="14" aria-hidden="true" />
             <b>{{ row.key }}</b> <time>{{ format.when(row.sinceMs) }}</time> <small>{{
-              verdictOf(row, t, format.span)
+              resolutionText(row, t, format.span)
             }}</small>
           </button>
         </template>
         <p v-if="list.more" class="faint">{{ t('conflicts.more') }}</p>
       </section>
-      <div v-if="chosen" :key="chosen.key" class="detail">
-        <MergeForm v-if="chosen.outcome === 'open'" :cluster-id="clusterId" :conflict="chosen" @merged="refresh" />
-        <ConflictStory
+      <div v-if="selected" :key="selected.key" class="detail">
+        <MergeForm v-if="selected.outcome === 'open'" :cluster-id="clusterId" :conflict="selected" @merged="refresh" />
+        <ConflictTimeline
           v-else
           :cluster-id="clusterId"
-          :conflict="chosen"
-          :versions="inSteadyOrder([], chosen.versions)"
+          :conflict="selected"
+          :versions="inStableOrder([], selected.versions)"
         />
       </div>
       <EmptyState

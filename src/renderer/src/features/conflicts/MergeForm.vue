@@ -1,13 +1,16 @@
 <script setup lang="ts">
-/** An open conflict, and the write that ends it. The versions shown and the context written come from one answer. */
+/**
+ * Shows an open conflict and writes its resolution. The versions shown and the context written come from the same
+ * response.
+ */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CONFLICT_LIMITS, type ConflictView, type VersionView } from '../../../../contract/conflicts'
-import { useConsole, useFailure, useKeys, useTime, useToasts } from '../../composables'
+import { useConsole, useFailureFormatter, useKeys, useTime, useToasts } from '../../composables'
 import { useRequest } from '../../composables/connection/useRequest'
 import { Button, FailureNotice, KeyHint, Notice, Panel, TextInput } from '../../ui'
-import ConflictStory from './ConflictStory.vue'
-import { inSteadyOrder } from './model'
+import ConflictTimeline from './ConflictStory.vue'
+import { inStableOrder } from './model'
 import { usePolled } from './usePolled'
 
 const props = defineProps<{ clusterId: string; conflict: ConflictView }>()
@@ -15,26 +18,30 @@ const emit = defineEmits<{ merged: [] }>()
 const NEW = 'new'
 const { t } = useI18n()
 const client = useConsole()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const time = useTime()
 const toasts = useToasts()
-const where = () => ({ clusterId: props.clusterId, nodeId: props.conflict.nodeIds[0] ?? '', key: props.conflict.key })
+const keyLocation = () => ({
+  clusterId: props.clusterId,
+  nodeId: props.conflict.nodeIds[0] ?? '',
+  key: props.conflict.key,
+})
 const {
   value: siblings,
-  failure: unread,
+  failure: readFailure,
   refresh,
-} = usePolled((signal) => client.call('conflicts.siblings', where(), { signal }))
+} = usePolled((signal) => client.call('conflicts.siblings', keyLocation(), { signal }))
 const versions = computed<readonly VersionView[]>((shown) =>
-  inSteadyOrder(shown ?? [], (siblings.value ?? props.conflict).versions),
+  inStableOrder(shown ?? [], (siblings.value ?? props.conflict).versions),
 )
 
-/** The id of a version, NEW, or null if nothing is chosen. */
+/** The id of a version, NEW, or null if nothing is selected. */
 const choice = ref<string | null>(null)
 const text = ref('')
-/** A version came after the choice was made: it is not replaced until the person has seen it. */
-const hasNews = ref(false)
+/** A version arrived after the selection was made. It is not overwritten until the user has acknowledged it. */
+const hasNewVersion = ref(false)
 watch(versions, (now, before) => {
-  hasNews.value ||= choice.value !== null && now.some(({ id }) => !before.some((each) => each.id === id))
+  hasNewVersion.value ||= choice.value !== null && now.some(({ id }) => !before.some((each) => each.id === id))
 })
 watch(choice, (now) => {
   if (now === NEW)
@@ -45,19 +52,19 @@ watch(choice, (now) => {
 const isReady = computed(
   () =>
     siblings.value !== null &&
-    !hasNews.value &&
+    !hasNewVersion.value &&
     (choice.value === NEW || versions.value.some(({ id }) => id === choice.value)),
 )
 
 const {
   run,
   busy,
-  failure: unwritten,
+  failure: writeFailure,
 } = useRequest((signal) =>
   client.call(
     'conflicts.merge',
     {
-      ...where(),
+      ...keyLocation(),
       context: siblings.value?.context ?? '',
       choice: choice.value === NEW ? { text: text.value } : { keep: choice.value ?? '' },
     },
@@ -98,7 +105,7 @@ useKeys(
 </script>
 
 <template>
-  <ConflictStory :cluster-id="clusterId" :conflict="conflict" :versions="versions" />
+  <ConflictTimeline :cluster-id="clusterId" :conflict="conflict" :versions="versions" />
   <Panel class="merge" :heading="t('conflicts.merge')" :note="t('conflicts.mergeNote')">
     <form @submit.prevent="write">
       <div class="line" role="radiogroup" :aria-label="t('conflicts.merge')">
@@ -118,15 +125,15 @@ useKeys(
         :label="t('conflicts.columns.value')"
         :maxlength="CONFLICT_LIMITS.valueBytesMax"
       />
-      <Notice v-if="hasNews" severity="warning"
+      <Notice v-if="hasNewVersion" severity="warning"
         >{{ t('conflicts.news')
         }}<template #actions
-          ><Button size="s" @press="hasNews = false">{{ t('conflicts.seen') }}</Button></template
+          ><Button size="s" @press="hasNewVersion = false">{{ t('conflicts.seen') }}</Button></template
         ></Notice
       >
       <Notice v-if="siblings?.more">{{ t('conflicts.moreSiblings') }}</Notice>
-      <FailureNotice v-if="unread" :words="tellFailure(unread)" :title="t('conflicts.stale')" />
-      <FailureNotice v-if="unwritten" :words="tellFailure(unwritten)" :title="t('conflicts.unconfirmed')" />
+      <FailureNotice v-if="readFailure" :words="describeFailure(readFailure)" :title="t('conflicts.stale')" />
+      <FailureNotice v-if="writeFailure" :words="describeFailure(writeFailure)" :title="t('conflicts.unconfirmed')" />
       <div class="line">
         <Button variant="primary" type="submit" :busy="busy" :disabled="!isReady">{{ t('conflicts.write') }}</Button
         ><KeyHint keys="Mod+Enter" />

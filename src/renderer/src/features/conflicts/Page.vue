@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Keys that were written on two sides. A look at the past keeps what a person has typed. */
+/** Keys with concurrent writes. Viewing the past preserves what the user has typed. */
 import { useTime } from '../../composables'
 import LiveConflicts from './LiveConflicts.vue'
 import PastConflicts from './PastConflicts.vue'

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** The keys that had siblings at a past moment, by the word of each member. */
+/** Lists the keys that had siblings at a past moment, as reported by each member. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { unknown } from '../../../../core/observation'
 import { useClusterMoment, useDerivation } from '../../composables'
-import { Figure, Panel } from '../../ui'
+import { FormattedNumber, Panel } from '../../ui'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
@@ -38,12 +38,12 @@ const rows = computed(() =>
       <tbody>
         <tr v-for="{ id, name, said } of rows" :key="id">
           <th scope="row">{{ name }}</th>
-          <td><Figure :value="said?.open ?? unknown('unreachable')" /></td>
+          <td><FormattedNumber :value="said?.open ?? unknown('unreachable')" /></td>
           <td class="mono">
             {{ said?.keys.map(({ key, versions }) => `${key} (${versions})`).join(', ')
             }}{{ said && said.open > said.keys.length ? ', …' : '' }}
           </td>
-          <td><Figure :value="said?.settled ?? unknown('unreachable')" /></td>
+          <td><FormattedNumber :value="said?.settled ?? unknown('unreachable')" /></td>
         </tr>
       </tbody>
     </table>

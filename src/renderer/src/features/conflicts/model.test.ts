@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { VersionView } from '../../../../contract/conflicts'
-import { inSteadyOrder, verdictOf } from './model'
+import { inStableOrder, resolutionText } from './model'
 
 const at = (nodeId: string, atMs: number): VersionView => ({
   id: `${nodeId}:1`,
@@ -13,12 +13,12 @@ const at = (nodeId: string, atMs: number): VersionView => ({
 const [first, second, third] = [at('n1', 10), at('n2', 20), at('n3', 30)]
 
 test('an older version that arrives late takes no number away from those that are shown', () => {
-  expect(inSteadyOrder(inSteadyOrder([], [third, second]), [first, second, third])).toEqual([second, third, first])
+  expect(inStableOrder(inStableOrder([], [third, second]), [first, second, third])).toEqual([second, third, first])
 })
 
 test('a winner that was written earlier by the clocks is not called the later one', () => {
   const why = (winner: VersionView): string =>
-    verdictOf(
+    resolutionText(
       { key: 'k', outcome: 'later-stamp', sinceMs: 40, versions: [first, third], winner, nodeIds: [] },
       (key, { span }) => `${key} ${span}`,
       String,

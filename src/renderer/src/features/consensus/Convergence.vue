@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** What stands in the place of a common log if nobody leads: the rule, and how far the members have come together. */
+/** Replaces the log positions for a leaderless cluster: the quorum rule, and how far the members have converged. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { unknown, type NodeObservation } from '../../../../core/observation'
-import type { StoreDerivation, TopologyNode } from '../../../../core/observe'
-import { Figure, Panel } from '../../ui'
+import type { LeaderlessDerivation, TopologyNode } from '../../../../core/observe'
+import { FormattedNumber, Panel } from '../../ui'
 
 const props = defineProps<{
-  store: StoreDerivation
+  store: LeaderlessDerivation
   members: readonly TopologyNode[]
   observations: readonly NodeObservation[]
 }>()
@@ -23,15 +23,15 @@ const rule = computed(() => {
 })
 const rows = computed(() =>
   props.members.map(({ id, name, stale }) => {
-    const said = stale ? undefined : props.observations.find(({ nodeId }) => nodeId === id)
-    const { conflicts, kept } = said?.groups[0]?.store ?? {}
+    const observation = stale ? undefined : props.observations.find(({ nodeId }) => nodeId === id)
+    const { conflicts, kept } = observation?.groups[0]?.store ?? {}
     return {
       id,
       name,
       open: conflicts?.open,
       settled: conflicts?.settled,
       kept: kept?.updates,
-      hash: said?.extras['appliedHash']?.toString(),
+      hash: observation?.extras['appliedHash']?.toString(),
     }
   }),
 )
@@ -50,7 +50,7 @@ const rows = computed(() =>
         <tr v-for="row of rows" :key="row.id">
           <th scope="row">{{ row.name }}</th>
           <td v-for="column of COLUMNS" :key="column" class="end" :class="{ mono: column === 'hash' }">
-            <Figure :value="row[column] ?? unknown('unreachable')" />
+            <FormattedNumber :value="row[column] ?? unknown('unreachable')" />
           </td>
         </tr>
       </tbody>

@@ -1,24 +1,24 @@
 <script setup lang="ts">
-/** Who led when, who says what, how far each log reaches: at the moment of the time bar. */
+/** Leadership history, each member's view of the cluster, and log positions at the selected time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { NO_LEADER } from '../../../../core/observe'
-import { useClusterMoment, useDerivation, useFailure, useSentence, useTime } from '../../composables'
+import { useClusterMoment, useDerivation, useFailureFormatter, useMessageFormatter, useTime } from '../../composables'
 import { useTimeRange } from '../../composables/charts/useTimeRange'
 import { Button, EmptyState, FailureNotice, LoadingState, Panel, Segmented } from '../../ui'
 import EpochTimelineView from '../../composables/consensus/EpochTimelineView.vue'
 import MatrixTable from '../../composables/consensus/MatrixTable.vue'
 import PositionBars from '../../composables/consensus/PositionBars.vue'
-import { electionsIn, lanesOf, takeoversIn } from '../../composables/consensus/lanes'
+import { countElections, lanesOf, countLeaderChanges } from '../../composables/consensus/lanes'
 import { positionScale, type Scope } from '../../composables/consensus/positions'
 import Convergence from './Convergence.vue'
 import { useTimeline } from './useTimeline'
 
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const time = useTime()
-const say = useSentence()
+const formatMessage = useMessageFormatter()
 const derivation = useDerivation(() => props.clusterId)
 const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 
@@ -39,15 +39,15 @@ const lanes = computed(() =>
 )
 const route = computed(() => derivation.value?.configuration?.route)
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
-const roleWords = computed(() =>
+const roleKeyPrefix = computed(() =>
   route.value ? `route.${route.value}.roles` : hasPrimary.value ? 'standbys.roles' : 'consensus.kinds',
 )
-const changes = computed(() => (route.value ? takeoversIn : electionsIn)(lanes.value))
+const changes = computed(() => (route.value ? countLeaderChanges : countElections)(lanes.value))
 
-const store = computed(() => derivation.value?.store)
-const deciders = computed(() => derivation.value?.configuration?.group)
-const isLeaderless = computed(() => store.value !== undefined || derivation.value?.rule === 'last-view')
-const changeWords = computed(() =>
+const leaderless = computed(() => derivation.value?.store)
+const configurationGroup = computed(() => derivation.value?.configuration?.group)
+const isLeaderless = computed(() => leaderless.value !== undefined || derivation.value?.rule === 'last-view')
+const changeCountKey = computed(() =>
   route.value || hasPrimary.value ? `route.${route.value ?? 'star'}.changes` : 'consensus.timeline.elections',
 )
 const timelineNote = computed(() => {
@@ -55,34 +55,34 @@ const timelineNote = computed(() => {
   if (recorded.failure.value) return ''
   return recorded.pending.value || !derivation.value
     ? t('page.loading')
-    : t(changeWords.value, { count: changes.value }, changes.value)
+    : t(changeCountKey.value, { count: changes.value }, changes.value)
 })
 
 const scope = ref<Scope>('tail')
 const scale = computed(() => positionScale(derivation.value?.positions ?? [], scope.value))
-const fenceKind = computed(() =>
+const epochKind = computed(() =>
   derivation.value && 'value' in derivation.value.fence ? derivation.value.fence.value.kind : undefined,
 )
 const nowMs = computed(() => derivation.value?.atMs ?? time.atMs)
-const stateText = computed(() => (derivation.value ? say(derivation.value.sentence) : ''))
+const stateText = computed(() => (derivation.value ? formatMessage(derivation.value.sentence) : ''))
 </script>
 
 <template>
   <div class="page">
     <FailureNotice
       v-if="status === 'unavailable'"
-      :words="failure && tellFailure(failure)"
+      :words="failure && describeFailure(failure)"
       :title="t('page.momentUnavailable')"
     />
     <Panel
-      :heading="t(store ? 'leaderless.timeline' : route ? 'route.timeline' : 'consensus.timeline.heading')"
+      :heading="t(leaderless ? 'leaderless.timeline' : route ? 'route.timeline' : 'consensus.timeline.heading')"
       :note="timelineNote"
     >
       <template #tools>
         <ul class="key" aria-hidden="true">
-          <li v-if="!isLeaderless"><i class="lead" />{{ t(`${roleWords}.leading`) }}</li>
-          <li v-if="!isLeaderless"><i class="follow" />{{ t(`${roleWords}.following`) }}</li>
-          <li v-if="!isLeaderless && !hasPrimary && !deciders">
+          <li v-if="!isLeaderless"><i class="lead" />{{ t(`${roleKeyPrefix}.leading`) }}</li>
+          <li v-if="!isLeaderless"><i class="follow" />{{ t(`${roleKeyPrefix}.following`) }}</li>
+          <li v-if="!isLeaderless && !hasPrimary && !configurationGroup">
             <i class="stand" />{{ t('consensus.kinds.candidate') }}
           </li>
           <li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
@@ -95,7 +95,7 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
       </template>
       <FailureNotice
         v-if="recorded.failure.value"
-        :words="tellFailure(recorded.failure.value)"
+        :words="describeFailure(recorded.failure.value)"
         :title="t('consensus.timeline.unavailable')"
       >
         <template #actions><Button size="s" @press="recorded.retry">{{ t('page.retry') }}</Button></template>
@@ -123,7 +123,7 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
           :matrix="derivation.matrix"
           :now-ms="nowMs"
           :no-leader="NO_LEADER"
-          :fence-kind="fenceKind"
+          :fence-kind="epochKind"
           :route="route"
         />
         <p class="verdict" :class="{ differs: derivation.disagreements.length > 0 }">
@@ -151,14 +151,14 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
       </template>
     </Panel>
     <Panel
-      v-if="deciders"
+      v-if="configurationGroup"
       :heading="t('route.belongs.configuration-group')"
-      :note="t('route.belongs.votes', { ...deciders.margin })"
+      :note="t('route.belongs.votes', { ...configurationGroup.margin })"
       flush
     >
-      <MatrixTable :matrix="deciders.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" fence-kind="raft-term" />
+      <MatrixTable :matrix="configurationGroup.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" fence-kind="raft-term" />
     </Panel>
-    <Convergence v-if="store" :store="store" :members="members" :observations="moment?.observations ?? []" />
+    <Convergence v-if="leaderless" :store="leaderless" :members="members" :observations="moment?.observations ?? []" />
     <Panel
       v-else
       :heading="t('consensus.positions.heading')"

@@ -1,4 +1,6 @@
-/** The epoch timeline over a stretch of time: the recorded part fetched page by page, the live part as it comes. */
+/**
+ * The epoch timeline of a time range: history is fetched page by page, and live moments are appended as they arrive.
+ */
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
 import type { Failure } from '../../../../core/base'
 import type { ClusterMoment } from '../../../../core/observation'
@@ -9,11 +11,11 @@ import type { TimeRange } from '../../composables/consensus/lanes'
 
 const LIMITS = {
   changesMax: 5_000,
-  /** More pages than this and the rest of the stretch is left to the live tail. */
+  /** Beyond this many pages, the rest of the range is left to the live tail. */
   pagesMax: 24,
-  /** A range is fetched with so much before it, so that scrubbing back does not fetch at every step. */
+  /** Fraction of the range that is prefetched before its start, so that scrubbing back does not fetch at every step. */
   leadShare: 0.25,
-  /** Live moments that lie further apart have a hole between them, which the record fills: the page was hidden. */
+  /** Live moments further apart than this have a gap (the page was hidden), which is filled from history. */
   holeMs: 2_500,
 } as const
 
@@ -31,23 +33,23 @@ export function useTimeline(
   let builder: TimelineBuilder | null = null
   let covered: { fromMs: number; untilMs: number } | null = null
   let run: AbortController | null = null
-  /** Live words that came while the record was being read; they belong behind it. */
-  let arrived: ClusterMoment[] = []
+  /** Live moments received while history was being fetched; they are appended after it. */
+  let buffered: ClusterMoment[] = []
 
-  function show(): void {
+  function publish(): void {
     if (builder && covered)
       timeline.value = builder.until(isLive.value ? Math.max(range.value.toMs, covered.untilMs) : range.value.toMs)
   }
   async function fetchRange(): Promise<void> {
     run?.abort()
-    const mine = (run = new AbortController())
+    const controller = (run = new AbortController())
     const { fromMs, toMs } = range.value
     const spanMs = toMs - fromMs
     let from = Math.max(0, Math.round(fromMs - spanMs * LIMITS.leadShare))
     const start = from
     const until = Math.round(toMs)
     pending.value = true
-    arrived = []
+    buffered = []
     let building: TimelineBuilder | null = null
     for (let page = 0; page < LIMITS.pagesMax && from < until; page += 1) {
       const result = await client.call(
@@ -59,9 +61,9 @@ export function useTimeline(
           changesMax: LIMITS.changesMax,
           ...(group && { groupId: group.groupId }),
         },
-        { signal: mine.signal },
+        { signal: controller.signal },
       )
-      if (run !== mine) return
+      if (run !== controller) return
       if (!result.ok) {
         pending.value = false
         failure.value = result.error
@@ -75,11 +77,11 @@ export function useTimeline(
     pending.value = false
     failure.value = null
     if (building) [builder, covered] = [building, { fromMs: start, untilMs: until }]
-    for (const moment of arrived) take(moment)
-    show()
+    for (const moment of buffered) addMoment(moment)
+    publish()
   }
-  function take(moment: ClusterMoment): void {
-    if (pending.value) return void arrived.push(moment)
+  function addMoment(moment: ClusterMoment): void {
+    if (pending.value) return void buffered.push(moment)
     if (!builder || !covered) return
     for (const observation of moment.observations) builder.add(observation)
     covered.untilMs = Math.max(covered.untilMs, moment.atMs)
@@ -89,7 +91,7 @@ export function useTimeline(
     (moment) => {
       if (!moment || !isLive.value || document.hidden) return
       if (covered && !pending.value && moment.atMs - covered.untilMs > LIMITS.holeMs) void fetchRange()
-      take(moment)
+      addMoment(moment)
     },
     { flush: 'post' },
   )
@@ -97,7 +99,7 @@ export function useTimeline(
     const [, wasLive] = before
     const inside =
       covered !== null && next.fromMs >= covered.fromMs && (nowLive ? wasLive : next.toMs <= covered.untilMs)
-    if (inside) show()
+    if (inside) publish()
     else if (!pending.value || !nowLive || !wasLive) void fetchRange()
   })
   void fetchRange()

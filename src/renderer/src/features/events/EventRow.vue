@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** One line: when, how grave, who, what. Pressing it goes to that moment. */
+/** One event: time, severity, member and message. A click seeks to its time. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleAlert, Dot, OctagonAlert } from 'lucide-vue-next'
 import type { RecordedEvent } from '../../../../contract/history'
-import { useFormat, useSentence } from '../../composables'
+import { useFormat, useMessageFormatter } from '../../composables'
 import { isNewPrimary } from '../../composables/incidents/model'
 import { dateFormat } from '../../ui/intl'
 
@@ -12,15 +12,17 @@ const props = defineProps<{ event: RecordedEvent; name: string | null; day: bool
 const emit = defineEmits<{ open: [atMs: number] }>()
 const i18n = useI18n()
 const { t, locale } = i18n
-const say = useSentence()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
 const icon = computed(() => ({ info: Dot, warning: CircleAlert, critical: OctagonAlert })[props.event.severity])
 const dayText = computed(() => dateFormat(locale.value, { month: 'short', day: 'numeric' }).format(props.event.atMs))
 const millis = computed(() => String(props.event.atMs % 1000).padStart(3, '0'))
-/** An alert's sentence tells the condition; whether it began or ended is told before it. */
+/** An alert's message describes the condition, so it is prefixed with whether the alert fired or was resolved. */
 const what = computed(() => {
-  const said = say(props.event.sentence)
-  return i18n.te(`events.alerts.${props.event.kind}`) ? t(`events.alerts.${props.event.kind}`, { what: said }) : said
+  const message = formatMessage(props.event.sentence)
+  return i18n.te(`events.alerts.${props.event.kind}`)
+    ? t(`events.alerts.${props.event.kind}`, { what: message })
+    : message
 })
 const kindText = computed(() =>
   isNewPrimary(props.event.sentence)
@@ -30,7 +32,7 @@ const kindText = computed(() =>
       : props.event.kind,
 )
 const severity = computed(() => props.event.severity)
-const words = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.severity.${severity.value}`) }))
+const labels = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.severity.${severity.value}`) }))
 </script>
 
 <template>
@@ -38,7 +40,7 @@ const words = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.seve
     type="button"
     class="event"
     :class="[event.severity, { day, current }]"
-    :title="words.goTo"
+    :title="labels.goTo"
     @click="emit('open', event.atMs)"
   >
     <span class="date">{{ day ? dayText : '' }}</span>
@@ -47,7 +49,7 @@ const words = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.seve
     >
     <span class="mark"
       ><component :is="icon" :size="14" aria-hidden="true" /><span class="visually-hidden">{{
-        words.severity
+        labels.severity
       }}</span></span
     >
     <span class="who">{{ name ?? '' }}</span>

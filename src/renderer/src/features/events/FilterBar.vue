@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Filters as chips. What is chosen narrows the list; nothing chosen shows everything. */
+/** Event filters as chips. Each selection narrows the list; with none, all events are shown. */
 import { useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { X } from 'lucide-vue-next'
@@ -105,7 +105,7 @@ function toggleGroup(group: KindGroup): void {
 .chip[aria-pressed='true']::before {
   content: '✓ ';
 }
-/* In a low window the list comes first: the filters stay in one row. */
+/* In a short window the list has priority: the filters stay in one row. */
 @media (max-height: 520px) {
   .filters {
     flex-wrap: nowrap;

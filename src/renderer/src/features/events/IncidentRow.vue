@@ -1,24 +1,26 @@
 <script setup lang="ts">
-/** The line above the events of an incident: it folds them, and leads to the card. */
+/** The header above an incident's events. It collapses them and links to the incident card. */
 import { useI18n } from 'vue-i18n'
 import { ChevronRight } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
 import IncidentMark from '../../composables/incidents/IncidentMark.vue'
-import { standingOf } from '../../composables/incidents/model'
-import { cardRoute, useIncidentWords } from '../../composables/incidents/useIncidentWords'
+import { incidentStatusAt } from '../../composables/incidents/model'
+import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentWords'
 
 defineProps<{ incident: Incident; viewMs: number | null; folded: boolean }>()
 const emit = defineEmits<{ toggle: [incidentId: string] }>()
 const { t } = useI18n()
-const words = useIncidentWords()
+const incidentText = useIncidentText()
 </script>
 
 <template>
   <div class="incident">
     <button type="button" :aria-expanded="!folded" @click="emit('toggle', incident.id)">
       <ChevronRight :size="13" aria-hidden="true" />
-      <IncidentMark :standing="standingOf(incident, viewMs === null ? null : Math.max(viewMs, incident.sinceMs))" />
-      <span class="said">{{ words.line(incident) }}</span>
+      <IncidentMark
+        :standing="incidentStatusAt(incident, viewMs === null ? null : Math.max(viewMs, incident.sinceMs))"
+      />
+      <span class="said">{{ incidentText.line(incident) }}</span>
     </button>
     <RouterLink :to="cardRoute(incident)">{{ t('incidents.openCard') }}</RouterLink>
   </div>

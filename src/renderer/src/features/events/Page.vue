@@ -1,22 +1,30 @@
 <script setup lang="ts">
-/** Everything that happened to the cluster, newest first, up to the moment of the time bar. */
+/** All events of the cluster up to the selected time, newest first. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useVirtualizer } from '@tanstack/vue-virtual'
 import { ArrowUp, History, SearchX } from 'lucide-vue-next'
 import { saveFile } from '../../bridge/desktop'
-import { useDerivation, useFailure, useFormat, useIncidents, useKeys, useTime, useToasts } from '../../composables'
+import {
+  useDerivation,
+  useFailureFormatter,
+  useFormat,
+  useIncidents,
+  useKeys,
+  useTime,
+  useToasts,
+} from '../../composables'
 import { Button, DropdownMenu, EmptyState, FailureNotice, LoadingState } from '../../ui'
 import EventRow from './EventRow.vue'
 import FilterBar from './FilterBar.vue'
 import IncidentRow from './IncidentRow.vue'
-import { linesOf } from './lines'
+import { groupByIncident } from './lines'
 import { isFiltering, NO_FILTERS, ROWS_MAX, toggled, type Filters } from './model'
 import { useEvents } from './useEvents'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const time = useTime()
 const format = useFormat()
 const toasts = useToasts()
@@ -33,16 +41,16 @@ const scroller = useTemplateRef<HTMLElement>('scroller')
 const atTop = ref(true)
 const paused = ref(false)
 /**
- * A row was opened: the list stays as it is and shows where the time bar stands, so that one can go on from row to row.
+ * Set when a row is opened: the list is frozen and marks the selected time, so that the user can step from row to row.
  */
-const heldMs = ref<number | null>(null)
-const untilMs = (): number | null => (time.viewMs === null ? null : Math.max(time.viewMs, heldMs.value ?? 0))
+const pinnedUntilMs = ref<number | null>(null)
+const untilMs = (): number | null => (time.viewMs === null ? null : Math.max(time.viewMs, pinnedUntilMs.value ?? 0))
 const events = useEvents(props.clusterId, filters, untilMs, () => atTop.value && !paused.value)
 const rows = computed(() => events.list.value.rows)
 const incidents = useIncidents()
 void incidents.read(props.clusterId, 0, null)
-const foldedIds = shallowRef<readonly string[]>([])
-const lines = computed(() => linesOf(rows.value, incidents.of(props.clusterId), foldedIds.value))
+const collapsedIds = shallowRef<readonly string[]>([])
+const lines = computed(() => groupByIncident(rows.value, incidents.of(props.clusterId), collapsedIds.value))
 
 const virtual = useVirtualizer(
   computed(() => ({
@@ -55,11 +63,11 @@ const virtual = useVirtualizer(
 const items = computed(() =>
   virtual.value.getVirtualItems().map((item) => ({ ...item, line: lines.value.at(item.index) })),
 )
-/** Rows that scroll in take over the elements of rows that scroll out. */
+/** Size of the element pool: rows that scroll in reuse the elements of rows that scroll out. */
 const elements = computed<number>((before = 0) =>
   items.value.length > before ? items.value.length + OVERSCAN_ROWS + 1 : before,
 )
-/** The newest row at or before the moment shown. */
+/** The newest row at or before the selected time. */
 const currentId = computed(() =>
   time.viewMs === null ? null : (rows.value.find((row) => row.atMs <= (time.viewMs ?? 0))?.id ?? null),
 )
@@ -70,10 +78,10 @@ function onScroll(): void {
   atTop.value = element.scrollTop < ROW_PX
   if (element.scrollHeight - element.scrollTop - element.clientHeight < NEAR_END_ROWS * ROW_PX) void events.more()
 }
-// Folding may leave too few lines to scroll.
-watch([foldedIds, rows], () => foldedIds.value.length > 0 && onScroll(), { flush: 'post' })
+// Collapsing may leave too few lines to scroll.
+watch([collapsedIds, rows], () => collapsedIds.value.length > 0 && onScroll(), { flush: 'post' })
 function open(atMs: number): void {
-  heldMs.value = Math.max(heldMs.value ?? 0, rows.value[0]?.atMs ?? atMs)
+  pinnedUntilMs.value = Math.max(pinnedUntilMs.value ?? 0, rows.value[0]?.atMs ?? atMs)
   time.goTo(atMs)
 }
 function toTop(): void {
@@ -146,7 +154,7 @@ useKeys(
     </header>
     <FailureNotice
       v-if="events.failure.value"
-      :words="tellFailure(events.failure.value)"
+      :words="describeFailure(events.failure.value)"
       :title="t('events.unavailable')"
     >
       <template #actions><Button size="s" @press="events.retry">{{ t('page.retry') }}</Button></template>
@@ -202,8 +210,8 @@ useKeys(
             v-else-if="line"
             :incident="line.incident"
             :view-ms="time.viewMs"
-            :folded="foldedIds.includes(line.incident.id)"
-            @toggle="foldedIds = toggled(foldedIds, $event)"
+            :folded="collapsedIds.includes(line.incident.id)"
+            @toggle="collapsedIds = toggled(collapsedIds, $event)"
           />
         </li>
       </ul>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { RecordedEvent } from '../../../../contract/history'
 import type { Incident } from '../../../../contract/incidents'
-import { linesOf } from './lines'
+import { groupByIncident } from './lines'
 
 const said = (key: string) => ({ key, parameters: {} })
 const event = (second: number, kind: string, key = kind): RecordedEvent => ({
@@ -40,7 +40,7 @@ const EVENTS = [
   event(2, 'alert-fired', 'ends'),
 ]
 function shown(folded: string[]): string[] {
-  const lines = linesOf(EVENTS, INCIDENTS, folded)
+  const lines = groupByIncident(EVENTS, INCIDENTS, folded)
   return Array.from({ length: lines.length }, (_, i) =>
     `${lines.at(i)?.event?.id ?? '#'} ${lines.at(i)?.incident?.id ?? ''}`.trim(),
   )

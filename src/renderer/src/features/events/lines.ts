@@ -1,4 +1,4 @@
-/** Events under the incidents that they are part of. Pure. */
+/** Groups events under the incidents that they belong to. Pure. */
 import type { RecordedEvent } from '../../../../contract/history'
 import type { Incident } from '../../../../contract/incidents'
 import { diff } from '../../../../core/base'
@@ -9,18 +9,18 @@ export type Line =
   | { readonly incident: Incident | null; readonly event: RecordedEvent; readonly day: boolean }
 
 const LIMITS = {
-  /** The event of a cause is written about when its incident begins. */
+  /** The event of a cause is recorded at about the time its incident starts. */
   earlyMs: 500,
-  /** An alert is resolved some time after the cluster is well again. */
+  /** An alert is resolved some time after the cluster is healthy again. */
   lateMs: 15_000,
 } as const
-/** What follows from a member or a link that fails. */
-const EFFECTS = new Set(kindsOf(['leadership', 'members', 'links', 'quorum', 'faults']))
+/** Event kinds that result from a member or link failure. */
+const SECONDARY_EVENT_KINDS = new Set(kindsOf(['leadership', 'members', 'links', 'quorum', 'faults']))
 const endOf = ({ untilMs }: Incident): number => untilMs ?? Number.MAX_SAFE_INTEGER
 
 /**
- * An incident that lists the event has it. Else it goes to a disturbance of that time: one of its member, or the
- * newest.
+ * Returns the incident that lists the event, or else a disruption that was ongoing at that time: one that involves the
+ * event's member, or the newest.
  */
 function incidentOf({ atMs, kind, nodeId, sentence }: RecordedEvent, near: readonly Incident[]): Incident | null {
   const listing = near.find(({ parts }) =>
@@ -31,24 +31,24 @@ function incidentOf({ atMs, kind, nodeId, sentence }: RecordedEvent, near: reado
         diff(part.sentence, sentence) === undefined,
     ),
   )
-  if (listing || !EFFECTS.has(kind)) return listing ?? null
-  const lasting = near.filter(
+  if (listing || !SECONDARY_EVENT_KINDS.has(kind)) return listing ?? null
+  const ongoing = near.filter(
     (each) => atMs <= endOf(each) && each.parts.some((part) => part.kind !== 'alert' && part.kind !== 'unseen'),
   )
-  return lasting.find(({ nodeIds }) => nodeId !== null && nodeIds.includes(nodeId)) ?? lasting[0] ?? null
+  return ongoing.find(({ nodeIds }) => nodeId !== null && nodeIds.includes(nodeId)) ?? ongoing[0] ?? null
 }
 
-/** A line is made when it is asked for: there may be a hundred thousand, and a few are in sight. */
+/** A lazily built list: there may be a hundred thousand lines, and only a few are visible. */
 export interface Lines {
   readonly length: number
   at(index: number): Line | undefined
 }
 
-/** `events` are newest first. The events of an incident stand together, at the place of its newest one. */
-export function linesOf(
+/** Groups `events` (newest first) by incident. Each group is placed at the position of its newest event. */
+export function groupByIncident(
   events: readonly RecordedEvent[],
   incidents: readonly Incident[],
-  foldedIds: readonly string[],
+  collapsedIds: readonly string[],
 ): Lines {
   const older = incidents.toSorted((one, other) => endOf(one) - endOf(other))
   let near: Incident[] = []
@@ -66,7 +66,8 @@ export function linesOf(
     const owner = owners.get(event)
     if (owner === undefined) order.push(event)
     else if (groups.get(owner)?.[0] === event)
-      for (const each of [owner, ...(foldedIds.includes(owner.id) ? [] : (groups.get(owner) ?? []))]) order.push(each)
+      for (const each of [owner, ...(collapsedIds.includes(owner.id) ? [] : (groups.get(owner) ?? []))])
+        order.push(each)
   }
   function eventAbove(index: number): readonly RecordedEvent[] {
     const above = order[index - 1]

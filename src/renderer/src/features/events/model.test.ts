@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import type { RecordedEvent } from '../../../../contract/history'
-import { EMPTY_LIST, filterOf, NO_FILTERS, startsDay, toggled, withArrival, withPage, withWaitingShown } from './model'
+import {
+  EMPTY_LIST,
+  filterOf,
+  NO_FILTERS,
+  startsDay,
+  toggled,
+  withLiveEvent,
+  withPage,
+  withWaitingShown,
+} from './model'
 
 const event = (id: number, atMs = id): RecordedEvent => ({
   id,
@@ -15,11 +24,11 @@ const ids = (rows: readonly RecordedEvent[]): readonly number[] => rows.map((row
 
 describe('the list of events', () => {
   it('shows arrivals at once at the top, and each event once', () => {
-    const list = withArrival(withPage(EMPTY_LIST, [event(2), event(1)], false), event(3), true)
-    expect(ids(withArrival(list, event(3), true).rows)).toEqual([3, 2, 1])
+    const list = withLiveEvent(withPage(EMPTY_LIST, [event(2), event(1)], false), event(3), true)
+    expect(ids(withLiveEvent(list, event(3), true).rows)).toEqual([3, 2, 1])
   })
   it('moves nothing while one reads further down', () => {
-    const reading = withArrival(withPage(EMPTY_LIST, [event(2), event(1)], true), event(3), false)
+    const reading = withLiveEvent(withPage(EMPTY_LIST, [event(2), event(1)], true), event(3), false)
     expect(ids(reading.rows)).toEqual([2, 1])
     expect(ids(withWaitingShown(reading).rows)).toEqual([3, 2, 1])
   })

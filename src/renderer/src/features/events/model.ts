@@ -13,7 +13,7 @@ export interface Filters {
 export const NO_FILTERS: Filters = { kinds: [], severities: [], nodeIds: [], text: '' }
 const TEXT_LENGTH_MAX = 200
 
-/** `untilMs` is where the time bar stands; null while live. */
+/** Builds the event filter. `untilMs` is the selected time; null while live. */
 export function filterOf(clusterId: string, filters: Filters, untilMs: number | null): EventFilter {
   return {
     clusterId,
@@ -33,20 +33,20 @@ export function toggled<Item>(items: readonly Item[], item: Item): readonly Item
 export const isFiltering = (filters: Filters): boolean =>
   filters.kinds.length + filters.severities.length + filters.nodeIds.length > 0 || filters.text.trim() !== ''
 
-/** Rows kept in the window; the time bar and the filters reach older ones. */
+/** Maximum rows held in memory; older ones are reached with the time bar and the filters. */
 export const ROWS_MAX = 150_000
 
 export interface EventList {
-  /** Newest first, each once. */
+  /** Newest first, without duplicates. */
   readonly rows: readonly RecordedEvent[]
-  /** Came while the reader was elsewhere in the list; shown when asked for. */
+  /** Events received while the user was scrolled down; shown on request. */
   readonly waiting: readonly RecordedEvent[]
   readonly more: boolean
 }
 
 export const EMPTY_LIST: EventList = { rows: [], waiting: [], more: false }
 
-/** A page from the record, to follow behind what is there. */
+/** Appends a page of history to the list. */
 export function withPage(list: EventList, page: readonly RecordedEvent[], more: boolean): EventList {
   const fresh = new Map(page.map((row) => [row.id, row]))
   for (const { id } of list.rows) fresh.delete(id)
@@ -57,8 +57,8 @@ export function withPage(list: EventList, page: readonly RecordedEvent[], more: 
   }
 }
 
-/** One from the tail. While one reads further down, it waits, so that nothing moves under the eyes. */
-export function withArrival(list: EventList, event: RecordedEvent, atTop: boolean): EventList {
+/** Adds an event from the live tail. While the user is scrolled down it is buffered, so that the rows do not shift. */
+export function withLiveEvent(list: EventList, event: RecordedEvent, atTop: boolean): EventList {
   if (list.rows.some((row) => row.id === event.id) || list.waiting.some((row) => row.id === event.id)) return list
   if (!atTop) return { ...list, waiting: [event, ...list.waiting].slice(0, ROWS_MAX) }
   return { ...list, rows: inOrder([event, ...list.waiting, ...list.rows]).slice(0, ROWS_MAX), waiting: [] }
@@ -71,14 +71,14 @@ export function withWaitingShown(list: EventList): EventList {
 const inOrder = (rows: readonly RecordedEvent[]): readonly RecordedEvent[] =>
   [...rows].sort((a, b) => b.atMs - a.atMs || b.id - a.id)
 
-/** Whether a day begins with this row, going down the list. */
+/** Returns whether this row is the first of its day, going down the list. */
 export function startsDay(rows: readonly RecordedEvent[], index: number): boolean {
   const [row, above] = [rows[index], rows[index - 1]]
   if (!row) return false
   return !above || new Date(row.atMs).toDateString() !== new Date(above.atMs).toDateString()
 }
 
-/** Kinds by what they are about, for the filter. */
+/** Event kinds grouped by subject, for the filter. */
 export const KIND_GROUPS = {
   leadership: [
     'leader-elected',

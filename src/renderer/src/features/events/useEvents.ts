@@ -1,12 +1,12 @@
-/** The record of events, page by page, and its live tail. */
+/** Loads the event history page by page, and follows its live tail. */
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
 import type { Failure } from '../../../../core/base'
 import { useConsole } from '../../composables'
-import { EMPTY_LIST, filterOf, withArrival, withPage, withWaitingShown, type EventList, type Filters } from './model'
+import { EMPTY_LIST, filterOf, withLiveEvent, withPage, withWaitingShown, type EventList, type Filters } from './model'
 
 const LIMITS = { pageRows: 1_000, settleMs: 200 } as const
 
-/** `untilMs` is null while live; `atTop` says whether arrivals may be shown at once. */
+/** `untilMs` is null while live; `atTop` returns whether new events may be shown immediately. */
 export function useEvents(
   clusterId: string,
   filters: Readonly<Ref<Filters>>,
@@ -17,22 +17,22 @@ export function useEvents(
   const list = shallowRef<EventList>(EMPTY_LIST)
   const loading = shallowRef(true)
   const failure = shallowRef<Failure | null>(null)
-  /** Items that the tail lost because this window was slow; they are in the record. */
+  /** Number of events that the tail dropped because this window was slow; they are still in the history. */
   const dropped = shallowRef(0)
   let run: AbortController | null = null
   let closeTail: (() => void) | null = null
   const filter = (): ReturnType<typeof filterOf> => filterOf(clusterId, filters.value, untilMs())
 
-  async function page(beforeId: number | null): Promise<void> {
+  async function loadPage(beforeId: number | null): Promise<void> {
     run?.abort()
-    const mine = (run = new AbortController())
+    const controller = (run = new AbortController())
     loading.value = true
     const result = await client.call(
       'history.events',
       { filter: filter(), beforeId, limit: LIMITS.pageRows },
-      { signal: mine.signal },
+      { signal: controller.signal },
     )
-    if (run !== mine) return
+    if (run !== controller) return
     run = null
     loading.value = false
     failure.value = result.ok ? null : result.error
@@ -51,19 +51,19 @@ export function useEvents(
     if (untilMs() === null) {
       closeTail = client.open('history.tail', { filter: filter() }, (event, lost) => {
         dropped.value += lost
-        list.value = withArrival(list.value, event, atTop() && !loading.value)
+        list.value = withLiveEvent(list.value, event, atTop() && !loading.value)
       })
     }
-    void page(null)
+    void loadPage(null)
   }
-  let settle: ReturnType<typeof setTimeout> | undefined
+  let debounceTimer: ReturnType<typeof setTimeout> | undefined
   watch([filters, untilMs], () => {
-    clearTimeout(settle)
-    settle = setTimeout(restart, LIMITS.settleMs)
+    clearTimeout(debounceTimer)
+    debounceTimer = setTimeout(restart, LIMITS.settleMs)
   })
   restart()
   onScopeDispose(() => {
-    clearTimeout(settle)
+    clearTimeout(debounceTimer)
     run?.abort()
     closeTail?.()
   })
@@ -74,7 +74,7 @@ export function useEvents(
     dropped,
     more: async (): Promise<void> => {
       const last = list.value.rows.at(-1)
-      if (list.value.more && !loading.value && last) await page(last.id)
+      if (list.value.more && !loading.value && last) await loadPage(last.id)
     },
     showWaiting: () => void (list.value = withWaitingShown(list.value)),
     retry: restart,

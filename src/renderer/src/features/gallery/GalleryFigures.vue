@@ -2,9 +2,9 @@
 import {
   AgeText,
   Badge,
-  ClaimText,
+  ReportedValue,
   EpochChip,
-  Figure,
+  FormattedNumber,
   KeyHint,
   Panel,
   Sparkline,
@@ -43,23 +43,23 @@ const now = Date.now()
   <Panel heading="Figure, ClaimText, AgeText, StaleBadge, Sparkline, KeyHint">
     <div class="rows">
       <div class="row">
-        <Figure :value="1234567" unit="ops/s" size="l" label="throughput" /><Figure
+        <FormattedNumber :value="1234567" unit="ops/s" size="l" label="throughput" /><FormattedNumber
           value="3.42"
           unit="ms"
           size="m"
           label="p99"
-        /><Figure :value="{ unknown: 'unreachable' }" size="l" label="lag" />
-        <Figure value="0.42" unit="ms" /><Figure :value="{ unknown: 'not-reported' }" /><Figure
-          :value="9007199254740993n"
-        />
+        /><FormattedNumber :value="{ unknown: 'unreachable' }" size="l" label="lag" />
+        <FormattedNumber value="0.42" unit="ms" /><FormattedNumber
+          :value="{ unknown: 'not-reported' }"
+        /><FormattedNumber :value="9007199254740993n" />
       </div>
       <div class="row">
-        <ClaimText :claim="{ value: 'n2', by: 'n1', atMs: now - 900 }" /><ClaimText
+        <ReportedValue :claim="{ value: 'n2', by: 'n1', atMs: now - 900 }" /><ReportedValue
           :claim="{ value: 'n3', by: 'n2', atMs: now - 4000 }"
-        /><ClaimText :claim="{ value: 4211, by: 'n3', atMs: now - 700 }" />
-        <ClaimText :claim="{ unknown: 'refused', by: 'n3', atMs: now }" /><AgeText :at-ms="now - 63000" /><StaleBadge
-          :at-ms="now - 42000"
-        />
+        /><ReportedValue :claim="{ value: 4211, by: 'n3', atMs: now - 700 }" />
+        <ReportedValue :claim="{ unknown: 'refused', by: 'n3', atMs: now }" /><AgeText
+          :at-ms="now - 63000"
+        /><StaleBadge :at-ms="now - 42000" />
         <Sparkline :values="[1, 4, 2, null, 6, 3, 8]" label="lag" /><Sparkline
           :values="[3, 3, 4, 4, 4, 6, 6]"
           step

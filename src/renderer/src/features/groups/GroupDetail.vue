@@ -1,21 +1,21 @@
 <script setup lang="ts">
-/** One group: its sentence, what each member says of it, and what to do. */
+/** Details of one group: its summary, each member's report, and the recommended action. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, type Measured, type Position } from '../../../../core/observation'
-import { useFailure, useFormat, useSentence } from '../../composables'
-import FenceChip from '../../composables/fence/FenceChip.vue'
+import { useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
+import LeaderEpoch from '../../composables/fence/FenceChip.vue'
 import { useGroupView } from '../../composables/groups/useGroupView'
-import NeedMark from '../../composables/ranking/NeedMark.vue'
-import StateSentence from '../../composables/ranking/StateSentence.vue'
+import UrgencyMark from '../../composables/ranking/NeedMark.vue'
+import StateSummary from '../../composables/ranking/StateSentence.vue'
 import MemberMark from '../../composables/groups/MemberMark.vue'
 import { FailureNotice, LoadingState } from '../../ui'
 
-const PLACES = ['last', 'committed', 'applied'] as const
+const LOG_POSITIONS = ['last', 'committed', 'applied'] as const
 
 const props = defineProps<{ clusterId: string; groupId: string }>()
 const { t } = useI18n()
-const [format, say, tellFailure] = [useFormat(), useSentence(), useFailure()]
+const [format, formatMessage, describeFailure] = [useFormat(), useMessageFormatter(), useFailureFormatter()]
 const { view, failure } = useGroupView(props.clusterId, () => props.groupId)
 const brief = computed(() => view.value?.derivation.groups[0])
 const nameOf = (id: string): string =>
@@ -23,11 +23,11 @@ const nameOf = (id: string): string =>
     ?.name ?? id
 const members = computed(() =>
   (brief.value?.members ?? []).map((member) => {
-    const said = view.value?.moment.observations.find(({ nodeId }) => nodeId === member.nodeId)
+    const observation = view.value?.moment.observations.find(({ nodeId }) => nodeId === member.nodeId)
     return {
       member,
-      word: said?.groups[0],
-      silence: said?.reachability === 'ok' ? t('groups.detail.saysNothing') : t('groups.cards.silent'),
+      word: observation?.groups[0],
+      silence: observation?.reachability === 'ok' ? t('groups.detail.saysNothing') : t('groups.cards.silent'),
     }
   }),
 )
@@ -41,11 +41,11 @@ const issue = computed(
 </script>
 
 <template>
-  <FailureNotice v-if="failure" :title="t('groups.unavailable')" :words="tellFailure(failure)" />
+  <FailureNotice v-if="failure" :title="t('groups.unavailable')" :words="describeFailure(failure)" />
   <LoadingState v-else-if="!view || !brief" :rows="4" />
   <div v-else class="detail">
     <p class="state">
-      <NeedMark :need="brief.need" :state="view.derivation.state" :size-px="15" /><StateSentence
+      <UrgencyMark :need="brief.need" :state="view.derivation.state" :size-px="15" /><StateSummary
         :sentence="view.derivation.sentence"
       />
     </p>
@@ -55,12 +55,12 @@ const issue = computed(
         <p class="who">
           <MemberMark :member="member" /><b>{{ member.name }}</b>
           <span class="faint">{{ !word ? silence : isUnknown(word.role) ? '' : t(`drawing.roles.${word.role}`) }}</span
-          ><FenceChip v-if="word && !isUnknown(word.fence)" :fence="word.fence" />
+          ><LeaderEpoch v-if="word && !isUnknown(word.fence)" :fence="word.fence" />
         </p>
         <dl v-if="word">
           <dt>{{ t('topology.said.leader') }}</dt>
           <dd>{{ leader(word.leaderId) }}</dd>
-          <template v-for="place of PLACES" :key="place"
+          <template v-for="place of LOG_POSITIONS" :key="place"
             ><dt>{{ t(`topology.said.${place}`) }}</dt>
             <dd>{{ position(word.log[place]) }}</dd></template
           >
@@ -70,11 +70,11 @@ const issue = computed(
     <template v-if="issue">
       <section>
         <h3>{{ t('groups.detail.cause') }}</h3>
-        <p>{{ say({ key: issue.cause, parameters: issue.sentence.parameters }) }}</p>
+        <p>{{ formatMessage({ key: issue.cause, parameters: issue.sentence.parameters }) }}</p>
       </section>
       <section>
         <h3>{{ t('groups.detail.advice') }}</h3>
-        <p>{{ say({ key: issue.advice, parameters: issue.sentence.parameters }) }}</p>
+        <p>{{ formatMessage({ key: issue.advice, parameters: issue.sentence.parameters }) }}</p>
       </section>
     </template>
     <p class="links">

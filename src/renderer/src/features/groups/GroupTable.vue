@@ -1,20 +1,20 @@
 <script setup lang="ts">
-/** The groups, one in a row, with the members as columns: a lost member is a line of crosses. */
+/** One row per group and one column per member, so that a failed member appears as a column of crosses. */
 import { computed, ref, useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useVirtualizer } from '@tanstack/vue-virtual'
 import { knownOr, type GroupKind } from '../../../../core/observation'
-import type { GroupBrief } from '../../../../core/observe'
-import { useFailure, useFormat, useSentence } from '../../composables'
+import type { GroupOverview } from '../../../../core/observe'
+import { useFailureFormatter, useFormat, useMessageFormatter } from '../../composables'
 import { namesWidthPx, shortNames } from '../../composables/format/names'
-import NeedMark from '../../composables/ranking/NeedMark.vue'
+import UrgencyMark from '../../composables/ranking/NeedMark.vue'
 import MemberMark from '../../composables/groups/MemberMark.vue'
 import { FailureNotice } from '../../ui'
 import { useGroupRows, type Filter } from './useGroupRows'
 
 const ROW_PX = 34
 const HEAD_PX = 30
-/** More members than this share one column. */
+/** Above this count, all members share one column. */
 const COLUMNS_MAX = 9
 
 const props = defineProps<{
@@ -27,7 +27,12 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ open: [groupId: string] }>()
 const { t } = useI18n()
-const [format, say, tellFailure, id] = [useFormat(), useSentence(), useFailure(), useId()]
+const [format, formatMessage, describeFailure, id] = [
+  useFormat(),
+  useMessageFormatter(),
+  useFailureFormatter(),
+  useId(),
+]
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const [hasPointer, hasFocus, active, count] = [ref(false), ref(false), ref(0), ref(0)]
 const virtual = useVirtualizer(
@@ -41,11 +46,11 @@ const virtual = useVirtualizer(
   })),
 )
 const items = computed(() => virtual.value.getVirtualItems())
-const inSight = () => ({ first: items.value[0]?.index ?? 0, count: Math.ceil(window.innerHeight / ROW_PX) })
+const visibleRange = () => ({ first: items.value[0]?.index ?? 0, count: Math.ceil(window.innerHeight / ROW_PX) })
 const { rowAt, matching, failure, isOutOfOrder } = useGroupRows(
   props.clusterId,
   () => props.filter,
-  inSight,
+  visibleRange,
   computed(() => hasPointer.value || hasFocus.value),
 )
 watch(matching, (rows) => {
@@ -58,14 +63,14 @@ watch(
 )
 const lines = computed(() => items.value.map(({ index, start }) => ({ index, start, row: rowAt(index) })))
 const columns = computed(() => (props.members.length > COLUMNS_MAX ? null : props.members))
-const heads = computed(() => shortNames(columns.value?.map(({ name }) => name) ?? []))
-const columnPx = computed(() => Math.max(48, namesWidthPx(heads.value)))
+const memberHeaders = computed(() => shortNames(columns.value?.map(({ name }) => name) ?? []))
+const columnPx = computed(() => Math.max(48, namesWidthPx(memberHeaders.value)))
 const template = computed(
   () =>
     `minmax(140px, 2fr) ${columns.value ? `repeat(${columns.value.length}, minmax(${columnPx.value}px, 0.45fr))` : 'minmax(200px, 3fr)'} 72px 96px minmax(160px, 3fr)`,
 )
 
-function behind({ lag }: GroupBrief): string {
+function maxLagText({ lag }: GroupOverview): string {
   const most = (unit: 'entries' | 'bytes'): bigint =>
     lag.reduce((sofar, each) => (knownOr(each[unit], -1n) > sofar ? knownOr(each[unit], -1n) : sofar), -1n)
   return most('entries') >= 0n
@@ -96,7 +101,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
 </script>
 
 <template>
-  <FailureNotice v-if="failure" :title="t('groups.unavailable')" :words="tellFailure(failure)" />
+  <FailureNotice v-if="failure" :title="t('groups.unavailable')" :words="describeFailure(failure)" />
   <div class="table">
     <div
       ref="scroller"
@@ -123,7 +128,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
         }"
       >
         <div class="row head" role="row" aria-rowindex="1">
-          <span role="columnheader">{{ say({ key: `group.noun.${kind}`, parameters: {} }) }}</span>
+          <span role="columnheader">{{ formatMessage({ key: `group.noun.${kind}`, parameters: {} }) }}</span>
           <span
             v-for="(member, at) of columns"
             :key="member.id"
@@ -131,7 +136,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
             role="columnheader"
             :title="member.name"
             :aria-label="member.name"
-            >{{ heads[at] }}</span
+            >{{ memberHeaders[at] }}</span
           >
           <span v-if="!columns" role="columnheader">{{ t('groups.columns.members') }}</span>
           <span class="end" role="columnheader">{{ t('groups.columns.canLose') }}</span
@@ -154,7 +159,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
           <template v-else>
             <span role="rowheader" :title="row.groupId"
               ><b>{{ row.groupId }}</b> <small v-if="row.kind !== kind && !isSharded">{{
-                say({ key: `group.noun.${row.kind}`, parameters: {} })
+                formatMessage({ key: `group.noun.${row.kind}`, parameters: {} })
               }}</small></span
             >
             <span v-for="column of columns" :key="column.id" class="middle" role="gridcell">
@@ -182,10 +187,11 @@ defineExpose({ focus: () => scroller.value?.focus() })
                     : row.margin.canLose || t('groups.none')
               }}
             </span>
-            <span class="end" role="gridcell">{{ behind(row) }}</span>
-            <span class="wrong" role="gridcell" :title="row.ailment ? say(row.ailment) : undefined">
+            <span class="end" role="gridcell">{{ maxLagText(row) }}</span>
+            <span class="wrong" role="gridcell" :title="row.ailment ? formatMessage(row.ailment) : undefined">
               <template v-if="row.ailment"
-                ><NeedMark :need="row.need" :state="row.state" :size-px="13" /> {{ say(row.ailment) }}</template
+                ><UrgencyMark :need="row.need" :state="row.state" :size-px="13" />
+                {{ formatMessage(row.ailment) }}</template
               >
             </span>
           </template>

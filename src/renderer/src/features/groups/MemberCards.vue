@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Each member: how many groups it leads, and whether any group needs it. */
+/** One card per member: how many groups it leads, and whether any group depends on it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Lock } from 'lucide-vue-next'

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** The queues, shards or streams of a cluster, worst first, at the moment of the time bar. */
+/** The queues, shards or streams of a cluster at the selected time, worst first. */
 import { computed, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { GROUP_CONDITIONS } from '../../../../core/observe'
 import { DRAWER_TARGET, useDerivation, useDrawerContent, useFormat, useKeys } from '../../composables'
-import { kindOf } from '../../composables/groups/noun'
-import { useSteady } from '../../composables/moments/useSteady'
+import { displayedGroupKind } from '../../composables/groups/noun'
+import { useStable } from '../../composables/moments/useSteady'
 import { EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
 import GroupDetail from './GroupDetail.vue'
 import GroupTable from './GroupTable.vue'
@@ -18,8 +18,8 @@ const { t } = useI18n()
 const [route, router, format] = [useRoute(), useRouter(), useFormat()]
 const derivation = useDerivation(() => props.clusterId)
 const totals = computed(() => derivation.value?.totals)
-const kind = computed(() => (totals.value && !derivation.value?.shards ? kindOf(totals.value) : 'data'))
-const members = useSteady(() => (derivation.value?.topology.nodes ?? []).map(({ id, name }) => ({ id, name })))
+const kind = computed(() => (totals.value && !derivation.value?.shards ? displayedGroupKind(totals.value) : 'data'))
+const members = useStable(() => (derivation.value?.topology.nodes ?? []).map(({ id, name }) => ({ id, name })))
 const filter = shallowRef<Filter>({ text: '', only: null, order: 'worst' })
 const change = (part: Partial<Filter>): void => {
   filter.value = { ...filter.value, ...part }

@@ -1,56 +1,56 @@
-/** The rows of the table around those in sight. */
+/** Fetches the table rows around the visible range. */
 import { computed, shallowRef, watch, type Ref } from 'vue'
 import { GROUP_ROWS_MAX } from '../../../../contract/groups'
-import type { GroupBrief, GroupQuery } from '../../../../core/observe'
+import type { GroupOverview, GroupQuery } from '../../../../core/observe'
 import { useConsole } from '../../composables'
-import { useAsked } from '../../composables/groups/useAsked'
+import { useMomentQuery } from '../../composables/groups/useAsked'
 
-/** Rows are asked for in steps of this many, with one step to spare at each end. */
+/** Rows are requested in blocks of this size, with one extra block at each end. */
 const STEP_ROWS = 20
 
 export type Filter = Pick<GroupQuery, 'text' | 'only' | 'order'>
 
 interface Rows {
-  /** The filter and the range that they answer, as text. */
+  /** The serialized filter and range of the request. */
   readonly key: string
   readonly offset: number
-  readonly rows: readonly GroupBrief[]
+  readonly rows: readonly GroupOverview[]
   readonly matching: number
 }
 
 export function useGroupRows(
   clusterId: string,
   filter: () => Filter,
-  inSight: () => { readonly first: number; readonly count: number },
-  isHeld: Readonly<Ref<boolean>>,
+  visibleRange: () => { readonly first: number; readonly count: number },
+  isOrderFrozen: Readonly<Ref<boolean>>,
 ) {
   const client = useConsole()
   const shown = shallowRef<Rows | null>(null)
   const fresh = shallowRef<Rows | null>(null)
   const query = () => ({
     ...filter(),
-    offset: Math.max(0, Math.floor(inSight().first / STEP_ROWS) - 1) * STEP_ROWS,
-    limit: Math.min(GROUP_ROWS_MAX, (Math.ceil(inSight().count / STEP_ROWS) + 3) * STEP_ROWS),
+    offset: Math.max(0, Math.floor(visibleRange().first / STEP_ROWS) - 1) * STEP_ROWS,
+    limit: Math.min(GROUP_ROWS_MAX, (Math.ceil(visibleRange().count / STEP_ROWS) + 3) * STEP_ROWS),
   })
-  const held = (): string[] => (isHeld.value ? (shown.value?.rows.map(({ groupId }) => groupId) ?? []) : [])
-  const { answer, failure } = useAsked(clusterId, query, (input, atMs, signal) =>
+  const held = (): string[] => (isOrderFrozen.value ? (shown.value?.rows.map(({ groupId }) => groupId) ?? []) : [])
+  const { answer, failure } = useMomentQuery(clusterId, query, (input, atMs, signal) =>
     client.call('groups.list', { clusterId, atMs, ...input, held: held() }, { signal }),
   )
 
-  watch([answer, isHeld], () => {
+  watch([answer, isOrderFrozen], () => {
     if (answer.value === null) return
     const { input, value } = answer.value
     const [before, now] = [
       shown.value,
       { key: JSON.stringify(input), offset: input.offset, rows: value.rows, matching: value.matching },
     ]
-    const told = new Map([...value.rows, ...value.held].map((row) => [row.groupId, row]))
+    const latestById = new Map([...value.rows, ...value.held].map((row) => [row.groupId, row]))
     fresh.value = now
     shown.value =
-      isHeld.value && before?.key === now.key && before.rows.length > 0
+      isOrderFrozen.value && before?.key === now.key && before.rows.length > 0
         ? {
             ...before,
-            rows: before.rows.map((row) => told.get(row.groupId) ?? row),
+            rows: before.rows.map((row) => latestById.get(row.groupId) ?? row),
             matching: Math.max(now.matching, before.offset + before.rows.length),
           }
         : now
@@ -58,8 +58,8 @@ export function useGroupRows(
   return {
     failure,
     matching: computed(() => shown.value?.matching ?? null),
-    rowAt: (index: number): GroupBrief | undefined => shown.value?.rows[index - shown.value.offset],
-    /** The rows stand in another order than they would if they were not held. */
+    rowAt: (index: number): GroupOverview | undefined => shown.value?.rows[index - shown.value.offset],
+    /** True if the frozen order differs from the current sort order. */
     isOutOfOrder: computed(
       () =>
         fresh.value?.rows.length !== shown.value?.rows.length ||

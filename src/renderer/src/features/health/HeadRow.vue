@@ -1,11 +1,14 @@
 <script setup lang="ts">
-/** Who was elected when, and the members as heads of their columns. A head lifts its member's line in all charts. */
+/**
+ * Shows the leader terms over time, and the members as column headers. A header highlights its member's line in all
+ * charts.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RecordedEvent } from '../../../../contract/history'
 import type { TopologyNode } from '../../../../core/observe'
-import { useFormat, useSentence } from '../../composables'
-import { shareOf, type TimeRange } from '../../composables/charts/range'
+import { useFormat, useMessageFormatter } from '../../composables'
+import { fractionOf, type TimeRange } from '../../composables/charts/range'
 import { glyphOf } from '../../composables/drawing/drawing'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { electionsOf } from './elections'
@@ -19,17 +22,17 @@ const props = defineProps<{
   hasPrimary: boolean
   isSharded: boolean
 }>()
-const kept = defineModel<string | null>('kept', { required: true })
+const pinnedId = defineModel<string | null>('kept', { required: true })
 const emit = defineEmits<{ point: [nodeId: string | null] }>()
 const { t } = useI18n()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
 
-const reigns = computed(() =>
+const leaderTerms = computed(() =>
   electionsOf(props.events, props.isSharded).flatMap(({ id, atMs, sentence }, index, all) => {
     const [from, to] = [
-      Math.max(0, shareOf(props.range, atMs)),
-      Math.min(1, shareOf(props.range, all[index + 1]?.atMs ?? Infinity)),
+      Math.max(0, fractionOf(props.range, atMs)),
+      Math.min(1, fractionOf(props.range, all[index + 1]?.atMs ?? Infinity)),
     ]
     const { leader = '', fenceKey, fence = '' } = sentence.parameters
     return from >= to
@@ -40,8 +43,8 @@ const reigns = computed(() =>
             text:
               fenceKey === undefined
                 ? leader
-                : `${leader} · ${tell({ key: String(fenceKey), parameters: {} })} ${fence}`,
-            title: `${format.value.when(atMs)} ${tell(sentence)}`,
+                : `${leader} · ${formatMessage({ key: String(fenceKey), parameters: {} })} ${fence}`,
+            title: `${format.value.when(atMs)} ${formatMessage(sentence)}`,
             style: { left: `${from * 100}%`, width: `${(to - from) * 100}%`, borderLeftWidth: from > 0 ? '2px' : 0 },
           },
         ]
@@ -65,8 +68,8 @@ const reigns = computed(() =>
       }}
     </div>
     <div class="band" role="cell">
-      <span v-for="{ id, text, title, style } of reigns" :key="id" :title="title" :style="style">{{ text }}</span>
-      <p v-if="reigns.length === 0" class="faint">
+      <span v-for="{ id, text, title, style } of leaderTerms" :key="id" :title="title" :style="style">{{ text }}</span>
+      <p v-if="leaderTerms.length === 0" class="faint">
         {{ t(isLeaderless ? 'leaderless.none' : hasPrimary ? 'health.noNewPrimary' : 'health.noElection') }}
       </p>
     </div>
@@ -74,9 +77,9 @@ const reigns = computed(() =>
       <button
         type="button"
         :aria-label="node.name"
-        :aria-pressed="kept === node.id"
+        :aria-pressed="pinnedId === node.id"
         :title="t('health.lift', { name: node.name })"
-        @click="kept = kept === node.id ? null : node.id"
+        @click="pinnedId = pinnedId === node.id ? null : node.id"
         @pointerenter="emit('point', node.id)"
         @pointerleave="emit('point', null)"
         @focus="emit('point', node.id)"

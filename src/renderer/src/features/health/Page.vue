@@ -3,28 +3,28 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { useClusterMoment, useDerivation, useFailure, useFormat, useTime } from '../../composables'
+import { useClusterMoment, useDerivation, useFailureFormatter, useFormat, useTime } from '../../composables'
 import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
 import { namesWidthPx, shortNames } from '../../composables/format/names'
-import SpanChoice from '../../composables/spans/SpanChoice.vue'
-import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
-import { COMING_ROWS, recentRows, type Percentile } from '../../composables/vitals/rows'
+import TimeRangePicker from '../../composables/spans/SpanChoice.vue'
+import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
+import { FORECAST_ROWS, recentRows, type Percentile } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
 import { useEngineRows } from '../../composables/vitals/useRows'
-import { useReported, useVitalWords } from '../../composables/vitals/useVitals'
+import { useReportedRows, useMetricFormatter } from '../../composables/vitals/useVitals'
 import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
-import HeadRow from './HeadRow.vue'
+import HeaderRow from './HeadRow.vue'
 import RowGroup from './RowGroup.vue'
 
-/** `aheadTimes`: how many times further the second axis reaches ahead than back, with a trend to draw and without. */
+/** `aheadTimes`: length of the second axis's future relative to its past, with and without a trend line. */
 const LIMITS = { chartsMax: 6, columnsMax: 7, aheadTimes: { trend: 2, none: 0.1 } } as const
-/** The most telling last. */
-const OPEN_AT_FIRST = ['clock', 'files', 'answer', 'memory', 'pending', 'database', 'requests', 'commit', 'flush']
+/** The most informative row is last. */
+const INITIALLY_EXPANDED = ['clock', 'files', 'answer', 'memory', 'pending', 'database', 'requests', 'commit', 'flush']
 
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const format = useFormat()
 const time = useTime()
 const { status, failure } = useClusterMoment(() => props.clusterId)
@@ -32,7 +32,7 @@ const derivation = useDerivation(() => props.clusterId)
 
 const percentile = ref<Percentile>('p99')
 const scope = ref<'members' | 'whole'>('members')
-const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
+const spanMs = ref<number>(SPAN_MINUTES[1] * 60_000)
 const isLeaderless = computed(() => derivation.value?.store !== undefined || derivation.value?.rule === 'last-view')
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
 const declared = useEngineRows(props.clusterId, () => percentile.value)
@@ -41,15 +41,15 @@ const recent = computed(() =>
     ({ issue }) => !isLeaderless.value || issue !== 'leader-changes',
   ),
 )
-const [rows, coming] = [
-  useReported(props.clusterId, () => recent.value),
-  useReported(props.clusterId, () => COMING_ROWS),
+const [rows, forecastRows] = [
+  useReportedRows(props.clusterId, () => recent.value),
+  useReportedRows(props.clusterId, () => FORECAST_ROWS),
 ]
-const reported = computed(() => [...rows.value, ...coming.value])
-const { titleOf } = useVitalWords(props.clusterId)
+const reported = computed(() => [...rows.value, ...forecastRows.value])
+const { titleOf } = useMetricFormatter(props.clusterId)
 const unreported = computed(() =>
   new Intl.ListFormat(locale.value, { style: 'narrow' }).format(
-    (declared.value?.filter(({ own }) => own) ?? [...recent.value, ...COMING_ROWS])
+    (declared.value?.filter(({ own }) => own) ?? [...recent.value, ...FORECAST_ROWS])
       .filter((row) => !reported.value.includes(row))
       .map(titleOf),
   ),
@@ -58,10 +58,10 @@ const range = useTimeRange(spanMs, props.clusterId)
 const { events, marks } = useMarks(props.clusterId, range)
 
 const opened = ref<string[] | null>(null)
-/** The first is folded when one too many is opened. */
+/** The expanded rows. Expanding one too many collapses the first. */
 const open = computed({
   get: () =>
-    (opened.value ?? declared.value?.map(({ id }) => id).toReversed() ?? OPEN_AT_FIRST)
+    (opened.value ?? declared.value?.map(({ id }) => id).toReversed() ?? INITIALLY_EXPANDED)
       .filter((id) => reported.value.some((row) => row.id === id))
       .slice(-LIMITS.chartsMax),
   set: (ids) => {
@@ -75,14 +75,14 @@ function toggle(id: string): void {
 }
 const { query } = useRoute()
 const asked = typeof query['row'] === 'string' ? query['row'] : null
-/** Rows open by themselves when they go beyond their limit. The user can fold them again. */
-const beyond = computed(() =>
-  [...rows.value, ...COMING_ROWS]
+/** Rows expand automatically when they exceed their threshold. The user can collapse them again. */
+const autoExpandedIds = computed(() =>
+  [...rows.value, ...FORECAST_ROWS]
     .filter(({ id, issue }) => id === asked || derivation.value?.issues.some(({ code }) => code === issue))
     .map(({ id }) => id),
 )
 watch(
-  beyond,
+  autoExpandedIds,
   (now, before) => {
     const fresh = now.filter((id) => !before?.includes(id))
     if (fresh.length > 0)
@@ -92,32 +92,32 @@ watch(
 )
 
 const members = computed(() => derivation.value?.topology.nodes ?? [])
-const turns = ref(0)
+const columnPage = ref(0)
 const firstColumn = computed(
-  () => (turns.value % Math.ceil(members.value.length / LIMITS.columnsMax)) * LIMITS.columnsMax,
+  () => (columnPage.value % Math.ceil(members.value.length / LIMITS.columnsMax)) * LIMITS.columnsMax,
 )
 const columns = computed(() => members.value.slice(firstColumn.value, firstColumn.value + LIMITS.columnsMax))
-const heads = computed(() => shortNames(columns.value.map(({ name }) => name)))
-const kept = ref<string | null>(null)
-const pointed = ref<string | null>(null)
+const memberHeaders = computed(() => shortNames(columns.value.map(({ name }) => name)))
+const pinnedId = ref<string | null>(null)
+const hoveredId = ref<string | null>(null)
 const shared = computed(() => ({
   clusterId: props.clusterId,
   columns: columns.value,
   open: open.value,
   asked,
-  lifted: pointed.value ?? kept.value,
+  lifted: hoveredId.value ?? pinnedId.value,
   isWhole: scope.value === 'whole',
 }))
 
 const { range: past, forecast, text: forecastText } = useForecast(props.clusterId)
-const ahead = computed(() => ({
+const forecastRange = computed(() => ({
   ...past.value,
   toMs:
     past.value.toMs +
     LIMITS.aheadTimes[(forecast.value?.fullAtMs ?? 0) > time.atMs ? 'trend' : 'none'] *
       (past.value.toMs - past.value.fromMs),
 }))
-const aheadMarks = computed((): readonly ChartMark[] => {
+const forecastMarks = computed((): readonly ChartMark[] => {
   const atMs = forecast.value?.fullAtMs ?? null
   const now = { atMs: time.nowMs, label: t('health.now'), text: t('health.now') }
   return [
@@ -135,7 +135,7 @@ const outlook = computed(() => {
       label: t('health.quota'),
       colour: 'risk',
       dashed: true,
-      points: [ahead.value.fromMs, ahead.value.toMs].map((x) => ({ x, y: quota })),
+      points: [forecastRange.value.fromMs, forecastRange.value.toMs].map((x) => ({ x, y: quota })),
     },
   ]
   if (fullAtMs !== null)
@@ -175,8 +175,8 @@ const outlook = computed(() => {
         :label="t('health.lines')"
         :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))"
       />
-      <SpanChoice v-model="spanMs" :cluster-id="clusterId" />
-      <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="turns += 1">{{
+      <TimeRangePicker v-model="spanMs" :cluster-id="clusterId" />
+      <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="columnPage += 1">{{
         t('health.nextMembers', { from: firstColumn + 1, to: firstColumn + columns.length, count: members.length })
       }}</Button>
       <p class="legend" aria-hidden="true">
@@ -189,7 +189,7 @@ const outlook = computed(() => {
     </div>
     <FailureNotice
       v-if="status === 'unavailable'"
-      :words="failure && tellFailure(failure)"
+      :words="failure && describeFailure(failure)"
       :title="t('page.momentUnavailable')"
     />
     <LoadingState v-if="!derivation && status === 'loading'" />
@@ -199,27 +199,27 @@ const outlook = computed(() => {
       class="sheet"
       role="table"
       :aria-label="t('health.title')"
-      :style="{ '--members': columns.length, '--name': `${namesWidthPx(heads)}px` }"
+      :style="{ '--members': columns.length, '--name': `${namesWidthPx(memberHeaders)}px` }"
     >
       <RowGroup v-slot="{ shown }" v-bind="shared" :rows="rows" :wanted="range" :marks="marks" @toggle="toggle">
-        <HeadRow
-          v-model:kept="kept"
+        <HeaderRow
+          v-model:kept="pinnedId"
           :columns="columns"
-          :heads="heads"
+          :heads="memberHeaders"
           :has-primary="hasPrimary"
           :is-sharded="derivation?.shards !== undefined"
           :events="events"
           :is-leaderless="isLeaderless"
           :range="shown"
-          @point="pointed = $event"
+          @point="hoveredId = $event"
         />
       </RowGroup>
       <RowGroup
-        v-if="coming.length > 0"
+        v-if="forecastRows.length > 0"
         v-bind="shared"
-        :rows="coming"
-        :wanted="ahead"
-        :marks="aheadMarks"
+        :rows="forecastRows"
+        :wanted="forecastRange"
+        :marks="forecastMarks"
         :outlook="outlook"
         @toggle="toggle"
       >
@@ -229,7 +229,7 @@ const outlook = computed(() => {
             {{
               t('health.reach', {
                 back: format.duration(past.toMs - past.fromMs),
-                ahead: format.duration(ahead.toMs - past.toMs),
+                ahead: format.duration(forecastRange.toMs - past.toMs),
               })
             }}
           </div>

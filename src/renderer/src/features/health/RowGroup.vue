@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Rows on one time axis, with one crosshair. An open row is a chart, a folded one its values. */
+/** Rows that share a time axis and a crosshair. An expanded row shows a chart, a collapsed row only its values. */
 import { computed, onMounted, toRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ChevronDown, ChevronRight } from 'lucide-vue-next'
@@ -10,31 +10,31 @@ import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
 import TimeAxis from '../../composables/charts/TimeAxis.vue'
 import TimeChart from '../../composables/charts/TimeChart.vue'
-import { CERTIFICATE, DATABASE, type Row } from '../../composables/vitals/rows'
-import { ENDLESS_MS, useVitals, useVitalWords, type Cell } from '../../composables/vitals/useVitals'
+import { CERTIFICATE_ROW, DATABASE_ROW, type MetricRow } from '../../composables/vitals/rows'
+import { NO_EXPIRY_MS, useMemberMetrics, useMetricFormatter, type Cell } from '../../composables/vitals/useVitals'
 import { Tooltip } from '../../ui'
 
 const props = defineProps<{
   clusterId: string
-  rows: readonly Row[]
+  rows: readonly MetricRow[]
   wanted: TimeRange
   marks: readonly ChartMark[]
   columns: readonly TopologyNode[]
   open: readonly string[]
   /** The row that the page was opened for; null if none. */
   asked: string | null
-  /** The member whose line stands out; null if none. */
+  /** The member whose line is highlighted; null if none. */
   lifted: string | null
   isWhole: boolean
-  /** What is added to the row of the database. */
+  /** The forecast that is added to the database size row. */
   outlook?: { readonly text: string; readonly quota: number | null; readonly lines: readonly ChartSeries[] }
 }>()
 const emit = defineEmits<{ toggle: [rowId: string] }>()
 const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
-const { titleOf, hintOf, textOf, reasonOf } = useVitalWords(props.clusterId)
-const { range, crosshair, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(
+const { titleOf, hintOf, textOf, reasonOf } = useMetricFormatter(props.clusterId)
+const { range, crosshair, failure, isLoading, cellsOf, whyNone, chartsOf } = useMemberMetrics(
   props.clusterId,
   toRef(props, 'rows'),
   toRef(props, 'wanted'),
@@ -47,7 +47,7 @@ const charts = computed(() =>
         ? line
         : { ...line, colour: line.id === props.lifted ? 'strong' : 'faint' },
     )
-    const outlook = chart.row === DATABASE ? props.outlook : undefined
+    const outlook = chart.row === DATABASE_ROW ? props.outlook : undefined
     return {
       ...chart,
       lines: [...lines, ...(outlook?.lines ?? [])],
@@ -56,33 +56,35 @@ const charts = computed(() =>
     }
   }),
 )
-/** Incidents are named once, in the first chart of the recent past. */
-const namedIn = computed(() => (props.outlook ? undefined : charts.value.find(({ isDrawn }) => isDrawn)?.row))
-const named = computed(() => props.marks.map((mark) => (mark.tone ? { ...mark, label: mark.text } : mark)))
+/** Incidents are labelled once, in the first chart of the recent past. */
+const labelledRow = computed(() => (props.outlook ? undefined : charts.value.find(({ isDrawn }) => isDrawn)?.row))
+const labelledMarks = computed(() => props.marks.map((mark) => (mark.tone ? { ...mark, label: mark.text } : mark)))
 
-const columnsOf = (row: Row): readonly Cell[] =>
+const columnsOf = (row: MetricRow): readonly Cell[] =>
   cellsOf(row).filter(({ nodeId }) => props.columns.some(({ id }) => id === nodeId))
-const isSilent = (nodeId: string): boolean =>
+const isUnreachable = (nodeId: string): boolean =>
   props.columns.some(({ id, stale, reachability }) => id === nodeId && (stale || reachability !== 'ok'))
 const ageOf = (atMs: number): string => t('health.old', { span: format.value.duration(time.atMs - atMs) })
-/** Empty unless the column shows last values. */
+/** Returns the age of a column's last known values; empty if its values are current. */
 function ageOfColumn(nodeId: string): string {
   const times =
-    props.outlook || !isSilent(nodeId)
+    props.outlook || !isUnreachable(nodeId)
       ? []
       : props.rows.flatMap((row) => cellsOf(row).find((cell) => cell.nodeId === nodeId)?.last?.x ?? [])
   return times.length === 0 ? '' : ageOf(Math.max(...times))
 }
-/** What stands in place of a chart. */
-function noteOf(row: Row): string {
+/** Returns the text shown in place of a chart. */
+function noteOf(row: MetricRow): string {
   const why = whyNone(row)
   if (why !== null) return reasonOf(row, why)
   if (props.open.includes(row.id))
     return t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints')
-  if (row === DATABASE && props.outlook) return props.outlook.text
+  if (row === DATABASE_ROW && props.outlook) return props.outlook.text
   const leftMs =
-    row === CERTIFICATE ? Math.min(...cellsOf(row).map(({ value }) => (isUnknown(value) ? Infinity : value))) : Infinity
-  if (leftMs > ENDLESS_MS) return hintOf(row)
+    row === CERTIFICATE_ROW
+      ? Math.min(...cellsOf(row).map(({ value }) => (isUnknown(value) ? Infinity : value)))
+      : Infinity
+  if (leftMs > NO_EXPIRY_MS) return hintOf(row)
   return t('health.firstEnd', {
     day: new Date((crosshair.value ?? time.atMs) + leftMs).toLocaleDateString(locale.value, { dateStyle: 'medium' }),
   })
@@ -108,7 +110,7 @@ onMounted(() => root.value?.querySelector<HTMLElement>('.asked button')?.focus()
           }}
         </button>
         <p v-if="isDrawn" class="hint" :title="hintOf(row)">
-          {{ row === DATABASE && outlook ? outlook.text : hintOf(row) }}
+          {{ row === DATABASE_ROW && outlook ? outlook.text : hintOf(row) }}
         </p>
       </div>
       <div class="middle" role="cell">
@@ -122,7 +124,7 @@ onMounted(() => root.value?.querySelector<HTMLElement>('.asked button')?.focus()
           :locale="locale"
           :moment-ms="time.viewMs"
           :ceiling-at-least="ceiling"
-          :marks="row === namedIn ? named : marks"
+          :marks="row === labelledRow ? labelledMarks : marks"
           :cuts-peaks="row.percentile !== undefined"
           :format-value="(value) => textOf(row, value)"
           :no-value-text="t('page.noValue')"
@@ -134,7 +136,7 @@ onMounted(() => root.value?.querySelector<HTMLElement>('.asked button')?.focus()
         v-for="{ nodeId, value, last, tone } of columnsOf(row)"
         :key="nodeId"
         class="value"
-        :class="[tone, { silent: isSilent(nodeId), lifted: nodeId === lifted }]"
+        :class="[tone, { silent: isUnreachable(nodeId), lifted: nodeId === lifted }]"
         role="cell"
       >
         <template v-if="!isUnknown(value)"

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { inGroups, sentence } from '../../../../core/observe/sentence'
-import { inShardWords } from '../../../../core/observe/shards/answers'
+import { messageForGroups, message } from '../../../../core/observe/sentence'
+import { withShardTerms } from '../../../../core/observe/shards/answers'
 import { electionsOf } from './elections'
 
 it('an election in a data group does not end the time of the leader of the configuration group', () => {
   const elected = (kind: 'meta' | 'shard', group: string, leader: string) => ({
     kind: 'leader-elected',
-    sentence: inShardWords(inGroups(kind, [group], 1, sentence('event.leader-changed', { leader }))),
+    sentence: withShardTerms(messageForGroups(kind, [group], 1, message('event.leader-changed', { leader }))),
   })
   const events = [elected('meta', 'configuration', 'n1'), elected('shard', '2', 'n4')]
   expect(electionsOf(events, true)).toEqual(events.slice(0, 1))

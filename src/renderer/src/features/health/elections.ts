@@ -1,8 +1,8 @@
 import type { RecordedEvent } from '../../../../contract/history'
 
 /**
- * The elections that follow each other in one lane. A sharded cluster has many leaders at once: the lane is that of its
- * configuration group, like the members' roles.
+ * Returns the successive elections for one lane. A sharded cluster has many concurrent leaders, so its lane follows the
+ * configuration group, as the members' roles do.
  */
 export const electionsOf = <E extends Pick<RecordedEvent, 'kind' | 'sentence'>>(
   events: readonly E[],

@@ -1,22 +1,22 @@
 <script setup lang="ts">
-/** What a host said over time. The charts share one time axis and one crosshair. */
+/** Charts the metrics of a host over time, with a shared time axis and crosshair. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
-import { HOSTS_HISTORY } from '../../../../contract/hosts'
-import { useFailure, useFormat, useTime } from '../../composables'
+import { HOSTS_HISTORY_ID } from '../../../../contract/hosts'
+import { useFailureFormatter, useFormat, useTime } from '../../composables'
 import { peaksOf } from '../../composables/charts/points'
 import TimeChart from '../../composables/charts/TimeChart.vue'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
-import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
+import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FailureNotice, Segmented } from '../../ui'
 
 const props = defineProps<{ name: string }>()
 const { t } = useI18n()
 const format = useFormat()
 const time = useTime()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 provideCrosshair()
 
 const CHARTS: readonly { id: string; metrics: readonly Metric[]; ceiling: number; text: (value: number) => string }[] =
@@ -36,12 +36,14 @@ const CHARTS: readonly { id: string; metrics: readonly Metric[]; ceiling: number
     { id: 'host-load', metrics: ['host-load'], ceiling: 1, text: (load) => format.value.number(load, 1) },
     { id: 'host-clock-ms', metrics: ['host-clock-ms'], ceiling: 100, text: (ms) => format.value.milliseconds(ms) },
   ]
-const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
-const range = useTimeRange(spanMs, HOSTS_HISTORY)
-const { series, failure } = useSeries(HOSTS_HISTORY, ref(CHARTS.flatMap(({ metrics }) => metrics)), range, [props.name])
+const spanMs = ref<number>(SPAN_MINUTES[1] * 60_000)
+const range = useTimeRange(spanMs, HOSTS_HISTORY_ID)
+const { series, failure } = useSeries(HOSTS_HISTORY_ID, ref(CHARTS.flatMap(({ metrics }) => metrics)), range, [
+  props.name,
+])
 
-/** A clock that is behind is as far off as one that is ahead. */
-const distanceOf = (points: SeriesPoints): SeriesPoints => ({
+/** Returns absolute values: a clock offset counts the same in either direction. */
+const magnitudeOf = (points: SeriesPoints): SeriesPoints => ({
   ...points,
   maximum: points.maximum.map((value, i) => Math.max(value, -(points.minimum[i] ?? 0))),
 })
@@ -56,7 +58,7 @@ const charts = computed(() =>
           label: t(`hosts.page.charts.${id}`),
           colour: i + 1,
           dashed: i === 1,
-          points: peaksOf(distanceOf(each)),
+          points: peaksOf(magnitudeOf(each)),
         })),
     ),
   })),
@@ -70,12 +72,12 @@ const charts = computed(() =>
       v-model="spanMs"
       class="spans"
       :label="t('page.range')"
-      :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))"
+      :options="SPAN_MINUTES.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))"
     />
     <FailureNotice
       v-if="failure"
       class="whole"
-      :words="tellFailure(failure)"
+      :words="describeFailure(failure)"
       :title="t('replication.historyUnavailable')"
     />
     <p v-else-if="series?.length === 0" class="whole faint">{{ t('hosts.page.charts.none') }}</p>

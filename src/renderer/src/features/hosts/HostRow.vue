@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * One host: its state in words, the way there, what runs on it and how it fares. Opened, it tells each step of the way,
- * and shows its history.
+ * One host: its status, its route, what runs on it, and its metrics. When expanded, it shows the connection trace and
+ * the metric history.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -10,12 +10,12 @@ import { ChevronRight } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
 import { isUnknown, unknown } from '../../../../core/observation'
 import { useClusters, useFormat, useHosts, useTime } from '../../composables'
-import WhatRuns from '../../composables/engines/WhatRuns.vue'
-import { Figure, Sparkline, StateMark } from '../../ui'
+import EngineDiscovery from '../../composables/engines/WhatRuns.vue'
+import { FormattedNumber, Sparkline, StateMark } from '../../ui'
 import HostCharts from './HostCharts.vue'
 import { failureOf, hopsOf, type HostState } from './model'
-import ShareBar from './ShareBar.vue'
-import WayTable from './WayTable.vue'
+import UsageBar from './ShareBar.vue'
+import ConnectionTraceTable from './WayTable.vue'
 import { TREND_MS } from './useCpuTrends'
 
 const props = defineProps<{
@@ -40,22 +40,22 @@ const router = useRouter()
 const format = useFormat()
 const clusters = useClusters()
 const time = useTime()
-const ways = useHosts()
-const hops = computed(() => hopsOf([...props.host.via, props.host.name], ways.ways))
-const word = computed(() => {
+const hostStore = useHosts()
+const hops = computed(() => hopsOf([...props.host.via, props.host.name], hostStore.ways))
+const statusText = computed(() => {
   const code = props.state === 'failed' ? failureOf(hops.value)?.code : null
   if (code && i18n.te(`failures.${code}.text`, 'en')) return t(`failures.${code}.text`).replace(/[.。]$/, '')
   return t(`hosts.page.states.${props.state}`, {
     span: format.value.duration(time.nowMs - (props.host.heardAtMs ?? time.nowMs)),
   })
 })
-/** What a host said before it fell silent is no longer true. */
-const figures = computed(() => (props.state === 'reached' ? props.host.figures : null))
-const none = unknown('unreachable')
+/** The host's metrics; null unless it is reachable, because the last values are stale. */
+const metrics = computed(() => (props.state === 'reached' ? props.host.figures : null))
+const unavailable = unknown('unreachable')
 const network = computed(() => {
-  const { receivedPerSecond = none, sentPerSecond = none } = figures.value ?? {}
+  const { receivedPerSecond = unavailable, sentPerSecond = unavailable } = metrics.value ?? {}
   if (isUnknown(receivedPerSecond) || isUnknown(sentPerSecond))
-    return { value: receivedPerSecond as typeof none, title: undefined }
+    return { value: receivedPerSecond as typeof unavailable, title: undefined }
   const rate = (bytes: number): string => `${format.value.bytes(bytes)}/s`
   return {
     value: rate(receivedPerSecond + sentPerSecond),
@@ -63,16 +63,16 @@ const network = computed(() => {
   }
 })
 const load = computed(() => {
-  const { load: ran = none, cores = none } = figures.value ?? {}
-  return isUnknown(ran) || isUnknown(cores)
+  const { load: loadAverage = unavailable, cores = unavailable } = metrics.value ?? {}
+  return isUnknown(loadAverage) || isUnknown(cores)
     ? undefined
-    : t('hosts.page.load', { load: format.value.number(ran, 1), cores })
+    : t('hosts.page.load', { load: format.value.number(loadAverage, 1), cores })
 })
 const clock = computed(() => {
-  const { clock: said = none } = figures.value ?? {}
-  if (isUnknown(said)) return { value: said, title: undefined, isOff: false }
-  const [ahead, unsure] = [Math.round(said.aheadMs), Math.max(1, Math.ceil(said.uncertaintyMs))]
-  // A difference that the way there explains is none.
+  const { clock: offset = unavailable } = metrics.value ?? {}
+  if (isUnknown(offset)) return { value: offset, title: undefined, isOff: false }
+  const [ahead, unsure] = [Math.round(offset.aheadMs), Math.max(1, Math.ceil(offset.uncertaintyMs))]
+  // An offset within the uncertainty caused by network latency counts as zero.
   const isOff = Math.abs(ahead) > unsure
   const value = `${isOff ? `${ahead > 0 ? '+' : '−'}${format.value.number(Math.abs(ahead))}` : 0} ± ${format.value.number(unsure)}`
   return {
@@ -94,7 +94,7 @@ const clock = computed(() => {
       ><small>{{ host.address }}</small>
     </th>
     <td class="state">
-      <StateMark bare :state="MARKS[state]" aria-hidden="true" />{{ word
+      <StateMark bare :state="MARKS[state]" aria-hidden="true" />{{ statusText
       }}<button v-if="state === 'failed' || state === 'silent'" type="button" class="why" @click="emit('toggle')">
         {{ t('hosts.page.why') }}
       </button>
@@ -112,31 +112,35 @@ const clock = computed(() => {
     <td class="cpu" :title="load">
       <span
         ><Sparkline
-          v-if="trend && figures"
+          v-if="trend && metrics"
           class="trend"
           :values="trend"
           :min="0"
           :max="1"
           :width-px="56"
-          :label="t('hosts.page.cpuTrend', { span: format.duration(TREND_MS) })" /><Figure
+          :label="t('hosts.page.cpuTrend', { span: format.duration(TREND_MS) })" /><FormattedNumber
           :label="t('hosts.page.columns.cpu')"
           :value="
-            figures === null ? none : isUnknown(figures.cpuShare) ? figures.cpuShare : format.percent(figures.cpuShare)
+            metrics === null
+              ? unavailable
+              : isUnknown(metrics.cpuShare)
+                ? metrics.cpuShare
+                : format.percent(metrics.cpuShare)
           "
       /></span>
     </td>
-    <td class="memory"><ShareBar :label="t('hosts.page.columns.memory')" :space="figures?.memory ?? none" /></td>
-    <td class="disk"><ShareBar :label="t('hosts.page.columns.disk')" :space="figures?.disk ?? none" warns /></td>
+    <td class="memory"><UsageBar :label="t('hosts.page.columns.memory')" :space="metrics?.memory ?? unavailable" /></td>
+    <td class="disk"><UsageBar :label="t('hosts.page.columns.disk')" :space="metrics?.disk ?? unavailable" warns /></td>
     <td class="network" :title="network.title">
-      <Figure :label="t('hosts.page.columns.network')" :value="network.value" />
+      <FormattedNumber :label="t('hosts.page.columns.network')" :value="network.value" />
     </td>
     <td class="clock" :title="clock.title" :class="{ off: clock.isOff }">
-      <Figure :label="t('hosts.page.columns.clock')" :value="clock.value" />
+      <FormattedNumber :label="t('hosts.page.columns.clock')" :value="clock.value" />
     </td>
   </tr>
   <tr v-if="opened">
     <td :colspan="columns" class="steps">
-      <WayTable :host="host" :hops="hops" :state="state" /><WhatRuns
+      <ConnectionTraceTable :host="host" :hops="hops" :state="state" /><EngineDiscovery
         class="found"
         :via="host.name"
         :ssh-config="host.sshConfig"

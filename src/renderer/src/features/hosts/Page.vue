@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Other machines: what each says of itself, what runs there, and why one is not reached. */
+/** Remote hosts: their metrics, what runs on each, and why one is unreachable. */
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
@@ -8,7 +8,7 @@ import type { UsedHost } from '../../../../contract/hosts'
 import { useClusters, useHosts, useMoments, useStream, useSystem, useTime } from '../../composables'
 import { Button, EmptyState, LoadingState, Panel, StateMark, TextInput } from '../../ui'
 import HostRow from './HostRow.vue'
-import { needsYou, stateOf, zonesOf } from './model'
+import { needsAttention, stateOf, zonesOf } from './model'
 import { useCpuTrends } from './useCpuTrends'
 
 const COLUMNS = ['host', 'state', 'way', 'runs', 'cpu', 'memory', 'disk', 'network', 'clock'] as const
@@ -42,13 +42,15 @@ const criticalOf = (clusterId: string): readonly string[] | null => {
 const zones = computed(() => zonesOf(shown.value, system.settings.zones, criticalOf))
 const namesOf = (clusterIds: readonly string[]): string =>
   clusterIds.map((id) => clusters.byId(id)?.name ?? id).join(', ')
-const away = computed(() => rows.value.filter(({ state }) => needsYou(state)).map(({ host }) => host.name))
-const reached = computed(() => rows.value.filter(({ state }) => state === 'reached').length)
+const problemHosts = computed(() =>
+  rows.value.filter(({ state }) => needsAttention(state)).map(({ host }) => host.name),
+)
+const reachableCount = computed(() => rows.value.filter(({ state }) => state === 'reached').length)
 const opened = ref<string | null>(null)
 const toggle = (key: string): void => void (opened.value = opened.value === key ? null : key)
 
-/** Arrows walk from host to host. */
-function walk(event: KeyboardEvent, by: 1 | -1): void {
+/** Moves the focus between hosts with the arrow keys. */
+function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
   const names = [...(event.currentTarget as HTMLElement).querySelectorAll<HTMLElement>('[data-host]')]
   const at = names.findIndex((each) => each === document.activeElement)
   if (at < 0) return
@@ -63,10 +65,10 @@ function walk(event: KeyboardEvent, by: 1 | -1): void {
     <header class="head">
       <h1>{{ t('hosts.page.title') }}</h1>
       <p v-if="rows.length" class="sentence" role="status">
-        <StateMark bare :state="away.length > 0 ? 'at-risk' : 'quorate'" :size-px="16" aria-hidden="true" />
+        <StateMark bare :state="problemHosts.length > 0 ? 'at-risk' : 'quorate'" :size-px="16" aria-hidden="true" />
         <span
-          ><strong>{{ t('hosts.page.reached', { n: reached, all: rows.length }, reached) }}</strong>
-          {{ away.length > 0 ? t('hosts.page.away', { names: away.join(', ') }) : '' }}</span
+          ><strong>{{ t('hosts.page.reached', { n: reachableCount, all: rows.length }, reachableCount) }}</strong>
+          {{ problemHosts.length > 0 ? t('hosts.page.away', { names: problemHosts.join(', ') }) : '' }}</span
         >
       </p>
       <TextInput
@@ -95,7 +97,7 @@ function walk(event: KeyboardEvent, by: 1 | -1): void {
       ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState
     >
     <Panel v-else flush>
-      <table @keydown.down="walk($event, 1)" @keydown.up="walk($event, -1)">
+      <table @keydown.down="moveFocus($event, 1)" @keydown.up="moveFocus($event, -1)">
         <caption class="visually-hidden">
           {{ t('hosts.page.title') }}
         </caption>

@@ -1,13 +1,17 @@
 <script setup lang="ts">
-/** How full something is, as a bar and a figure. */
+/** Shows the usage of a resource as a bar and a percentage. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { shareOf, type Space } from '../../../../core/host'
 import { isUnknown, knownOr, type Measured } from '../../../../core/observation'
 import { useFormat } from '../../composables'
-import { Figure } from '../../ui'
+import { FormattedNumber } from '../../ui'
 
-const props = defineProps<{ label: string; space: Measured<Space>; /** Too full is a worry. */ warns?: boolean }>()
+const props = defineProps<{
+  label: string
+  space: Measured<Space>
+  /** Whether high usage is highlighted as a warning. */ warns?: boolean
+}>()
 const FULL_SHARE = 0.9
 const { t } = useI18n()
 const format = useFormat()
@@ -25,7 +29,7 @@ const title = computed(() =>
 <template>
   <span class="share" :class="{ full: warns && (share ?? 0) >= FULL_SHARE }" :title="title">
     <span v-if="share !== null" class="bar" aria-hidden="true"><span :style="{ width: `${share * 100}%` }" /></span>
-    <Figure :label="label" :value="share === null ? (space as { unknown: string }) : format.percent(share)" />
+    <FormattedNumber :label="label" :value="share === null ? (space as { unknown: string }) : format.percent(share)" />
   </span>
 </template>
 

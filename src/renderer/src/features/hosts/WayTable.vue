@@ -1,29 +1,31 @@
 <script setup lang="ts">
-/** The way to a host: hops from left to right, steps from top to bottom, and what to do where it ended. */
+/**
+ * The connection trace of a host: hops from left to right, steps from top to bottom, and a remedy for the failed step.
+ */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, RotateCw, SquareX, TriangleAlert } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
-import { useConsole, useFailure, useSystem, useToasts } from '../../composables'
+import { useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
 import { Button, CopyButton, TextInput } from '../../ui'
 import { changedKeyOf, failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
 const { t } = useI18n()
 const client = useConsole()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const toasts = useToasts()
 const failure = computed(() => {
   const { code = null, hint = null } = failureOf(props.hops) ?? {}
-  // The failed cell has the message.
-  return code === null ? null : tellFailure({ code, message: '', ...(hint !== null && { hint }) })
+  // The failed cell already shows the message.
+  return code === null ? null : describeFailure({ code, message: '', ...(hint !== null && { hint }) })
 })
 const keys = computed(() => {
   const failed = failureOf(props.hops)
   return failed && changedKeyOf(failed)
 })
-/** Steps of which nothing is known on any hop are left out. */
+/** Steps with no result on any hop are omitted. */
 const steps = computed(() =>
   (props.hops[0]?.cells ?? [])
     .map(({ step }, at) => ({ step, at }))
@@ -31,17 +33,17 @@ const steps = computed(() =>
 )
 const system = useSystem()
 const zone = ref(system.settings.zones[props.host.name] ?? '')
-async function keepZone(): Promise<void> {
+async function saveZone(): Promise<void> {
   const { [props.host.name]: before, ...others } = system.settings.zones
   const name = zone.value.trim()
   if (name === (before ?? '')) return
-  const kept = await system.change({ zones: name === '' ? others : { ...others, [props.host.name]: name } })
-  if (!kept.ok) toasts.fail(t('hosts.page.zoneNotKept'), kept.error)
+  const saved = await system.change({ zones: name === '' ? others : { ...others, [props.host.name]: name } })
+  if (!saved.ok) toasts.fail(t('hosts.page.zoneNotKept'), saved.error)
 }
 async function retry(): Promise<void> {
   const { name, sshConfig } = props.host
-  const tried = await client.call('hosts.retry', { name, ...(sshConfig !== undefined && { sshConfig }) })
-  if (!tried.ok) toasts.fail(t('hosts.page.notTried'), tried.error)
+  const result = await client.call('hosts.retry', { name, ...(sshConfig !== undefined && { sshConfig }) })
+  if (!result.ok) toasts.fail(t('hosts.page.notTried'), result.error)
 }
 </script>
 
@@ -64,7 +66,7 @@ async function retry(): Promise<void> {
         <tr v-for="{ step, at } of steps" :key="step">
           <th scope="row">{{ t(`hosts.steps.${step}`) }}</th>
           <td v-for="hop of hops" :key="hop.name" :class="hop.cells[at]?.state">
-            <!-- Facts, in the words of whoever met them. -->
+            <!-- Step results, in the original text of the component that reported them. -->
             <ul>
               <li
                 v-for="(said, each) of hop.cells[at]?.said"
@@ -105,9 +107,9 @@ async function retry(): Promise<void> {
       >
       <CopyButton :text="() => reportOf(hops)" :label="t('hosts.page.copy')" />
       <small v-if="host.transport">{{ t('hosts.page.transport', { transport: host.transport }) }}</small>
-      <form class="zone" @submit.prevent="keepZone">
+      <form class="zone" @submit.prevent="saveZone">
         <span class="word" aria-hidden="true">{{ t('hosts.page.zone') }}</span>
-        <span @focusout="keepZone"
+        <span @focusout="saveZone"
           ><TextInput
             v-model="zone"
             :label="t('hosts.page.zoneOf', { host: host.name })"

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import type { ReachStep } from '../../../../contract/reach'
+import type { SshConnectionStep } from '../../../../contract/reach'
 import { failureOf, hopsOf, reportOf, stateOf, zonesOf } from './model'
 
 const NOW = 1_000_000
-const step = (name: ReachStep['step'], code: string | null = null): ReachStep<string> => ({
+const step = (name: SshConnectionStep['step'], code: string | null = null): SshConnectionStep<string> => ({
   step: name,
   ok: code === null,
   code,

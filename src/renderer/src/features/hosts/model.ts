@@ -1,33 +1,34 @@
-/** Rows of the list of hosts, and the way to one as hops and steps. Pure. */
-import { HOST_SILENT_AFTER_MS, type HostWay, type UsedHost } from '../../../../contract/hosts'
-import { REACH_STEPS, type ReachStep } from '../../../../contract/reach'
-import type { WayState } from '../../composables/hosts/way'
+/** Rows of the host list, and a host's connection trace as hops and steps. Pure. */
+import { HOST_UNREACHABLE_AFTER_MS, type HostConnectionTrace, type UsedHost } from '../../../../contract/hosts'
+import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/reach'
+import type { HostConnectionState } from '../../composables/hosts/way'
 
-/** `silent`: it has answered before. `idle`: nobody wants to reach it. */
+/** `silent`: it responded earlier but has stopped. `idle`: nothing needs a connection to it. */
 export type HostState = 'reached' | 'connecting' | 'asking' | 'silent' | 'failed' | 'idle'
 
 export function stateOf(
   { transport, heardAtMs }: Pick<UsedHost, 'transport' | 'heardAtMs'>,
-  way: WayState,
+  way: HostConnectionState,
   nowMs: number,
 ): HostState {
   if (way === 'asking' || way === 'failed') return way
-  if (heardAtMs !== null && nowMs - heardAtMs > HOST_SILENT_AFTER_MS) return 'silent'
+  if (heardAtMs !== null && nowMs - heardAtMs > HOST_UNREACHABLE_AFTER_MS) return 'silent'
   if (transport !== null || way === 'ready' || way === 'entering') return 'reached'
   return way === 'waiting' ? 'idle' : 'connecting'
 }
 
-/** Hosts that fail together, and the clusters that this would stop. */
+/** A failure domain: hosts that fail together, and the clusters that their failure would stop. */
 export interface Zone<Row> {
-  /** Empty: nobody has said. */
+  /** Empty: no zone is assigned. */
   readonly name: string
   readonly rows: readonly Row[]
-  /** Null: nothing can be said, as a cluster has stopped already or is not heard. */
+  /** Null if unknown, because a cluster has already stopped or is unreachable. */
   readonly stops: readonly string[] | null
 }
 
 /**
- * @param criticalOf what a cluster cannot lose: members, hosts and zones; null if it cannot be told, or if writes have
+ * Groups hosts by zone.
+ * @param criticalOf returns the members, hosts and zones that a cluster cannot lose; null if unknown, or if writes have
  * stopped
  */
 export function zonesOf<Row extends { readonly host: UsedHost }>(
@@ -43,37 +44,38 @@ export function zonesOf<Row extends { readonly host: UsedHost }>(
     const lost = own.flatMap(({ host }) =>
       host.runs.map(({ clusterId, members }) => ({ clusterId, places: [name, host.name, ...members] })),
     )
-    const isTold = name !== '' && lost.every(({ clusterId }) => criticalOf(clusterId) !== null)
+    const isKnown = name !== '' && lost.every(({ clusterId }) => criticalOf(clusterId) !== null)
     const stops = lost
       .filter(({ clusterId, places }) => criticalOf(clusterId)?.some((critical) => places.includes(critical)))
       .map(({ clusterId }) => clusterId)
-    return { name, rows: own, stops: isTold ? [...new Set(stops)] : null }
+    return { name, rows: own, stops: isKnown ? [...new Set(stops)] : null }
   })
 }
 
-/** Hosts that need somebody, which are told in the first line. */
-export const needsYou = (state: HostState): boolean => state === 'failed' || state === 'silent' || state === 'asking'
+/** Returns whether a host needs the user's attention. Such hosts are named in the page summary. */
+export const needsAttention = (state: HostState): boolean =>
+  state === 'failed' || state === 'silent' || state === 'asking'
 
 export interface Hop {
   readonly name: string
   readonly cells: readonly {
-    readonly step: ReachStep['step']
-    readonly said: readonly ReachStep<string>[]
+    readonly step: SshConnectionStep['step']
+    readonly said: readonly SshConnectionStep<string>[]
     readonly state: CellState
   }[]
 }
 
-/** `none`: nothing was told of the step, and the way went on. */
+/** `none`: the step reported nothing, and the connection attempt continued. */
 type CellState = 'passed' | 'failed' | 'untried' | 'none'
 
-/** The hosts on the way, and what each step met with. Behind the first step that failed nothing was tried. */
-export function hopsOf(names: readonly string[], ways: readonly HostWay[]): readonly Hop[] {
+/** Returns the hosts on the route with the result of each step. Steps after the first failure are marked as untried. */
+export function hopsOf(names: readonly string[], ways: readonly HostConnectionTrace[]): readonly Hop[] {
   let isBroken = false
   return names.map((name) => {
     const steps = ways.find((way) => way.name === name)?.steps ?? []
     return {
       name,
-      cells: REACH_STEPS.map((step) => {
+      cells: SSH_CONNECTION_STEPS.map((step) => {
         const said = isBroken ? [] : steps.filter((each) => each.step === step)
         const state: CellState = isBroken
           ? 'untried'
@@ -89,20 +91,20 @@ export function hopsOf(names: readonly string[], ways: readonly HostWay[]): read
   })
 }
 
-/** Why the last host is not reached; null if nothing went wrong. */
-export const failureOf = (hops: readonly Hop[]): ReachStep<string> | null =>
+/** Returns the step that explains why the last host is unreachable; null if none failed. */
+export const failureOf = (hops: readonly Hop[]): SshConnectionStep<string> | null =>
   hops.flatMap(({ cells }) => cells.flatMap(({ said }) => said)).find(({ code }) => code !== null) ?? null
 
-/** Returns the parts of a step that reports a changed key, to be set one below the other; null for any other step. */
+/** Parses a step that reports a changed host key into parts for display on separate lines; null for any other step. */
 export function changedKeyOf({
   code,
   text,
-}: ReachStep<string>): { readonly known: string; readonly where: string; readonly shown: string } | null {
+}: SshConnectionStep<string>): { readonly known: string; readonly where: string; readonly shown: string } | null {
   const [, known, where = '', shown = ''] = /Known: (.+?) \((.+)\)\. Shown: (.+)\.$/.exec(text) ?? []
   return code === 'host-key-changed' && known !== undefined ? { known, where, shown } : null
 }
 
-/** The same as text, for a ticket or a colleague. Steps hold names, addresses and paths, and no secrets. */
+/** Formats the trace as text, for a ticket or a colleague. Steps contain names, addresses and paths, but no secrets. */
 export function reportOf(hops: readonly Hop[]): string {
   const lines = hops.flatMap(({ name, cells }) => [
     name,

@@ -1,14 +1,14 @@
 import { shallowRef, type ShallowRef } from 'vue'
-import { HOST_ASKED_EVERY_MS, HOSTS_HISTORY } from '../../../../contract/hosts'
+import { HOST_POLL_INTERVAL_MS, HOSTS_HISTORY_ID } from '../../../../contract/hosts'
 import { useConsole } from '../../composables'
-import { useEvery } from '../../ui/ticking'
+import { useInterval } from '../../ui/ticking'
 
 export const TREND_MS = 5 * 60_000
-const STEP_MS = 2 * HOST_ASKED_EVERY_MS
-/** Fewer make no line. */
+const STEP_MS = 2 * HOST_POLL_INTERVAL_MS
+/** Minimum number of points for a sparkline. */
 const POINTS_MIN = 6
 
-/** How busy each host was lately, by its name: one value for each step, null where it said nothing. */
+/** Returns the recent CPU usage of each host, by name: one value per step, null where there is no sample. */
 export function useCpuTrends(): ShallowRef<ReadonlyMap<string, readonly (number | null)[]>> {
   const client = useConsole()
   const trends = shallowRef<ReadonlyMap<string, readonly (number | null)[]>>(new Map())
@@ -16,12 +16,12 @@ export function useCpuTrends(): ShallowRef<ReadonlyMap<string, readonly (number 
     const toMs = Date.now()
     const fromMs = toMs - TREND_MS
     const found = await client.call('history.series', {
-      clusterId: HOSTS_HISTORY,
+      clusterId: HOSTS_HISTORY_ID,
       metrics: ['host-cpu-share'],
       nodeIds: null,
       fromMs,
       toMs,
-      pointsMax: TREND_MS / HOST_ASKED_EVERY_MS,
+      pointsMax: TREND_MS / HOST_POLL_INTERVAL_MS,
     })
     if (!found.ok) return
     trends.value = new Map(
@@ -37,6 +37,6 @@ export function useCpuTrends(): ShallowRef<ReadonlyMap<string, readonly (number 
     )
   }
   void load()
-  useEvery(STEP_MS, () => void load())
+  useInterval(STEP_MS, () => void load())
   return trends
 }

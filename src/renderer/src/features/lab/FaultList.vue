@@ -1,27 +1,30 @@
 <script setup lang="ts">
-/** Each fault with its number: large what it did, small what was done, and its undo while it is in force. */
+/**
+ * Lists the numbered faults: the impact in large type, the injected fault in small type, and an undo button while it is
+ * active.
+ */
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
-import type { FaultInForce } from '../../../../contract/sandbox'
-import { useFormat, useSentence, useTime } from '../../composables'
-import type { Sandbox } from '../../composables/sandbox/useSandbox'
+import type { ActiveFault } from '../../../../contract/sandbox'
+import { useFormat, useMessageFormatter, useTime } from '../../composables'
+import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
 import { Button, Panel } from '../../ui'
-import { costLine, type CostWords, type FaultRow } from './faults'
+import { costSummary, type CostFormatters, type FaultRow } from './faults'
 import { faultTexts } from './model'
 
-const props = defineProps<{ rows: readonly FaultRow[]; sandbox: Sandbox; hasLoad: boolean }>()
+const props = defineProps<{ rows: readonly FaultRow[]; sandbox: ManagedClusterHandle; hasLoad: boolean }>()
 const { t } = useI18n()
 const time = useTime()
 const format = useFormat()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const EXACT_BELOW_MS = 10_000
-const words: CostWords = {
-  say: (key, parameters, count = 1) => t(`cockpit.cost.${key}`, parameters, count),
+const costFormatters: CostFormatters = {
+  translate: (key, parameters, count = 1) => t(`cockpit.cost.${key}`, parameters, count),
   span: (ms) => (ms < EXACT_BELOW_MS ? format.value.milliseconds(ms) : format.value.span(ms)),
   number: (value) => format.value.number(value),
 }
-const textOf = (fault: FaultInForce): string =>
+const textOf = (fault: ActiveFault): string =>
   faultTexts(fault)
     .map((part) => t(`lab.faults.${part.key}`, { ...part.parameters }))
     .join(' · ')
@@ -30,7 +33,7 @@ function effectOf({ incident, inForce }: FaultRow): string {
   if (!props.hasLoad && inForce.some(({ fault }) => fault.kind === 'lying')) return t('cockpit.liarNeedsLoad')
   if (incident === null) return ''
   if (!time.isLive && !isOver(incident)) return t('cockpit.cost.then')
-  return costLine(incident.cost, incident.untilMs ?? time.nowMs, words)
+  return costSummary(incident.cost, incident.untilMs ?? time.nowMs, costFormatters)
 }
 </script>
 
@@ -46,7 +49,7 @@ function effectOf({ incident, inForce }: FaultRow): string {
         <div class="words">
           <p class="done">
             <time>{{ format.when(row.sinceMs) }}</time>
-            {{ row.incident?.what[0] ? tell(row.incident.what[0]) : row.inForce.map(textOf).join() }}
+            {{ row.incident?.what[0] ? formatMessage(row.incident.what[0]) : row.inForce.map(textOf).join() }}
           </p>
           <p class="effect">{{ effectOf(row) }}</p>
         </div>

@@ -1,11 +1,14 @@
 <script setup lang="ts">
-/** The drawing with a tool in hand. A link is pressed itself, or by its two members, which the keyboard reaches too. */
+/**
+ * The cluster diagram with a fault injection tool. A link is selected directly or through its two members, which also
+ * works with the keyboard.
+ */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Crosshair, Hourglass, MoveRight, Pause, Scissors, Split, Zap } from 'lucide-vue-next'
 import { useKeys, useTime } from '../../composables'
 import { actionsFor } from '../../composables/sandbox/actions'
-import type { Sandbox } from '../../composables/sandbox/useSandbox'
+import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
 import { Segmented } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import type { DrawingLink, DrawingNode } from '../../ui/drawing/glyphs'
@@ -29,7 +32,7 @@ const LINK_FAULTS = {
 const isForLinks = (each: Tool): each is keyof typeof LINK_FAULTS => each in LINK_FAULTS
 
 const props = defineProps<{
-  sandbox: Sandbox
+  sandbox: ManagedClusterHandle
   nodes: readonly DrawingNode[]
   links: readonly DrawingLink[]
   aim: { readonly from: string; readonly to: string } | null
@@ -39,21 +42,21 @@ const emit = defineEmits<{ aim: [from: string, to: string]; split: [groups: read
 const { t } = useI18n()
 const time = useTime()
 const tool = ref<Tool>('aim')
-const chosen = ref<string | null>(null)
+const selectedId = ref<string | null>(null)
 const tools = computed(() => TOOLS.map((each) => ({ ...each, text: t(`lab.tools.${each.value}`) })))
 useKeys(
   () => t('lab.tool'),
   () =>
     props.disabled ? [] : tools.value.map(({ value, keys, text }) => ({ keys, text, run: () => (tool.value = value) })),
 )
-watch(tool, () => (chosen.value = null))
+watch(tool, () => (selectedId.value = null))
 watch(
   () => props.disabled,
   () => (tool.value = 'aim'),
 )
 
 function onLink(from: string, to: string): void {
-  chosen.value = null
+  selectedId.value = null
   if (isForLinks(tool.value))
     void props.sandbox.addFault(linkFaultOf({ ...NO_FAULT, from, to, ...LINK_FAULTS[tool.value] }))
   else if (tool.value === 'aim' && !props.disabled) emit('aim', from, to)
@@ -63,9 +66,9 @@ function onMember(id: string): void {
     const state = props.sandbox.processes.value.get(id)
     const action = tool.value === 'pause' && state === 'paused' ? 'resume' : tool.value
     if (state && actionsFor(state).includes(action)) void props.sandbox.node(id, action)
-  } else if (chosen.value === id) chosen.value = null
-  else if (chosen.value !== null && isForLinks(tool.value)) onLink(chosen.value, id)
-  else chosen.value = id
+  } else if (selectedId.value === id) selectedId.value = null
+  else if (selectedId.value !== null && isForLinks(tool.value)) onLink(selectedId.value, id)
+  else selectedId.value = id
 }
 </script>
 
@@ -85,8 +88,8 @@ function onMember(id: string): void {
           ? t('lab.past')
           : disabled
             ? t('lab.startFirst')
-            : chosen && isForLinks(tool)
-              ? t('cockpit.second', { name: chosen })
+            : selectedId && isForLinks(tool)
+              ? t('cockpit.second', { name: selectedId })
               : t(`lab.toolHints.${tool}`)
       }}
     </p>
@@ -100,13 +103,13 @@ function onMember(id: string): void {
       :label="t('lab.drawing')"
       :nodes="nodes"
       :links="links"
-      :selected-node="chosen"
+      :selected-node="selectedId"
       :selected-link="aim"
       show-rtt
       :draws-line="tool === 'partition'"
       @select="onMember"
       @select-link="onLink"
-      @clear="chosen = null"
+      @clear="selectedId = null"
       @split="emit('split', $event)"
     />
   </div>

@@ -1,15 +1,15 @@
 <script setup lang="ts">
-/** What each member of a PBFT cluster does to the others: honest, or one of the lies. */
+/** Selects the behaviour of each member of a PBFT cluster: honest, or one of the Byzantine faults. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BEHAVIOURS, type Behaviour } from '../../../../contract/agent'
-import type { FaultInForce } from '../../../../contract/sandbox'
+import type { ActiveFault } from '../../../../contract/sandbox'
 import { failuresTolerated } from '../../../../core/observe'
 import { Button, Notice, Select } from '../../ui'
 
 const props = defineProps<{
   members: readonly { readonly id: string; readonly name: string }[]
-  faults: readonly FaultInForce[]
+  faults: readonly ActiveFault[]
   proven: readonly string[]
   busy: ReadonlySet<string>
   disabled: boolean

@@ -1,9 +1,9 @@
 <script setup lang="ts">
-/** A fault of one link: cut, or slow, jittery, lossy, doubling and narrow. */
+/** Configures a fault on one link: a cut, or latency, jitter, loss, duplication and a bandwidth limit. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Button, Checkbox, Select, Slider } from '../../ui'
-import { doesSomething, NO_FAULT, type LinkDraft } from './model'
+import { hasEffect, NO_FAULT, type LinkDraft } from './model'
 
 const props = defineProps<{
   members: readonly { readonly id: string; readonly name: string }[]
@@ -24,25 +24,25 @@ watch(
     if (aim) draft.value = { ...draft.value, ...aim }
   },
 )
-// A member that left is no end of a link any more.
+// A removed member can no longer be an end of the link.
 watch(
   () => props.members,
   (members) => {
-    const isThere = (id: string): boolean => members.some((member) => member.id === id)
+    const isMember = (id: string): boolean => members.some((member) => member.id === id)
     const { from, to } = draft.value
-    if (isThere(from) && isThere(to)) return
-    const start = isThere(from) ? from : (members[0]?.id ?? '')
+    if (isMember(from) && isMember(to)) return
+    const start = isMember(from) ? from : (members[0]?.id ?? '')
     draft.value = {
       ...draft.value,
       from: start,
-      to: isThere(to) && to !== start ? to : (members.find((member) => member.id !== start)?.id ?? ''),
+      to: isMember(to) && to !== start ? to : (members.find((member) => member.id !== start)?.id ?? ''),
     }
   },
 )
 const options = computed(() => props.members.map((member) => ({ value: member.id, text: member.name })))
 const set = (part: Partial<LinkDraft>): void => void (draft.value = { ...draft.value, ...part })
 
-/** Sliders move over round steps that grow, so that 5 ms and 5 s are both near. */
+/** Slider steps are round and increasingly large, so that both 5 ms and 5 s are easy to reach. */
 const LATENCIES_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000]
 const KILOBYTES = [null, 10_000, 5_000, 1_000, 500, 200, 100, 50, 20, 10, 5, 1] as const
 const LOSSES = [0, 1, 2, 5, 10, 20, 30, 50, 75, 100]
@@ -130,7 +130,7 @@ const sliders = computed(() => [
         type="submit"
         size="s"
         variant="primary"
-        :disabled="disabled || !doesSomething({ ...draft, cut: false })"
+        :disabled="disabled || !hasEffect({ ...draft, cut: false })"
         :busy="busy"
         >{{ t('lab.link.apply') }}</Button
       >

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The load as one button. Its arrow holds rate, clients and size. */
+/** Starts and stops the load generator. Its dropdown sets the rate, the clients and the value size. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ChevronDown, Play, Square } from 'lucide-vue-next'

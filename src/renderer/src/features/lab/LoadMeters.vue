@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** Throughput, p99 and errors of the minute before the moment shown, with a mark at each fault. */
+/** Throughput, p99 latency and errors for the minute before the selected time, with a marker at each fault. */
 import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useFormat, useSentence, useTime } from '../../composables'
+import { useFormat, useMessageFormatter, useTime } from '../../composables'
 import { pointAt, type ChartPoint } from '../../composables/charts/points'
 import TimeChart from '../../composables/charts/TimeChart.vue'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
-import { Button, Figure, Notice } from '../../ui'
+import { Button, FormattedNumber, Notice } from '../../ui'
 import type { FaultRow } from './faults'
 import { LOAD_METRICS, METER_SPAN_MS, minuteOf, type LoadMetric } from './meters'
 import type { Load } from './useLoad'
@@ -22,21 +22,24 @@ const props = defineProps<{
 const { t, locale } = useI18n()
 const time = useTime()
 const format = useFormat()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 provideCrosshair()
 
-/** The history is read again only after the moment has moved some way, so a little more of it is read. */
-const SPARE_MS = 3_000
-/** The scale of the throughput, as a multiple of the rate asked for. */
+/** History is refetched only after the selected time has moved some distance, so the fetched range is padded. */
+const RANGE_PADDING_MS = 3_000
+/** The scale of the throughput chart, as a multiple of the target rate. */
 const HEADROOM = 1.5
-// Samples are taken over with the clock, so that the charts are drawn once a second.
+// Samples are copied on each clock tick, so that the charts redraw once a second.
 const state = shallowRef(props.load.state.value)
 watch([() => time.nowMs, () => props.load.isRunning.value], () => (state.value = props.load.state.value))
 const recordedToMs = computed(() => time.viewMs ?? state.value?.startedAtMs ?? Date.now())
 const recorded = useSeries(
   props.clusterId,
   shallowRef(LOAD_METRICS),
-  computed(() => ({ fromMs: recordedToMs.value - METER_SPAN_MS - SPARE_MS, toMs: recordedToMs.value + SPARE_MS })),
+  computed(() => ({
+    fromMs: recordedToMs.value - METER_SPAN_MS - RANGE_PADDING_MS,
+    toMs: recordedToMs.value + RANGE_PADDING_MS,
+  })),
 )
 const isIdle = computed(() => time.isLive && !props.load.isRunning.value)
 
@@ -49,10 +52,10 @@ function latest(points: readonly ChartPoint[], text: (value: number) => string):
 }
 const meters = computed(() => {
   const { milliseconds } = format.value
-  const asked = time.isLive && state.value?.running ? state.value.settings.ratePerSecond : null
+  const targetRate = time.isLive && state.value?.running ? state.value.settings.ratePerSecond : null
   const unknown = minute('load-unknown-per-second')
-  const trouble = minute('load-errors-per-second').map(({ x, y }) => ({ x, y: y + (pointAt(unknown, x)?.y ?? 0) }))
-  const [p50, unanswered] = [latest(minute('load-p50-ms'), milliseconds), latest(unknown, rate)]
+  const errorPoints = minute('load-errors-per-second').map(({ x, y }) => ({ x, y: y + (pointAt(unknown, x)?.y ?? 0) }))
+  const [p50, unknownOutcomeRate] = [latest(minute('load-p50-ms'), milliseconds), latest(unknown, rate)]
   return [
     {
       id: 'throughput',
@@ -60,7 +63,7 @@ const meters = computed(() => {
       points: minute('load-operations-per-second'),
       text: rate,
       unit: '/s',
-      note: asked && t('cockpit.asked', { rate: rate(asked) }),
+      note: targetRate && t('cockpit.asked', { rate: rate(targetRate) }),
     },
     {
       id: 'latency',
@@ -73,14 +76,14 @@ const meters = computed(() => {
     {
       id: 'trouble',
       name: t('lab.load.totalErrors'),
-      points: trouble,
+      points: errorPoints,
       text: rate,
       unit: '/s',
-      note: unanswered && t('cockpit.unanswered', { rate: unanswered }),
+      note: unknownOutcomeRate && t('cockpit.unanswered', { rate: unknownOutcomeRate }),
     },
   ].map((meter) => ({
     ...meter,
-    ceiling: meter.id === 'throughput' && asked ? asked * HEADROOM : 10,
+    ceiling: meter.id === 'throughput' && targetRate ? targetRate * HEADROOM : 10,
     series: [{ id: meter.id, label: meter.name, colour: 1, points: meter.points }],
   }))
 })
@@ -96,7 +99,7 @@ const marks = computed(() =>
       .map(({ atMs, sentence }) => ({
         atMs,
         label: String(number),
-        text: `${t('cockpit.fault', { n: number })}: ${tell(sentence)}`,
+        text: `${t('cockpit.fault', { n: number })}: ${formatMessage(sentence)}`,
       })),
   ),
 )
@@ -117,7 +120,11 @@ const marks = computed(() =>
     <div v-for="meter of meters" :key="meter.id" class="meter" role="group" :aria-label="meter.name">
       <div class="reading">
         <h2>{{ meter.name }}</h2>
-        <Figure :value="latest(meter.points, meter.text) ?? { unknown: 'not-measured' }" :unit="meter.unit" size="l" />
+        <FormattedNumber
+          :value="latest(meter.points, meter.text) ?? { unknown: 'not-measured' }"
+          :unit="meter.unit"
+          size="l"
+        />
         <small>{{ meter.note }}</small>
       </div>
       <TimeChart

@@ -1,22 +1,21 @@
 <script setup lang="ts">
 /**
- * The members below the drawing, each with the two things most often done to it. The past has no processes and no
- * buttons.
+ * The members below the diagram, each with its two most common actions. A past moment has no processes and no buttons.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SandboxNode } from '../../../../contract/sandbox'
-import { actionsFor, isHarsh, type NodeAction } from '../../composables/sandbox/actions'
-import type { Sandbox } from '../../composables/sandbox/useSandbox'
+import type { ManagedNode } from '../../../../contract/sandbox'
+import { actionsFor, isDestructive, type NodeAction } from '../../composables/sandbox/actions'
+import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
 import { Button } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
-const props = defineProps<{ sandbox: Sandbox; nodes: readonly DrawingNode[] }>()
+const props = defineProps<{ sandbox: ManagedClusterHandle; nodes: readonly DrawingNode[] }>()
 const { t } = useI18n()
-const QUICK: readonly NodeAction[] = ['kill', 'start', 'pause', 'resume']
-const quickFor = ({ state }: SandboxNode): readonly NodeAction[] =>
-  QUICK.filter((action) => actionsFor(state).includes(action))
+const QUICK_ACTIONS: readonly NodeAction[] = ['kill', 'start', 'pause', 'resume']
+const quickActionsFor = ({ state }: ManagedNode): readonly NodeAction[] =>
+  QUICK_ACTIONS.filter((action) => actionsFor(state).includes(action))
 const cells = computed(() =>
   props.nodes.map((node) => ({
     node,
@@ -39,12 +38,12 @@ const cells = computed(() =>
           process.pid === null ? t('cockpit.noPid') : t('cockpit.pid', { pid: process.pid })
         }}</small>
         <div class="actions" role="group" :aria-label="t('sandbox.actions.label', { name: node.id })">
-          <!-- By place, so that the focus stays when Kill becomes Start. -->
+          <!-- Keyed by position, so that the focus stays when Kill becomes Start. -->
           <Button
-            v-for="(action, at) of quickFor(process)"
+            v-for="(action, at) of quickActionsFor(process)"
             :key="at"
             size="s"
-            :variant="isHarsh(action) ? 'danger' : 'default'"
+            :variant="isDestructive(action) ? 'danger' : 'default'"
             :busy="sandbox.busy.value.has(node.id)"
             :disabled="sandbox.state.value?.phase === 'stopped'"
             @press="sandbox.node(node.id, action)"

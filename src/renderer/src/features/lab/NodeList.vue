@@ -1,16 +1,16 @@
 <script setup lang="ts">
-/** The processes of the cluster, and what can be done to each. */
+/** Lists the cluster's processes and the actions available for each. */
 import { useI18n } from 'vue-i18n'
 import { Users } from 'lucide-vue-next'
-import type { SandboxNode } from '../../../../contract/sandbox'
-import { actionsFor, isHarsh, type NodeAction } from '../../composables/sandbox/actions'
+import type { ManagedNode } from '../../../../contract/sandbox'
+import { actionsFor, isDestructive, type NodeAction } from '../../composables/sandbox/actions'
 import type { MemberAction } from '../../composables/sandbox/membership'
 import { Badge, Button, CopyButton, DropdownMenu } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
 const props = defineProps<{
-  nodes: readonly SandboxNode[]
+  nodes: readonly ManagedNode[]
   drawn: readonly DrawingNode[]
   busy: ReadonlySet<string>
   disabled: boolean
@@ -22,8 +22,8 @@ const emit = defineEmits<{
   member: [nodeId: string, action: MemberAction]
 }>()
 const { t } = useI18n()
-/** What can be done to a process matters more than its numbers, where there is no room for both. */
-const MINOR = new Set(['pid', 'port', 'folder', 'restarts'])
+/** Columns that yield to the actions when there is no room for both. */
+const OPTIONAL_COLUMNS = new Set(['pid', 'port', 'folder', 'restarts'])
 const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) => one.id === id)
 </script>
 
@@ -38,7 +38,7 @@ const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) 
           <th
             v-for="column of ['node', 'state', 'pid', 'port', 'folder', 'restarts', 'actions']"
             :key="column"
-            :class="{ minor: MINOR.has(column) }"
+            :class="{ minor: OPTIONAL_COLUMNS.has(column) }"
             scope="col"
           >
             {{ t(`lab.nodes.${column}`) }}
@@ -79,7 +79,7 @@ const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) 
                 v-for="action of actionsFor(node.state)"
                 :key="action"
                 size="s"
-                :variant="isHarsh(action) ? 'danger' : 'default'"
+                :variant="isDestructive(action) ? 'danger' : 'default'"
                 :disabled="disabled"
                 :busy="busy.has(node.nodeId)"
                 @press="emit('act', node.nodeId, action)"

@@ -2,7 +2,7 @@ import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { createPinia } from 'pinia'
 import { createI18n } from 'vue-i18n'
-import { SANDBOX_TIMING } from '../../../../contract/agent'
+import { LOOPBACK_TIMING } from '../../../../contract/agent'
 import type { Operation } from '../../../../contract/operations'
 import OperationProgress from './OperationProgress.vue'
 
@@ -37,7 +37,7 @@ const common = {
   phase: 'running',
   faults: [],
   options: {},
-  timing: SANDBOX_TIMING,
+  timing: LOOPBACK_TIMING,
   nodes: [],
 } as const
 const show = (over: Partial<Operation>) =>

@@ -1,27 +1,35 @@
 <script setup lang="ts">
-/** What is being done to the cluster, member by member, or why it stopped. Tells its end wherever it was begun. */
+/**
+ * Shows the progress of the current operation for each member, or why it failed. Announces its completion regardless of
+ * where it was started.
+ */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CANCELLABLE, isUnderWay, type Cancellable, type Operation } from '../../../../contract/operations'
-import type { SandboxState } from '../../../../contract/sandbox'
-import { useFailure, useToasts } from '../../composables'
+import {
+  CANCELLABLE_OPERATIONS,
+  isOperationInProgress,
+  type CancellableOperation,
+  type Operation,
+} from '../../../../contract/operations'
+import type { ManagedClusterState } from '../../../../contract/sandbox'
+import { useFailureFormatter, useToasts } from '../../composables'
 import { Button, FailureNotice, Progress } from '../../ui'
-import { outdatedIn } from './options'
+import { outdatedMembers } from './options'
 
-const props = defineProps<{ state: SandboxState; disabled: boolean; busy: boolean }>()
-const emit = defineEmits<{ cancel: [kind: Cancellable] }>()
+const props = defineProps<{ state: ManagedClusterState; disabled: boolean; busy: boolean }>()
+const emit = defineEmits<{ cancel: [kind: CancellableOperation] }>()
 const { t } = useI18n()
 const toasts = useToasts()
-const tellFailure = useFailure()
-/** A change of the options that stopped is told for as long as members are left. */
+const describeFailure = useFailureFormatter()
+/** The operation to show. A failed change of options stays visible while any member is still outdated. */
 const operation = computed(() => {
   const { operation: last } = props.state
-  return isUnderWay(last) ||
-    (last?.phase === 'failed' && (last.kind !== 'options' || outdatedIn(props.state).length > 0))
+  return isOperationInProgress(last) ||
+    (last?.phase === 'failed' && (last.kind !== 'options' || outdatedMembers(props.state).length > 0))
     ? last
     : null
 })
-const cancellable = computed(() => CANCELLABLE.find((kind) => kind === operation.value?.kind))
+const cancellable = computed(() => CANCELLABLE_OPERATIONS.find((kind) => kind === operation.value?.kind))
 const slots = computed(() => (operation.value?.steps.length === 0 ? operation.value.shards : undefined))
 const all = computed(() => slots.value?.slots ?? operation.value?.steps.length ?? 0)
 const done = computed(
@@ -34,7 +42,7 @@ const titleOf = ({ kind, phase, steps: [first, second] }: Operation): string =>
 watch(
   () => props.state.operation,
   (now, before) => {
-    if (!now || isUnderWay(now) || !isUnderWay(before)) return
+    if (!now || isOperationInProgress(now) || !isOperationInProgress(before)) return
     if (now.phase === 'failed') toasts.withdraw('operation')
     else toasts.update('operation', titleOf(now))
   },
@@ -43,7 +51,7 @@ watch(
 
 <template>
   <section v-if="operation" class="operation" :aria-label="t('operations.label')">
-    <FailureNotice v-if="operation.failure" :words="tellFailure(operation.failure)" :title="titleOf(operation)" />
+    <FailureNotice v-if="operation.failure" :words="describeFailure(operation.failure)" :title="titleOf(operation)" />
     <template v-else>
       <div class="line">
         <p role="status">

@@ -1,61 +1,65 @@
 <script setup lang="ts">
 /**
- * Asks before the options are changed: the new values, what would happen to which member, and what the cluster
- * tolerates meanwhile.
+ * Confirms a change of options: the new values, the effect on each member, and the fault tolerance during the rollout.
  */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Result } from '../../../../core/base'
-import type { OptionsPlan, SandboxState } from '../../../../contract/sandbox'
+import type { OptionsPlan, ManagedClusterState } from '../../../../contract/sandbox'
 import { changedOptions, optionNames, OPTIONS, type ProtocolOptions } from '../../../../core/protocols'
 import OptionFields from '../../composables/sandbox/OptionFields.vue'
 import PlanDialog from '../../composables/sandbox/PlanDialog.vue'
-import type { Sandbox } from '../../composables/sandbox/useSandbox'
-import { shownAs } from './options'
+import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
+import { toDisplayValue } from './options'
 import { useOptionText } from './useOptionText'
 
-/** `goOn`: nothing new, only the members that are left. */
-const asking = defineModel<'change' | 'goOn' | null>({ required: true })
-const props = defineProps<{ sandbox: Sandbox; state: SandboxState; cluster: string; critical: boolean }>()
-const PLAN_AFTER_MS = 200
+/** `goOn`: resumes the rollout on the remaining members, with no new values. */
+const mode = defineModel<'change' | 'goOn' | null>({ required: true })
+const props = defineProps<{
+  sandbox: ManagedClusterHandle
+  state: ManagedClusterState
+  cluster: string
+  critical: boolean
+}>()
+const PLAN_DEBOUNCE_MS = 200
 const { t } = useI18n()
 const textOf = useOptionText()
 const draft = ref<ProtocolOptions>({})
-/** Null while it is being made. */
+/** The plan; null while it is being computed. */
 const planned = shallowRef<Result<OptionsPlan> | null>(null)
 const plan = computed(() => (planned.value?.ok ? planned.value.value : null))
 const refused = computed(() => (planned.value?.ok === false ? planned.value.error : (plan.value?.refused ?? null)))
-let asked = 0
+let latestRequestId = 0
 
 const wanted = computed(() =>
-  asking.value === 'goOn' ? {} : changedOptions(props.state.protocol, props.state.options, draft.value),
+  mode.value === 'goOn' ? {} : changedOptions(props.state.protocol, props.state.options, draft.value),
 )
-const isSame = computed(() => asking.value === 'change' && Object.keys(wanted.value).length === 0)
+const isSame = computed(() => mode.value === 'change' && Object.keys(wanted.value).length === 0)
 const electable = computed(() =>
   props.state.nodes.filter(({ member }) => member !== 'witness').map(({ nodeId }) => nodeId),
 )
-const runs = computed(() => props.state.phase !== 'stopped')
-const held = computed(() =>
+const isRunning = computed(() => props.state.phase !== 'stopped')
+const lockedOptions = computed(() =>
   Object.fromEntries(
     optionNames(props.state.protocol)
-      .filter((option) => runs.value && OPTIONS[option].changes === 'stopped')
+      .filter((option) => isRunning.value && OPTIONS[option].changes === 'stopped')
       .map((option) => [option, t('options.dialog.held')]),
   ),
 )
 
-watch(asking, (now) => {
+watch(mode, (now) => {
   if (now !== null) draft.value = props.state.options
 })
-watch([asking, wanted], () => {
-  asked += 1
+watch([mode, wanted], () => {
+  latestRequestId += 1
   planned.value = null
-  if (asking.value !== null && !isSame.value)
-    setTimeout(() => void look(asked), asking.value === 'goOn' ? 0 : PLAN_AFTER_MS, asked)
+  if (mode.value !== null && !isSame.value)
+    setTimeout(() => void fetchPlan(latestRequestId), mode.value === 'goOn' ? 0 : PLAN_DEBOUNCE_MS, latestRequestId)
 })
-/** Only the answer to the newest question counts. */
-async function look(question: number): Promise<void> {
-  const result = question === asked ? await props.sandbox.planOptions(wanted.value) : null
-  if (question === asked) planned.value = result
+/** Fetches the plan, ignoring the responses to superseded requests. */
+async function fetchPlan(requestId: number): Promise<void> {
+  const result = requestId === latestRequestId ? await props.sandbox.planOptions(wanted.value) : null
+  if (requestId === latestRequestId) planned.value = result
 }
 const tolerates = computed(() =>
   plan.value === null || plan.value.canLose === null || plan.value.restarts.length === 0
@@ -69,10 +73,10 @@ const tolerates = computed(() =>
 
 <template>
   <PlanDialog
-    v-if="asking"
-    :title="t(`options.dialog.${asking === 'goOn' ? 'goOnTitle' : 'title'}`, { cluster })"
+    v-if="mode"
+    :title="t(`options.dialog.${mode === 'goOn' ? 'goOnTitle' : 'title'}`, { cluster })"
     :text="t('options.dialog.text')"
-    :confirm="t(`options.dialog.${asking === 'goOn' ? 'goOn' : 'confirm'}`)"
+    :confirm="t(`options.dialog.${mode === 'goOn' ? 'goOn' : 'confirm'}`)"
     :type-name="critical ? cluster : undefined"
     :held="plan === null"
     :tolerates="tolerates"
@@ -80,21 +84,21 @@ const tolerates = computed(() =>
     :run="() => sandbox.setOptions(wanted)"
     :failed="t('options.dialog.failed')"
     :done="({ restarts }) => t(`options.dialog.${restarts.length > 0 ? 'begun' : 'remembered'}`)"
-    @close="asking = null"
+    @close="mode = null"
   >
     <template #default="{ busy }">
       <OptionFields
-        v-if="asking === 'change'"
+        v-if="mode === 'change'"
         v-model="draft"
         :protocol="state.protocol"
         :is-sharded="state.shards !== undefined"
         :members="electable"
-        :held="held"
+        :held="lockedOptions"
         :disabled="busy"
       />
       <section
         class="plan"
-        :class="{ ruled: asking === 'change' }"
+        :class="{ ruled: mode === 'change' }"
         :aria-label="t('options.dialog.plan')"
         :aria-busy="planned === null && !isSame"
       >
@@ -106,8 +110,8 @@ const tolerates = computed(() =>
               <span>{{ t(`options.names.${each.option}`) }}</span
               ><strong>{{
                 t('options.dialog.from', {
-                  from: textOf(shownAs(each.option, each.from)),
-                  to: textOf(shownAs(each.option, each.to)),
+                  from: textOf(toDisplayValue(each.option, each.from)),
+                  to: textOf(toDisplayValue(each.option, each.to)),
                 })
               }}</strong>
             </li>

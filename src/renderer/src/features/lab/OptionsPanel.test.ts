@@ -1,13 +1,13 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { createI18n } from 'vue-i18n'
-import { SANDBOX_TIMING } from '../../../../contract/agent'
+import { LOOPBACK_TIMING } from '../../../../contract/agent'
 import { optionsOf, type ProtocolOptions } from '../../../../core/protocols'
-import type { SandboxState } from '../../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../../contract/sandbox'
 import OptionsPanel from './OptionsPanel.vue'
 
 const [usual, often] = [optionsOf('raft'), optionsOf('raft', { snapshotAfterEntries: 500 })]
-const node = (nodeId: string, runsWith: ProtocolOptions | null): SandboxState['nodes'][number] => ({
+const node = (nodeId: string, runsWith: ProtocolOptions | null): ManagedClusterState['nodes'][number] => ({
   nodeId,
   member: 'voter',
   state: 'running',
@@ -18,14 +18,14 @@ const node = (nodeId: string, runsWith: ProtocolOptions | null): SandboxState['n
   restarts: 0,
   runsWith,
 })
-const state = (over: Partial<SandboxState> = {}): SandboxState => ({
+const state = (over: Partial<ManagedClusterState> = {}): ManagedClusterState => ({
   clusterId: 'c',
   credentialsFile: '/d/credentials.json',
   protocol: 'raft',
   phase: 'running',
   faults: [],
   options: often,
-  timing: SANDBOX_TIMING,
+  timing: LOOPBACK_TIMING,
   operation: null,
   nodes: [node('n1', usual), node('n2', often)],
   ...over,
@@ -37,7 +37,7 @@ const i18n = createI18n({
   fallbackWarn: false,
   messages: { en: { options: { outdated: 'older: {names}' } } },
 })
-const show = (over: Partial<SandboxState>, isLive = true) =>
+const show = (over: Partial<ManagedClusterState>, isLive = true) =>
   mount(OptionsPanel, { props: { state: state(over), isLive, disabled: false }, global: { plugins: [i18n] } })
 
 it('names the members that run with older values, whoever left them so, and offers to go on', async () => {

@@ -1,20 +1,22 @@
 <script setup lang="ts">
-/** What the members of the cluster run with, by what each process was started with. */
+/** Shows the effective options of the cluster, based on what each process was started with. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { SandboxState } from '../../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../../contract/sandbox'
 import { PROTOCOLS } from '../../../../core/protocols'
-import { isUnderWay } from '../../../../contract/operations'
+import { isOperationInProgress } from '../../../../contract/operations'
 import { Badge, Button, Notice } from '../../ui'
-import { optionRows, outdatedIn, type OptionRow } from './options'
+import { optionRows, outdatedMembers, type OptionRow } from './options'
 import { useOptionText } from './useOptionText'
 
-const props = defineProps<{ state: SandboxState; isLive: boolean; disabled: boolean }>()
+const props = defineProps<{ state: ManagedClusterState; isLive: boolean; disabled: boolean }>()
 const emit = defineEmits<{ goOn: [] }>()
 const { t } = useI18n()
 const textOf = useOptionText()
 const rows = computed(() => optionRows(props.state, props.isLive))
-const outdated = computed(() => (props.isLive && !isUnderWay(props.state.operation) ? outdatedIn(props.state) : []))
+const outdated = computed(() =>
+  props.isLive && !isOperationInProgress(props.state.operation) ? outdatedMembers(props.state) : [],
+)
 const unknownOf = ({ inForce }: OptionRow): string =>
   inForce.kind === 'unknown' ? t(`options.unknown.${inForce.why}`) : ''
 </script>

@@ -1,52 +1,65 @@
 <script setup lang="ts">
 /**
- * The life of the cluster, its processes, its members and what they run with. Its commands and dialogs also work while
- * it is not shown.
+ * The cluster's lifecycle, processes, membership and options. Its commands and dialogs also work while the tab is
+ * hidden.
  */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { LifeBuoy, Play, Plus, Shuffle, SlidersHorizontal, Square, Trash2 } from 'lucide-vue-next'
-import { isUnderWay } from '../../../../contract/operations'
-import { lineOf, useClusters, useCommands, useDerivation, useFailure, useTime, useToasts } from '../../composables'
+import { isOperationInProgress } from '../../../../contract/operations'
 import {
-  askingOf,
+  failureTextWithDetail,
+  useClusters,
+  useCommands,
+  useDerivation,
+  useFailureFormatter,
+  useTime,
+  useToasts,
+} from '../../composables'
+import {
+  membershipRequestOf,
   canChangeMembers,
-  isLed,
+  hasReachableLeader,
   memberActionsFor,
   supports,
-  type Asking,
+  type MembershipRequest,
   type MemberAction,
 } from '../../composables/sandbox/membership'
-import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
-import type { Sandbox } from '../../composables/sandbox/useSandbox'
+import MembershipDialog from '../../composables/sandbox/MemberDialog.vue'
+import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
 import { Badge, Button, ConfirmDialog, Notice, Panel } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import NodeList from './NodeList.vue'
 import OptionsDialog from './OptionsDialog.vue'
 import OptionsPanel from './OptionsPanel.vue'
 
-const props = defineProps<{ clusterId: string; sandbox: Sandbox; nodes: readonly DrawingNode[]; isShown: boolean }>()
+const props = defineProps<{
+  clusterId: string
+  sandbox: ManagedClusterHandle
+  nodes: readonly DrawingNode[]
+  isShown: boolean
+}>()
 const { t } = useI18n()
 const router = useRouter()
 const time = useTime()
 const toasts = useToasts()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const clusters = useClusters()
 const derivation = useDerivation(() => props.clusterId)
 
 const info = computed(() => clusters.byId(props.clusterId))
 const phase = computed(() => props.sandbox.state.value?.phase ?? null)
-const held = computed(() => !props.sandbox.canAct.value)
-const notRunning = computed(() => held.value || phase.value !== 'running')
+const isReadOnly = computed(() => !props.sandbox.canAct.value)
+const notRunning = computed(() => isReadOnly.value || phase.value !== 'running')
 
-const lying = computed(
+const byzantineIds = computed(
   () => new Set(props.sandbox.faults.value.flatMap(({ fault }) => (fault.kind === 'lying' ? [fault.nodeId] : []))),
 )
-const asking = ref<Asking | null>(null)
+const memberPrompt = ref<MembershipRequest | null>(null)
 const topologyNodes = computed(() => derivation.value?.topology.nodes ?? [])
-const isBusy = computed(() => isUnderWay(props.sandbox.state.value?.operation ?? null))
-const canHandOn = computed(() => !notRunning.value && isLed(topologyNodes.value))
+const isBusy = computed(() => isOperationInProgress(props.sandbox.state.value?.operation ?? null))
+const canTransferLeadership = computed(() => !notRunning.value && hasReachableLeader(topologyNodes.value))
 const changeable = computed(() => canChangeMembers(props.sandbox.protocol.value) && phase.value !== 'stopped')
 function memberActions(nodeId: string): readonly MemberAction[] {
   const node = topologyNodes.value.find((each) => each.id === nodeId)
@@ -60,15 +73,15 @@ function memberActions(nodeId: string): readonly MemberAction[] {
     : []
 }
 
-const askingOptions = ref<'change' | 'goOn' | null>(null)
+const optionsDialogMode = ref<'change' | 'goOn' | null>(null)
 const optionsFixed = computed(
-  () => held.value || (phase.value !== 'running' && phase.value !== 'stopped') || isBusy.value,
+  () => isReadOnly.value || (phase.value !== 'running' && phase.value !== 'stopped') || isBusy.value,
 )
 
 useCommands(
   computed(() => {
     const group = info.value?.name ?? ''
-    if (held.value) return []
+    if (isReadOnly.value) return []
     return [
       ...(changeable.value
         ? [
@@ -76,15 +89,15 @@ useCommands(
               id: 'lab.member.add',
               text: t('lab.members.add'),
               group,
-              run: () => void (asking.value = { kind: 'add' }),
+              run: () => void (memberPrompt.value = { kind: 'add' }),
             },
-            ...(canHandOn.value
+            ...(canTransferLeadership.value
               ? [
                   {
                     id: 'lab.transfer',
                     text: t('lab.members.transfer'),
                     group,
-                    run: () => void (asking.value = { kind: 'transfer' as const, nodeId: null }),
+                    run: () => void (memberPrompt.value = { kind: 'transfer' as const, nodeId: null }),
                   },
                 ]
               : []),
@@ -97,7 +110,7 @@ useCommands(
               id: 'lab.options',
               text: `${t('options.title')}: ${t('options.change')}`,
               group,
-              run: () => void (askingOptions.value = 'change'),
+              run: () => void (optionsDialogMode.value = 'change'),
             },
           ]),
     ]
@@ -112,7 +125,7 @@ async function remove(): Promise<void> {
   deleting.value = true
   const result = await props.sandbox.remove(name)
   deleting.value = false
-  if (!result.ok) return void (deleteError.value = lineOf(tellFailure(result.error)))
+  if (!result.ok) return void (deleteError.value = failureTextWithDetail(describeFailure(result.error)))
   confirming.value = false
   toasts.show(t('lab.life.deleted', { name }))
   await router.push('/')
@@ -127,26 +140,26 @@ async function remove(): Promise<void> {
       <Button
         v-if="phase === 'stopped'"
         variant="primary"
-        :disabled="held"
+        :disabled="isReadOnly"
         :busy="sandbox.busy.value.has('life')"
         @press="sandbox.start"
         ><template #icon><Play :size="14" aria-hidden="true" /></template>{{ t('lab.life.start') }}</Button
       >
       <Button
         v-else
-        :disabled="held || phase !== 'running'"
+        :disabled="isReadOnly || phase !== 'running'"
         :busy="sandbox.busy.value.has('life')"
         @press="sandbox.stop"
         ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ t('lab.life.stop') }}</Button
       >
       <template v-if="changeable">
-        <Button :disabled="notRunning || isBusy" @press="asking = { kind: 'add' }"
+        <Button :disabled="notRunning || isBusy" @press="memberPrompt = { kind: 'add' }"
           ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('lab.members.add') }}</Button
         >
         <Button
           v-if="supports(sandbox.protocol.value, 'transfer-leadership')"
-          :disabled="!canHandOn"
-          @press="asking = { kind: 'transfer', nodeId: null }"
+          :disabled="!canTransferLeadership"
+          @press="memberPrompt = { kind: 'transfer', nodeId: null }"
           ><template #icon><Shuffle :size="14" aria-hidden="true" /></template>{{ t('lab.members.transfer') }}</Button
         >
         <Button
@@ -156,12 +169,12 @@ async function remove(): Promise<void> {
           "
           variant="danger"
           :disabled="notRunning"
-          @press="asking = { kind: 'recover' }"
+          @press="memberPrompt = { kind: 'recover' }"
           ><template #icon><LifeBuoy :size="14" aria-hidden="true" /></template>{{ t('lab.members.recover') }}</Button
         >
       </template>
       <span class="space" />
-      <Button variant="danger" :disabled="held" @press="confirming = true"
+      <Button variant="danger" :disabled="isReadOnly" @press="confirming = true"
         ><template #icon><Trash2 :size="14" aria-hidden="true" /></template>{{ t('lab.life.delete') }}</Button
       >
     </div>
@@ -170,16 +183,16 @@ async function remove(): Promise<void> {
         :nodes="sandbox.state.value?.nodes ?? []"
         :drawn="nodes"
         :busy="sandbox.busy.value"
-        :disabled="held"
-        :liars="lying"
+        :disabled="isReadOnly"
+        :liars="byzantineIds"
         :member-actions="memberActions"
         @act="(id, action) => sandbox.node(id, action)"
-        @member="(id, action) => (asking = askingOf(action, id))"
+        @member="(id, action) => (memberPrompt = membershipRequestOf(action, id))"
       />
     </Panel>
     <Panel v-if="sandbox.state.value" :heading="t('options.heading')" flush>
       <template v-if="sandbox.state.value.options" #tools>
-        <Button size="s" :disabled="optionsFixed" @press="askingOptions = 'change'"
+        <Button size="s" :disabled="optionsFixed" @press="optionsDialogMode = 'change'"
           ><template #icon><SlidersHorizontal :size="13" aria-hidden="true" /></template
           >{{ t('options.change') }}</Button
         >
@@ -187,13 +200,13 @@ async function remove(): Promise<void> {
       <OptionsPanel
         :state="sandbox.state.value"
         :is-live="time.isLive"
-        :disabled="held"
-        @go-on="askingOptions = 'goOn'"
+        :disabled="isReadOnly"
+        @go-on="optionsDialogMode = 'goOn'"
       />
     </Panel>
   </div>
-  <MemberDialog
-    v-model="asking"
+  <MembershipDialog
+    v-model="memberPrompt"
     :sandbox="sandbox"
     :cluster="info?.name ?? ''"
     :critical="info?.critical ?? false"
@@ -201,7 +214,7 @@ async function remove(): Promise<void> {
   />
   <OptionsDialog
     v-if="sandbox.state.value"
-    v-model="askingOptions"
+    v-model="optionsDialogMode"
     :sandbox="sandbox"
     :state="sandbox.state.value"
     :cluster="info?.name ?? ''"

@@ -1,17 +1,17 @@
 <script setup lang="ts">
-/** The cockpit of a cluster that Quorate runs: hurt it on the left, see on the right what that costs. */
+/** The lab of a managed cluster: inject faults on the left, and see their impact on the right. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { FlaskConicalOff, HeartPulse } from 'lucide-vue-next'
-import { isUnderWay } from '../../../../contract/operations'
-import { useClusters, useCommands, useDerivation, useFailure, useIncidents, useTime } from '../../composables'
+import { isOperationInProgress } from '../../../../contract/operations'
+import { useClusters, useCommands, useDerivation, useFailureFormatter, useIncidents, useTime } from '../../composables'
 import { drawingLinks, drawingNodes } from '../../composables/drawing/drawing'
-import { actionsFor, isHarsh } from '../../composables/sandbox/actions'
-import { useSandbox } from '../../composables/sandbox/useSandbox'
+import { actionsFor, isDestructive } from '../../composables/sandbox/actions'
+import { useManagedCluster } from '../../composables/sandbox/useSandbox'
 import { Button, EmptyState, FailureNotice, LoadingState, Notice, Segmented } from '../../ui'
 import FaultList from './FaultList.vue'
 import LabDrawing from './LabDrawing.vue'
-import LiarList from './LiarList.vue'
+import ByzantineFaultList from './LiarList.vue'
 import LinkForm from './LinkForm.vue'
 import LoadButton from './LoadButton.vue'
 import LoadMeters from './LoadMeters.vue'
@@ -19,37 +19,37 @@ import MemberStrip from './MemberStrip.vue'
 import OperationProgress from './OperationProgress.vue'
 import OptionsTab from './OptionsTab.vue'
 import PartitionEditor from './PartitionEditor.vue'
-import ProbeBar from './probe/ProbeBar.vue'
-import ProbeTab from './probe/ProbeTab.vue'
-import { useProbe } from './probe/useProbe'
+import TestToolbar from './probe/ProbeBar.vue'
+import ConsistencyTestTab from './probe/ProbeTab.vue'
+import { useConsistencyTest } from './probe/useProbe'
 import { faultRows } from './faults'
 import { linkFaultOf } from './model'
 import { useLoad } from './useLoad'
-import { useSteady } from '../../composables/moments/useSteady'
+import { useStable } from '../../composables/moments/useSteady'
 
 const VIEWS = ['cockpit', 'links', 'options', 'probe'] as const
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
 const time = useTime()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const clusters = useClusters()
 const incidents = useIncidents()
 const derivation = useDerivation(() => props.clusterId)
-const sandbox = useSandbox(props.clusterId)
+const managed = useManagedCluster(props.clusterId)
 const load = useLoad(props.clusterId)
-const probe = useProbe(props.clusterId, sandbox.state)
+const consistencyTest = useConsistencyTest(props.clusterId, managed.state)
 
 const view = ref<(typeof VIEWS)[number]>('cockpit')
 const views = computed(() => VIEWS.map((value) => ({ value, text: t(`cockpit.views.${value}`) })))
 const info = computed(() => clusters.byId(props.clusterId))
-const phase = computed(() => sandbox.state.value?.phase ?? null)
-const held = computed(() => !sandbox.canAct.value)
-const notRunning = computed(() => held.value || phase.value !== 'running')
+const phase = computed(() => managed.state.value?.phase ?? null)
+const isReadOnly = computed(() => !managed.canAct.value)
+const notRunning = computed(() => isReadOnly.value || phase.value !== 'running')
 const links = computed(() =>
-  derivation.value ? drawingLinks(derivation.value, sandbox.faults.value, t, locale.value) : [],
+  derivation.value ? drawingLinks(derivation.value, managed.faults.value, t, locale.value) : [],
 )
-const nodes = useSteady(() => drawingNodes(derivation.value?.topology.nodes ?? [], sandbox.processes.value, t))
-const members = useSteady(() =>
+const nodes = useStable(() => drawingNodes(derivation.value?.topology.nodes ?? [], managed.processes.value, t))
+const members = useStable(() =>
   (derivation.value?.topology.nodes ?? []).map(({ id, name, voter, reachability }) => ({
     id,
     name,
@@ -58,28 +58,28 @@ const members = useSteady(() =>
   })),
 )
 const outdated = computed(() =>
-  sandbox.state.value?.nodes.flatMap(({ nodeId, isOutdated }) => (isOutdated ? [nodeId] : [])).join(', '),
+  managed.state.value?.nodes.flatMap(({ nodeId, isOutdated }) => (isOutdated ? [nodeId] : [])).join(', '),
 )
-const rows = computed(() => faultRows(incidents.of(props.clusterId), sandbox.faults.value, time.viewMs))
+const rows = computed(() => faultRows(incidents.of(props.clusterId), managed.faults.value, time.viewMs))
 
-const aim = ref<{ readonly from: string; readonly to: string } | null>(null)
+const targetLink = ref<{ readonly from: string; readonly to: string } | null>(null)
 const proposal = ref<readonly (readonly string[])[] | null>(null)
-function onAim(from: string, to: string): void {
-  aim.value = { from, to }
+function onSelectLink(from: string, to: string): void {
+  targetLink.value = { from, to }
   view.value = 'links'
 }
 function onSplit(groups: readonly (readonly string[])[]): void {
   proposal.value = groups
-  void sandbox.addFault({ kind: 'partition', groups: groups.map((group) => [...group]) })
+  void managed.addFault({ kind: 'partition', groups: groups.map((group) => [...group]) })
 }
 
 useCommands(
   computed(() => {
     const group = info.value?.name ?? ''
-    if (held.value) return []
+    if (isReadOnly.value) return []
     return [
-      ...(sandbox.faults.value.length > 0
-        ? [{ id: 'lab.heal', text: t('lab.faults.healAll'), group, run: () => void sandbox.healAll() }]
+      ...(managed.faults.value.length > 0
+        ? [{ id: 'lab.heal', text: t('lab.faults.healAll'), group, run: () => void managed.healAll() }]
         : []),
       ...(notRunning.value
         ? []
@@ -91,13 +91,13 @@ useCommands(
               run: () => void (load.isRunning.value ? load.stop() : load.start()),
             },
           ]),
-      ...(sandbox.state.value?.nodes ?? []).flatMap((node) =>
+      ...(managed.state.value?.nodes ?? []).flatMap((node) =>
         actionsFor(node.state).map((action) => ({
           id: `lab.${action}.${node.nodeId}`,
           text: `${t(`sandbox.actions.${action}`)} ${node.nodeId}`,
           group,
-          danger: isHarsh(action),
-          run: () => void sandbox.node(node.nodeId, action),
+          danger: isDestructive(action),
+          run: () => void managed.node(node.nodeId, action),
         })),
       ),
     ]
@@ -107,16 +107,16 @@ useCommands(
 
 <template>
   <EmptyState
-    v-if="info && !sandbox.isSandbox.value"
+    v-if="info && !managed.isManaged.value"
     :icon="FlaskConicalOff"
     :title="t('lab.notSandbox')"
     :text="t('lab.notSandboxHint')"
   />
-  <LoadingState v-else-if="sandbox.state.value === null && !sandbox.failure.value" class="pad" />
+  <LoadingState v-else-if="managed.state.value === null && !managed.failure.value" class="pad" />
   <div v-else class="page">
     <FailureNotice
-      v-if="sandbox.failure.value"
-      :words="tellFailure(sandbox.failure.value)"
+      v-if="managed.failure.value"
+      :words="describeFailure(managed.failure.value)"
       :title="t('lab.unavailable')"
     />
     <div class="bar">
@@ -124,47 +124,47 @@ useCommands(
       <Button
         v-if="time.isLive && phase === 'stopped' && view !== 'options'"
         variant="primary"
-        :busy="sandbox.busy.value.has('life')"
-        @press="sandbox.start"
+        :busy="managed.busy.value.has('life')"
+        @press="managed.start"
         >{{ t('lab.life.start') }}</Button
       >
-      <ProbeBar v-if="time.isLive && view === 'probe'" :probe="probe" :disabled="notRunning" />
+      <TestToolbar v-if="time.isLive && view === 'probe'" :probe="consistencyTest" :disabled="notRunning" />
       <template v-else-if="time.isLive">
         <LoadButton :load="load" :disabled="notRunning" />
         <Button
-          :disabled="held || sandbox.faults.value.length === 0"
-          :busy="sandbox.busy.value.has('healAll')"
-          @press="sandbox.healAll"
+          :disabled="isReadOnly || managed.faults.value.length === 0"
+          :busy="managed.busy.value.has('healAll')"
+          @press="managed.healAll"
           ><template #icon><HeartPulse :size="13" aria-hidden="true" /></template>{{ t('lab.faults.healAll') }}</Button
         >
       </template>
     </div>
-    <Notice v-if="outdated && time.isLive && !isUnderWay(sandbox.state.value?.operation ?? null)">
+    <Notice v-if="outdated && time.isLive && !isOperationInProgress(managed.state.value?.operation ?? null)">
       {{ t('lab.life.outdated', { names: outdated }) }}
       <template #actions
-        ><Button size="s" :disabled="notRunning" :busy="sandbox.busy.value.has('upgrade')" @press="sandbox.upgrade">{{
+        ><Button size="s" :disabled="notRunning" :busy="managed.busy.value.has('upgrade')" @press="managed.upgrade">{{
           t('lab.life.upgrade')
         }}</Button></template
       >
     </Notice>
     <OperationProgress
-      v-if="time.isLive && sandbox.state.value"
-      :state="sandbox.state.value"
-      :disabled="held"
-      :busy="sandbox.busy.value.has('cancel')"
-      @cancel="sandbox.cancel"
+      v-if="time.isLive && managed.state.value"
+      :state="managed.state.value"
+      :disabled="isReadOnly"
+      :busy="managed.busy.value.has('cancel')"
+      @cancel="managed.cancel"
     />
-    <ProbeTab v-if="view === 'probe'" :probe="probe" @moment="view = 'cockpit'" />
+    <ConsistencyTestTab v-if="view === 'probe'" :probe="consistencyTest" @moment="view = 'cockpit'" />
     <div v-else-if="view !== 'options'" class="cockpit">
       <section class="bench" :aria-label="t('lab.drawing')">
         <LabDrawing
           v-if="nodes.length"
-          :sandbox="sandbox"
+          :sandbox="managed"
           :nodes="nodes"
           :links="links"
-          :aim="view === 'links' ? aim : null"
+          :aim="view === 'links' ? targetLink : null"
           :disabled="notRunning"
-          @aim="onAim"
+          @aim="onSelectLink"
           @split="onSplit"
         />
         <EmptyState v-else :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
@@ -173,10 +173,10 @@ useCommands(
             <h2>{{ t('lab.link.heading') }}</h2>
             <LinkForm
               :members="members"
-              :aim="aim"
+              :aim="targetLink"
               :disabled="notRunning"
-              :busy="sandbox.busy.value.has('addFault')"
-              @apply="sandbox.addFault(linkFaultOf($event))"
+              :busy="managed.busy.value.has('addFault')"
+              @apply="managed.addFault(linkFaultOf($event))"
             />
           </section>
           <section :aria-label="t('lab.partition.heading')">
@@ -191,23 +191,23 @@ useCommands(
               :holders="derivation?.configuration?.members"
               :proposal="proposal"
               :disabled="notRunning"
-              :busy="sandbox.busy.value.has('addFault')"
-              @apply="sandbox.addFault"
+              :busy="managed.busy.value.has('addFault')"
+              @apply="managed.addFault"
             />
           </section>
         </div>
         <div v-else class="below">
           <p v-if="derivation?.shards" class="faint roles">{{ t('shards.roles') }}</p>
-          <MemberStrip :sandbox="sandbox" :nodes="nodes" />
-          <LiarList
-            v-if="sandbox.mayLie.value && time.isLive"
+          <MemberStrip :sandbox="managed" :nodes="nodes" />
+          <ByzantineFaultList
+            v-if="managed.mayLie.value && time.isLive"
             :members="members"
-            :faults="sandbox.faults.value"
-            :busy="sandbox.busy.value"
-            :proven="sandbox.state.value?.proven ?? []"
+            :faults="managed.faults.value"
+            :busy="managed.busy.value"
+            :proven="managed.state.value?.proven ?? []"
             :disabled="notRunning"
-            @lie="sandbox.lie"
-            @trust="sandbox.trust"
+            @lie="managed.lie"
+            @trust="managed.trust"
           />
         </div>
       </section>
@@ -215,12 +215,12 @@ useCommands(
         :cluster-id="clusterId"
         :load="load"
         :rows="rows"
-        :lies="sandbox.mayLie.value"
+        :lies="managed.mayLie.value"
         :disabled="notRunning"
       />
-      <FaultList :rows="rows" :sandbox="sandbox" :has-load="load.isRunning.value" />
+      <FaultList :rows="rows" :sandbox="managed" :has-load="load.isRunning.value" />
     </div>
-    <OptionsTab :cluster-id="clusterId" :sandbox="sandbox" :nodes="nodes" :is-shown="view === 'options'" />
+    <OptionsTab :cluster-id="clusterId" :sandbox="managed" :nodes="nodes" :is-shown="view === 'options'" />
   </div>
 </template>
 

@@ -1,16 +1,16 @@
 <script setup lang="ts">
-/** Who hears whom: members dragged into groups, or moved with the arrow keys. */
+/** Edits a network partition: members are dragged into groups, or moved with the arrow keys. */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Button } from '../../ui'
 import {
   assignmentOf,
-  decidingGroup,
+  quorumGroup,
   groupsOf,
   GROUPS_MAX,
   moved,
   partitionOf,
-  wholeAssignment,
+  singleGroupAssignment,
   type Assignment,
 } from './model'
 import type { PartitionFault } from '../../../../contract/sandbox'
@@ -26,10 +26,10 @@ const props = defineProps<{
 const emit = defineEmits<{ apply: [fault: PartitionFault] }>()
 const { t } = useI18n()
 const root = useTemplateRef<HTMLElement>('root')
-const assignment = ref<Assignment>(wholeAssignment(props.members.map((member) => member.id)))
+const assignment = ref<Assignment>(singleGroupAssignment(props.members.map((member) => member.id)))
 watch(
   () => props.members.map((member) => member.id).join(),
-  () => (assignment.value = wholeAssignment(props.members.map((member) => member.id))),
+  () => (assignment.value = singleGroupAssignment(props.members.map((member) => member.id))),
 )
 watch(
   () => props.proposal,
@@ -38,7 +38,7 @@ watch(
   },
 )
 
-/** One that is down gives its group no vote. */
+/** Returns the ids of the reachable voters: a member that is down adds no vote to its group. */
 const votes = (
   list: readonly { readonly id: string; readonly voter: boolean; readonly answers: boolean }[],
 ): readonly string[] => list.filter((member) => member.voter && member.answers).map((member) => member.id)
@@ -53,16 +53,16 @@ const lists = computed(() =>
 const fault = computed(() => partitionOf(assignment.value))
 const verdict = computed(() => {
   if (!fault.value) return t('lab.partition.whole')
-  // Where `holders` must all hold each write, a group goes on with all of them, or with one and the votes to leave the
-  // others out.
+  // If every write must reach all `holders`, a group stays writable with all of them, or with one of them and enough
+  // votes to exclude the others.
   const { holders = [], needed } = props
   const groups = lists.value
     .map(votes)
     .map((ids) => (holders.length === 0 || holders.some((id) => ids.includes(id)) ? ids : []))
   if (groups.filter(({ length }) => length >= needed).length > 1) return t('lab.partition.several')
   const deciding =
-    decidingGroup(groups, needed) ??
-    decidingGroup(
+    quorumGroup(groups, needed) ??
+    quorumGroup(
       groups.map((ids) => ids.filter((id) => holders.includes(id))),
       Math.max(1, holders.length),
     )
@@ -144,7 +144,7 @@ async function onKey(event: KeyboardEvent, id: string): Promise<void> {
         size="s"
         variant="quiet"
         :disabled="groupsOf(assignment).length < 2"
-        @press="assignment = wholeAssignment(members.map((member) => member.id))"
+        @press="assignment = singleGroupAssignment(members.map((member) => member.id))"
         >{{ t('lab.partition.reset') }}</Button
       >
     </div>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Incident, IncidentCost } from '../../../../contract/incidents'
 import type { LoadSample } from '../../../../contract/load'
-import { costLine, faultRows } from './faults'
+import { costSummary, faultRows } from './faults'
 import { minuteOf } from './meters'
 
 const incident = (sinceMs: number, untilMs: number | null, faultIds: readonly string[] = ['node:n1']) =>
@@ -33,8 +33,8 @@ it('shows nothing in the past that came later, and no latency where nothing comp
 
 it('counts on while nobody leads, and leaves out requests that nobody counted', () => {
   const line = (cost: Partial<IncidentCost>): string =>
-    costLine({ leaderlessMs: 180, leaderlessSinceMs: null, requests: null, ...cost }, 1_000, {
-      say: (key, values) => `${key}(${Object.values(values).join()})`,
+    costSummary({ leaderlessMs: 180, leaderlessSinceMs: null, requests: null, ...cost }, 1_000, {
+      translate: (key, values) => `${key}(${Object.values(values).join()})`,
       span: String,
       number: String,
     })

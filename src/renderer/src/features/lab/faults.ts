@@ -1,35 +1,37 @@
-/** The faults made in the Lab, each with what it cost. Pure. */
+/** The faults injected in the Lab, each with its impact. Pure. */
 import type { Incident, IncidentCost } from '../../../../contract/incidents'
-import type { FaultInForce } from '../../../../contract/sandbox'
+import type { ActiveFault } from '../../../../contract/sandbox'
 
-/** Older faults that are over are left to the page of incidents. */
+/** Older faults that have ended appear only on the incidents page. */
 const ROWS_MAX = 30
 
 export interface FaultRow {
   readonly id: string
   readonly sinceMs: number
-  /** Both null if no incident tells of the fault, as of a member that was stopped on purpose. */
+  /** Both null if the fault has no incident, as for a member that was stopped on purpose. */
   readonly number: number | null
   readonly incident: Incident | null
-  readonly inForce: readonly FaultInForce[]
+  readonly inForce: readonly ActiveFault[]
 }
 
-/** Takes incidents and returns rows newest first. `viewMs` is the past moment shown, or null. */
+/** Builds the rows from incidents and active faults, newest first. `viewMs` is the selected past time, or null. */
 export function faultRows(
   incidents: readonly Incident[],
-  faults: readonly FaultInForce[],
+  faults: readonly ActiveFault[],
   viewMs: number | null,
 ): readonly FaultRow[] {
-  const made = incidents.filter(({ faultIds, sinceMs }) => faultIds.length > 0 && sinceMs <= (viewMs ?? Infinity))
-  // A member that is killed again has the same fault id again.
-  const incidentOf = ({ id, sinceMs }: FaultInForce): Incident | undefined =>
-    made.find(({ faultIds, untilMs }) => faultIds.includes(id) && (untilMs ?? Infinity) > sinceMs)
+  const faultIncidents = incidents.filter(
+    ({ faultIds, sinceMs }) => faultIds.length > 0 && sinceMs <= (viewMs ?? Infinity),
+  )
+  // A member that is killed again reuses its fault id.
+  const incidentOf = ({ id, sinceMs }: ActiveFault): Incident | undefined =>
+    faultIncidents.find(({ faultIds, untilMs }) => faultIds.includes(id) && (untilMs ?? Infinity) > sinceMs)
   const owners = faults.map(incidentOf)
   return [
-    ...made.map((incident, at) => ({
+    ...faultIncidents.map((incident, at) => ({
       id: incident.id,
       sinceMs: incident.sinceMs,
-      number: made.length - at,
+      number: faultIncidents.length - at,
       incident,
       inForce: faults.filter((_, i) => owners[i] === incident),
     })),
@@ -41,25 +43,25 @@ export function faultRows(
     .filter((row, at) => at < ROWS_MAX || row.inForce.length > 0)
 }
 
-export interface CostWords {
-  readonly say: (key: string, parameters: Record<string, string>, count?: number) => string
+export interface CostFormatters {
+  readonly translate: (key: string, parameters: Record<string, string>, count?: number) => string
   readonly span: (ms: number) => string
   readonly number: (value: number) => string
 }
 
-/** What nobody counted is left out. */
-export function costLine(
+/** Summarizes the impact of a fault, omitting values that were not measured. */
+export function costSummary(
   { leaderlessMs, leaderlessSinceMs, requests, hasNoElections }: IncidentCost,
   nowMs: number,
-  { say, span, number }: CostWords,
+  { translate, span, number }: CostFormatters,
 ): string {
   const keyOf = (key: string): string => (hasNoElections ? `unelected.${key}` : key)
   if (leaderlessSinceMs !== null)
-    return say(keyOf('counting'), { span: span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs)) })
-  if (requests === null) return say(keyOf(leaderlessMs > 0 ? 'leaderless' : 'led'), { span: span(leaderlessMs) })
-  const waited = say('waited', { count: number(requests.waited) }, requests.waited)
-  return say(keyOf(leaderlessMs > 0 ? 'both' : 'ledBoth'), {
+    return translate(keyOf('counting'), { span: span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs)) })
+  if (requests === null) return translate(keyOf(leaderlessMs > 0 ? 'leaderless' : 'led'), { span: span(leaderlessMs) })
+  const waited = translate('waited', { count: number(requests.waited) }, requests.waited)
+  return translate(keyOf(leaderlessMs > 0 ? 'both' : 'ledBoth'), {
     span: span(leaderlessMs),
-    requests: requests.failed > 0 ? say('failed', { waited, count: number(requests.failed) }) : waited,
+    requests: requests.failed > 0 ? translate('failed', { waited, count: number(requests.failed) }) : waited,
   })
 }

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { LOAD_DEFAULTS } from '../../../../contract/load'
 import {
   assignmentOf,
-  decidingGroup,
-  doesSomething,
+  quorumGroup,
+  hasEffect,
   faultTexts,
   groupsOf,
   linkFaultOf,
@@ -13,18 +13,18 @@ import {
   moved,
   NO_FAULT,
   partitionOf,
-  wholeAssignment,
+  singleGroupAssignment,
 } from './model'
 
 const ids = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 describe('partition', () => {
-  it('is none while everyone is on one side', () => expect(partitionOf(wholeAssignment(ids))).toBeNull())
+  it('is none while everyone is on one side', () => expect(partitionOf(singleGroupAssignment(ids))).toBeNull())
   it('keeps every member in exactly one group, however they are moved', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.constantFrom(...ids), fc.integer({ min: -2, max: 9 }))), (moves) => {
         const groups = groupsOf(
-          moves.reduce((assignment, [id, group]) => moved(assignment, id, group), wholeAssignment(ids)),
+          moves.reduce((assignment, [id, group]) => moved(assignment, id, group), singleGroupAssignment(ids)),
         )
         expect(groups.flat().sort()).toEqual(ids)
         expect(partitionOf(assignmentOf(groups))?.groups ?? groups).toEqual(groups)
@@ -34,7 +34,7 @@ describe('partition', () => {
   })
   it('names the side that can still decide, if there is one', () => {
     expect(
-      decidingGroup(
+      quorumGroup(
         [
           ['n1', 'n2'],
           ['n3', 'n4', 'n5'],
@@ -43,7 +43,7 @@ describe('partition', () => {
       ),
     ).toBe(1)
     expect(
-      decidingGroup(
+      quorumGroup(
         [
           ['n1', 'n2'],
           ['n3', 'n4'],
@@ -52,7 +52,7 @@ describe('partition', () => {
       ),
     ).toBeNull()
     expect(
-      decidingGroup(
+      quorumGroup(
         [
           ['n1', 'n2', 'n3', 'n4'],
           ['n5', 'n6', 'n7'],
@@ -66,9 +66,9 @@ describe('partition', () => {
 describe('link faults', () => {
   const draft = { ...NO_FAULT, from: 'n1', to: 'n2' }
   it('ask for nothing that changes nothing', () => {
-    expect(doesSomething(draft)).toBe(false)
-    expect(doesSomething({ ...draft, lossPercent: 1 })).toBe(true)
-    expect(doesSomething({ ...draft, to: 'n1', cut: true })).toBe(false)
+    expect(hasEffect(draft)).toBe(false)
+    expect(hasEffect({ ...draft, lossPercent: 1 })).toBe(true)
+    expect(hasEffect({ ...draft, to: 'n1', cut: true })).toBe(false)
   })
   it('are what the contract takes', () => {
     expect(linkFaultOf({ ...draft, lossPercent: 12.5, kilobytesPerSecond: 0.2 })).toMatchObject({

@@ -1,5 +1,5 @@
-/** Faults and load as the forms edit them, and as the contract takes them. Pure. */
-import type { FaultInForce, LinkFault, PartitionFault } from '../../../../contract/sandbox'
+/** Converts faults and load settings between their form drafts and the contract's types. Pure. */
+import type { ActiveFault, LinkFault, PartitionFault } from '../../../../contract/sandbox'
 import type { LoadSettings } from '../../../../contract/load'
 
 export interface LinkDraft {
@@ -12,7 +12,7 @@ export interface LinkDraft {
   /** Percent. */
   readonly lossPercent: number
   readonly duplicationPercent: number
-  /** Kilobytes a second; null: no limit. */
+  /** Kilobytes per second; null for no limit. */
   readonly kilobytesPerSecond: number | null
 }
 
@@ -44,8 +44,8 @@ export function linkFaultOf(draft: LinkDraft): LinkFault {
   }
 }
 
-/** A fault that would change nothing is not worth asking for. */
-export function doesSomething(draft: LinkDraft): boolean {
+/** Returns whether the fault would change anything. */
+export function hasEffect(draft: LinkDraft): boolean {
   return (
     draft.from !== draft.to &&
     (draft.cut ||
@@ -59,10 +59,10 @@ export function doesSomething(draft: LinkDraft): boolean {
 
 export const GROUPS_MAX = 7
 
-/** Which side of a partition each member is on; groups are counted from 0. */
+/** The side of the partition that each member is on; groups are numbered from 0. */
 export type Assignment = ReadonlyMap<string, number>
 
-export function wholeAssignment(nodeIds: readonly string[]): Assignment {
+export function singleGroupAssignment(nodeIds: readonly string[]): Assignment {
   return new Map(nodeIds.map((id) => [id, 0]))
 }
 
@@ -80,14 +80,14 @@ export function groupsOf(assignment: Assignment): readonly (readonly string[])[]
   return groups.filter((group) => group !== undefined && group.length > 0)
 }
 
-/** null where everyone is on one side. */
+/** Returns the partition fault, or null if all members are on one side. */
 export function partitionOf(assignment: Assignment): PartitionFault | null {
   const groups = groupsOf(assignment)
   return groups.length < 2 ? null : { kind: 'partition', groups: groups.map((group) => [...group]) }
 }
 
-/** Which group can still decide: the one that holds a quorum of `needed` voters, or none. */
-export function decidingGroup(groups: readonly (readonly string[])[], needed: number): number | null {
+/** Returns the index of the group that has a quorum of `needed` voters, or null. */
+export function quorumGroup(groups: readonly (readonly string[])[], needed: number): number | null {
   const index = groups.findIndex((group) => group.length >= needed)
   return index === -1 ? null : index
 }
@@ -97,8 +97,8 @@ export interface FaultText {
   readonly parameters: Readonly<Record<string, string | number>>
 }
 
-/** A fault in words: message keys with parameters, one per thing it does. */
-export function faultTexts({ fault }: FaultInForce): readonly FaultText[] {
+/** Describes a fault as message keys with parameters, one per effect. */
+export function faultTexts({ fault }: ActiveFault): readonly FaultText[] {
   if (fault.kind === 'partition')
     return [{ key: 'partition', parameters: { groups: fault.groups.map((group) => group.join(' ')).join('  ┆  ') } }]
   if (fault.kind === 'lying') return [{ key: `lying.${fault.lie}`, parameters: { node: fault.nodeId } }]

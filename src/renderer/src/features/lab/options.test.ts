@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import { SANDBOX_TIMING } from '../../../../contract/agent'
+import { LOOPBACK_TIMING } from '../../../../contract/agent'
 import { optionNames, optionsOf, type ProtocolOptions } from '../../../../core/protocols'
-import type { SandboxState } from '../../../../contract/sandbox'
-import { optionRows, outdatedIn, type OptionRow } from './options'
+import type { ManagedClusterState } from '../../../../contract/sandbox'
+import { optionRows, outdatedMembers, type OptionRow } from './options'
 
 const [usual, often] = [optionsOf('raft'), optionsOf('raft', { snapshotAfterEntries: 500 })]
 const node = (
   nodeId: string,
   runsWith: ProtocolOptions | null,
   pid: number | null = 7,
-): SandboxState['nodes'][number] => ({
+): ManagedClusterState['nodes'][number] => ({
   nodeId,
   member: 'voter',
   state: pid === null ? 'stopped' : 'running',
@@ -20,19 +20,19 @@ const node = (
   restarts: 0,
   runsWith,
 })
-const state = (over: Partial<SandboxState> = {}): SandboxState => ({
+const state = (over: Partial<ManagedClusterState> = {}): ManagedClusterState => ({
   clusterId: 'c',
   credentialsFile: '/d/credentials.json',
   protocol: 'raft',
   phase: 'running',
   faults: [],
   options: usual,
-  timing: SANDBOX_TIMING,
+  timing: LOOPBACK_TIMING,
   operation: null,
   nodes: [node('n1', usual), node('n2', usual)],
   ...over,
 })
-const row = (of: SandboxState, key: OptionRow['key'], isLive = true): OptionRow | undefined =>
+const row = (of: ManagedClusterState, key: OptionRow['key'], isLive = true): OptionRow | undefined =>
   optionRows(of, isLive).find((each) => each.key === key)
 
 describe('the options of a cluster', () => {
@@ -75,7 +75,7 @@ describe('the options of a cluster', () => {
       next: { kind: 'entries', value: 500 },
     })
     expect(row(mixed, 'reads')).toMatchObject({ inForce: { kind: 'all' }, isDefault: true, next: null })
-    expect(outdatedIn(mixed)).toEqual(['n1'])
+    expect(outdatedMembers(mixed)).toEqual(['n1'])
   })
 
   it('are not in force where nobody runs; what is remembered is still told', () => {
@@ -89,7 +89,7 @@ describe('the options of a cluster', () => {
       inForce: { kind: 'unknown', why: 'stopped' },
       next: { value: 45 },
     })
-    expect(outdatedIn(stopped)).toEqual([])
+    expect(outdatedMembers(stopped)).toEqual([])
   })
 
   it('tell whom members of Raft prefer to lead, while they differ in it too; Paxos and sharded clusters have no such thing', () => {
@@ -99,7 +99,7 @@ describe('the options of a cluster', () => {
       inForce: { kind: 'differs', views: [{ value: { value: [] } }, { value: { value: ['n2', 'n1'] } }] },
       change: 'rolling',
     })
-    expect(outdatedIn(mixed)).toEqual(['n1'])
+    expect(outdatedMembers(mixed)).toEqual(['n1'])
     expect(row(state({ protocol: 'paxos' }), 'prefer')).toBeUndefined()
     expect(row(state({ shards: { commit: 'two-phase' } }), 'prefer')).toBeUndefined()
   })
@@ -129,7 +129,7 @@ describe('the options of a cluster', () => {
     expect(rows[3]?.inForce).toEqual({ kind: 'all', value: { kind: 'milliseconds', value: 150 } })
   })
   it('says of an old one of PBFT that its commands are not signed', () => {
-    const signing = (of: Partial<SandboxState>) =>
+    const signing = (of: Partial<ManagedClusterState>) =>
       optionRows(state({ protocol: 'pbft', ...of }), true).find(({ key }) => key === 'signedCommands')
     expect(signing({ clientKeyFile: '/d/client-key.pem' })).toMatchObject({
       inForce: { value: { value: true } },

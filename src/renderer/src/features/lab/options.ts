@@ -1,4 +1,7 @@
-/** The options of a local cluster as a table: who runs with what, what is usual, and how each changes. Pure. */
+/**
+ * The options of a managed cluster as table rows: each member's effective value, the default, and how the option is
+ * changed. Pure.
+ */
 import { entriesKept, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, type OptionValue } from '../../../../core/machine'
 import {
   countsMembers,
@@ -9,35 +12,35 @@ import {
   type OptionName,
   type ProtocolOptions,
 } from '../../../../core/protocols'
-import type { SandboxState } from '../../../../contract/sandbox'
-import { optionsOffered } from '../../../../contract/shards'
+import type { ManagedClusterState } from '../../../../contract/sandbox'
+import { supportedOptions } from '../../../../contract/shards'
 
-/** A value with what it takes to write it down. */
-export type Shown =
+/** An option value, tagged with the kind that determines its formatting. */
+export type DisplayValue =
   | { readonly kind: 'choice'; readonly value: string }
   | { readonly kind: 'switch'; readonly value: boolean }
   | { readonly kind: 'members'; readonly value: readonly string[] }
   | { readonly kind: 'entries' | 'bytes' | 'milliseconds' | 'quorum'; readonly value: number }
   | { readonly kind: 'range'; readonly fromMs: number; readonly toMs: number }
 
-export function shownAs(name: OptionName, value: OptionValue): Shown {
+export function toDisplayValue(name: OptionName, value: OptionValue): DisplayValue {
   const option = OPTIONS[name]
   return {
     kind: countsMembers(option) ? 'quorum' : option.kind === 'number' ? option.unit : option.kind,
     value,
-  } as Shown
+  } as DisplayValue
 }
 
-export type InForce =
-  | { readonly kind: 'all'; readonly value: Shown }
-  /** Members run with different values, as they do while a change is under way. */
+export type EffectiveValue =
+  | { readonly kind: 'all'; readonly value: DisplayValue }
+  /** Members run with different values, as during a rolling change. */
   | {
       readonly kind: 'differs'
-      readonly views: readonly { readonly value: Shown; readonly nodeIds: readonly string[] }[]
+      readonly views: readonly { readonly value: DisplayValue; readonly nodeIds: readonly string[] }[]
     }
   | { readonly kind: 'unknown'; readonly why: 'stopped' | 'not-reported' | 'past' }
 
-/** Options, and what follows from them or is the same for every cluster. */
+/** Configurable options, plus values that are derived from them or fixed for every cluster. */
 type OptionKey =
   | OptionName
   | 'snapshotAfterBytes'
@@ -50,19 +53,22 @@ type OptionKey =
 
 export interface OptionRow {
   readonly key: OptionKey
-  readonly inForce: InForce
+  readonly inForce: EffectiveValue
   readonly isDefault: boolean
-  /** The default, where something else is in force; null elsewhere. */
-  readonly usual: Shown | null
-  /** What is remembered, where not every member that runs has it; null elsewhere. */
-  readonly next: Shown | null
+  /** The default, if the effective value differs from it; otherwise null. */
+  readonly usual: DisplayValue | null
+  /** The stored value, if not every running member has it; otherwise null. */
+  readonly next: DisplayValue | null
   readonly change: 'rolling' | 'stopped' | 'fixed'
 }
 
-const same = (left: Shown, right: Shown): boolean => JSON.stringify(left) === JSON.stringify(right)
+const same = (left: DisplayValue, right: DisplayValue): boolean => JSON.stringify(left) === JSON.stringify(right)
 
-function inForceOf(nodes: SandboxState['nodes'], valueOf: (chosen: ProtocolOptions) => Shown): InForce {
-  const views: { value: Shown; nodeIds: string[] }[] = []
+function effectiveValueOf(
+  nodes: ManagedClusterState['nodes'],
+  valueOf: (chosen: ProtocolOptions) => DisplayValue,
+): EffectiveValue {
+  const views: { value: DisplayValue; nodeIds: string[] }[] = []
   for (const { nodeId, runsWith } of nodes) {
     if (runsWith === null) continue
     const value = valueOf(runsWith)
@@ -75,14 +81,14 @@ function inForceOf(nodes: SandboxState['nodes'], valueOf: (chosen: ProtocolOptio
   return views.length === 1 ? { kind: 'all', value: first.value } : { kind: 'differs', views }
 }
 
-function chosenRow(
-  { nodes, options }: SandboxState,
+function configurableRow(
+  { nodes, options }: ManagedClusterState,
   key: OptionKey,
   change: OptionRow['change'],
-  valueOf: (chosen: ProtocolOptions) => Shown,
+  valueOf: (chosen: ProtocolOptions) => DisplayValue,
 ): OptionRow {
-  const inForce = inForceOf(nodes, valueOf)
-  const remembered = valueOf(options)
+  const inForce = effectiveValueOf(nodes, valueOf)
+  const stored = valueOf(options)
   const usual = valueOf({})
   const isDefault = inForce.kind === 'all' && same(inForce.value, usual)
   return {
@@ -91,53 +97,60 @@ function chosenRow(
     isDefault,
     change,
     usual: inForce.kind === 'all' && !isDefault ? usual : null,
-    next: inForce.kind === 'all' && same(inForce.value, remembered) ? null : remembered,
+    next: inForce.kind === 'all' && same(inForce.value, stored) ? null : stored,
   }
 }
 
-/** The same for every member of every local cluster, and for good. */
-function fixedRow(key: OptionKey, value: Shown | null, runs: boolean): OptionRow {
-  const inForce: InForce =
+/** Returns the row of a constant: it is the same for every member of every managed cluster, and cannot be changed. */
+function fixedRow(key: OptionKey, value: DisplayValue | null, isRunning: boolean): OptionRow {
+  const inForce: EffectiveValue =
     value === null
       ? { kind: 'unknown', why: 'not-reported' }
-      : runs
+      : isRunning
         ? { kind: 'all', value }
         : { kind: 'unknown', why: 'stopped' }
-  return { key, inForce, isDefault: inForce.kind === 'all', usual: null, next: runs ? null : value, change: 'fixed' }
+  return {
+    key,
+    inForce,
+    isDefault: inForce.kind === 'all',
+    usual: null,
+    next: isRunning ? null : value,
+    change: 'fixed',
+  }
 }
 
-/** Clusters that were created before clients signed go on without. */
-function signingRow({ clientKeyFile }: SandboxState, runs: boolean): OptionRow {
-  const row = fixedRow('signedCommands', { kind: 'switch', value: clientKeyFile !== undefined }, runs)
-  return clientKeyFile === undefined && runs
+/** Returns the row for command signing. Clusters created before clients signed their commands continue without it. */
+function signingRow({ clientKeyFile }: ManagedClusterState, isRunning: boolean): OptionRow {
+  const row = fixedRow('signedCommands', { kind: 'switch', value: clientKeyFile !== undefined }, isRunning)
+  return clientKeyFile === undefined && isRunning
     ? { ...row, isDefault: false, usual: { kind: 'switch', value: true } }
     : row
 }
 
-/** `isLive` false: the past is shown, of which the options are not recorded. */
-export function optionRows(state: SandboxState, isLive: boolean): readonly OptionRow[] {
+/** Returns all rows. If `isLive` is false the values are unknown, because past options are not recorded. */
+export function optionRows(state: ManagedClusterState, isLive: boolean): readonly OptionRow[] {
   const {
     protocol,
     nodes,
     timing: { tickMs, electionTicks, heartbeatTicks },
   } = state
-  const runs = nodes.some(({ pid }) => pid !== null)
+  const isRunning = nodes.some(({ pid }) => pid !== null)
   const electionMs = electionTicks * tickMs
-  const chosen = optionsOffered(protocol, state.shards !== undefined).map((name) =>
-    chosenRow(state, name, OPTIONS[name].changes, (given) =>
-      shownAs(name, given[name] ?? optionOf(protocol, name).default),
+  const chosen = supportedOptions(protocol, state.shards !== undefined).map((name) =>
+    configurableRow(state, name, OPTIONS[name].changes, (given) =>
+      toDisplayValue(name, given[name] ?? optionOf(protocol, name).default),
     ),
   )
-  const bytes = fixedRow('snapshotAfterBytes', { kind: 'bytes', value: SNAPSHOT_AFTER_BYTES }, runs)
+  const bytes = fixedRow('snapshotAfterBytes', { kind: 'bytes', value: SNAPSHOT_AFTER_BYTES }, isRunning)
   const fixed = PROTOCOLS[protocol].mayLie
     ? [
-        signingRow(state, runs),
-        fixedRow('checkpointInterval', null, runs),
-        fixedRow('timeoutUnit', { kind: 'milliseconds', value: electionMs }, runs),
+        signingRow(state, isRunning),
+        fixedRow('checkpointInterval', null, isRunning),
+        fixedRow('timeoutUnit', { kind: 'milliseconds', value: electionMs }, isRunning),
       ]
     : [
         bytes,
-        chosenRow(
+        configurableRow(
           state,
           'trailingEntries',
           'fixed',
@@ -146,11 +159,11 @@ export function optionRows(state: SandboxState, isLive: boolean): readonly Optio
             value: entriesKept(snapshotAfterEntries),
           }),
         ),
-        fixedRow('electionTimeout', { kind: 'range', fromMs: electionMs, toMs: 2 * electionMs }, runs),
+        fixedRow('electionTimeout', { kind: 'range', fromMs: electionMs, toMs: 2 * electionMs }, isRunning),
       ]
   const all = PROTOCOLS[protocol].leaderless
     ? [...chosen, bytes]
-    : [...chosen, ...fixed, fixedRow('heartbeat', { kind: 'milliseconds', value: heartbeatTicks * tickMs }, runs)]
+    : [...chosen, ...fixed, fixedRow('heartbeat', { kind: 'milliseconds', value: heartbeatTicks * tickMs }, isRunning)]
   return isLive
     ? all
     : all.map((row) => ({
@@ -162,8 +175,8 @@ export function optionRows(state: SandboxState, isLive: boolean): readonly Optio
       }))
 }
 
-/** Members that run with older values than are remembered. */
-export function outdatedIn({ protocol, nodes, options }: SandboxState): readonly string[] {
+/** Returns the members that run with older values than the stored ones. */
+export function outdatedMembers({ protocol, nodes, options }: ManagedClusterState): readonly string[] {
   return nodes.flatMap(({ nodeId, runsWith }) =>
     runsWith === null || optionChanges(protocol, runsWith, options).length === 0 ? [] : [nodeId],
   )

@@ -1,4 +1,4 @@
-/** The load generator of a cluster, live. */
+/** The live state and controls of a cluster's load generator. */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { LOAD_DEFAULTS, type LoadSettings, type LoadState } from '../../../../contract/load'
@@ -10,7 +10,7 @@ export function useLoad(clusterId: string) {
   const { t } = useI18n()
   const client = useConsole()
   const toasts = useToasts()
-  /** null until the console has told. */
+  /** Null until the console has published a state. */
   const state = shallowRef<LoadState | null>(null)
   const busy = shallowRef(false)
   useStream('load.watch', { clusterId }, (next) => (state.value = next))

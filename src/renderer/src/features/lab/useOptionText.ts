@@ -1,9 +1,9 @@
 import { useI18n } from 'vue-i18n'
 import { useFormat } from '../../composables'
-import type { Shown } from './options'
+import type { DisplayValue } from './options'
 
-/** Writes the value of an option in the user's language. */
-export function useOptionText(): (value: Shown) => string {
+/** Returns a function that formats an option value in the user's language. */
+export function useOptionText(): (value: DisplayValue) => string {
   const { t } = useI18n({ useScope: 'global' })
   const format = useFormat()
   const milliseconds = (value: number): string => `${format.value.number(value)} ${t('ui.units.ms')}`

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The last hours of a cluster. A press on an incident opens its moment. */
+/** The status history of a cluster over the last hours. A click on an incident seeks to its time. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
@@ -7,25 +7,25 @@ import type { Incident } from '../../../../contract/incidents'
 import { isMaintenance } from '../../../../contract/silences'
 import { useFormat, useIncidents, useSilences } from '../../composables'
 import { visibleAtMs } from '../../composables/incidents/model'
-import { useIncidentWords } from '../../composables/incidents/useIncidentWords'
-import { overlaps, placeOn, STRIP_POINTS, type Span, type Stretch } from './strip'
-import StripPiece from './StripPiece.vue'
-import { READ, useHeard } from './useHeard'
+import { useIncidentText } from '../../composables/incidents/useIncidentWords'
+import { overlaps, placeOn, STRIP_POINTS, type Span, type Segment } from './strip'
+import StripSegment from './StripPiece.vue'
+import { AVAILABILITY_REFRESH, useAvailability } from './useHeard'
 
 const props = defineProps<{ cluster: ClusterInfo; axis: Span }>()
 defineEmits<{ open: [atMs: number] }>()
 const { t } = useI18n()
 const format = useFormat()
-const words = useIncidentWords()
+const incidentText = useIncidentText()
 const incidents = useIncidents()
 const silences = useSilences()
-const heard = useHeard(props.cluster, () => props.axis)
-const stretches = computed(() =>
+const availability = useAvailability(props.cluster, () => props.axis)
+const segments = computed(() =>
   [
-    // The last stretch goes on until the next reading.
-    ...heard.value.map((each) => ({
+    // The last segment extends until the next refresh.
+    ...availability.value.map((each) => ({
       ...each,
-      toMs: each.toMs + (each === heard.value.at(-1) ? READ.everyMs : 0),
+      toMs: each.toMs + (each === availability.value.at(-1) ? AVAILABILITY_REFRESH.everyMs : 0),
       reason: '',
     })),
     ...silences
@@ -42,20 +42,20 @@ const shown = computed(() =>
     .slice(0, STRIP_POINTS)
     .toReversed(),
 )
-const titleOf = ({ kind, fromMs, reason }: Stretch & { reason: string }): string | undefined =>
+const titleOf = ({ kind, fromMs, reason }: Segment & { reason: string }): string | undefined =>
   kind === 'well' ? undefined : `${format.value.when(fromMs)} ${t(`overview.legend.${kind}`)}${reason && `: ${reason}`}`
 </script>
 
 <template>
   <div class="strip">
-    <StripPiece
-      v-for="(each, at) in stretches"
+    <StripSegment
+      v-for="(each, at) in segments"
       :key="at"
       :kind="each.kind"
       :style="placeOn(axis, each)"
       :title="titleOf(each)"
     />
-    <StripPiece
+    <StripSegment
       v-for="each in shown"
       :key="each.id"
       as="button"
@@ -63,8 +63,8 @@ const titleOf = ({ kind, fromMs, reason }: Stretch & { reason: string }): string
       tabindex="-1"
       :kind="each.need"
       :style="placeOn(axis, spanOf(each))"
-      :title="words.line(each)"
-      :aria-label="words.line(each)"
+      :title="incidentText.line(each)"
+      :aria-label="incidentText.line(each)"
       @click.stop="$emit('open', visibleAtMs(each))"
     />
   </div>

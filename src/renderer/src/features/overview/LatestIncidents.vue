@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** The newest incidents of some clusters, up to the moment shown. */
+/** The latest incidents of the given clusters, up to the selected time. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { clustersOf } from '../../../../contract/incidents'
+import { affectedClusterIds } from '../../../../contract/incidents'
 import { useClusters, useIncidents, useTime } from '../../composables'
 import IncidentMark from '../../composables/incidents/IncidentMark.vue'
-import { cardRoute, useIncidentWords } from '../../composables/incidents/useIncidentWords'
+import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentWords'
 import { Panel } from '../../ui'
 
 const props = defineProps<{ clusterIds: readonly string[] }>()
@@ -14,12 +14,13 @@ const { t } = useI18n()
 const clusters = useClusters()
 const incidents = useIncidents()
 const time = useTime()
-const words = useIncidentWords()
+const incidentText = useIncidentText()
 const latest = computed(() =>
   incidents.all
     .filter(
       (each) =>
-        clustersOf(each).some((id) => props.clusterIds.includes(id)) && each.sinceMs <= (time.viewMs ?? Infinity),
+        affectedClusterIds(each).some((id) => props.clusterIds.includes(id)) &&
+        each.sinceMs <= (time.viewMs ?? Infinity),
     )
     .slice(0, LISTED_MAX),
 )
@@ -31,9 +32,10 @@ const latest = computed(() =>
       {{ t(incidents.isRead ? 'overview.noIncidents' : 'page.loading') }}
     </p>
     <RouterLink v-for="each in latest" :key="each.id" class="line" :to="cardRoute(each)">
-      <time class="faint tabular">{{ words.short(each.sinceMs) }}</time>
+      <time class="faint tabular">{{ incidentText.short(each.sinceMs) }}</time>
       <IncidentMark :standing="each.isSilenced ? 'silenced' : each.need" />
-      <b>{{ clusters.byId(each.clusterId)?.name }}</b> {{ time.isLive ? words.whole(each) : words.head(each) }}
+      <b>{{ clusters.byId(each.clusterId)?.name }}</b>
+      {{ time.isLive ? incidentText.whole(each) : incidentText.head(each) }}
     </RouterLink>
   </Panel>
 </template>

@@ -11,37 +11,37 @@ import {
   useFormat,
   useIncidents,
   useRanking,
-  useSentence,
-  useSight,
+  useMessageFormatter,
+  useHistorySubscription,
 } from '../../composables'
-import { useSteady } from '../../composables/moments/useSteady'
-import { sectionOf, type Ranked } from '../../composables/ranking/model'
-import NeedMark from '../../composables/ranking/NeedMark.vue'
-import StateSentence from '../../composables/ranking/StateSentence.vue'
+import { useStable } from '../../composables/moments/useSteady'
+import { sectionOf, type RankedCluster } from '../../composables/ranking/model'
+import UrgencyMark from '../../composables/ranking/NeedMark.vue'
+import StateSummary from '../../composables/ranking/StateSentence.vue'
 import ClusterStrip from './ClusterStrip.vue'
-import FigureCell from './FigureCell.vue'
-import { figuresOf, type Size } from './model'
+import MetricCell from './FigureCell.vue'
+import { overviewMetricsOf, type Size } from './model'
 import { HOUR_MS, type Span } from './strip'
 
-const props = defineProps<{ ranked: Ranked; size: Size; axis: Span }>()
+const props = defineProps<{ ranked: RankedCluster; size: Size; axis: Span }>()
 defineEmits<{ open: [atMs?: number] }>()
 const { t } = useI18n()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
 const ranking = useRanking()
 const incidents = useIncidents()
 const cluster = computed(() => props.ranked.cluster)
 const derivation = useDerivation(() => cluster.value.id)
-const { moment, status: reading } = useClusterMoment(() => cluster.value.id)
-useSight(() => cluster.value.id, 'row')
-const status = useSteady(() => {
+const { moment, status: loadStatus } = useClusterMoment(() => cluster.value.id)
+useHistorySubscription(() => cluster.value.id, 'row')
+const status = useStable(() => {
   const found = ranking.statusOf(cluster.value.id)
   return found && { state: found.state, need: found.need, sentence: found.sentence }
 })
-const title = computed(() => status.value && tell(status.value.sentence))
+const title = computed(() => status.value && formatMessage(status.value.sentence))
 const section = computed(() => t(`overview.needs.${sectionOf(props.ranked)}`))
-const figures = computed(() => figuresOf(moment.value, derivation.value))
-const typeset = (value: Measured<number>, decimals = 0) =>
+const metrics = computed(() => overviewMetricsOf(moment.value, derivation.value))
+const formatMetric = (value: Measured<number>, decimals = 0) =>
   isUnknown(value) ? value : format.value.number(value, decimals)
 const margin = computed(() => {
   if (derivation.value === null || derivation.value.margin.canLose === null) return unknown('unreachable')
@@ -53,35 +53,35 @@ const margin = computed(() => {
   if (leaderOf(derivation.value) !== null) return t('overview.waits')
   return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
 })
-const lagText = ({ lag, lagBytes }: ReturnType<typeof figuresOf>) =>
-  isUnknown(lag) && !isUnknown(lagBytes) ? format.value.bytes(lagBytes) : typeset(lag)
-const cells = useSteady(() => ({
-  requests: typeset(figures.value.requests),
-  commit: typeset(figures.value.commit, 1),
-  lag: lagText(figures.value),
+const lagText = ({ lag, lagBytes }: ReturnType<typeof overviewMetricsOf>) =>
+  isUnknown(lag) && !isUnknown(lagBytes) ? format.value.bytes(lagBytes) : formatMetric(lag)
+const cells = useStable(() => ({
+  requests: formatMetric(metrics.value.requests),
+  commit: formatMetric(metrics.value.commit, 1),
+  lag: lagText(metrics.value),
 }))
-const ofDay = computed(() =>
+const lastDayIncidents = computed(() =>
   incidents
     .of(cluster.value.id)
     .filter(
       ({ sinceMs, untilMs }) => sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS,
     ),
 )
-const count = computed(() => ofDay.value.filter(({ isSilenced }) => !isSilenced).length)
-const silenced = computed(() => ofDay.value.length - count.value)
+const count = computed(() => lastDayIncidents.value.filter(({ isSilenced }) => !isSilenced).length)
+const silenced = computed(() => lastDayIncidents.value.length - count.value)
 </script>
 
 <template>
   <tr
     class="row"
-    :class="[size, status?.need, status?.state, { old: reading !== 'ready' }]"
-    :aria-busy="reading === 'loading'"
+    :class="[size, status?.need, status?.state, { old: loadStatus !== 'ready' }]"
+    :aria-busy="loadStatus === 'loading'"
     @click="$emit('open')"
     @keydown.enter.self="$emit('open')"
   >
     <th scope="row">
       <div class="who">
-        <NeedMark
+        <UrgencyMark
           :need="ranked.need"
           :state="status?.state ?? 'unknown'"
           :is-silenced="ranked.isSilenced"
@@ -95,12 +95,12 @@ const silenced = computed(() => ofDay.value.length - count.value)
         <span class="visually-hidden">{{ section }}</span>
       </div>
     </th>
-    <td><StateSentence class="clipped now" :sentence="status?.sentence" :title="title" /></td>
+    <td><StateSummary class="clipped now" :sentence="status?.sentence" :title="title" /></td>
     <td data-leaves="last"><ClusterStrip :cluster="cluster" :axis="axis" @open="$emit('open', $event)" /></td>
-    <FigureCell class="margin" data-leaves="second" :value="margin" />
-    <FigureCell data-leaves="second" :value="cells.requests" />
-    <FigureCell data-leaves="first" :value="cells.commit" />
-    <FigureCell data-leaves="first" :value="cells.lag" />
+    <MetricCell class="margin" data-leaves="second" :value="margin" />
+    <MetricCell data-leaves="second" :value="cells.requests" />
+    <MetricCell data-leaves="first" :value="cells.commit" />
+    <MetricCell data-leaves="first" :value="cells.lag" />
     <td class="end" data-leaves="first" :class="{ faint: count === 0 }">
       {{ count }}
       <small v-if="silenced > 0" class="quiet" :title="t('overview.needs.silenced')"
@@ -161,7 +161,7 @@ small {
 .low .now :deep(strong) {
   font-weight: inherit;
 }
-/* On one line, what is wrong goes before who leads. The title and screen readers have both. */
+/* On a single line, the problem takes priority over the leader. The title and screen readers get both. */
 .row:not(.tall, .well) .now :deep(.second) {
   position: absolute;
   width: 1px;

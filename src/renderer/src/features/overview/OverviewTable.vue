@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The lines of the overview. Only those in sight are rendered. */
+/** The overview table. Only the visible rows are rendered. */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFormat, useHeight, useRanking, useTime } from '../../composables'
@@ -9,11 +9,17 @@ import { axisOf, HOUR_MS, placeOn, ticksOf } from './strip'
 
 const props = defineProps<{ lines: readonly Line[]; order: Order }>()
 defineEmits<{ open: [clusterId: string, atMs?: number] }>()
-const BEYOND_SIGHT_PX = 120
+const OVERSCAN_PX = 120
 /** Live strips move in steps of less than a pixel. */
 const AXIS_STEP_MS = 10_000
-/** When each column leaves a window that gets narrower. */
-const FIGURES = { margin: 'second', requests: 'second', commit: 'first', lag: 'first', incidents: 'first' } as const
+/** The order in which the columns are hidden as the window narrows. */
+const METRIC_COLUMNS = {
+  margin: 'second',
+  requests: 'second',
+  commit: 'first',
+  lag: 'first',
+  incidents: 'first',
+} as const
 const STEPS: Readonly<Record<string, number>> = {
   ArrowDown: 1,
   ArrowUp: -1,
@@ -33,28 +39,27 @@ const endMs = computed(() => time.viewMs ?? Math.ceil(time.nowMs / AXIS_STEP_MS)
 const axis = computed(() => axisOf(endMs.value, Math.min(...ranking.ranked.map(({ cluster }) => cluster.createdAtMs))))
 const hours = computed(() => Math.round((axis.value.toMs - axis.value.fromMs) / HOUR_MS))
 const rows = computed(() => props.lines.filter(({ size }) => size !== 'heading'))
-const chosen = shallowRef('')
-/** The row that Tab reaches. It stays rendered out of sight, so that the focus is never lost. */
-const active = computed(() => rows.value.find(({ key }) => key === chosen.value) ?? rows.value[0])
+const activeKey = shallowRef('')
+/** The row that is the tab stop. It stays rendered off screen, so that the focus is never lost. */
+const active = computed(() => rows.value.find(({ key }) => key === activeKey.value) ?? rows.value[0])
 const bottomOf = (line: Line | undefined): number => (line === undefined ? 0 : line.topPx + line.heightPx)
 const shown = computed(() => {
   const byId = new Map(ranking.ranked.map((each) => [each.cluster.id, each]))
-  const inSight = props.lines.filter(
+  const visible = props.lines.filter(
     (line) =>
       line === active.value ||
-      (bottomOf(line) > scrolledPx.value - BEYOND_SIGHT_PX &&
-        line.topPx < scrolledPx.value + heightPx.value + BEYOND_SIGHT_PX),
+      (bottomOf(line) > scrolledPx.value - OVERSCAN_PX && line.topPx < scrolledPx.value + heightPx.value + OVERSCAN_PX),
   )
-  return inSight.map((line, at) => ({
+  return visible.map((line, at) => ({
     ...line,
     number: props.lines.indexOf(line) + 2,
     ranked: byId.get(line.key),
-    gapPx: line.topPx - bottomOf(inSight[at - 1]),
+    gapPx: line.topPx - bottomOf(visible[at - 1]),
   }))
 })
 
 async function walk(by: number): Promise<void> {
-  chosen.value =
+  activeKey.value =
     rows.value[Math.max(0, Math.min(rows.value.length - 1, rows.value.findIndex((row) => row === active.value) + by))]
       ?.key ?? ''
   await nextTick()
@@ -96,7 +101,7 @@ defineExpose({ walk })
               ></small
             >
           </th>
-          <th v-for="(leaves, id) in FIGURES" :key="id" scope="col" class="end" :data-leaves="leaves">
+          <th v-for="(leaves, id) in METRIC_COLUMNS" :key="id" scope="col" class="end" :data-leaves="leaves">
             {{ t(`overview.columns.${id}`) }} <small>{{ t(`overview.units.${id}`) }}</small>
           </th>
         </tr>
@@ -113,7 +118,7 @@ defineExpose({ walk })
             :aria-rowindex="line.number"
             :tabindex="line.key === active?.key ? 0 : -1"
             @open="$emit('open', line.key, $event)"
-            @focusin="chosen = line.key"
+            @focusin="activeKey = line.key"
             @keydown="onKey"
           />
           <tr
@@ -135,7 +140,7 @@ defineExpose({ walk })
               }}
             </td>
             <td data-leaves="last" />
-            <td v-for="(leaves, id) in FIGURES" :key="id" :data-leaves="leaves" />
+            <td v-for="(leaves, id) in METRIC_COLUMNS" :key="id" :data-leaves="leaves" />
           </tr>
           <tr v-else aria-hidden="true" :style="{ height: `${line.heightPx}px` }" />
         </template>

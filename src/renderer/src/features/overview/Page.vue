@@ -4,12 +4,12 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useClusters, useRanking, useTime } from '../../composables'
-import ClusterGlance from '../../composables/drawing/ClusterGlance.vue'
+import ClusterPreview from '../../composables/drawing/ClusterGlance.vue'
 import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
 import LatestIncidents from './LatestIncidents.vue'
 import { changesBetween, FEW_MAX, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
-import StripPiece from './StripPiece.vue'
+import StripSegment from './StripPiece.vue'
 
 const LEGEND = ['well', 'watch', 'needs-you', 'maintenance', 'stopped', 'no-word'] as const
 const DRAWINGS_MAX = 3
@@ -24,21 +24,22 @@ const text = ref('')
 const order = ref<Order>(ORDERS.find((each) => each === localStorage.getItem(ORDER_KEY)) ?? 'need')
 watch(order, (next) => localStorage.setItem(ORDER_KEY, next))
 
-const fresh = computed(() => linesOf(ranking.ranked, order.value, text.value))
-const [isPointed, isFocused] = [ref(false), ref(false)]
+const currentLines = computed(() => linesOf(ranking.ranked, order.value, text.value))
+const [isHovered, isFocused] = [ref(false), ref(false)]
 /**
- * The lines as the pointer or the focus found them; null while both are elsewhere. What the user asks for moves them at
- * once.
+ * The lines as they were when the pointer or the focus entered the table; null while both are elsewhere. Changes that
+ * the user requests apply immediately.
  */
-const held = shallowRef<readonly Line[] | null>(null)
-const hold = (): void => void (held.value = isPointed.value || isFocused.value ? fresh.value : null)
-watch([() => isPointed.value || isFocused.value, order, text, () => time.isLive], hold)
-const lines = computed(() => held.value ?? fresh.value)
-const changed = computed(() => changesBetween(lines.value, fresh.value))
+const frozenLines = shallowRef<readonly Line[] | null>(null)
+const updateFrozenLines = (): void =>
+  void (frozenLines.value = isHovered.value || isFocused.value ? currentLines.value : null)
+watch([() => isHovered.value || isFocused.value, order, text, () => time.isLive], updateFrozenLines)
+const lines = computed(() => frozenLines.value ?? currentLines.value)
+const changed = computed(() => changesBetween(lines.value, currentLines.value))
 const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent): void =>
   void (isFocused.value = (currentTarget as Node).contains(relatedTarget as Node | null))
-// A table that is removed tells of no pointer that leaves.
-watch(table, () => (isPointed.value = isFocused.value = false))
+// A removed table emits no pointerleave event.
+watch(table, () => (isHovered.value = isFocused.value = false))
 
 const few = computed(() =>
   ranking.ranked.length <= FEW_MAX ? lines.value.flatMap(({ key }) => clusters.byId(key) ?? []) : [],
@@ -60,7 +61,7 @@ function open(clusterId: string, atMs?: number): void {
       />
       <span class="changed" role="status">{{ changed > 0 ? t('overview.changed', { n: changed }) : '' }}</span>
       <ul class="legend" aria-hidden="true">
-        <li v-for="kind in LEGEND" :key="kind"><StripPiece :kind="kind" />{{ t(`overview.legend.${kind}`) }}</li>
+        <li v-for="kind in LEGEND" :key="kind"><StripSegment :kind="kind" />{{ t(`overview.legend.${kind}`) }}</li>
       </ul>
       <TextInput
         v-model="text"
@@ -83,14 +84,14 @@ function open(clusterId: string, atMs?: number): void {
       :lines="lines"
       :order="order"
       @open="open"
-      @pointermove="isPointed = true"
-      @pointerleave="isPointed = false"
+      @pointermove="isHovered = true"
+      @pointerleave="isHovered = false"
       @focusin="isFocused = true"
       @focusout="onFocusOut"
     />
     <template v-if="few.length > 0">
       <div class="drawings">
-        <ClusterGlance
+        <ClusterPreview
           v-for="cluster in few.slice(0, DRAWINGS_MAX)"
           :key="cluster.id"
           :cluster="cluster"

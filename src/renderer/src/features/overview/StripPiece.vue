@@ -1,9 +1,9 @@
 <script setup lang="ts">
-/** A piece of a strip, or of its legend. Worse is higher, not only redder. */
-import type { Need } from '../../../../core/observe'
-import type { Stretch } from './strip'
+/** A segment of a status strip or of its legend. Severity is shown by height as well as by colour. */
+import type { AttentionLevel } from '../../../../core/observe'
+import type { Segment } from './strip'
 
-withDefaults(defineProps<{ kind: Need | Stretch['kind']; as?: string }>(), { as: 'span' })
+withDefaults(defineProps<{ kind: AttentionLevel | Segment['kind']; as?: string }>(), { as: 'span' })
 </script>
 
 <template>

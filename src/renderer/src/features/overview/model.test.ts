@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { Need } from '../../../../core/observe'
-import { steady, type Ranked, type SteadyRank } from '../../composables/ranking/model'
-import { changesBetween, figuresOf, linesOf, type Order } from './model'
-import { STOPPED, stretchesOf } from './strip'
+import type { AttentionLevel } from '../../../../core/observe'
+import { debounceRank, type RankedCluster, type DebouncedRank } from '../../composables/ranking/model'
+import { changesBetween, overviewMetricsOf, linesOf, type Order } from './model'
+import { STOPPED, segmentsOf } from './strip'
 
-const ranked = (name: string, need: Need, group: string | null = null): Ranked => ({
+const ranked = (name: string, need: AttentionLevel, group: string | null = null): RankedCluster => ({
   need,
   hasNoQuorum: false,
   isSilenced: false,
@@ -54,19 +54,19 @@ it('counts the clusters that changed, not those that they push aside', () => {
 })
 
 it('changes a rank for trouble that lasts, not for one slow answer', () => {
-  let rank: SteadyRank | undefined
+  let rank: DebouncedRank | undefined
   const shown = (['well', 'watch', 'well', 'watch', 'needs-you', 'needs-you'] as const).map(
-    (need, second) => (rank = steady(rank, { need, hasNoQuorum: false, isStopped: false }, second * 1_000)).need,
+    (need, second) => (rank = debounceRank(rank, { need, hasNoQuorum: false, isStopped: false }, second * 1_000)).need,
   )
   expect(shown).toEqual(['well', 'well', 'well', 'well', 'well', 'needs-you'])
 })
 
 it('has no figures for a cluster that was never heard', () =>
-  expect(figuresOf(null, null).requests).toEqual({ unknown: 'not-measured' }))
+  expect(overviewMetricsOf(null, null).requests).toEqual({ unknown: 'not-measured' }))
 
 it('draws a time without answers as a gap, unless the cluster was stopped', () => {
   const up = { atMs: [0, 150_000, 300_000], maximum: [1, 0, 1], stepMs: 30_000 }
   expect(
-    stretchesOf({ fromMs: 0, toMs: 600_000 }, [up], [{ atMs: 320_000, kind: STOPPED }]).map(({ kind }) => kind),
+    segmentsOf({ fromMs: 0, toMs: 600_000 }, [up], [{ atMs: 320_000, kind: STOPPED }]).map(({ kind }) => kind),
   ).toEqual(['well', 'no-word', 'well', 'stopped'])
 })

@@ -1,19 +1,19 @@
-/** The lines of the overview, and the figures in them. Pure. */
+/** The rows of the overview and their metrics. Pure. */
 import {
   isUnknown,
   unknown,
-  vitalOf,
+  memberMetricOf,
   type ClusterMoment,
   type Measured,
-  type VitalName,
+  type MemberMetricName,
 } from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe'
-import { sectionOf, worstFirst, type Ranked, type Section } from '../../composables/ranking/model'
+import { sectionOf, worstFirst, type RankedCluster, type Section } from '../../composables/ranking/model'
 
 export const ORDERS = ['need', 'group', 'name'] as const
 export type Order = (typeof ORDERS)[number]
 
-/** Size is the ranking. */
+/** Row heights: the more attention a cluster needs, the taller its row. */
 const HEIGHTS_PX = { heading: 23, tall: 44, middle: 27, low: 20.5 } as const
 export type Size = keyof typeof HEIGHTS_PX
 const SIZES: Readonly<Record<Section, Size>> = {
@@ -23,14 +23,14 @@ const SIZES: Readonly<Record<Section, Size>> = {
   well: 'low',
   stopped: 'low',
 }
-/** Up to this many clusters there is room for tall rows throughout. */
+/** Up to this many clusters, every row is tall. */
 export const FEW_MAX = 10
 
 export interface Line {
-  /** Of a row: the id of its cluster. */
+  /** For a cluster row: the cluster id. */
   readonly key: string
   readonly size: Size
-  /** The need or group that it stands under, and how many clusters do. */
+  /** The section (attention level or group) that the line belongs to, and the number of clusters in it. */
   readonly section: string
   readonly count: number
   readonly topPx: number
@@ -39,22 +39,25 @@ export interface Line {
 
 const names = new Intl.Collator(undefined, { numeric: true })
 
-/** Clusters whose name, engine or group holds every word of `text`. The section with the worst cluster comes first. */
-export function linesOf(ranked: readonly Ranked[], order: Order, text: string): readonly Line[] {
+/**
+ * Returns the lines for the clusters whose name, engine or group contains every word of `text`. The section with the
+ * worst cluster comes first.
+ */
+export function linesOf(ranked: readonly RankedCluster[], order: Order, text: string): readonly Line[] {
   const words = text.toLocaleLowerCase().split(/\s+/)
-  const fitting = ranked.filter(({ cluster }) =>
+  const matching = ranked.filter(({ cluster }) =>
     words.every((word) =>
       `${cluster.name} ${cluster.engine} ${cluster.group ?? ''}`.toLocaleLowerCase().includes(word),
     ),
   )
-  fitting.sort(
+  matching.sort(
     (one, other) =>
       (order === 'name' ? 0 : worstFirst(one, other)) || names.compare(one.cluster.name, other.cluster.name),
   )
   const lines: Line[] = []
   let topPx = 0
   for (const [section, rows] of Map.groupBy(
-    fitting,
+    matching,
     (row) => ({ need: sectionOf(row), group: row.cluster.group ?? '', name: '' })[order],
   )) {
     const add = (key: string, size: Size): void => {
@@ -67,13 +70,13 @@ export function linesOf(ranked: readonly Ranked[], order: Order, text: string): 
   return lines
 }
 
-/** How many clusters came, went, or belong elsewhere. */
-export function changesBetween(held: readonly Line[], now: readonly Line[]): number {
+/** Counts the clusters that were added, removed, or moved to another section or row size. */
+export function changesBetween(frozen: readonly Line[], now: readonly Line[]): number {
   const placesOf = (lines: readonly Line[]) =>
     new Map(
       lines.flatMap(({ key, size, section }) => (size === 'heading' ? [] : [[key, `${size} ${section}`] as const])),
     )
-  const [before, after] = [placesOf(held), placesOf(now)]
+  const [before, after] = [placesOf(frozen), placesOf(now)]
   return [...new Set([...before.keys(), ...after.keys()])].filter((key) => before.get(key) !== after.get(key)).length
 }
 
@@ -87,26 +90,26 @@ function combined(
     : (values.find(isUnknown) ?? unknown('not-measured'))
 }
 
-/** Of the members that answer: all their requests, the slowest commit, the longest lag. */
-export function figuresOf(
+/** Aggregates over the reachable members: total request rate, highest commit latency, and highest lag. */
+export function overviewMetricsOf(
   moment: ClusterMoment | null,
   derivation: ClusterDerivation | null,
 ): Readonly<Record<'requests' | 'commit' | 'lag' | 'lagBytes', Measured<number>>> {
-  const answering = new Set(
+  const reachableIds = new Set(
     derivation?.topology.nodes.flatMap(({ id, stale, reachability }) => (!stale && reachability === 'ok' ? [id] : [])),
   )
-  const vitals = (name: VitalName): Measured<number>[] =>
+  const metricValues = (name: MemberMetricName): Measured<number>[] =>
     (moment?.observations ?? []).map((each) =>
-      answering.has(each.nodeId) ? vitalOf(each, name) : unknown('unreachable'),
+      reachableIds.has(each.nodeId) ? memberMetricOf(each, name) : unknown('unreachable'),
     )
   const longest = (unit: 'entries' | 'bytes'): Measured<number> =>
     combined(
-      (derivation?.lag ?? []).map((lag) => (answering.has(lag.nodeId) ? lag[unit] : unknown('unreachable'))),
+      (derivation?.lag ?? []).map((lag) => (reachableIds.has(lag.nodeId) ? lag[unit] : unknown('unreachable'))),
       Math.max,
     )
   return {
-    requests: combined(vitals('requests-per-second'), (one, other) => one + other),
-    commit: combined(vitals('commit-p99-ms'), Math.max),
+    requests: combined(metricValues('requests-per-second'), (one, other) => one + other),
+    commit: combined(metricValues('commit-p99-ms'), Math.max),
     lag: longest('entries'),
     lagBytes: longest('bytes'),
   }

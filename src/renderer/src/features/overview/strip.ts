@@ -1,11 +1,11 @@
-/** The last hours of a cluster as stretches on the axis that all strips share. Pure. */
+/** A cluster's recent status as segments on the time axis that all strips share. Pure. */
 import type { RecordedEvent, SeriesPoints } from '../../../../contract/history'
 
 export interface Span {
   readonly fromMs: number
   readonly toMs: number
 }
-export interface Stretch extends Span {
+export interface Segment extends Span {
   readonly kind: 'well' | 'stopped' | 'no-word' | 'maintenance'
 }
 
@@ -13,13 +13,13 @@ export const HOUR_MS = 3_600_000
 export const STRIP_POINTS = 120
 export const [STOPPED, STARTED] = ['operation-cluster-stopped', 'operation-cluster-started']
 
-/** Six hours; one while no cluster is older than that. */
+/** Returns the last six hours, or the last hour if no cluster is older than that. */
 export const axisOf = (toMs: number, oldestMs: number): Span => ({
   fromMs: toMs - (toMs - oldestMs > HOUR_MS ? 6 : 1) * HOUR_MS,
   toMs,
 })
 
-/** Six round times of the local clock. */
+/** Returns six ticks at round local times. */
 export function ticksOf({ fromMs, toMs }: Span): number[] {
   const stepMs = (toMs - fromMs) / 6
   const lastMs = toMs - ((toMs - new Date(toMs).getTimezoneOffset() * 60_000) % stepMs)
@@ -28,7 +28,10 @@ export function ticksOf({ fromMs, toMs }: Span): number[] {
 
 export const overlaps = (one: Span, other: Span): boolean => one.fromMs <= other.toMs && other.fromMs <= one.toMs
 
-/** As a style. Placed from the right, so that the least width of a stretch never passes the present. */
+/**
+ * Returns the CSS position of a span. It is anchored on the right, so that a segment's minimum width never extends past
+ * the present.
+ */
 export function placeOn(axis: Span, { fromMs, toMs }: Span): { right: string; width: string } {
   const percent = (ms: number): string => `${((100 * ms) / (axis.toMs - axis.fromMs)).toFixed(1)}%`
   const endMs = Math.min(toMs, axis.toMs)
@@ -36,33 +39,34 @@ export function placeOn(axis: Span, { fromMs, toMs }: Span): { right: string; wi
 }
 
 /**
- * When some member answered, when the cluster was stopped on purpose, and when nothing is known. `switches` are its
- * stops and starts, newest first.
+ * Splits a span into segments: some member was up, the cluster was stopped on purpose, or there is no data.
+ * `lifecycleEvents` are its stops and starts, newest first.
  */
-export function stretchesOf(
+export function segmentsOf(
   span: Span,
   up: readonly Pick<SeriesPoints, 'atMs' | 'maximum' | 'stepMs'>[],
-  switches: readonly Pick<RecordedEvent, 'atMs' | 'kind'>[],
-): Stretch[] {
-  const heard = up
+  lifecycleEvents: readonly Pick<RecordedEvent, 'atMs' | 'kind'>[],
+): Segment[] {
+  const upIntervals = up
     .flatMap(({ atMs, maximum, stepMs }) =>
       atMs.filter((_, i) => maximum[i] === 1).map((fromMs) => ({ fromMs, toMs: fromMs + stepMs })),
     )
     .sort((one, other) => other.fromMs - one.fromMs)
-  let heardUntilMs = -Infinity
+  let upUntilMs = -Infinity
   const stepMs = Math.max((span.toMs - span.fromMs) / STRIP_POINTS, HOUR_MS / STRIP_POINTS)
-  const stretches: Stretch[] = []
+  const segments: Segment[] = []
   for (let fromMs = span.fromMs; fromMs < span.toMs; fromMs += stepMs) {
     const toMs = Math.min(fromMs + stepMs, span.toMs)
-    while ((heard.at(-1)?.fromMs ?? Infinity) <= toMs) heardUntilMs = Math.max(heardUntilMs, heard.pop()?.toMs ?? 0)
+    while ((upIntervals.at(-1)?.fromMs ?? Infinity) <= toMs)
+      upUntilMs = Math.max(upUntilMs, upIntervals.pop()?.toMs ?? 0)
     const kind =
-      heardUntilMs >= toMs - stepMs
+      upUntilMs >= toMs - stepMs
         ? 'well'
-        : switches.find(({ atMs }) => atMs <= toMs)?.kind === STOPPED
+        : lifecycleEvents.find(({ atMs }) => atMs <= toMs)?.kind === STOPPED
           ? 'stopped'
           : 'no-word'
-    const joined = stretches.at(-1)?.kind === kind ? stretches.pop() : undefined
-    stretches.push({ kind, fromMs: joined?.fromMs ?? fromMs, toMs })
+    const joined = segments.at(-1)?.kind === kind ? segments.pop() : undefined
+    segments.push({ kind, fromMs: joined?.fromMs ?? fromMs, toMs })
   }
-  return stretches
+  return segments
 }

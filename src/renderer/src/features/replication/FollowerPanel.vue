@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One follower: where it stands in words and figures, and its lag over time. */
+/** One follower: its replication status, its current lag, and its lag over time. */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Download, Image } from 'lucide-vue-next'
@@ -10,8 +10,8 @@ import { useFormat, useToasts } from '../../composables'
 import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
 import TimeChart from '../../composables/charts/TimeChart.vue'
-import { Figure, IconButton } from '../../ui'
-import { CEILING_MIN, currentOf, lagText, standingOf, type LagUnit } from './model'
+import { FormattedNumber, IconButton } from '../../ui'
+import { CEILING_MIN, currentLagOf, lagText, lagStatusOf, type LagUnit } from './model'
 
 const props = defineProps<{
   name: string
@@ -19,16 +19,16 @@ const props = defineProps<{
   byName: string
   unit: LagUnit
   lines: readonly ChartSeries[]
-  /** Of the scale that all followers share. */
+  /** The maximum of the scale that all followers share. */
   ceiling?: number
   marks?: readonly ChartMark[]
   loading: boolean
   range: TimeRange
   momentMs: number | null
   silentAfterMs: number
-  /** It leads now: there is nothing it could be behind. */
+  /** The member is currently the leader, so it has no lag. */
   leads: boolean
-  /** Nobody leads, and the lag is the member's own backlog. */
+  /** There is no leader, and the lag is the member's own backlog. */
   isOwnBacklog?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
@@ -37,31 +37,31 @@ const format = useFormat()
 const toasts = useToasts()
 const chart = useTemplateRef<{ csv(): string; png(): Uint8Array | null }>('chart')
 
-const standing = computed(() =>
-  props.leads ? 'leads' : props.lag ? standingOf(props.lag, props.silentAfterMs) : 'unknown',
+const lagStatus = computed(() =>
+  props.leads ? 'leads' : props.lag ? lagStatusOf(props.lag, props.silentAfterMs) : 'unknown',
 )
-const current = computed(() => (props.lag ? currentOf(props.lag, props.unit) : null))
+const current = computed(() => (props.lag ? currentLagOf(props.lag, props.unit) : null))
 const shown = computed(() => {
   if (current.value === null) return null
   return isUnknown(current.value) ? current.value : lagText(current.value, props.unit, locale.value)
 })
-const silentText = computed(() =>
+const unreachableForText = computed(() =>
   props.lag && !isUnknown(props.lag.silentForMs) ? format.value.span(props.lag.silentForMs) : '–',
 )
-const words = computed(() => {
+const statusText = computed(() => {
   if (props.leads) return t('replication.standing.leads')
-  if (standing.value === 'silent') return t('replication.standing.silent', { span: silentText.value })
+  if (lagStatus.value === 'silent') return t('replication.standing.silent', { span: unreachableForText.value })
   const { lag } = props
-  if (!lag || standing.value === 'unknown') return t('replication.standing.unknown')
+  if (!lag || lagStatus.value === 'unknown') return t('replication.standing.unknown')
   const rate = isUnknown(lag.trendPerSecond)
     ? null
     : format.value.number(Math.abs(lag.trendPerSecond), Math.abs(lag.trendPerSecond) < 10 ? 1 : 0)
   const eta = isUnknown(lag.etaSeconds) ? null : format.value.span(lag.etaSeconds * 1000)
-  if (standing.value === 'catching-up' && eta !== null && rate !== null)
+  if (lagStatus.value === 'catching-up' && eta !== null && rate !== null)
     return t('replication.standing.catchingUpIn', { rate, eta })
-  if (standing.value === 'catching-up') return t('replication.standing.catchingUp', { rate: rate ?? '–' })
-  if (standing.value === 'falling-behind') return t('replication.standing.fallingBehind', { rate: rate ?? '–' })
-  return t(`replication.standing.${standing.value === 'level' && props.isOwnBacklog ? 'applied' : standing.value}`)
+  if (lagStatus.value === 'catching-up') return t('replication.standing.catchingUp', { rate: rate ?? '–' })
+  if (lagStatus.value === 'falling-behind') return t('replication.standing.fallingBehind', { rate: rate ?? '–' })
+  return t(`replication.standing.${lagStatus.value === 'level' && props.isOwnBacklog ? 'applied' : lagStatus.value}`)
 })
 const chartLabel = computed(() =>
   t('replication.chartLabel', { name: props.name, unit: t(`replication.units.${props.unit}`) }),
@@ -76,14 +76,14 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
 </script>
 
 <template>
-  <section class="follower" :class="standing" :aria-label="name">
+  <section class="follower" :class="lagStatus" :aria-label="name">
     <header>
       <h2>{{ name }}</h2>
       <p class="now">
-        <span v-if="standing === 'silent'" class="silent">{{ silentText }}</span
-        ><Figure v-else-if="!leads" :value="shown" size="m" />
+        <span v-if="lagStatus === 'silent'" class="silent">{{ unreachableForText }}</span
+        ><FormattedNumber v-else-if="!leads" :value="shown" size="m" />
       </p>
-      <p class="words"><span class="sign" aria-hidden="true" />{{ words }}</p>
+      <p class="words"><span class="sign" aria-hidden="true" />{{ statusText }}</p>
       <p v-if="lag" class="by">
         {{ t('replication.by', { name: byName }) }} · {{ t(`replication.stages.${lag.stage}`) }} ·
         {{ t(`replication.basis.${lag.basis}`)

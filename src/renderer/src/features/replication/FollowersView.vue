@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** How far each follower is behind, now and over time. */
+/** The lag of each follower, now and over time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { DEFAULT_THRESHOLDS, leaderOf } from '../../../../core/observe'
 import { useDerivation, useTime } from '../../composables'
 import { sharedCeiling } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
-import { useSteady } from '../../composables/moments/useSteady'
+import { useStable } from '../../composables/moments/useSteady'
 import { Button, EmptyState } from '../../ui'
 import FollowerPanel from './FollowerPanel.vue'
 import { chartedOf, CHARTS_MAX, followersOf, LAG_METRICS, linesOf, type PairCharts } from './model'
@@ -21,11 +21,11 @@ const range = computed(() => props.charts.range)
 const series = computed(() => props.charts.series)
 
 const members = computed(() => derivation.value?.topology.nodes ?? [])
-const names = useSteady(() => members.value.map(({ id, name }) => ({ id, name })))
+const names = useStable(() => members.value.map(({ id, name }) => ({ id, name })))
 const nameOf = (id: string): string => names.value.find((node) => node.id === id)?.name ?? id
 const followers = computed(() => followersOf(members.value, derivation.value?.lag ?? [], series.value))
 const leaderId = computed(() => (derivation.value ? leaderOf(derivation.value) : null))
-/** One colour for the words of one member, in every panel. */
+/** Returns the label and colour of a reporting member; the colour is the same in every panel. */
 const reporterOf = (id: string): { label: string; colour: number } => ({
   label: t('replication.by', { name: nameOf(id) }),
   colour:
@@ -35,13 +35,13 @@ const reporterOf = (id: string): { label: string; colour: number } => ({
     ) + 1,
 })
 const chosen = ref<ReadonlySet<string> | null>(null)
-const charted = useSteady(() =>
+const charted = useStable(() =>
   chartedOf(
     followers.value.map((one) => one.id),
     chosen.value,
   ),
 )
-/** Apart from the lag, so that the charts are not drawn again with each observation. */
+/** Computed separately from the current lag, so that the charts are not redrawn on every observation. */
 const linesById = computed(
   () => new Map(charted.value.map((id) => [id, linesOf(series.value, LAG_METRICS[unit.value], id, reporterOf)])),
 )

@@ -1,41 +1,40 @@
 <script setup lang="ts">
-/**
- * How writes reach the other members, now and over time: from a leader, from a primary, along a route, or from each to
- * each.
- */
+/** Replication, now and over time: from a leader, from a primary, along a route, or between all pairs of members. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useClusterMoment, useDerivation, useFailure } from '../../composables'
+import { useClusterMoment, useDerivation, useFailureFormatter } from '../../composables'
 import { niceCeiling } from '../../composables/charts/points'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
 import { useMoments } from '../../composables/moments/moments'
-import SpanChoice from '../../composables/spans/SpanChoice.vue'
-import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
+import TimeRangePicker from '../../composables/spans/SpanChoice.vue'
+import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FailureNotice, LoadingState, Segmented } from '../../ui'
 import FollowersView from './FollowersView.vue'
 import { CEILING_MIN, LAG_METRICS, type LagUnit, type PairCharts } from './model'
 import { logUnitOf } from './primary'
 import PrimaryView from './PrimaryView.vue'
 import RouteView from './RouteView.vue'
-import StoreView from './StoreView.vue'
+import LeaderlessView from './StoreView.vue'
 
-/** Without a leader, or with several, there is a line for each pair of members, and all must fit one answer. */
+/** With no leader, or with several, there is a series for each pair of members, and all must fit in one response. */
 const POINTS_MAX = { ofPair: 150, ofFollower: 900 } as const
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const derivation = useDerivation(() => props.clusterId)
-const whole = useMoments().derivationOf(props.clusterId)
+const clusterDerivation = useMoments().derivationOf(props.clusterId)
 const { moment, status, failure: momentFailure } = useClusterMoment(() => props.clusterId)
 provideCrosshair()
 
-const spanMs = ref<number>(SPANS_MIN[0] * 60_000)
-/** What the log of a primary is counted in; null for any other group. While no member answers, it stays as it was. */
+const spanMs = ref<number>(SPAN_MINUTES[0] * 60_000)
+/** The unit of a primary's log; null for any other group. The last value is retained while no member responds. */
 const logUnit = computed<'entries' | 'bytes' | null>((before) => {
-  const isHeard = moment.value?.observations.some(({ groups }) => groups.length > 0) === true
-  return isHeard && derivation.value ? logUnitOf(derivation.value, moment.value?.observations ?? []) : (before ?? null)
+  const hasReports = moment.value?.observations.some(({ groups }) => groups.length > 0) === true
+  return hasReports && derivation.value
+    ? logUnitOf(derivation.value, moment.value?.observations ?? [])
+    : (before ?? null)
 })
 const chosenUnit = ref<LagUnit | null>(null)
 const unit = computed({
@@ -50,7 +49,7 @@ const history = useSeries(
   computed(() => [LAG_METRICS[unit.value]]),
   range,
   null,
-  () => POINTS_MAX[derivation.value?.store || whole.value?.totals ? 'ofPair' : 'ofFollower'],
+  () => POINTS_MAX[derivation.value?.store || clusterDerivation.value?.totals ? 'ofPair' : 'ofFollower'],
 )
 const charts = computed((): PairCharts => {
   const series = history.series.value ?? []
@@ -67,7 +66,7 @@ const view = computed(() =>
   derivation.value?.configuration
     ? RouteView
     : derivation.value?.store
-      ? StoreView
+      ? LeaderlessView
       : logUnit.value
         ? PrimaryView
         : FollowersView,
@@ -84,18 +83,18 @@ const units = computed(() =>
   <div class="page">
     <FailureNotice
       v-if="status === 'unavailable'"
-      :words="momentFailure && tellFailure(momentFailure)"
+      :words="momentFailure && describeFailure(momentFailure)"
       :title="t('page.momentUnavailable')"
     />
     <FailureNotice
       v-if="history.failure.value"
-      :words="tellFailure(history.failure.value)"
+      :words="describeFailure(history.failure.value)"
       :title="t('replication.historyUnavailable')"
     />
     <LoadingState v-if="!derivation && status === 'loading'" />
     <component :is="view" v-else :cluster-id="clusterId" :charts="charts">
       <Segmented v-model="unit" :label="t('replication.unit')" :options="units" />
-      <SpanChoice v-model="spanMs" :cluster-id="clusterId" />
+      <TimeRangePicker v-model="spanMs" :cluster-id="clusterId" />
     </component>
   </div>
 </template>

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** The lag between two members now. Of a member that is not heard there is no figure. */
+/** The current lag between two members. No value is shown for an unreachable member. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, knownOr, unknown } from '../../../../core/observation'
 import type { PairLag } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import { Figure } from '../../ui'
-import { currentOf, lagText, type LagUnit } from './model'
+import { FormattedNumber } from '../../ui'
+import { currentLagOf, lagText, type LagUnit } from './model'
 
 const props = defineProps<{
   lag: Omit<PairLag, 'from' | 'to' | 'isHeard'> | undefined
@@ -16,9 +16,9 @@ const props = defineProps<{
 }>()
 const { t, locale } = useI18n()
 const format = useFormat()
-const silentMs = computed(() => (props.lag && !props.isHeard ? knownOr(props.lag.silentForMs, null) : null))
+const unreachableForMs = computed(() => (props.lag && !props.isHeard ? knownOr(props.lag.silentForMs, null) : null))
 const shown = computed(() => {
-  const value = props.lag && props.isHeard ? currentOf(props.lag, props.unit) : unknown('unreachable')
+  const value = props.lag && props.isHeard ? currentLagOf(props.lag, props.unit) : unknown('unreachable')
   if (isUnknown(value)) return value
   const amount = lagText(value, props.unit, locale.value)
   return props.inWords
@@ -28,8 +28,10 @@ const shown = computed(() => {
 </script>
 
 <template>
-  <span v-if="silentMs !== null" class="unheard">{{ t('pairs.unheard', { span: format.duration(silentMs) }) }}</span>
-  <Figure v-else :value="shown" :size="inWords ? 'text' : 'm'" />
+  <span v-if="unreachableForMs !== null" class="unheard">{{
+    t('pairs.unheard', { span: format.duration(unreachableForMs) })
+  }}</span>
+  <FormattedNumber v-else :value="shown" :size="inWords ? 'text' : 'm'" />
 </template>
 
 <style scoped>

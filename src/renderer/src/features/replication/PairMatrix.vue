@@ -1,16 +1,16 @@
 <script setup lang="ts">
-/** Who lacks whose updates: rows write, columns receive. */
+/** The lag between each pair of members: rows are writers, columns are receivers. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, unknown, vitalOf, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, unknown, memberMetricOf, type NodeObservation } from '../../../../core/observation'
 import type { PairLag } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import { Figure } from '../../ui'
+import { FormattedNumber } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { CHARTS_MAX, type PairCharts } from './model'
 import PairChart from './PairChart.vue'
-import PairFigure from './PairFigure.vue'
+import PairLagValue from './PairFigure.vue'
 
 const props = defineProps<{
   nodes: readonly DrawingNode[]
@@ -20,7 +20,7 @@ const props = defineProps<{
 }>()
 const { t } = useI18n()
 const format = useFormat()
-/** Of many members, one row has charts. */
+/** In a large cluster, only one row has charts. */
 const isLarge = computed(() => props.pairs.length > CHARTS_MAX)
 const chartedAt = ref(0)
 
@@ -35,10 +35,10 @@ function detailOf(pair: PairLag): string {
 }
 const rows = computed(() =>
   props.nodes.map((from) => {
-    const said = from.stale ? undefined : props.observations.find(({ nodeId }) => nodeId === from.id)
+    const observation = from.stale ? undefined : props.observations.find(({ nodeId }) => nodeId === from.id)
     return {
       from,
-      requests: said ? vitalOf(said, 'requests-per-second') : unknown('unreachable'),
+      requests: observation ? memberMetricOf(observation, 'requests-per-second') : unknown('unreachable'),
       cells: props.nodes.map((to) => ({
         to,
         pair: props.pairs.find((each) => each.from === from.id && each.to === to.id),
@@ -73,7 +73,7 @@ const rows = computed(() =>
         <td v-for="{ to, pair } of cells" :key="to.id" :class="{ own: !pair }">
           <div v-if="pair" class="cell">
             <p>
-              <PairFigure :lag="pair" :is-heard="pair.isHeard" :unit="charts.unit" /> <small>{{
+              <PairLagValue :lag="pair" :is-heard="pair.isHeard" :unit="charts.unit" /> <small>{{
                 detailOf(pair)
               }}</small>
             </p>
@@ -85,7 +85,7 @@ const rows = computed(() =>
               :label="t('pairs.chart', { from: from.name, to: to.name })"
             />
           </div>
-          <p v-else><Figure :value="requests" /> <small>{{ t('pairs.requests') }}</small></p>
+          <p v-else><FormattedNumber :value="requests" /> <small>{{ t('pairs.requests') }}</small></p>
         </td>
       </tr>
     </tbody>

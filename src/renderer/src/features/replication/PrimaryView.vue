@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One primary with standbys: how far each is now and was before, and what slots keep. */
+/** One primary with standbys: current and past lag, and the log retained by replication slots. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SeriesPoints } from '../../../../contract/history'
@@ -8,14 +8,14 @@ import { peaksOf, type ChartSeries } from '../../composables/charts/points'
 import TimeChart from '../../composables/charts/TimeChart.vue'
 import { useMarks } from '../../composables/charts/useMarks'
 import { useSeries } from '../../composables/charts/useSeries'
-import { useSteady } from '../../composables/moments/useSteady'
+import { useStable } from '../../composables/moments/useSteady'
 import { Panel } from '../../ui'
 import { CEILING_MIN, lagText, type PairCharts } from './model'
-import { logUnitOf, primaryOf, stagesOf, wordsOf } from './primary'
+import { logUnitOf, primaryOf, stagesOf, memberReportsOf } from './primary'
 import SlotTable from './SlotTable.vue'
 import StageTable from './StageTable.vue'
 
-/** As many as there are colours; those with the highest peaks are drawn. */
+/** One line per available colour; the series with the highest peaks are drawn. */
 const LINES_MAX = 7
 const POINTS_MAX = 300
 
@@ -25,7 +25,7 @@ const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
 const { moment } = useClusterMoment(() => props.clusterId)
 const range = computed(() => props.charts.range)
-const kept = useSeries(
+const retainedBytes = useSeries(
   props.clusterId,
   computed(() => ['slot-kept-bytes']),
   range,
@@ -35,10 +35,10 @@ const kept = useSeries(
 const { marks } = useMarks(props.clusterId, range)
 
 const observations = computed(() => moment.value?.observations ?? [])
-const words = computed(() => (derivation.value ? wordsOf(derivation.value, observations.value) : []))
-const primary = computed(() => (derivation.value ? primaryOf(derivation.value, words.value) : undefined))
+const reports = computed(() => (derivation.value ? memberReportsOf(derivation.value, observations.value) : []))
+const primary = computed(() => (derivation.value ? primaryOf(derivation.value, reports.value) : undefined))
 const unit = computed(() => (derivation.value && logUnitOf(derivation.value, observations.value)) ?? 'bytes')
-const names = useSteady(() =>
+const names = useStable(() =>
   [...(derivation.value?.positions ?? []), ...(derivation.value?.lag ?? [])].map(({ nodeId, name }) => ({
     nodeId,
     name,
@@ -62,12 +62,12 @@ const lagLines = computed(() =>
     ({ nodeId, peerId }) => `${nameOf(nodeId) ?? nodeId} → ${nameOf(peerId) ?? ''}`,
   ),
 )
-const keptLines = computed(() =>
-  linesOf(kept.series.value ?? [], ({ nodeId, peerId = '' }) =>
+const retainedLines = computed(() =>
+  linesOf(retainedBytes.series.value ?? [], ({ nodeId, peerId = '' }) =>
     t('standbys.keptOn', { slot: peerId, name: nameOf(nodeId) ?? nodeId }),
   ),
 )
-const hasSlots = computed(() => words.value.some(({ group }) => (group.slots?.length ?? 0) > 0))
+const hasSlots = computed(() => reports.value.some(({ group }) => (group.slots?.length ?? 0) > 0))
 const shared = computed(() => ({
   fromMs: range.value.fromMs,
   toMs: range.value.toMs,
@@ -87,7 +87,7 @@ const shared = computed(() => ({
     >
       <StageTable
         :derivation="derivation"
-        :words="words"
+        :words="reports"
         :primary="primary"
         :stages="stagesOf(derivation.lag, unit)"
         :unit="unit"
@@ -112,15 +112,15 @@ const shared = computed(() => ({
           </div>
         </div>
       </Panel>
-      <div v-if="hasSlots || keptLines.length > 0" class="column">
-        <SlotTable v-if="hasSlots" :words="words" />
-        <Panel v-if="keptLines.length > 0" class="kept" :heading="t('standbys.kept')">
+      <div v-if="hasSlots || retainedLines.length > 0" class="column">
+        <SlotTable v-if="hasSlots" :words="reports" />
+        <Panel v-if="retainedLines.length > 0" class="kept" :heading="t('standbys.kept')">
           <div class="column">
             <div class="chart">
               <TimeChart
                 v-bind="shared"
                 :label="t('standbys.kept')"
-                :series="keptLines"
+                :series="retainedLines"
                 :ceiling-at-least="CEILING_MIN.bytes"
                 :format-value="(value) => lagText(value, 'bytes', locale)"
                 @seek="time.goTo"

@@ -1,27 +1,33 @@
 <script setup lang="ts">
-/** The members of a configuration as a chain or a star, with the lag of each link above its chart. */
+/** Draws the members of a configuration as a chain or a star, with the lag of each link above its chart. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, unknown, vitalOf, type ClusterMoment, type Route } from '../../../../core/observation'
+import {
+  isUnknown,
+  unknown,
+  memberMetricOf,
+  type ClusterMoment,
+  type ReplicationRoute,
+} from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import { drawingNodes } from '../../composables/drawing/drawing'
-import { Figure } from '../../ui'
+import { FormattedNumber } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import type { PairCharts } from './model'
 import PairChart from './PairChart.vue'
-import PairFigure from './PairFigure.vue'
-import { seatOf, type Hop } from './route'
+import PairLagValue from './PairFigure.vue'
+import { gridPlacementOf, type Hop } from './route'
 
 const props = defineProps<{
-  route: Route
+  route: ReplicationRoute
   hops: readonly Hop[]
   derivation: ClusterDerivation
   moment: ClusterMoment | null
   charts: PairCharts
   pacerId: string | undefined
 }>()
-const lit = defineModel<string | null>('lit', { required: true })
+const highlightedId = defineModel<string | null>('lit', { required: true })
 const { t } = useI18n()
 const format = useFormat()
 const nodes = computed(() => drawingNodes(props.derivation.topology.nodes, new Map(), t))
@@ -32,7 +38,7 @@ const members = computed(() =>
       .map((node) => ({
         ...hop,
         node,
-        seat: seatOf(props.route, at, props.hops.length),
+        seat: gridPlacementOf(props.route, at, props.hops.length),
         sender: nodes.value.find(({ id }) => id === node.fedBy),
         lag: props.derivation.lag.find(({ nodeId }) => nodeId === hop.id),
         where: [props.moment?.expected.find(({ id }) => id === hop.id)?.host, node.domain].filter(Boolean).join(', '),
@@ -46,8 +52,8 @@ const columns = computed(() =>
     : `auto 88px ${'minmax(112px, 1fr) 88px '.repeat(props.hops.length - 1)}auto`,
 )
 const requests = computed(() => {
-  const said = props.moment?.observations.find(({ nodeId }) => nodeId === props.hops[0]?.id)
-  return said ? vitalOf(said, 'requests-per-second') : unknown('unreachable')
+  const observation = props.moment?.observations.find(({ nodeId }) => nodeId === props.hops[0]?.id)
+  return observation ? memberMetricOf(observation, 'requests-per-second') : unknown('unreachable')
 })
 const committed = computed(() => {
   const position =
@@ -60,7 +66,10 @@ const committed = computed(() => {
 <template>
   <div class="route" :class="route" :style="{ gridTemplateColumns: columns }">
     <p v-if="route === 'line'" class="end">
-      <b>{{ t('route.requests') }}</b><i class="arrow" /><Figure :value="requests" :unit="`/${t('ui.units.s')}`" />
+      <b>{{ t('route.requests') }}</b><i class="arrow" /><FormattedNumber
+        :value="requests"
+        :unit="`/${t('ui.units.s')}`"
+      />
     </p>
     <template v-for="{ id, node, seat, sender, lag, where, flushMs, rttMs } of members" :key="id">
       <div
@@ -69,7 +78,7 @@ const committed = computed(() => {
         :class="{ left: seat.pointsLeft, broken: rttMs === null }"
         :style="{ gridArea: seat.link }"
       >
-        <b><PairFigure :lag="lag" :is-heard="rttMs !== null" :unit="charts.unit" in-words /></b>
+        <b><PairLagValue :lag="lag" :is-heard="rttMs !== null" :unit="charts.unit" in-words /></b>
         <i class="arrow" /><i class="arrow back" />
         <span class="faint">{{
           rttMs === null ? t('route.noRoundTrip') : t('route.roundTrip', { span: format.milliseconds(rttMs) })
@@ -83,10 +92,10 @@ const committed = computed(() => {
       </div>
       <div
         class="member"
-        :class="{ lit: lit === id, hub: !sender && route === 'star' && hops.length > 3 }"
+        :class="{ lit: highlightedId === id, hub: !sender && route === 'star' && hops.length > 3 }"
         :style="{ gridArea: seat.member }"
-        @pointerenter="lit = id"
-        @pointerleave="lit = null"
+        @pointerenter="highlightedId = id"
+        @pointerleave="highlightedId = null"
       >
         <svg width="60" height="60" viewBox="-30 -30 60 60" aria-hidden="true">
           <GlyphShape :glyph="node.glyph" :radius="23" :stale="node.stale" />
@@ -100,7 +109,7 @@ const committed = computed(() => {
       </div>
     </template>
     <p v-if="route === 'line'" class="end">
-      <b>{{ t('topology.said.committed') }}</b><i class="arrow" /><Figure :value="committed" />
+      <b>{{ t('topology.said.committed') }}</b><i class="arrow" /><FormattedNumber :value="committed" />
     </p>
   </div>
   <ul v-if="others.length > 0" class="others" :aria-label="t('route.others')">
@@ -109,7 +118,7 @@ const committed = computed(() => {
       <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
         <GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg
       ><b>{{ node.name }}</b> {{ node.roleText }}
-      <PairFigure
+      <PairLagValue
         v-if="node.fedBy"
         is-heard
         :lag="derivation.lag.find(({ nodeId }) => nodeId === node.id)"

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Primary-backup and chain: the route, what a write waits for, and who belongs. */
+/** Primary-backup and chain replication: the route, the breakdown of write latency, and the membership. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Metric } from '../../../../contract/history'
@@ -9,17 +9,17 @@ import { peaksOf, type ChartSeries } from '../../composables/charts/points'
 import TimeChart from '../../composables/charts/TimeChart.vue'
 import { useMarks } from '../../composables/charts/useMarks'
 import { useSeries } from '../../composables/charts/useSeries'
-import { useSteady } from '../../composables/moments/useSteady'
-import { wholeLine } from '../../composables/vitals/model'
+import { useStable } from '../../composables/moments/useSteady'
+import { aggregateLine } from '../../composables/vitals/model'
 import { EmptyState, Notice, Panel } from '../../ui'
 import type { PairCharts } from './model'
-import { legsOf, pacerOf, usualOf, type Hop } from './route'
+import { writeSegmentsOf, bottleneckOf, recentMedianOf, type Hop } from './route'
 import RouteDrawing from './RouteDrawing.vue'
-import WhoBelongs from './WhoBelongs.vue'
-import WriteLegs from './WriteLegs.vue'
+import ConfigurationPanel from './WhoBelongs.vue'
+import WriteLatencyBreakdown from './WriteLegs.vue'
 
 const [FLUSH, COMMIT] = ['flush-p50-ms', 'commit-p50-ms'] as const
-/** Recording and reading back take less than this. */
+/** Longer than it takes to record a sample and read it back. */
 const IDLE_AFTER_MS = 10_000
 const POINTS_MAX = 300
 
@@ -38,7 +38,7 @@ const { series } = useSeries(
   () => POINTS_MAX,
 )
 const { events, marks } = useMarks(props.clusterId, range, ['epoch-changed'])
-const lit = ref<string | null>(null)
+const highlightedId = ref<string | null>(null)
 
 const recorded = (metric: Metric, nodeId: string | undefined) =>
   series.value?.find(({ key }) => key.metric === metric && key.nodeId === nodeId)
@@ -51,7 +51,7 @@ const hops = computed((): readonly Hop[] => {
       const link = links.find(
         ({ from, to, state }) => from === fedBy && to === id && state === 'up' && reachability === 'ok',
       )
-      const flush = reachability === 'ok' ? usualOf(recorded(FLUSH, id), time.atMs) : null
+      const flush = reachability === 'ok' ? recentMedianOf(recorded(FLUSH, id), time.atMs) : null
       return {
         id,
         name,
@@ -60,19 +60,19 @@ const hops = computed((): readonly Hop[] => {
       }
     })
 })
-const legs = computed(() => legsOf(route.value, hops.value))
+const legs = computed(() => writeSegmentsOf(route.value, hops.value))
 const commits = computed(() => recorded(COMMIT, hops.value[0]?.id))
-const told = computed(() => usualOf(commits.value, time.atMs))
+const commitLatency = computed(() => recentMedianOf(commits.value, time.atMs))
 const idleMs = computed(() =>
-  told.value && time.atMs - told.value.atMs > IDLE_AFTER_MS + 2 * (commits.value?.stepMs ?? 0)
-    ? time.atMs - told.value.atMs
+  commitLatency.value && time.atMs - commitLatency.value.atMs > IDLE_AFTER_MS + 2 * (commits.value?.stepMs ?? 0)
+    ? time.atMs - commitLatency.value.atMs
     : null,
 )
-const pacer = computed(() => (told.value && idleMs.value === null ? pacerOf(legs.value) : null))
+const bottleneck = computed(() => (commitLatency.value && idleMs.value === null ? bottleneckOf(legs.value) : null))
 
-const names = useSteady(() => (derivation.value?.positions ?? []).map(({ nodeId, name }) => ({ id: nodeId, name })))
-const waits = computed((): readonly ChartSeries[] => {
-  const whole = wholeLine(
+const names = useStable(() => (derivation.value?.positions ?? []).map(({ nodeId, name }) => ({ id: nodeId, name })))
+const latencySeries = computed((): readonly ChartSeries[] => {
+  const whole = aggregateLine(
     { id: COMMIT, metric: COMMIT, whole: 'highest' },
     (series.value ?? []).filter(({ key }) => key.metric === COMMIT).map(peaksOf),
   )
@@ -93,13 +93,13 @@ const waits = computed((): readonly ChartSeries[] => {
     <Panel :heading="t(`route.${route}.heading`)" :note="t(`route.${route}.note`)" flush>
       <template #tools><slot /></template>
       <RouteDrawing
-        v-model:lit="lit"
+        v-model:lit="highlightedId"
         :route="route"
         :hops="hops"
         :derivation="derivation"
         :moment="moment"
         :charts="charts"
-        :pacer-id="pacer?.id"
+        :pacer-id="bottleneck?.id"
       />
     </Panel>
     <div class="below">
@@ -108,31 +108,35 @@ const waits = computed((): readonly ChartSeries[] => {
         :note="idleMs === null ? t('route.writeNote') : t('route.idle', { span: format.duration(idleMs) })"
       >
         <div class="column">
-          <WriteLegs
-            v-if="told && legs.length > 0"
-            v-model:lit="lit"
+          <WriteLatencyBreakdown
+            v-if="commitLatency && legs.length > 0"
+            v-model:lit="highlightedId"
             :legs="legs"
-            :told-ms="told.value"
-            :pacer-id="pacer?.id"
+            :told-ms="commitLatency.value"
+            :pacer-id="bottleneck?.id"
             :is-old="idleMs !== null"
           />
-          <EmptyState v-else-if="waits.length === 0" :title="t('route.noWrites')" :text="t('route.noWritesHint')" />
+          <EmptyState
+            v-else-if="latencySeries.length === 0"
+            :title="t('route.noWrites')"
+            :text="t('route.noWritesHint')"
+          />
           <p v-else class="faint">{{ t('route.unmeasured') }}</p>
-          <Notice v-if="pacer" severity="warning" :title="t('route.pace', { name: pacer.name })">
+          <Notice v-if="bottleneck" severity="warning" :title="t('route.pace', { name: bottleneck.name })">
             {{
               t('route.paceText', {
-                name: pacer.name,
-                slow: format.milliseconds(pacer.flushMs),
-                others: format.milliseconds(pacer.othersMs),
+                name: bottleneck.name,
+                slow: format.milliseconds(bottleneck.flushMs),
+                others: format.milliseconds(bottleneck.othersMs),
               })
             }}
           </Notice>
-          <template v-if="waits.length > 0">
+          <template v-if="latencySeries.length > 0">
             <h3>{{ t('route.waited') }}</h3>
             <div class="chart">
               <TimeChart
                 :label="t('route.waited')"
-                :series="waits"
+                :series="latencySeries"
                 :from-ms="range.fromMs"
                 :to-ms="range.toMs"
                 :locale="locale"
@@ -146,8 +150,8 @@ const waits = computed((): readonly ChartSeries[] => {
           </template>
         </div>
       </Panel>
-      <WhoBelongs
-        v-model:lit="lit"
+      <ConfigurationPanel
+        v-model:lit="highlightedId"
         :configuration="derivation.configuration"
         :derivation="derivation"
         :events="events"

@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** The slots of all members, and how much log each keeps. Their order does not follow the figures. */
+/** The replication slots of all members, and how much log each retains. The order does not depend on the values. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'
-import { Figure, Panel } from '../../ui'
+import { FormattedNumber, Panel } from '../../ui'
 import { lagText } from './model'
-import type { Word } from './primary'
+import type { MemberReport } from './primary'
 
-const props = defineProps<{ words: readonly Word[] }>()
+const props = defineProps<{ words: readonly MemberReport[] }>()
 const { t, locale } = useI18n()
 const rows = computed(() =>
   props.words.flatMap(({ nodeId, name: member, group }) =>
@@ -41,7 +41,7 @@ const rows = computed(() =>
           <td>{{ t(`standbys.slots.${row.kind}`, { database: row.database ?? '' }) }}</td>
           <td>{{ t(row.isActive ? 'standbys.slots.yes' : 'standbys.slots.no') }}</td>
           <td>
-            <Figure v-if="row.state !== 'lost'" :value="row.keeps" /> <span v-if="row.state !== 'kept'">{{
+            <FormattedNumber v-if="row.state !== 'lost'" :value="row.keeps" /> <span v-if="row.state !== 'kept'">{{
               t(`standbys.slots.${row.state}`)
             }}</span>
           </td>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The shape of a stage: a stroke, a ring, a square, a disc. */
+/** The icon of a replication stage: a stroke, a ring, a square or a disc. */
 import type { Stage } from '../../../../core/observation'
 
 defineProps<{ stage: Stage }>()

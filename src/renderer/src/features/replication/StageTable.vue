@@ -1,7 +1,6 @@
 <script setup lang="ts">
 /**
- * How far each member is behind at each stage. The newest write is the right edge, and whoever is behind reaches to the
- * left.
+ * The lag of each member at each replication stage. The right edge is the newest write, and lag extends to the left.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -17,18 +16,18 @@ import {
 import type { ClusterDerivation, FollowerLag } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import { drawingNodes } from '../../composables/drawing/drawing'
-import { fenceText } from '../../composables/fence/fence'
-import { sentencePath } from '../../composables/sentence/useSentence'
-import { Figure } from '../../ui'
+import { formatEpoch } from '../../composables/fence/fence'
+import { messagePath } from '../../composables/sentence/useSentence'
+import { FormattedNumber } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { lagText } from './model'
-import { behindOf, courseOf, scaleOf, troubleOf, type Word } from './primary'
+import { behindOf, lagTrendOf, scaleOf, standbyProblemOf, type MemberReport } from './primary'
 import StageMark from './StageMark.vue'
 
 const props = defineProps<{
   derivation: ClusterDerivation
-  words: readonly Word[]
-  primary: Word | undefined
+  words: readonly MemberReport[]
+  primary: MemberReport | undefined
   stages: readonly Stage[]
   unit: Position['unit']
 }>()
@@ -52,8 +51,8 @@ const waiting = computed(() => {
     : t('standbys.waits', { count: waitsFor.count, names: waitsFor.among.map(nameOf).join(', ') })
 })
 
-function courseText(lag: FollowerLag): Measured<string> {
-  const course = courseOf(lag, props.unit)
+function trendText(lag: FollowerLag): Measured<string> {
+  const course = lagTrendOf(lag, props.unit)
   if (course === null) return unknown('not-measured')
   return course === 'level'
     ? t('standbys.level')
@@ -63,7 +62,7 @@ function courseText(lag: FollowerLag): Measured<string> {
       })
 }
 
-function figuresOf(lag: FollowerLag) {
+function lagMetricsOf(lag: FollowerLag) {
   const behind = props.stages.map((stage) => ({
     stage,
     distance: behindOf(lag, props.unit)[stage] ?? unknown('not-reported'),
@@ -72,15 +71,15 @@ function figuresOf(lag: FollowerLag) {
     isUnknown(distance) ? [] : [{ stage, distance: Number(distance) }],
   )
   return {
-    // Of stages at one place, the last says that the others are there too.
+    // Of several stages at one position only the last is drawn, since it implies the others.
     marks: marks.filter(({ distance }, at) => distance !== marks[at + 1]?.distance),
     furthest: Math.max(0, ...marks.map(({ distance }) => distance)),
-    course: courseText(lag),
-    isFalling: courseOf(lag, props.unit) === 'falling',
+    course: trendText(lag),
+    isFalling: lagTrendOf(lag, props.unit) === 'falling',
     cells: behind.map(({ stage, distance }) => ({ stage, value: isUnknown(distance) ? distance : text(distance) })),
     time: isUnknown(lag.seconds)
       ? lag.seconds
-      : courseOf(lag, props.unit) === 'level'
+      : lagTrendOf(lag, props.unit) === 'level'
         ? unknown('not-measured')
         : lag.seconds < 60
           ? format.value.milliseconds(lag.seconds * 1_000)
@@ -95,7 +94,7 @@ const rows = computed(() => {
     new Map(),
     t,
   )
-  const strangers = lags
+  const nonMembers = lags
     .filter(({ nodeId }) => !members.some(({ id }) => id === nodeId))
     .map(({ nodeId, name, isSubscriber }) => ({
       id: nodeId,
@@ -104,13 +103,13 @@ const rows = computed(() => {
       roleText: t(isSubscriber ? 'standbys.subscriber' : 'standbys.unasked'),
       stale: false,
     }))
-  return [...members, ...strangers]
+  return [...members, ...nonMembers]
     .map((node, at) => {
       const group = props.words.find(({ nodeId }) => nodeId === node.id)?.group
       const lag = lags.find(({ nodeId }) => nodeId === node.id)
       const trouble =
         at < members.length
-          ? troubleOf(
+          ? standbyProblemOf(
               group,
               props.primary?.group,
               issues.some(({ code, nodeId }) => code === 'standby-astray' && nodeId === node.id),
@@ -119,10 +118,10 @@ const rows = computed(() => {
       const fence =
         group === undefined || isUnknown(group.fence)
           ? ''
-          : `${t(sentencePath(`fence.${group.fence.kind}`))} ${fenceText(group.fence)}`
+          : `${t(messagePath(`fence.${group.fence.kind}`))} ${formatEpoch(group.fence)}`
       const fedBy =
         lag && lag.by !== props.primary?.nodeId ? t('standbys.notes.fed-by', { name: nameOf(lag.by) }) : null
-      const figures = lag && figuresOf(lag)
+      const figures = lag && lagMetricsOf(lag)
       const last = group === undefined || isUnknown(group.log.last) ? null : positionLabel(group.log.last)
       return {
         ...node,
@@ -195,10 +194,12 @@ const rows = computed(() => {
           </div>
         </td>
         <template v-if="row.figures && !row.isPrimary">
-          <td v-for="{ stage, value } of row.figures.cells" :key="stage" class="end"><Figure :value="value" /></td>
-          <td class="end"><Figure :value="row.figures.time" /></td>
+          <td v-for="{ stage, value } of row.figures.cells" :key="stage" class="end">
+            <FormattedNumber :value="value" />
+          </td>
+          <td class="end"><FormattedNumber :value="row.figures.time" /></td>
           <td class="end" :class="row.figures.isFalling ? 'falling' : 'faint'">
-            <Figure :value="row.figures.course" />
+            <FormattedNumber :value="row.figures.course" />
           </td>
         </template>
         <td v-else class="end faint" :colspan="stages.length + 2">{{ row.isPrimary ? waiting : '' }}</td>

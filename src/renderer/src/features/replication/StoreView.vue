@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Clusters without a leader: the lag of each pair of members, and what losing a disk would cost. */
+/** Leaderless clusters: the lag of each pair of members, and the updates that would be lost with a disk. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'
@@ -9,8 +9,8 @@ import TimeChart from '../../composables/charts/TimeChart.vue'
 import { useMarks } from '../../composables/charts/useMarks'
 import { useSeries } from '../../composables/charts/useSeries'
 import { drawingNodes } from '../../composables/drawing/drawing'
-import { useSteady } from '../../composables/moments/useSteady'
-import { Figure, Notice, Panel } from '../../ui'
+import { useStable } from '../../composables/moments/useSteady'
+import { FormattedNumber, Notice, Panel } from '../../ui'
 import { CEILING_MIN, lagText, type PairCharts } from './model'
 import PairMatrix from './PairMatrix.vue'
 
@@ -28,8 +28,8 @@ const { series } = useSeries(
 )
 const { marks } = useMarks(props.clusterId, range)
 
-const store = computed(() => derivation.value?.store)
-const nodes = useSteady(() =>
+const leaderless = computed(() => derivation.value?.store)
+const nodes = useStable(() =>
   drawingNodes(derivation.value?.topology.nodes.filter(({ voter }) => voter) ?? [], new Map(), t),
 )
 const nameOf = (id: string): string => nodes.value.find((node) => node.id === id)?.name ?? id
@@ -51,10 +51,15 @@ const peak = computed(
 </script>
 
 <template>
-  <div v-if="store" class="view">
+  <div v-if="leaderless" class="view">
     <Panel :heading="t('pairs.heading')" :note="t('pairs.note')" flush>
       <template #tools><slot /></template>
-      <PairMatrix :nodes="nodes" :pairs="store.pairs" :observations="moment?.observations ?? []" :charts="charts" />
+      <PairMatrix
+        :nodes="nodes"
+        :pairs="leaderless.pairs"
+        :observations="moment?.observations ?? []"
+        :charts="charts"
+      />
     </Panel>
     <div class="below">
       <Panel :heading="t('pairs.cost')" :note="t('pairs.costNote')">
@@ -89,22 +94,25 @@ const peak = computed(
             </tr>
           </thead>
           <tbody>
-            <tr v-for="{ nodeId, updates, oldestForMs } of store.onOneDisk" :key="nodeId">
+            <tr v-for="{ nodeId, updates, oldestForMs } of leaderless.onOneDisk" :key="nodeId">
               <th scope="row">{{ nameOf(nodeId) }}</th>
-              <td class="end"><Figure :value="updates" /></td>
+              <td class="end"><FormattedNumber :value="updates" /></td>
               <td class="end">
-                <Figure v-if="updates !== 0" :value="isUnknown(oldestForMs) ? oldestForMs : format.span(oldestForMs)" />
+                <FormattedNumber
+                  v-if="updates !== 0"
+                  :value="isUnknown(oldestForMs) ? oldestForMs : format.span(oldestForMs)"
+                />
               </td>
             </tr>
           </tbody>
         </table>
         <div class="notes">
-          <p>{{ store.write > 1 ? t('pairs.safe', { write: store.write }) : t('pairs.unsafe') }}</p>
+          <p>{{ leaderless.write > 1 ? t('pairs.safe', { write: leaderless.write }) : t('pairs.unsafe') }}</p>
           <Notice
-            v-if="store.heldUp"
+            v-if="leaderless.heldUp"
             severity="warning"
-            :title="t('pairs.heldUp', { names: store.heldUp.by.map(nameOf).join(', ') })"
-            >{{ t('pairs.heldUpText', { amount: format.number(store.heldUp.updates) }) }}</Notice
+            :title="t('pairs.heldUp', { names: leaderless.heldUp.by.map(nameOf).join(', ') })"
+            >{{ t('pairs.heldUpText', { amount: format.number(leaderless.heldUp.updates) }) }}</Notice
           >
         </div>
       </Panel>

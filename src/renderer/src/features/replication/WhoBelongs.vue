@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** The configuration, the group that decides on it, and the configurations before it. */
+/** The current configuration, the group that decides it, and the previous configurations. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RecordedEvent } from '../../../../contract/history'
 import type { ClusterDerivation, ConfigurationDerivation } from '../../../../core/observe'
-import { useFormat, useSentence, useTime } from '../../composables'
+import { useFormat, useMessageFormatter, useTime } from '../../composables'
 import { drawingNodes } from '../../composables/drawing/drawing'
-import FenceChip from '../../composables/fence/FenceChip.vue'
+import LeaderEpoch from '../../composables/fence/FenceChip.vue'
 import { Panel } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
@@ -15,12 +15,12 @@ const props = defineProps<{
   derivation: ClusterDerivation
   events: readonly RecordedEvent[]
 }>()
-const lit = defineModel<string | null>('lit', { required: true })
+const highlightedId = defineModel<string | null>('lit', { required: true })
 const CHANGES_SHOWN_MAX = 6
-/** The first member tells of a configuration a moment before the others do. */
+/** The first member reports a new configuration slightly before the others. */
 const SPREAD_MS = 200
 const { t } = useI18n()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const format = useFormat()
 const time = useTime()
 const voters = computed(() => drawingNodes(props.configuration.group?.nodes ?? [], new Map(), t))
@@ -54,7 +54,7 @@ const changes = computed(() =>
 
 <template>
   <Panel :heading="t('route.belongs.heading')" flush>
-    <template #tools><FenceChip v-if="'value' in derivation.fence" :fence="derivation.fence.value" /></template>
+    <template #tools><LeaderEpoch v-if="'value' in derivation.fence" :fence="derivation.fence.value" /></template>
     <dl>
       <div
         v-for="{ id, rule, canLose } of margins"
@@ -77,9 +77,9 @@ const changes = computed(() =>
       <li
         v-for="node of voters"
         :key="node.id"
-        :class="{ lit: lit === node.id }"
-        @pointerenter="lit = node.id"
-        @pointerleave="lit = null"
+        :class="{ lit: highlightedId === node.id }"
+        @pointerenter="highlightedId = node.id"
+        @pointerleave="highlightedId = null"
       >
         <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
           <GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg
@@ -92,10 +92,10 @@ const changes = computed(() =>
       type="button"
       @click="time.goTo(atMs + SPREAD_MS)"
     >
-      <FenceChip bare :fence="{ kind: 'configuration', value: BigInt(parameters['fence'] ?? 0) }" />
+      <LeaderEpoch bare :fence="{ kind: 'configuration', value: BigInt(parameters['fence'] ?? 0) }" />
       <span
         ><b>{{ parameters['members'] }}</b> <small>{{
-          tell({ key: String(parameters['howKey']), parameters })
+          formatMessage({ key: String(parameters['howKey']), parameters })
         }}</small></span
       >
       <time>{{ format.when(atMs) }}</time>

@@ -1,13 +1,21 @@
 <script setup lang="ts">
-/** One write as time: its way to each member, that member's disk, and what the client waited. */
+/**
+ * Breaks down the latency of one write: network time to each member, that member's disk flush, and the client's total
+ * wait.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFormat } from '../../composables'
 import { niceCeiling } from '../../composables/charts/points'
-import type { Leg } from './route'
+import type { WriteSegment } from './route'
 
-const props = defineProps<{ legs: readonly Leg[]; toldMs: number; pacerId: string | undefined; isOld: boolean }>()
-const lit = defineModel<string | null>('lit', { required: true })
+const props = defineProps<{
+  legs: readonly WriteSegment[]
+  toldMs: number
+  pacerId: string | undefined
+  isOld: boolean
+}>()
+const highlightedId = defineModel<string | null>('lit', { required: true })
 const { t } = useI18n()
 const format = useFormat()
 const STEPS_MAX = 8
@@ -28,9 +36,9 @@ const share = (ms: number): string => `${(100 * ms) / scale.value.stepMs / scale
     <li
       v-for="leg of legs"
       :key="leg.id"
-      :class="{ lit: lit === leg.id, slow: leg.id === pacerId }"
-      @pointerenter="lit = leg.id"
-      @pointerleave="lit = null"
+      :class="{ lit: highlightedId === leg.id, slow: leg.id === pacerId }"
+      @pointerenter="highlightedId = leg.id"
+      @pointerleave="highlightedId = null"
     >
       <b>{{ leg.name }}</b>
       <span class="track"

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { unknown } from '../../../../core/observation'
 import type { FollowerLag } from '../../../../core/observe/types'
 import type { SeriesPoints } from '../../../../contract/history'
-import { chartedOf, followersOf, lagText, linesOf, standingOf } from './model'
+import { chartedOf, followersOf, lagText, linesOf, lagStatusOf } from './model'
 
 const lag = (over: Partial<FollowerLag> = {}): FollowerLag => ({
   nodeId: 'n2',
@@ -31,14 +31,14 @@ const points = (nodeId: string, peerId: string): SeriesPoints => ({
 
 describe('how a follower stands', () => {
   it('is silent rather than level when nothing is heard of it', () =>
-    expect(standingOf(lag({ silentForMs: 9000 }), 3000)).toBe('silent'))
+    expect(lagStatusOf(lag({ silentForMs: 9000 }), 3000)).toBe('silent'))
   it('is unknown rather than level when nothing was measured', () =>
-    expect(standingOf(lag({ entries: unknown('unreachable') }), 3000)).toBe('unknown'))
+    expect(lagStatusOf(lag({ entries: unknown('unreachable') }), 3000)).toBe('unknown'))
   it('is level at zero and tells which way it moves otherwise', () => {
-    expect(standingOf(lag(), 3000)).toBe('level')
-    expect(standingOf(lag({ entries: 40n, trendPerSecond: 12 }), 3000)).toBe('falling-behind')
-    expect(standingOf(lag({ entries: 40n, trendPerSecond: -12 }), 3000)).toBe('catching-up')
-    expect(standingOf(lag({ entries: 40n, trendPerSecond: 0.2 }), 3000)).toBe('behind')
+    expect(lagStatusOf(lag(), 3000)).toBe('level')
+    expect(lagStatusOf(lag({ entries: 40n, trendPerSecond: 12 }), 3000)).toBe('falling-behind')
+    expect(lagStatusOf(lag({ entries: 40n, trendPerSecond: -12 }), 3000)).toBe('catching-up')
+    expect(lagStatusOf(lag({ entries: 40n, trendPerSecond: 0.2 }), 3000)).toBe('behind')
   })
 })
 

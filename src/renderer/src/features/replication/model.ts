@@ -1,4 +1,4 @@
-/** From recorded series and current lag to the panels of the page. Pure. */
+/** Builds the panels of the replication page from recorded series and current lag. Pure. */
 import { isUnknown, type Measured } from '../../../../core/observation'
 import type { FollowerLag } from '../../../../core/observe'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
@@ -13,10 +13,10 @@ export const LAG_METRICS: Readonly<Record<LagUnit, Metric>> = {
   seconds: 'lag-seconds',
 }
 
-/** A scale reaches at least this far, so that noise looks small. */
+/** The minimum extent of a chart's scale, so that noise looks small. */
 export const CEILING_MIN: Readonly<Record<LagUnit, number>> = { entries: 10, bytes: 1024, seconds: 1 }
 
-/** The recorded lag of all pairs of members, for charts on one scale. */
+/** The recorded lag of all pairs of members, for charts that share a scale. */
 export interface PairCharts {
   readonly unit: LagUnit
   readonly range: TimeRange
@@ -25,10 +25,10 @@ export interface PairCharts {
   readonly series: readonly SeriesPoints[]
 }
 
-/** More charts than this are not read at once and cost too much while live. */
+/** More charts than this are hard to read together, and too expensive to render while live. */
 export const CHARTS_MAX = 6
 
-/** The recorded lag of one follower: a line for each member that reported it, for its words are its own. */
+/** Returns the recorded lag of one follower, with a separate line for each member that reported it. */
 export function linesOf(
   series: readonly SeriesPoints[],
   metric: Metric,
@@ -42,12 +42,13 @@ export function linesOf(
     .map(({ id, points }) => ({ id, ...reporter(id), points }))
 }
 
-export type LagStanding = 'level' | 'behind' | 'falling-behind' | 'catching-up' | 'silent' | 'unknown'
+export type LagStatus = 'level' | 'behind' | 'falling-behind' | 'catching-up' | 'silent' | 'unknown'
 
 /**
- * How a follower stands now. One that has said nothing for `silentAfterMs` is silent, whatever figure is left of it.
+ * Classifies a follower's current lag. One that has not responded for `silentAfterMs` is `silent`, regardless of its
+ * last value.
  */
-export function standingOf(lag: FollowerLag, silentAfterMs: number): LagStanding {
+export function lagStatusOf(lag: FollowerLag, silentAfterMs: number): LagStatus {
   if (!isUnknown(lag.silentForMs) && lag.silentForMs > silentAfterMs) return 'silent'
   if (isUnknown(lag.entries) && isUnknown(lag.bytes) && isUnknown(lag.seconds)) return 'unknown'
   const none =
@@ -59,10 +60,10 @@ export function standingOf(lag: FollowerLag, silentAfterMs: number): LagStanding
   return 'behind'
 }
 
-/** A slope below this is noise of the sampling. */
+/** A slope below this is sampling noise. */
 const TREND_STEADY_PER_SECOND = 1
 
-export function currentOf(lag: Pick<FollowerLag, LagUnit>, unit: LagUnit): Measured<number> {
+export function currentLagOf(lag: Pick<FollowerLag, LagUnit>, unit: LagUnit): Measured<number> {
   const value = lag[unit]
   return isUnknown(value) ? value : Number(value)
 }
@@ -79,23 +80,26 @@ export function lagText(value: number, unit: LagUnit, locale: string): string {
   return `${number(value / 1024 ** step, step === 0 ? 0 : 1)} ${BYTE_STEPS[step] ?? 'B'}`
 }
 
-/** Followers that get a chart: those the user chose, else the first in order. Order never follows the figures. */
+/**
+ * Returns the followers that get a chart: those that the user selected, or else the first ones. The order never depends
+ * on the values.
+ */
 export function chartedOf(followerIds: readonly string[], chosen: ReadonlySet<string> | null): readonly string[] {
   return followerIds.filter((id) => chosen === null || chosen.has(id)).slice(0, CHARTS_MAX)
 }
 
-/** Everyone there is a word about, now or recorded, in one order that does not change with the leader. */
+/** Returns every member with current or recorded lag, in an order that does not change with the leader. */
 export function followersOf(
   members: readonly { readonly id: string; readonly name: string }[],
   lag: readonly FollowerLag[],
   series: readonly SeriesPoints[],
 ): readonly { readonly id: string; readonly name: string }[] {
-  const spoken = new Set([
+  const reportedIds = new Set([
     ...lag.map((one) => one.nodeId),
     ...series.flatMap((one) => (one.key.peerId === undefined ? [] : [one.key.peerId])),
   ])
-  const strangers = [...spoken]
+  const nonMembers = [...reportedIds]
     .filter((id) => !members.some((member) => member.id === id))
     .map((id) => ({ id, name: lag.find((one) => one.nodeId === id)?.name ?? id }))
-  return [...members.filter((member) => spoken.has(member.id)), ...strangers]
+  return [...members.filter((member) => reportedIds.has(member.id)), ...nonMembers]
 }

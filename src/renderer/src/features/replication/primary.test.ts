@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { unknown } from '../../../../core/observation'
 import type { FollowerLag } from '../../../../core/observe'
-import { courseOf, scaleOf, stagesOf } from './primary'
+import { lagTrendOf, scaleOf, stagesOf } from './primary'
 
 const NONE = unknown('not-reported')
 const lag = (bytes: bigint, more: Partial<FollowerLag> = {}): FollowerLag => ({
@@ -35,7 +35,7 @@ it('has a column for each stage that the engine tells', () => {
 
 it('forecasts only where the trend holds', () => {
   const course = (bytes: bigint, trendPerSecond: FollowerLag['trendPerSecond']) =>
-    courseOf(lag(bytes, { trendPerSecond }), 'bytes')
+    lagTrendOf(lag(bytes, { trendPerSecond }), 'bytes')
   expect([
     course(0n, NONE),
     course(10n ** 9n, NONE),

@@ -1,4 +1,4 @@
-/** From what a primary and its standbys say to the rows of their page. Pure. */
+/** Builds the rows of the primary view from the reports of a primary and its standbys. Pure. */
 import {
   isUnknown,
   knownOr,
@@ -13,40 +13,43 @@ import { leaderOf, type ClusterDerivation, type FollowerLag } from '../../../../
 
 type Unit = Position['unit']
 
-/** From one grid line to the next. */
+/** The factor between adjacent grid lines. */
 const STEP: Readonly<Record<Unit, number>> = { bytes: 1_024, entries: 100 }
 /** A scale has at least this many steps, so that it does not change with every small lag. */
 const STEPS_MIN = 3
-/** A lag below this comes and goes with the moment of asking, and has no trend. */
+/** A lag below this depends on when it is sampled, and has no trend. */
 const NOISE: Readonly<Record<Unit, number>> = { bytes: 65_536, entries: 10 }
-/** A trend holds if it doubles or ends the lag within this time. */
+/** A trend counts only if it doubles or eliminates the lag within this time. */
 const TREND_SECONDS_MAX = 3_600
 
-export interface Word {
+export interface MemberReport {
   readonly nodeId: string
   readonly name: string
   readonly group: GroupObservation
 }
 
-/** What the members of the group that is shown say of it. */
-export const wordsOf = ({ positions }: ClusterDerivation, observations: readonly NodeObservation[]): Word[] =>
+/** Returns each member's report on the selected group. */
+export const memberReportsOf = (
+  { positions }: ClusterDerivation,
+  observations: readonly NodeObservation[],
+): MemberReport[] =>
   positions.flatMap(({ nodeId, name }) => {
     const group = observations.find((each) => each.nodeId === nodeId)?.groups.find(({ rule }) => rule === 'primary')
     return group === undefined ? [] : [{ nodeId, name, group }]
   })
 
-/** Null if the group is no primary with standbys. */
+/** Returns the unit of the primary's log; null if the group is not a primary with standbys. */
 export function logUnitOf(derivation: ClusterDerivation, observations: readonly NodeObservation[]): Unit | null {
-  const words = derivation.configuration ? [] : wordsOf(derivation, observations)
-  const positions = words.flatMap(({ group: { log } }) =>
+  const reports = derivation.configuration ? [] : memberReportsOf(derivation, observations)
+  const positions = reports.flatMap(({ group: { log } }) =>
     [log.last, log.applied].flatMap((position) => (isUnknown(position) ? [] : [position])),
   )
-  return words.length === 0 ? null : (positions[0]?.unit ?? 'bytes')
+  return reports.length === 0 ? null : (positions[0]?.unit ?? 'bytes')
 }
 
-/** The one that others follow, also while its commits wait. */
-export function primaryOf(derivation: ClusterDerivation, words: readonly Word[]): Word | undefined {
-  const primaries = words.filter(
+/** Returns the primary that the standbys follow, even while its commits are blocked. */
+export function primaryOf(derivation: ClusterDerivation, reports: readonly MemberReport[]): MemberReport | undefined {
+  const primaries = reports.filter(
     ({ nodeId, group }) =>
       group.role === 'primary' && !derivation.topology.nodes.some(({ id, isDeposed }) => id === nodeId && isDeposed),
   )
@@ -60,9 +63,9 @@ export const stagesOf = (lags: readonly FollowerLag[], unit: Unit): Stage[] =>
   STAGES.filter((stage) => lags.some((lag) => stage in behindOf(lag, unit)))
 
 export interface Scale {
-  /** The distances that have a grid line, the largest first. */
+  /** The lag values that have a grid line, largest first. */
   readonly ticks: readonly number[]
-  /** 1 is the newest write, 0 the left edge. */
+  /** Maps a lag to a horizontal position: 1 is the newest write, 0 the left edge. */
   readonly shareOf: (distance: number) => number
 }
 
@@ -79,8 +82,8 @@ export function scaleOf(lags: readonly FollowerLag[], unit: Unit): Scale {
   }
 }
 
-/** Null if the trend is not known. */
-export function courseOf(lag: FollowerLag, unit: Unit): 'level' | 'steady' | 'falling' | 'gaining' | null {
+/** Classifies the trend of a lag; null if it is unknown. */
+export function lagTrendOf(lag: FollowerLag, unit: Unit): 'level' | 'steady' | 'falling' | 'gaining' | null {
   const { [unit]: distance, trendPerSecond } = lag
   if (distance === 0n) return 'level'
   if (isUnknown(distance) || isUnknown(trendPerSecond)) return null
@@ -88,16 +91,19 @@ export function courseOf(lag: FollowerLag, unit: Unit): 'level' | 'steady' | 'fa
   return trendPerSecond > 0 ? 'falling' : 'gaining'
 }
 
-/** What keeps a member from following; null if nothing does. `group` is missing if it does not answer. */
-export function troubleOf(
+/**
+ * Returns why a member is not replicating from the primary, or null if it is. `group` is undefined if the member is
+ * unreachable.
+ */
+export function standbyProblemOf(
   group: GroupObservation | undefined,
   primary: GroupObservation | undefined,
-  isAstray: boolean,
+  hasStandbyIssue: boolean,
 ): 'silent' | 'rival' | 'left-behind' | 'detached' | null {
   if (group === undefined) return 'silent'
   if (primary === undefined || group === primary) return null
   if (group.role === 'primary') return 'rival'
-  if (!isAstray && group.leaderId !== null) return null
+  if (!hasStandbyIssue && group.leaderId !== null) return null
   return !isUnknown(group.fence) && !isUnknown(primary.fence) && group.fence.value < primary.fence.value
     ? 'left-behind'
     : 'detached'

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** The port on which Prometheus scrapes this console, its token, and the job to paste. */
+/** The Prometheus scrape endpoint of this console: its port, its token, and a scrape job to copy. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
-import { METRICS_HOSTS, METRICS_PORT_USUAL, scrapeConfiguration } from '../../../../contract/metrics'
+import { METRICS_HOSTS, METRICS_DEFAULT_PORT, scrapeConfiguration } from '../../../../contract/metrics'
 import type { Settings } from '../../../../contract/system'
-import { useConsole, useFailure, useRequest, useSystem, useToasts } from '../../composables'
+import { useConsole, useFailureFormatter, useRequest, useSystem, useToasts } from '../../composables'
 import { Button, ConfirmDialog, CopyButton, FailureNotice, Field, NumberInput, Panel, Select, Switch } from '../../ui'
 
 const HIDDEN_TOKEN = '••••••••'
@@ -13,13 +13,13 @@ const { t } = useI18n()
 const client = useConsole()
 const system = useSystem()
 const toasts = useToasts()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const access = useRequest((signal, renews: boolean) =>
   client.call(renews ? 'metrics.renewToken' : 'metrics.access', {}, { signal }),
 )
 void access.run(false)
 
-const wanted = computed(() => system.settings.metrics)
+const listenerSettings = computed(() => system.settings.metrics)
 const isServed = computed(() => system.status?.transport === 'loopback')
 async function set(metrics: Settings['metrics']): Promise<void> {
   const result = await system.change({ metrics })
@@ -27,18 +27,18 @@ async function set(metrics: Settings['metrics']): Promise<void> {
   else toasts.fail(t('settings.saveFailed'), result.error)
 }
 const isOpen = computed({
-  get: () => wanted.value !== null,
-  set: (opens) => void set(opens ? { host: METRICS_HOSTS[0], port: METRICS_PORT_USUAL } : null),
+  get: () => listenerSettings.value !== null,
+  set: (opens) => void set(opens ? { host: METRICS_HOSTS[0], port: METRICS_DEFAULT_PORT } : null),
 })
 const host = computed({
-  get: () => wanted.value?.host ?? METRICS_HOSTS[0],
-  set: (next) => void (wanted.value && set({ ...wanted.value, host: next })),
+  get: () => listenerSettings.value?.host ?? METRICS_HOSTS[0],
+  set: (next) => void (listenerSettings.value && set({ ...listenerSettings.value, host: next })),
 })
 const port = computed({
-  get: () => wanted.value?.port ?? METRICS_PORT_USUAL,
-  set: (next) => void (wanted.value && set({ ...wanted.value, port: next })),
+  get: () => listenerSettings.value?.port ?? METRICS_DEFAULT_PORT,
+  set: (next) => void (listenerSettings.value && set({ ...listenerSettings.value, port: next })),
 })
-/** `quorate serve` has the metrics on the port of its page. */
+/** The scrape address. `quorate serve` exposes the metrics on the same port as the web UI. */
 const address = computed(
   () => access.value.value && (access.value.value.address ?? (isServed.value ? location.host : null)),
 )
@@ -56,7 +56,7 @@ async function renew(): Promise<void> {
       <Field inline :label="t('metrics.open')" :hint="t(isServed ? 'metrics.openHintServed' : 'metrics.openHint')"
         ><Switch v-model="isOpen"
       /></Field>
-      <template v-if="wanted">
+      <template v-if="listenerSettings">
         <Field inline :label="t('metrics.port')"
           ><NumberInput v-model="port" ungrouped class="narrow" :min="PORT_MIN" :max="PORT_MAX"
         /></Field>
@@ -73,7 +73,7 @@ async function renew(): Promise<void> {
           />
         </Field>
       </template>
-      <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('metrics.failed')" />
+      <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('metrics.failed')" />
       <template v-if="address">
         <pre class="mono">{{ scrapeConfiguration(address, HIDDEN_TOKEN) }}</pre>
         <div class="actions">

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Settings and what this console is. */
+/** Settings, and information about this console. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { NODE_FILE, UPDATES_URL, type Settings } from '../../../../contract/system'

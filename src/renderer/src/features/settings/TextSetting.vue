@@ -1,21 +1,21 @@
 <script setup lang="ts">
-/** A setting that is typed: saved when the field is left or with Enter, and only if it can be right. */
+/** A text setting. It is saved on blur or Enter, and only if it matches the pattern. */
 import { ref, watch } from 'vue'
 import { Field, TextInput } from '../../ui'
 
 const props = defineProps<{ label: string; hint: string; rule: string; pattern: RegExp }>()
 const saved = defineModel<string>({ required: true })
 const text = ref(saved.value)
-const isWrong = ref(false)
+const isInvalid = ref(false)
 watch(saved, (now) => (text.value = now))
 function save(): void {
-  isWrong.value = !props.pattern.test(text.value.trim())
-  if (!isWrong.value) saved.value = text.value.trim()
+  isInvalid.value = !props.pattern.test(text.value.trim())
+  if (!isInvalid.value) saved.value = text.value.trim()
 }
 </script>
 
 <template>
-  <Field :label="label" :hint="hint" :error="isWrong ? rule : ''"
+  <Field :label="label" :hint="hint" :error="isInvalid ? rule : ''"
     ><TextInput v-model="text" mono @change="save"
   /></Field>
 </template>

@@ -1,28 +1,28 @@
 <script setup lang="ts">
-/** The groups as rows and the members as columns, with the slots of each group against the bound. */
+/** One row per group and one column per member, with each group's slot count against the load bound. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { EllipsisVertical } from 'lucide-vue-next'
 import { isUnknown } from '../../../../core/observation'
 import {
-  hasStopped,
-  type GroupStanding,
+  isGroupUnavailable,
+  type ShardGroupStatus,
   type ShardGroup,
   type ShardsDerivation,
   type TopologyNode,
 } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import MemberMark from '../../composables/groups/MemberMark.vue'
-import { DropdownMenu, Figure } from '../../ui'
+import { DropdownMenu, FormattedNumber } from '../../ui'
 import { loadOf } from './model'
 
 const props = defineProps<{ shards: ShardsDerivation; nodes: readonly TopologyNode[]; disabled: boolean }>()
-const lit = defineModel<number | null>('lit', { required: true })
+const highlightedGroup = defineModel<number | null>('lit', { required: true })
 defineEmits<{ choose: [what: string, group: number] }>()
 const { t } = useI18n()
 const format = useFormat()
-/** The configuration group stands last, and has no slots. */
-const rows = computed((): { standing: GroupStanding; group: (ShardGroup & ReturnType<typeof loadOf>) | null }[] => [
+/** The configuration group is the last row, and has no slots. */
+const rows = computed((): { standing: ShardGroupStatus; group: (ShardGroup & ReturnType<typeof loadOf>) | null }[] => [
   ...props.shards.groups.map((group) => ({
     standing: group,
     group: { ...group, ...loadOf(group, props.shards.moves) },
@@ -49,14 +49,14 @@ const entries = computed(() => [
   { id: 'consensus', text: t('shards.table.consensus'), separatorBefore: true },
 ])
 
-function stateOf({ state, leaderId, margin }: GroupStanding, isLeaving = false): string {
+function stateOf({ state, leaderId, margin }: ShardGroupStatus, isLeaving = false): string {
   return t(
     `shards.table.states.${state === 'empty' && isLeaving ? 'ending' : state}`,
     { name: leaderId, answering: margin?.answering, voters: margin?.voters },
     margin?.answering ?? 1,
   )
 }
-function canLoseOf({ state, margin }: GroupStanding): string | null {
+function canLoseOf({ state, margin }: ShardGroupStatus): string | null {
   const canLose = margin?.canLose ?? null
   if (margin === null || canLose === null || state === 'starting' || state === 'leaderless') return null
   return state === 'lost'
@@ -91,14 +91,14 @@ function canLoseOf({ state, margin }: GroupStanding): string | null {
           <td />
         </tr>
       </thead>
-      <tbody @pointerleave="lit = null">
+      <tbody @pointerleave="highlightedGroup = null">
         <tr
           v-for="{ standing, group } of rows"
           :key="group?.id ?? 0"
-          :class="{ stopped: hasStopped(standing), lit: group?.id === lit }"
-          @pointerenter="lit = group?.id ?? null"
-          @focusin="lit = group?.id ?? null"
-          @focusout="lit = null"
+          :class="{ stopped: isGroupUnavailable(standing), lit: group?.id === highlightedGroup }"
+          @pointerenter="highlightedGroup = group?.id ?? null"
+          @focusin="highlightedGroup = group?.id ?? null"
+          @focusout="highlightedGroup = null"
         >
           <th scope="row">{{ group?.id ?? t('shards.table.configuration') }}</th>
           <td>{{ stateOf(standing, group?.isLeaving) }}</td>
@@ -115,7 +115,7 @@ function canLoseOf({ state, margin }: GroupStanding): string | null {
             </template>
           </td>
           <td class="end" :class="{ lost: standing.state === 'lost', risk: standing.margin?.canLose === 0 }">
-            <Figure :value="canLoseOf(standing)" />
+            <FormattedNumber :value="canLoseOf(standing)" />
           </td>
           <template v-if="group">
             <td class="end" :title="group.slots">{{ format.number(group.slotCount) }}</td>
@@ -127,11 +127,11 @@ function canLoseOf({ state, margin }: GroupStanding): string | null {
                 <b :style="{ left: share(shards.bound) }" />
               </div>
             </td>
-            <td class="end keys"><Figure :value="group.keys" /></td>
+            <td class="end keys"><FormattedNumber :value="group.keys" /></td>
             <td class="end size">
-              <Figure :value="isUnknown(group.bytes) ? group.bytes : format.bytes(group.bytes)" />
+              <FormattedNumber :value="isUnknown(group.bytes) ? group.bytes : format.bytes(group.bytes)" />
             </td>
-            <td class="end"><Figure :value="group.writesPerSecond" /></td>
+            <td class="end"><FormattedNumber :value="group.writesPerSecond" /></td>
             <td class="menu">
               <DropdownMenu :entries="entries" @choose="$emit('choose', $event, group.id)">
                 <template #trigger

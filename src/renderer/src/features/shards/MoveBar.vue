@@ -1,29 +1,29 @@
 <script setup lang="ts">
-/** The moves of a plan as one bar: what is done, under way, to come, stuck, and taken back. */
+/** The moves of a plan as one bar: done, in progress, pending, stuck and rolled back. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardMove } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import { legsOf } from './model'
+import { moveSegmentsOf } from './model'
 
 const props = defineProps<{ moves: readonly ShardMove[] }>()
-/** More parts than this have no room for their words. */
-const NAMED_MAX = 5
+/** Above this many segments there is no room for labels. */
+const LABELLED_MAX = 5
 const { t } = useI18n()
 const format = useFormat()
-const legs = computed(() => legsOf(props.moves))
+const segments = computed(() => moveSegmentsOf(props.moves))
 </script>
 
 <template>
   <ol class="legs">
     <li
-      v-for="{ from, to, slots, share, state } of legs"
+      v-for="{ from, to, slots, share, state } of segments"
       :key="`${from} ${to}`"
-      :class="[state, { named: legs.length <= NAMED_MAX }]"
+      :class="[state, { named: segments.length <= LABELLED_MAX }]"
       :style="{ flexGrow: slots }"
     >
       <div class="bar"><i :style="{ width: `${100 * share}%` }" /></div>
-      <p :class="{ 'visually-hidden': legs.length > NAMED_MAX }">
+      <p :class="{ 'visually-hidden': segments.length > LABELLED_MAX }">
         <b>{{ t('shards.moves.leg', { n: slots, from, to }) }}</b>
         <small>{{ t(`shards.moves.states.${state}`, { share: format.percent(share) }) }}</small>
       </p>

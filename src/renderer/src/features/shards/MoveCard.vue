@@ -1,15 +1,15 @@
 <script setup lang="ts">
 /**
- * The latest plan: how far it is, what it waits for, or how it ended. `progress` is null in the past, and if this
- * console does not follow the plan.
+ * The latest plan: its progress, what it is waiting for, or its outcome. `progress` is null for a past moment, and if
+ * this console is not tracking the plan.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardsProgress } from '../../../../contract/operations'
 import type { ShardChange } from '../../../../contract/shards'
-import { isMoveOver, waitInWords, type ShardsDerivation } from '../../../../core/observe'
+import { isMoveFinished, waitParameters, type ShardsDerivation } from '../../../../core/observe'
 import { rangesOf, slotsIn } from '../../../../core/shards'
-import { useFormat, useSentence } from '../../composables'
+import { useFormat, useMessageFormatter } from '../../composables'
 import CommandLine from '../../composables/shards/CommandLine.vue'
 import { Button, Notice, Panel } from '../../ui'
 import { argumentsOf, slotsOfMoves } from './model'
@@ -24,7 +24,7 @@ const props = defineProps<{
 }>()
 defineEmits<{ cancel: []; plan: [change: ShardChange] }>()
 const { t } = useI18n()
-const [format, say] = [useFormat(), useSentence()]
+const [format, formatMessage] = [useFormat(), useMessageFormatter()]
 const moves = computed(() => props.shards.moves)
 const plan = computed(() => props.shards.table.plan)
 const moved = computed(() => slotsOfMoves(moves.value.filter(({ state }) => state === 'done' || state === 'ending')))
@@ -33,14 +33,14 @@ const failed = computed(
     moves.value.find(({ failure }) => failure !== null && failure !== 'cancelled') ??
     moves.value.find(({ failure }) => failure !== null),
 )
-const isRunning = computed(() => props.progress !== null || !moves.value.every(isMoveOver))
+const isRunning = computed(() => props.progress !== null || !moves.value.every(isMoveFinished))
 const waits = computed(() => {
   const waitsFor = moves.value.find((move) => move.waitsFor !== null)?.waitsFor ?? props.progress?.waitsFor
   if (!waitsFor) return null
-  const { waitsKey, ...parameters } = waitInWords(waitsFor)
-  return t('shards.moves.waits', { what: say({ key: String(waitsKey), parameters }) })
+  const { waitsKey, ...parameters } = waitParameters(waitsFor)
+  return t('shards.moves.waits', { what: formatMessage({ key: String(waitsKey), parameters }) })
 })
-const lead = computed(() => {
+const headline = computed(() => {
   if (!isRunning.value) return t(failed.value ? 'shards.moves.stopped' : 'shards.moves.done')
   const leftMs = props.progress?.leftMs ?? null
   return (
@@ -89,7 +89,7 @@ const command = computed(() => {
     </template>
     <div class="parts">
       <p>
-        <b class="lead" :class="{ waits }">{{ lead }}</b>
+        <b class="lead" :class="{ waits }">{{ headline }}</b>
         <span v-if="moves.length > 0">{{
           t('shards.moves.moved', { moved: format.number(moved), all: format.number(slotsOfMoves(moves)) })
         }}</span>
@@ -102,7 +102,7 @@ const command = computed(() => {
       <p v-if="progress?.endingGroup" class="hint">{{ t('shards.moves.ending', { group: progress.endingGroup }) }}</p>
       <Notice v-if="failed" :severity="failed.failure === 'cancelled' ? 'info' : 'warning'">
         {{
-          say({
+          formatMessage({
             key: 'shards.taken-back',
             parameters: {
               count: failed.slotCount,

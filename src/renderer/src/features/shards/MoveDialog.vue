@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Asks which slots are to move, and to which group. */
+/** Prompts for the slots to move and their target group. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardChange } from '../../../../contract/shards'
@@ -9,12 +9,12 @@ import { Button, Dialog, Field, Select, TextInput } from '../../ui'
 const props = defineProps<{ groups: readonly number[]; firstSlots: string; firstTarget: number }>()
 const emit = defineEmits<{ plan: [change: ShardChange]; close: [] }>()
 const { t } = useI18n()
-const [slots, to, wasSent] = [ref(props.firstSlots), ref(props.firstTarget), ref(false)]
+const [slots, to, wasSubmitted] = [ref(props.firstSlots), ref(props.firstTarget), ref(false)]
 const parsed = computed(() => parseSlots(slots.value.trim()))
 const chosen = computed(() => (parsed.value.ok ? parsed.value.value : []))
 
-function send(): void {
-  wasSent.value = true
+function submit(): void {
+  wasSubmitted.value = true
   if (chosen.value.length > 0) emit('plan', { kind: 'move', slots: rangesOf(chosen.value), to: to.value })
 }
 </script>
@@ -25,8 +25,8 @@ function send(): void {
       <Field
         :label="t('shards.table.slots')"
         :hint="t('shards.move.hint')"
-        :error="wasSent && chosen.length === 0 ? t('shards.move.wrong') : null"
-        ><TextInput v-model="slots" mono :maxlength="4096" @enter="send"
+        :error="wasSubmitted && chosen.length === 0 ? t('shards.move.wrong') : null"
+        ><TextInput v-model="slots" mono :maxlength="4096" @enter="submit"
       /></Field>
       <Field :label="t('shards.move.to')"
         ><Select v-model="to" :options="groups.map((group) => ({ value: group, text: t('shards.group', { group }) }))"
@@ -34,7 +34,7 @@ function send(): void {
     </div>
     <template #foot>
       <Button @press="emit('close')">{{ t('operations.cancel') }}</Button>
-      <Button variant="primary" @press="send">{{ t('shards.move.show') }}</Button>
+      <Button variant="primary" @press="submit">{{ t('shards.move.show') }}</Button>
     </template>
   </Dialog>
 </template>

@@ -1,21 +1,21 @@
 <script setup lang="ts">
-/** Which group owns which slots at the moment of the time bar, what moves, and what a change would move. */
+/** Slot ownership at the selected time, the moves in progress, and a preview of what a change would move. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ArrowRightLeft, Plus, Scale } from 'lucide-vue-next'
-import { isUnderWay } from '../../../../contract/operations'
+import { isOperationInProgress } from '../../../../contract/operations'
 import type { ShardChange } from '../../../../contract/shards'
-import { isMoveOver } from '../../../../core/observe'
+import { isMoveFinished } from '../../../../core/observe'
 import { slotOf } from '../../../../core/shards'
 import { useClusters, useCommands, useConsole, useDerivation, useRequest, useTime } from '../../composables'
-import { useSteady } from '../../composables/moments/useSteady'
-import { useSandbox } from '../../composables/sandbox/useSandbox'
+import { useStable } from '../../composables/moments/useSteady'
+import { useManagedCluster } from '../../composables/sandbox/useSandbox'
 import { RING } from '../../composables/shards/ring'
 import ShardRing from '../../composables/shards/ShardRing.vue'
 import StoppedGroups from '../../composables/shards/StoppedGroups.vue'
 import { Button, EmptyState, LoadingState, Notice, Panel, StaleBadge, TextInput } from '../../ui'
-import FeltByClients from './FeltByClients.vue'
+import ClientImpact from './FeltByClients.vue'
 import GroupsTable from './GroupsTable.vue'
 import { withPlan } from './model'
 import MoveCard from './MoveCard.vue'
@@ -26,29 +26,32 @@ const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const [router, client, clusters, time] = [useRouter(), useConsole(), useClusters(), useTime()]
 const derivation = useDerivation(() => props.clusterId)
-const sandbox = useSandbox(props.clusterId)
+const managed = useManagedCluster(props.clusterId)
 const name = computed(() => clusters.byId(props.clusterId)?.name ?? '')
 const shards = computed(() => derivation.value?.shards)
 const isStale = computed(() => shards.value?.isStale === true || derivation.value?.state === 'behind')
-const [sought, lit, movingTo] = [ref(''), ref<number | null>(null), ref<number | null>(null)]
+const [searchKey, highlightedGroup, movingTo] = [ref(''), ref<number | null>(null), ref<number | null>(null)]
 
 const change = shallowRef<ShardChange | null>(null)
-const planning = useRequest((signal, asked: ShardChange) =>
-  client.call('shards.plan', { clusterId: props.clusterId, change: asked }, { signal }),
+const planning = useRequest((signal, requested: ShardChange) =>
+  client.call('shards.plan', { clusterId: props.clusterId, change: requested }, { signal }),
 )
-const starting = useRequest((signal, asked: ShardChange) =>
-  client.call('shards.change', { clusterId: props.clusterId, change: asked }, { signal }),
+const starting = useRequest((signal, requested: ShardChange) =>
+  client.call('shards.change', { clusterId: props.clusterId, change: requested }, { signal }),
 )
 const plan = computed(() =>
   change.value === null || planning.busy.value || planning.failure.value ? null : planning.value.value,
 )
 const wasStarted = ref(false)
-function propose(asked: ShardChange): void {
-  ;[change.value, movingTo.value, wasStarted.value] = [asked, null, false]
-  void planning.run(asked)
+function propose(requested: ShardChange): void {
+  ;[change.value, movingTo.value, wasStarted.value] = [requested, null, false]
+  void planning.run(requested)
 }
 const side = useTemplateRef<HTMLElement>('side')
-/** The plan has the focus. Without a new place for it, the keyboard would start again at the top of the window. */
+/**
+ * Closes the plan and moves the focus to the side column. Otherwise keyboard navigation would restart at the top of the
+ * window.
+ */
 function closePlan(): void {
   change.value = null
   side.value?.focus({ preventScroll: true })
@@ -57,7 +60,7 @@ async function start(): Promise<void> {
   wasStarted.value = true
   if (change.value !== null && (await starting.run(change.value))?.ok) closePlan()
 }
-// A plan holds for the table that it was made from, and for the present only.
+// A plan is valid only for the table that it was computed from, and only while live.
 watch(
   () => shards.value?.table.version,
   () => change.value !== null && !wasStarted.value && propose(change.value),
@@ -72,16 +75,16 @@ const shown = computed(() =>
     ? withPlan(shards.value, plan.value)
     : shards.value,
 )
-const drawn = useSteady(() => ({
+const drawn = useStable(() => ({
   groups: (shown.value?.groups ?? []).map(({ id, slots, state }) => ({ id, slots, state })),
   moves: shown.value?.moves ?? [],
 }))
 const operation = computed(() =>
-  time.isLive && isUnderWay(sandbox.state.value?.operation ?? null) ? sandbox.state.value?.operation : null,
+  time.isLive && isOperationInProgress(managed.state.value?.operation ?? null) ? managed.state.value?.operation : null,
 )
-const cannotAct = computed(() => !sandbox.canAct.value || sandbox.state.value?.phase !== 'running')
+const cannotAct = computed(() => !managed.canAct.value || managed.state.value?.phase !== 'running')
 const cannotPlan = computed(
-  () => cannotAct.value || Boolean(operation.value) || shards.value?.moves.every(isMoveOver) !== true,
+  () => cannotAct.value || Boolean(operation.value) || shards.value?.moves.every(isMoveFinished) !== true,
 )
 
 function choose(what: string, group: number): void {
@@ -109,7 +112,7 @@ useCommands(() =>
       <template #tools>
         <StaleBadge v-if="isStale" :at-ms="shards.atMs" :now-ms="time.viewMs" />
         <TextInput
-          v-model="sought"
+          v-model="searchKey"
           class="sought"
           type="search"
           :label="t('shards.ring.where')"
@@ -118,15 +121,15 @@ useCommands(() =>
         />
       </template>
       <ShardRing
-        v-model:lit="lit"
+        v-model:lit="highlightedGroup"
         :class="{ stale: isStale }"
         :groups="drawn.groups"
         :moves="drawn.moves"
-        :sought="sought"
+        :sought="searchKey"
       />
     </Panel>
     <div ref="side" class="side" tabindex="-1">
-      <StoppedGroups :shards="shards" :sandbox="sandbox" />
+      <StoppedGroups :shards="shards" :sandbox="managed" />
       <Panel
         flush
         :class="{ long: shards.groups.length > RING.lanesMax }"
@@ -149,7 +152,7 @@ useCommands(() =>
           >
         </template>
         <GroupsTable
-          v-model:lit="lit"
+          v-model:lit="highlightedGroup"
           :shards="shown"
           :nodes="derivation.topology.nodes"
           :disabled="cannotPlan"
@@ -173,14 +176,14 @@ useCommands(() =>
         :shards="shards"
         :progress="operation?.kind === 'shards' ? (operation.shards ?? null) : null"
         :disabled="cannotAct"
-        :is-cancelling="sandbox.busy.value.has('cancel') || operation?.phase === 'cancelling'"
-        @cancel="sandbox.cancel('shards')"
+        :is-cancelling="managed.busy.value.has('cancel') || operation?.phase === 'cancelling'"
+        @cancel="managed.cancel('shards')"
         @plan="propose"
       >
-        <FeltByClients
-          v-if="time.isLive && sandbox.state.value?.operation?.kind === 'shards'"
+        <ClientImpact
+          v-if="time.isLive && managed.state.value?.operation?.kind === 'shards'"
           :cluster-id="clusterId"
-          :operation="sandbox.state.value.operation"
+          :operation="managed.state.value.operation"
         />
       </MoveCard>
       <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
@@ -189,7 +192,7 @@ useCommands(() =>
       v-if="movingTo !== null"
       :groups="shards.groups.map(({ id }) => id)"
       :first-target="movingTo"
-      :first-slots="sought === '' ? '' : String(slotOf(sought))"
+      :first-slots="searchKey === '' ? '' : String(slotOf(searchKey))"
       @plan="propose"
       @close="movingTo = null"
     />
@@ -215,7 +218,7 @@ useCommands(() =>
   gap: var(--space-3);
   outline: none;
 }
-/* A long table would push the plan out of sight. */
+/* A long table would push the plan out of view. */
 .long {
   order: 1;
 }
@@ -225,7 +228,7 @@ useCommands(() =>
 .stale {
   opacity: 0.7;
 }
-/* The tools need the room of the notes. */
+/* The tools need the space that the notes take. */
 @media (max-width: 1120px) {
   .page :deep(.head > .faint) {
     display: none;

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** What a change would do, before it is started. */
+/** Previews a change before it is started. */
 import { onMounted, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
 import type { Failure } from '../../../../core/base'
 import type { ShardMove } from '../../../../core/observe'
-import { useFailure, useFormat } from '../../composables'
+import { useFailureFormatter, useFormat } from '../../composables'
 import CommandLine from '../../composables/shards/CommandLine.vue'
 import { Button, FailureNotice, Panel, Spinner } from '../../ui'
 import { argumentsOf } from './model'
@@ -21,7 +21,7 @@ defineProps<{
 }>()
 defineEmits<{ start: []; discard: [] }>()
 const { t } = useI18n()
-const [format, tellFailure] = [useFormat(), useFailure()]
+const [format, describeFailure] = [useFormat(), useFailureFormatter()]
 const panel = useTemplateRef<{ $el: HTMLElement }>('panel')
 onMounted(() => panel.value?.$el.focus())
 </script>
@@ -48,7 +48,7 @@ onMounted(() => panel.value?.$el.focus())
     </template>
     <div class="parts">
       <p v-if="change.kind === 'balance' && failure?.code === 'nothing-to-do'">{{ t('shards.plan.even') }}</p>
-      <FailureNotice v-else-if="failure" :words="tellFailure(failure)" />
+      <FailureNotice v-else-if="failure" :words="describeFailure(failure)" />
       <Spinner v-else-if="plan === null" />
       <template v-if="plan && plan.refused === null">
         <p>

@@ -3,7 +3,7 @@ import type { ShardsPlan } from '../../../../contract/shards'
 import { present } from '../../../../core/base'
 import { derive } from '../../../../core/observe'
 import { SHOP, shop } from '../../../../core/observe/shards/shards.fixture'
-import { feltBy, legsOf, loadOf, withPlan } from './model'
+import { clientImpactOf, moveSegmentsOf, loadOf, withPlan } from './model'
 
 const moment = shop()
 const plan: ShardsPlan = {
@@ -42,14 +42,14 @@ test('clients felt of a change what the load measured in the seconds that overla
     maxMs,
     writesFailed: maxMs === null ? 2 : 0,
   }))
-  expect(feltBy(samples, { startedAtMs: 1_500, endedAtMs: 2_100 })).toMatchObject({
+  expect(clientImpactOf(samples, { startedAtMs: 1_500, endedAtMs: 2_100 })).toMatchObject({
     measuredMs: 2_000,
     slowestMs: 41,
     failed: 0,
   })
-  expect(feltBy(samples, { startedAtMs: 1_500 })).toMatchObject({ slowestMs: 700, failed: 2 })
-  expect(feltBy(samples, { startedAtMs: 3_100, endedAtMs: 3_200 })).toMatchObject({ slowestMs: null })
-  expect(feltBy(samples, { startedAtMs: 6_000 })).toBeNull()
+  expect(clientImpactOf(samples, { startedAtMs: 1_500 })).toMatchObject({ slowestMs: 700, failed: 2 })
+  expect(clientImpactOf(samples, { startedAtMs: 3_100, endedAtMs: 3_200 })).toMatchObject({ slowestMs: null })
+  expect(clientImpactOf(samples, { startedAtMs: 6_000 })).toBeNull()
 })
 
 test('all moves between two groups are one part of the bar', () => {
@@ -60,7 +60,7 @@ test('all moves between two groups are one part of the bar', () => {
         ? { ...move, waitsFor: { group: 1 } }
         : { ...move, state: 'moving' as const, copiedBytes: 1, totalBytes: 2 },
   )
-  expect(legsOf(moves)).toEqual([
+  expect(moveSegmentsOf(moves)).toEqual([
     { from: 2, to: 5, slots: 40, share: 0.75, state: 'moving' },
     { from: 1, to: 5, slots: 20, share: 0, state: 'stuck' },
   ])

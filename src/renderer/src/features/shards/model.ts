@@ -1,17 +1,17 @@
-/** What the page Shards makes of the derivation and of a plan. Pure. */
+/** View model of the Shards page, computed from the derivation and a plan. Pure. */
 import type { LoadSample } from '../../../../contract/load'
 import type { Operation } from '../../../../contract/operations'
 import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
 import { unknown } from '../../../../core/observation'
-import { isMoveOver, type ShardGroup, type ShardMove, type ShardsDerivation } from '../../../../core/observe'
+import { isMoveFinished, type ShardGroup, type ShardMove, type ShardsDerivation } from '../../../../core/observe'
 import { boundOf, slotsIn } from '../../../../core/shards'
-import { shareOf } from '../../composables/shards/ring'
+import { moveProgressOf } from '../../composables/shards/ring'
 
 const NONE = unknown('not-measured')
 
-/** The cluster as it would be once the plan has begun. */
+/** Returns the shards as they would be once the plan has started. */
 export function withPlan(shards: ShardsDerivation, { added, removed, moves }: ShardsPlan): ShardsDerivation {
-  const founded = added
+  const newGroups = added
     .filter(({ group }) => !shards.groups.some(({ id }) => id === group))
     .map(({ group, members }): ShardGroup => ({
       id: group,
@@ -26,7 +26,7 @@ export function withPlan(shards: ShardsDerivation, { added, removed, moves }: Sh
       writesPerSecond: NONE,
       members: members.map((nodeId) => ({ nodeId, name: nodeId, role: NONE, agrees: false })),
     }))
-  const groups = [...shards.groups.map((group) => ({ ...group, isLeaving: removed.includes(group.id) })), ...founded]
+  const groups = [...shards.groups.map((group) => ({ ...group, isLeaving: removed.includes(group.id) })), ...newGroups]
   return {
     ...shards,
     groups,
@@ -49,15 +49,15 @@ export function withPlan(shards: ShardsDerivation, { added, removed, moves }: Sh
 export const slotsOfMoves = (moves: readonly ShardMove[]): number =>
   moves.reduce((sum, { slotCount }) => sum + slotCount, 0)
 
-/** How many slots of a group stay, are to leave, and are to come. */
+/** Counts a group's slots that stay, move out, and move in. */
 export function loadOf({ id, slotCount }: ShardGroup, moves: readonly ShardMove[]) {
   const open = moves.filter(({ state }) => state === 'waiting' || state === 'moving')
   const leaves = slotsOfMoves(open.filter(({ from }) => from === id))
   return { stays: slotCount - leaves, leaves, comes: slotsOfMoves(open.filter(({ to }) => to === id)) }
 }
 
-/** All moves from one group to another, as one part of the bar. */
-export interface Leg {
+/** All moves from one group to another, as one segment of the bar. */
+export interface MoveSegment {
   readonly from: number
   readonly to: number
   readonly slots: number
@@ -65,14 +65,14 @@ export interface Leg {
   readonly state: 'done' | 'moving' | 'waiting' | 'stuck' | 'taken-back'
 }
 
-function stateOf(moves: readonly ShardMove[]): Leg['state'] {
+function stateOf(moves: readonly ShardMove[]): MoveSegment['state'] {
   if (moves.some(({ failure }) => failure !== null)) return 'taken-back'
-  if (moves.every(isMoveOver)) return 'done'
+  if (moves.every(isMoveFinished)) return 'done'
   if (moves.some(({ waitsFor }) => waitsFor !== null)) return 'stuck'
   return moves.every(({ state }) => state === 'waiting') ? 'waiting' : 'moving'
 }
 
-export function legsOf(moves: readonly ShardMove[]): Leg[] {
+export function moveSegmentsOf(moves: readonly ShardMove[]): MoveSegment[] {
   return moves
     .filter((move, at) => moves.findIndex(({ from, to }) => from === move.from && to === move.to) === at)
     .map(({ from, to }) => {
@@ -82,17 +82,17 @@ export function legsOf(moves: readonly ShardMove[]): Leg[] {
         from,
         to,
         slots,
-        share: own.reduce((sum, move) => sum + shareOf(move) * move.slotCount, 0) / slots,
+        share: own.reduce((sum, move) => sum + moveProgressOf(move) * move.slotCount, 0) / slots,
         state: stateOf(own),
       }
     })
 }
 
 /**
- * What the load's clients felt of a change. Null if no load ran meanwhile; `slowestMs` is null if no request was
- * answered.
+ * Returns the impact of a change on the load clients. Null if no load ran during it; `slowestMs` is null if no request
+ * got a response.
  */
-export function feltBy(
+export function clientImpactOf(
   all: readonly Pick<LoadSample, 'atMs' | 'intervalMs' | 'maxMs' | 'writesFailed'>[],
   { startedAtMs, endedAtMs = Infinity }: Pick<Operation, 'startedAtMs' | 'endedAtMs'>,
 ) {
@@ -107,7 +107,7 @@ export function feltBy(
       }
 }
 
-/** The words that follow `quorate cluster shards NAME`. */
+/** Returns the arguments that follow `quorate cluster shards NAME`. */
 export function argumentsOf(change: ShardChange): string[] {
   if (change.kind === 'remove') return ['remove', String(change.group)]
   if (change.kind === 'move') return ['move', change.slots, '--to', String(change.to)]

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** One run: the production protocols on simulated clocks, networks and disks, drawn as a real cluster is. */
+/** One simulation run: the production protocols on simulated clocks, networks and disks, drawn like a real cluster. */
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { derive, NO_LEADER } from '../../../../core/observe'
 import { useKeys } from '../../composables'
 import MatrixTable from '../../composables/consensus/MatrixTable.vue'
-import { Badge, EmptyState, Figure, Notice, Panel, Segmented } from '../../ui'
+import { Badge, EmptyState, FormattedNumber, Notice, Panel, Segmented } from '../../ui'
 import BranchTimelines from '../../composables/simulation/BranchTimelines.vue'
 import EventList from '../../composables/simulation/EventList.vue'
 import FaultTools from '../../composables/simulation/FaultTools.vue'
@@ -13,19 +13,19 @@ import LogColumns from '../../composables/simulation/LogColumns.vue'
 import RunDrawing from '../../composables/simulation/RunDrawing.vue'
 import RunState from './RunState.vue'
 import SetupPanel from './SetupPanel.vue'
-import Transport from '../../composables/simulation/Transport.vue'
+import PlaybackControls from '../../composables/simulation/Transport.vue'
 import ViolationPanel from './ViolationPanel.vue'
-import { splitFault } from '../../composables/simulation/faults'
+import { partitionFault } from '../../composables/simulation/faults'
 import { useSimulator } from './useSimulator'
 
 const { t } = useI18n()
 const simulator = useSimulator()
 const tool = ref<'look' | 'partition'>('look')
 const selected = ref<string | null>(null)
-const FORK_LASTS_MS = 5_000
-/** How far an arrow key goes, and one with Shift. */
-const NEAR_MS = 100
-const FAR_MS = 1_000
+const FORK_DURATION_MS = 5_000
+/** The seek distance of an arrow key, without and with Shift. */
+const SMALL_STEP_MS = 100
+const LARGE_STEP_MS = 1_000
 
 const frame = computed(() => simulator.frame)
 const derivation = computed(() => (frame.value ? derive(frame.value.moment, frame.value.moment.atMs) : null))
@@ -48,9 +48,9 @@ const badges = computed(() => {
       ]
 })
 const busy = computed(() => frame.value === null && simulator.failure === null)
-/** After a fork the branches take the place of the logs, beside the drawing. */
+/** After a fork, the branches replace the logs beside the diagram. */
 const isForked = computed(() => simulator.branches.length > 1)
-/** The members of a store share no log. */
+/** The members of a leaderless cluster share no log. */
 const areEventsBeside = computed(() => !isForked.value && frame.value?.plan.store !== undefined)
 const timelines = useTemplateRef<{ $el: HTMLElement }>('timelines')
 watch(
@@ -75,7 +75,7 @@ const seek = (atMs: number): void => {
 }
 const move = (byMs: number): void => seek((frame.value?.nowMs ?? 0) + byMs)
 const split = (groups: readonly (readonly string[])[]): void =>
-  simulator.inject(splitFault(groups, Math.ceil(frame.value?.nowMs ?? 0), FORK_LASTS_MS))
+  simulator.inject(partitionFault(groups, Math.ceil(frame.value?.nowMs ?? 0), FORK_DURATION_MS))
 useKeys(
   () => t('simulator.title'),
   () => [
@@ -85,20 +85,25 @@ useKeys(
       run: () => (simulator.isPlaying ? simulator.pause() : simulator.play()),
     },
     { keys: 'N', text: t('simulator.keys.step'), run: simulator.step },
-    { keys: 'ArrowLeft', shown: 'ArrowLeft ArrowRight', text: t('simulator.keys.near'), run: () => move(-NEAR_MS) },
+    {
+      keys: 'ArrowLeft',
+      shown: 'ArrowLeft ArrowRight',
+      text: t('simulator.keys.near'),
+      run: () => move(-SMALL_STEP_MS),
+    },
     {
       keys: 'Shift+ArrowLeft',
       shown: 'Shift+ArrowLeft Shift+ArrowRight',
       text: t('simulator.keys.far'),
-      run: () => move(-FAR_MS),
+      run: () => move(-LARGE_STEP_MS),
     },
     { keys: 'Home', text: t('simulator.keys.start'), run: () => seek(0) },
     { keys: 'End', text: t('simulator.keys.end'), run: () => seek(frame.value?.endMs ?? 0) },
   ],
 )
 useKeys('', [
-  { keys: 'ArrowRight', text: '', run: () => move(NEAR_MS) },
-  { keys: 'Shift+ArrowRight', text: '', run: () => move(FAR_MS) },
+  { keys: 'ArrowRight', text: '', run: () => move(SMALL_STEP_MS) },
+  { keys: 'Shift+ArrowRight', text: '', run: () => move(LARGE_STEP_MS) },
 ])
 </script>
 
@@ -115,7 +120,7 @@ useKeys('', [
       <template v-else>
         <Panel :heading="t('simulator.transport.label')" class="run">
           <template #tools><Badge v-for="badge of badges" :key="badge" outline>{{ badge }}</Badge></template>
-          <Transport
+          <PlaybackControls
             v-model:speed="simulator.speed"
             :frame="frame"
             :is-playing="simulator.isPlaying"
@@ -194,7 +199,7 @@ useKeys('', [
           /></Panel>
           <Panel :heading="t('simulator.counts.heading')" :class="{ across: areEventsBeside }">
             <div class="counts">
-              <Figure
+              <FormattedNumber
                 v-for="name of [
                   'messagesSent',
                   'messagesDelivered',

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** The simulator: one run to watch, or all kinds side by side. */
+/** The simulator: a single run, or a comparison of all protocols. */
 import { useI18n } from 'vue-i18n'
 import { FlaskConical } from 'lucide-vue-next'
 import { Tabs } from '../../ui'
-import SideBySide from './compare/SideBySide.vue'
-import OneRun from './OneRun.vue'
+import ProtocolComparison from './compare/SideBySide.vue'
+import SimulationRun from './OneRun.vue'
 import { useSimulator } from './useSimulator'
 
 const { t } = useI18n()
@@ -25,8 +25,8 @@ const simulator = useSimulator()
         { id: 'compare', text: t('compare.title') },
       ]"
     >
-      <template #run><OneRun /></template>
-      <template #compare><SideBySide /></template>
+      <template #run><SimulationRun /></template>
+      <template #compare><ProtocolComparison /></template>
     </Tabs>
   </div>
 </template>

@@ -1,19 +1,19 @@
 <script setup lang="ts">
-/** What the run is made of, and the faults in force now; at its end, what came of it. */
+/** The parameters of the run and its active faults; at its end, its outcome. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { StateMark } from '../../ui'
-import { factsOf } from './facts'
+import { summarizePlan } from './facts'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
-import { faultPhrase, inWords } from '../../composables/simulation/phrases'
+import { faultPhrase, translatePhrase } from '../../composables/simulation/phrases'
 
 const props = defineProps<{ frame: SimulatorFrame; isBeyond: boolean }>()
 const { t } = useI18n()
-const facts = computed(() => factsOf(props.frame.plan).map((fact) => inWords(fact, t)))
-const inForce = computed(() =>
+const facts = computed(() => summarizePlan(props.frame.plan).map((fact) => translatePhrase(fact, t)))
+const activeFaults = computed(() =>
   props.frame.faults
     .filter((fault) => fault.isInForce)
-    .map((fault) => inWords(faultPhrase(fault.what), t))
+    .map((fault) => translatePhrase(faultPhrase(fault.what), t))
     .join(' · '),
 )
 const outcome = computed(() => {
@@ -39,8 +39,8 @@ const outcome = computed(() => {
     />
     {{ outcome }}
   </p>
-  <p v-else class="line" :title="inForce">
-    <template v-if="inForce"><b>{{ t('simulator.force.label') }}</b> {{ inForce }}</template
+  <p v-else class="line" :title="activeFaults">
+    <template v-if="activeFaults"><b>{{ t('simulator.force.label') }}</b> {{ activeFaults }}</template
     ><template v-else>{{ t('simulator.force.none') }}</template>
   </p>
 </template>

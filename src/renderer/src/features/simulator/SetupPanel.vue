@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What to simulate: protocol, members, faults, seed. Equal choices give the same run, event for event. */
+/** Simulation settings: protocol, members, faults and seed. Equal settings produce the same run, event for event. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Dices, Play } from 'lucide-vue-next'
@@ -9,8 +9,8 @@ import { PROFILES } from '../../../../sim'
 import { Button, Checkbox, Field, IconButton, Notice, NumberInput, Segmented, Select } from '../../ui'
 import {
   FAULT_GROUPS,
-  hasBeyond,
-  isSuited,
+  hasBreakableAssumption,
+  supportsProfile,
   nodeCounts,
   SEED_MAX,
   type Choices,
@@ -40,8 +40,8 @@ const protocol = computed({
       protocol: next,
       nodes,
       groups,
-      beyond: choices.value.beyond && hasBeyond(next),
-      profile: isSuited(choices.value.profile, next) ? choices.value.profile : 'mixed',
+      beyond: choices.value.beyond && hasBreakableAssumption(next),
+      profile: supportsProfile(choices.value.profile, next) ? choices.value.profile : 'mixed',
     })
   },
 })
@@ -55,16 +55,18 @@ const synchrony = computed({
   get: () => choices.value.synchrony,
   set: (next: Choices['synchrony']) => change({ synchrony: next }),
 })
-const mayLie = computed(() => PROTOCOLS[choices.value.protocol].mayLie)
-const groups = computed(() => FAULT_GROUPS.filter((group) => group !== 'byzantine' || mayLie.value))
+const isByzantine = computed(() => PROTOCOLS[choices.value.protocol].mayLie)
+const groups = computed(() => FAULT_GROUPS.filter((group) => group !== 'byzantine' || isByzantine.value))
 const toggle = (group: FaultGroup, on: boolean): void =>
   change({ groups: on ? [...choices.value.groups, group] : choices.value.groups.filter((one) => one !== group) })
-const draw = (): void => change({ seed: 1 + Math.floor(Math.random() * (SEED_MAX - 1)) })
+const randomizeSeed = (): void => change({ seed: 1 + Math.floor(Math.random() * (SEED_MAX - 1)) })
 const tolerance = computed(() => {
-  // The seed draws how many members a read and a write have to reach.
+  // The seed determines the read and write quorums.
   if (PROTOCOLS[choices.value.protocol].leaderless === true) return ''
-  const n = failuresTolerated(mayLie.value ? 'byzantine' : 'majority', choices.value.nodes)
-  return mayLie.value ? t('simulator.setup.toleratesLiars', { n }, n) : t('simulator.setup.toleratesCrashes', { n })
+  const n = failuresTolerated(isByzantine.value ? 'byzantine' : 'majority', choices.value.nodes)
+  return isByzantine.value
+    ? t('simulator.setup.toleratesLiars', { n }, n)
+    : t('simulator.setup.toleratesCrashes', { n })
 })
 </script>
 
@@ -87,7 +89,7 @@ const tolerance = computed(() => {
       <div class="seed">
         <NumberInput v-model="seed" :min="1" :max="SEED_MAX" /><IconButton
           :label="t('simulator.setup.draw')"
-          @press="draw"
+          @press="randomizeSeed"
           ><Dices :size="16"
         /></IconButton>
       </div>
@@ -99,7 +101,7 @@ const tolerance = computed(() => {
           PROFILES.map((value) => ({
             value,
             text: t(`simulator.profiles.${value}`),
-            disabled: !isSuited(value, choices.protocol),
+            disabled: !supportsProfile(value, choices.protocol),
           }))
         "
     /></Field>
@@ -119,13 +121,13 @@ const tolerance = computed(() => {
       />
     </fieldset>
     <Checkbox
-      v-if="hasBeyond(choices.protocol)"
+      v-if="hasBreakableAssumption(choices.protocol)"
       :label="t('simulator.setup.beyond')"
       :model-value="choices.beyond"
       @update:model-value="change({ beyond: $event === true })"
     />
     <Notice v-if="choices.beyond" severity="warning">{{
-      t(mayLie ? 'simulator.setup.beyondLiars' : 'simulator.setup.beyondClocks')
+      t(isByzantine ? 'simulator.setup.beyondLiars' : 'simulator.setup.beyondClocks')
     }}</Notice>
     <Button variant="primary" type="submit" :busy="busy"
       ><template #icon><Play :size="14" aria-hidden="true" /></template>{{ t('simulator.setup.start') }}</Button

@@ -1,26 +1,26 @@
 <script setup lang="ts">
-/** A broken invariant in words, and on demand the shortest run that breaks it. */
+/** Describes a violated invariant, and on request finds the shortest run that violates it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Scissors, X } from 'lucide-vue-next'
 import type { SimulationPlan, Violation } from '../../../../sim'
 import { Button, Notice, Spinner } from '../../ui'
 import type { ShortestRun } from '../../composables/simulation/messages'
-import { clockOf, eventPhrase, inWords } from '../../composables/simulation/phrases'
+import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/phrases'
 
 const props = defineProps<{ violation: Violation; shortest: ShortestRun | null; isExplaining: boolean }>()
 const emit = defineEmits<{ explain: []; stop: []; open: [plan: SimulationPlan]; seek: [atMs: number] }>()
 const { t } = useI18n()
-/** Some are named by a word and a sentence that says what it means. */
+/** The invariant's name, without the description that some have after a colon. */
 const name = computed(() => props.violation.invariant.split(':')[0] ?? '')
-/** As the checker said it, in English. */
+/** The checker's original message, in English. */
 const message = computed(() => props.violation.message.replace(/[^.]$/, '$&.'))
 const meaning = computed(() => t(`simulator.invariants.${name.value}`))
-const story = computed(
+const trace = computed(
   () =>
     props.shortest?.explanation.events.map(({ atMs, event }) => ({
       atMs,
-      text: inWords(eventPhrase(event, props.shortest?.plan.protocol ?? 'raft'), t),
+      text: translatePhrase(eventPhrase(event, props.shortest?.plan.protocol ?? 'raft'), t),
     })) ?? [],
 )
 </script>
@@ -34,7 +34,7 @@ const story = computed(
       {{
         t('simulator.violation.source', {
           source: violation.source,
-          time: clockOf(violation.atMs),
+          time: formatVirtualTime(violation.atMs),
           node: violation.nodeId ?? t('simulator.violation.cluster'),
         })
       }}
@@ -55,7 +55,9 @@ const story = computed(
     <template v-if="shortest">
       <h3>{{ t('simulator.violation.shortest', { runs: shortest.runs }, shortest.runs) }}</h3>
       <ol class="story">
-        <li v-for="(line, at) of story" :key="at"><time>{{ clockOf(line.atMs) }}</time><span>{{ line.text }}</span></li>
+        <li v-for="(line, at) of trace" :key="at">
+          <time>{{ formatVirtualTime(line.atMs) }}</time><span>{{ line.text }}</span>
+        </li>
       </ol>
       <Button size="s" class="open" @press="emit('open', shortest.plan)">{{ t('simulator.violation.open') }}</Button>
     </template>

@@ -1,15 +1,15 @@
 /**
- * What a plan is made of beside its faults, as phrases: the system model, how reads are made safe, who lies, whose
- * clock is wrong. Pure.
+ * Describes a plan's parameters other than its faults, as phrases: the system model, the read mode, Byzantine members
+ * and drifting clocks. Pure.
  */
 import { PROTOCOLS } from '../../../../core/protocols'
 import type { SimulationPlan } from '../../../../sim'
-import { clockOf, faultPhrase, type Phrase } from '../../composables/simulation/phrases'
+import { formatVirtualTime, faultPhrase, type Phrase } from '../../composables/simulation/phrases'
 
-/** A clock this far off is worth a word. */
-const RATE_OFF_MIN = 0.1
+/** The smallest clock drift that is mentioned. */
+const CLOCK_DRIFT_MIN = 0.1
 
-export function factsOf(plan: SimulationPlan): readonly Phrase[] {
+export function summarizePlan(plan: SimulationPlan): readonly Phrase[] {
   const fact = (key: string, parameters: Phrase['parameters'] = {}): Phrase => ({
     key: `simulator.facts.${key}`,
     parameters,
@@ -20,7 +20,10 @@ export function factsOf(plan: SimulationPlan): readonly Phrase[] {
       ? fact('asynchronous')
       : synchrony.kind === 'synchronous'
         ? fact('synchronous', { ms: Math.round(synchrony.deltaMs) })
-        : fact('partially-synchronous', { ms: Math.round(synchrony.deltaMs), time: clockOf(synchrony.stabilisedAtMs) })
+        : fact('partially-synchronous', {
+            ms: Math.round(synchrony.deltaMs),
+            time: formatVirtualTime(synchrony.stabilisedAtMs),
+          })
   const rates = (
     [
       ['loss', network.lossShare],
@@ -34,13 +37,17 @@ export function factsOf(plan: SimulationPlan): readonly Phrase[] {
     model,
     ...('reads' in PROTOCOLS[plan.protocol].options ? [fact(`reads-${plan.options.readMode}`)] : []),
     ...(plan.store ? [fact(plan.store.conflicts, { level: plan.store.level })] : []),
-    ...plan.byzantine.map((liar) =>
-      liar.kind === 'twins'
-        ? fact('twins', { node: liar.node })
-        : fact(liar.behaviour, { node: liar.node, from: clockOf(liar.fromMs), until: clockOf(liar.untilMs) }),
+    ...plan.byzantine.map((faulty) =>
+      faulty.kind === 'twins'
+        ? fact('twins', { node: faulty.node })
+        : fact(faulty.behaviour, {
+            node: faulty.node,
+            from: formatVirtualTime(faulty.fromMs),
+            until: formatVirtualTime(faulty.untilMs),
+          }),
     ),
     ...plan.clocks
-      .filter(({ rate }) => Math.abs(rate - 1) > RATE_OFF_MIN)
+      .filter(({ rate }) => Math.abs(rate - 1) > CLOCK_DRIFT_MIN)
       .map(({ node, rate }) => faultPhrase({ kind: 'clock-drift', node, rate, atMs: 0, untilMs: durationMs })),
     ...rates,
   ]

@@ -1,9 +1,9 @@
-/** The simulation on the page. A store, so that a run is still there when one comes back to it. */
+/** The state of the simulator page. It is a Pinia store, so that a run survives navigation. */
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import type { FaultEvent, SimulationPlan } from '../../../../sim'
-import { FIRST_CHOICES, planOf, type Choices } from '../../composables/simulation/choices'
-import { SimulatorLink } from '../../composables/simulation/link'
+import { DEFAULT_CHOICES, planOf, type Choices } from '../../composables/simulation/choices'
+import { SimulatorClient } from '../../composables/simulation/link'
 import {
   ORIGIN_MS as originMs,
   type Branch,
@@ -14,16 +14,16 @@ import {
 } from '../../composables/simulation/messages'
 import { usePlayer } from '../../composables/simulation/player'
 
-/** Where the run came from: its choices alone, or more. */
+/** How the run was produced: from its settings alone, or with modifications. */
 export interface Origin {
-  /** An assumption is broken on purpose. */
+  /** An assumption of the protocol is violated on purpose. */
   readonly isBeyond: boolean
   readonly isShortened: boolean
 }
-const DRAWN: Origin = { isBeyond: false, isShortened: false }
+const DEFAULT_ORIGIN: Origin = { isBeyond: false, isShortened: false }
 
 export const useSimulator = defineStore('simulator', () => {
-  const choices = ref<Choices>(FIRST_CHOICES)
+  const choices = ref<Choices>(DEFAULT_CHOICES)
   const tab = ref('run')
   const isBegun = ref(false)
   const frame = shallowRef<SimulatorFrame | null>(null)
@@ -31,9 +31,11 @@ export const useSimulator = defineStore('simulator', () => {
   const failure = shallowRef<string | null>(null)
   const shortest = shallowRef<ShortestRun | null>(null)
   const isExplaining = ref(false)
-  const origin = ref<Origin>(DRAWN)
-  const atEnd = computed(() => frame.value !== null && frame.value.isDone && frame.value.nowMs >= frame.value.seenToMs)
-  const link = new SimulatorLink(receive)
+  const origin = ref<Origin>(DEFAULT_ORIGIN)
+  const atEnd = computed(
+    () => frame.value !== null && frame.value.isDone && frame.value.nowMs >= frame.value.simulatedToMs,
+  )
+  const link = new SimulatorClient(receive)
   const player = usePlayer({
     show: (atMs) => {
       link.goTo(atMs)
@@ -42,7 +44,7 @@ export const useSimulator = defineStore('simulator', () => {
     shownMs: () => frame.value?.nowMs ?? 0,
   })
   onScopeDispose(() => {
-    link.end()
+    link.stop()
   })
 
   function receive(message: FromSimulator): void {
@@ -60,15 +62,15 @@ export const useSimulator = defineStore('simulator', () => {
     }
   }
   function pause(): void {
-    if (player.isPlaying.value) link.stay()
+    if (player.isPlaying.value) link.cancelSeek()
     player.pause()
   }
   function begin(request: ToSimulator): void {
     player.pause()
     failure.value = null
     isExplaining.value = false
-    link.begin()
-    link.ask(request)
+    link.start()
+    link.send(request)
   }
   function open(plan: SimulationPlan, from: Origin): void {
     shortest.value = null
@@ -90,16 +92,16 @@ export const useSimulator = defineStore('simulator', () => {
     isPlaying: player.isPlaying,
     speed: player.speed,
     pause,
-    /** What the choices make. */
+    /** Starts a run from the current settings. */
     start: (): void => {
-      open(planOf(choices.value), { ...DRAWN, isBeyond: choices.value.beyond })
+      open(planOf(choices.value), { ...DEFAULT_ORIGIN, isBeyond: choices.value.beyond })
     },
-    /** A run of the comparison. */
+    /** Opens a run of the comparison at the given time. */
     openAt: (plan: SimulationPlan, atMs: number): void => {
       frame.value = null
       tab.value = 'run'
-      choices.value = { ...FIRST_CHOICES, protocol: plan.protocol, nodes: plan.nodes, seed: plan.seed }
-      open(plan, DRAWN)
+      choices.value = { ...DEFAULT_CHOICES, protocol: plan.protocol, nodes: plan.nodes, seed: plan.seed }
+      open(plan, DEFAULT_ORIGIN)
       link.goTo(atMs)
     },
     openShortest: (): void => {
@@ -110,24 +112,24 @@ export const useSimulator = defineStore('simulator', () => {
     },
     step: (): void => {
       player.pause()
-      link.ask({ kind: 'step' })
+      link.send({ kind: 'step' })
     },
     goTo: (atMs: number): void => {
       link.goTo(atMs)
     },
     inject: (fault: FaultEvent): void => {
       shortest.value = null
-      link.ask({ kind: 'inject', fault })
+      link.send({ kind: 'inject', fault })
     },
     show: (number: number): void => {
       shortest.value = null
-      link.ask({ kind: 'switch', number })
+      link.send({ kind: 'switch', number })
     },
     explain: (): void => {
       isExplaining.value = true
-      link.ask({ kind: 'explain' })
+      link.send({ kind: 'explain' })
     },
-    /** Gives up the search for the shortest run. */
+    /** Aborts the search for the shortest run. */
     stopExplaining: (): void => {
       const now = frame.value
       if (!now) return
@@ -136,7 +138,7 @@ export const useSimulator = defineStore('simulator', () => {
         branches: branches.value.map(({ name, plan, isShown }) => ({ name, plan, isShown })),
         originMs,
       })
-      link.ask({ kind: 'go-to', atMs: now.nowMs })
+      link.send({ kind: 'go-to', atMs: now.nowMs })
     },
   }
 })

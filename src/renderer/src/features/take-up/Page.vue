@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** Takes up a cluster that another console left on its hosts. */
+/** Adopts a cluster that another console left on its hosts. */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { CREATE_TIMEOUT_MS } from '../../../../contract/sandbox'
-import { useConsole, useFailure, useHosts, useRequest, useToasts } from '../../composables'
+import { useConsole, useFailureFormatter, useHosts, useRequest, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, Panel, TextInput } from '../../ui'
 
 const { t } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const router = useRouter()
 const client = useConsole()
 const hosts = useHosts()
@@ -56,7 +56,7 @@ async function submit(): Promise<void> {
         <FailureNotice
           v-if="failure"
           severity="critical"
-          :words="tellFailure(failure)"
+          :words="describeFailure(failure)"
           :title="t('hosts.takeUp.failed')"
         />
         <div class="foot">

@@ -1,30 +1,30 @@
 <script setup lang="ts">
-/** The assumptions of a scenario as switches, sliders and choices. */
+/** The assumptions of a scenario as switches, sliders and selects. */
 import { RotateCcw, Unlink } from 'lucide-vue-next'
 import type { Assumption, Scenario, Setting, Settings } from '../../../../theory'
 import { Button, Select, Slider, Switch } from '../../ui'
-import { halfOf, isSearch } from './model'
-import { useWords } from './words'
+import { variantOf, isSearch } from './model'
+import { useTheoryMessages } from './words'
 
 const props = defineProps<{ scenario: Scenario; settings: Settings }>()
 const emit = defineEmits<{ change: [settings: Settings]; turn: [] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const set = (id: string, setting: Setting): void => emit('change', { ...props.settings, [id]: setting })
 function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
   const n = Number(props.settings[id])
-  return unit === 'ms' ? say('milliseconds', { n }) : `${n}${unit ?? ''}`
+  return unit === 'ms' ? localize('milliseconds', { n }) : `${n}${unit ?? ''}`
 }
 </script>
 
 <template>
-  <section class="assumptions" :aria-label="say('assumptions')">
+  <section class="assumptions" :aria-label="localize('assumptions')">
     <header>
-      <h2>{{ say('assumptions') }}</h2>
-      <Button v-if="halfOf(scenario, settings) !== 'holds'" size="s" @press="emit('turn')"
-        ><template #icon><RotateCcw :size="13" aria-hidden="true" /></template>{{ say('restore') }}</Button
+      <h2>{{ localize('assumptions') }}</h2>
+      <Button v-if="variantOf(scenario, settings) !== 'holds'" size="s" @press="emit('turn')"
+        ><template #icon><RotateCcw :size="13" aria-hidden="true" /></template>{{ localize('restore') }}</Button
       >
-      <Button v-else-if="!isSearch(scenario)" size="s" :title="say(scenario.breaks.says)" @press="emit('turn')"
-        ><template #icon><Unlink :size="13" aria-hidden="true" /></template>{{ say('takeAway') }}</Button
+      <Button v-else-if="!isSearch(scenario)" size="s" :title="localize(scenario.breaks.says)" @press="emit('turn')"
+        ><template #icon><Unlink :size="13" aria-hidden="true" /></template>{{ localize('takeAway') }}</Button
       >
     </header>
     <ul>
@@ -34,11 +34,11 @@ function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
         :class="{ changed: settings[each.id] !== each.value }"
       >
         <component :is="each.kind === 'switch' ? 'label' : 'div'" class="row">
-          <span class="name">{{ say(each.label) }}<small v-if="each.hint">{{ say(each.hint) }}</small></span>
+          <span class="name">{{ localize(each.label) }}<small v-if="each.hint">{{ localize(each.hint) }}</small></span>
           <Switch
             v-if="each.kind === 'switch'"
             :model-value="settings[each.id] === true"
-            :label="say(each.label)"
+            :label="localize(each.label)"
             @update:model-value="set(each.id, $event)"
           />
           <span v-else-if="each.kind === 'slider'" class="value tabular">{{ textOf(each) }}</span>
@@ -46,7 +46,7 @@ function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
         <Slider
           v-if="each.kind === 'slider'"
           :model-value="Number(settings[each.id])"
-          :label="say(each.label)"
+          :label="localize(each.label)"
           :min="each.min"
           :max="each.atMost ? Number(settings[each.atMost]) : each.max"
           :step="each.step"
@@ -56,8 +56,8 @@ function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
         <Select
           v-else-if="each.kind === 'choice'"
           :model-value="String(settings[each.id])"
-          :label="say(each.label)"
-          :options="each.options.map(({ value, label }) => ({ value, text: say(label) }))"
+          :label="localize(each.label)"
+          :options="each.options.map(({ value, label }) => ({ value, text: localize(label) }))"
           @update:model-value="set(each.id, $event)"
         />
       </li>

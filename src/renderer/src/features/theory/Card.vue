@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One scenario among the cards: what both halves came to, and how long they take. */
+/** The card of one scenario: the outcomes of its `holds` and `breaks` variants, and their duration. */
 import { computed } from 'vue'
 import { Cpu, Play } from 'lucide-vue-next'
 import type { Scenario } from '../../../../theory'
@@ -7,20 +7,20 @@ import { needsProcesses } from '../../../../theory/processes/offer'
 import { IconButton, Spinner } from '../../ui'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'
-import { isAmiss, useResults } from './useResults'
-import { useWords, type Word } from './words'
+import { isUnexpected, useResults } from './useResults'
+import { useTheoryMessages, type TheoryMessageKey } from './words'
 
-/** `isCurrent`: Tab stops at this card, and arrows go on from it. */
+/** `isCurrent`: this card is the tab stop, and the arrow keys move from it. */
 const props = defineProps<{ scenario: Scenario; isCurrent: boolean }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const store = useResults()
 const result = computed(() => store.results.get(props.scenario.id))
-const place = computed(() => store.queue.indexOf(props.scenario))
+const queueIndex = computed(() => store.queue.indexOf(props.scenario))
 const halves = computed(() =>
   (['holds', 'breaks'] as const).flatMap((half) => {
     const verdict = result.value?.[half]
     if (!verdict) return []
-    const [right, wrong]: readonly [Word, Word] =
+    const [right, wrong]: readonly [TheoryMessageKey, TheoryMessageKey] =
       half === 'holds'
         ? ['holds', 'shouldHold']
         : isSearch(props.scenario)
@@ -30,8 +30,8 @@ const halves = computed(() =>
       {
         half,
         mark: verdict.asExpected ? verdict.outcome : ('amiss' as const),
-        text: say(verdict.asExpected ? right : verdict.outcome === 'undecided' ? 'undecided' : wrong),
-        title: say(verdict.sentence),
+        text: localize(verdict.asExpected ? right : verdict.outcome === 'undecided' ? 'undecided' : wrong),
+        title: localize(verdict.sentence),
       },
     ]
   }),
@@ -39,43 +39,45 @@ const halves = computed(() =>
 const running = computed(() => {
   const { progress, leftMs } = store
   return progress
-    ? say('runOf', { n: progress.runs, all: progress.runsMax })
+    ? localize('runOf', { n: progress.runs, all: progress.runsMax })
     : leftMs === null
-      ? say('running')
-      : say('timeLeft', { n: Math.max(1, Math.ceil(leftMs / 1_000)) })
+      ? localize('running')
+      : localize('timeLeft', { n: Math.max(1, Math.ceil(leftMs / 1_000)) })
 })
 const seconds = computed(() => {
   const tookMs = result.value?.tookMs
   return tookMs === undefined
-    ? `≈ ${say('seconds', { n: props.scenario.takesSeconds })}`
-    : say('seconds', { n: Math.max(0.1, tookMs / 1_000).toFixed(1) })
+    ? `≈ ${localize('seconds', { n: props.scenario.takesSeconds })}`
+    : localize('seconds', { n: Math.max(0.1, tookMs / 1_000).toFixed(1) })
 })
 </script>
 
 <template>
-  <li class="card" :class="{ amiss: isAmiss(result), fresh: !result }">
+  <li class="card" :class="{ amiss: isUnexpected(result), fresh: !result }">
     <span class="number tabular">{{ scenario.number }}</span>
     <RouterLink :to="`/theory/${scenario.id}`" :data-card="scenario.id" :tabindex="isCurrent ? 0 : -1">{{
-      say(scenario.title)
+      localize(scenario.title)
     }}</RouterLink>
     <code :title="scenario.formula">{{ scenario.formula }}</code>
     <p>
       <span v-for="{ half, mark, text, title } of halves" :key="half" class="half" :class="mark" :title="title"
         ><OutcomeMark :outcome="mark" :size-px="13" />{{ text }}</span
       >
-      <span v-if="place === 0" class="running"><Spinner />{{ running }}</span>
+      <span v-if="queueIndex === 0" class="running"><Spinner />{{ running }}</span>
       <span v-else-if="result?.failure !== undefined" class="half amiss" :title="result.failure"
-        ><OutcomeMark outcome="amiss" :size-px="13" />{{ say('failed') }}</span
+        ><OutcomeMark outcome="amiss" :size-px="13" />{{ localize('failed') }}</span
       >
-      <span v-else-if="place > 0 || !result">{{ say(place > 0 ? 'waits' : 'notRunYet') }}</span>
+      <span v-else-if="queueIndex > 0 || !result">{{ localize(queueIndex > 0 ? 'waits' : 'notRunYet') }}</span>
       <span class="time tabular"
-        ><Cpu v-if="needsProcesses(scenario)" :size="12" role="img" :aria-label="say('onReal')" />{{ seconds }}</span
+        ><Cpu v-if="needsProcesses(scenario)" :size="12" role="img" :aria-label="localize('onReal')" />{{
+          seconds
+        }}</span
       >
     </p>
     <span class="run"
       ><IconButton
         size="s"
-        :label="say('runOne', { title: say(scenario.title) })"
+        :label="localize('runOne', { title: localize(scenario.title) })"
         keys="R"
         :tabindex="isCurrent ? 0 : -1"
         @press="store.run([scenario])"

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** All scenarios in the order of the seed, in chapters. */
+/** All scenarios in their original order, grouped into chapters. */
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { Cpu, FolderOpen, Play, Presentation, Square } from 'lucide-vue-next'
 import type { Opened, Scenario } from '../../../../theory'
@@ -10,14 +10,14 @@ import { openTextFile } from '../../bridge'
 import { useKeys, useToasts } from '../../composables'
 import { Button, DropdownMenu, EmptyState, Segmented, StateMark, TextInput } from '../../ui'
 import { nextInDirection } from '../../ui/drawing/layout'
-import Card from './Card.vue'
+import ScenarioCard from './Card.vue'
 import OutcomeMark from './OutcomeMark.vue'
-import { isAmiss, stands, useResults } from './useResults'
-import { useWords } from './words'
+import { isUnexpected, isVerified, useResults } from './useResults'
+import { useTheoryMessages } from './words'
 
 const props = defineProps<{ lastId: string | null }>()
 const emit = defineEmits<{ choose: [id: string]; open: [opened: Opened]; present: [first: Scenario] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const store = useResults()
 const toasts = useToasts()
 const root = useTemplateRef<HTMLElement>('root')
@@ -25,16 +25,20 @@ const query = ref('')
 const filter = ref<'all' | 'notRun' | 'toLookAt'>('all')
 const focusedId = ref(props.lastId)
 
-const amiss = computed(() => SCENARIOS.filter(({ id }) => isAmiss(store.results.get(id))))
-const standing = computed(() => SCENARIOS.filter(({ id }) => stands(store.results.get(id))))
-const left = computed(() => SCENARIOS.filter((each) => !amiss.value.includes(each) && !standing.value.includes(each)))
+const unexpected = computed(() => SCENARIOS.filter(({ id }) => isUnexpected(store.results.get(id))))
+const verified = computed(() => SCENARIOS.filter(({ id }) => isVerified(store.results.get(id))))
+const remaining = computed(() =>
+  SCENARIOS.filter((each) => !unexpected.value.includes(each) && !verified.value.includes(each)),
+)
 const isLink = computed(() => /^\s*quorate:/i.test(query.value))
 const found = computed(() => {
   const words = isLink.value ? [] : query.value.toLowerCase().split(/\s+/)
-  return { all: SCENARIOS, notRun: left.value, toLookAt: amiss.value }[filter.value].filter(
+  return { all: SCENARIOS, notRun: remaining.value, toLookAt: unexpected.value }[filter.value].filter(
     ({ id, number, title, formula, chapter }) =>
       words.every((word) =>
-        `${id} ${number} ${title.en} ${title.zh} ${formula} ${say(CHAPTERS[chapter])}`.toLowerCase().includes(word),
+        `${id} ${number} ${title.en} ${title.zh} ${formula} ${localize(CHAPTERS[chapter])}`
+          .toLowerCase()
+          .includes(word),
       ),
   )
 })
@@ -43,7 +47,7 @@ const chaptersOf = (among: readonly Scenario[]) =>
     .map(([id, title], at) => ({
       id,
       number: at + 1,
-      title: say(title),
+      title: localize(title),
       scenarios: among.filter(({ chapter }) => chapter === id),
     }))
     .filter(({ scenarios }) => scenarios.length > 0)
@@ -54,7 +58,7 @@ const focus = (id?: string): void =>
   links()
     .find(({ dataset }) => dataset['card'] === id)
     ?.focus()
-function walk(direction: 'up' | 'down' | 'left' | 'right'): void {
+function moveFocus(direction: 'up' | 'down' | 'left' | 'right'): void {
   const from = focused.value
   if (!from || !links().some((link) => link.parentElement?.contains(document.activeElement))) return focus(from?.id)
   if (direction === 'up' || direction === 'down')
@@ -63,34 +67,39 @@ function walk(direction: 'up' | 'down' | 'left' | 'right'): void {
   const beside = [...points].filter(([id, { x }]) => id === from.id || Math.abs(x - (points.get(from.id)?.x ?? 0)) > 1)
   focus(nextInDirection(new Map(beside), from.id, direction))
 }
-function take(): void {
+function submitQuery(): void {
   if (isLink.value) emit('open', readLink(query.value))
   else if (found.value[0]) emit('choose', found.value[0].id)
   query.value = ''
 }
 async function openFile(): Promise<void> {
-  const file = await openTextFile(say('openFile'), ['.json'])
-  if (!file.ok) toasts.fail(say('notOpened'), file.error)
+  const file = await openTextFile(localize('openFile'), ['.json'])
+  if (!file.ok) toasts.fail(localize('notOpened'), file.error)
   else if (file.value) emit('open', readFile(file.value.text))
 }
 function present(id = ''): void {
   const first = scenarioOf(id)
   if (first) emit('present', first)
 }
-// A link that comes whole was pasted, and opens at once. A typed one waits for Enter.
+// A link that arrives in one input event was pasted, and opens immediately. A typed link waits for Enter.
 watch(query, (now, before) => {
-  if (isLink.value && now.length - before.length > 'quorate:'.length) take()
+  if (isLink.value && now.length - before.length > 'quorate:'.length) submitQuery()
 })
 onMounted(() => focus(props.lastId ?? undefined))
 useKeys(
-  () => say('title'),
+  () => localize('title'),
   () => [
-    { keys: 'ArrowDown', shown: 'ArrowUp ArrowDown ArrowLeft ArrowRight', text: say('walk'), run: () => walk('down') },
-    { keys: 'Enter', text: say('openCard'), shownOnly: true, run: () => undefined },
-    { keys: 'R', text: say('runCard'), run: () => store.run(focused.value ? [focused.value] : []) },
+    {
+      keys: 'ArrowDown',
+      shown: 'ArrowUp ArrowDown ArrowLeft ArrowRight',
+      text: localize('walk'),
+      run: () => moveFocus('down'),
+    },
+    { keys: 'Enter', text: localize('openCard'), shownOnly: true, run: () => undefined },
+    { keys: 'R', text: localize('runCard'), run: () => store.run(focused.value ? [focused.value] : []) },
     {
       keys: 'F',
-      text: say('presentChapter'),
+      text: localize('presentChapter'),
       run: () => present(SCENARIOS.find(({ chapter }) => chapter === focused.value?.chapter)?.id),
     },
   ],
@@ -103,17 +112,17 @@ useKeys(
       ['ArrowLeft', 'left'],
       ['ArrowRight', 'right'],
     ] as const
-  ).map(([keys, direction]) => ({ keys, text: '', run: () => walk(direction) })),
+  ).map(([keys, direction]) => ({ keys, text: '', run: () => moveFocus(direction) })),
 )
 </script>
 
 <template>
   <div ref="root" class="cards">
     <header>
-      <h1>{{ say('title') }}</h1>
-      <p class="faint wide">{{ say('intro') }}</p>
+      <h1>{{ localize('title') }}</h1>
+      <p class="faint wide">{{ localize('intro') }}</p>
       <Button @press="openFile"
-        ><template #icon><FolderOpen :size="14" aria-hidden="true" /></template>{{ say('openFile') }}</Button
+        ><template #icon><FolderOpen :size="14" aria-hidden="true" /></template>{{ localize('openFile') }}</Button
       >
       <DropdownMenu
         :entries="
@@ -127,46 +136,54 @@ useKeys(
         <template #trigger
           ><Button
             ><template #icon><Presentation :size="14" aria-hidden="true" /></template
-            >{{ say('presentChapter') }}</Button
+            >{{ localize('presentChapter') }}</Button
           ></template
         >
       </DropdownMenu>
       <Button v-if="store.queue.length > 0" @press="store.stop"
-        ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ say('stop') }}</Button
+        ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ localize('stop') }}</Button
       >
-      <Button v-else variant="primary" @press="store.run(left.length > 0 ? left : SCENARIOS)">
+      <Button v-else variant="primary" @press="store.run(remaining.length > 0 ? remaining : SCENARIOS)">
         <template #icon><Play :size="14" aria-hidden="true" /></template
-        >{{ say(left.length % SCENARIOS.length === 0 ? 'runAll' : 'runLeft') }}
+        >{{ localize(remaining.length % SCENARIOS.length === 0 ? 'runAll' : 'runLeft') }}
       </Button>
     </header>
     <div class="line">
       <StateMark
         bare
-        :state="amiss.length > 0 ? 'at-risk' : left.length > 0 ? 'unknown' : 'quorate'"
+        :state="unexpected.length > 0 ? 'at-risk' : remaining.length > 0 ? 'unknown' : 'quorate'"
         aria-hidden="true"
       />
       <p class="wide" role="status">
-        <b v-if="left.length < SCENARIOS.length">{{
-          say('standing', { n: standing.length, all: SCENARIOS.length })
+        <b v-if="remaining.length < SCENARIOS.length">{{
+          localize('standing', { n: verified.length, all: SCENARIOS.length })
         }}</b>
-        {{ amiss.length > 0 ? say('amiss', { numbers: amiss.map(({ number }) => number).join(', ') }) : '' }}
-        {{ left.length > 0 ? say('left', { n: left.length }) : '' }}
+        {{
+          unexpected.length > 0 ? localize('amiss', { numbers: unexpected.map(({ number }) => number).join(', ') }) : ''
+        }}
+        {{ remaining.length > 0 ? localize('left', { n: remaining.length }) : '' }}
       </p>
       <Segmented
         v-model="filter"
-        :label="say('show')"
-        :options="(['all', 'notRun', 'toLookAt'] as const).map((value) => ({ value, text: say(value) }))"
+        :label="localize('show')"
+        :options="(['all', 'notRun', 'toLookAt'] as const).map((value) => ({ value, text: localize(value) }))"
       />
       <div class="find">
-        <TextInput v-model="query" type="search" :label="say('find')" :placeholder="say('find')" @enter="take" />
+        <TextInput
+          v-model="query"
+          type="search"
+          :label="localize('find')"
+          :placeholder="localize('find')"
+          @enter="submitQuery"
+        />
       </div>
     </div>
-    <EmptyState v-if="found.length === 0" :title="say('noCard')" />
+    <EmptyState v-if="found.length === 0" :title="localize('noCard')" />
     <div v-else class="chapters">
       <section v-for="chapter of chaptersOf(found)" :key="chapter.id">
         <h2><span>{{ chapter.number }}</span> {{ chapter.title }}</h2>
         <ul>
-          <Card
+          <ScenarioCard
             v-for="scenario of chapter.scenarios"
             :key="scenario.id"
             :scenario="scenario"
@@ -176,10 +193,10 @@ useKeys(
         </ul>
       </section>
       <section class="legend">
-        <h2>{{ say('legend') }}</h2>
-        <p><OutcomeMark outcome="holds" />{{ say('legendHolds') }}</p>
-        <p><OutcomeMark outcome="breaks" />{{ say('legendBreaks') }}</p>
-        <p><Cpu :size="14" aria-hidden="true" />{{ say('legendReal') }}</p>
+        <h2>{{ localize('legend') }}</h2>
+        <p><OutcomeMark outcome="holds" />{{ localize('legendHolds') }}</p>
+        <p><OutcomeMark outcome="breaks" />{{ localize('legendBreaks') }}</p>
+        <p><Cpu :size="14" aria-hidden="true" />{{ localize('legendReal') }}</p>
       </section>
     </div>
   </div>

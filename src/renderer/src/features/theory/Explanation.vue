@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** The text of a scenario: all of it, or what one slide says. */
+/** The text of a scenario: all of it, or the part for one slide. */
 import type { Scenario } from '../../../../theory'
 import type { Slide } from './usePresentation'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
 defineProps<{ scenario: Scenario; slide: Slide | null }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const SHORT_CHARACTERS_MAX = 18
 </script>
 
@@ -14,18 +14,18 @@ const SHORT_CHARACTERS_MAX = 18
     :key="scenario.id"
     :class="{ slide }"
     tabindex="0"
-    :aria-label="say('explanation')"
+    :aria-label="localize('explanation')"
     :aria-live="slide ? 'polite' : undefined"
   >
     <code :class="{ short: scenario.formula.length <= SHORT_CHARACTERS_MAX }"
       ><template v-for="part of scenario.formula.split(/(?<=::)/)" :key="part">{{ part }}<wbr /></template
     ></code>
     <template v-if="slide === null">
-      <p v-for="(paragraph, at) of scenario.explanation" :key="at">{{ say(paragraph) }}</p>
-      <small>{{ say('source', { source: scenario.source }) }}</small>
+      <p v-for="(paragraph, at) of scenario.explanation" :key="at">{{ localize(paragraph) }}</p>
+      <small>{{ localize('source', { source: scenario.source }) }}</small>
     </template>
-    <p v-else-if="slide.kind === 'holds' || slide.kind === 'breaks'">{{ say(scenario[slide.kind].says) }}</p>
-    <p v-else>{{ say(scenario.explanation[slide.kind === 'text' ? slide.paragraph : 0] ?? scenario.title) }}</p>
+    <p v-else-if="slide.kind === 'holds' || slide.kind === 'breaks'">{{ localize(scenario[slide.kind].says) }}</p>
+    <p v-else>{{ localize(scenario.explanation[slide.kind === 'text' ? slide.paragraph : 0] ?? scenario.title) }}</p>
   </article>
 </template>
 

@@ -1,21 +1,21 @@
 <script setup lang="ts">
-/** A fault to add to one group of a sharded cluster at this moment. */
+/** Injects a fault into one group of a sharded cluster at the current time. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardFilm, ShardFork } from '../../../../theory/shards/types'
 import { Field, Select } from '../../ui'
 import ForkForm from '../../composables/simulation/ForkForm.vue'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
 const props = defineProps<{ film: ShardFilm; nowMs: number }>()
 const emit = defineEmits<{ inject: [fault: ShardFork] }>()
 const { t } = useI18n()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const KINDS = { leader: 'crash', majority: 'crash', all: 'cut' } as const
 const who = ref<keyof typeof KINDS>('leader')
 const group = ref('1')
-const lastsSeconds = ref(2)
-/** A group that starts may have no members yet. */
+const durationSeconds = ref(2)
+/** The selectable groups. A starting group is excluded, since it may have no members yet. */
 const ids = computed(
   () =>
     props.film.frames
@@ -38,26 +38,26 @@ function inject(): void {
     kind: KINDS[who.value],
     whom: { group: Number(group.value), who: who.value },
     atMs: atMs.value,
-    untilMs: atMs.value + lastsSeconds.value * 1_000,
+    untilMs: atMs.value + durationSeconds.value * 1_000,
   })
 }
 </script>
 
 <template>
   <ForkForm
-    v-model="lastsSeconds"
+    v-model="durationSeconds"
     :seconds-max="10"
     :disabled="disabled"
-    :hint="isOver ? t('simulator.fork.over') : say(disabled ? 'groupsStart' : 'groupForkHint')"
+    :hint="isOver ? t('simulator.fork.over') : localize(disabled ? 'groupsStart' : 'groupForkHint')"
     @inject="inject"
   >
     <Field :label="t('simulator.fork.fault')"
       ><Select
         v-model="who"
-        :options="(['leader', 'majority', 'all'] as const).map((value) => ({ value, text: say(`${value}Fault`) }))"
+        :options="(['leader', 'majority', 'all'] as const).map((value) => ({ value, text: localize(`${value}Fault`) }))"
         :disabled="disabled"
     /></Field>
-    <Field :label="say('group')"
+    <Field :label="localize('group')"
       ><Select v-model="group" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled"
     /></Field>
   </ForkForm>

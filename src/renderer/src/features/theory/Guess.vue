@@ -1,28 +1,28 @@
 <script setup lang="ts">
-/** The question before a run plays. Null: the reader skips it. */
+/** The question shown before a run plays. Emits null if the user skips it. */
 import type { Scenario } from '../../../../theory'
 import { useKeys } from '../../composables'
 import { Button, KeyHint } from '../../ui'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
 const props = defineProps<{ guess: Scenario['guess']; hasVerdict: boolean }>()
 const emit = defineEmits<{ answer: [option: number | null] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 useKeys('', () =>
   props.guess.options.map((_, at) => ({ keys: String(at + 1), text: '', run: () => emit('answer', at) })),
 )
 </script>
 
 <template>
-  <section class="guess" :aria-label="say('guess')">
-    <h2 class="faint">{{ say('guess') }}</h2>
-    <p>{{ say(guess.question) }}</p>
+  <section class="guess" :aria-label="localize('guess')">
+    <h2 class="faint">{{ localize('guess') }}</h2>
+    <p>{{ localize(guess.question) }}</p>
     <div>
       <button v-for="(option, at) of guess.options" :key="at" type="button" class="option" @click="emit('answer', at)">
-        <KeyHint :keys="String(at + 1)" aria-hidden="true" />{{ say(option) }}
+        <KeyHint :keys="String(at + 1)" aria-hidden="true" />{{ localize(option) }}
       </button>
       <Button class="skip" variant="primary" @press="emit('answer', null)">{{
-        say(hasVerdict ? 'skip' : 'skipGuess')
+        localize(hasVerdict ? 'skip' : 'skipGuess')
       }}</Button>
     </div>
   </section>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-/** The cluster of a run on real processes, as the console shows any cluster. */
+/** The cluster of a run on real processes, displayed like any other cluster. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterMoment } from '../../../../core/observation'
 import { derive, NO_LEADER } from '../../../../core/observe'
-import { useSentence } from '../../composables'
+import { useMessageFormatter } from '../../composables'
 import MatrixTable from '../../composables/consensus/MatrixTable.vue'
 import { drawingLinks, drawingNodes } from '../../composables/drawing/drawing'
 import { StateMark } from '../../ui'
@@ -12,7 +12,7 @@ import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 
 const props = defineProps<{ moment: ClusterMoment }>()
 const { t, locale } = useI18n()
-const tell = useSentence()
+const formatMessage = useMessageFormatter()
 const derivation = computed(() => derive(props.moment, props.moment.atMs))
 const nodes = computed(() => drawingNodes(derivation.value.topology.nodes, new Map(), t))
 const links = computed(() => drawingLinks(derivation.value, [], t, locale.value))
@@ -20,7 +20,7 @@ const links = computed(() => drawingLinks(derivation.value, [], t, locale.value)
 
 <template>
   <div class="live">
-    <p><StateMark bare :state="derivation.state" aria-hidden="true" />{{ tell(derivation.sentence) }}</p>
+    <p><StateMark bare :state="derivation.state" aria-hidden="true" />{{ formatMessage(derivation.sentence) }}</p>
     <div class="members"><ClusterDrawing :label="t('simulator.drawing')" :nodes="nodes" :links="links" show-rtt /></div>
     <MatrixTable :matrix="derivation.matrix" :now-ms="moment.atMs" :no-leader="NO_LEADER" />
   </div>

@@ -1,32 +1,34 @@
 <script setup lang="ts">
-/** A scenario on real processes: its steps with the time left, the live cluster, and then the verdict. */
+/**
+ * Runs a scenario on real processes: shows its steps with the remaining time, the live cluster, and then the verdict.
+ */
 import { computed, onMounted, onScopeDispose, shallowRef, useTemplateRef, watch } from 'vue'
 import { Check, Cpu, Square } from 'lucide-vue-next'
 import type { Scenario, Shared } from '../../../../theory'
 import { needsProcesses, stepsOnProcesses } from '../../../../theory/processes/offer'
-import { lineOf, useConsole, useFailure, useKeys } from '../../composables'
+import { failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
 import { Button, EmptyState, Notice, Panel, Progress, Spinner } from '../../ui'
 import LiveCluster from './LiveCluster.vue'
-import { halfOf } from './model'
-import { NOT_BEGUN, runOnProcesses, type RealRun } from './processes'
-import Stage from './Stage.vue'
+import { variantOf } from './model'
+import { NOT_STARTED, runOnProcesses, type RealRun } from './processes'
+import RunSides from './Stage.vue'
 import { useResults } from './useResults'
 import type { Run } from './useRun'
 import VerdictPanel from './VerdictPanel.vue'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
-/** `wasAsked`: the reader has pressed the button of a simulated scenario. */
+/** `wasAsked`: the user requested real processes for a simulated scenario. */
 const props = defineProps<{ scenario: Scenario; shared: Shared; wasAsked: boolean }>()
 const emit = defineEmits<{ begin: []; leave: [] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const client = useConsole()
-const tell = useFailure()
+const describeFailure = useFailureFormatter()
 const store = useResults()
 const list = useTemplateRef<HTMLElement>('list')
-const state = shallowRef<RealRun>(NOT_BEGUN)
+const state = shallowRef<RealRun>(NOT_STARTED)
 const running = shallowRef<AbortController | null>(null)
-/** The last one that ended. Its verdict stays, grey, when the assumptions change. */
-const ended = shallowRef<Run | null>(null)
+/** The last finished run. Its verdict stays visible, greyed out, when the assumptions change. */
+const lastRun = shallowRef<Run | null>(null)
 const steps = computed(() =>
   state.value.steps.length > 0
     ? state.value.steps
@@ -37,7 +39,7 @@ const doneCount = computed(() => steps.value.filter((step) => step.state === 'do
 function cancel(): void {
   running.value?.abort()
   running.value = null
-  state.value = NOT_BEGUN
+  state.value = NOT_STARTED
 }
 async function start(): Promise<void> {
   cancel()
@@ -46,7 +48,7 @@ async function start(): Promise<void> {
     scenario,
     shared: { id, seed, settings },
   } = props
-  const half = halfOf(scenario, settings)
+  const half = variantOf(scenario, settings)
   running.value = new AbortController()
   const { verdict } = await runOnProcesses(
     client,
@@ -58,7 +60,7 @@ async function start(): Promise<void> {
   )
   running.value = null
   if (!verdict) return
-  ended.value = { scenario, settings, verdict, forks: [], reels: [], endMs: 0 }
+  lastRun.value = { scenario, settings, verdict, forks: [], reels: [], endMs: 0 }
   store.seen.add(id)
   if (half && needsProcesses(scenario)) store.note(id, half, verdict)
 }
@@ -70,8 +72,8 @@ onMounted(() => {
 })
 onScopeDispose(cancel)
 useKeys(
-  () => say('title'),
-  () => [{ keys: 'R', text: say('runOrCancel'), run: toggle }],
+  () => localize('title'),
+  () => [{ keys: 'R', text: localize('runOrCancel'), run: toggle }],
 )
 </script>
 
@@ -80,22 +82,24 @@ useKeys(
     <div class="tools">
       <Button :variant="running ? 'default' : 'primary'" @press="toggle">
         <template #icon><component :is="running ? Square : Cpu" :size="14" aria-hidden="true" /></template
-        >{{ say(running ? 'cancel' : 'runOnReal') }}
+        >{{ localize(running ? 'cancel' : 'runOnReal') }}
       </Button>
       <template v-if="running">
-        <Progress class="wide" :label="say('steps')" :value="doneCount" :max="steps.length" />
+        <Progress class="wide" :label="localize('steps')" :value="doneCount" :max="steps.length" />
         <span class="left tabular" role="timer">{{
-          state.leftMs === null ? say('starting') : say('timeLeft', { n: Math.max(1, Math.ceil(state.leftMs / 1_000)) })
+          state.leftMs === null
+            ? localize('starting')
+            : localize('timeLeft', { n: Math.max(1, Math.ceil(state.leftMs / 1_000)) })
         }}</span>
       </template>
-      <small v-else class="wide">{{ say('realHint') }}</small>
-      <Button v-if="wasAsked" @press="emit('leave')">{{ say('toSimulation') }}</Button>
+      <small v-else class="wide">{{ localize('realHint') }}</small>
+      <Button v-if="wasAsked" @press="emit('leave')">{{ localize('toSimulation') }}</Button>
     </div>
-    <div v-if="state.verdict && ended" class="stage">
-      <Stage :run="ended" :frames="[]" :now-ms="0" :is-veiled="false" />
+    <div v-if="state.verdict && lastRun" class="stage">
+      <RunSides :run="lastRun" :frames="[]" :now-ms="0" :is-veiled="false" />
     </div>
     <div v-else class="stage pair">
-      <Panel :heading="say('steps')" flush>
+      <Panel :heading="localize('steps')" flush>
         <ol ref="list" tabindex="0">
           <li
             v-for="(step, at) of steps"
@@ -108,23 +112,23 @@ useKeys(
                 v-else-if="running && step.state === 'running'"
               /><template v-else>{{ at + 1 }}</template></span
             >
-            {{ say(step.text) }}
+            {{ localize(step.text) }}
           </li>
         </ol>
       </Panel>
       <Panel flush
         ><LiveCluster v-if="state.moment" :moment="state.moment" /><EmptyState
           v-else
-          :title="say(running ? 'starting' : 'noProcess')"
+          :title="localize(running ? 'starting' : 'noProcess')"
       /></Panel>
     </div>
     <Notice v-if="state.failure" severity="critical">{{
-      say('broke', { message: lineOf(tell(state.failure)) })
+      localize('broke', { message: failureTextWithDetail(describeFailure(state.failure)) })
     }}</Notice>
     <VerdictPanel
-      v-else-if="ended"
+      v-else-if="lastRun"
       class="below"
-      :verdict="ended.verdict"
+      :verdict="lastRun.verdict"
       :progress="null"
       :is-old="!state.verdict"
       :can-seek="false"

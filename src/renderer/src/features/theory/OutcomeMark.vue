@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The shape of an outcome. Its word stands beside it. `amiss` is an outcome against the theory. */
+/** The icon of an outcome. Its label is rendered beside it. `amiss` is an outcome that contradicts the theory. */
 import { Unlink } from 'lucide-vue-next'
 import { StateMark } from '../../ui'
 

@@ -1,22 +1,22 @@
 <script setup lang="ts">
-/** The theory: the cards of all scenarios, or one of them. */
+/** The theory page: the catalogue of scenarios, or one scenario. */
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
 import { scenarioOf } from '../../../../theory/catalogue'
 import { useKeys } from '../../composables'
 import { Notice } from '../../ui'
-import Cards from './Cards.vue'
-import OneScenario from './OneScenario.vue'
-import ScenarioHead from './ScenarioHead.vue'
-import { useAddress } from './useAddress'
+import ScenarioCatalogue from './Cards.vue'
+import ScenarioView from './OneScenario.vue'
+import ScenarioHeader from './ScenarioHead.vue'
+import { useScenarioRoute } from './useAddress'
 import { usePresentation } from './usePresentation'
 import { useResults } from './useResults'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
-const { say } = useWords()
-const { shared, notes, isFresh, open, choose, change } = useAddress()
+const { localize } = useTheoryMessages()
+const { shared, notes, isFresh, open, choose, change } = useScenarioRoute()
 const { slide, place, count, begin, end, move } = usePresentation(({ id }) => choose(id))
 const scenario = computed(() => shared.value && scenarioOf(shared.value.id))
-/** The card that has the focus when the cards come back. */
+/** The card that gets the focus on return to the catalogue. */
 const lastId = ref<string | null>(null)
 watch(
   scenario,
@@ -29,13 +29,13 @@ watch(
 onBeforeUnmount(useResults().stop)
 
 useKeys(
-  () => say('title'),
+  () => localize('title'),
   () =>
     slide.value === null
       ? []
       : [
-          { keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: say('slides'), run: () => move(1) },
-          { keys: 'Escape', text: say('endPresenting'), run: end },
+          { keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: localize('slides'), run: () => move(1) },
+          { keys: 'Escape', text: localize('endPresenting'), run: end },
         ],
 )
 useKeys('', () =>
@@ -51,7 +51,7 @@ useKeys('', () =>
 
 <template>
   <div class="theory" :class="{ presenting: slide }">
-    <ScenarioHead
+    <ScenarioHeader
       v-if="scenario && shared"
       :scenario="scenario"
       :shared="shared"
@@ -62,9 +62,9 @@ useKeys('', () =>
       @end="end"
     />
     <Notice v-if="notes.length > 0" class="notes" severity="warning" dismissible @dismiss="notes = []">{{
-      notes.map((note) => say(note)).join(' ')
+      notes.map((note) => localize(note)).join(' ')
     }}</Notice>
-    <OneScenario
+    <ScenarioView
       v-if="scenario && shared"
       :scenario="scenario"
       :shared="shared"
@@ -72,7 +72,7 @@ useKeys('', () =>
       :slide="slide"
       @change="change"
     />
-    <Cards v-else :last-id="lastId" @choose="choose" @open="open" @present="begin" />
+    <ScenarioCatalogue v-else :last-id="lastId" @choose="choose" @open="open" @present="begin" />
   </div>
 </template>
 

@@ -1,26 +1,23 @@
 <script setup lang="ts">
-/**
- * All requests of a run in the order of their beginnings, a row for each client. Those during a fault are on a tinted
- * ground.
- */
+/** All requests of a run in start order, one row per client. Requests during a fault have a tinted background. */
 import { computed, useTemplateRef, watch } from 'vue'
 import type { Operation } from '../../../../core/checker'
 import type { Finding } from '../../../../theory'
-import type { FaultSeen } from '../../composables/simulation/messages'
-import { clockOf } from '../../composables/simulation/phrases'
-import { plain, valuesOf, verbOf } from './model'
-import { useWords } from './words'
+import type { ObservedFault } from '../../composables/simulation/messages'
+import { formatVirtualTime } from '../../composables/simulation/phrases'
+import { valueText, valuesOf, verbOf } from './model'
+import { useTheoryMessages } from './words'
 
 type Request = Operation & { readonly node: string }
 const props = defineProps<{
   operations: readonly Request[]
-  faults: readonly FaultSeen[]
+  faults: readonly ObservedFault[]
   endMs: number
   findings: readonly Finding[]
   nowMs: number
 }>()
 const emit = defineEmits<{ seek: [atMs: number]; look: [node: string | null] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const root = useTemplateRef<HTMLElement>('root')
 const clients = computed(() => [...new Set(props.operations.map(({ process }) => process))])
 const marked = computed(
@@ -28,9 +25,9 @@ const marked = computed(
 )
 const current = computed(() => props.operations.findLastIndex(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs))
 
-function answerOf(operation: Request): string {
-  if (operation.outcome !== 'ok') return say(operation.outcome === 'fail' ? 'refused' : 'noAnswer')
-  return operation.f === 'write' ? '✓' : valuesOf(operation).join(', ') || say('nothing')
+function responseText(operation: Request): string {
+  if (operation.outcome !== 'ok') return localize(operation.outcome === 'fail' ? 'refused' : 'noAnswer')
+  return operation.f === 'write' ? '✓' : valuesOf(operation).join(', ') || localize('nothing')
 }
 const cells = computed(() =>
   props.operations.map((operation) => {
@@ -39,8 +36,8 @@ const cells = computed(() =>
       operation,
       atMs: invokedAt ?? 0,
       row: clients.value.indexOf(process) + 1,
-      asked: `${verbOf(operation)} ${plain(key)}${f === 'write' ? `=${plain(input)}` : ''}`,
-      answer: answerOf(operation),
+      asked: `${verbOf(operation)} ${valueText(key)}${f === 'write' ? `=${valueText(input)}` : ''}`,
+      answer: responseText(operation),
       node,
     }
   }),
@@ -61,7 +58,7 @@ watch(
 </script>
 
 <template>
-  <div ref="root" class="strip" role="group" :aria-label="say('requests')">
+  <div ref="root" class="strip" role="group" :aria-label="localize('requests')">
     <b v-for="(client, at) of clients" :key="client" :style="{ gridRow: at + 1 }">{{ client }}</b>
     <template v-for="({ operation, atMs, row, asked, answer, node }, at) of cells" :key="at">
       <i v-if="isFaulty(atMs)" :style="{ gridArea: `1 / ${at + 2} / ${clients.length + 1}` }" />
@@ -75,7 +72,7 @@ watch(
         :style="{ gridArea: `${row} / ${at + 2}` }"
         :aria-current="at === current"
         :tabindex="at === Math.max(0, current) ? 0 : -1"
-        :title="`${operation.process} · ${node} · ${clockOf(atMs)}`"
+        :title="`${operation.process} · ${node} · ${formatVirtualTime(atMs)}`"
         @click="emit('seek', operation.completedAt ?? atMs)"
         @pointerenter="emit('look', node)"
         @pointerleave="emit('look', null)"

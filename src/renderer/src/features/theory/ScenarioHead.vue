@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The line above a scenario: where it stands, its neighbours, and the ways to hand it on. */
+/** The header of a scenario: its position, links to its neighbours, and sharing actions. */
 import { computed } from 'vue'
 import { ChevronLeft, ChevronRight, Download, Presentation, X } from 'lucide-vue-next'
 import type { Scenario, Shared } from '../../../../theory'
@@ -9,7 +9,7 @@ import { CHAPTERS } from '../../../../theory/scenario'
 import { saveFile } from '../../bridge/desktop'
 import { useKeys, useToasts } from '../../composables'
 import { Button, CopyButton, IconButton } from '../../ui'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
 const props = defineProps<{
   scenario: Scenario
@@ -17,7 +17,7 @@ const props = defineProps<{
   slides: { readonly place: number; readonly count: number } | null
 }>()
 const emit = defineEmits<{ choose: [id: string | null]; present: []; move: [by: number]; end: [] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const toasts = useToasts()
 const at = computed(() => props.slides ?? { place: SCENARIOS.indexOf(props.scenario), count: SCENARIOS.length })
 
@@ -28,43 +28,47 @@ function move(by: number): void {
 }
 async function save(): Promise<void> {
   const saved = await saveFile(`${props.scenario.id}.quorate.json`, fileOf(props.shared))
-  if (!saved.ok) toasts.fail(say('notSaved'), saved.error)
+  if (!saved.ok) toasts.fail(localize('notSaved'), saved.error)
 }
 useKeys(
-  () => say('title'),
+  () => localize('title'),
   () =>
     props.slides
       ? []
       : [
-          { keys: '[', text: say('previous'), run: () => move(-1) },
-          { keys: ']', text: say('next'), run: () => move(1) },
-          { keys: 'F', text: say('present'), run: () => emit('present') },
-          { keys: 'Escape', text: say('toCards'), run: () => emit('choose', null) },
+          { keys: '[', text: localize('previous'), run: () => move(-1) },
+          { keys: ']', text: localize('next'), run: () => move(1) },
+          { keys: 'F', text: localize('present'), run: () => emit('present') },
+          { keys: 'Escape', text: localize('toCards'), run: () => emit('choose', null) },
         ],
 )
 </script>
 
 <template>
   <header>
-    <span v-if="slides" class="up">{{ say(CHAPTERS[scenario.chapter]) }}</span>
-    <RouterLink v-else class="up" to="/theory" aria-current="false">{{ say('title') }}</RouterLink>
+    <span v-if="slides" class="up">{{ localize(CHAPTERS[scenario.chapter]) }}</span>
+    <RouterLink v-else class="up" to="/theory" aria-current="false">{{ localize('title') }}</RouterLink>
     <ChevronRight :size="14" class="up" aria-hidden="true" />
-    <h1 :title="say(scenario.title)">{{ scenario.number }}. {{ say(scenario.title) }}</h1>
-    <IconButton size="s" :label="say(slides ? 'slides' : 'previous')" :disabled="at.place === 0" @press="move(-1)"
+    <h1 :title="localize(scenario.title)">{{ scenario.number }}. {{ localize(scenario.title) }}</h1>
+    <IconButton size="s" :label="localize(slides ? 'slides' : 'previous')" :disabled="at.place === 0" @press="move(-1)"
       ><ChevronLeft :size="15"
     /></IconButton>
-    <small class="tabular">{{ say('placeOf', { n: at.place + 1, all: at.count }) }}</small>
-    <IconButton size="s" :label="say(slides ? 'slides' : 'next')" :disabled="at.place === at.count - 1" @press="move(1)"
+    <small class="tabular">{{ localize('placeOf', { n: at.place + 1, all: at.count }) }}</small>
+    <IconButton
+      size="s"
+      :label="localize(slides ? 'slides' : 'next')"
+      :disabled="at.place === at.count - 1"
+      @press="move(1)"
       ><ChevronRight :size="15"
     /></IconButton>
-    <IconButton v-if="slides" :label="say('endPresenting')" keys="Escape" @press="emit('end')"
+    <IconButton v-if="slides" :label="localize('endPresenting')" keys="Escape" @press="emit('end')"
       ><X :size="16"
     /></IconButton>
     <template v-else>
-      <CopyButton :text="() => linkOf(shared)" :label="say('copyLink')" />
-      <IconButton :label="say('saveFile')" @press="save"><Download :size="15" /></IconButton>
+      <CopyButton :text="() => linkOf(shared)" :label="localize('copyLink')" />
+      <IconButton :label="localize('saveFile')" @press="save"><Download :size="15" /></IconButton>
       <Button size="s" @press="emit('present')"
-        ><template #icon><Presentation :size="13" aria-hidden="true" /></template>{{ say('present') }}</Button
+        ><template #icon><Presentation :size="13" aria-hidden="true" /></template>{{ localize('present') }}</Button
       >
     </template>
   </header>

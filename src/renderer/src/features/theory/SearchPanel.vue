@@ -1,26 +1,26 @@
 <script setup lang="ts">
 /**
- * The search for a counterexample: how many runs it tried, and what they were. It has a worker of its own, so the rest
- * of the page stays quick.
+ * The search for a counterexample: the number and kinds of runs tried. It uses its own worker, so that the rest of the
+ * page stays responsive.
  */
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { Search } from 'lucide-vue-next'
 import type { Scenario, Verdict } from '../../../../theory'
 import { Button, Progress } from '../../ui'
 import { useResults } from './useResults'
-import { useWords } from './words'
-import { messageOf, WorkerLine } from './worker-line'
+import { useTheoryMessages } from './words'
+import { messageOf, ScenarioWorkerClient } from './worker-line'
 
 const props = defineProps<{ scenario: Scenario; seed: number }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const store = useResults()
-const line = new WorkerLine()
+const worker = new ScenarioWorkerClient()
 const verdict = shallowRef<Verdict | null>(null)
 const isRunning = ref(false)
 const failure = ref<string | null>(null)
 
 function stop(): void {
-  line.end()
+  worker.terminate()
   isRunning.value = false
 }
 async function start(): Promise<void> {
@@ -29,7 +29,7 @@ async function start(): Promise<void> {
   failure.value = null
   verdict.value = null
   try {
-    for await (const next of line.inquire(props.scenario, { half: 'breaks', seed: props.seed })) {
+    for await (const next of worker.evaluate(props.scenario, { half: 'breaks', seed: props.seed })) {
       verdict.value = next
       if (next.isDone) store.note(props.scenario.id, 'breaks', next)
     }
@@ -43,30 +43,30 @@ defineExpose({ start })
 </script>
 
 <template>
-  <section class="search" :aria-label="say('search')" tabindex="0">
+  <section class="search" :aria-label="localize('search')" tabindex="0">
     <header>
-      <h2>{{ say('search') }}</h2>
+      <h2>{{ localize('search') }}</h2>
       <Button size="s" @press="isRunning ? stop() : start()"
         ><template #icon><Search v-if="!isRunning" :size="13" aria-hidden="true" /></template
-        >{{ say(isRunning ? 'cancel' : 'searchStart') }}</Button
+        >{{ localize(isRunning ? 'cancel' : 'searchStart') }}</Button
       >
     </header>
     <Progress
       v-if="isRunning"
-      :label="say('searchStart')"
+      :label="localize('searchStart')"
       :value="verdict?.runs ?? null"
       :max="verdict?.runsMax ?? 1"
     />
-    <p v-if="failure !== null" role="alert">{{ say('broke', { message: failure }) }}</p>
-    <p v-else-if="!verdict">{{ say(scenario.breaks.says) }}</p>
+    <p v-if="failure !== null" role="alert">{{ localize('broke', { message: failure }) }}</p>
+    <p v-else-if="!verdict">{{ localize(scenario.breaks.says) }}</p>
     <template v-else>
       <p :role="isRunning ? undefined : 'status'">
         {{
           verdict.outcome === 'holds'
-            ? say('searched', { n: verdict.runs, all: verdict.runsMax })
-            : say(verdict.sentence)
+            ? localize('searched', { n: verdict.runs, all: verdict.runsMax })
+            : localize(verdict.sentence)
         }}
-        {{ isRunning || verdict.isDone ? '' : say('searchCancelled') }}
+        {{ isRunning || verdict.isDone ? '' : localize('searchCancelled') }}
       </p>
       <ul>
         <li
@@ -74,7 +74,7 @@ defineExpose({ start })
           :key="label.en"
           :style="{ '--share': `${(100 * runs) / verdict.runs}%` }"
         >
-          {{ say(label) }}<b class="tabular">{{ runs }}</b>
+          {{ localize(label) }}<b class="tabular">{{ runs }}</b>
         </li>
       </ul>
     </template>

@@ -1,31 +1,33 @@
 <script setup lang="ts">
-/** One side of a run: the cluster, the scenario's picture, the clients' requests, and what each checker found. */
+/** One side of a run: the cluster, the scenario's picture, the clients' requests, and each checker's finding. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import EventList from '../../composables/simulation/EventList.vue'
-import { clockOf, eventPhrase, inWords } from '../../composables/simulation/phrases'
+import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/phrases'
 import RunDrawing from '../../composables/simulation/RunDrawing.vue'
 import OutcomeMark from './OutcomeMark.vue'
 import { PICTURES } from './pictures'
 import type { PictureProps } from './pictures/props'
 import RequestStrip from './RequestStrip.vue'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
 const props = defineProps<{ shown: PictureProps; isVeiled: boolean; isAlone: boolean; seed: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t } = useI18n()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const MARKS = { kept: 'holds', broken: 'breaks', undecided: 'undecided' } as const
 const selected = ref<string | null>(null)
 const film = computed(() => props.shown.film)
 const picture = computed(() => PICTURES[props.shown.side.real ? 'sheet' : props.shown.scenario.picture])
-/** The console's own claims are about its sheet, not about the requests of a load. */
+/**
+ * The requests to show. A `sheet` scenario checks the console's own claims, not the requests of a load, so it has none.
+ */
 const operations = computed(
   () =>
     film.value?.operations ??
     (props.shown.scenario.picture === 'sheet' ? [] : (props.shown.side.real?.operations ?? [])),
 )
-/** A run that breaks may end before the other checkers can say anything. */
+/** Undecided findings are hidden after a violation, which may end the run before the other checkers can decide. */
 const findings = computed(() =>
   props.shown.findings.filter(
     ({ outcome }, _, all) => outcome !== 'undecided' || !all.some((other) => other.outcome === 'broken'),
@@ -34,20 +36,22 @@ const findings = computed(() =>
 const latest = computed(() => {
   const { events = [], plan } = film.value?.frame ?? {}
   const event = events.findLast(({ kind }) => kind !== 'violated')
-  return event && plan ? `${clockOf(event.atMs)} ${inWords(eventPhrase(event, plan.protocol), t)}` : ''
+  return event && plan
+    ? `${formatVirtualTime(event.atMs)} ${translatePhrase(eventPhrase(event, plan.protocol), t)}`
+    : ''
 })
 </script>
 
 <template>
-  <section class="side" :aria-label="say(shown.side.title)">
+  <section class="side" :aria-label="localize(shown.side.title)">
     <header>
-      <h2>{{ say(shown.side.title) }}</h2>
-      <span v-if="!shown.side.real" class="faint seed">{{ say('seed', { n: String(seed) }) }}</span
+      <h2>{{ localize(shown.side.title) }}</h2>
+      <span v-if="!shown.side.real" class="faint seed">{{ localize('seed', { n: String(seed) }) }}</span
       ><small class="tabular" :title="latest">{{ latest }}</small>
     </header>
     <ul v-if="!isVeiled" class="findings">
-      <li v-for="({ outcome, label, clause }, at) of findings" :key="at" :class="outcome" :title="say(clause)">
-        <OutcomeMark :outcome="MARKS[outcome]" :size-px="13" />{{ say(label) }}
+      <li v-for="({ outcome, label, clause }, at) of findings" :key="at" :class="outcome" :title="localize(clause)">
+        <OutcomeMark :outcome="MARKS[outcome]" :size-px="13" />{{ localize(label) }}
       </li>
     </ul>
     <div class="parts" :class="{ beside: isAlone }">

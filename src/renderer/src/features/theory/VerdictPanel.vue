@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** The verdict in one sentence, and its smallest reason. It is grey while a newer one is made. */
+/** The verdict in one sentence, with its minimal evidence. It is greyed out while a newer one is computed. */
 import { computed } from 'vue'
 import type { Verdict } from '../../../../theory'
 import HistoryDrawing from '../../composables/history/HistoryDrawing.vue'
-import { clockOf } from '../../composables/simulation/phrases'
+import { formatVirtualTime } from '../../composables/simulation/phrases'
 import { Spinner } from '../../ui'
 import { drawnRequests } from './model'
 import OutcomeMark from './OutcomeMark.vue'
-import { useWords } from './words'
+import { useTheoryMessages } from './words'
 
 const props = defineProps<{
   verdict: Verdict | null
@@ -16,7 +16,7 @@ const props = defineProps<{
   isOld?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const reason = computed(() => props.verdict?.reason)
 const hasTimes = computed(() => reason.value?.kind === 'trace' && reason.value.steps.some(({ atMs }) => atMs !== null))
 const requests = computed(() =>
@@ -28,7 +28,7 @@ const requests = computed(() =>
   <section
     class="verdict"
     :class="progress || isOld ? 'old' : verdict?.outcome"
-    :aria-label="say('verdict')"
+    :aria-label="localize('verdict')"
     :aria-busy="progress !== null"
     tabindex="0"
   >
@@ -37,9 +37,9 @@ const requests = computed(() =>
         ><Spinner v-if="progress || !verdict" /><OutcomeMark v-else :outcome="verdict.outcome" :size-px="18"
       /></span>
       <span
-        >{{ verdict ? say(verdict.sentence) : say('working') }}
+        >{{ verdict ? localize(verdict.sentence) : localize('working') }}
         <small v-if="progress && progress.runs > 0">{{
-          say('runOf', { n: progress.runs, all: progress.runsMax })
+          localize('runOf', { n: progress.runs, all: progress.runsMax })
         }}</small></span
       >
     </p>
@@ -51,19 +51,26 @@ const requests = computed(() =>
       :step="null"
       :room="{ lanePx: 56, widthPxMin: 460 }"
     />
-    <ol v-else-if="reason?.kind === 'trace'" class="reason" :class="{ timed: hasTimes }" :aria-label="say('reason')">
+    <ol
+      v-else-if="reason?.kind === 'trace'"
+      class="reason"
+      :class="{ timed: hasTimes }"
+      :aria-label="localize('reason')"
+    >
       <li v-for="({ atMs, text }, at) of reason.steps" :key="at">
         <button
           v-if="atMs !== null && canSeek"
           type="button"
           class="when tabular"
-          :title="say('goThere')"
+          :title="localize('goThere')"
           @click="emit('seek', atMs)"
         >
-          {{ clockOf(atMs) }}
+          {{ formatVirtualTime(atMs) }}
         </button>
-        <span v-else class="when tabular">{{ atMs !== null ? clockOf(atMs) : hasTimes ? '' : `${at + 1}.` }}</span>
-        {{ say(text) }}
+        <span v-else class="when tabular">{{
+          atMs !== null ? formatVirtualTime(atMs) : hasTimes ? '' : `${at + 1}.`
+        }}</span>
+        {{ localize(text) }}
       </li>
     </ol>
   </section>

@@ -1,4 +1,4 @@
-/** The scenarios in the command palette. They load when it first opens. */
+/** Adds the scenarios to the command palette. They are loaded when it first opens. */
 import { shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'

@@ -1,30 +1,30 @@
-/** What the page makes of scenarios and verdicts. Pure. */
+/** View helpers for scenarios and verdicts. Pure. */
 import { shown, type Operation, type Value } from '../../../../core/checker'
 import type { Half, Scenario, Settings, Verdict } from '../../../../theory'
 import { settingsOf } from '../../../../theory/settings'
 import type { DrawnRequest } from '../../composables/history/layout'
 
-/** Returns the half that has these very settings, or null if they are the reader's own. */
-export const halfOf = (scenario: Scenario, settings: Settings): Half | null =>
+/** Returns the variant (`holds` or `breaks`) that has exactly these settings, or null for custom settings. */
+export const variantOf = (scenario: Scenario, settings: Settings): Half | null =>
   (['holds', 'breaks'] as const).find((half) =>
     Object.entries(settingsOf(scenario, half)).every(([id, value]) => settings[id] === value),
   ) ?? null
 
 export const isSearch = ({ breaks }: Scenario): boolean => 'among' in breaks
 
-/** Returns when the last thing of the reason happens, or null if it has no time. */
-export function momentOf({ reason }: Verdict): number | null {
+/** Returns the time of the last event in the verdict's evidence, or null if it has no time. */
+export function verdictTimeOf({ reason }: Verdict): number | null {
   if (reason?.kind !== 'history') return reason?.steps.findLast(({ atMs }) => atMs !== null)?.atMs ?? null
   const last = reason.operations.find(({ index }) => index === reason.marked) ?? reason.operations.at(-1)
   return last?.completedAt ?? last?.invokedAt ?? null
 }
 
-export const plain = (value: Value): string => (typeof value === 'string' ? value : shown(value))
+export const valueText = (value: Value): string => (typeof value === 'string' ? value : shown(value))
 
-/** What was written, or what came back. */
+/** Returns the value that was written, or the values that were returned. */
 export function valuesOf({ f, input, output }: Operation): string[] {
   const value = f === 'write' ? input : output
-  return value === null ? [] : Array.isArray(value) ? (value as readonly Value[]).map(plain) : [plain(value)]
+  return value === null ? [] : Array.isArray(value) ? (value as readonly Value[]).map(valueText) : [valueText(value)]
 }
 
 const VERBS: Readonly<Record<string, string>> = { write: 'put', read: 'get' }
@@ -38,7 +38,7 @@ export function drawnRequests(
   return operations.map((operation) => ({
     client: operation.process,
     f: verbOf(operation),
-    key: plain(operation.key),
+    key: valueText(operation.key),
     values: valuesOf(operation),
     outcome: operation.outcome,
     by: operation.node === undefined ? [] : [operation.node],

@@ -1,21 +1,21 @@
 /**
- * Which scenario is open, with which settings. The page's address is its link, so whatever stands there is read as a
- * stranger's text.
+ * The open scenario and its settings, synchronized with the URL. The URL is a shareable link, so it is parsed as
+ * untrusted input.
  */
 import { shallowRef, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { Opened, Shared, Text } from '../../../../theory'
 import { linkOf, readLink } from '../../../../theory/link'
 
-/** A link is this, followed by the path of the page. */
+/** A link is this prefix followed by the page's path. */
 const SCHEME = 'quorate:/'
 
-export function useAddress() {
+export function useScenarioRoute() {
   const route = useRoute()
   const router = useRouter()
   const shared = shallowRef<Shared | null>(null)
   const notes = shallowRef<readonly Text[]>([])
-  /** The scenario came without settings: the reader has chosen it, and may want to guess. */
+  /** The scenario was opened without settings: the user selected it, and may want to guess the outcome. */
   const isFresh = shallowRef(false)
   let written: string | null = null
 
@@ -23,7 +23,7 @@ export function useAddress() {
     written = router.resolve(shared.value ? linkOf(shared.value).slice(SCHEME.length) : '/theory').fullPath
     void router[how](written)
   }
-  function take(opened: Opened, isChosen: boolean): void {
+  function apply(opened: Opened, isChosen: boolean): void {
     isFresh.value = isChosen
     shared.value = opened.shared
     notes.value = opened.notes
@@ -33,7 +33,7 @@ export function useAddress() {
     (path) => {
       if (route.name !== 'theory' || path === written) return
       const { link } = route.query
-      take(readLink(typeof link === 'string' ? link : SCHEME + path), !path.includes('?'))
+      apply(readLink(typeof link === 'string' ? link : SCHEME + path), !path.includes('?'))
       write('replace')
     },
     { immediate: true },
@@ -43,18 +43,18 @@ export function useAddress() {
     shared,
     notes,
     isFresh,
-    /** Opens what a link or a file holds. */
+    /** Opens the contents of a link or a file. */
     open: (opened: Opened): void => {
-      take(opened, false)
+      apply(opened, false)
       write('push')
     },
-    /** Null: the cards. */
+    /** Opens a scenario, or the catalogue if `id` is null. */
     choose: (id: string | null): void => {
-      take(readLink(`${SCHEME}/theory/${id ?? ''}`), true)
+      apply(readLink(`${SCHEME}/theory/${id ?? ''}`), true)
       write('push')
     },
     change: (next: Shared): void => {
-      take({ shared: next, notes: [] }, false)
+      apply({ shared: next, notes: [] }, false)
       write('replace')
     },
   }

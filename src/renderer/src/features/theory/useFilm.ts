@@ -1,18 +1,18 @@
 /** Plays and steps through a run. All its sides show the same moment. */
 import { computed, watch } from 'vue'
-import type { Track } from '../../composables/simulation/messages'
+import type { PlaybackState } from '../../composables/simulation/messages'
 import { usePlayer } from '../../composables/simulation/player'
-import { wavesOf } from './pictures/waves'
+import { messageFlowOf } from './pictures/waves'
 import type { useRun } from './useRun'
 
-export function useFilm({ run, nowMs, frames, goTo, isBusy }: ReturnType<typeof useRun>) {
+export function usePlayback({ run, nowMs, frames, goTo, isBusy }: ReturnType<typeof useRun>) {
   const player = usePlayer({ show: goTo, isBusy, shownMs: () => nowMs.value })
   const endMs = computed(() => run.value?.endMs ?? 0)
   const stopsMs = computed(() => {
     const { reels = [], verdict, scenario } = run.value ?? {}
     const arrivals =
       scenario?.picture === 'messages'
-        ? reels.flatMap((reel) => reel.operations.flatMap((operation) => wavesOf(reel, operation).stopsMs))
+        ? reels.flatMap((reel) => reel.operations.flatMap((operation) => messageFlowOf(reel, operation).stopsMs))
         : []
     return [
       ...reels.flatMap((reel) => reel.stopsMs),
@@ -20,13 +20,13 @@ export function useFilm({ run, nowMs, frames, goTo, isBusy }: ReturnType<typeof 
       ...arrivals,
     ].sort((one, other) => one - other)
   })
-  const track = computed((): Track => {
+  const track = computed((): PlaybackState => {
     const [first] = frames.value
     const faults = first?.plan.faults ?? run.value?.verdict.trial.sides[0]?.timeline?.faults ?? []
     return {
       nowMs: nowMs.value,
       endMs: endMs.value,
-      seenToMs: endMs.value,
+      simulatedToMs: endMs.value,
       isDone: true,
       isSettled: true,
       violation: first?.violation ?? null,

@@ -1,4 +1,4 @@
-/** Presents a chapter: of each scenario its paragraphs, the guess, and both halves. */
+/** Presents a chapter as slides: for each scenario its paragraphs, the guess, and both variants. */
 import { computed, onScopeDispose, shallowRef } from 'vue'
 import type { Scenario } from '../../../../theory'
 import { SCENARIOS } from '../../../../theory/catalogue'
@@ -8,7 +8,7 @@ export type Slide = { readonly scenario: Scenario } & (
   | { readonly kind: 'guess' | 'holds' | 'breaks' }
 )
 
-/** The guess comes after the first paragraph: the later ones give the answer. */
+/** Returns a scenario's slides. The guess follows the first paragraph, because the later ones reveal the answer. */
 const slidesOf = (scenario: Scenario): Slide[] => [
   ...scenario.explanation
     .map((_, paragraph): Slide => ({ scenario, kind: 'text', paragraph }))
@@ -31,14 +31,14 @@ export function usePresentation(show: (scenario: Scenario) => void) {
     slides.value = SCENARIOS.filter(({ chapter }) => chapter === first.chapter).flatMap(slidesOf)
     place.value = slides.value.findIndex(({ scenario }) => scenario === first)
     show(first)
-    // If the full screen is refused, the presentation fills the window.
+    // If full screen is denied, the presentation fills the window.
     document.documentElement.requestFullscreen().catch(() => undefined)
   }
   function end(): void {
     slides.value = []
     if (document.fullscreenElement) void document.exitFullscreen()
   }
-  // A browser keeps Escape for itself in full screen.
+  // In full screen, the browser intercepts Escape.
   const onChange = (): void => {
     if (!document.fullscreenElement) end()
   }

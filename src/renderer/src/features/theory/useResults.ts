@@ -1,6 +1,6 @@
 /**
- * What each scenario came to, and the cards that wait to run. A store, so that the verdicts are still there when one
- * comes back.
+ * The result of each scenario, and the queue of scenarios to run. It is a Pinia store, so that the verdicts survive
+ * navigation.
  */
 import { defineStore } from 'pinia'
 import { shallowReactive, shallowRef } from 'vue'
@@ -8,29 +8,29 @@ import type { Half, Scenario, Verdict } from '../../../../theory'
 import { needsProcesses } from '../../../../theory/processes/offer'
 import { useConsole } from '../../composables'
 import { runOnProcesses } from './processes'
-import { messageOf, WorkerLine } from './worker-line'
+import { messageOf, ScenarioWorkerClient } from './worker-line'
 
 export type Result = Partial<Record<Half, Pick<Verdict, 'outcome' | 'asExpected' | 'sentence'>>> & {
   readonly tookMs?: number
   readonly failure?: string
 }
 
-export const isAmiss = (result?: Result): boolean =>
+export const isUnexpected = (result?: Result): boolean =>
   result?.failure !== undefined || result?.holds?.asExpected === false || result?.breaks?.asExpected === false
-export const stands = (result?: Result): boolean =>
+export const isVerified = (result?: Result): boolean =>
   result?.holds?.asExpected === true && result.breaks?.asExpected === true
 
 export const useResults = defineStore('theory', () => {
-  const line = new WorkerLine()
+  const worker = new ScenarioWorkerClient()
   const client = useConsole()
   let stopped = new AbortController()
   const results = shallowReactive(new Map<string, Result>())
-  /** The first one runs. No scenario is in it twice. */
+  /** The first entry is running. There are no duplicates. */
   const queue = shallowRef<readonly Scenario[]>([])
   const progress = shallowRef<Pick<Verdict, 'runs' | 'runsMax'> | null>(null)
-  /** Of the half that runs on real processes. */
+  /** The remaining time of the variant that is running on real processes. */
   const leftMs = shallowRef<number | null>(null)
-  /** The scenarios whose verdict the reader has seen. */
+  /** The scenarios whose verdict the user has seen. */
   const seen = shallowReactive(new Set<string>())
 
   function note(id: string, half: Half, { outcome, asExpected, sentence }: Verdict): void {
@@ -49,27 +49,27 @@ export const useResults = defineStore('theory', () => {
     if (!verdict) throw new Error(failure?.message)
     yield verdict
   }
-  async function runBothHalves(scenario: Scenario): Promise<void> {
-    const beganMs = performance.now()
+  async function runBothVariants(scenario: Scenario): Promise<void> {
+    const startedAtMs = performance.now()
     results.delete(scenario.id)
     for (const half of ['holds', 'breaks'] as const) {
       for await (const verdict of needsProcesses(scenario)
         ? onProcesses(scenario, half)
-        : line.inquire(scenario, { half })) {
+        : worker.evaluate(scenario, { half })) {
         progress.value = verdict.isDone ? null : verdict
         if (verdict.isDone) note(scenario.id, half, verdict)
       }
     }
-    results.set(scenario.id, { ...results.get(scenario.id), tookMs: performance.now() - beganMs })
+    results.set(scenario.id, { ...results.get(scenario.id), tookMs: performance.now() - startedAtMs })
   }
-  async function work(): Promise<void> {
+  async function drainQueue(): Promise<void> {
     for (let next; (next = queue.value[0]); queue.value = queue.value.slice(1)) {
       const { id } = next
-      await runBothHalves(next).catch((error: unknown) => results.set(id, { failure: messageOf(error) }))
+      await runBothVariants(next).catch((error: unknown) => results.set(id, { failure: messageOf(error) }))
     }
-    line.end()
+    worker.terminate()
   }
-  /** Those on real processes come last: they take longest. */
+  /** Enqueues scenarios. Those on real processes go last, because they take longest. */
   function run(scenarios: readonly Scenario[]): void {
     const isIdle = queue.value.length === 0
     queue.value = [
@@ -78,10 +78,10 @@ export const useResults = defineStore('theory', () => {
         ...scenarios.toSorted((one, other) => Number(needsProcesses(one)) - Number(needsProcesses(other))),
       ]),
     ]
-    if (isIdle) void work()
+    if (isIdle) void drainQueue()
   }
   function stop(): void {
-    line.end()
+    worker.terminate()
     stopped.abort()
     stopped = new AbortController()
     leftMs.value = null

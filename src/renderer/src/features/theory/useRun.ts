@@ -1,25 +1,28 @@
-/** The verdict of the open scenario, and the film of its run. While a new one is made, the old one stays. */
+/**
+ * The verdict of the open scenario, and the recording of its run. The previous run stays visible while a new one is
+ * computed.
+ */
 import { computed, onScopeDispose, shallowRef } from 'vue'
 import type { FaultEvent } from '../../../../sim'
 import type { Question, Scenario, Settings, Verdict } from '../../../../theory'
 import type { ShardFork } from '../../../../theory/shards/types'
-import { allowing } from '../../composables/simulation/faults'
+import { planAllowing } from '../../composables/simulation/faults'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
-import type { Reel } from '../../composables/simulation/trials'
-import { momentOf } from './model'
-import { messageOf, WorkerLine } from './worker-line'
+import type { RunReplay } from '../../composables/simulation/trials'
+import { verdictTimeOf } from './model'
+import { messageOf, ScenarioWorkerClient } from './worker-line'
 
 export type Fork = FaultEvent | ShardFork
-export const isOfShards = (fork: Fork): fork is ShardFork => 'whom' in fork
+export const isShardFork = (fork: Fork): fork is ShardFork => 'whom' in fork
 
 export interface Run {
   readonly scenario: Scenario
   readonly settings: Settings
   readonly verdict: Verdict
-  /** The faults that the reader has added. */
+  /** The faults that the user has injected. */
   readonly forks: readonly Fork[]
-  /** One for each side, if the sides have plans. */
-  readonly reels: readonly Reel[]
+  /** One recording per side, if the sides have plans. */
+  readonly reels: readonly RunReplay[]
   /** 0 if the run cannot be played. */
   readonly endMs: number
 }
@@ -29,8 +32,8 @@ interface Moment {
 }
 
 /**
- * Does one job at a time. Of the jobs that wait, only the latest of each kind counts, and a new run goes before a
- * moment of the old one.
+ * Runs one job at a time. Only the latest pending job of each kind is retained, and a new run supersedes a seek in the
+ * old one.
  */
 function useJobs(onFailure: (message: string) => void) {
   const waiting: { run?: () => Promise<void>; moment?: () => Promise<void> } = {}
@@ -54,40 +57,40 @@ function useJobs(onFailure: (message: string) => void) {
   }
 }
 
-function judgeFork(
-  line: WorkerLine,
+function checkFork(
+  worker: ScenarioWorkerClient,
   { scenario, settings, verdict: { trial }, forks }: Run,
   fault: Fork,
 ): Promise<Verdict> {
-  if (isOfShards(fault))
-    return line.call('forkShards', scenario, settings, trial.seed, [...forks.filter(isOfShards), fault])
-  return line.call(
+  if (isShardFork(fault))
+    return worker.call('forkShards', scenario, settings, trial.seed, [...forks.filter(isShardFork), fault])
+  return worker.call(
     'judge',
     scenario,
     settings,
     trial.sides.flatMap(({ title, plan }) =>
-      plan ? [{ title, plan: allowing(fault, { ...plan, faults: [...plan.faults, fault] }) }] : [],
+      plan ? [{ title, plan: planAllowing(fault, { ...plan, faults: [...plan.faults, fault] }) }] : [],
     ),
   )
 }
 
-/** `isVeiled`: the reader has yet to guess, so the film waits at its start. */
-export function useRun(isVeiled: () => boolean) {
-  const line = new WorkerLine()
+/** `isResultHidden`: the user has not guessed yet, so playback waits at the start. */
+export function useRun(isResultHidden: () => boolean) {
+  const worker = new ScenarioWorkerClient()
   const run = shallowRef<Run | null>(null)
   const moment = shallowRef<Moment>({ nowMs: 0, frames: [] })
-  /** How far the next verdict is; null if the shown one is the latest. */
+  /** The progress of the next verdict; null if the one shown is the latest. */
   const progress = shallowRef<Pick<Verdict, 'runs' | 'runsMax'> | null>(null)
   const failure = shallowRef<string | null>(null)
   const jobs = useJobs((message) => {
     failure.value = message
     progress.value = null
   })
-  onScopeDispose(() => line.end())
+  onScopeDispose(() => worker.terminate())
 
-  async function film(made: Omit<Run, 'reels' | 'endMs'>, atMs: number | null): Promise<void> {
+  async function record(made: Omit<Run, 'reels' | 'endMs'>, atMs: number | null): Promise<void> {
     const { sides } = made.verdict.trial
-    const reels = await line.call(
+    const reels = await worker.call(
       'film',
       sides.flatMap(({ plan }) => plan ?? []),
     )
@@ -96,8 +99,8 @@ export function useRun(isVeiled: () => boolean) {
       ...reels.map((reel) => reel.endMs),
       ...sides.map(({ timeline }) => timeline?.durationMs ?? 0),
     )
-    const nowMs = isVeiled() ? 0 : Math.min(endMs, atMs ?? endMs)
-    const frames = await line.call('show', nowMs)
+    const nowMs = isResultHidden() ? 0 : Math.min(endMs, atMs ?? endMs)
+    const frames = await worker.call('show', nowMs)
     if (jobs.isOutdated()) return
     run.value = { ...made, reels, endMs }
     moment.value = { nowMs, frames }
@@ -110,19 +113,20 @@ export function useRun(isVeiled: () => boolean) {
   }
   const ask = (scenario: Scenario, question: Required<Question>): void =>
     begin(async () => {
-      for await (const verdict of line.inquire(scenario, question)) {
+      for await (const verdict of worker.evaluate(scenario, question)) {
         if (jobs.isOutdated()) return
-        if (verdict.isDone) await film({ scenario, settings: question.settings, verdict, forks: [] }, momentOf(verdict))
+        if (verdict.isDone)
+          await record({ scenario, settings: question.settings, verdict, forks: [] }, verdictTimeOf(verdict))
         else progress.value = verdict
       }
     })
   const fork = (from: Run, fault: Fork): void =>
     begin(async () => {
-      await film(
+      await record(
         {
           scenario: from.scenario,
           settings: from.settings,
-          verdict: await judgeFork(line, from, fault),
+          verdict: await checkFork(worker, from, fault),
           forks: [...from.forks, fault],
         },
         fault.atMs + 1,
@@ -131,7 +135,7 @@ export function useRun(isVeiled: () => boolean) {
   const goTo = (atMs: number): void =>
     jobs.add('moment', async () => {
       const nowMs = Math.max(0, Math.min(atMs, run.value?.endMs ?? 0))
-      moment.value = { nowMs, frames: await line.call('show', nowMs) }
+      moment.value = { nowMs, frames: await worker.call('show', nowMs) }
     })
   return {
     run,

@@ -1,8 +1,11 @@
-/** The page's own texts. Like those of the scenarios they are pairs, and load with the page. */
+/**
+ * The messages of the theory page. Like those of the scenarios, they are English and Chinese pairs, and load with the
+ * page.
+ */
 import { useI18n } from 'vue-i18n'
 import type { Text } from '../../../../theory'
 
-const WORDS = {
+const MESSAGES = {
   title: { en: 'Theory', zh: '理论' },
   intro: { en: 'Every statement runs, and a checker says yes or no.', zh: '每条论断都能运行，由检查器判定是否成立。' },
   standing: { en: '{n} of {all} stand.', zh: '{all} 条中已验证 {n} 条。' },
@@ -125,22 +128,22 @@ const WORDS = {
   onReal: { en: 'On real processes', zh: '真实进程' },
 } as const satisfies Record<string, Text>
 
-export type Word = keyof typeof WORDS
+export type TheoryMessageKey = keyof typeof MESSAGES
 
 type Values = Readonly<Record<string, string | number>>
 
-/** Fills each `{name}` for which a value is given. The text may quote a link, so a name can be anything. */
-export const filledIn = (text: string, values: Values, locale: string): string =>
+/** Replaces each `{name}` for which a value is given. The text may quote a link, so a name can be any string. */
+export const interpolate = (text: string, values: Values, locale: string): string =>
   text.replace(
     /\{(\w+)\}/g,
     (whole, name: string) => (Object.hasOwn(values, name) ? values[name] : null)?.toLocaleString(locale) ?? whole,
   )
 
-export function useWords() {
+export function useTheoryMessages() {
   const { locale } = useI18n()
-  function say(what: Word | Text, values: Values = {}): string {
-    const text = typeof what === 'string' ? WORDS[what] : what
-    return filledIn(locale.value === 'en' ? text.en : text.zh, values, locale.value)
+  function localize(what: TheoryMessageKey | Text, values: Values = {}): string {
+    const text = typeof what === 'string' ? MESSAGES[what] : what
+    return interpolate(locale.value === 'en' ? text.en : text.zh, values, locale.value)
   }
-  return { say }
+  return { localize }
 }

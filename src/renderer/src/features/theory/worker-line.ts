@@ -1,13 +1,11 @@
-/**
- * The line to a worker that runs scenarios. The worker starts with the first call, and answers calls in their order.
- */
+/** The client of a worker that runs scenarios. The worker starts on the first call, and responds to calls in order. */
 import type { Question, Scenario, Verdict } from '../../../../theory'
 import { startWorker } from '../../composables/simulation/link'
-import type { Trials, TrialsAnswer, TrialsCall } from '../../composables/simulation/trials'
+import type { Trials, TrialsResponse, TrialsCall } from '../../composables/simulation/trials'
 
-export class WorkerLine {
+export class ScenarioWorkerClient {
   #worker: Worker | null = null
-  #waiting: ((answer: TrialsAnswer) => void)[] = []
+  #waiting: ((answer: TrialsResponse) => void)[] = []
 
   call<Method extends keyof Trials>(
     method: Method,
@@ -22,15 +20,15 @@ export class WorkerLine {
     })
   }
 
-  /** Yields the verdict so far, up to the last one. The runs stop when the caller leaves the loop. */
-  async *inquire(scenario: Scenario, question: Question): AsyncGenerator<Verdict> {
+  /** Yields intermediate verdicts, then the final one. The runs stop when the caller exits the loop. */
+  async *evaluate(scenario: Scenario, question: Question): AsyncGenerator<Verdict> {
     let verdict = await this.call('begin', scenario, question)
     for (; !verdict.isDone; verdict = await this.call('goOn')) yield verdict
     yield verdict
   }
 
-  /** Calls that are under way are never answered. */
-  end(): void {
+  /** Terminates the worker. Pending calls never resolve. */
+  terminate(): void {
     this.#worker?.terminate()
     this.#worker = null
     this.#waiting = []
@@ -38,12 +36,12 @@ export class WorkerLine {
 
   #start(): Worker {
     const worker = startWorker()
-    worker.onmessage = ({ data }: MessageEvent<TrialsAnswer>) => {
+    worker.onmessage = ({ data }: MessageEvent<TrialsResponse>) => {
       this.#waiting.shift()?.(data)
     }
     worker.onerror = ({ message = 'The worker did not start.' }) => {
       const waiting = this.#waiting
-      this.end()
+      this.terminate()
       for (const answer of waiting) answer({ failure: message })
     }
     return worker

@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** What can be done about a member of an attached cluster that does not answer. None of it touches the member. */
+/** Actions for an unreachable member of an attached cluster. None of them changes the member itself. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { NodeObservation } from '../../../../core/observation'
 import { useClusters, useConsole, useEngines, useRequest, useToasts } from '../../composables'
 import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
-import Remedy from '../../composables/engines/Remedy.vue'
+import FailureAdvice from '../../composables/engines/Remedy.vue'
 import { Button } from '../../ui'
 
 const props = defineProps<{ observation: NodeObservation }>()
@@ -18,7 +18,7 @@ const toasts = useToasts()
 const engines = useEngines()
 const engine = computed(() => engines.value.find(({ id }) => id === clusters.byId(props.observation.clusterId)?.kind))
 const isAdding = ref(false)
-// The drawer closes as soon as the member is gone, which may be before the answer comes.
+// The drawer closes as soon as the member is gone, which may be before the response arrives.
 const {
   run: forget,
   busy,
@@ -43,7 +43,7 @@ const {
     <Button v-if="engine.forgetsMembers" size="s" variant="danger" :busy="busy" @press="forget()">{{
       t('attach.member.remove')
     }}</Button>
-    <Remedy v-if="failure" role="alert" :failure="failure" />
+    <FailureAdvice v-if="failure" role="alert" :failure="failure" />
     <AddEndpointDialog v-if="isAdding" :cluster-id="observation.clusterId" @close="isAdding = false" />
   </div>
 </template>

@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** What lies ahead of the moment shown, the nearest first. */
+/** Lists what is expected after the selected time, soonest first. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, vitalOf, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, memberMetricOf, type NodeObservation } from '../../../../core/observation'
 import { useFormat, useSilences, useTime } from '../../composables'
 import { useForecast } from '../../composables/vitals/useForecast'
 import { Panel } from '../../ui'
@@ -29,7 +29,7 @@ const soonest = <Line extends { atMs: number }>(lines: readonly Line[], count: n
 
 const planned = computed(() =>
   silences
-    .standing(props.clusterId, time.atMs)
+    .unexpiredAt(props.clusterId, time.atMs)
     .filter(({ createdAtMs }) => createdAtMs <= time.atMs)
     .map(({ fromMs, untilMs, reason }) =>
       fromMs > time.atMs
@@ -38,9 +38,9 @@ const planned = computed(() =>
     ),
 )
 const certificates = computed(() =>
-  props.observations.flatMap((said) => {
-    const atMs = vitalOf(said, 'certificate-ends-at')
-    return isUnknown(atMs) ? [] : [{ atMs, nodeId: said.nodeId }]
+  props.observations.flatMap((observation) => {
+    const atMs = memberMetricOf(observation, 'certificate-ends-at')
+    return isUnknown(atMs) ? [] : [{ atMs, nodeId: observation.nodeId }]
   }),
 )
 const areCertificatesFar = computed(
@@ -48,7 +48,7 @@ const areCertificatesFar = computed(
     certificates.value.length > 0 &&
     certificates.value.filter(({ atMs }) => atMs > time.atMs + AHEAD_MS_MAX).length === props.observations.length,
 )
-const full = computed(() =>
+const quotaExhaustion = computed(() =>
   forecast.value?.fullAtMs
     ? [
         {
@@ -58,13 +58,15 @@ const full = computed(() =>
       ]
     : [],
 )
-const ending = computed(() =>
+const certificateExpiry = computed(() =>
   soonest(certificates.value, 1).map(({ atMs, nodeId }) => ({
     atMs,
     text: t('incidents.coming.certificate', { name: props.nameOf(nodeId) }),
   })),
 )
-const lines = computed(() => soonest([...planned.value, ...full.value, ...ending.value], LINES_MAX))
+const lines = computed(() =>
+  soonest([...planned.value, ...quotaExhaustion.value, ...certificateExpiry.value], LINES_MAX),
+)
 const when = (atMs: number): string =>
   dateFormat(
     locale.value,

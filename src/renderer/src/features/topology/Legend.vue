@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What the shapes on this drawing mean: only those that are there. */
+/** The legend of the diagram, limited to the shapes that appear in it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Glyph } from '../../ui/drawing/glyphs'

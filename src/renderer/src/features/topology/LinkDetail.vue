@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One link in both directions, as each end measures it, and the tools that hurt it. */
+/** One link in both directions, as measured by each end, with buttons to cut and restore it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'

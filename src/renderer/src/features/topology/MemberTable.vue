@@ -1,13 +1,13 @@
 <script setup lang="ts">
-/** The members in short: role, epoch, lag and disk. Of many members, those that are no plain followers come first. */
+/** A summary of the members: role, epoch, lag and disk latency. In a large cluster, plain followers come last. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, unknown, vitalOf, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, unknown, memberMetricOf, type NodeObservation } from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import { namesWidthPx } from '../../composables/format/names'
 import { isUnreported } from '../../composables/vitals/model'
-import { Figure, Panel } from '../../ui'
+import { FormattedNumber, Panel } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
@@ -28,19 +28,19 @@ const shown = computed(() =>
         .slice(0, ROWS_MAX),
 )
 const hasFlush = computed(() => isUnreported('flush-p99-ms', props.observations) !== true)
-/** Short names share the room with the roles. */
+/** The width of the name column. Short names share the space with the roles. */
 const nameStyle = computed(() => {
   const px = namesWidthPx(shown.value.map(({ name }) => name))
   return px > 48 ? { width: `${Math.min(px, hasFlush.value ? 80 : px) + 36}px` } : {}
 })
 const rows = computed(() =>
   shown.value.map((node) => {
-    const said = props.observations.find(({ nodeId }) => nodeId === node.id)
-    const flushMs = said ? vitalOf(said, 'flush-p99-ms') : unknown('not-measured')
+    const observation = props.observations.find(({ nodeId }) => nodeId === node.id)
+    const flushMs = observation ? memberMetricOf(observation, 'flush-p99-ms') : unknown('not-measured')
     const lag = props.derivation.lag.find(({ nodeId }) => nodeId === node.id)
     const distance =
       lag && isUnknown(lag.entries) && !isUnknown(lag.bytes) ? format.value.bytes(lag.bytes) : lag?.entries
-    const behind = said?.reachability === 'ok' ? distance : unknown('unreachable')
+    const behind = observation?.reachability === 'ok' ? distance : unknown('unreachable')
     return { ...node, behind, flush: isUnknown(flushMs) ? flushMs : format.value.number(flushMs, 1) }
   }),
 )
@@ -68,14 +68,14 @@ const rows = computed(() =>
             >
           </th>
           <td :class="{ down: row.glyph === 'down' }">{{ row.roleText }}</td>
-          <td v-if="!derivation.store" class="end"><Figure :value="row.epochText" /></td>
+          <td v-if="!derivation.store" class="end"><FormattedNumber :value="row.epochText" /></td>
           <td class="end">
-            <Figure
+            <FormattedNumber
               v-if="row.behind !== undefined || !['leader', 'primary'].includes(row.glyph)"
               :value="row.behind ?? null"
             />
           </td>
-          <td v-if="hasFlush" class="end"><Figure :value="row.flush" :unit="t('ui.units.ms')" /></td>
+          <td v-if="hasFlush" class="end"><FormattedNumber :value="row.flush" :unit="t('ui.units.ms')" /></td>
         </tr>
       </tbody>
     </table>

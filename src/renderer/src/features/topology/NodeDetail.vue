@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What one member says: every claim with its source and age, its links, and what can be done to it. */
+/** Details of one member: each reported value with its source and age, its links, and the available actions. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, type NodeObservation } from '../../../../core/observation'
@@ -7,12 +7,12 @@ import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { NodeProcessState } from '../../../../contract/sandbox'
 import { useFormat } from '../../composables'
 import { glyphOf, kindText, ratesOf, roleKeyOf, rttText } from '../../composables/drawing/drawing'
-import { actionsFor, isHarsh, type NodeAction } from '../../composables/sandbox/actions'
-import { AgeText, Badge, Button, ClaimText, CopyButton, StaleBadge } from '../../ui'
-import FenceChip from '../../composables/fence/FenceChip.vue'
+import { actionsFor, isDestructive, type NodeAction } from '../../composables/sandbox/actions'
+import { AgeText, Badge, Button, ReportedValue, CopyButton, StaleBadge } from '../../ui'
+import LeaderEpoch from '../../composables/fence/FenceChip.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import AttachedMember from './AttachedMember.vue'
-import { extraName, saidBy } from './model'
+import { extraName, reportedFieldsOf } from './model'
 import ZoneField from './ZoneField.vue'
 
 const props = defineProps<{
@@ -20,10 +20,10 @@ const props = defineProps<{
   observation: NodeObservation | null
   links: readonly TopologyLink[]
   nameOf: (id: string) => string
-  /** The moment shown; null while live. */
+  /** The selected time; null while live. */
   viewMs: number | null
   process: NodeProcessState | null
-  /** Where it runs, as SSH knows it; null: here, or it is not ours. */
+  /** The SSH host that the member runs on; null if it is local or not managed by this console. */
   host: string | null
   busy: boolean
 }>()
@@ -33,21 +33,24 @@ const { t, locale } = i18n
 const format = useFormat()
 
 const glyph = computed(() => glyphOf(props.node, new Map(props.process ? [[props.node.id, props.process]] : [])))
-/** The list of groups tells of the others. */
-const GROUPS_TOLD_MAX = 3
+/** Further groups appear only on the groups page. */
+const GROUPS_SHOWN_MAX = 3
 const groups = computed(() =>
   props.observation
-    ? saidBy({ ...props.observation, groups: props.observation.groups.slice(0, GROUPS_TOLD_MAX) }, props.nameOf)
+    ? reportedFieldsOf(
+        { ...props.observation, groups: props.observation.groups.slice(0, GROUPS_SHOWN_MAX) },
+        props.nameOf,
+      )
     : [],
 )
 const actions = computed(() => (props.process ? actionsFor(props.process) : []))
 const claimOf = (
   value: string | { readonly unknown: string },
 ): { value: string; by: string; atMs: number } | { unknown: string; by: string; atMs: number } => {
-  const said = { by: props.node.id, atMs: props.observation?.atMs ?? 0 }
-  return typeof value === 'string' ? { value, ...said } : { unknown: value.unknown, ...said }
+  const source = { by: props.node.id, atMs: props.observation?.atMs ?? 0 }
+  return typeof value === 'string' ? { value, ...source } : { unknown: value.unknown, ...source }
 }
-const told = (key: string, value: string): string =>
+const formatClaim = (key: string, value: string): string =>
   key === 'role'
     ? t(`drawing.roles.${value}`)
     : key !== 'epoch' && /^\d+$/.test(value)
@@ -68,11 +71,11 @@ function extraText(key: string, value: string | number | bigint | boolean): stri
       ? String(value)
       : format.value.number(value, 2)
 }
-const known = (key: string): string | null => (i18n.te(`member.extras.${key}`) ? t(`member.extras.${key}`) : null)
+const extraLabel = (key: string): string | null => (i18n.te(`member.extras.${key}`) ? t(`member.extras.${key}`) : null)
 const extras = computed(() => [
   { name: t('member.id'), text: props.node.id, isId: true },
   ...Object.entries(props.observation?.extras ?? {}).map(([key, value]) => ({
-    name: extraName(key, known),
+    name: extraName(key, extraLabel),
     text: extraText(key, value),
     isId: typeof value === 'string' || /id$/i.test(key),
   })),
@@ -112,7 +115,7 @@ const extras = computed(() => [
             :now-ms="viewMs"
           />
         </p>
-        <FenceChip v-if="!isUnknown(node.fence)" :fence="node.fence" />
+        <LeaderEpoch v-if="!isUnknown(node.fence)" :fence="node.fence" />
       </div>
     </header>
     <p v-if="observation && observation.reachability !== 'ok'" class="reason">
@@ -131,7 +134,7 @@ const extras = computed(() => [
         v-for="action of actions"
         :key="action"
         size="s"
-        :variant="isHarsh(action) ? 'danger' : 'default'"
+        :variant="isDestructive(action) ? 'danger' : 'default'"
         :busy="busy"
         @press="emit('act', action)"
         >{{ t(`sandbox.actions.${action}`) }}</Button
@@ -157,11 +160,11 @@ const extras = computed(() => [
             }}
           </dt>
           <dd>
-            <ClaimText
+            <ReportedValue
               :claim="claimOf(line.value)"
               :by-name="node.name"
               :now-ms="viewMs"
-              :text="typeof line.value === 'string' ? told(line.key, line.value) : '–'"
+              :text="typeof line.value === 'string' ? formatClaim(line.key, line.value) : '–'"
             />
           </dd>
         </template>

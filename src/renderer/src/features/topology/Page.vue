@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The cluster as a drawing, or as tables, at the moment of the time bar. */
+/** The cluster at the selected time, as a diagram or as tables. */
 import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Maximize2, Minus, Plus } from 'lucide-vue-next'
@@ -9,15 +9,15 @@ import {
   useClusters,
   useDerivation,
   useDrawerContent,
-  useFailure,
+  useFailureFormatter,
   useKeys,
   useTime,
 } from '../../composables'
-import { followsOf } from '../../composables/drawing/drawing'
+import { replicationEdgesOf } from '../../composables/drawing/drawing'
 import { useDrawing } from '../../composables/drawing/useDrawing'
-import { useSteady } from '../../composables/moments/useSteady'
-import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
-import { useSandbox } from '../../composables/sandbox/useSandbox'
+import { useStable } from '../../composables/moments/useSteady'
+import MembershipDialog from '../../composables/sandbox/MemberDialog.vue'
+import { useManagedCluster } from '../../composables/sandbox/useSandbox'
 import {
   Button,
   ContextMenu,
@@ -34,22 +34,22 @@ import { RING_NODES_MAX } from '../../ui/drawing/layout'
 import LinkDetail from './LinkDetail.vue'
 import Legend from './Legend.vue'
 import MemberTable from './MemberTable.vue'
-import { membersFitting } from './model'
+import { searchMembers } from './model'
 import NodeDetail from './NodeDetail.vue'
 import SideColumn from './SideColumn.vue'
 import TopologyTables from './TopologyTables.vue'
 import { useElectionPulse } from './useElectionPulse'
 import { useTopologyActions } from './useTopologyActions'
-import VitalsStrip from './VitalsStrip.vue'
+import MetricsStrip from './VitalsStrip.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const time = useTime()
 const clusters = useClusters()
 const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 const derivation = useDerivation(() => props.clusterId)
-const sandbox = useSandbox(props.clusterId)
+const managed = useManagedCluster(props.clusterId)
 
 const view = ref<'drawing' | 'tables'>('drawing')
 const showRtt = ref(true)
@@ -57,32 +57,30 @@ const showRates = ref(false)
 const topology = computed(() => derivation.value?.topology ?? { nodes: [], links: [] })
 const { kind, nodes, links, wires } = useDrawing(
   () => props.clusterId,
-  () => sandbox.processes.value,
-  () => sandbox.faults.value,
+  () => managed.processes.value,
+  () => managed.faults.value,
 )
-const glyphs = useSteady(() =>
+const glyphs = useStable(() =>
   derivation.value?.configuration ? [] : [...new Set(nodes.value.map((node) => node.glyph))],
 )
 const names = computed(() => new Map(nodes.value.map((node) => [node.id, node.name])))
 const nameOf = (id: string): string => names.value.get(id) ?? id
 const search = useTemplateRef<{ focus(): void }>('search')
-const wanted = ref('')
+const searchText = ref('')
 const hasSearch = computed(() => nodes.value.length > RING_NODES_MAX)
-const fitting = computed(() =>
-  hasSearch.value && wanted.value.trim() !== '' ? membersFitting(nodes.value, wanted.value) : null,
+const matchingNodes = computed(() =>
+  hasSearch.value && searchText.value.trim() !== '' ? searchMembers(nodes.value, searchText.value) : null,
 )
-const found = computed(() => fitting.value && new Set(fitting.value.map(({ id }) => id)))
-/**
- * Engines that measure no links leave them all unknown: then what members say of their leader is drawn in their place.
- */
+const found = computed(() => matchingNodes.value && new Set(matchingNodes.value.map(({ id }) => id)))
+/** Whether any link is measured. If the engine measures none, the leader that each member reports is drawn instead. */
 const measured = computed(
   () =>
     wires.value.some(({ state }) => state !== 'unknown') ||
     links.value.some((link) => link.rttText !== null || link.rateText !== null),
 )
 const drawnLinks = computed(() => (measured.value ? links.value : []))
-const follows = useSteady(() =>
-  kind.value === 'svg' && !measured.value && moment.value ? followsOf(moment.value.observations) : [],
+const follows = useStable(() =>
+  kind.value === 'svg' && !measured.value && moment.value ? replicationEdgesOf(moment.value.observations) : [],
 )
 const pulse = useElectionPulse(
   derivation,
@@ -114,7 +112,7 @@ const drawerTitle = computed(() => {
 })
 useDrawerContent(drawerTitle, clear)
 
-const actions = useTopologyActions(sandbox, nameOf, () => topology.value.nodes)
+const actions = useTopologyActions(managed, nameOf, () => topology.value.nodes)
 const drawing = useTemplateRef<{ zoomBy(factor: number): void; fit(): void }>('drawing')
 useKeys(
   () => t('topology.title'),
@@ -159,13 +157,13 @@ useKeys(
       <template v-if="hasSearch">
         <TextInput
           ref="search"
-          v-model="wanted"
+          v-model="searchText"
           class="search"
           type="search"
           :label="t('many.find')"
           :placeholder="t('many.findHint')"
-          @keydown.esc="wanted = ''"
-          @enter="fitting?.[0] && selectNode(fitting[0].id)"
+          @keydown.esc="searchText = ''"
+          @enter="matchingNodes?.[0] && selectNode(matchingNodes[0].id)"
         />
         <span class="faint" role="status">{{ found && t('many.found', found.size) }}</span>
       </template>
@@ -195,7 +193,7 @@ useKeys(
     </div>
     <FailureNotice
       v-if="status === 'unavailable'"
-      :words="failure && tellFailure(failure)"
+      :words="failure && describeFailure(failure)"
       :title="t('page.momentUnavailable')"
     />
     <LoadingState v-if="!derivation && status === 'loading'" class="pad" :text="t('topology.loading')" />
@@ -205,7 +203,7 @@ useKeys(
       :nodes="topology.nodes"
       :links="topology.links"
       :name-of="nameOf"
-      :processes="sandbox.processes.value"
+      :processes="managed.processes.value"
       :selected="selectedNode"
       :found="found"
       @select="selectNode"
@@ -234,9 +232,9 @@ useKeys(
           @select="selectNode"
           @select-link="selectLink"
           @clear="clear"
-          @menu="actions.aimAtNode"
-          @link-menu="actions.aimAtLink"
-          @background-menu="actions.aimAtNothing"
+          @menu="actions.targetNode"
+          @link-menu="actions.targetLink"
+          @background-menu="actions.clearTarget"
         />
         <ClusterCanvas
           v-else
@@ -248,8 +246,8 @@ useKeys(
           :selected-node="selectedNode"
           @select="selectNode"
           @clear="clear"
-          @menu="actions.aimAtNode"
-          @background-menu="actions.aimAtNothing"
+          @menu="actions.targetNode"
+          @background-menu="actions.clearTarget"
         />
         <Legend
           class="legend"
@@ -270,17 +268,17 @@ useKeys(
     >
       <MemberTable
         v-if="derivation && view === 'drawing'"
-        :nodes="fitting ?? nodes"
+        :nodes="matchingNodes ?? nodes"
         :derivation="derivation"
         :observations="moment?.observations ?? []"
         @select="selectNode"
         @all="view = 'tables'"
       />
     </SideColumn>
-    <VitalsStrip v-if="nodes.length > 0" class="below" :cluster-id="clusterId" />
-    <MemberDialog
+    <MetricsStrip v-if="nodes.length > 0" class="below" :cluster-id="clusterId" />
+    <MembershipDialog
       v-model="actions.asking.value"
-      :sandbox="sandbox"
+      :sandbox="managed"
       :cluster="clusters.byId(clusterId)?.name ?? ''"
       :critical="clusters.byId(clusterId)?.critical ?? false"
       :members="topology.nodes"
@@ -293,9 +291,9 @@ useKeys(
         :links="linksOfChosen"
         :name-of="nameOf"
         :view-ms="time.viewMs"
-        :process="sandbox.canAct.value ? (sandbox.processes.value.get(chosen.id) ?? null) : null"
-        :busy="sandbox.busy.value.has(chosen.id)"
-        :host="sandbox.state.value?.nodes.find(({ nodeId }) => nodeId === chosen?.id)?.host ?? null"
+        :process="managed.canAct.value ? (managed.processes.value.get(chosen.id) ?? null) : null"
+        :busy="managed.busy.value.has(chosen.id)"
+        :host="managed.state.value?.nodes.find(({ nodeId }) => nodeId === chosen?.id)?.host ?? null"
         @act="actions.actOnNode(chosen.id, $event)"
         @select-link="selectLink"
       />
@@ -305,9 +303,9 @@ useKeys(
         :to="selectedLink.to"
         :links="topology.links"
         :name-of="nameOf"
-        :can-act="sandbox.canAct.value"
+        :can-act="managed.canAct.value"
         :cut="actions.cut.value"
-        :busy="sandbox.busy.value.has('addFault')"
+        :busy="managed.busy.value.has('addFault')"
         @cut="actions.cutLink"
         @restore="actions.restoreLink"
       />

@@ -1,21 +1,21 @@
 <script setup lang="ts" generic="Row">
-/** A long list, a page at a time. */
+/** Paginates a long list. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFormat } from '../../composables'
 import { Button } from '../../ui'
 
 const props = defineProps<{ rows: readonly Row[]; label: string }>()
-/** A list of up to `wholeMax` rows is not divided: all links of nine members fit. */
+/** A list of up to `wholeMax` rows is not paginated, so that all links of nine members fit. */
 const ROWS = { page: 20, wholeMax: 72 } as const
 const { t } = useI18n()
 const format = useFormat()
-const wanted = ref(0)
+const requestedPage = ref(0)
 const pages = computed(() => (props.rows.length <= ROWS.wholeMax ? 1 : Math.ceil(props.rows.length / ROWS.page)))
-const page = computed(() => Math.min(wanted.value, pages.value - 1))
+const page = computed(() => Math.min(requestedPage.value, pages.value - 1))
 const from = computed(() => page.value * ROWS.page)
 const shown = computed(() => (pages.value === 1 ? props.rows : props.rows.slice(from.value, from.value + ROWS.page)))
-const turn = (by: number): void => void (wanted.value = (page.value + by + pages.value) % pages.value)
+const turn = (by: number): void => void (requestedPage.value = (page.value + by + pages.value) % pages.value)
 </script>
 
 <template>

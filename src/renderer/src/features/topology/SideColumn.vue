@@ -1,21 +1,21 @@
 <script setup lang="ts">
 /**
- * Beside the drawing: the worst open incident, the members (its slot) and what else is open. With nothing open: the
- * last week, and what is coming.
+ * The column beside the diagram: the worst open incident, the members (in the slot), and the other open incidents. With
+ * none open, it shows the last week and upcoming events.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { Incident } from '../../../../contract/incidents'
 import type { NodeObservation } from '../../../../core/observation'
-import { useFailure } from '../../composables'
+import { useFailureFormatter } from '../../composables'
 import IncidentCard from '../../composables/incidents/IncidentCard.vue'
 import IncidentLine from '../../composables/incidents/IncidentLine.vue'
-import LastWeek from '../../composables/incidents/LastWeek.vue'
+import IncidentWeek from '../../composables/incidents/LastWeek.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
 import { cardRoute } from '../../composables/incidents/useIncidentWords'
 import { FailureNotice, LoadingState, Panel } from '../../ui'
-import Coming from './Coming.vue'
+import UpcomingEvents from './Coming.vue'
 
 const props = defineProps<{
   clusterId: string
@@ -26,7 +26,7 @@ const emit = defineEmits<{ refill: [nodeId: string] }>()
 const LINES_MAX = 3
 const { t } = useI18n()
 const router = useRouter()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const { open, lone, past, alerts, isRead, failure } = useClusterIncidents(props.clusterId)
 const cards = computed(() =>
   [...open.value, ...lone.value].sort((one, other) => Number(one.isSilenced) - Number(other.isSilenced)),
@@ -52,7 +52,7 @@ const silence = ({ id }: Incident): void => void router.push({ ...all, query: { 
     />
     <Panel v-else-if="isRead" flush :heading="t('incidents.nothingOpen')">
       <template #tools><RouterLink :to="all">{{ t('incidents.all') }}</RouterLink></template>
-      <LastWeek :cluster-id="clusterId" :incidents="past" @choose="show" />
+      <IncidentWeek :cluster-id="clusterId" :incidents="past" @choose="show" />
       <IncidentLine
         v-for="incident of past.slice(0, LINES_MAX)"
         :key="incident.id"
@@ -62,7 +62,7 @@ const silence = ({ id }: Incident): void => void router.push({ ...all, query: { 
       />
       <p v-if="past.length === 0" class="none faint">{{ t('incidents.nonePast') }}</p>
     </Panel>
-    <FailureNotice v-else-if="failure" :words="tellFailure(failure)" :title="t('incidents.unavailable')" />
+    <FailureNotice v-else-if="failure" :words="describeFailure(failure)" :title="t('incidents.unavailable')" />
     <LoadingState v-else />
     <slot />
     <Panel v-if="cards.length > 1" flush :heading="t('incidents.alsoOpen')" :note="String(cards.length - 1)">
@@ -75,7 +75,7 @@ const silence = ({ id }: Incident): void => void router.push({ ...all, query: { 
         @choose="show"
       />
     </Panel>
-    <Coming v-if="!worst" :cluster-id="clusterId" :observations="observations" :name-of="nameOf" />
+    <UpcomingEvents v-if="!worst" :cluster-id="clusterId" :observations="observations" :name-of="nameOf" />
   </div>
 </template>
 

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** The drawing as two tables: members, and links in each direction. */
+/** The topology as two tables: members, and links in each direction. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'
 import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import { useFormat, useTime } from '../../composables'
-import FenceChip from '../../composables/fence/FenceChip.vue'
+import LeaderEpoch from '../../composables/fence/FenceChip.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { glyphOf, kindText, ratesOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
 import PagedRows from './PagedRows.vue'
@@ -22,15 +22,15 @@ const emit = defineEmits<{ select: [nodeId: string]; selectLink: [from: string, 
 const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
-const FIGURES: readonly string[] = ['age', 'rtt', 'bytes']
-const fits = (id: string): boolean => props.found?.has(id) ?? true
-const fittingNodes = computed(() => props.nodes.filter(({ id }) => fits(id)))
-const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(from) || fits(to)))
+const NUMERIC_COLUMNS: readonly string[] = ['age', 'rtt', 'bytes']
+const matches = (id: string): boolean => props.found?.has(id) ?? true
+const matchingNodes = computed(() => props.nodes.filter(({ id }) => matches(id)))
+const matchingLinks = computed(() => props.links.filter(({ from, to }) => matches(from) || matches(to)))
 </script>
 
 <template>
   <div class="tables">
-    <PagedRows v-slot="{ shown }" :rows="fittingNodes" :label="t('topology.members')">
+    <PagedRows v-slot="{ shown }" :rows="matchingNodes" :label="t('topology.members')">
       <table>
         <caption>
           {{ t('topology.members') }}
@@ -41,7 +41,7 @@ const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(fr
               v-for="column of ['name', 'role', 'epoch', 'state', 'domain', 'endpoint', 'age']"
               :key="column"
               scope="col"
-              :class="{ figure: FIGURES.includes(column) }"
+              :class="{ figure: NUMERIC_COLUMNS.includes(column) }"
             >
               {{ t(`topology.columns.${column}`) }}
             </th>
@@ -60,7 +60,7 @@ const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(fr
                 ></span
               >
             </td>
-            <td><FenceChip v-if="!isUnknown(node.fence)" :fence="node.fence" bare /><template v-else>–</template></td>
+            <td><LeaderEpoch v-if="!isUnknown(node.fence)" :fence="node.fence" bare /><template v-else>–</template></td>
             <td>
               {{ t(`topology.reachability.${node.reachability}`)
               }}<template v-if="node.stale"> · {{ t('drawing.stale') }}</template>
@@ -78,7 +78,7 @@ const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(fr
         </tbody>
       </table>
     </PagedRows>
-    <PagedRows v-slot="{ shown }" :rows="fittingLinks" :label="t('topology.links')">
+    <PagedRows v-slot="{ shown }" :rows="matchingLinks" :label="t('topology.links')">
       <table>
         <caption>
           {{ t('topology.links') }}
@@ -89,7 +89,7 @@ const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(fr
               v-for="column of ['from', 'to', 'state', 'rtt', 'bytes', 'messages']"
               :key="column"
               scope="col"
-              :class="{ figure: FIGURES.includes(column) }"
+              :class="{ figure: NUMERIC_COLUMNS.includes(column) }"
             >
               {{ t(`topology.columns.${column}`) }}
             </th>

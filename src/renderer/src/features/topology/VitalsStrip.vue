@@ -1,25 +1,25 @@
 <script setup lang="ts">
 /**
- * Six small charts of the most telling vitals, with one stretch of time and one crosshair. A press opens that row of
- * the Health page.
+ * Six small charts of the key metrics, with a shared time range and crosshair. A click opens that row of the Health
+ * page.
  */
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRouter } from 'vue-router'
-import { isUnknown, vitalOf } from '../../../../core/observation'
+import { isUnknown, memberMetricOf } from '../../../../core/observation'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import TimeAxis from '../../composables/charts/TimeAxis.vue'
 import { useMarks } from '../../composables/charts/useMarks'
-import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
-import { wholeOf } from '../../composables/vitals/model'
-import { DATABASE, recentRows, type Row } from '../../composables/vitals/rows'
+import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
+import { aggregateValues } from '../../composables/vitals/model'
+import { DATABASE_ROW, recentRows, type MetricRow } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
 import { useEngineRows } from '../../composables/vitals/useRows'
-import { useReported, useVitals, useVitalWords } from '../../composables/vitals/useVitals'
+import { useReportedRows, useMemberMetrics, useMetricFormatter } from '../../composables/vitals/useVitals'
 
-/** The drawing does not wait for the library of the charts. */
+/** Loaded lazily, so that the diagram does not wait for the chart library. */
 const TimeChart = defineAsyncComponent(() => import('../../composables/charts/TimeChart.vue'))
-/** The most telling first. Later ones take the place of those that no member reports. */
+/** The most informative rows first. Later ones replace those that no member reports. */
 const ROWS = [
   'requests',
   'flush',
@@ -31,19 +31,19 @@ const ROWS = [
   'files',
   'clock',
   'failed',
-].flatMap((id) => [...recentRows('p99'), DATABASE].filter((row) => row.id === id))
+].flatMap((id) => [...recentRows('p99'), DATABASE_ROW].filter((row) => row.id === id))
 const TILES_MAX = 6
-/** Below two, so that even the shortest stretch has whole minutes: times with seconds would overlap. */
+/** Below two, so that even the shortest range has whole-minute ticks: labels with seconds would overlap. */
 const TICKS_MAX = 1.9
 const LINES_MAX = 9
-/** The charts of a cluster that is well and has no requests move on this often, once they have lines. */
+/** The refresh interval of the charts of a healthy cluster with no requests, once they have data. */
 const IDLE_EVERY_MS = 15_000
 
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
 const router = useRouter()
 const time = useTime()
-const { titleOf, textOf, reasonOf } = useVitalWords(props.clusterId)
+const { titleOf, textOf, reasonOf } = useMetricFormatter(props.clusterId)
 const { moment } = useClusterMoment(props.clusterId)
 const derivation = useDerivation(props.clusterId)
 const openedAtMs = time.nowMs
@@ -51,33 +51,36 @@ const isIdle = computed(
   () =>
     time.nowMs - openedAtMs > IDLE_EVERY_MS &&
     derivation.value?.need === 'well' &&
-    moment.value?.observations.every((said) => vitalOf(said, 'requests-per-second') === 0),
+    moment.value?.observations.every((observation) => memberMetricOf(observation, 'requests-per-second') === 0),
 )
 const declared = useEngineRows(props.clusterId, () => 'p99')
-const reported = useReported(props.clusterId, () => declared.value ?? ROWS)
+const reported = useReportedRows(props.clusterId, () => declared.value ?? ROWS)
 const rows = computed(() => reported.value.slice(0, TILES_MAX))
-const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(
+const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useMemberMetrics(
   props.clusterId,
   rows,
-  useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId),
+  useTimeRange(SPAN_MINUTES[1] * 60_000, props.clusterId),
   { everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX },
 )
 const { marks } = useMarks(props.clusterId, range)
 const { forecast, text: forecastText } = useForecast(props.clusterId)
 
-function figureOf(row: Row): { readonly figure: string | null; readonly note: string } {
+function currentValueOf(row: MetricRow): { readonly figure: string | null; readonly note: string } {
   const cells = cellsOf(row)
-  const whole = wholeOf(
+  const whole = aggregateValues(
     row,
     cells.flatMap(({ value }) => (isUnknown(value) ? [] : [value])),
   )
   if (Number.isNaN(whole))
     return { figure: null, note: row.percentile && whyNone(row) === 'not-measured' ? t('health.idle') : '' }
-  const whose =
+  const aggregationNote =
     row.whole === 'sum'
       ? t('health.together')
       : t('health.highest', { name: cells.find(({ value }) => value === whole)?.name ?? '' })
-  return { figure: textOf(row, whole), note: row === DATABASE && forecast.value ? forecastText.value : whose }
+  return {
+    figure: textOf(row, whole),
+    note: row === DATABASE_ROW && forecast.value ? forecastText.value : aggregationNote,
+  }
 }
 const charts = computed(() =>
   chartsOf(({ whole }) => (whole === 'sum' ? t('health.whole') : null)).map((chart) => ({
@@ -91,9 +94,9 @@ const tiles = computed(() =>
     const why = whyNone(row)
     return {
       ...chart,
-      ...figureOf(row),
+      ...currentValueOf(row),
       row,
-      ceiling: (row === DATABASE ? forecast.value?.quota : undefined) ?? chart.ceiling,
+      ceiling: (row === DATABASE_ROW ? forecast.value?.quota : undefined) ?? chart.ceiling,
       reason:
         why === null
           ? t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints')

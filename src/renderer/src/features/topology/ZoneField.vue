@@ -1,15 +1,15 @@
 <script setup lang="ts">
-/** The zone of a member, given by hand. Saved with Enter, or when the field is left. */
+/** Sets the zone of a member manually. It is saved on Enter or blur. */
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
-import { lineOf, useConsole, useFailure } from '../../composables'
+import { failureTextWithDetail, useConsole, useFailureFormatter } from '../../composables'
 import { Field, TextInput } from '../../ui'
 
 const props = defineProps<{ clusterId: string; nodeId: string; zone: string }>()
 const { t } = useI18n()
 const client = useConsole()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const draft = ref(props.zone)
 const error = ref<string | null>(null)
 watch(
@@ -17,12 +17,12 @@ watch(
   (zone) => (draft.value = zone),
 )
 async function save(): Promise<void> {
-  const kept = await client.call('clusters.zone', {
+  const saved = await client.call('clusters.zone', {
     clusterId: props.clusterId,
     nodeId: props.nodeId,
     zone: draft.value.trim() || null,
   })
-  error.value = kept.ok ? null : lineOf(tellFailure(kept.error))
+  error.value = saved.ok ? null : failureTextWithDetail(describeFailure(saved.error))
 }
 </script>
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { unknown, type GroupObservation, type NodeObservation, type Position } from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe/types'
-import { extraName, reignOf, saidBy, membersFitting } from './model'
+import { extraName, leaderTermOf, reportedFieldsOf, searchMembers } from './model'
 
 const none = unknown('not-reported')
 const at = (value: bigint): Position => ({ unit: 'entries', lineage: 'a', value })
@@ -37,20 +37,21 @@ const derivation = (leader: string | null, epoch: bigint): ClusterDerivation =>
   }) as ClusterDerivation
 
 describe('what a member says', () => {
-  const lines = saidBy(observation({}), (id) => id.toUpperCase())[0]?.lines ?? []
+  const lines = reportedFieldsOf(observation({}), (id) => id.toUpperCase())[0]?.lines ?? []
   const said = (key: string): unknown => lines.find((line) => line.key === key)?.value
   it('is told line by line, and zero is not unknown', () => {
     expect(said('leader')).toBe('N2')
     expect(said('committed')).toBe('0')
     expect(said('applied')).toEqual(none)
   })
-  it('is nothing where it does not answer', () => expect(saidBy(observation({ groups: [] }), String)).toEqual([]))
+  it('is nothing where it does not answer', () =>
+    expect(reportedFieldsOf(observation({ groups: [] }), String)).toEqual([]))
 })
 
 it('takes a new epoch and a new leader for an election, and no leader for none', () => {
-  expect(reignOf(derivation('n1', 3n))).not.toBe(reignOf(derivation('n1', 4n)))
-  expect(reignOf(derivation('n1', 3n))).not.toBe(reignOf(derivation('n2', 3n)))
-  expect(reignOf(derivation(null, 3n))).toBeNull()
+  expect(leaderTermOf(derivation('n1', 3n))).not.toBe(leaderTermOf(derivation('n1', 4n)))
+  expect(leaderTermOf(derivation('n1', 3n))).not.toBe(leaderTermOf(derivation('n2', 3n)))
+  expect(leaderTermOf(derivation(null, 3n))).toBeNull()
 })
 
 it('shows no raw key of an engine', () => {
@@ -68,6 +69,6 @@ it('finds members by name, role or zone', () => {
     description,
   }))
   expect(
-    ['N1', 'rack 3', 'rack leader', 'n9'].map((text) => membersFitting(nodes, text).map(({ name }) => name)),
+    ['N1', 'rack 3', 'rack leader', 'n9'].map((text) => searchMembers(nodes, text).map(({ name }) => name)),
   ).toEqual([['n1', 'n13'], ['n2'], ['n1'], []])
 })

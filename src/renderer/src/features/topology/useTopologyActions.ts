@@ -1,26 +1,38 @@
 /**
- * The menu of a member or a link, and what its entries do. Empty where the cluster is not local or the past is shown.
+ * The context menu of a member or a link, and its actions. It is empty if the cluster is not managed or the past is
+ * shown.
  */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { actionsFor, isHarsh, isNodeAction, type NodeAction } from '../../composables/sandbox/actions'
-import { askingOf, isMemberAction, memberActionsFor, type Asking } from '../../composables/sandbox/membership'
+import { actionsFor, isDestructive, isNodeAction, type NodeAction } from '../../composables/sandbox/actions'
+import {
+  membershipRequestOf,
+  isMemberAction,
+  memberActionsFor,
+  type MembershipRequest,
+} from '../../composables/sandbox/membership'
 import type { TopologyNode } from '../../../../core/observe/types'
-import type { Sandbox } from '../../composables/sandbox/useSandbox'
+import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
 import { BEHAVIOURS, type Behaviour } from '../../../../contract/agent'
 import type { MenuEntry } from '../../ui'
 
-const LIE = 'lie:'
-type Aim = { readonly node: string } | { readonly from: string; readonly to: string } | null
-const UNHURT = { latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null } as const
+const BEHAVIOUR_PREFIX = 'lie:'
+type MenuTarget = { readonly node: string } | { readonly from: string; readonly to: string } | null
+const NO_DEGRADATION = { latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null } as const
 
-/** Where members may lie: what this one does not do already. */
-function liesFor(sandbox: Sandbox, nodeId: string, t: (key: string) => string): readonly MenuEntry[] {
-  if (!sandbox.mayLie.value) return []
-  const lie = sandbox.faults.value.find(({ fault }) => fault.kind === 'lying' && fault.nodeId === nodeId)?.fault
+/**
+ * If the protocol tolerates Byzantine faults, returns an entry for each behaviour other than the member's current one.
+ */
+function byzantineEntriesFor(
+  managed: ManagedClusterHandle,
+  nodeId: string,
+  t: (key: string) => string,
+): readonly MenuEntry[] {
+  if (!managed.mayLie.value) return []
+  const lie = managed.faults.value.find(({ fault }) => fault.kind === 'lying' && fault.nodeId === nodeId)?.fault
   const now: Behaviour = lie?.kind === 'lying' ? lie.lie : 'honest'
   return BEHAVIOURS.filter((each) => each !== now).map((each, at) => ({
-    id: `${LIE}${each}`,
+    id: `${BEHAVIOUR_PREFIX}${each}`,
     text: t(`sandbox.actions.behave.${each}`),
     danger: each !== 'honest',
     separatorBefore: at === 0,
@@ -28,40 +40,40 @@ function liesFor(sandbox: Sandbox, nodeId: string, t: (key: string) => string): 
 }
 
 export function useTopologyActions(
-  sandbox: Sandbox,
+  managed: ManagedClusterHandle,
   nameOf: (id: string) => string,
   nodes: () => readonly TopologyNode[],
 ) {
   const { t } = useI18n()
-  const aim = shallowRef<Aim>(null)
-  /** What a dialog has to ask about the members. */
-  const asking = shallowRef<Asking | null>(null)
+  const menuTarget = shallowRef<MenuTarget>(null)
+  /** The membership action that a dialog must confirm. */
+  const asking = shallowRef<MembershipRequest | null>(null)
 
-  const { cut } = sandbox
+  const { cut } = managed
   const heading = computed(() => {
-    if (!aim.value) return ''
-    return 'node' in aim.value
-      ? nameOf(aim.value.node)
-      : t('drawing.linkTitle', { from: nameOf(aim.value.from), to: nameOf(aim.value.to) })
+    if (!menuTarget.value) return ''
+    return 'node' in menuTarget.value
+      ? nameOf(menuTarget.value.node)
+      : t('drawing.linkTitle', { from: nameOf(menuTarget.value.from), to: nameOf(menuTarget.value.to) })
   })
   const entries = computed<readonly MenuEntry[]>(() => {
-    const target = aim.value
-    if (!target || !sandbox.canAct.value) return []
+    const target = menuTarget.value
+    if (!target || !managed.canAct.value) return []
     if ('node' in target) {
-      const state = sandbox.processes.value.get(target.node)
+      const state = managed.processes.value.get(target.node)
       if (!state) return []
       const node = nodes().find((each) => each.id === target.node)
-      const asked = node
-        ? memberActionsFor(node, nodes(), sandbox.protocol.value, sandbox.state.value?.shards !== undefined)
+      const memberActions = node
+        ? memberActionsFor(node, nodes(), managed.protocol.value, managed.state.value?.shards !== undefined)
         : []
       return [
         ...actionsFor(state).map((action) => ({
           id: action,
           text: t(`sandbox.actions.${action}`),
-          danger: isHarsh(action),
+          danger: isDestructive(action),
         })),
-        ...liesFor(sandbox, target.node, t),
-        ...asked.map((action, at) => ({
+        ...byzantineEntriesFor(managed, target.node, t),
+        ...memberActions.map((action, at) => ({
           id: action,
           text: t(`sandbox.actions.${action}`),
           danger: action === 'remove',
@@ -85,24 +97,25 @@ export function useTopologyActions(
     ]
   })
 
-  const actOnNode = (nodeId: string, action: NodeAction): void => void sandbox.node(nodeId, action)
+  const actOnNode = (nodeId: string, action: NodeAction): void => void managed.node(nodeId, action)
   const cutLink = (from: string, to: string, bothWays: boolean): void =>
-    void sandbox.addFault({ kind: 'link', from, to, bothWays, cut: true, ...UNHURT })
+    void managed.addFault({ kind: 'link', from, to, bothWays, cut: true, ...NO_DEGRADATION })
   function restoreLink(from: string, to: string): void {
-    for (const { id, fault } of sandbox.faults.value) {
+    for (const { id, fault } of managed.faults.value) {
       if (fault.kind !== 'link' || !fault.cut) continue
-      const meant =
+      const matches =
         (fault.from === from && fault.to === to) || (fault.bothWays && fault.from === to && fault.to === from)
-      if (meant) void sandbox.removeFault(id)
+      if (matches) void managed.removeFault(id)
     }
   }
   function choose(id: string): void {
-    const target = aim.value
+    const target = menuTarget.value
     if (!target) return
     if ('node' in target) {
       if (isNodeAction(id)) actOnNode(target.node, id)
-      else if (id.startsWith(LIE)) void sandbox.lie(target.node, id.slice(LIE.length) as Behaviour)
-      else if (isMemberAction(id)) asking.value = askingOf(id, target.node)
+      else if (id.startsWith(BEHAVIOUR_PREFIX))
+        void managed.lie(target.node, id.slice(BEHAVIOUR_PREFIX.length) as Behaviour)
+      else if (isMemberAction(id)) asking.value = membershipRequestOf(id, target.node)
       return
     }
     const { from, to } = target
@@ -110,18 +123,18 @@ export function useTopologyActions(
     else if (id === 'cutOne') cutLink(from, to, false)
     else if (id === 'cutBoth') cutLink(from, to, true)
     else if (id === 'slow')
-      void sandbox.addFault({
+      void managed.addFault({
         kind: 'link',
         from,
         to,
         bothWays: true,
         cut: false,
-        ...UNHURT,
+        ...NO_DEGRADATION,
         latencyMs: 200,
         jitterMs: 20,
       })
     else if (id === 'lossy')
-      void sandbox.addFault({ kind: 'link', from, to, bothWays: true, cut: false, ...UNHURT, loss: 0.2 })
+      void managed.addFault({ kind: 'link', from, to, bothWays: true, cut: false, ...NO_DEGRADATION, loss: 0.2 })
   }
   return {
     cut,
@@ -132,8 +145,8 @@ export function useTopologyActions(
     cutLink,
     restoreLink,
     choose,
-    aimAtNode: (node: string) => void (aim.value = { node }),
-    aimAtLink: (from: string, to: string) => void (aim.value = { from, to }),
-    aimAtNothing: () => void (aim.value = null),
+    targetNode: (node: string) => void (menuTarget.value = { node }),
+    targetLink: (from: string, to: string) => void (menuTarget.value = { from, to }),
+    clearTarget: () => void (menuTarget.value = null),
   }
 }

@@ -1,20 +1,22 @@
 <script setup lang="ts">
-/** The transactions in doubt, oldest first, and the drawing of the chosen one. */
+/** The in-doubt transactions, oldest first, with a diagram of the selected one. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardsDerivation, TransactionInDoubt } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import CommandLine from '../../composables/shards/CommandLine.vue'
-import DoubtDrawing from '../../composables/shards/DoubtDrawing.vue'
+import InDoubtDrawing from '../../composables/shards/DoubtDrawing.vue'
 import { Panel } from '../../ui'
 
 const props = defineProps<{ shards: ShardsDerivation; name: string; isHeard: boolean }>()
 const KEYS_SHOWN_MAX = 3
 const { t } = useI18n()
 const format = useFormat()
-const chosenId = ref<string | null>(null)
-const chosen = computed(() => props.shards.inDoubt.find(({ id }) => id === chosenId.value) ?? props.shards.inDoubt[0])
-const unheard = computed(() =>
+const selectedId = ref<string | null>(null)
+const selected = computed(
+  () => props.shards.inDoubt.find(({ id }) => id === selectedId.value) ?? props.shards.inDoubt[0],
+)
+const unreachableGroups = computed(() =>
   props.shards.groups.filter(({ state, keys }) => state !== 'empty' && typeof keys !== 'number').map(({ id }) => id),
 )
 
@@ -29,7 +31,7 @@ const groupsOf = (ids: readonly number[]): string =>
 
 <template>
   <Panel flush :heading="t('transactions.doubt.title')" :note="t('transactions.doubt.note')">
-    <template v-if="chosen">
+    <template v-if="selected">
       <div class="scroll">
         <table>
           <thead>
@@ -43,11 +45,11 @@ const groupsOf = (ids: readonly number[]): string =>
             <tr
               v-for="each of shards.inDoubt"
               :key="each.id"
-              :class="{ chosen: each === chosen }"
-              @click="chosenId = each.id"
+              :class="{ chosen: each === selected }"
+              @click="selectedId = each.id"
             >
               <th scope="row">
-                <button type="button" class="mono" :aria-pressed="each === chosen">{{ each.id }}</button>
+                <button type="button" class="mono" :aria-pressed="each === selected">{{ each.id }}</button>
               </th>
               <td class="tabular">
                 <b>{{ format.span(each.forMs) }}</b> <small>{{ format.clock(each.sinceAtMs) }}</small>
@@ -69,15 +71,15 @@ const groupsOf = (ids: readonly number[]): string =>
         <p v-if="shards.inDoubtCount > shards.inDoubt.length" class="faint">
           {{ t('transactions.doubt.more', { n: shards.inDoubtCount - shards.inDoubt.length }) }}
         </p>
-        <DoubtDrawing :transaction="chosen" />
+        <InDoubtDrawing :transaction="selected" />
         <CommandLine :words="['data', 'transactions', '--cluster', name]" />
       </div>
     </template>
     <p v-else-if="!isHeard" class="calm">{{ t('transactions.unknown') }}</p>
     <p v-else class="calm">
       {{
-        unheard.length > 0
-          ? t('transactions.doubt.unheard', { groups: groupsOf(unheard) })
+        unreachableGroups.length > 0
+          ? t('transactions.doubt.unheard', { groups: groupsOf(unreachableGroups) })
           : t('transactions.doubt.none')
       }}
       <template v-if="shards.lastWaitedMs !== null">{{

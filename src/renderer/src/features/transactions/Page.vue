@@ -1,9 +1,9 @@
 <script setup lang="ts">
-/** What waits for an outcome at the moment of the time bar: transactions in doubt, and sagas. */
+/** In-doubt transactions and sagas at the selected time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useClusters, useDerivation, useTime } from '../../composables'
-import { useSandbox } from '../../composables/sandbox/useSandbox'
+import { useManagedCluster } from '../../composables/sandbox/useSandbox'
 import StoppedGroups from '../../composables/shards/StoppedGroups.vue'
 import { EmptyState, LoadingState, Notice, StaleBadge } from '../../ui'
 import InDoubt from './InDoubt.vue'
@@ -14,10 +14,10 @@ const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const [clusters, time] = [useClusters(), useTime()]
 const derivation = useDerivation(() => props.clusterId)
-const sandbox = useSandbox(props.clusterId)
+const managed = useManagedCluster(props.clusterId)
 const name = computed(() => clusters.byId(props.clusterId)?.name ?? '')
 const shards = computed(() => derivation.value?.shards)
-const isHeard = computed(() => shards.value?.isStale === false && derivation.value?.state !== 'behind')
+const isCurrent = computed(() => shards.value?.isStale === false && derivation.value?.state !== 'behind')
 const sagaId = ref<string | null>(null)
 </script>
 
@@ -25,19 +25,19 @@ const sagaId = ref<string | null>(null)
   <LoadingState v-if="!derivation" class="page" />
   <EmptyState v-else-if="!shards" :title="t('shards.none')" :text="t('shards.noneHint')" />
   <div v-else class="page">
-    <StoppedGroups class="wide" :shards="shards" :sandbox="sandbox" />
-    <p v-if="!isHeard" class="wide"><StaleBadge :at-ms="shards.atMs" :now-ms="time.viewMs" /></p>
+    <StoppedGroups class="wide" :shards="shards" :sandbox="managed" />
+    <p v-if="!isCurrent" class="wide"><StaleBadge :at-ms="shards.atMs" :now-ms="time.viewMs" /></p>
     <div class="column">
-      <InDoubt :shards="shards" :name="name" :is-heard="isHeard" />
+      <InDoubt :shards="shards" :name="name" :is-heard="isCurrent" />
       <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
       <RunPanel
         :cluster-id="clusterId"
         :name="name"
-        :disabled="!sandbox.canAct.value || sandbox.state.value?.phase !== 'running'"
+        :disabled="!managed.canAct.value || managed.state.value?.phase !== 'running'"
         @saga="sagaId = $event"
       />
     </div>
-    <Sagas v-model="sagaId" :sagas="shards.sagas" :left-out="shards.sagasLeftOut" :is-heard="isHeard" />
+    <Sagas v-model="sagaId" :sagas="shards.sagas" :left-out="shards.sagasLeftOut" :is-heard="isCurrent" />
   </div>
 </template>
 

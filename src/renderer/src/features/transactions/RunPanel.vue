@@ -1,9 +1,9 @@
 <script setup lang="ts">
-/** Runs a transaction or a saga that the user writes, and says how it ended. */
+/** Runs a transaction or a saga that the user writes, and shows its outcome. */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
-import { useConsole, useFailure } from '../../composables'
+import { useConsole, useFailureFormatter } from '../../composables'
 import CommandLine from '../../composables/shards/CommandLine.vue'
 import { Button, FailureNotice, Notice, Panel, Segmented, Select, TextInput } from '../../ui'
 import { EXAMPLES, type ExampleName } from './examples'
@@ -13,9 +13,9 @@ const emit = defineEmits<{ saga: [id: string] }>()
 const NAMES = Object.keys(EXAMPLES) as ExampleName[]
 const [ROWS_MIN, READS_SHOWN_MAX, VALUE_CHARACTERS_MAX] = [7, 20, 200]
 const { t } = useI18n()
-const [client, tellFailure] = [useConsole(), useFailure()]
+const [client, describeFailure] = [useConsole(), useFailureFormatter()]
 const kind = ref<'transaction' | 'saga'>('transaction')
-/** What was typed stays while the user looks at the other kind. */
+/** One draft per kind, so that the text survives switching between them. */
 const drafts = ref<Record<typeof kind.value, { example: ExampleName; text: string }>>({
   transaction: { example: 'accounts', text: EXAMPLES.accounts.text },
   saga: { example: 'trip', text: EXAMPLES.trip.text },
@@ -24,25 +24,25 @@ const draft = computed(() => drafts.value[kind.value])
 const lines = computed(() => draft.value.text.split('\n').length)
 const busy = ref(false)
 const failure = shallowRef<Failure | null>(null)
-const ended = shallowRef<{
+const lastResult = shallowRef<{
   key: string
   isWell: boolean
   words: Record<string, unknown>
   read: readonly { readonly key: string; readonly value: string | null }[]
 } | null>(null)
-const wrongLine = computed(() => Number(/\bline (\d+)/i.exec(failure.value?.message ?? '')?.[1]))
-watch([kind, () => draft.value.text], () => (failure.value = ended.value = null))
+const errorLine = computed(() => Number(/\bline (\d+)/i.exec(failure.value?.message ?? '')?.[1]))
+watch([kind, () => draft.value.text], () => (failure.value = lastResult.value = null))
 
 async function run(): Promise<void> {
   if (busy.value || props.disabled) return
   const input = { clusterId: props.clusterId, text: draft.value.text }
   busy.value = true
-  failure.value = ended.value = null
+  failure.value = lastResult.value = null
   if (kind.value === 'saga') {
     const result = await client.call('transactions.saga', input)
     if (!result.ok) failure.value = result.error
     else
-      ended.value = {
+      lastResult.value = {
         key: `saga.${result.value.outcome}`,
         isWell: result.value.outcome === 'done',
         words: { id: result.value.id },
@@ -54,7 +54,7 @@ async function run(): Promise<void> {
     if (!result.ok) failure.value = result.error
     else {
       const { outcome, id, key, groups, read } = result.value
-      ended.value = {
+      lastResult.value = {
         key: `transaction.${outcome}`,
         isWell: outcome === 'done',
         words: { id, key, groups: groups.toSorted((one, other) => one - other).join(', '), count: groups.length },
@@ -91,7 +91,7 @@ async function run(): Promise<void> {
     <div class="parts">
       <div class="editor">
         <ol class="mono" aria-hidden="true">
-          <li v-for="line of lines" :key="line" :class="{ wrong: line === wrongLine }">{{ line }}</li>
+          <li v-for="line of lines" :key="line" :class="{ wrong: line === errorLine }">{{ line }}</li>
         </ol>
         <TextInput
           v-model="draft.text"
@@ -116,15 +116,15 @@ async function run(): Promise<void> {
           ]"
         />
       </div>
-      <FailureNotice v-if="failure" :words="tellFailure(failure)" />
-      <Notice v-else-if="ended" :severity="ended.isWell ? 'info' : 'warning'">
-        {{ t(`transactions.run.outcomes.${ended.key}`, ended.words) }}
-        <template v-if="ended.read.length > 0" #detail>
+      <FailureNotice v-if="failure" :words="describeFailure(failure)" />
+      <Notice v-else-if="lastResult" :severity="lastResult.isWell ? 'info' : 'warning'">
+        {{ t(`transactions.run.outcomes.${lastResult.key}`, lastResult.words) }}
+        <template v-if="lastResult.read.length > 0" #detail>
           {{ t('transactions.run.read') }}
-          <code v-for="{ key, value } of ended.read.slice(0, READS_SHOWN_MAX)" :key="key" class="read"
+          <code v-for="{ key, value } of lastResult.read.slice(0, READS_SHOWN_MAX)" :key="key" class="read"
             >{{ key }} = {{ JSON.stringify(value?.slice(0, VALUE_CHARACTERS_MAX) ?? null) }}</code
           >
-          <template v-if="ended.read.length > READS_SHOWN_MAX">…</template>
+          <template v-if="lastResult.read.length > READS_SHOWN_MAX">…</template>
         </template>
       </Notice>
     </div>

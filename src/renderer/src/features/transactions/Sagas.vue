@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** One saga step by step, and the others one line each. */
+/** Lists the sagas, and shows the steps of the selected one. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isSagaOver, type ShardSaga, type ShardsDerivation } from '../../../../core/observe'
+import { isSagaFinished, type ShardSaga, type ShardsDerivation } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import SagaDrawing from '../../composables/shards/SagaDrawing.vue'
 import { Badge, Panel } from '../../ui'
@@ -12,23 +12,23 @@ const props = defineProps<{
   leftOut: ShardsDerivation['sagasLeftOut']
   isHeard: boolean
 }>()
-const chosenId = defineModel<string | null>({ required: true })
+const selectedId = defineModel<string | null>({ required: true })
 const TONES = { running: 'accent', 'turning-back': 'risk', done: 'ok', undone: 'neutral' } as const
 const { t } = useI18n()
 const format = useFormat()
-const chosen = computed(() => props.sagas.find(({ id }) => id === chosenId.value) ?? props.sagas[0])
+const selected = computed(() => props.sagas.find(({ id }) => id === selectedId.value) ?? props.sagas[0])
 const hasMore = computed(() => props.leftOut.unfinished + props.leftOut.finished > 0)
 </script>
 
 <template>
   <Panel flush :heading="t('transactions.saga.title')" :note="t('transactions.saga.note')">
     <p v-if="hasMore" class="over faint">{{ t('transactions.saga.more', { ...leftOut }) }}</p>
-    <template v-if="chosen">
+    <template v-if="selected">
       <ul class="list">
         <li v-for="saga of sagas" :key="saga.id">
-          <button type="button" :aria-pressed="saga === chosen" @click="chosenId = saga.id">
+          <button type="button" :aria-pressed="saga === selected" @click="selectedId = saga.id">
             <code>{{ saga.id }}</code>
-            <Badge :tone="saga.waitsFor !== null && !isSagaOver(saga) ? 'lost' : TONES[saga.state]">{{
+            <Badge :tone="saga.waitsFor !== null && !isSagaFinished(saga) ? 'lost' : TONES[saga.state]">{{
               t(`transactions.saga.states.${saga.state}`)
             }}</Badge>
             <span class="keys">{{ saga.steps.flatMap(({ keys }) => keys.slice(0, 1)).join(' → ') }}</span>
@@ -37,10 +37,10 @@ const hasMore = computed(() => props.leftOut.unfinished + props.leftOut.finished
         </li>
       </ul>
       <p class="over faint">
-        <span>{{ t('transactions.saga.keeper', { group: chosen.group }) }}</span
+        <span>{{ t('transactions.saga.keeper', { group: selected.group }) }}</span
         ><span>{{ t('transactions.saga.others') }}</span>
       </p>
-      <SagaDrawing :saga="chosen" />
+      <SagaDrawing :saga="selected" />
       <p class="foot faint">{{ t('transactions.saga.hint') }}</p>
     </template>
     <p v-else-if="!hasMore" class="calm">{{ t(isHeard ? 'transactions.saga.none' : 'transactions.unknown') }}</p>

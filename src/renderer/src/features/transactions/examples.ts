@@ -1,4 +1,4 @@
-/** Requests to begin with. The first one makes the keys that the others expect. */
+/** Example requests. The first one creates the keys that the others expect. */
 const put = (key: string, value: string): string => `{"kind": "put", "key": "${key}", "value": "${value}"}`
 const add = (counter: string, value: number): string => `{"kind": "add", "counter": "${counter}", "value": ${value}}`
 const booking = (counter: string): string =>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * Which hosts a new cluster runs on: chosen from the SSH configuration, or typed. While they are set up, how far each
- * one is.
+ * Selects the hosts of a new cluster, from the SSH configuration or by typing. During setup, it shows the progress of
+ * each host.
  */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -9,21 +9,21 @@ import { CircleCheck, CircleDashed, CircleX, MessageCircleQuestion, Plus, X } fr
 import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
 import { useConsole, useHosts, useRequest } from '../../composables'
 import { Button, Field, IconButton, Spinner, TextInput } from '../../ui'
-import { crowd, membersAt, withHosts, type ChosenHost } from './hosts'
+import { colocatedVoterCount, membersAt, withHosts, type ChosenHost } from './hosts'
 
 const props = defineProps<{
   nodes: number
   tolerated: number
   error: string | null
   isPortWrong: boolean
-  /** They are being set up, or were. */ underWay: boolean
+  /** Setup is in progress, or has been attempted. */ underWay: boolean
   busy: boolean
 }>()
 const chosen = defineModel<readonly ChosenHost[]>({ required: true })
 const config = defineModel<string>('config', { required: true })
 const port = defineModel<string>('port', { required: true })
 const SUGGESTIONS_MAX = 12
-const TYPING_PAUSE_MS = 400
+const DEBOUNCE_MS = 400
 const ICONS = {
   waiting: CircleDashed,
   asking: MessageCircleQuestion,
@@ -41,15 +41,15 @@ const known = useRequest((signal: AbortSignal) =>
 )
 void known.run()
 watch(config, (_now, _before, onCleanup) => {
-  const timer = setTimeout(() => void known.run(), TYPING_PAUSE_MS)
+  const timer = setTimeout(() => void known.run(), DEBOUNCE_MS)
   onCleanup(() => clearTimeout(timer))
 })
-const fitting = computed(() =>
+const suggestions = computed(() =>
   (known.value.value ?? []).filter(
     ({ name }) => name.includes(typed.value.trim()) && !chosen.value.some((each) => each.name === name),
   ),
 )
-const crowded = computed(() => crowd(chosen.value.length, props.nodes, props.tolerated))
+const colocatedVoters = computed(() => colocatedVoterCount(chosen.value.length, props.nodes, props.tolerated))
 
 function take(text = typed.value): void {
   chosen.value = withHosts(chosen.value, text)
@@ -71,17 +71,17 @@ defineExpose({ take })
         /></Field>
         <Button class="add" :disabled="typed.trim() === ''" @press="take()">{{ t('hosts.form.add') }}</Button>
       </div>
-      <div v-if="fitting.length" class="known" role="group" :aria-label="t('hosts.form.known')">
+      <div v-if="suggestions.length" class="known" role="group" :aria-label="t('hosts.form.known')">
         <Button
-          v-for="{ name, address } of fitting.slice(0, SUGGESTIONS_MAX)"
+          v-for="{ name, address } of suggestions.slice(0, SUGGESTIONS_MAX)"
           :key="name"
           size="s"
           :title="address"
           @press="take(name)"
           ><template #icon><Plus :size="12" aria-hidden="true" /></template>{{ name }}</Button
         >
-        <span v-if="fitting.length > SUGGESTIONS_MAX" class="faint">{{
-          t('hosts.form.others', { n: fitting.length - SUGGESTIONS_MAX }, fitting.length - SUGGESTIONS_MAX)
+        <span v-if="suggestions.length > SUGGESTIONS_MAX" class="faint">{{
+          t('hosts.form.others', { n: suggestions.length - SUGGESTIONS_MAX }, suggestions.length - SUGGESTIONS_MAX)
         }}</span>
       </div>
     </template>
@@ -124,8 +124,8 @@ defineExpose({ take })
         </tr>
       </tbody>
     </table>
-    <p v-if="crowded !== null" class="crowded">
-      {{ t('hosts.form.crowded', { host: chosen[0]?.name ?? '', n: crowded, nodes }) }}
+    <p v-if="colocatedVoters !== null" class="crowded">
+      {{ t('hosts.form.crowded', { host: chosen[0]?.name ?? '', n: colocatedVoters, nodes }) }}
     </p>
     <Field
       v-if="!busy"

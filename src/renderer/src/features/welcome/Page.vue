@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The first run: start a cluster here or on other hosts, or attach one. */
+/** The welcome page: create a cluster locally or on remote hosts, or attach one. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
@@ -17,29 +17,29 @@ import {
   toleratedBy,
   witnessesMax,
 } from '../../../../core/protocols'
-import { useClusters, useConsole, useEngines, useFailure, useToasts } from '../../composables'
+import { useClusters, useConsole, useEngines, useFailureFormatter, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, Segmented, TextInput } from '../../ui'
 import HostFields from './HostFields.vue'
-import { portIn, type ChosenHost } from './hosts'
+import { parsePort, type ChosenHost } from './hosts'
 import ProtocolOptions from './ProtocolOptions.vue'
 import QuorumDrawing from './QuorumDrawing.vue'
 import ShardFields from './ShardFields.vue'
 
 const NAME_MAX = 60
 const { t } = useI18n()
-const tellFailure = useFailure()
+const describeFailure = useFailureFormatter()
 const router = useRouter()
 const engines = useEngines()
 const client = useConsole()
 const toasts = useToasts()
 const clusters = useClusters()
 const protocol = ref<ProtocolName>('raft')
-const chosen = computed(() => PROTOCOLS[protocol.value])
-const size = ref(chosen.value.sizes[1])
-watch(chosen, ({ sizes }) => {
+const protocolInfo = computed(() => PROTOCOLS[protocol.value])
+const size = ref(protocolInfo.value.sizes[1])
+watch(protocolInfo, ({ sizes }) => {
   if (!sizes.includes(size.value)) size.value = sizes[1]
 })
-const runWith = ref<ReturnType<typeof changedOptions>>({})
+const protocolOptions = ref<ReturnType<typeof changedOptions>>({})
 const witnessCounts = computed(() =>
   [0, 2, 4].filter((count) => count <= witnessesMax({ protocol: protocol.value, nodes: size.value })),
 )
@@ -47,10 +47,12 @@ const witnesses = ref(0)
 watch(witnessCounts, (counts) => {
   if (!counts.includes(witnesses.value)) witnesses.value = 0
 })
-// An R or W that the smaller cluster cannot have is a majority again.
+// An R or W that exceeds the new cluster size is reset to a majority.
 watch(size, (nodes) => {
-  const over = OPTION_NAMES.filter((option) => countsMembers(OPTIONS[option]) && Number(runWith.value[option]) > nodes)
-  runWith.value = { ...runWith.value, ...Object.fromEntries(over.map((option) => [option, 0])) }
+  const over = OPTION_NAMES.filter(
+    (option) => countsMembers(OPTIONS[option]) && Number(protocolOptions.value[option]) > nodes,
+  )
+  protocolOptions.value = { ...protocolOptions.value, ...Object.fromEntries(over.map((option) => [option, 0])) }
 })
 const all = computed(() => size.value + witnesses.value)
 // Each group of a sharded cluster has three members, however many nodes there are.
@@ -59,10 +61,12 @@ const tolerated = computed(() =>
     protocol: protocol.value,
     nodes: sharding.value ? SHARD_NODES_MIN : size.value,
     witnesses: witnesses.value,
-    options: runWith.value,
+    options: protocolOptions.value,
   }),
 )
-const isConsensus = computed(() => chosen.value.leaderless !== true && chosen.value.configurationGroup !== true)
+const isConsensus = computed(
+  () => protocolInfo.value.leaderless !== true && protocolInfo.value.configurationGroup !== true,
+)
 const sizeLabel = computed(() =>
   t(sharding.value ? 'shards.create.nodes' : isConsensus.value ? 'welcome.local.nodes' : 'welcome.local.members'),
 )
@@ -70,24 +74,26 @@ const tolerance = computed(() =>
   sharding.value
     ? t('shards.create.tolerance')
     : isConsensus.value
-      ? t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
+      ? t(`welcome.local.${protocolInfo.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
       : t(
-          `welcome.local.${chosen.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`,
+          `welcome.local.${protocolInfo.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`,
           { n: tolerated.value },
           tolerated.value,
         ),
 )
 const place = ref<'here' | 'there'>(router.currentRoute.value.query['on'] === 'hosts' ? 'there' : 'here')
-const isThere = computed(() => place.value === 'there')
-const mayShard = computed(() => chosen.value.mayShard === true && size.value >= SHARD_NODES_MIN)
+const isRemote = computed(() => place.value === 'there')
+const mayShard = computed(() => protocolInfo.value.mayShard === true && size.value >= SHARD_NODES_MIN)
 const [shards, commit] = [ref(0), ref<'two-phase' | 'three-phase'>('two-phase')]
 const sharding = computed(() =>
-  mayShard.value && shards.value > 0 ? { shards: shards.value, ...(!isThere.value && { commit: commit.value }) } : null,
+  mayShard.value && shards.value > 0
+    ? { shards: shards.value, ...(!isRemote.value && { commit: commit.value }) }
+    : null,
 )
 const chosenName = ref<string | null>(null)
-/** A name that is still free, until the user gives another. */
+/** An unused default name, shown until the user enters another. */
 const freeName = computed(() => {
-  const base = t(isThere.value ? 'hosts.form.defaultName' : 'welcome.local.defaultName')
+  const base = t(isRemote.value ? 'hosts.form.defaultName' : 'welcome.local.defaultName')
   const taken = new Set((clusters.list ?? []).map((cluster) => cluster.name))
   for (let n = 1; ; n += 1) {
     const name = n === 1 ? base : `${base} ${n}`
@@ -106,23 +112,24 @@ const hostsMissing = ref(false)
 watch(hosts, ({ length }) => {
   hostsMissing.value &&= length === 0
   failure.value = null
-  // Each host gets a voter, where that many make a group.
-  if (length > all.value && chosen.value.sizes.includes(length - witnesses.value)) size.value = length - witnesses.value
+  // Give each host one voter, if that is a valid cluster size.
+  if (length > all.value && protocolInfo.value.sizes.includes(length - witnesses.value))
+    size.value = length - witnesses.value
 })
-const whereTo = computed(() =>
-  isThere.value
+const hostSettings = computed(() =>
+  isRemote.value
     ? {
         hosts: hosts.value.map(({ name: host, address }) => ({
           name: host,
           ...(address.trim() !== '' && { address: address.trim() }),
         })),
-        ...portIn(port.value),
+        ...parsePort(port.value),
         ...(sshConfig.value.trim() !== '' && { sshConfig: sshConfig.value.trim() }),
       }
     : {},
 )
 const notice = useTemplateRef<{ $el: HTMLElement }>('notice')
-// The form grows above it when its fields come back.
+// Scroll to the notice: the form grows above it when its fields reappear.
 watch(notice, (shown) => shown?.$el.scrollIntoView({ block: 'center' }))
 const busy = ref(false)
 const failure = shallowRef<Failure | null>(null)
@@ -130,14 +137,19 @@ const failure = shallowRef<Failure | null>(null)
 async function start(): Promise<void> {
   if (nameError.value || busy.value) return
   hostFields.value?.take()
-  hostsMissing.value = isThere.value && hosts.value.length === 0
-  isPortWrong.value = isThere.value && portIn(port.value) === null
+  hostsMissing.value = isRemote.value && hosts.value.length === 0
+  isPortWrong.value = isRemote.value && parsePort(port.value) === null
   if (hostsMissing.value || isPortWrong.value) return
   busy.value = true
   failure.value = null
   const from = router.currentRoute.value.path
-  const options = changedOptions(protocol.value, {}, { ...runWith.value, ...(sharding.value && { prefer: [] }) })
-  // Not tied to this page: it is gone as soon as the first cluster exists, which may be before the answer comes.
+  const options = changedOptions(
+    protocol.value,
+    {},
+    { ...protocolOptions.value, ...(sharding.value && { prefer: [] }) },
+  )
+  // The request is not tied to this page, which unmounts as soon as the first cluster exists, possibly before the
+  // response arrives.
   const result = await client.call(
     'sandbox.create',
     {
@@ -147,25 +159,25 @@ async function start(): Promise<void> {
       options,
       ...(witnesses.value > 0 && { witnesses: witnesses.value }),
       ...sharding.value,
-      ...whereTo.value,
+      ...hostSettings.value,
     },
     { timeoutMs: CREATE_TIMEOUT_MS },
   )
   busy.value = false
-  const isStillHere = router.currentRoute.value.path === from
+  const isStillOnPage = router.currentRoute.value.path === from
   if (!result.ok) {
     failure.value = result.error
-    if (!isStillHere) toasts.fail(failedTitle.value, result.error)
+    if (!isStillOnPage) toasts.fail(failedTitle.value, result.error)
     return
   }
-  if (isStillHere)
+  if (isStillOnPage)
     await router.push({ name: sharding.value ? 'shards' : 'topology', params: { clusterId: result.value.id } })
   else toasts.show(t('welcome.started', { name: result.value.name }))
 }
-const failedTitle = computed(() => t(isThere.value ? 'hosts.form.failed' : 'welcome.failed'))
+const failedTitle = computed(() => t(isRemote.value ? 'hosts.form.failed' : 'welcome.failed'))
 const startText = computed(() => {
-  if (busy.value) return t(isThere.value ? 'hosts.form.starting' : 'welcome.local.starting')
-  return t(isThere.value ? 'hosts.form.start' : 'welcome.local.start', { n: all.value }, all.value)
+  if (busy.value) return t(isRemote.value ? 'hosts.form.starting' : 'welcome.local.starting')
+  return t(isRemote.value ? 'hosts.form.start' : 'welcome.local.start', { n: all.value }, all.value)
 })
 </script>
 
@@ -179,15 +191,15 @@ const startText = computed(() => {
       <form class="way first" @submit.prevent="start">
         <div class="intro">
           <div class="words">
-            <h2>{{ t(isThere ? 'hosts.form.title' : 'welcome.local.title') }}</h2>
-            <p class="text">{{ t(isThere ? 'hosts.form.text' : 'welcome.local.text') }}</p>
+            <h2>{{ t(isRemote ? 'hosts.form.title' : 'welcome.local.title') }}</h2>
+            <p class="text">{{ t(isRemote ? 'hosts.form.text' : 'welcome.local.text') }}</p>
           </div>
           <QuorumDrawing
             class="drawing"
             :voters="size"
             :witnesses="witnesses"
             :needed="size - tolerated"
-            :route="chosen.leaderless ? null : (chosen.route ?? 'star')"
+            :route="protocolInfo.leaderless ? null : (protocolInfo.route ?? 'star')"
             :label="tolerance"
           />
         </div>
@@ -203,7 +215,7 @@ const startText = computed(() => {
           />
         </Field>
         <HostFields
-          v-if="isThere"
+          v-if="isRemote"
           ref="hostFields"
           v-model="hosts"
           v-model:config="sshConfig"
@@ -228,7 +240,7 @@ const startText = computed(() => {
             <Segmented
               v-model="size"
               :label="sizeLabel"
-              :options="chosen.sizes.map((value) => ({ value, text: String(value) }))"
+              :options="protocolInfo.sizes.map((value) => ({ value, text: String(value) }))"
             />
           </Field>
           <Field :label="t('welcome.local.name')" :error="nameError"
@@ -246,18 +258,18 @@ const startText = computed(() => {
             :options="witnessCounts.map((value) => ({ value, text: String(value) }))"
           />
         </Field>
-        <ShardFields v-if="mayShard" v-model="shards" v-model:commit="commit" :is-on-hosts="isThere" />
-        <ProtocolOptions v-model="runWith" :protocol="protocol" :nodes="size" :is-sharded="sharding !== null" />
+        <ShardFields v-if="mayShard" v-model="shards" v-model:commit="commit" :is-on-hosts="isRemote" />
+        <ProtocolOptions v-model="protocolOptions" :protocol="protocol" :nodes="size" :is-sharded="sharding !== null" />
         <FailureNotice
           v-if="failure"
           ref="notice"
           severity="critical"
-          :words="failure && tellFailure(failure)"
+          :words="failure && describeFailure(failure)"
           :title="failedTitle"
         />
         <div class="foot">
           <Button variant="primary" size="l" type="submit" :busy="busy">{{ startText }}</Button>
-          <span v-if="busy && isThere" class="faint">{{ t('hosts.form.startingHint') }}</span>
+          <span v-if="busy && isRemote" class="faint">{{ t('hosts.form.startingHint') }}</span>
         </div>
       </form>
       <section class="way">
@@ -347,7 +359,7 @@ h2 {
 .kinds > :deep(*) {
   flex: 1 0 24%;
 }
-/* The consensus protocols have the first row. */
+/* The consensus protocols fill the first row. */
 .kinds > :deep(:nth-of-type(-n + 3)) {
   flex-basis: 30%;
 }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * What the nodes of a new cluster run with: closed, for the defaults are right for a first look. Open without a leader:
- * there they decide what the cluster promises.
+ * The protocol options of a new cluster. Collapsed by default, since the defaults suit a first try. Expanded for
+ * leaderless protocols, where the options determine the guarantees.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -11,7 +11,7 @@ import OptionFields from '../../composables/sandbox/OptionFields.vue'
 
 const props = defineProps<{ protocol: ProtocolName; nodes: number; isSharded: boolean }>()
 const chosen = defineModel<ProtocolOptions>({ required: true })
-/** As the console will name them. */
+/** The member names that the console will assign. */
 const members = computed(() => Array.from({ length: props.nodes }, (_, i) => `n${i + 1}`))
 const { t } = useI18n({ useScope: 'global' })
 </script>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /**
- * Members in a ring, linked as writes travel: those needed are filled, those that may be lost are hollow, witnesses are
- * small.
+ * Draws the members in a ring, linked along the write path. Required members are filled, those that may fail are
+ * hollow, and witnesses are small.
  */
 import { computed } from 'vue'
 
-/** `route` null: nobody leads, and each member sends to all. */
+/** `route` is null for a leaderless cluster, where each member sends to all others. */
 const props = defineProps<{
   voters: number
   witnesses: number

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * Over how many groups a new cluster spreads its keys, and how they commit together. 0 shards: one group that cannot
- * get more.
+ * Selects the number of shards of a new cluster, and their commit protocol. 0 shards means a single group that cannot
+ * be sharded later.
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { crowd, membersAt, portIn, withHosts } from './hosts'
+import { colocatedVoterCount, membersAt, parsePort, withHosts } from './hosts'
 
 const names = (typed: string): string[] =>
   withHosts([{ name: 'db1', address: '10.0.0.5' }], typed).map(({ name }) => name)
@@ -20,8 +20,8 @@ it.each([
   [1, 1, 0, null],
   [0, 3, 1, null],
 ])('%i hosts for %i voters of which %i may fail: %j too many on one', (hosts, nodes, tolerated, expected) =>
-  expect(crowd(hosts, nodes, tolerated)).toBe(expected),
+  expect(colocatedVoterCount(hosts, nodes, tolerated)).toBe(expected),
 )
 
 it('takes a port that needs no root, or none', () =>
-  expect([' ', '7400', '80', '65536', '74x'].map(portIn)).toEqual([{}, { port: 7_400 }, null, null, null]))
+  expect([' ', '7400', '80', '65536', '74x'].map(parsePort)).toEqual([{}, { port: 7_400 }, null, null, null]))

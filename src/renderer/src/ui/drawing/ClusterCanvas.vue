@@ -1,22 +1,19 @@
 <script setup lang="ts">
-/**
- * A large cluster on a canvas: glyphs by shape, links bundled between domains until one zooms in, broken links always
- * shown.
- */
+/** A large cluster on a canvas. Links between domains are bundled until zoomed in; broken links are always shown. */
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { bundleLinks } from './bundles'
 import { layoutOf, nextInDirection, nodeAt, type Layout } from './layout'
-import type { Wire, DrawingNode } from './glyphs'
+import type { CanvasLink, DrawingNode } from './glyphs'
 import { CELL, paint, readPalette, type Palette } from './paint'
 import { usePanZoom } from './panZoom'
-import { useRoom } from './room'
-import { useArrows } from './arrows'
+import { useElementSize } from './room'
+import { useDrawingKeys } from './arrows'
 
 const props = withDefaults(
   defineProps<{
     label: string
     nodes: readonly DrawingNode[]
-    links: readonly Wire[]
+    links: readonly CanvasLink[]
     selectedNode?: string | null
     found?: ReadonlySet<string> | null
   }>(),
@@ -26,7 +23,7 @@ const emit = defineEmits<{ select: [nodeId: string]; clear: []; menu: [nodeId: s
 
 const root = useTemplateRef<HTMLDivElement>('root')
 const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
-const room = useRoom(root)
+const size = useElementSize(root)
 const view = usePanZoom()
 const cursor = ref<string | null>(null)
 const hovered = ref<string | null>(null)
@@ -34,27 +31,27 @@ const hovered = ref<string | null>(null)
 const layoutKey = computed(
   () =>
     props.nodes.map((node) => `${node.id}\t${node.domain ?? ''}`).join('\n') +
-    room.value.width +
+    size.value.width +
     'x' +
-    room.value.height,
+    size.value.height,
 )
-let held: { readonly key: string; readonly layout: Layout } | undefined
+let cachedLayout: { readonly key: string; readonly layout: Layout } | undefined
 const layout = computed(() => {
   const key = layoutKey.value
-  if (held?.key !== key)
-    held = {
+  if (cachedLayout?.key !== key)
+    cachedLayout = {
       key,
       layout: layoutOf(
         props.nodes.map((node) => ({ id: node.id, domain: node.domain })),
-        room.value,
+        size.value,
         CELL,
       ),
     }
-  return held.layout
+  return cachedLayout.layout
 })
 const byId = computed(() => new Map(props.nodes.map((node) => [node.id, node])))
 const bundled = computed(() => bundleLinks(props.links, new Map(props.nodes.map((node) => [node.id, node.domain]))))
-const told = computed(() => byId.value.get(cursor.value ?? props.selectedNode ?? '')?.description ?? '')
+const announcement = computed(() => byId.value.get(cursor.value ?? props.selectedNode ?? '')?.description ?? '')
 
 let palette: Palette | undefined
 let frame = 0
@@ -67,7 +64,7 @@ function draw(): void {
   if (!context || !canvas.value) return
   palette ??= readPalette(canvas.value)
   const pixelRatio = window.devicePixelRatio || 1
-  const { width, height } = room.value
+  const { width, height } = size.value
   if (canvas.value.width !== width * pixelRatio) canvas.value.width = width * pixelRatio
   if (canvas.value.height !== height * pixelRatio) canvas.value.height = height * pixelRatio
   paint(
@@ -90,7 +87,7 @@ function draw(): void {
   )
 }
 function reset(): void {
-  view.fit(layout.value.width, layout.value.height, room.value)
+  view.fit(layout.value.width, layout.value.height, size.value)
 }
 watch(layout, reset, { immediate: true })
 watch(
@@ -101,7 +98,7 @@ watch(
     () => props.selectedNode,
     view.scale,
     view.offset,
-    room,
+    size,
     cursor,
     hovered,
   ],
@@ -111,7 +108,7 @@ watch(
   () => props.selectedNode,
   (id) => (cursor.value = id ?? cursor.value),
 )
-// The member that the keys stand on never leaves the picture.
+// Pan so that the member under the keyboard cursor stays in view.
 watch(cursor, (id) => {
   hovered.value = null
   const point = layout.value.points.get(id ?? '')
@@ -119,44 +116,44 @@ watch(cursor, (id) => {
   const edge = CELL * Math.max(1, view.scale.value)
   const inward = (place: number, length: number): number => Math.min(length - edge, Math.max(edge, place)) - place
   view.panBy(
-    inward(point.x * view.scale.value + view.offset.value.x, room.value.width),
-    inward(point.y * view.scale.value + view.offset.value.y, room.value.height),
+    inward(point.x * view.scale.value + view.offset.value.x, size.value.width),
+    inward(point.y * view.scale.value + view.offset.value.y, size.value.height),
   )
 })
 
-let themes: MutationObserver | undefined
+let themeObserver: MutationObserver | undefined
 onMounted(() => {
-  themes = new MutationObserver(() => {
+  themeObserver = new MutationObserver(() => {
     palette = undefined
     repaint()
   })
-  themes.observe(document.documentElement, { attributes: true, attributeFilter: ['data-theme', 'class'] })
+  themeObserver.observe(document.documentElement, { attributes: true, attributeFilter: ['data-theme', 'class'] })
   repaint()
 })
 onBeforeUnmount(() => {
-  themes?.disconnect()
+  themeObserver?.disconnect()
   cancelAnimationFrame(frame)
 })
 
-function under(event: MouseEvent): string | null {
+function nodeUnderPointer(event: MouseEvent): string | null {
   const box = canvas.value?.getBoundingClientRect()
   const place = view.toDrawing({ x: event.clientX - (box?.left ?? 0), y: event.clientY - (box?.top ?? 0) })
   return nodeAt(layout.value.points, place, CELL / 2)
 }
 function onClick(event: MouseEvent): void {
   if (view.dragging.value) return
-  const id = under(event)
+  const id = nodeUnderPointer(event)
   if (id === null) return emit('clear')
   cursor.value = id
   emit('select', id)
 }
 function onMenu(event: MouseEvent): void {
-  // The menu key gives no place; the member the keys stand on is meant.
-  const id = event.button === 2 ? under(event) : cursor.value
+  // The menu key has no pointer position, so use the member under the keyboard cursor.
+  const id = event.button === 2 ? nodeUnderPointer(event) : cursor.value
   if (id === null) emit('backgroundMenu')
   else emit('menu', id)
 }
-const { onKey } = useArrows({
+const { onKey } = useDrawingKeys({
   move: (from, direction) => (cursor.value = nextInDirection(layout.value.points, from, direction)),
   select: (id) => emit('select', id),
   clear: () => emit('clear'),
@@ -168,7 +165,7 @@ function onKeyDown(event: KeyboardEvent): void {
   if (cursor.value !== null) onKey(event, cursor.value)
 }
 function zoomBy(factor: number): void {
-  view.zoomBy(factor, { x: room.value.width / 2, y: room.value.height / 2 })
+  view.zoomBy(factor, { x: size.value.width / 2, y: size.value.height / 2 })
 }
 defineExpose({ zoomBy, fit: reset })
 </script>
@@ -184,13 +181,13 @@ defineExpose({ zoomBy, fit: reset })
       :class="{ dragging: view.dragging.value, over: hovered !== null }"
       @wheel="view.onWheel"
       @pointerdown="view.onPointerDown"
-      @pointermove="hovered = under($event)"
+      @pointermove="hovered = nodeUnderPointer($event)"
       @pointerleave="hovered = null"
       @click="onClick"
       @contextmenu="onMenu"
       @keydown="onKeyDown"
     />
-    <p class="visually-hidden" aria-live="polite">{{ told }}</p>
+    <p class="visually-hidden" aria-live="polite">{{ announcement }}</p>
   </div>
 </template>
 

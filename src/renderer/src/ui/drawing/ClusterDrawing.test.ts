@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { nextTick } from 'vue'
 import ClusterDrawing from './ClusterDrawing.vue'
 import type { DrawingLink, DrawingNode, Glyph } from './glyphs'
-import { placeTexts } from './labels'
+import { placeLabels } from './labels'
 
 const node = (id: string, glyph: Glyph): DrawingNode => ({
   id,
@@ -64,7 +64,7 @@ describe('the drawing', () => {
   it('leaves out a text that would cover another', () => {
     const text = { from: { x: 0, y: 0 }, to: { x: 600, y: 0 }, lines: ['0.14 ms'], shares: [1, 0.5] }
     expect(
-      placeTexts(
+      placeLabels(
         ['a', 'b', 'c'].map((key) => ({ ...text, key })),
         [],
         24,

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * A small cluster as SVG: members, directed half-links, failure domains. Pan by dragging, zoom by wheel, arrows walk
- * the members.
+ * A small cluster as SVG: members, directed half-links and failure domains. Drag to pan, scroll to zoom, and use the
+ * arrow keys to move between members.
  */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { epochColour } from '../epoch'
@@ -11,8 +11,8 @@ import { chainOf, layoutOf, nextInDirection, sidesOf, type Layout, type Point } 
 import DrawingMessages from './DrawingMessages.vue'
 import type { DrawingLink, DrawingMessage, DrawingNode, Pulse } from './glyphs'
 import { usePanZoom } from './panZoom'
-import { useRoom } from './room'
-import { useArrows } from './arrows'
+import { useElementSize } from './room'
+import { useDrawingKeys } from './arrows'
 
 const props = withDefaults(
   defineProps<{
@@ -24,11 +24,11 @@ const props = withDefaults(
     showRtt?: boolean
     showRates?: boolean
     pulse?: Pulse | null
-    /** Whom a member follows, drawn faintly where no links are known. */
+    /** Replication sources of the members, drawn faintly if no links are known. */
     follows?: readonly { readonly from: string; readonly to: string }[]
-    /** Messages under way, where they are known one by one: in a simulation. */
+    /** In-flight messages, which are known individually only in a simulation. */
     messages?: readonly DrawingMessage[]
-    /** Dragging draws a line through the picture instead of moving it. */
+    /** Dragging draws a partition line instead of panning. */
     drawsLine?: boolean
   }>(),
   {
@@ -53,27 +53,25 @@ const emit = defineEmits<{
 }>()
 
 const RADIUS = 24
-/** A region also holds the words below its members. */
+/** Shifts a region down to include the labels below its members. */
 const REGION_DOWN_PX = 10
-/**
- * Drawn smaller than this, texts on links cannot be read and only write over each other; zooming in brings them back.
- */
+/** Below this scale link labels are unreadable and overlap, so they are hidden until zoomed in. */
 const TEXT_SCALE_MIN = 0.85
 const root = useTemplateRef<SVGSVGElement>('root')
-const room = useRoom(root)
+const size = useElementSize(root)
 const view = usePanZoom()
 /**
- * Only who the members are, where they belong, the order of a chain and the room decide the layout: a new leader moves
- * nobody.
+ * The layout depends only on the members, their domains, the chain order and the size, so a leader change moves
+ * nothing.
  */
 const layoutKey = computed(() =>
-  JSON.stringify([props.nodes.map((node) => [node.id, node.domain]), chainOf(props.nodes), room.value]),
+  JSON.stringify([props.nodes.map((node) => [node.id, node.domain]), chainOf(props.nodes), size.value]),
 )
-let held: { readonly key: string; readonly layout: Layout } | undefined
+let cachedLayout: { readonly key: string; readonly layout: Layout } | undefined
 const layout = computed(() => {
   const key = layoutKey.value
-  if (held?.key !== key) held = { key, layout: layoutOf(props.nodes, room.value) }
-  return held.layout
+  if (cachedLayout?.key !== key) cachedLayout = { key, layout: layoutOf(props.nodes, size.value) }
+  return cachedLayout.layout
 })
 watch(layout, () => reset(), { immediate: true })
 
@@ -97,7 +95,7 @@ const followLines = computed(() =>
     return [{ key: `${from}>${to}`, start: trim(a, b), end: trim(b, a) }]
   }),
 )
-const lookedAt = ref<string | null>(null)
+const inspectedNode = ref<string | null>(null)
 const isLost = (domain: string): boolean => props.nodes.every((node) => node.domain !== domain || node.glyph === 'down')
 const readable = computed(() => view.scale.value >= TEXT_SCALE_MIN)
 const focusable = computed(() =>
@@ -109,31 +107,31 @@ async function focusNode(id: string): Promise<void> {
   await nextTick()
   root.value?.querySelector<SVGGElement>(`[data-node="${CSS.escape(id)}"]`)?.focus()
 }
-const { onKey } = useArrows({
+const { onKey } = useDrawingKeys({
   move: (from, direction) => void focusNode(nextInDirection(layout.value.points, from, direction)),
   select: (id) => emit('select', id),
   clear: () => emit('clear'),
-  zoom: (factor) => view.zoomBy(factor, { x: room.value.width / 2, y: room.value.height / 2 }),
+  zoom: (factor) => view.zoomBy(factor, { x: size.value.width / 2, y: size.value.height / 2 }),
   fit: () => reset(),
 })
 function reset(): void {
   const { width, height } = layout.value
-  view.fit(width, height, room.value)
+  view.fit(width, height, size.value)
 }
 
 const line = ref<readonly [Point, Point] | null>(null)
-function placeOf(event: PointerEvent): Point {
+function pointerPosition(event: PointerEvent): Point {
   const box = root.value?.getBoundingClientRect()
   return view.toDrawing({ x: event.clientX - (box?.left ?? 0), y: event.clientY - (box?.top ?? 0) })
 }
 function onPointerDown(event: PointerEvent): void {
   if (!props.drawsLine) return view.onPointerDown(event)
-  const start = placeOf(event)
+  const start = pointerPosition(event)
   line.value = [start, start]
   root.value?.setPointerCapture(event.pointerId)
 }
 function onPointerMove(event: PointerEvent): void {
-  if (line.value) line.value = [line.value[0], placeOf(event)]
+  if (line.value) line.value = [line.value[0], pointerPosition(event)]
 }
 function onPointerUp(): void {
   const drawn = line.value
@@ -146,7 +144,7 @@ function onBackground(): void {
   if (!view.dragging.value && !props.drawsLine) emit('clear')
 }
 defineExpose({
-  zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.width / 2, y: room.value.height / 2 }),
+  zoomBy: (factor: number) => view.zoomBy(factor, { x: size.value.width / 2, y: size.value.height / 2 }),
   fit: reset,
   focusNode,
 })
@@ -173,7 +171,7 @@ defineExpose({
         class="region"
         :class="{ lost: isLost(region.domain) }"
       >
-        <!-- Twice around: a polygon of one corner is not drawn. -->
+        <!-- The outline is repeated, since a polygon with one vertex is not drawn. -->
         <polygon
           :points="
             region.outline
@@ -198,7 +196,7 @@ defineExpose({
       <DrawingLinks
         :links="links"
         :nodes="nodes"
-        :looked-at="lookedAt ?? selectedNode"
+        :looked-at="inspectedNode ?? selectedNode"
         :points="layout.points"
         :centre="{ x: layout.width / 2, y: layout.height / 2 }"
         :node-radius="RADIUS"
@@ -223,15 +221,15 @@ defineExpose({
         @click.stop="view.dragging.value || emit('select', node.id)"
         @keydown="onKey($event, node.id)"
         @contextmenu="emit('menu', node.id)"
-        @pointerenter="lookedAt = node.id"
-        @pointerleave="lookedAt = null"
-        @focus="lookedAt = node.id"
-        @blur="lookedAt = null"
+        @pointerenter="inspectedNode = node.id"
+        @pointerleave="inspectedNode = null"
+        @focus="inspectedNode = node.id"
+        @blur="inspectedNode = null"
       >
         <g aria-hidden="true">
           <circle class="halo" :r="RADIUS + 9" />
           <GlyphShape :glyph="node.glyph" :radius="RADIUS" :stale="node.stale" :selected="node.id === selectedNode" />
-          <!-- The spaces part the words for whoever compares what is seen with what is read out. -->
+          <!-- The spaces separate the labels for tools that compare visible text with the accessible name. -->
           <text class="name" text-anchor="middle" :y="RADIUS + 20">{{ node.name }}</text>
           {{ ' ' }}
           <text class="role" :class="{ down: node.glyph === 'down' }" text-anchor="middle" :y="RADIUS + 35">

@@ -1,19 +1,17 @@
 <script setup lang="ts">
-/**
- * Links as directed halves: the half next to a member is what that member can send, so a one-way fault is a half-line.
- */
+/** Links as directed halves: the half next to a member is its outgoing direction, so a one-way fault is a half-line. */
 import { computed, ref } from 'vue'
 import { halfLine, type Point } from './layout'
 import { MESSAGE_SHAPE, type DrawingLink, type DrawingNode, type Glyph } from './glyphs'
-import { LINE_PX, placeTexts } from './labels'
+import { LINE_PX, placeLabels } from './labels'
 
 const props = defineProps<{
   links: readonly DrawingLink[]
   nodes: readonly DrawingNode[]
-  /** The member under the pointer or in focus: its round trips are shown in place of the leader's. */
+  /** The hovered or focused member, whose RTTs are shown instead of the leader's. */
   lookedAt: string | null
   points: ReadonlyMap<string, Point>
-  /** Texts stand on the side away from it. */
+  /** Labels are placed on the side of a link facing away from this point. */
   centre: Point
   nodeRadius: number
   showRtt: boolean
@@ -23,45 +21,45 @@ const props = defineProps<{
 const emit = defineEmits<{ select: [from: string, to: string]; menu: [from: string, to: string] }>()
 
 const FOLLOWERS_WEIGHT_PX = 1.2
-/** A round trip belongs to the whole link; messages belong to the half of their sender. */
+/** Label positions: an RTT belongs to the whole link, message rates to the sender's half. */
 const SHARES = { link: [1, 0.75, 1.25, 0.5, 1.5], half: [0.6, 0.8, 0.4, 1] } as const
 const hovered = ref<string | null>(null)
 const idsOf = (...glyphs: Glyph[]): ReadonlySet<string> =>
   new Set(props.nodes.filter(({ glyph }) => glyphs.includes(glyph)).map(({ id }) => id))
 
 const halves = computed(() => {
-  const [leaders, gone] = [idsOf('leader', 'primary'), idsOf('down', 'stopped', 'paused')]
+  const [leaders, downIds] = [idsOf('leader', 'primary'), idsOf('down', 'stopped', 'paused')]
   const senders = new Map(props.nodes.flatMap(({ id, fedBy }) => (fedBy === undefined ? [] : [[id, fedBy]])))
   const feeds = (from: string, to: string): boolean => (senders.size > 0 ? senders.get(to) === from : leaders.has(from))
-  // Without a leader, each round trip is told once.
-  const isEven = senders.size === 0 && idsOf('primary').size !== 1 && idsOf('primary', 'replica').size > 1
+  // Without a leader, each RTT is shown once.
+  const isLeaderless = senders.size === 0 && idsOf('primary').size !== 1 && idsOf('primary', 'replica').size > 1
   return props.links
     .flatMap((link) => {
       const [from, to] = [props.points.get(link.from), props.points.get(link.to)]
       if (!from || !to) return []
       const { start, end } = halfLine(from, to, props.nodeRadius + 6, props.centre)
-      const isLed = feeds(link.from, link.to) || feeds(link.to, link.from)
+      const isReplicationLink = feeds(link.from, link.to) || feeds(link.to, link.from)
       return [
         {
           link,
           from,
           to,
-          isLed,
+          isLed: isReplicationLink,
           key: `${link.from}>${link.to}`,
           ends: { x1: start.x, y1: start.y, x2: end.x, y2: end.y },
-          isAside: senders.size > 0 && !isLed && !link.faulted,
-          // The arrow stands on the half next to the receiver.
+          isAside: senders.size > 0 && !isReplicationLink && !link.faulted,
+          // The arrow is drawn on the receiver's half.
           arrow:
             senders.get(link.from) === link.to
               ? `translate(${start.x} ${start.y}) rotate(${(Math.atan2(from.y - to.y, from.x - to.x) * 180) / Math.PI}) scale(1.7) translate(-4 0)`
               : null,
-          // The member is the news, not its links.
-          state: gone.has(link.from) || gone.has(link.to) ? 'gone' : link.state,
-          weight: isLed || link.faulted ? Math.round(link.weight) : FOLLOWERS_WEIGHT_PX,
+          // Highlight the member that is down, not its links.
+          state: downIds.has(link.from) || downIds.has(link.to) ? 'gone' : link.state,
+          weight: isReplicationLink || link.faulted ? Math.round(link.weight) : FOLLOWERS_WEIGHT_PX,
           isSelected: props.selected?.from === link.from && props.selected.to === link.to,
           isTold:
             props.lookedAt === null
-              ? isEven
+              ? isLeaderless
                 ? link.from < link.to
                 : feeds(link.from, link.to)
               : link.from === props.lookedAt,
@@ -72,8 +70,8 @@ const halves = computed(() => {
     .sort((one, other) => Number(one.state === 'down') - Number(other.state === 'down'))
 })
 const texts = computed(() => {
-  const wanted = halves.value.flatMap(({ link, key, from, to, state, isSelected, isTold }) => {
-    const rank = key === hovered.value || isSelected ? 2 : Number(isTold)
+  const candidates = halves.value.flatMap(({ link, key, from, to, state, isSelected, isTold: isLabelled }) => {
+    const rank = key === hovered.value || isSelected ? 2 : Number(isLabelled)
     const lines = [
       state === 'up' ? (link.lagText ?? null) : null,
       props.showRtt && rank > 0 && state === 'up' ? link.rttText : null,
@@ -83,8 +81,8 @@ const texts = computed(() => {
       ? []
       : [{ key, from, to, lines, rank, shares: props.showRates ? SHARES.half : SHARES.link }]
   })
-  return placeTexts(
-    wanted.sort((one, other) => other.rank - one.rank),
+  return placeLabels(
+    candidates.sort((one, other) => other.rank - one.rank),
     [...props.points.values()],
     props.nodeRadius + 6,
     props.centre,
@@ -95,10 +93,22 @@ const texts = computed(() => {
 <template>
   <g class="links">
     <g
-      v-for="{ link, key, from, to, ends, state, weight, isLed, isAside, isSelected, arrow } of halves"
+      v-for="{
+        link,
+        key,
+        from,
+        to,
+        ends,
+        state,
+        weight,
+        isLed: isReplicationLink,
+        isAside,
+        isSelected,
+        arrow,
+      } of halves"
       :key="key"
       class="half"
-      :class="[state, { led: isLed, aside: isAside, faulted: link.faulted, selected: isSelected }]"
+      :class="[state, { led: isReplicationLink, aside: isAside, faulted: link.faulted, selected: isSelected }]"
       :data-link="key"
       @click.stop="emit('select', link.from, link.to)"
       @contextmenu="emit('menu', link.from, link.to)"

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Messages on their way, as arrowheads that move along their link. A lost one fades out on the way, with a cross. */
+/** In-flight messages, as arrowheads moving along their link. A lost message fades out partway, with a cross. */
 import { computed } from 'vue'
 import { hueOfKind, MESSAGE_SHAPE, type DrawingMessage } from './glyphs'
 import type { Point } from './layout'
@@ -10,9 +10,9 @@ const props = defineProps<{
   nodeRadius: number
 }>()
 
-/** The two directions of a link pass each other side by side. */
-const ASIDE_PX = 5
-/** A lost message gets no further than this. */
+/** Sideways offset that separates the two directions of a link. */
+const LANE_OFFSET_PX = 5
+/** Fraction of the link that a lost message travels. */
 const LOST_AT = 0.55
 
 const drawn = computed(() =>
@@ -24,8 +24,8 @@ const drawn = computed(() =>
     const reach = Math.max(0, length - 2 * props.nodeRadius - 8)
     const along =
       props.nodeRadius + 4 + Math.min(1, message.lost ? message.progress * LOST_AT : message.progress) * reach
-    const x = from.x + (dx / length) * along - (dy / length) * ASIDE_PX
-    const y = from.y + (dy / length) * along + (dx / length) * ASIDE_PX
+    const x = from.x + (dx / length) * along - (dy / length) * LANE_OFFSET_PX
+    const y = from.y + (dy / length) * along + (dx / length) * LANE_OFFSET_PX
     const opacity = message.lost ? Math.max(0.15, 1 - message.progress) : 1
     return [{ ...message, x, y, turn: (Math.atan2(dy, dx) * 180) / Math.PI, hue: hueOfKind(message.kind), opacity }]
   }),

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The shape of a member around 0,0 of an SVG drawing. */
+/** The shape of a member in an SVG drawing, centred at 0,0. */
 import { computed } from 'vue'
 import { glyphCorners, glyphMark, type Glyph } from './glyphs'
 

@@ -1,6 +1,6 @@
 /**
- * The keys of a drawing, the same in every kind of drawing. The menu key is left to the browser, which makes a
- * contextmenu event of it.
+ * Keyboard actions shared by all drawings. The menu key is left to the browser, which turns it into a contextmenu
+ * event.
  */
 import type { Direction } from './layout'
 
@@ -20,8 +20,8 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
 }
 const ZOOM_STEP = 1.25
 
-export function useArrows(keys: DrawingKeys): { readonly onKey: (event: KeyboardEvent, id: string) => void } {
-  function act(event: KeyboardEvent, id: string): boolean {
+export function useDrawingKeys(keys: DrawingKeys): { readonly onKey: (event: KeyboardEvent, id: string) => void } {
+  function handleKey(event: KeyboardEvent, id: string): boolean {
     const direction = DIRECTIONS[event.key]
     if (direction) keys.move(id, direction)
     else if (event.key === 'Enter' || event.key === ' ') keys.select(id)
@@ -34,8 +34,8 @@ export function useArrows(keys: DrawingKeys): { readonly onKey: (event: Keyboard
   }
   return {
     onKey: (event, id) => {
-      if (event.ctrlKey || event.metaKey || event.altKey || !act(event, id)) return
-      // Space and arrows also steer the time bar; here they are taken.
+      if (event.ctrlKey || event.metaKey || event.altKey || !handleKey(event, id)) return
+      // Space and the arrow keys also control the time bar, so consume the event.
       event.preventDefault()
       event.stopPropagation()
     },

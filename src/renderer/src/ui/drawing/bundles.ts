@@ -1,5 +1,8 @@
-/** Links of a large cluster, bundled by failure domain: what is whole is counted, what is broken is kept one by one. */
-import type { Wire } from './glyphs'
+/**
+ * Links between two failure domains of a large cluster. Healthy links are only counted; broken ones are also listed
+ * individually.
+ */
+import type { CanvasLink } from './glyphs'
 
 export interface Bundle {
   readonly fromDomain: string
@@ -10,13 +13,16 @@ export interface Bundle {
 
 export interface BundledLinks {
   readonly bundles: readonly Bundle[]
-  /** Directed links that are down, drawn one by one. */
-  readonly broken: readonly Wire[]
+  /** Directed links that are down, drawn individually. */
+  readonly broken: readonly CanvasLink[]
 }
 
-export function bundleLinks(links: readonly Wire[], domainOf: ReadonlyMap<string, string | undefined>): BundledLinks {
+export function bundleLinks(
+  links: readonly CanvasLink[],
+  domainOf: ReadonlyMap<string, string | undefined>,
+): BundledLinks {
   const bundles = new Map<string, { fromDomain: string; toDomain: string; links: number; down: number }>()
-  const broken: Wire[] = []
+  const broken: CanvasLink[] = []
   for (const link of links) {
     if (link.state === 'down') broken.push(link)
     const [a, b] = [domainOf.get(link.from), domainOf.get(link.to)]

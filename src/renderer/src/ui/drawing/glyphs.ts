@@ -1,4 +1,4 @@
-/** What a member looks like. Told apart by shape first; colour only repeats it. */
+/** The appearance of a member. Glyphs differ by shape; colour is only redundant. */
 import { EPOCH_HUES, epochColour } from '../epoch'
 
 export type Glyph =
@@ -22,18 +22,18 @@ export interface DrawingNode {
   readonly id: string
   readonly name: string
   readonly glyph: Glyph
-  /** The role in words. */
+  /** Label of the role. */
   readonly roleText: string
-  /** The epoch as a chip, "T7"; null where it is not known. */
+  /** Short epoch label, such as "T7"; null if unknown. */
   readonly epochText: string | null
   readonly epoch: bigint | null
   readonly stale: boolean
   readonly domain?: string | undefined
-  /** The member that sends it entries, where these follow a route. */
+  /** The upstream member that sends it entries, if replication follows a route. */
   readonly fedBy?: string | undefined
-  /** A chain begins with it. */
+  /** Whether it is the head of a chain. */
   readonly isHead?: boolean
-  /** Everything about it in one sentence, for screen readers. */
+  /** Full description, for screen readers. */
   readonly description: string
 }
 
@@ -45,33 +45,33 @@ export interface DrawingLink {
   readonly weight: number
   readonly rttText: string | null
   readonly rateText: string | null
-  /** Only along a route. */
+  /** Set only for links along a replication route. */
   readonly lagText?: string
-  /** A fault of the laboratory is in force on it. */
+  /** Whether a lab fault is active on the link. */
   readonly faulted: boolean
   readonly description: string
 }
 
-/** What a canvas draws of a link. */
-export type Wire = Pick<DrawingLink, 'from' | 'to' | 'state'>
+/** The link fields that a canvas draws. */
+export type CanvasLink = Pick<DrawingLink, 'from' | 'to' | 'state'>
 
-/** A message under way between two members. */
+/** An in-flight message between two members. */
 export interface DrawingMessage {
   readonly key: string
   readonly from: string
   readonly to: string
-  /** Share of its way: 0 just sent, 1 arrives. */
+  /** From 0 (just sent) to 1 (arriving). */
   readonly progress: number
-  /** What it is, by the protocol's own word: equal kinds look alike. */
+  /** The protocol's name for the message type; equal kinds look alike. */
   readonly kind: string
-  /** It will never arrive. */
+  /** Whether the message is dropped before it arrives. */
   readonly lost: boolean
 }
 
 /** An arrowhead that points to the right. */
 export const MESSAGE_SHAPE = 'M7 0L-5 -5L-2.5 0L-5 5Z'
 
-/** Equal kinds have equal hues; nothing else is meant by them. */
+/** Returns a stable hue for a message kind. The hue has no other meaning. */
 export function hueOfKind(kind: string): string {
   let sum = 0
   for (let i = 0; i < kind.length; i++) sum = (sum * 31 + kind.charCodeAt(i)) % 9973
@@ -80,7 +80,7 @@ export function hueOfKind(kind: string): string {
 
 export interface Pulse {
   readonly nodeId: string
-  /** Changes with each election, so that each is seen once. */
+  /** Changes with each election, so that each is animated once. */
   readonly nonce: string
 }
 
@@ -90,7 +90,7 @@ const polygon = (corners: number, radius: number, turn: number): string =>
     return `${(radius * Math.cos(angle)).toFixed(1)},${(radius * Math.sin(angle)).toFixed(1)}`
   }).join(' ')
 
-/** Corners of the shape around 0,0; null where it is a circle. */
+/** Returns the vertices of a glyph centred at 0,0; null for a circle. */
 export function glyphCorners(glyph: Glyph, radius: number): string | null {
   if (glyph === 'leader' || glyph === 'deposed') return polygon(6, radius * 1.14, -Math.PI / 2)
   if (glyph === 'stopped') return polygon(4, radius * 1.1, -Math.PI / 4)
@@ -99,7 +99,7 @@ export function glyphCorners(glyph: Glyph, radius: number): string | null {
   return null
 }
 
-/** What is drawn inside the shape, as a path around 0,0. */
+/** Returns the path of the symbol inside a glyph, centred at 0,0. */
 export function glyphMark(glyph: Glyph, radius: number): string | null {
   const r = radius * 0.36
   if (glyph === 'down') return `M${-r} ${-r}L${r} ${r}M${-r} ${r}L${r} ${-r}`

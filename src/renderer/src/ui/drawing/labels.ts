@@ -1,12 +1,12 @@
-/** Where the texts of links stand, so that none covers another or a member. Pure. */
+/** A link's label, to be placed so that it covers no other label or member. */
 import { halfLine, type HalfLine, type Point } from './layout'
 
-export interface LinkText {
+export interface LinkLabel {
   readonly key: string
   readonly from: Point
   readonly to: Point
   readonly lines: readonly string[]
-  /** The places to try, best first, as shares of the sender's half: 1 is the middle of the link. */
+  /** Candidate positions, best first, as fractions of the sender's half: 1 is the middle of the link. */
   readonly shares: readonly number[]
 }
 
@@ -19,14 +19,14 @@ interface Box {
 
 export const LINE_PX = 13
 const CHARACTER_PX = 6
-/** A member with its epoch, name and role. */
+/** Returns the bounding box of a member with its epoch, name and role. */
 const memberBox = ({ x, y }: Point): Box => ({ left: x - 34, top: y - 36, width: 80, height: 98 })
 const overlap = (a: Box, b: Box): boolean =>
   a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + b.height && b.top < a.top + a.height
 
 function boxOf({ label, anchor, normal }: HalfLine, lines: readonly string[]): Box {
   const [width, height] = [Math.max(...lines.map((line) => line.length)) * CHARACTER_PX, lines.length * LINE_PX]
-  // Further lines grow away from the link.
+  // Additional lines extend away from the link.
   return {
     left: label.x - { start: 0, middle: width / 2, end: width }[anchor],
     top: label.y - 8 - (normal.y < 0 ? height - LINE_PX : 0),
@@ -35,13 +35,13 @@ function boxOf({ label, anchor, normal }: HalfLine, lines: readonly string[]): B
   }
 }
 
-/** Earlier texts choose first. A text without a free place is left out. */
-export function placeTexts(
-  texts: readonly LinkText[],
+/** Places labels in order of priority. A label without a free position is omitted. */
+export function placeLabels(
+  texts: readonly LinkLabel[],
   members: readonly Point[],
   nodeRadius: number,
   centre: Point,
-): readonly (LinkText & Box)[] {
+): readonly (LinkLabel & Box)[] {
   const taken = members.map(memberBox)
   return texts.flatMap((text) => {
     const box = text.shares

@@ -1,6 +1,6 @@
 /**
- * Where members stand. Pure and stable: the same members in the same room get the same places, whoever leads. Only a
- * chain stands in its order.
+ * A position in a layout. Layouts are pure and stable: the same members in the same viewport get the same positions,
+ * whoever leads. Only a chain is laid out in replication order.
  */
 
 export interface Point {
@@ -10,7 +10,7 @@ export interface Point {
 
 export interface LayoutNode {
   readonly id: string
-  /** A failure domain; members of one stand together. */
+  /** A failure domain; its members are placed together. */
   readonly domain?: string | undefined
   readonly fedBy?: string | undefined
   readonly isHead?: boolean
@@ -19,28 +19,30 @@ export interface LayoutNode {
 export interface Region {
   readonly domain: string
   readonly nodeIds: readonly string[]
-  /** Convex outline through the members' places; drawn with a broad round stroke it encloses them. */
+  /** Convex hull of the members' positions, which encloses them when drawn with a wide round stroke. */
   readonly outline: readonly Point[]
   readonly label: Point
 }
 
 export interface Layout {
   readonly kind: 'ring' | 'chain' | 'blocks'
-  /** The room the layout takes, in its own pixels. */
+  /** Size of the layout, in its own pixels. */
   readonly width: number
   readonly height: number
   readonly points: ReadonlyMap<string, Point>
   readonly regions: readonly Region[]
 }
 
-export interface Room {
+export interface Size {
   readonly width: number
   readonly height: number
 }
 
-/** Up to here members stand on a ring and every link is drawn. */
+/** Up to this many members are placed on a ring, with every link drawn. */
 export const RING_NODES_MAX = 9
-/** Up to here members and links are SVG elements; beyond, a canvas draws them and links between domains are bundled. */
+/**
+ * Up to this size members and links are SVG elements; larger clusters use a canvas, with links between domains bundled.
+ */
 export const SVG_NODES_MAX = 40
 export const SVG_LINKS_MAX = 320
 
@@ -49,60 +51,60 @@ export function drawingKindOf(nodes: number, links: number): 'svg' | 'canvas' {
 }
 
 const RING_MARGIN_X = 96
-/** In a narrow room the margin gives way before the members come too close. */
+/** In a narrow viewport the margin shrinks before the members get too close. */
 const RING_MARGIN_SHARE = 0.16
 const RING_MARGIN_Y = 72
 const RING_MARGIN_Y_WITH_DOMAINS = 98
-/** From a member to the name of its domain. */
-const DOMAIN_NAME_OUT = 76
-/** A ring much wider than high makes neighbours at its ends unreadable. */
+/** Distance from a member to its domain's label. */
+const DOMAIN_LABEL_OFFSET_PX = 76
+/** On a much wider ring, neighbours at its ends become unreadable. */
 const RING_ASPECT_MAX = 1.75
-/** In a low room the ring fills what is left between the tops and the labels of its members, and may lie flatter. */
-const LOW_ROOM_PX = 330
+/** Below this height the ring fills the space between its members' tops and labels, and may be flatter. */
+const LOW_VIEWPORT_PX = 330
 const LOW_MARGIN = { top: 42, bottom: 66 } as const
 const LOW_RING_ASPECT_MAX = 4
-/** Members nearer than this in both directions write over each other. */
+/** Members closer than this in both directions overlap. */
 const MEMBER_BOX = { width: 104, height: 92 } as const
-/** From the middle of a member to the end of its words. */
-const MEMBER_REACH = { side: 60, above: 40, below: 64 } as const
-/** A room too small for its members is drawn as a larger one, shrunk: so much larger at most. */
+/** Distance from a member's centre to the edge of its labels. */
+const MEMBER_EXTENT = { side: 60, above: 40, below: 64 } as const
+/** A viewport too small for its members is laid out larger and scaled down, by at most this factor. */
 const ENLARGED_MAX = 6
 const ENLARGED_STEP = 1.12
-/** How far the middle of a chain hangs below its ends, and how far other members stand above them. */
+/** How far the middle of a chain sags below its ends, and how far other members are placed above them. */
 const CHAIN = { marginPx: 76, sagPx: 84, risePx: 170 } as const
 
-export function layoutOf(nodes: readonly LayoutNode[], room: Room, cell = 104): Layout {
+export function layoutOf(nodes: readonly LayoutNode[], viewport: Size, cell = 104): Layout {
   const isChain = nodes.some(({ isHead }) => isHead)
-  if (nodes.length > RING_NODES_MAX && !isChain) return blockLayout(nodes, room, cell)
+  if (nodes.length > RING_NODES_MAX && !isChain) return blockLayout(nodes, viewport, cell)
   const place = isChain ? chainLayout : ringLayout
-  let layout = place(nodes, room)
+  let layout = place(nodes, viewport)
   for (let by = ENLARGED_STEP; isCrowded(layout) && by <= ENLARGED_MAX; by *= ENLARGED_STEP) {
-    layout = place(nodes, { width: Math.round(room.width * by), height: Math.round(room.height * by) })
+    layout = place(nodes, { width: Math.round(viewport.width * by), height: Math.round(viewport.height * by) })
   }
   return layout
 }
 
-/** A member or its words would stand outside the room, or on another's. */
+/** Returns whether a member or its labels would leave the viewport or overlap another member. */
 function isCrowded({ points, width, height }: Layout): boolean {
-  const places = [...points.values()]
+  const positions = [...points.values()]
   if (
-    places.some(
+    positions.some(
       ({ x, y }) =>
-        x < MEMBER_REACH.side ||
-        x > width - MEMBER_REACH.side ||
-        y < MEMBER_REACH.above ||
-        y > height - MEMBER_REACH.below,
+        x < MEMBER_EXTENT.side ||
+        x > width - MEMBER_EXTENT.side ||
+        y < MEMBER_EXTENT.above ||
+        y > height - MEMBER_EXTENT.below,
     )
   )
     return true
-  return places.some((one, index) =>
-    places
+  return positions.some((one, index) =>
+    positions
       .slice(index + 1)
       .some((other) => Math.abs(one.x - other.x) < MEMBER_BOX.width && Math.abs(one.y - other.y) < MEMBER_BOX.height),
   )
 }
 
-/** Members of one domain stand next to each other; otherwise the order given is kept. */
+/** Groups members by domain, otherwise preserving their order. */
 export function byDomain<N extends LayoutNode>(
   nodes: readonly N[],
 ): readonly { readonly domain: string | undefined; readonly nodes: readonly N[] }[] {
@@ -115,69 +117,81 @@ export function byDomain<N extends LayoutNode>(
   return [...groups].map(([domain, members]) => ({ domain, nodes: members }))
 }
 
-export function ringLayout(nodes: readonly LayoutNode[], room: Room): Layout {
+export function ringLayout(nodes: readonly LayoutNode[], viewport: Size): Layout {
   const hasDomains = nodes.some((node) => node.domain !== undefined)
   const ordered = byDomain(nodes).flatMap((group) => group.nodes)
-  // Two members stand side by side; more begin at the top and go clockwise. In a low room four stand in two rows, not
+  // Two members are side by side; more start at the top and go clockwise. In a low viewport four use two rows, not
   // three.
   const start =
-    ordered.length === 2 ? Math.PI : ordered.length === 4 && room.height < LOW_ROOM_PX ? -0.75 * Math.PI : -Math.PI / 2
+    ordered.length === 2
+      ? Math.PI
+      : ordered.length === 4 && viewport.height < LOW_VIEWPORT_PX
+        ? -0.75 * Math.PI
+        : -Math.PI / 2
   const directions = ordered
     .map((_, index) => start + (index * 2 * Math.PI) / ordered.length)
     .map((angle) => ({ x: Math.cos(angle), y: Math.sin(angle) }))
-  const { centre, rx, ry } = ringIn(room, hasDomains, directions)
+  const { centre, rx, ry } = ringIn(viewport, hasDomains, directions)
   const points = new Map<string, Point>()
   ordered.forEach((node, index) => {
     const direction = ordered.length === 1 ? { x: 0, y: 0 } : (directions[index] ?? { x: 0, y: 0 })
     points.set(node.id, { x: round(centre.x + rx * direction.x), y: round(centre.y + ry * direction.y) })
   })
-  // The name of a domain stands outside its region, on the far side from the centre, and never outside the room.
-  const outside = (places: readonly Point[]): Point => {
-    const middle = places[Math.floor((places.length - 1) / 2)] ?? centre
+  // A domain's label goes outside its region, away from the centre, and is clamped to the viewport.
+  const outside = (positions: readonly Point[]): Point => {
+    const middle = positions[Math.floor((positions.length - 1) / 2)] ?? centre
     const length = Math.max(1, Math.hypot(middle.x - centre.x, middle.y - centre.y))
-    const x = middle.x + ((middle.x - centre.x) / length) * DOMAIN_NAME_OUT
-    const y = middle.y + ((middle.y - centre.y) / length) * DOMAIN_NAME_OUT
+    const x = middle.x + ((middle.x - centre.x) / length) * DOMAIN_LABEL_OFFSET_PX
+    const y = middle.y + ((middle.y - centre.y) / length) * DOMAIN_LABEL_OFFSET_PX
     return {
-      x: round(Math.min(room.width - 40, Math.max(40, x))),
-      y: round(Math.min(room.height - 8, Math.max(14, y))),
+      x: round(Math.min(viewport.width - 40, Math.max(40, x))),
+      y: round(Math.min(viewport.height - 8, Math.max(14, y))),
     }
   }
-  return { kind: 'ring', width: room.width, height: room.height, points, regions: regionsOf(nodes, points, outside) }
+  return {
+    kind: 'ring',
+    width: viewport.width,
+    height: viewport.height,
+    points,
+    regions: regionsOf(nodes, points, outside),
+  }
 }
 
 function ringIn(
-  room: Room,
+  viewport: Size,
   hasDomains: boolean,
   directions: readonly Point[],
 ): { readonly centre: Point; readonly rx: number; readonly ry: number } {
-  const isLow = !hasDomains && room.height < LOW_ROOM_PX && directions.length > 2
+  const isLow = !hasDomains && viewport.height < LOW_VIEWPORT_PX && directions.length > 2
   const [top, bottom] = isLow
     ? [Math.min(...directions.map(({ y }) => y)), Math.max(...directions.map(({ y }) => y))]
     : [-1, 1]
   const margin = hasDomains ? RING_MARGIN_Y_WITH_DOMAINS : RING_MARGIN_Y
   const ry = Math.max(
     40,
-    isLow ? (room.height - LOW_MARGIN.top - LOW_MARGIN.bottom) / (bottom - top) : room.height / 2 - margin,
+    isLow ? (viewport.height - LOW_MARGIN.top - LOW_MARGIN.bottom) / (bottom - top) : viewport.height / 2 - margin,
   )
   const rx = Math.max(
     60,
     Math.min(
-      room.width / 2 - Math.min(RING_MARGIN_X, Math.max(60, room.width * RING_MARGIN_SHARE)),
+      viewport.width / 2 - Math.min(RING_MARGIN_X, Math.max(60, viewport.width * RING_MARGIN_SHARE)),
       ry * (isLow ? LOW_RING_ASPECT_MAX : RING_ASPECT_MAX),
     ),
   )
-  return { centre: { x: room.width / 2, y: isLow ? LOW_MARGIN.top - top * ry : room.height / 2 }, rx, ry }
+  return { centre: { x: viewport.width / 2, y: isLow ? LOW_MARGIN.top - top * ry : viewport.height / 2 }, rx, ry }
 }
 
-/** The members of a chain from head to tail; empty if there is no chain. */
+/** Returns the members of a chain from head to tail; empty if there is no chain. */
 export function chainOf(nodes: readonly LayoutNode[]): readonly string[] {
   const chain = new Set(nodes.filter(({ isHead }) => isHead).map(({ id }) => id))
   for (const sender of chain) for (const { id, fedBy } of nodes) if (fedBy === sender) chain.add(id)
   return [...chain]
 }
 
-/** A chain hangs from left to right, so that no link runs through a member. Members outside it stand above. */
-function chainLayout(nodes: readonly LayoutNode[], { width, height }: Room): Layout {
+/**
+ * Lays out a chain as a sagging curve from left to right, so that no link crosses a member. Other members go above it.
+ */
+function chainLayout(nodes: readonly LayoutNode[], { width, height }: Size): Layout {
   const chain = chainOf(nodes)
   const others = nodes.map(({ id }) => id).filter((id) => !chain.includes(id))
   const free = Math.max(0, height - LOW_MARGIN.top - LOW_MARGIN.bottom)
@@ -197,9 +211,12 @@ function chainLayout(nodes: readonly LayoutNode[], { width, height }: Room): Lay
     ...chain.map((id, i) => [id, hanging(i / Math.max(1, chain.length - 1))] as const),
     ...others.map((id, i) => [id, arching((i + 1) / (others.length + 1))] as const),
   ])
-  // Members of one domain need not be neighbours, so each has a region of its own.
+  // Members of one domain need not be neighbours, so each gets its own region.
   const regions = nodes.flatMap((node) =>
-    regionsOf([node], points, ([place = at(0, 0)]) => ({ x: place.x, y: Math.max(0, place.y - DOMAIN_NAME_OUT) })),
+    regionsOf([node], points, ([place = at(0, 0)]) => ({
+      x: place.x,
+      y: Math.max(0, place.y - DOMAIN_LABEL_OFFSET_PX),
+    })),
   )
   return { kind: 'chain', width, height, points, regions }
 }
@@ -211,10 +228,10 @@ interface Block {
   readonly height: number
 }
 
-/** One block of a grid per domain, as many blocks in a row as make the whole largest in the room. */
-export function blockLayout(nodes: readonly LayoutNode[], room: Room, cell: number): Layout {
+/** Lays out one grid block per domain, with the number of blocks per row that fills the viewport best. */
+export function blockLayout(nodes: readonly LayoutNode[], viewport: Size, cell: number): Layout {
   const groups = byDomain(nodes)
-  const aspect = groups.length > 1 ? 1.4 : Math.max(0.5, Math.min(3, room.width / Math.max(1, room.height)))
+  const aspect = groups.length > 1 ? 1.4 : Math.max(0.5, Math.min(3, viewport.width / Math.max(1, viewport.height)))
   const blocks = groups.map((group): Block => {
     const columns = Math.max(1, Math.ceil(Math.sqrt(group.nodes.length * aspect)))
     return {
@@ -225,22 +242,22 @@ export function blockLayout(nodes: readonly LayoutNode[], room: Room, cell: numb
     }
   })
   const scaleOf = (layout: Pick<Layout, 'width' | 'height'>): number =>
-    Math.min(room.width / layout.width, room.height / layout.height)
-  // Many blocks differ little from one count to the next; a few counts suffice.
+    Math.min(viewport.width / layout.width, viewport.height / layout.height)
+  // With many blocks, similar counts give similar layouts, so a few candidates suffice.
   const rows = [1, 2, 3, 4, 5, 6, 8, 10, 12, 16, 24, 32].filter((perRow) => perRow <= Math.max(1, blocks.length))
   const candidates = rows.map((perRow) => arrange(blocks, perRow, cell))
   const best = candidates.reduce((one, other) => (scaleOf(other) > scaleOf(one) ? other : one))
   return {
     kind: 'blocks',
     ...best,
-    regions: regionsOf(nodes, best.points, (places) => ({
-      x: Math.min(...places.map((place) => place.x)),
-      y: Math.min(...places.map((place) => place.y)) - cell * 0.72,
+    regions: regionsOf(nodes, best.points, (positions) => ({
+      x: Math.min(...positions.map((place) => place.x)),
+      y: Math.min(...positions.map((place) => place.y)) - cell * 0.72,
     })),
   }
 }
 
-/** The name of a domain stands between the blocks. */
+/** Leaves space for a domain's label between the blocks. */
 const GAP_PX_MIN = 44
 
 function arrange(blocks: readonly Block[], perRow: number, cell: number): Pick<Layout, 'width' | 'height' | 'points'> {
@@ -265,17 +282,17 @@ function arrange(blocks: readonly Block[], perRow: number, cell: number): Pick<L
 function regionsOf(
   nodes: readonly LayoutNode[],
   points: ReadonlyMap<string, Point>,
-  labelAt: (places: readonly Point[]) => Point,
+  labelAt: (positions: readonly Point[]) => Point,
 ): readonly Region[] {
   const regions: Region[] = []
   for (const group of byDomain(nodes)) {
     if (group.domain === undefined) continue
-    const places = group.nodes.map((node) => points.get(node.id)).filter((point) => point !== undefined)
+    const positions = group.nodes.map((node) => points.get(node.id)).filter((point) => point !== undefined)
     regions.push({
       domain: group.domain,
       nodeIds: group.nodes.map((node) => node.id),
-      outline: hullOf(places),
-      label: labelAt(places),
+      outline: hullOf(positions),
+      label: labelAt(positions),
     })
   }
   return regions
@@ -303,7 +320,7 @@ export function hullOf(points: readonly Point[]): readonly Point[] {
 /** Positive where c lies left of the line from a to b (with y pointing up). */
 const turn = (a: Point, b: Point, c: Point): number => (b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x)
 
-/** The members on either side of a line drawn through the picture; null where all stand on one side. */
+/** Returns the members on either side of a line; null if all are on one side. */
 export function sidesOf(
   points: ReadonlyMap<string, Point>,
   a: Point,
@@ -316,7 +333,7 @@ export function sidesOf(
 
 export type Direction = 'left' | 'right' | 'up' | 'down'
 
-/** The nearest member in a direction, for the arrow keys; the same member where there is none. */
+/** Returns the nearest member in a direction, for the arrow keys; `from` if there is none. */
 export function nextInDirection(points: ReadonlyMap<string, Point>, from: string, direction: Direction): string {
   const origin = points.get(from)
   if (!origin) return from
@@ -333,7 +350,7 @@ export function nextInDirection(points: ReadonlyMap<string, Point>, from: string
   return best
 }
 
-/** The member at a place, or nothing; `reach` in the layout's own pixels. */
+/** Returns the member within `reach` of a point, or null. `reach` is in layout pixels. */
 export function nodeAt(points: ReadonlyMap<string, Point>, place: Point, reach: number): string | null {
   let best: string | null = null
   let bestSquare = reach * reach
@@ -347,19 +364,19 @@ export function nodeAt(points: ReadonlyMap<string, Point>, place: Point, reach: 
 export interface HalfLine {
   readonly start: Point
   readonly end: Point
-  /** Where its text stands, beside the line, and how it is anchored so that it stays off the line. */
+  /** Position and anchor of the label, beside the line and clear of it. */
   readonly label: Point
   readonly anchor: 'start' | 'middle' | 'end'
-  /** Away from the line, on the side of the text; of length 1. */
+  /** Unit vector from the line towards its label. */
   readonly normal: Point
 }
 
 const LABEL_AT_SHARE = 0.58
-const LABEL_ASIDE = { beside: 8, above: 9, below: 17 } as const
+const LABEL_OFFSET_PX = { beside: 8, above: 9, below: 17 } as const
 
 /**
- * The stretch of a link that belongs to its sender: from the sender's edge to just short of the middle. Text goes on
- * the side away from `centre`.
+ * Returns the sender's half of a link: from the sender's edge to just before the middle. Its label goes on the side
+ * away from `centre`.
  */
 export function halfLine(
   from: Point,
@@ -378,7 +395,8 @@ export function halfLine(
   })
   const reach = Math.max(nodeRadius, length / 2 - 3)
   const anchor = normal.x > 0.4 ? 'start' : normal.x < -0.4 ? 'end' : 'middle'
-  const aside = anchor !== 'middle' ? LABEL_ASIDE.beside : normal.y < 0 ? LABEL_ASIDE.above : LABEL_ASIDE.below
+  const aside =
+    anchor !== 'middle' ? LABEL_OFFSET_PX.beside : normal.y < 0 ? LABEL_OFFSET_PX.above : LABEL_OFFSET_PX.below
   return {
     start: at(nodeRadius),
     end: at(reach),

@@ -1,7 +1,10 @@
-/** Paints a large cluster on a canvas: one path per kind of line and glyph, so that a thousand members cost little. */
+/**
+ * Colours for painting a large cluster on a canvas. Painting uses one path per kind of line and glyph, so that a
+ * thousand members are cheap.
+ */
 import { EPOCH_HUES, epochVariable } from '../epoch'
 import type { BundledLinks } from './bundles'
-import type { Wire, DrawingNode, Glyph } from './glyphs'
+import type { CanvasLink, DrawingNode, Glyph } from './glyphs'
 import type { Layout, Point } from './layout'
 
 export interface Palette {
@@ -16,17 +19,17 @@ export interface Palette {
   readonly unknown: string
   readonly focus: string
   readonly shape: string
-  /** By custom property. */
+  /** Keyed by CSS custom property. */
   readonly epochs: Readonly<Record<string, string>>
   readonly font: string
 }
 
-export interface Picture {
+export interface CanvasScene {
   readonly layout: Layout
   readonly nodes: readonly DrawingNode[]
-  readonly links: readonly Wire[]
+  readonly links: readonly CanvasLink[]
   readonly bundled: BundledLinks
-  /** The members that a search has found; the others are pale. Null without a search. */
+  /** Members that match the search; the others are dimmed. Null without a search. */
   readonly found: ReadonlySet<string> | null
   readonly selected: string | null
   readonly cursor: string | null
@@ -40,13 +43,13 @@ export interface Picture {
 const EPOCHS = Array.from({ length: EPOCH_HUES }, (_, index) => `--epoch-${index + 1}`)
 export const CELL = 26
 const DOT = 8
-/** From here on names are readable. */
+/** Minimum scale at which names are readable. */
 const NAMES_FROM_SCALE = 1.5
-/** With failure domains, healthy links show one by one from here on; before, they are bundled. */
+/** With failure domains, healthy links are bundled below this scale and drawn individually from it on. */
 const LINKS_FROM_SCALE = 1.3
-/** Bundles lie under the members and must not hide them. */
+/** Bundles are drawn under the members and must not obscure them. */
 const BUNDLE_ALPHA = 0.5
-/** Up to this many found members get a ring each. */
+/** Search matches get a ring if there are at most this many. */
 const RINGED_MAX = 20
 
 export function readPalette(element: Element): Palette {
@@ -69,18 +72,18 @@ export function readPalette(element: Element): Palette {
   }
 }
 
-export function paint(context: CanvasRenderingContext2D, picture: Picture, palette: Palette): void {
-  const { scale, offset, pixelRatio } = picture
+export function paint(context: CanvasRenderingContext2D, scene: CanvasScene, palette: Palette): void {
+  const { scale, offset, pixelRatio } = scene
   context.setTransform(1, 0, 0, 1, 0, 0)
-  context.clearRect(0, 0, picture.width * pixelRatio, picture.height * pixelRatio)
+  context.clearRect(0, 0, scene.width * pixelRatio, scene.height * pixelRatio)
   context.setTransform(scale * pixelRatio, 0, 0, scale * pixelRatio, offset.x * pixelRatio, offset.y * pixelRatio)
-  paintRegions(context, picture, palette)
-  paintLinks(context, picture, palette)
-  paintNodes(context, picture, palette)
-  paintNames(context, picture, palette)
+  paintRegions(context, scene, palette)
+  paintLinks(context, scene, palette)
+  paintNodes(context, scene, palette)
+  paintNames(context, scene, palette)
 }
 
-function paintRegions(context: CanvasRenderingContext2D, { layout, scale }: Picture, palette: Palette): void {
+function paintRegions(context: CanvasRenderingContext2D, { layout, scale }: CanvasScene, palette: Palette): void {
   context.font = `600 ${Math.max(11, 12 / scale)}px ${palette.font}`
   context.textAlign = 'left'
   for (const region of layout.regions) {
@@ -100,7 +103,7 @@ function paintRegions(context: CanvasRenderingContext2D, { layout, scale }: Pict
 
 function strokeLinks(
   context: CanvasRenderingContext2D,
-  links: Iterable<Wire>,
+  links: Iterable<CanvasLink>,
   points: ReadonlyMap<string, Point>,
   half: boolean,
 ): void {
@@ -115,8 +118,8 @@ function strokeLinks(
   context.stroke()
 }
 
-function paintLinks(context: CanvasRenderingContext2D, picture: Picture, palette: Palette): void {
-  const { layout, links, bundled, scale, selected } = picture
+function paintLinks(context: CanvasRenderingContext2D, scene: CanvasScene, palette: Palette): void {
+  const { layout, links, bundled, scale, selected } = scene
   const { points } = layout
   const centres = new Map(layout.regions.map((region) => [region.domain, centreOf(region.nodeIds, points)]))
   context.lineCap = 'butt'
@@ -168,7 +171,7 @@ function centreOf(ids: readonly string[], points: ReadonlyMap<string, Point>): P
   return { x: x / Math.max(1, count), y: y / Math.max(1, count) }
 }
 
-function trace(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: Point): void {
+function traceGlyph(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: Point): void {
   if (glyph === 'leader' || glyph === 'deposed') {
     const [r, side] = [DOT * 1.3, DOT * 1.3 * 0.866]
     context.moveTo(x, y - r)
@@ -195,7 +198,7 @@ function trace(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: Point)
 
 function paintNodes(
   context: CanvasRenderingContext2D,
-  { layout, nodes, found, selected, cursor, scale }: Picture,
+  { layout, nodes, found, selected, cursor, scale }: CanvasScene,
   palette: Palette,
 ): void {
   const batches = new Map<
@@ -213,7 +216,7 @@ function paintNodes(
   context.lineWidth = Math.min(1.6, 3 / scale)
   for (const batch of batches.values()) {
     context.beginPath()
-    for (const [glyph, point] of batch.places) trace(context, glyph, point)
+    for (const [glyph, point] of batch.places) traceGlyph(context, glyph, point)
     context.fillStyle = batch.fill
     context.strokeStyle = batch.stroke
     context.fill()
@@ -259,20 +262,20 @@ function coloursOf(node: DrawingNode, palette: Palette): readonly [fill: string,
   ]
 }
 
-function paintNames(context: CanvasRenderingContext2D, picture: Picture, palette: Palette): void {
-  const { layout, scale, offset } = picture
+function paintNames(context: CanvasRenderingContext2D, scene: CanvasScene, palette: Palette): void {
+  const { layout, scale, offset } = scene
   context.textAlign = 'center'
   context.fillStyle = palette.text
   context.font = `${12 / scale}px ${palette.font}`
   context.strokeStyle = palette.ground
   context.lineWidth = 5 / scale
   context.lineJoin = 'round'
-  for (const node of picture.nodes) {
+  for (const node of scene.nodes) {
     const point = layout.points.get(node.id)
     if (!point) continue
-    if (scale < NAMES_FROM_SCALE && node.id !== picture.selected && node.id !== picture.cursor) continue
+    if (scale < NAMES_FROM_SCALE && node.id !== scene.selected && node.id !== scene.cursor) continue
     const [x, y] = [point.x * scale + offset.x, point.y * scale + offset.y]
-    if (x < -40 || y < -40 || x > picture.width + 40 || y > picture.height + 40) continue
+    if (x < -40 || y < -40 || x > scene.width + 40 || y > scene.height + 40) continue
     const below = point.y + DOT + (scale < NAMES_FROM_SCALE ? 17 : 12) / scale
     if (scale < NAMES_FROM_SCALE) context.strokeText(node.name, point.x, below)
     context.fillText(node.name, point.x, below)

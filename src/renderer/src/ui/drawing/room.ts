@@ -1,18 +1,18 @@
-/** The size an element has on screen, kept up to date. */
+/** Tracks the on-screen size of an element. */
 import { onBeforeUnmount, onMounted, shallowRef, type Ref, type ShallowRef } from 'vue'
-import type { Room } from './layout'
+import type { Size } from './layout'
 
-/** Before the first measurement, and where there is nothing to measure (tests). */
-const ROOM_BEFORE: Room = { width: 880, height: 520 }
+/** Used before the first measurement, and where nothing can be measured (tests). */
+const FALLBACK_SIZE: Size = { width: 880, height: 520 }
 
-export function useRoom(element: Readonly<Ref<Element | null>>): ShallowRef<Room> {
-  const room = shallowRef<Room>(ROOM_BEFORE)
+export function useElementSize(element: Readonly<Ref<Element | null>>): ShallowRef<Size> {
+  const size = shallowRef<Size>(FALLBACK_SIZE)
   let observer: ResizeObserver | undefined
   const measure = (): void => {
     const box = element.value?.getBoundingClientRect()
     if (!box || box.width < 1 || box.height < 1) return
     const [width, height] = [Math.round(box.width), Math.round(box.height)]
-    if (width !== room.value.width || height !== room.value.height) room.value = { width, height }
+    if (width !== size.value.width || height !== size.value.height) size.value = { width, height }
   }
   onMounted(() => {
     measure()
@@ -21,5 +21,5 @@ export function useRoom(element: Readonly<Ref<Element | null>>): ShallowRef<Room
     observer.observe(element.value)
   })
   onBeforeUnmount(() => observer?.disconnect())
-  return room
+  return size
 }

@@ -1,4 +1,4 @@
-/** Attaching a cluster that others run. */
+/** Attaching an externally managed cluster. */
 export default {
   title: 'Attach a cluster',
   editTitle: 'Credentials of {name}',

@@ -1,6 +1,6 @@
 /**
- * What a failure is, by its code, where the service's own sentence is not at hand in the user's language. Told first in
- * other languages.
+ * Generic failure messages by code. Other languages show them first, since the service's own messages are in English
+ * only.
  */
 export default {
   'invalid-input': { text: 'What was entered is not valid.', hint: 'Check the values and try again.' },

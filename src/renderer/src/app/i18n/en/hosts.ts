@@ -1,4 +1,4 @@
-/** Other machines, reached over SSH. */
+/** Remote hosts, reached over SSH. */
 export default {
   hosts: {
     more: '{n} more question waits | {n} more questions wait',

@@ -1,6 +1,6 @@
-import { ENGLISH } from '../../../../../core/observe'
-import { CONSOLE_SENTENCES } from '../../../../../contract/console-sentences'
-import { ENGLISH_WORDS } from '../../../ui'
+import { ENGLISH_MESSAGES } from '../../../../../core/observe'
+import { CONSOLE_MESSAGES } from '../../../../../contract/console-sentences'
+import { ENGLISH_UI_MESSAGES } from '../../../ui'
 import alerting from './alerting'
 import attach from './attach'
 import conflicts from './conflicts'
@@ -26,7 +26,7 @@ import simulator from './simulator'
 import vitals from './vitals'
 
 export default {
-  ui: ENGLISH_WORDS,
+  ui: ENGLISH_UI_MESSAGES,
   shell,
   ...screens,
   ...pages,
@@ -50,5 +50,5 @@ export default {
   groups,
   many,
   standbys,
-  sentences: { ...ENGLISH, ...CONSOLE_SENTENCES },
+  sentences: { ...ENGLISH_MESSAGES, ...CONSOLE_MESSAGES },
 }

@@ -1,4 +1,4 @@
-/** What the members of a local cluster run with: chosen as it is created, seen and changed afterwards. */
+/** Options of a managed cluster's members: set at creation, viewed and changed later. */
 export default {
   options: {
     title: 'Options',

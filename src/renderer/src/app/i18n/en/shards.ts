@@ -1,4 +1,4 @@
-import { EVEN_ALREADY, THREE_PHASE_WARNING } from '../../../../../contract/shards'
+import { ALREADY_BALANCED_MESSAGE, THREE_PHASE_WARNING } from '../../../../../contract/shards'
 
 export default {
   shards: {
@@ -90,7 +90,7 @@ export default {
       show: 'Show the plan',
     },
     plan: {
-      even: EVEN_ALREADY as string,
+      even: ALREADY_BALANCED_MESSAGE as string,
       titles: {
         add: 'Plan: add a group',
         remove: 'Plan: remove group {group}',

@@ -1,5 +1,5 @@
 import { CHINESE } from '../../../../../contract/zh-CN'
-import type { UiWords } from '../../../ui'
+import type { UiMessages } from '../../../ui'
 
 export default {
   locale: 'zh-CN',
@@ -41,4 +41,4 @@ export default {
   copied: '已复制',
   notCopied: '未能复制',
   typeToConfirm: '输入“{name}”以确认',
-} satisfies UiWords
+} satisfies UiMessages

@@ -1,67 +1,75 @@
 <script setup lang="ts">
-/** The settings of a probe, and its one button. */
+/** The settings of a consistency test, and its start or cancel button. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Play, X } from 'lucide-vue-next'
-import { PROBE_FAULTS, PROBE_MODELS } from '../../../../../contract/probe'
+import { CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_MODELS } from '../../../../../contract/probe'
 import { LEVELS } from '../../../../../core/machine'
 import { Button, ConfirmDialog, Select } from '../../../ui'
-import type { Probe } from './useProbe'
+import type { ConsistencyTestControls } from './useProbe'
 
-const props = defineProps<{ probe: Probe; disabled: boolean }>()
+const props = defineProps<{ probe: ConsistencyTestControls; disabled: boolean }>()
 const { t } = useI18n()
-const isAsking = ref(false)
-/** The command line may have chosen a value that is not among the usual ones. */
+const isConfirming = ref(false)
+/** Builds select options that include the current value: the command line may have set one that is not a preset. */
 const choices = <Value>(usual: readonly Value[], chosen: Value, textOf: (value: Value) => string) =>
   [...new Set([...usual, chosen])].map((value) => ({ value, text: textOf(value) }))
-const kindsIn = (joined: string) => PROBE_FAULTS.filter((kind) => joined.includes(kind))
+const kindsIn = (joined: string) => CONSISTENCY_TEST_FAULTS.filter((kind) => joined.includes(kind))
 const faultsText = (joined: string): string =>
-  joined === PROBE_FAULTS.join()
+  joined === CONSISTENCY_TEST_FAULTS.join()
     ? t('probe.kinds.all')
     : kindsIn(joined)
         .map((kind) => t(`probe.kinds.${kind}`))
         .join(' + ') || t('probe.kinds.none')
-/** Single keys at each level, then the models of transactions. */
-const promises = computed(() => [
+/** The single-key consistency levels, then the transaction models. */
+const guaranteeOptions = computed(() => [
   ...LEVELS.map((value) => ({
     value,
     text: t(`probe.levels.${value}`),
     disabled: !props.probe.offered.includes(value),
   })),
-  ...PROBE_MODELS.filter((value) => value !== 'kv').map((value) => ({
+  ...CONSISTENCY_TEST_MODELS.filter((value) => value !== 'kv').map((value) => ({
     value,
     text: t('probe.ofTransactions', { model: t(`probe.models.${value}`) }),
     disabled: !props.probe.hasTransactions,
   })),
 ])
-const promise = computed(() =>
+const guarantee = computed(() =>
   props.probe.settings.model === 'kv' ? props.probe.settings.consistency : props.probe.settings.model,
 )
 const choose = (chosen: string): void =>
   props.probe.choose({
     consistency: LEVELS.find((each) => each === chosen) ?? 'strong',
-    model: PROBE_MODELS.find((each) => each === chosen) ?? 'kv',
+    model: CONSISTENCY_TEST_MODELS.find((each) => each === chosen) ?? 'kv',
   })
 const clients = computed(() => choices([2, 4, 8, 16, 32], props.probe.settings.clients, String))
 const seconds = computed(() =>
   choices([5, 10, 20, 60, 300], props.probe.settings.seconds, (n) => t('probe.seconds', { n })),
 )
 const faults = computed(() =>
-  choices(['partition,kill', ...PROBE_FAULTS, PROBE_FAULTS.join(), ''], props.probe.settings.faults.join(), faultsText),
+  choices(
+    ['partition,kill', ...CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_FAULTS.join(), ''],
+    props.probe.settings.faults.join(),
+    faultsText,
+  ),
 )
 
 function press(isConfirmed: boolean): void {
   const { probe } = props
   if (probe.isRunning && !isConfirmed) return probe.cancel()
-  isAsking.value = !isConfirmed && probe.hosts.length > 0 && probe.settings.faults.length > 0
-  if (!isAsking.value) void probe.start(isConfirmed)
+  isConfirming.value = !isConfirmed && probe.hosts.length > 0 && probe.settings.faults.length > 0
+  if (!isConfirming.value) void probe.start(isConfirmed)
 }
 </script>
 
 <template>
   <label
     >{{ t('probe.promise')
-    }}<Select :model-value="promise" :options="promises" :disabled="probe.isRunning" @update:model-value="choose"
+    }}<Select
+      :model-value="guarantee"
+      :options="guaranteeOptions"
+      :disabled="probe.isRunning"
+      @update:model-value="choose"
   /></label>
   <label
     >{{ t('probe.clients')
@@ -98,7 +106,7 @@ function press(isConfirmed: boolean): void {
     >{{ t(probe.isRunning ? 'probe.cancel' : probe.run ? 'probe.again' : 'probe.start') }}
   </Button>
   <ConfirmDialog
-    v-model:open="isAsking"
+    v-model:open="isConfirming"
     :title="t('probe.ask.title')"
     :description="t('probe.ask.text', { hosts: probe.hosts.join(', ') })"
     :confirm="t('probe.start')"

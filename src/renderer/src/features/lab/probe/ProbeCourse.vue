@@ -1,11 +1,11 @@
 <script setup lang="ts">
-/** What was done: the faults, and the answers a second, along the time of the probe. */
+/** Charts the injected faults and the responses per second over the duration of a consistency test. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ProbeRun } from '../../../../../contract/probe'
+import type { ConsistencyTestRun } from '../../../../../contract/probe'
 import { useFormat } from '../../../composables'
 
-const props = defineProps<{ run: ProbeRun | null; seconds: number }>()
+const props = defineProps<{ run: ConsistencyTestRun | null; seconds: number }>()
 const { t } = useI18n()
 const format = useFormat()
 const TICKS = [0, 1, 2, 3, 4, 5]
@@ -25,7 +25,7 @@ const faults = computed(() =>
     style: { left: `${percent(fromMs)}%`, right: `${100 - percent(untilMs ?? props.run?.elapsedMs ?? 0)}%` },
   })),
 )
-const wrong = computed(() => props.run?.finding?.smallest.find(({ isWrong }) => isWrong))
+const violation = computed(() => props.run?.finding?.smallest.find(({ isWrong }) => isWrong))
 </script>
 
 <template>
@@ -41,7 +41,7 @@ const wrong = computed(() => props.run?.finding?.smallest.find(({ isWrong }) => 
           <span class="visually-hidden">{{ fault.at }}</span><b>{{ fault.text }}</b>
         </li>
       </ul>
-      <i v-if="wrong" :style="{ left: `${percent(wrong.untilMs)}%` }" :title="t('probe.wrongHere')" />
+      <i v-if="violation" :style="{ left: `${percent(violation.untilMs)}%` }" :title="t('probe.wrongHere')" />
     </div>
     <span>{{ t('probe.rate') }}<small v-if="curve">{{ t('probe.upTo', { n: format.number(highest) }) }}</small></span>
     <div class="axis" aria-hidden="true">

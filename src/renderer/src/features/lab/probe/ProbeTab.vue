@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Above, what a probe did; below, its progress or its verdict. */
+/** The timeline of a consistency test, above its progress or verdict. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ScanSearch } from 'lucide-vue-next'
@@ -7,16 +7,16 @@ import { checkCommandOf, verdictOf } from '../../../../../contract/probe'
 import { LEVELS } from '../../../../../core/machine'
 import { useFormat, useTime } from '../../../composables'
 import { CopyButton, EmptyState, Notice, Panel, Progress } from '../../../ui'
-import ProbeCourse from './ProbeCourse.vue'
-import ProbeVerdict from './ProbeVerdict.vue'
+import TestTimeline from './ProbeCourse.vue'
+import TestVerdict from './ProbeVerdict.vue'
 import VerdictMark from './VerdictMark.vue'
-import type { Probe } from './useProbe'
+import type { ConsistencyTestControls } from './useProbe'
 
-const props = defineProps<{ probe: Probe }>()
+const props = defineProps<{ probe: ConsistencyTestControls }>()
 defineEmits<{ moment: [] }>()
 const { t } = useI18n()
 const [format, time] = [useFormat(), useTime()]
-/** The past has no probe that began later. */
+/** The latest run, unless it started after the selected time. */
 const run = computed(() =>
   props.probe.run && props.probe.run.startedAtMs <= (time.viewMs ?? Infinity) ? props.probe.run : null,
 )
@@ -39,7 +39,7 @@ const note = computed(() => {
     ...(areUndone ? [t('probe.undone')] : []),
   ].join(' · ')
 })
-const promises = computed(() =>
+const guarantees = computed(() =>
   LEVELS.filter((level) => settings.value.model === 'kv' || level === 'strong').map((level) => {
     const verdict =
       done.value &&
@@ -82,9 +82,9 @@ const command = computed(() =>
           >{{ format.when(run.startedAtMs) }} – {{ format.when(run.startedAtMs + run.elapsedMs) }}</small
         ></template
       >
-      <ProbeCourse :run="run" :seconds="settings.seconds" />
+      <TestTimeline :run="run" :seconds="settings.seconds" />
     </Panel>
-    <ProbeVerdict v-if="done" :key="done.prefix" :run="done" @moment="$emit('moment')" />
+    <TestVerdict v-if="done" :key="done.prefix" :run="done" @moment="$emit('moment')" />
     <Panel v-else :heading="t('probe.verdict')">
       <EmptyState
         class="waiting"
@@ -104,7 +104,7 @@ const command = computed(() =>
     <div class="side" tabindex="0">
       <Panel :heading="t('probe.each')" flush>
         <ul>
-          <li v-for="{ level, verdict, name, means, word } of promises" :key="level">
+          <li v-for="{ level, verdict, name, means, word } of guarantees" :key="level">
             <b>{{ name }}</b
             ><span class="word" :class="verdict"><VerdictMark v-if="verdict" :verdict="verdict" />{{ word }}</span
             ><small>{{ means }}</small>

@@ -1,16 +1,16 @@
 <script setup lang="ts">
-/** The verdict of a probe that is done: a drawing, and one plain sentence. */
+/** The verdict of a finished consistency test: a history diagram and a one-sentence summary. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Download, History, StepForward } from 'lucide-vue-next'
-import { verdictOf, type ProbeRun } from '../../../../../contract/probe'
+import { verdictOf, type ConsistencyTestRun } from '../../../../../contract/probe'
 import { saveFile } from '../../../bridge/desktop'
 import { useFormat, useTime, useToasts } from '../../../composables'
 import { Button, Panel } from '../../../ui'
 import HistoryDrawing from '../../../composables/history/HistoryDrawing.vue'
 import VerdictMark from './VerdictMark.vue'
 
-const props = defineProps<{ run: ProbeRun }>()
+const props = defineProps<{ run: ConsistencyTestRun }>()
 const emit = defineEmits<{ moment: [] }>()
 const { t } = useI18n()
 const [format, time, toasts] = [useFormat(), useTime(), useToasts()]
@@ -19,8 +19,8 @@ const verdict = computed(() => verdictOf(props.run))
 const requests = computed(
   () => (verdict.value === 'broken' ? props.run.finding?.smallest : props.run.finding?.sample) ?? [],
 )
-const wrong = computed(() => requests.value.find(({ isWrong }) => isWrong))
-const words = computed(() => {
+const violation = computed(() => requests.value.find(({ isWrong }) => isWrong))
+const summary = computed(() => {
   const { settings, counts, isCancelled, finding, faults } = props.run
   const consistency = settings.model === 'kv' ? settings.consistency : settings.model
   if (verdict.value === 'kept')
@@ -29,7 +29,7 @@ const words = computed(() => {
     const why = isCancelled ? 'cancelled' : finding === null ? 'early' : counts.ok === 0 ? 'silent' : 'open'
     return [t(`probe.why.${why}`), faults.some(({ untilMs }) => untilMs === null) ? '' : t(`probe.help.${why}`)]
   }
-  const read = wrong.value?.f === 'get' ? wrong.value : null
+  const read = violation.value?.f === 'get' ? violation.value : null
   return [
     read
       ? t('probe.wasTold', {
@@ -43,7 +43,7 @@ const words = computed(() => {
   ]
 })
 
-function stepOn(): void {
+function nextStep(): void {
   step.value = ((step.value ?? -1) + 1) % requests.value.length
 }
 function openMoment(atMs: number): void {
@@ -70,11 +70,11 @@ async function save(): Promise<void> {
     "
     :note="requests.length ? t(verdict === 'broken' ? 'probe.smallest' : 'probe.sample') : ''"
   >
-    <template v-if="wrong" #tools>
-      <Button size="s" @press="stepOn"
+    <template v-if="violation" #tools>
+      <Button size="s" @press="nextStep"
         ><template #icon><StepForward :size="13" aria-hidden="true" /></template>{{ t('probe.step') }}</Button
       >
-      <Button size="s" @press="openMoment(wrong.untilMs)"
+      <Button size="s" @press="openMoment(violation.untilMs)"
         ><template #icon><History :size="13" aria-hidden="true" /></template>{{ t('probe.moment') }}</Button
       >
       <Button v-if="run.smallestLines" size="s" @press="save"
@@ -89,7 +89,7 @@ async function save(): Promise<void> {
       <div class="said">
         <VerdictMark :verdict="verdict" />
         <p>
-          <strong>{{ words[0] }}</strong> {{ words[1]
+          <strong>{{ summary[0] }}</strong> {{ summary[1]
           }}<small v-if="run.finding?.sentence" lang="en">{{ run.finding.sentence }}</small>
         </p>
       </div>

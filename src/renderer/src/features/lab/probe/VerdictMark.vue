@@ -1,9 +1,9 @@
 <script setup lang="ts">
-/** The shape of a verdict. Its word stands beside it. */
-import type { ProbeVerdict } from '../../../../../contract/probe'
+/** The icon of a verdict. Its label is rendered beside it. */
+import type { ConsistencyTestVerdict } from '../../../../../contract/probe'
 import { StateMark } from '../../../ui'
 
-defineProps<{ verdict: ProbeVerdict }>()
+defineProps<{ verdict: ConsistencyTestVerdict }>()
 const SHAPES = { kept: 'quorate', broken: 'no-quorum', undecided: 'unknown' } as const
 </script>
 

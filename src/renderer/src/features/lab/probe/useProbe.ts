@@ -1,21 +1,26 @@
-/** The newest probe of a cluster, and the settings of the next one. */
+/** A cluster's latest consistency test, and the settings of the next one. */
 import { computed, reactive, shallowRef, watchEffect, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { PROBE_DEFAULTS, type ProbeRun, type ProbeSettings } from '../../../../../contract/probe'
-import type { SandboxState } from '../../../../../contract/sandbox'
+import {
+  CONSISTENCY_TEST_DEFAULTS,
+  type ConsistencyTestRun,
+  type ConsistencyTestSettings,
+} from '../../../../../contract/probe'
+import type { ManagedClusterState } from '../../../../../contract/sandbox'
 import { LEVELS } from '../../../../../core/machine'
 import { levelsOf, PROTOCOLS } from '../../../../../core/protocols'
 import { useConsole, useStream, useToasts } from '../../../composables'
 
-export type Probe = ReturnType<typeof useProbe>
+export type ConsistencyTestControls = ReturnType<typeof useConsistencyTest>
 
-export function useProbe(clusterId: string, state: Readonly<Ref<SandboxState | null>>) {
+export function useConsistencyTest(clusterId: string, state: Readonly<Ref<ManagedClusterState | null>>) {
   const { t } = useI18n()
   const client = useConsole()
   const toasts = useToasts()
-  const run = shallowRef<ProbeRun | null>(null)
-  const settings = shallowRef(PROBE_DEFAULTS)
-  const choose = (change: Partial<ProbeSettings>): void => void (settings.value = { ...settings.value, ...change })
+  const run = shallowRef<ConsistencyTestRun | null>(null)
+  const settings = shallowRef(CONSISTENCY_TEST_DEFAULTS)
+  const choose = (change: Partial<ConsistencyTestSettings>): void =>
+    void (settings.value = { ...settings.value, ...change })
   useStream('probe.watch', { clusterId }, (next) => {
     if (next !== null && next.prefix !== run.value?.prefix) choose(next.settings)
     run.value = next

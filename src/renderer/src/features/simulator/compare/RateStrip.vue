@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /**
- * The writes of one run over time, against its own highest rate. Faults are grey bands, and time without writes is red.
+ * The write rate of one run over time, scaled to its own peak. Faults are grey bands, and periods without writes are
+ * red.
  */
 import { computed } from 'vue'
 import { BANDS, BUCKET_MS, COMPARED_MS, METERED_FROM_MS, type Figures } from '../../../../../sim'

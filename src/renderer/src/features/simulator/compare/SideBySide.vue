@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Every kind under the same load and faults. Rows fill as their runs end, and each figure opens its run. */
+/**
+ * Compares all protocols under the same load and faults. Rows fill in as their runs finish, and each value opens its
+ * run.
+ */
 import { computed, onMounted, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Dices } from 'lucide-vue-next'
@@ -20,14 +23,14 @@ import {
 } from '../../../ui'
 import { SEED_MAX } from '../../../composables/simulation/choices'
 import { useSimulator } from '../useSimulator'
-import { CALM_MS, COLUMNS, letterOf, NEEDS, pausedMs, type Column, type Need } from './figures'
+import { STEADY_STATE_MS, COLUMNS, letterOf, REQUIREMENTS, pausedMs, type Column, type Requirement } from './figures'
 import RateStrip from './RateStrip.vue'
 import { LOADS, useComparison } from './useComparison'
 
 const { t, locale } = useI18n()
 const comparison = useComparison()
 const simulator = useSimulator()
-const NEED_NAMES = Object.keys(NEEDS) as Need[]
+const REQUIREMENT_NAMES = Object.keys(REQUIREMENTS) as Requirement[]
 const number = (value: number | null, digits: number): string =>
   value?.toLocaleString(locale.value, {
     minimumFractionDigits: value === 0 ? 0 : digits,
@@ -41,7 +44,7 @@ const rows = computed(() =>
       protocol,
       name: t(`simulator.protocols.${protocol}`),
       run,
-      unmet: run && NEED_NAMES.find((need) => comparison.needs[need] && !NEEDS[need](run.plan)),
+      unmet: run && REQUIREMENT_NAMES.find((need) => comparison.needs[need] && !REQUIREMENTS[need](run.plan)),
     }
   }),
 )
@@ -187,7 +190,7 @@ watch(comparison.choices, () => comparison.run())
                   class="figure"
                   :class="markOf(column, column.value(run.figures))"
                   :title="t('compare.open', { name, seed: run.plan.seed })"
-                  @click="simulator.openAt(run.plan, column.atMs?.(run.figures) ?? CALM_MS)"
+                  @click="simulator.openAt(run.plan, column.atMs?.(run.figures) ?? STEADY_STATE_MS)"
                 >
                   {{ number(column.value(run.figures), column.digits) }}
                   <span class="bar"><span :style="{ width: shareOf(column, column.value(run.figures)) }" /></span>
@@ -207,7 +210,7 @@ watch(comparison.choices, () => comparison.run())
     </Panel>
     <div class="below">
       <Panel :heading="t('compare.needsHeading')">
-        <label v-for="need of NEED_NAMES" :key="need" class="line"
+        <label v-for="need of REQUIREMENT_NAMES" :key="need" class="line"
           ><Switch v-model="comparison.needs[need]" :label="t(`compare.needs.${need}`)" />{{
             t(`compare.needs.${need}`)
           }}</label

@@ -1,14 +1,14 @@
-/** The columns of the comparison, what a kind can promise, and what each fault cost. Pure. */
+/** The columns of the comparison, the guarantees of each protocol, and the impact of each fault. Pure. */
 import { PROTOCOLS } from '../../../../../core/protocols'
 import { METERED_FROM_MS, type Figures, type SimulationPlan } from '../../../../../sim'
 
 export interface Column {
   readonly name: 'writes' | 'median' | 'p99' | 'without' | 'lost' | 'stale' | 'bytes'
   readonly digits: number
-  /** `none`: anything above 0 is harm. */
+  /** Which value is best. `none`: any value above 0 is bad. */
   readonly best: 'most' | 'least' | 'none'
   readonly value: (figures: Figures) => number | null
-  /** The moment of the run that shows it. */
+  /** The time in the run that illustrates the value. */
   readonly atMs?: (figures: Figures) => number | null
 }
 
@@ -31,19 +31,19 @@ export const COLUMNS: readonly Column[] = [
   { name: 'bytes', digits: 0, best: 'least', value: (each) => each.busiestBytes },
 ]
 
-/** The load runs undisturbed at this moment. */
-export const CALM_MS = 2 * METERED_FROM_MS
+/** A time at which the load runs without faults. */
+export const STEADY_STATE_MS = 2 * METERED_FROM_MS
 
-/** What a kind promises follows from its rules: one run without harm proves nothing. */
-export const NEEDS = {
+/** Checks a protocol's guarantees. They follow from its design: one clean run proves nothing. */
+export const REQUIREMENTS = {
   durable: ({ store }: SimulationPlan): boolean => store === undefined || store.write > 1,
   fresh: ({ store }: SimulationPlan): boolean => store === undefined || store.level === 'strong',
   locks: ({ store }: SimulationPlan): boolean => store === undefined,
   liars: ({ protocol }: SimulationPlan): boolean => PROTOCOLS[protocol].mayLie,
 }
-export type Need = keyof typeof NEEDS
+export type Requirement = keyof typeof REQUIREMENTS
 
-/** The whole length of the pauses that touch a fault. */
+/** Returns the total duration of the write pauses that overlap a fault. */
 export const pausedMs = ({ pauses }: Figures, band: { readonly atMs: number; readonly untilMs: number }): number =>
   pauses
     .filter(({ atMs, untilMs }) => untilMs > band.atMs && atMs < band.untilMs)

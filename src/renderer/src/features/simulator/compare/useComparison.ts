@@ -1,11 +1,11 @@
-/** The comparison on the page. A store, so that it is still there after a look at one of its runs. */
+/** The state of the comparison. It is a Pinia store, so that the results survive opening one of the runs. */
 import { defineStore } from 'pinia'
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { PROTOCOL_NAMES } from '../../../../../core/protocols'
 import { comparisonPlan, type Comparison } from '../../../../../sim'
-import { SimulatorLink } from '../../../composables/simulation/link'
+import { SimulatorClient } from '../../../composables/simulation/link'
 import type { MeasuredRun } from '../../../composables/simulation/messages'
-import type { Need } from './figures'
+import type { Requirement } from './figures'
 
 export const LOADS = [
   { writers: 1, readers: 1, valueBytes: 256 },
@@ -21,17 +21,17 @@ export const useComparison = defineStore('comparison', () => {
     hasFaults: true,
     load: 1,
   })
-  const needs = ref<Record<Need, boolean>>({ durable: false, fresh: false, locks: false, liars: false })
+  const needs = ref<Record<Requirement, boolean>>({ durable: false, fresh: false, locks: false, liars: false })
   const runs = shallowRef<readonly MeasuredRun[]>([])
   const failure = ref<string | null>(null)
   const isRunning = ref(false)
-  const link = new SimulatorLink((message) => {
+  const link = new SimulatorClient((message) => {
     if (message.kind === 'measured') runs.value = [...runs.value, message.run]
     if (message.kind === 'failed') failure.value = message.message
     if (failure.value !== null || runs.value.length === PROTOCOL_NAMES.length) stop()
   })
   function stop(): void {
-    link.end()
+    link.stop()
     isRunning.value = false
   }
   function run(): void {
@@ -39,9 +39,9 @@ export const useComparison = defineStore('comparison', () => {
     runs.value = []
     failure.value = null
     isRunning.value = true
-    link.begin()
+    link.start()
     for (const protocol of PROTOCOL_NAMES)
-      link.ask({ kind: 'measure', plan: comparisonPlan(protocol, { ...rest, ...(LOADS[load] ?? LOADS[0]) }) })
+      link.send({ kind: 'measure', plan: comparisonPlan(protocol, { ...rest, ...(LOADS[load] ?? LOADS[0]) }) })
   }
   onScopeDispose(stop)
   return { choices, needs, runs, failure, isRunning, run, stop }

@@ -1,27 +1,27 @@
 <script setup lang="ts">
-/** What the clients of a run with shards have asked so far, and what they were told. */
+/** The requests that the clients of a sharded run have sent so far, and their responses. */
 import { computed } from 'vue'
 import type { ShardFilm } from '../../../../../theory/shards/types'
-import { useWords } from '../words'
+import { useTheoryMessages } from '../words'
 
 const props = defineProps<{ film: ShardFilm; nowMs: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { say } = useWords()
-const asked = computed(() =>
+const { localize } = useTheoryMessages()
+const sentRequests = computed(() =>
   props.film.requests.filter(({ askedAtMs }) => askedAtMs <= props.nowMs).sort((one, other) => one.at - other.at),
 )
 </script>
 
 <template>
   <div class="answers">
-    <h3 v-if="asked.length > 0" class="faint">{{ say('requests') }}</h3>
+    <h3 v-if="sentRequests.length > 0" class="faint">{{ localize('requests') }}</h3>
     <ol>
-      <li v-for="{ at, label, answer, askedAtMs, answeredAtMs } of asked" :key="at">
-        <button type="button" class="tabular" :title="say('goThere')" @click="emit('seek', askedAtMs)">
-          {{ say('seconds', { n: (askedAtMs / 1_000).toFixed(1) }) }}
+      <li v-for="{ at, label, answer, askedAtMs, answeredAtMs } of sentRequests" :key="at">
+        <button type="button" class="tabular" :title="localize('goThere')" @click="emit('seek', askedAtMs)">
+          {{ localize('seconds', { n: (askedAtMs / 1_000).toFixed(1) }) }}
         </button>
-        <span>{{ say(label) }}</span>
-        <b>{{ answeredAtMs <= nowMs ? say(answer) : '…' }}</b>
+        <span>{{ localize(label) }}</span>
+        <b>{{ answeredAtMs <= nowMs ? localize(answer) : '…' }}</b>
       </li>
     </ol>
   </div>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Figures as bars on one scale. `limit` draws a line across them. */
+/** Draws values as bars on one scale. `limit` draws a line across them. */
 import { useI18n } from 'vue-i18n'
 
 defineProps<{

@@ -1,20 +1,20 @@
 <script setup lang="ts">
 /**
- * A lane for each group, with its locks, their outcomes and its outages. Below it: the transaction that was last in
- * doubt, and the clients' answers.
+ * One lane per group, with its locks, their outcomes and its outages. Below: the last in-doubt transaction, and the
+ * responses to the clients.
  */
 import { computed } from 'vue'
 import type { GroupSpan } from '../../../../../theory/shards/types'
-import DoubtDrawing from '../../../composables/shards/DoubtDrawing.vue'
-import { useWords } from '../words'
-import Answers from './Answers.vue'
+import InDoubtDrawing from '../../../composables/shards/DoubtDrawing.vue'
+import { useTheoryMessages } from '../words'
+import ClientResponses from './Answers.vue'
 import type { PictureProps } from './props'
-import { useShardFilm } from './shard-film'
+import { useShardPlayback } from './shard-film'
 
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { say } = useWords()
-const WORDS = {
+const { localize } = useTheoryMessages()
+const MESSAGES = {
   group: { en: 'Group {n}', zh: '第 {n} 组' },
   locked: { en: 'locked', zh: '已锁定' },
   commit: { en: '✓ commits', zh: '✓ 提交' },
@@ -26,9 +26,9 @@ const WORDS = {
     zh: '控制台在第 {n} 秒看到的悬而未决的事务',
   },
 }
-/** A shorter lock has no room for its word. */
-const WORDED_MS = 2_500
-const { whole, frame, frames, latest } = useShardFilm(props)
+/** A shorter lock has no room for its label. */
+const LABELLED_MS_MIN = 2_500
+const { whole, frame, frames, latest } = useShardPlayback(props)
 const shownMs = computed(() => Math.min(props.nowMs, whole.value.durationMs))
 const share = (ms: number): string => `${(100 * ms) / whole.value.durationMs}%`
 function placed<Span extends GroupSpan>(spans: readonly Span[], group: number) {
@@ -62,27 +62,27 @@ const doubt = computed(
   <div class="commit-picture">
     <div class="lanes">
       <template v-for="{ id, locks, outages } of lanes" :key="id">
-        <b>{{ say(WORDS.group, { n: id }) }}</b>
+        <b>{{ localize(MESSAGES.group, { n: id }) }}</b>
         <div class="lane">
           <span v-for="{ kind, fromMs, style } of outages" :key="`out ${fromMs}`" class="outage" :style="style">{{
-            say(WORDS[kind])
+            localize(MESSAGES[kind])
           }}</span>
           <span v-for="{ fromMs, forMs, isOver, outcome, style } of locks" :key="fromMs" class="lock" :style="style">
-            {{ forMs >= WORDED_MS ? say(WORDS.locked) : ''
-            }}<em v-if="isOver && outcome" :class="outcome">{{ say(WORDS[outcome]) }}</em>
+            {{ forMs >= LABELLED_MS_MIN ? localize(MESSAGES.locked) : ''
+            }}<em v-if="isOver && outcome" :class="outcome">{{ localize(MESSAGES[outcome]) }}</em>
           </span>
           <i :style="{ left: share(shownMs) }" />
         </div>
       </template>
-      <p class="faint">{{ latest ? say(latest.text) : '' }}</p>
+      <p class="faint">{{ latest ? localize(latest.text) : '' }}</p>
     </div>
     <figure>
       <template v-if="doubt?.inDoubt">
-        <figcaption class="faint">{{ say(WORDS.doubt, { n: (doubt.atMs / 1_000).toFixed(1) }) }}</figcaption>
-        <DoubtDrawing :transaction="doubt.inDoubt" />
+        <figcaption class="faint">{{ localize(MESSAGES.doubt, { n: (doubt.atMs / 1_000).toFixed(1) }) }}</figcaption>
+        <InDoubtDrawing :transaction="doubt.inDoubt" />
       </template>
     </figure>
-    <Answers :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />
+    <ClientResponses :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />
   </div>
 </template>
 

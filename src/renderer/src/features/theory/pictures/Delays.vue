@@ -1,18 +1,18 @@
 <script setup lang="ts">
-/** Each message as a bar: when it was sent, and how long it took, against the bound Δ. */
+/** Draws each message as a bar: its send time and its latency, against the bound Δ. */
 import { computed, useTemplateRef } from 'vue'
-import { useRoom } from '../../../ui/drawing/room'
-import { useWords } from '../words'
+import { useElementSize } from '../../../ui/drawing/room'
+import { useTheoryMessages } from '../words'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const CAPTION = {
   en: 'How long each message took. {over} of {all} so far took longer than Δ.',
   zh: '每条消息的耗时。到目前为止，{all} 条中有 {over} 条超过 Δ。',
 }
 const [LEFT_PX, RIGHT_PX, TOP_PX, BOTTOM_PX] = [64, 20, 12, 22]
-const room = useRoom(useTemplateRef<SVGSVGElement>('root'))
+const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const deltaMs = computed(() => Number(props.settings['deltaMs']))
 const endMs = computed(() => props.film?.endMs ?? 1)
 const messages = computed(() => props.film?.messages)
@@ -21,13 +21,13 @@ const all = computed(() =>
     .filter(({ lost }) => !lost)
     .map(({ sentMs, arrivesMs }) => ({ sentMs, tookMs: arrivesMs - sentMs })),
 )
-/** A heavy tail would flatten all other bars, so the longest ones are cut at the top. */
+/** The top of the scale. A heavy tail would flatten all other bars, so the longest ones are clipped. */
 const topMs = computed(() =>
   Math.min(4 * deltaMs.value, Math.max(1.5 * deltaMs.value, ...all.value.map(({ tookMs }) => tookMs))),
 )
-const x = (atMs: number): number => LEFT_PX + (atMs / endMs.value) * (room.value.width - LEFT_PX - RIGHT_PX)
+const x = (atMs: number): number => LEFT_PX + (atMs / endMs.value) * (elementSize.value.width - LEFT_PX - RIGHT_PX)
 const y = (ms: number): number =>
-  TOP_PX + (1 - Math.min(1, ms / topMs.value)) * (room.value.height - TOP_PX - BOTTOM_PX)
+  TOP_PX + (1 - Math.min(1, ms / topMs.value)) * (elementSize.value.height - TOP_PX - BOTTOM_PX)
 const bars = computed(() =>
   Map.groupBy(all.value, ({ sentMs, tookMs }) =>
     sentMs > props.nowMs ? 'later' : tookMs > deltaMs.value + 1 ? 'over' : 'within',
@@ -41,7 +41,7 @@ const counts = computed(() => ({
 
 <template>
   <figure>
-    <figcaption class="faint">{{ say(CAPTION, counts) }}</figcaption>
+    <figcaption class="faint">{{ localize(CAPTION, counts) }}</figcaption>
     <svg ref="root" aria-hidden="true">
       <path
         v-for="kind of ['later', 'within', 'over'] as const"
@@ -56,10 +56,10 @@ const counts = computed(() => ({
       />
       <path class="bound" :d="`M${LEFT_PX} ${y(deltaMs)}H${x(endMs)}`" />
       <text v-for="ms of [0, deltaMs, topMs]" :key="ms" :x="LEFT_PX - 6" :y="y(ms) + 4" text-anchor="end">
-        {{ ms === deltaMs ? `Δ = ${ms}` : say('milliseconds', { n: Math.round(ms) }) }}
+        {{ ms === deltaMs ? `Δ = ${ms}` : localize('milliseconds', { n: Math.round(ms) }) }}
       </text>
       <text v-for="atMs of [0, endMs / 2, endMs]" :key="`at ${atMs}`" :x="x(atMs)" :y="y(0) + 16" text-anchor="middle">
-        {{ say('seconds', { n: atMs / 1_000 }) }}
+        {{ localize('seconds', { n: atMs / 1_000 }) }}
       </text>
     </svg>
   </figure>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Who led when, over the whole run. */
+/** The leadership timeline of the whole run. */
 import { computed } from 'vue'
 import EpochTimelineView from '../../../composables/consensus/EpochTimelineView.vue'
 import { lanesOf } from '../../../composables/consensus/lanes'

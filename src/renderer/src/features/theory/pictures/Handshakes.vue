@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** Has the console make real TLS handshakes with itself, and shows what they cost. */
+/** Makes the console perform real TLS handshakes with itself, and shows their size and duration. */
 import { computed, shallowRef } from 'vue'
 import type { Handshake } from '../../../../../contract/system'
 import { useConsole } from '../../../composables'
 import { Button } from '../../../ui'
-import { useWords } from '../words'
+import { useTheoryMessages } from '../words'
 import Bars from './Bars.vue'
 
-const { say } = useWords()
-const WORDS = {
+const { localize } = useTheoryMessages()
+const MESSAGES = {
   cost: { en: '{bytes} bytes, {ms} ms', zh: '{bytes} 字节，{ms} 毫秒' },
   done: {
     en: 'Key shares of {group}: {client} and {server} bytes.',
@@ -25,11 +25,11 @@ const bars = computed(() =>
   handshakes.value.flatMap((each) => {
     if (each.state !== 'done') return []
     const bytes = each.client.bytes + each.server.bytes
-    return [{ name: each.group, value: bytes, text: say(WORDS.cost, { bytes, ms: each.tookMs.toFixed(1) }) }]
+    return [{ name: each.group, value: bytes, text: localize(MESSAGES.cost, { bytes, ms: each.tookMs.toFixed(1) }) }]
   }),
 )
-const wordsOf = (each: Handshake): string =>
-  say(WORDS[each.state], {
+const describeHandshake = (each: Handshake): string =>
+  localize(MESSAGES[each.state], {
     group: each.group,
     ...(each.state === 'done' && { client: each.client.keyShareBytes, server: each.server.keyShareBytes }),
     ...(each.state === 'failed' && { message: each.message }),
@@ -45,8 +45,8 @@ void measure()
 
 <template>
   <Bars :bars="bars" :most="Math.max(1, ...bars.map(({ value }) => value))" />
-  <small v-for="each of handshakes" :key="each.group">{{ wordsOf(each) }}</small>
-  <small v-if="failure !== null">{{ say('broke', { message: failure }) }}</small>
-  <small v-else-if="handshakes.length === 0">{{ say('working') }}</small>
-  <div><Button size="s" @press="measure">{{ say(WORDS.again) }}</Button></div>
+  <small v-for="each of handshakes" :key="each.group">{{ describeHandshake(each) }}</small>
+  <small v-if="failure !== null">{{ localize('broke', { message: failure }) }}</small>
+  <small v-else-if="handshakes.length === 0">{{ localize('working') }}</small>
+  <div><Button size="s" @press="measure">{{ localize(MESSAGES.again) }}</Button></div>
 </template>

@@ -13,14 +13,14 @@ import {
   isWrong,
   keyFigures,
 } from '../../../../../theory/quantum/figures'
-import { useWords } from '../words'
+import { useTheoryMessages } from '../words'
 import Bars from './Bars.vue'
 import Handshakes from './Handshakes.vue'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
-const { say } = useWords()
-const WORDS = {
+const { localize } = useTheoryMessages()
+const MESSAGES = {
   keys: { en: 'Keys: the first few of {n} photons', zh: '量子密钥分发：{n} 个光子中的前几个' },
   kept: { en: 'Kept bits', zh: '保留的比特' },
   errors: { en: 'Errors (limit 11 %)', zh: '误码率（上限 11%）' },
@@ -37,7 +37,7 @@ const WORDS = {
   security: { en: 'Security: real TLS 1.3 handshakes', zh: '量子安全：真实的 TLS 1.3 握手' },
 }
 const PHOTONS_SHOWN = 14
-/** The bar of the error rate ends here. */
+/** The maximum of the error rate bar. */
 const ERROR_SCALE = 0.3
 const PEOPLE = { alice: 'Alice', eve: 'Eve', bob: 'Bob' } as const
 const isShown = computed(() => props.nowMs > 0)
@@ -46,32 +46,32 @@ const photons = computed(() => record.value.photons.slice(0, PHOTONS_SHOWN))
 const toneOf = (check: string) =>
   props.findings.some((finding) => finding.check === check && finding.outcome === 'broken') ? 'lost' : 'accent'
 const degreesOf = ({ axis, bit }: Polarised): number => (axis === 'z' ? 0 : -45) - 90 * bit
-const fateOf = (photon: Photon): string =>
+const outcomeOf = (photon: Photon): string =>
   !isShown.value ? '' : photon.use === 'dropped' ? 'dropped' : isWrong(photon) ? 'wrong' : 'right'
 const errors = computed(() => keyFigures(record.value.photons).errorRate)
 const elections = computed(() => {
   const { wins, none, several } = electionFigures(record.value.elections)
   const failed = [
-    { name: say(WORDS.none), value: none, tone: 'lost' as const },
-    { name: say(WORDS.several), value: several, tone: 'lost' as const },
+    { name: localize(MESSAGES.none), value: none, tone: 'lost' as const },
+    { name: localize(MESSAGES.several), value: several, tone: 'lost' as const },
   ]
   return [...wins.map((value, at) => ({ name: `n${at + 1}`, value, tone: 'accent' as const })), ...failed]
 })
 const fidelity = (way: 'teleported' | 'copied') => {
   const value = record.value.relay[way] / record.value.relay.qubits
-  return { name: say(WORDS[way]), value, text: value.toFixed(3) }
+  return { name: localize(MESSAGES[way]), value, text: value.toFixed(3) }
 }
 </script>
 
 <template>
   <div class="quantum">
     <section>
-      <h3>{{ say(WORDS.keys, { n: record.photons.length }) }}</h3>
+      <h3>{{ localize(MESSAGES.keys, { n: record.photons.length }) }}</h3>
       <table>
         <tbody>
           <tr v-for="(name, who) of PEOPLE" :key="who">
             <th scope="row">{{ name }}</th>
-            <td v-for="(photon, at) of photons" :key="at" :class="fateOf(photon)">
+            <td v-for="(photon, at) of photons" :key="at" :class="outcomeOf(photon)">
               <template
                 v-for="seen of photon[who] && (isShown || who === 'alice') ? [photon[who]] : []"
                 :key="seen.axis"
@@ -86,9 +86,9 @@ const fidelity = (way: 'teleported' | 'copied') => {
             </td>
           </tr>
           <tr>
-            <th scope="row">{{ say(WORDS.kept) }}</th>
-            <td v-for="(photon, at) of photons" :key="at" :class="fateOf(photon)">
-              {{ { right: '✓', wrong: '✗' }[fateOf(photon)] }}
+            <th scope="row">{{ localize(MESSAGES.kept) }}</th>
+            <td v-for="(photon, at) of photons" :key="at" :class="outcomeOf(photon)">
+              {{ { right: '✓', wrong: '✗' }[outcomeOf(photon)] }}
             </td>
           </tr>
         </tbody>
@@ -97,7 +97,7 @@ const fidelity = (way: 'teleported' | 'copied') => {
         v-if="isShown"
         :bars="[
           {
-            name: say(WORDS.errors),
+            name: localize(MESSAGES.errors),
             value: errors,
             text: `${(100 * errors).toFixed(1)} %`,
             tone: toneOf('shares-key'),
@@ -108,21 +108,21 @@ const fidelity = (way: 'teleported' | 'copied') => {
       />
     </section>
     <section>
-      <h3>{{ say(WORDS.consensus, { n: record.elections.length }) }}</h3>
+      <h3>{{ localize(MESSAGES.consensus, { n: record.elections.length }) }}</h3>
       <Bars v-if="isShown" :bars="elections" :most="record.elections.length / 2" />
     </section>
     <section>
-      <h3>{{ say(WORDS.network, { n: record.relay.qubits }) }}</h3>
+      <h3>{{ localize(MESSAGES.network, { n: record.relay.qubits }) }}</h3>
       <Bars
         v-if="isShown"
         :bars="[{ ...fidelity('teleported'), tone: toneOf('beats-copying') }, fidelity('copied')]"
         :most="1"
         :limit="CLASSICAL_FIDELITY"
       />
-      <small v-if="isShown">{{ say(WORDS.bound) }}</small>
+      <small v-if="isShown">{{ localize(MESSAGES.bound) }}</small>
     </section>
     <section>
-      <h3>{{ say(WORDS.security) }}</h3>
+      <h3>{{ localize(MESSAGES.security) }}</h3>
       <Handshakes v-if="isShown" />
     </section>
   </div>

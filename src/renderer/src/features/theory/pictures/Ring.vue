@@ -1,27 +1,27 @@
 <script setup lang="ts">
-/** The ring, the keys of each group, and how many keys each change has moved. */
+/** The hash ring, the keys of each group, and how many keys each change has moved. */
 import { computed, ref } from 'vue'
 import ShardRing from '../../../composables/shards/ShardRing.vue'
-import { useWords } from '../words'
+import { useTheoryMessages } from '../words'
 import Bars from './Bars.vue'
 import type { PictureProps } from './props'
-import { useShardFilm } from './shard-film'
+import { useShardPlayback } from './shard-film'
 
 const props = defineProps<PictureProps>()
-const { say } = useWords()
-const WORDS = {
+const { localize } = useTheoryMessages()
+const MESSAGES = {
   load: { en: 'Keys in each group', zh: '各组的键数' },
   group: { en: 'Group {id}: {keys} keys', zh: '第 {id} 组：{keys} 个键' },
   resize: { en: 'Keys that move, from {from} to {to} groups', zh: '从 {from} 组变为 {to} 组时迁移的键' },
   ring: { en: 'on the ring', zh: '一致性哈希' },
   modulo: { en: 'hash modulo N', zh: '哈希对 N 取模' },
 }
-const { whole, frame, latest } = useShardFilm(props)
-const pointed = ref<number | null>(null)
-/** The group that the reader points at, or else the only one that holds keys. */
+const { whole, frame, latest } = useShardPlayback(props)
+const hoveredGroup = ref<number | null>(null)
+/** The highlighted group: the hovered one, or else the only one that holds keys. */
 const lit = computed(() => {
   const holding = frame.value.groups.filter(({ keys }) => keys > 0)
-  return pointed.value ?? (holding.length === 1 ? holding[0]?.id : null) ?? null
+  return hoveredGroup.value ?? (holding.length === 1 ? holding[0]?.id : null) ?? null
 })
 const most = computed(() => Math.max(1, ...whole.value.frames.flatMap(({ groups }) => groups.map(({ keys }) => keys))))
 const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => untilMs <= props.nowMs))
@@ -29,33 +29,39 @@ const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => until
 
 <template>
   <div class="ring-picture">
-    <ShardRing class="drawing" :lit="lit" :groups="frame.groups" :moves="frame.moves" @update:lit="pointed = $event" />
+    <ShardRing
+      class="drawing"
+      :lit="lit"
+      :groups="frame.groups"
+      :moves="frame.moves"
+      @update:lit="hoveredGroup = $event"
+    />
     <div class="figures">
-      <h3 class="faint">{{ say(WORDS.load) }}</h3>
+      <h3 class="faint">{{ localize(MESSAGES.load) }}</h3>
       <ol>
         <li
           v-for="{ id, keys, state } of frame.groups"
           :key="id"
           :class="[state, { lit: lit === id }]"
-          :aria-label="say(WORDS.group, { id, keys })"
-          @pointerenter="pointed = id"
-          @pointerleave="pointed = null"
+          :aria-label="localize(MESSAGES.group, { id, keys })"
+          @pointerenter="hoveredGroup = id"
+          @pointerleave="hoveredGroup = null"
         >
           <small class="tabular">{{ keys.toLocaleString('en') }}</small
           ><i :style="{ height: `${(64 * keys) / most}px` }" /><b>{{ id }}</b>
         </li>
       </ol>
       <template v-for="{ fromMs, from, to, keys, moved, movedByModulo } of resizes" :key="fromMs">
-        <h3 class="faint">{{ say(WORDS.resize, { from, to }) }}</h3>
+        <h3 class="faint">{{ localize(MESSAGES.resize, { from, to }) }}</h3>
         <Bars
           :most="keys"
           :bars="[
-            { name: say(WORDS.ring), value: moved, tone: 'accent' },
-            { name: say(WORDS.modulo), value: movedByModulo },
+            { name: localize(MESSAGES.ring), value: moved, tone: 'accent' },
+            { name: localize(MESSAGES.modulo), value: movedByModulo },
           ]"
         />
       </template>
-      <p class="faint">{{ latest ? say(latest.text) : '' }}</p>
+      <p class="faint">{{ latest ? localize(latest.text) : '' }}</p>
     </div>
   </div>
 </template>

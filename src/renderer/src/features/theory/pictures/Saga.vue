@@ -1,23 +1,23 @@
 <script setup lang="ts">
-/** A saga on its way down and back, beside what readers saw. */
+/** A saga's steps and compensations, beside what readers observed. */
 import { computed } from 'vue'
 import SagaDrawing from '../../../composables/shards/SagaDrawing.vue'
-import { useWords } from '../words'
-import Answers from './Answers.vue'
+import { useTheoryMessages } from '../words'
+import ClientResponses from './Answers.vue'
 import type { PictureProps } from './props'
-import { useShardFilm } from './shard-film'
+import { useShardPlayback } from './shard-film'
 
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const SEEN = { en: 'What others see', zh: '其他人能看到什么' }
-const { whole, frames } = useShardFilm(props)
-/** A reader's transaction locks and commits, too. That is not a step of the saga. */
+const { whole, frames } = useShardPlayback(props)
+/** The latest saga step. A reader's transaction also locks and commits, but is not a step of the saga. */
 const latest = computed(() =>
   whole.value.steps.findLast(({ atMs, is }) => atMs <= props.nowMs && is !== 'transaction' && is !== 'outcome'),
 )
 const names = computed(() =>
-  (props.scenario.runs.kind === 'shards' ? (props.scenario.runs.names ?? []) : []).map((name) => say(name)),
+  (props.scenario.runs.kind === 'shards' ? (props.scenario.runs.names ?? []) : []).map((name) => localize(name)),
 )
 const saga = computed(() => {
   const steps =
@@ -38,11 +38,11 @@ const saga = computed(() => {
 <template>
   <div class="saga-picture">
     <div class="drawing">
-      <h3 class="faint">{{ say(SEEN) }}</h3>
+      <h3 class="faint">{{ localize(SEEN) }}</h3>
       <SagaDrawing :saga="saga" :names="names" />
     </div>
-    <Answers :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />
-    <p class="faint">{{ latest ? say(latest.text) : '' }}</p>
+    <ClientResponses :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />
+    <p class="faint">{{ latest ? localize(latest.text) : '' }}</p>
   </div>
 </template>
 

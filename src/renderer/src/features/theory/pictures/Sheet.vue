@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * A run on real processes: the cluster as its members saw it, beside what the checkers compared. A press on a row
- * lights its member or link.
+ * A run on real processes: the cluster as its members reported it, beside what the checkers compared. A click on a row
+ * highlights its member or link.
  */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -9,29 +9,29 @@ import { derive } from '../../../../../core/observe'
 import type { Text } from '../../../../../theory'
 import { drawingLinks, drawingNodes } from '../../../composables/drawing/drawing'
 import ClusterDrawing from '../../../ui/drawing/ClusterDrawing.vue'
-import { useWords } from '../words'
+import { useTheoryMessages } from '../words'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { t, locale } = useI18n()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const WRONG = { en: 'The checker says no', zh: '检查器判定不成立' }
 const real = computed(() => props.side.real)
 const derivation = computed(() => real.value && derive(real.value.moment, real.value.moment.atMs))
 const nodes = computed(() => drawingNodes(derivation.value?.topology.nodes ?? [], new Map(), t))
 const links = computed(() => (derivation.value ? drawingLinks(derivation.value, [], t, locale.value) : []))
 
-const chosen = ref<{ readonly place: string; readonly nodeIds: readonly string[] } | null>(null)
+const selected = ref<{ readonly place: string; readonly nodeIds: readonly string[] } | null>(null)
 watch(real, () => {
-  chosen.value = null
+  selected.value = null
 })
-const lit = computed(() => {
-  const [from = null, to, ...more] = chosen.value?.nodeIds ?? []
+const highlighted = computed(() => {
+  const [from = null, to, ...more] = selected.value?.nodeIds ?? []
   return from !== null && to !== undefined && more.length === 0
     ? { node: null, link: { from, to } }
     : { node: from, link: null }
 })
-const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cell : say(cell))
+const cellText = (cell: string | Text): string => (typeof cell === 'string' ? cell : localize(cell))
 </script>
 
 <template>
@@ -39,20 +39,20 @@ const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cel
     <div class="members">
       <ClusterDrawing
         show-rtt
-        :label="say(side.title)"
+        :label="localize(side.title)"
         :nodes="nodes"
         :links="links"
-        :selected-node="lit.node"
-        :selected-link="lit.link"
-        @select="chosen = { place: '', nodeIds: [$event] }"
-        @clear="chosen = null"
+        :selected-node="highlighted.node"
+        :selected-link="highlighted.link"
+        @select="selected = { place: '', nodeIds: [$event] }"
+        @clear="selected = null"
       />
     </div>
     <div v-if="nowMs > 0 && real.sheet.length > 0" class="tables">
       <table v-for="({ columns, rows }, which) of real.sheet" :key="which" class="tabular">
         <thead>
           <tr>
-            <th v-for="(column, at) of columns" :key="at" scope="col">{{ say(column) }}</th>
+            <th v-for="(column, at) of columns" :key="at" scope="col">{{ localize(column) }}</th>
           </tr>
         </thead>
         <tbody>
@@ -60,14 +60,14 @@ const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cel
             v-for="({ cells: [first = '', ...rest], nodeIds, isWrong }, row) of rows"
             :key="row"
             :class="{ wrong: isWrong }"
-            @click="chosen = { place: `${which} ${row}`, nodeIds }"
+            @click="selected = { place: `${which} ${row}`, nodeIds }"
           >
             <th scope="row">
-              <button type="button" :aria-pressed="chosen?.place === `${which} ${row}`">
-                <span v-if="isWrong" role="img" :aria-label="say(WRONG)">✗ </span>{{ inWords(first) }}
+              <button type="button" :aria-pressed="selected?.place === `${which} ${row}`">
+                <span v-if="isWrong" role="img" :aria-label="localize(WRONG)">✗ </span>{{ cellText(first) }}
               </button>
             </th>
-            <td v-for="(cell, at) of rest" :key="at">{{ inWords(cell) }}</td>
+            <td v-for="(cell, at) of rest" :key="at">{{ cellText(cell) }}</td>
           </tr>
         </tbody>
       </table>

@@ -1,56 +1,56 @@
 <script setup lang="ts">
 /**
- * The way of the latest write through the members: a line for each of them, time to the right, and each kind of message
- * in a colour.
+ * A sequence diagram of the latest write: one lane per member, time running to the right, and one colour per message
+ * type.
  */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { kindText } from '../../../composables/drawing/drawing'
-import { clockOf } from '../../../composables/simulation/phrases'
-import { useRoom } from '../../../ui/drawing/room'
-import { plain, verbOf } from '../model'
-import { useWords } from '../words'
+import { formatVirtualTime } from '../../../composables/simulation/phrases'
+import { useElementSize } from '../../../ui/drawing/room'
+import { valueText, verbOf } from '../model'
+import { useTheoryMessages } from '../words'
 import type { PictureProps } from './props'
-import { wavesOf } from './waves'
+import { messageFlowOf } from './waves'
 
 const props = defineProps<PictureProps>()
 const { t } = useI18n()
-const { say } = useWords()
+const { localize } = useTheoryMessages()
 const CAPTION = {
   en: 'The messages that carry {client}’s “{request}”, from {from} to {until}',
   zh: '传递 {client} 的“{request}”的消息，从 {from} 到 {until}',
 }
 const [LEFT_PX, RIGHT_PX, HUES] = [44, 12, 7]
-const room = useRoom(useTemplateRef<SVGSVGElement>('root'))
+const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const operation = computed(() => {
   const writes = props.film?.operations.filter(({ f }) => f !== 'read') ?? []
   return writes.findLast(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs) ?? writes[0]
 })
-const waves = computed(() => props.film && operation.value && wavesOf(props.film, operation.value))
+const flow = computed(() => props.film && operation.value && messageFlowOf(props.film, operation.value))
 const lanes = computed(() => [
   ...new Set([
     ...(props.film?.frame.nodes.map(({ id }) => id) ?? []),
-    ...(waves.value?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
+    ...(flow.value?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
   ]),
 ])
 const x = (atMs: number): number => {
-  const { fromMs = 0, untilMs = 1 } = waves.value ?? {}
-  return LEFT_PX + ((atMs - fromMs) / Math.max(1, untilMs - fromMs)) * (room.value.width - LEFT_PX - RIGHT_PX)
+  const { fromMs = 0, untilMs = 1 } = flow.value ?? {}
+  return LEFT_PX + ((atMs - fromMs) / Math.max(1, untilMs - fromMs)) * (elementSize.value.width - LEFT_PX - RIGHT_PX)
 }
-const y = (lane: string): number => ((lanes.value.indexOf(lane) + 0.5) / lanes.value.length) * room.value.height
+const y = (lane: string): number => ((lanes.value.indexOf(lane) + 0.5) / lanes.value.length) * elementSize.value.height
 const hueOf = (of: string): string =>
-  `var(--series-${1 + ((waves.value?.kinds.findIndex(({ kind }) => kind === of) ?? 0) % HUES)})`
+  `var(--series-${1 + ((flow.value?.kinds.findIndex(({ kind }) => kind === of) ?? 0) % HUES)})`
 </script>
 
 <template>
   <figure>
-    <figcaption v-if="operation && waves" class="faint">
+    <figcaption v-if="operation && flow" class="faint">
       {{
-        say(CAPTION, {
+        localize(CAPTION, {
           client: String(operation.process),
-          request: `${verbOf(operation)} ${plain(operation.key)}`,
-          from: clockOf(waves.fromMs),
-          until: clockOf(waves.untilMs),
+          request: `${verbOf(operation)} ${valueText(operation.key)}`,
+          from: formatVirtualTime(flow.fromMs),
+          until: formatVirtualTime(flow.untilMs),
         })
       }}
     </figcaption>
@@ -60,7 +60,7 @@ const hueOf = (of: string): string =>
         <line class="lane" :x1="LEFT_PX" x2="100%" :y1="y(lane)" :y2="y(lane)" />
       </g>
       <g
-        v-for="{ id, from, to, message, sentMs, arrivesMs, lost } of waves?.messages"
+        v-for="{ id, from, to, message, sentMs, arrivesMs, lost } of flow?.messages"
         :key="id"
         :class="{ later: sentMs > nowMs, lost }"
         :style="{ color: hueOf(message) }"
@@ -70,7 +70,7 @@ const hueOf = (of: string): string =>
       </g>
     </svg>
     <ol>
-      <li v-for="{ kind, count } of waves?.kinds" :key="kind">
+      <li v-for="{ kind, count } of flow?.kinds" :key="kind">
         <i :style="{ background: hueOf(kind) }" />{{ kindText(kind, t) }} × {{ count }}
       </li>
     </ol>

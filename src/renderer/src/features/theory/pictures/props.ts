@@ -1,19 +1,19 @@
 import type { Finding, Scenario, Settings, TrialSide } from '../../../../../theory'
 import type { SimulatorFrame } from '../../../composables/simulation/messages'
-import type { Reel } from '../../../composables/simulation/trials'
+import type { RunReplay } from '../../../composables/simulation/trials'
 
-/** A simulated run, and the moment of it that is shown. */
-export type Film = Reel & { readonly frame: SimulatorFrame }
+/** The recording of a simulated run, with its current frame. */
+export type PlaybackState = RunReplay & { readonly frame: SimulatorFrame }
 
 /** A picture may emit `seek` with a time. */
 export interface PictureProps {
   readonly scenario: Scenario
   readonly settings: Settings
   readonly side: TrialSide
-  /** Those of this side. */
+  /** The findings of this side. */
   readonly findings: readonly Finding[]
-  /** 0 before the reader's guess. After it, Infinity if the run has no time. */
+  /** 0 before the user's guess. Afterwards, Infinity if the run has no timeline. */
   readonly nowMs: number
   /** Null if the side has no plan. */
-  readonly film: Film | null
+  readonly film: PlaybackState | null
 }

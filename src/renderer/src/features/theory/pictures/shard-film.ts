@@ -1,9 +1,9 @@
-/** The part of a run with shards that has happened by the shown moment. */
+/** Returns the part of a sharded run that has happened by the current playback time. */
 import { computed } from 'vue'
 import { present } from '../../../../../core/base'
 import type { PictureProps } from './props'
 
-export function useShardFilm(props: PictureProps) {
+export function useShardPlayback(props: PictureProps) {
   const whole = computed(() => present(props.side.shards, 'the side ran with shards'))
   const frames = computed(() => whole.value.frames.filter(({ atMs }, at) => at === 0 || atMs <= props.nowMs))
   return {

@@ -1,23 +1,25 @@
-/** The messages that pass while one request is under way. Pure. */
+/** The messages exchanged while one request is in flight. Pure. */
 import type { ScriptedOperation } from '../../../../../sim'
-import type { Reel } from '../../../composables/simulation/trials'
+import type { RunReplay } from '../../../composables/simulation/trials'
 
-/** Of a long request, the last ones are drawn: they bring the answer. */
+/** For a long request only the last messages are drawn, since they lead to the response. */
 const MESSAGES_MAX = 120
-/** These serve no write. */
-const ASIDE = /^(heartbeat|have|alive|status|confirm)/
+/** Message types that are not part of any write. */
+const BACKGROUND_MESSAGE = /^(heartbeat|have|alive|status|confirm)/
 
-export function wavesOf({ messages: all, endMs }: Reel, { invokedAt, completedAt }: ScriptedOperation) {
-  const [askedMs, untilMs] = [invokedAt ?? 0, completedAt ?? endMs]
-  const during = all.filter(({ sentMs, message }) => sentMs >= askedMs && sentMs < untilMs && !ASIDE.test(message))
+export function messageFlowOf({ messages: all, endMs }: RunReplay, { invokedAt, completedAt }: ScriptedOperation) {
+  const [invokedMs, untilMs] = [invokedAt ?? 0, completedAt ?? endMs]
+  const during = all.filter(
+    ({ sentMs, message }) => sentMs >= invokedMs && sentMs < untilMs && !BACKGROUND_MESSAGE.test(message),
+  )
   const messages = during.slice(-MESSAGES_MAX)
-  const waves = [...Map.groupBy(messages, ({ message }) => message)]
+  const byKind = [...Map.groupBy(messages, ({ message }) => message)]
   return {
     messages,
     untilMs,
-    fromMs: during.length > messages.length ? (messages[0]?.sentMs ?? askedMs) : askedMs,
-    kinds: waves.map(([kind, { length }]) => ({ kind, count: length })),
-    /** When each kind has arrived everywhere. */
-    stopsMs: waves.map(([, wave]) => Math.min(untilMs, Math.max(...wave.map(({ arrivesMs }) => arrivesMs)))),
+    fromMs: during.length > messages.length ? (messages[0]?.sentMs ?? invokedMs) : invokedMs,
+    kinds: byKind.map(([kind, { length }]) => ({ kind, count: length })),
+    /** For each message type, the time by which all of its messages have arrived. */
+    stopsMs: byKind.map(([, wave]) => Math.min(untilMs, Math.max(...wave.map(({ arrivesMs }) => arrivesMs)))),
   }
 }
