@@ -25,7 +25,7 @@ const mainEntries = {
 const singleFiles = {
   agent: source('runtime/agent/main.ts'),
   keeper: source('main/console/hosts/remote/main.ts'),
-  entrance: source('main/console/hosts/remote/entrance.ts'),
+  entrance: source('main/console/hosts/remote/bootstrap.ts'),
 }
 const preloadEntry = source('preload/index.ts')
 const rendererPage = source('renderer/index.html')

@@ -73,7 +73,7 @@ const PARTS = {
     argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'),
     env: { KINDS: 'all' },
   },
-  'known-hosts': { argv: vitest('src/main/ssh/known-hosts/remember.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
+  'known-hosts': { argv: vitest('src/main/ssh/known-hosts/add-key.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
   keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
   simulator: { argv: [inRoot('scripts', 'sim.mjs'), '--nightly'], env: {} },

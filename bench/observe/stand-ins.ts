@@ -10,7 +10,7 @@ import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { Server, ServerCredentials, type sendUnaryData } from '@grpc/grpc-js'
-import { SERVICES } from '../../src/main/console/engines/etcd/protocol'
+import { SERVICES } from '../../src/main/console/engines/drivers/etcd/protocol'
 
 export interface Seat {
   /** Of the cluster, and of the member in it. */

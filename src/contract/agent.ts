@@ -10,7 +10,7 @@ import { MEMBER_METRIC_NAMES, type NodeObservation } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
 import { protocolOptions } from './fields'
 import { loadSampleSchema, loadSettingsSchema } from './load'
-import { consistencyTestEventSchema, consistencyTestPlanSchema } from './probe'
+import { consistencyTestEventSchema, consistencyTestPlanSchema } from './consistency-test'
 import { placementSchema, shardSchema, shardTableSchema } from './shard-schemas'
 
 const TEXT_CHARACTERS_MAX = 4_096

@@ -11,7 +11,7 @@ import {
   type Verification,
 } from './engines'
 import { PORT_MAX } from './fields'
-import { SSH_ERROR_CODES } from './reach'
+import { SSH_ERROR_CODES } from './ssh-connection'
 
 /** The connection settings parsed from a text. Any of them may be missing. */
 export interface TargetDraft extends Readonly<Partial<Record<TargetField, string>>> {

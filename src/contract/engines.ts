@@ -5,7 +5,7 @@ import type { EngineLimit, IssueCode, LocalizedMessage } from '../core/observe'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
-import { SSH_ERROR_CODES } from './reach'
+import { SSH_ERROR_CODES } from './ssh-connection'
 
 /** Connection settings that an engine may accept in addition to member addresses. */
 export type TargetField = 'ca' | 'certificate' | 'key' | 'serverName' | 'user' | 'password'

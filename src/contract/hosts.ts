@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { HostFigures } from '../core/host'
 import { call, stream } from './define'
-import type { SshConnectionStep } from './reach'
+import type { SshConnectionStep } from './ssh-connection'
 
 /** A host of an SSH configuration, resolved without connecting. */
 export interface KnownHost {

@@ -7,7 +7,7 @@ import { optionNames, PROTOCOLS, type OptionName, type ProtocolOptions } from '.
 import { GROUPS_MAX, REPLICAS } from '../core/shards'
 import { call } from './define'
 import { clusterId } from './fields'
-import { SSH_REJECTED_CODES } from './reach'
+import { SSH_REJECTED_CODES } from './ssh-connection'
 
 export const SHARDS_MAX = GROUPS_MAX
 /** Every group has three members. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { ENGINES } from '../../src/main/console/engines/table'
+import { ENGINES } from '../../src/main/console/engines/driver-table'
 import { read, under } from './project'
 
-const FOLDER = 'src/main/console/engines'
+const FOLDER = 'src/main/console/engines/drivers'
 const NAMES = new RegExp(`(?<![a-z])(${ENGINES.map(({ id }) => id).join('|')})`, 'i')
 /**
  * Words of published formats: the kind of an epoch, a field of old files, and the library whose specification the
@@ -12,7 +12,7 @@ const FORMATS = /redis-epoch|etcdClusterId|etcd-io\/raft/g
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 /** The table, tests, and the made-up console, which plays a user's clusters. */
-const MAY_NAME = /engines\/table\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
+const MAY_NAME = /engines\/driver-table\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
 
 const nameIn = (text: string): string | undefined => NAMES.exec(text.replace(COMMENTS, '').replace(FORMATS, ''))?.[0]
 const placeholders = (text: string): string[] =>

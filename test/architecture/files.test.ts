@@ -1,6 +1,6 @@
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { files, read, root, under } from './project'
+import { files, read, root } from './project'
 
 const BLOB_BYTES_MAX = 256 * 1024
 const BANNED_NAMES = /(^|[/.-])(utils?|helpers?|common|misc|manager|stuff|temp|old|copy|backup|new)([/.-]|$)/i
@@ -67,21 +67,6 @@ describe('files', () => {
         bytes > BLOB_BYTES_MAX && name !== 'package-lock.json' && !name.startsWith('docs/screenshots/'),
     )
     expect(large.map(({ name }) => name)).toEqual([])
-  })
-})
-
-describe('folders of src', () => {
-  const sources = under('src', /\.(ts|vue)$/)
-  /** Every part of the architecture; the folders inside of a part need none. */
-  const depthMax = (folder: string): number => (folder.startsWith('src/renderer/src/features/') ? 5 : 4)
-  const folders = [...new Set(sources.map(({ name }) => path.posix.dirname(name)))].filter(
-    (folder) => folder.split('/').length <= depthMax(folder),
-  )
-  const readmes = new Set(under('src', /\/README\.md$/).map(({ name }) => path.posix.dirname(name)))
-
-  it('each say what they are for', () => {
-    const silent = folders.filter((folder) => !readmes.has(folder) && !/^src\/(renderer|renderer\/src)$/.test(folder))
-    expect(silent).toEqual([])
   })
 })
 

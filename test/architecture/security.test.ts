@@ -28,7 +28,7 @@ describe('the doors of the main process', () => {
   })
 
   it('lead outside in one file', () => {
-    expect(naming(/\bshell\b.*from 'electron'/)).toEqual(['src/main/desktop/external.ts'])
+    expect(naming(/\bshell\b.*from 'electron'/)).toEqual(['src/main/desktop/open-external.ts'])
     expect(naming(/openPath|showItemInFolder/)).toEqual([])
   })
 

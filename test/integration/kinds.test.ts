@@ -5,11 +5,11 @@
 import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
-import type { NewCluster, ManagedMemberChange } from '../../src/contract/sandbox'
+import type { NewCluster, ManagedMemberChange } from '../../src/contract/managed'
 import { present, utf8Encode } from '../../src/core/base'
 import { SessionPositions, type ProtocolName } from '../../src/core/machine'
 import { hasConfigurationGroup, supported } from '../../src/core/protocols'
-import { waitForOperation } from '../../src/main/cli/sandbox'
+import { waitForOperation } from '../../src/main/cli/managed-clusters'
 import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
 import {
   CALM,

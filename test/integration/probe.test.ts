@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
-import type { ConsistencyTestRun } from '../../src/contract/probe'
+import type { ConsistencyTestRun } from '../../src/contract/consistency-test'
 import { childProcesses } from '../../src/main/console/hosts'
 import type { ConsoleOptions } from '../../src/main/console/service'
 import { buildPlantedAgent } from './support/agent-bundle'

@@ -3,7 +3,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import type { ProtocolName } from '../../src/core/machine'
-import { formatNightlyReport, formatNightlyRun } from '../../src/main/cli/sim/words'
+import { formatNightlyReport, formatNightlyRun } from '../../src/main/cli/sim/format'
 import { isClean, type NightlyReport } from '../../src/main/cli/sim/nightly'
 import {
   CampaignSummary,

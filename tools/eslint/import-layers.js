@@ -1,7 +1,7 @@
 // Checks every import against the table in layers.js: the path of a file says what it may touch.
 import { builtinModules } from 'node:module'
 import path from 'node:path'
-import { LAYERS, TEST_PACKAGES } from './layers.js'
+import { HANDLERS, LAYERS, TEST_PACKAGES } from './layers.js'
 
 const BUILTIN = new Set(builtinModules)
 const segmentsOf = (file) => file.split('/')
@@ -36,6 +36,7 @@ export function importProblem(file, specifier) {
     const target = path.posix.join(path.posix.dirname(file), specifier.replace(/\?.*$/, ''))
     // Tests may plant the bugs that stand beside them.
     if (isTest && isUnder(target, 'test')) return
+    if (HANDLERS.files.test(file) && HANDLERS.may.some((directory) => isUnder(target, directory))) return
     if (isUnder(target, island) || row.may.some((directory) => isUnder(target, directory))) return
     return { messageId: 'layer', data: { from: island, to: target, allowed: row.may.join(', ') || 'nothing' } }
   }

@@ -4,10 +4,15 @@ export const TEST_PACKAGES = ['vitest', 'fast-check', '@vue/test-utils', 'happy-
 const WORDS = ['src/core/base', 'src/core/observation']
 const VUE = ['vue', 'vue-router', 'pinia', 'vue-i18n', 'lucide-vue-next']
 const R = 'src/renderer/src'
-const FEATURE_MAY = ['src/contract', 'src/core', `${R}/ui`, `${R}/composables`, `${R}/bridge`]
+const FEATURE_MAY = ['src/contract', 'src/core', `${R}/ui`, `${R}/components`, `${R}/composables`, `${R}/bridge`]
 /** The libraries that speak to engines. */
 const CLIENTS = ['@grpc/grpc-js', '@grpc/proto-loader', 'ioredis', 'mysql2', 'pg', 'yaml']
 const row = (dir, may, node = false, pkg = []) => ({ dir, may, node, pkg })
+/** A domain's handlers join it to the contract, and may call any other domain of the console. */
+export const HANDLERS = {
+  files: /^src\/main\/console\/.*handlers(\.test)?\.ts$/,
+  may: ['src/main/console', 'src/wire'],
+}
 export const LAYERS = [
   row('src/core/base', []),
   row('src/core/observation', ['src/core/base']),
@@ -60,23 +65,38 @@ export const LAYERS = [
   row('src/main/desktop', ['src/contract', 'src/core/base', 'src/main/installed'], true, ['electron', 'valibot']),
   // One domain each, blind to each other: a domain declares the interface it needs, service.ts passes it in.
   row('src/main/console/*', ['src/contract', 'src/core', 'src/wire'], true, ['valibot']),
-  // Engines bring rules with words of their own.
-  row('src/main/console/words', ['src/contract', 'src/core', 'src/main/console/engines/table']),
-  row('src/main/console/health', ['src/contract', 'src/core', 'src/wire', 'src/main/console/words'], true, ['valibot']),
+  row('src/main/console/system', ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory'], true, [
+    'valibot',
+  ]),
+  // Engines bring rules with messages of their own.
+  row('src/main/console/messages', ['src/contract', 'src/core', 'src/main/console/engines/driver-table']),
+  row('src/main/console/health', ['src/contract', 'src/core', 'src/wire', 'src/main/console/messages'], true, [
+    'valibot',
+  ]),
   // It makes the keys of its clusters, runs their members on hosts, and changes them by operations.
   row(
-    'src/main/console/sandbox',
+    'src/main/console/managed',
     [
       'src/contract',
       'src/core',
       'src/runtime/trust',
       'src/main/console/hosts',
+      'src/main/console/lab',
       'src/main/console/operations',
       'src/main/console/time',
     ],
     true,
     ['shamir-secret-sharing', 'valibot'],
   ),
+  // Faults and load for managed clusters.
+  row(
+    'src/main/console/lab',
+    ['src/contract', 'src/core', 'src/main/console/hosts', 'src/main/console/managed'],
+    true,
+    ['valibot'],
+  ),
+  // What concerns every cluster: it joins the domains that observe, record and alert.
+  row('src/main/console/clusters', ['src/contract', 'src/core', 'src/wire', 'src/main/console'], true, ['valibot']),
   // A client of the clusters that have no leader.
   row(
     'src/main/console/conflicts',
@@ -96,9 +116,12 @@ export const LAYERS = [
     true,
   ),
   // Other machines are reached over SSH.
-  row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, [
-    'valibot',
-  ]),
+  row(
+    'src/main/console/hosts',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed', 'src/main/console/data-directory'],
+    true,
+    ['valibot'],
+  ),
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
   row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, [
@@ -167,26 +190,22 @@ export const LAYERS = [
   row(`${R}/bridge`, ['src/contract', 'src/core/base', 'src/wire'], false, []),
   // A console made up in the page, for development and tests: it derives its alerts and events as the real one does.
   row(`${R}/bridge/fake`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, []),
-  row(
-    `${R}/composables`,
-    ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui/intl`, `${R}/ui/ticking`],
-    false,
-    ['vue', 'pinia', 'vue-i18n', 'chart.js'],
-  ),
-  // Parts of screens that several screens show, drawn with the components.
-  ...['consensus', 'drawing', 'engines', 'fence', 'history', 'sandbox', 'shards', 'spans'].map((each) =>
-    row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, [
-      'vue',
-      'pinia',
-      'vue-i18n',
-      'lucide-vue-next',
-    ]),
-  ),
-  row(`${R}/composables/incidents`, [...FEATURE_MAY, 'src/wire'], false, VUE),
-  row(`${R}/composables/groups`, FEATURE_MAY, false, VUE),
-  row(`${R}/composables/ranking`, FEATURE_MAY, false, VUE),
+  row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui`], false, [
+    'vue',
+    'pinia',
+    'vue-i18n',
+    'chart.js',
+  ]),
+  // Parts of pages that several features show.
+  row(`${R}/components`, FEATURE_MAY, false, VUE),
+  row(`${R}/components/simulation`, [...FEATURE_MAY, 'src/sim'], false, VUE),
   // The simulator runs in a worker of the window.
-  row(`${R}/composables/simulation`, [...FEATURE_MAY, 'src/sim', 'src/theory'], false, VUE),
+  row(
+    `${R}/composables/simulation`,
+    ['src/contract', 'src/core', 'src/sim', 'src/theory', `${R}/composables`, `${R}/ui`],
+    false,
+    VUE,
+  ),
   row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/sim'], false, VUE),
   row(`${R}/features/theory`, [...FEATURE_MAY, 'src/sim', 'src/theory'], false, VUE),
   row(`${R}/features/*`, FEATURE_MAY, false, [...VUE, 'chart.js', '@tanstack/vue-virtual', 'reka-ui']),

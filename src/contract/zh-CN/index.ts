@@ -1,5 +1,5 @@
-import consoleSentences from './console-sentences'
-import sentences from './sentences'
+import consoleSentences from './console-messages'
+import sentences from './messages'
 
 export const CHINESE = {
   sentences: { ...sentences, ...consoleSentences },

@@ -1,4 +1,4 @@
 export * from './observation'
-export * from './vitals'
+export * from './member-metrics'
 export * from './shards'
 export * from './availability'

@@ -7,7 +7,7 @@
  */
 import type { CanaryResult, DependencyStatus, Ineligibility } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
-import type { MemberMetricName } from './vitals'
+import type { MemberMetricName } from './member-metrics'
 
 /** Why a quantity is not known. */
 export type UnknownReason =

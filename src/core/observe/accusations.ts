@@ -3,7 +3,7 @@
  * two is faulty, either for the violation or for inventing it. All accusations together give a lower bound on the
  * number of faulty members.
  */
-import type { GroupState } from './survey'
+import type { GroupState } from './group-state'
 
 export interface Accusation {
   readonly by: string

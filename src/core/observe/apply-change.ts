@@ -1,5 +1,5 @@
 import type { ClusterMoment, NodeObservation } from '../observation'
-import { isSameMemberList } from './roster'
+import { isSameMemberList } from './member-list'
 
 const SHARING_GROUPS_MAX = 2
 

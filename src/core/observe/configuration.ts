@@ -4,8 +4,8 @@
  */
 import { agreeingVoters, lacksMajority, marginOf, quorumStateOf } from './margin'
 import { matrixOf } from './matrix'
-import { membersMessage, epochParameters, message } from './sentence'
-import { spareAmong, type OrderedMembership, type GroupState, type MemberState } from './survey'
+import { membersMessage, epochParameters, message } from './message-builders'
+import { spareAmong, type OrderedMembership, type GroupState, type MemberState } from './group-state'
 import { nodesOf } from './topology'
 import type { ConfigurationDerivation, HealthIssue, LocalizedMessage } from './types'
 

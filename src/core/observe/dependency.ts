@@ -2,8 +2,8 @@
  * A cluster that depends on another, such as the DCS that holds its leader lock, has the smaller of the two margins.
  */
 import type { DependencyStatus } from '../observation'
-import { CONSOLE, message } from './sentence'
-import type { GroupState } from './survey'
+import { CONSOLE, message } from './message-builders'
+import type { GroupState } from './group-state'
 import type { HealthIssue, LocalizedMessage } from './types'
 
 /** An upper bound on the margin from outside the group. `canLose` is null if unknown. */

@@ -1,19 +1,19 @@
 /** Derives one replication group, whether it is the only one in its cluster or one of thousands. */
 import type { ReportedValue, ClusterMoment, Epoch, GroupKind } from '../observation'
 import { isUnknown, unknown } from '../observation'
-import { symptomOf, attentionLevelOf, summaryOf, type SummaryInput } from './answers'
+import { symptomOf, attentionLevelOf, summaryOf, type SummaryInput } from './summary'
 import { configurationOf } from './configuration'
 import { dependencyLimit, type MarginLimit } from './dependency'
 import { disagreementsOf } from './disagreements'
-import type { DerivationState } from './earlier'
+import type { DerivationState } from './derivation-state'
 import { isWritableKind } from './groups'
 import { issuesOf } from './issues'
 import { lagOf } from './lag'
-import { advanceDataLossState } from './lost-data'
+import { advanceDataLossState } from './data-loss'
 import { agreeingVoters, marginOf, quorumStateOf } from './margin'
 import { matrixOf } from './matrix'
-import { CONSOLE, controlGroupMessage } from './sentence'
-import { deriveLeaderless } from './store'
+import { CONSOLE, controlGroupMessage } from './message-builders'
+import { deriveLeaderless } from './leaderless'
 import {
   compareEpochs,
   dataMembers,
@@ -22,7 +22,7 @@ import {
   type LeaderTerm,
   type GroupState,
   type MemberState,
-} from './survey'
+} from './group-state'
 import type {
   ClusterState,
   GroupOverview,

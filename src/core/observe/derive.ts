@@ -1,8 +1,8 @@
 /** The single entry point from observations to everything that is shown. */
 import type { ClusterMoment } from '../observation'
-import { withNotes } from './answers'
-import { groupRankingOf, deriveRow } from './census'
-import { deriveMultiGroup } from './derive-all'
+import { withNotes } from './summary'
+import { groupRankingOf, deriveRow } from './group-ranking'
+import { deriveMultiGroup } from './derive-multi-group'
 import {
   groupOverviewOf,
   deriveGroup,
@@ -14,16 +14,16 @@ import {
   withWrites,
   type DerivedGroup,
 } from './derive-group'
-import { stateOfOnlyGroup, type DerivationState } from './earlier'
+import { stateOfOnlyGroup, type DerivationState } from './derivation-state'
 import { withoutSupersededIssues } from './engine-issues'
 import { onlyGroupId } from './groups'
-import { buildDerivationState } from './remember'
-import { consoleBehindMessage } from './sentence'
-import { overviewWithShardTerms, withShardTerms } from './shards/answers'
+import { buildDerivationState } from './advance-state'
+import { consoleBehindMessage } from './message-builders'
+import { overviewWithShardTerms, withShardTerms } from './shards/summary'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
 import type { ClusterDerivation, Thresholds } from './types'
-import { metricIssuesOf } from './vital-issues'
+import { metricIssuesOf } from './metric-issues'
 import { downgradeIfOthersWrite, refusingRule, withRefusals } from './writes'
 
 /**

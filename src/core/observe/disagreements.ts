@@ -1,7 +1,7 @@
 import { isUnknown } from '../observation'
 import { leaderText, membersText } from './matrix'
-import type { GroupState } from './survey'
-import { epochLabel, epochKey, isJoining, isOrderedEpoch, nameOf } from './survey'
+import type { GroupState } from './group-state'
+import { epochLabel, epochKey, isJoining, isOrderedEpoch, nameOf } from './group-state'
 import type { Disagreement } from './types'
 
 type ReportersByValue = Map<string, string[]>

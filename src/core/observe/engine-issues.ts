@@ -3,10 +3,10 @@
  * issue.
  */
 import type { NodeObservation, Reading } from '../observation'
-import { formatNames, message } from './sentence'
-import { nameOf, type GroupState } from './survey'
+import { formatNames, message } from './message-builders'
+import { nameOf, type GroupState } from './group-state'
 import type { EngineLimit, HealthIssue, LimitUnit, LocalizedMessage, Thresholds } from './types'
-import { formatBytes } from './words'
+import { formatBytes } from './messages'
 
 export const isEngineRule = (code: string): boolean => code.includes('.')
 

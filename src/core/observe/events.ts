@@ -3,14 +3,14 @@ import type { Alarm, ClusterMoment, Epoch, NodeObservation } from '../observatio
 import { isUnknown, unreachableReasonOf } from '../observation'
 import { chainRolesMessage, blockedWritesDiagnosis } from './configuration'
 import { disagreementsOf } from './disagreements'
-import { linkKey, INITIAL_DERIVATION_STATE, type DerivationState } from './earlier'
-import { advanceDataLossState } from './lost-data'
+import { linkKey, INITIAL_DERIVATION_STATE, type DerivationState } from './derivation-state'
+import { advanceDataLossState } from './data-loss'
 import { lacksMajority, marginOf, quorumStateOf } from './margin'
 import { primaryOutageDiagnosis } from './primary'
-import { epochParameters, formatNames, dataLossMessage, message } from './sentence'
-import { keyHasEpoch, leaderTermKey } from './since'
-import { openConflictCount, quorumShortfallMessage } from './store'
-import type { OrderedMembership, GroupState } from './survey'
+import { epochParameters, formatNames, dataLossMessage, message } from './message-builders'
+import { keyHasEpoch, leaderTermKey } from './start-times'
+import { openConflictCount, quorumShortfallMessage } from './leaderless'
+import type { OrderedMembership, GroupState } from './group-state'
 import {
   authoritativeMembers,
   compareEpochs,
@@ -22,9 +22,9 @@ import {
   mainGroup,
   nameOf,
   groupStateOf,
-} from './survey'
+} from './group-state'
 import type { ClusterEvent, LocalizedMessage, Severity, Thresholds } from './types'
-import { viewOutageDiagnosis } from './view-words'
+import { viewOutageDiagnosis } from './membership-view-messages'
 
 export interface GroupTransition {
   readonly before: GroupState

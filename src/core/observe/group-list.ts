@@ -1,10 +1,10 @@
 /** Pages through the groups that a view does not include. */
 import type { ClusterMoment, GroupObservation } from '../observation'
-import { groupRankingOf, GROUP_CONDITION_TESTS, deriveRow } from './census'
+import { groupRankingOf, GROUP_CONDITION_TESTS, deriveRow } from './group-ranking'
 import { groupOverviewOf } from './derive-group'
-import type { DerivationState } from './earlier'
+import type { DerivationState } from './derivation-state'
 import type { EvaluatedGroup } from './group-table'
-import { overviewWithShardTerms } from './shards/answers'
+import { overviewWithShardTerms } from './shards/summary'
 import type { ClusterDerivation, GroupOverview, GroupCondition, Thresholds } from './types'
 
 export interface GroupQuery {

@@ -15,9 +15,9 @@ import {
 } from '../observation'
 import { ineligibleByWatchers, dataGroups } from './groups'
 import { distanceBehind } from './lag-readings'
-import { advanceDataLossState, INITIAL_DATA_LOSS_STATE, type DataLossState } from './lost-data'
-import { digestOf, hasPlainRule, differsOnlyInPositions, createSignatureEncoder } from './outline'
-import { isLeaderRole } from './survey'
+import { advanceDataLossState, INITIAL_DATA_LOSS_STATE, type DataLossState } from './data-loss'
+import { digestOf, hasPlainRule, differsOnlyInPositions, createSignatureEncoder } from './report-signature'
+import { isLeaderRole } from './group-state'
 import type { GroupOverview } from './types'
 import { peerStatusIn } from './visibility'
 

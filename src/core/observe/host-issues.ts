@@ -1,7 +1,7 @@
 /** Issues of a cluster's hosts, from the hosts' own metrics. The members may not notice them for a long time. */
 import type { ClusterMoment } from '../observation'
 import type { HealthIssue, Thresholds } from './types'
-import { CONSOLE, message } from './sentence'
+import { CONSOLE, message } from './message-builders'
 
 /** A host's latest metrics, and whether it still responds. */
 export interface HostStatus {

@@ -11,8 +11,8 @@ import type {
   Position,
 } from '../observation'
 import { isUnknown, unknown } from '../observation'
-import type { GroupState, MemberState } from './survey'
-import { compareEpochs, dataMembers, isLeaderRole, senderOf } from './survey'
+import type { GroupState, MemberState } from './group-state'
+import { compareEpochs, dataMembers, isLeaderRole, senderOf } from './group-state'
 import type { FollowerLag } from './types'
 
 export interface LagReading extends Pick<FollowerLag, 'behind' | 'sync' | 'isSubscriber'> {

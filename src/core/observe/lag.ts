@@ -1,7 +1,7 @@
 import { unknown } from '../observation'
-import type { DerivationState, LagPoint } from './earlier'
+import type { DerivationState, LagPoint } from './derivation-state'
 import { lagReadings } from './lag-readings'
-import type { GroupState } from './survey'
+import type { GroupState } from './group-state'
 import { TREND_LIMITS } from './thresholds'
 import type { FollowerLag } from './types'
 

@@ -1,7 +1,7 @@
 /** Describes the unusual but intended parts of a cluster's layout. */
 import { engineLayouts } from './engine-issues'
-import { membersMessage } from './sentence'
-import type { GroupState } from './survey'
+import { membersMessage } from './message-builders'
+import type { GroupState } from './group-state'
 import type { LocalizedMessage } from './types'
 
 export function layoutMessages(groupState: GroupState): LocalizedMessage[] {

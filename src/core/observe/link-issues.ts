@@ -1,7 +1,7 @@
 /** One issue for each cut: a partition, a link that is cut both ways, or a single direction. */
 import { areOnDifferentSides, isLinkSuspect } from './partition'
-import { formatNames, message } from './sentence'
-import { nameOf, type GroupState, type MemberState } from './survey'
+import { formatNames, message } from './message-builders'
+import { nameOf, type GroupState, type MemberState } from './group-state'
 import type { HealthIssue, TopologyLink } from './types'
 
 /** The key names no side, because the smaller side can change while the partition stays the same. */

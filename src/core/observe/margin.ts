@@ -10,7 +10,7 @@ import {
   spareAmong,
   type GroupState,
   type MemberState,
-} from './survey'
+} from './group-state'
 import type { QuorumState, QuorumMargin } from './types'
 import { isRemote } from './visibility'
 

@@ -1,8 +1,8 @@
 import type { ReportedValue, Epoch, GroupObservation, Measured, Position } from '../observation'
 import { isUnknown, knownOr, positionLabel, unknown } from '../observation'
 import { distanceBetween, leadingMember } from './lag-readings'
-import type { GroupState, MemberState } from './survey'
-import { compareEpochs, epochLabel, dataMembers, mainGroup, nameOf } from './survey'
+import type { GroupState, MemberState } from './group-state'
+import { compareEpochs, epochLabel, dataMembers, mainGroup, nameOf } from './group-state'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn } from './types'
 
 export const MATRIX_COLUMNS: readonly MatrixColumn[] = [

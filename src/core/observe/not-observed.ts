@@ -1,6 +1,6 @@
 /** A single issue, with its cause, for all members that the console cannot observe. */
-import { membersMessage, CONSOLE } from './sentence'
-import type { GroupState, MemberState } from './survey'
+import { membersMessage, CONSOLE } from './message-builders'
+import type { GroupState, MemberState } from './group-state'
 import type { ClusterState, HealthIssue } from './types'
 
 /** The first cause that applies to any member names the issue. */

@@ -4,7 +4,7 @@
  */
 import { isUnknown, type GroupObservation } from '../observation'
 import { candidatesAmong, unpolledStandbys } from './margin'
-import { membersMessage, epochParameters, message } from './sentence'
+import { membersMessage, epochParameters, message } from './message-builders'
 import {
   compareEpochs,
   replicateMutually,
@@ -13,7 +13,7 @@ import {
   primaryOf,
   type GroupState,
   type MemberState,
-} from './survey'
+} from './group-state'
 import type { HealthIssue, LocalizedMessage } from './types'
 
 const primariesIn = ({ voices }: GroupState): MemberState[] =>

@@ -1,7 +1,7 @@
 /** Members that follow the leader but are not failover candidates. */
 import { FAULT_REASONS, type Ineligibility } from '../observation'
-import { membersMessage, CONSOLE, message } from './sentence'
-import type { GroupState, MemberState } from './survey'
+import { membersMessage, CONSOLE, message } from './message-builders'
+import type { GroupState, MemberState } from './group-state'
 import type { HealthIssue, LocalizedMessage } from './types'
 
 const NONE: ReadonlyMap<string, Ineligibility> = new Map()

@@ -1,7 +1,7 @@
 import type { Measured, NodeObservation, Position } from '../observation'
 import { isUnknown, knownOr, MEMBER_METRIC_NAMES } from '../observation'
 import type { MetricName } from './metrics'
-import { mainGroup } from './survey'
+import { mainGroup } from './group-state'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterDerivation, Sample } from './types'
 

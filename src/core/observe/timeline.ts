@@ -13,7 +13,7 @@ import type {
 } from '../observation'
 import { isDown, isUnknown, unknown } from '../observation'
 import { isWitnessOnly } from './groups'
-import { compareEpochs, epochKey, isOrderedEpoch, isLeaderRole, mainGroup } from './survey'
+import { compareEpochs, epochKey, isOrderedEpoch, isLeaderRole, mainGroup } from './group-state'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { EpochTimeline, TimelineMark, TimelineSpan } from './types'
 

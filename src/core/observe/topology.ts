@@ -9,7 +9,7 @@ import {
   type OrderedMembership,
   type GroupState,
   type MemberState,
-} from './survey'
+} from './group-state'
 import type { ClusterDerivation, TopologyLink, TopologyNode } from './types'
 
 function nodeOf(member: MemberState): TopologyNode {

@@ -4,8 +4,8 @@
  */
 import type { CanaryResult, EngineRuleCode, Writes } from '../observation'
 import { isFault } from './promotion'
-import { message } from './sentence'
-import { isLeaderRole, type GroupState, type MemberState } from './survey'
+import { message } from './message-builders'
+import { isLeaderRole, type GroupState, type MemberState } from './group-state'
 import type { HealthIssue, QuorumState, QuorumMargin, LocalizedMessage } from './types'
 
 /** How long a confirmed test write overrides a doubt. */

@@ -9,7 +9,7 @@ import { exitCodeOfMoment } from './observe'
 import { exitCodeOf } from './outcome'
 import { observationJson } from './public-json'
 import { parseProtocolOptions } from './protocol-options'
-import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './quantities'
+import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './parse-values'
 import { formatColumns, observationTable, formatSize } from './table'
 import { parseTarget } from './target'
 

@@ -11,8 +11,8 @@ import {
 } from '../../contract/shards'
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
-import { attachAddress, forgetMember } from './attached'
-import { attachedSettingCommands } from './attached-settings'
+import { attachAddress, forgetMember } from './attached-clusters'
+import { attachedSettingCommands } from './attached-settings-commands'
 import { detach } from './detach'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, faultCommand, type Finish } from './fault-command'
@@ -20,7 +20,7 @@ import { memberCommands } from './member-command'
 import { optionsCommand } from './options-command'
 import { failed, applyOutputFormat, type Outcome } from './outcome'
 import { flagOf, parseProtocolOptions, type ProtocolFlags } from './protocol-options'
-import { parseInteger } from './quantities'
+import { parseInteger } from './parse-values'
 import {
   adoptCluster,
   removeCluster,
@@ -29,7 +29,7 @@ import {
   stopCluster,
   upgradeCluster,
   type UpRequest,
-} from './sandbox'
+} from './managed-clusters'
 import { shardsCommand } from './shards/command'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'

@@ -1,7 +1,7 @@
 /** `quorate cluster detach NAME`. */
 import { EXIT } from './exit-codes'
 import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
-import { withConsole } from './sandbox'
+import { withConsole } from './managed-clusters'
 
 const HISTORY_RETAINED =
   'Its history, incidents and alert rules are kept, and attaching it again finds them. To delete them, repeat this with --delete-history.'

@@ -1,11 +1,11 @@
 /** `quorate cluster fault …` */
 import { Command, Option } from 'commander'
-import type { LinkFault } from '../../contract/sandbox'
+import type { LinkFault } from '../../contract/managed'
 import type { Result } from '../../core/base'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { failed, type Outcome } from './outcome'
-import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './quantities'
-import { addFault, healFaults, runNodeAction, type NodeAction } from './sandbox'
+import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './parse-values'
+import { addFault, healFaults, runNodeAction, type NodeAction } from './managed-clusters'
 
 export interface ManagedClusterFlags {
   readonly data: string

@@ -2,11 +2,11 @@
 import type { Log } from '../../contract/ports'
 import { connectToConsole } from '../console/command-socket'
 import { nativeBinding } from '../installed'
-import { withSshPrompts, openEmbeddedConsole } from './console-here'
+import { withSshPrompts, openEmbeddedConsole } from './console-connection'
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
 import type { ServeRequest } from './program'
-import { bringClusterUp, type UpRequest } from './sandbox'
+import { bringClusterUp, type UpRequest } from './managed-clusters'
 
 export interface Terminal {
   readonly version: string

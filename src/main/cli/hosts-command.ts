@@ -13,7 +13,7 @@ import {
   type Step,
   type Transport,
 } from '../ssh'
-import { createTerminalPrompts } from './attend'
+import { createTerminalPrompts } from './ssh-prompts'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import type { Finish } from './fault-command'
 import { exitCodeOf, failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
@@ -27,7 +27,7 @@ import {
   type SshFlags,
 } from './ssh-options'
 import { formatColumns } from './table'
-import { withSshTunnels } from './through-host'
+import { withSshTunnels } from './ssh-tunnels'
 
 const configOf = (flags: SshFlags): string | null => sshOptions(flags).sshConfig ?? null
 

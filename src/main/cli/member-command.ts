@@ -1,16 +1,16 @@
 /** `quorate cluster lie`, `trust`, `member`, `transfer` and `recover`: member behaviour, membership and leadership. */
 import { Command, Argument, Option } from 'commander'
 import { BEHAVIOURS, type Behaviour } from '../../contract/agent'
-import { CREATE_TIMEOUT_MS, type ManagedMemberChange } from '../../contract/sandbox'
+import { CREATE_TIMEOUT_MS, type ManagedMemberChange } from '../../contract/managed'
 import type { ClusterInfo } from '../../contract/clusters'
 import { supported } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { clusterOption, dataOption, type Finish, type ManagedClusterFlags } from './fault-command'
 import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
-import { showClusterStatus, withManagedCluster, checkNodesExist, waitForOperation } from './sandbox'
+import { showClusterStatus, withManagedCluster, checkNodesExist, waitForOperation } from './managed-clusters'
 import { parseGroup } from './shards/command'
-import { describeLosses } from './shards/words'
+import { describeLosses } from './shards/format'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 
 export function memberCommands(defaultDirectory: string, finish: Finish): readonly Command[] {

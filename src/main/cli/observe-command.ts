@@ -5,7 +5,7 @@ import { dataOption, type Finish } from './fault-command'
 import { observe } from './observe'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions } from './ssh-options'
 import { failed } from './outcome'
-import { parseInteger } from './quantities'
+import { parseInteger } from './parse-values'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 import type { Watcher } from './watch'
 

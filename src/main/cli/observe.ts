@@ -14,13 +14,13 @@ import {
 import { type Engine, engineOf, loadTls, ObservedCluster, runConnectionTest } from '../console/engines'
 import { engineLimits } from '../console/health'
 import type { Tunnels } from '../ssh'
-import { acquireConsole } from './console-here'
+import { acquireConsole } from './console-connection'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
 import { observationJson } from './public-json'
 import { observationTable } from './table'
 import { EXAMPLE_ADDRESS, type AddressTarget, type ObserveTarget } from './target'
-import { withSshTunnels } from './through-host'
+import { withSshTunnels } from './ssh-tunnels'
 import { watch, type ObserveOnce, type Observed, type Watcher } from './watch'
 
 export interface ObserveOptions {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { LOOPBACK_TIMING } from '../../contract/agent'
-import type { ManagedClusterState } from '../../contract/sandbox'
+import type { ManagedClusterState } from '../../contract/managed'
 import { ok } from '../../core/base'
 import { optionsOf, type ProtocolOptions } from '../../core/protocols'
 import { describeOptions, describePlan } from './options-command'

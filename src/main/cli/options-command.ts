@@ -2,7 +2,7 @@
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { Operation } from '../../contract/operations'
-import type { OptionsPlan, ManagedClusterState } from '../../contract/sandbox'
+import type { OptionsPlan, ManagedClusterState } from '../../contract/managed'
 import { supportedOptions } from '../../contract/shards'
 import {
   countsMembers,
@@ -19,7 +19,7 @@ import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
 import { failed, printed, type Outcome } from './outcome'
 import { parseAssignments } from './protocol-options'
-import { withManagedCluster, waitForOperation } from './sandbox'
+import { withManagedCluster, waitForOperation } from './managed-clusters'
 import { formatColumns } from './table'
 
 interface Flags {

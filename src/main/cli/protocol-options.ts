@@ -15,7 +15,7 @@ import {
   type OptionName,
   type ProtocolOptions,
 } from '../../core/protocols'
-import { parseInteger } from './quantities'
+import { parseInteger } from './parse-values'
 
 /** Unparsed values, keyed by the attribute names that `flagOf` produces. */
 export type ProtocolFlags = Readonly<Record<string, unknown>>

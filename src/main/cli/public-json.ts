@@ -18,7 +18,7 @@ import type {
   QuorumMargin,
   LeaderlessDerivation,
 } from '../../core/observe'
-import { formatInEnglish } from '../console/words'
+import { formatInEnglish } from '../console/messages'
 
 export const JSON_VERSION = 1
 

@@ -21,7 +21,7 @@ import {
   type TopologyNode,
 } from '../../core/observe'
 import { ENGINES } from '../console/engines'
-import { formatInEnglish } from '../console/words'
+import { formatInEnglish } from '../console/messages'
 import { stripControlCharacters } from './outcome'
 import type { ClusterIdentity } from './public-json'
 

@@ -12,9 +12,9 @@ import { bringToFront, openWindow, preloadScript, showIn } from './main-window'
 import { setMenu } from './menu'
 import { notify, type Notice } from './notifications'
 import { serveApp } from './scheme'
-import { reportStartupTiming } from './start-report'
+import { reportStartupTiming } from './startup-timing'
 import { WindowStateFile } from './window-state'
-import { desktopMessagesFor } from './words'
+import { desktopMessagesFor } from './messages'
 
 export interface DesktopSettings {
   /** The build's `out` folder. */

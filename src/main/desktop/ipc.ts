@@ -7,8 +7,8 @@ import type { CodeOf, InputOf, OutputOf } from '../../contract/define'
 import { DESKTOP_CHANNELS } from '../../contract/desktop-api'
 import type { Result } from '../../core/base'
 import type { ErrorLog } from './error-log'
-import { withCallValidation } from './guarded'
-import type { CallHandler } from './guarded'
+import { withCallValidation } from './validate-call'
+import type { CallHandler } from './validate-call'
 import { senderRejectionReason } from './sender'
 
 export type DesktopHandlers = {

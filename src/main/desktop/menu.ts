@@ -1,7 +1,7 @@
 /** The application menu: the standard items and zoom. The console's own commands are in its command palette. */
 import { Menu, app } from 'electron'
 import type { MenuItemConstructorOptions } from 'electron'
-import type { DesktopMessages } from './words'
+import type { DesktopMessages } from './messages'
 
 export function setMenu(messages: DesktopMessages): void {
   const developer: MenuItemConstructorOptions[] = app.isPackaged

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { protocol } from 'electron'
 import type { Session } from 'electron'
 import { PAGE_HEADERS, contentSecurityPolicy, pageWithNonce } from '../../contract/csp'
-import { resolvePageFile } from './files'
+import { resolvePageFile } from './static-files'
 import { APP_SCHEME } from './origin'
 
 const NONCE_BYTES = 16

@@ -1,7 +1,7 @@
 /** Restricts pages to rendering themselves. Applies to all current and future sessions and pages. */
 import { app } from 'electron'
 import type { Session, WebContents } from 'electron'
-import { openLink } from './external'
+import { openLink } from './open-external'
 import type { ErrorLog } from './error-log'
 import { isAppUrl, isSamePage } from './origin'
 

@@ -6,7 +6,7 @@ import { childProcesses } from '../console/hosts'
 import { METRICS_PATH } from '../../contract/metrics'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
 import { createConsole, type ConsoleService } from '../console/service'
-import { findBuildPaths, type BuildPaths } from './places'
+import { findBuildPaths, type BuildPaths } from './build-paths'
 import { startServer } from './server'
 
 export interface ServeOptions {

@@ -3,7 +3,7 @@
  * runs.
  */
 import { fail, ok, type Result } from '../../core/base'
-import type { SshErrorCode } from '../../contract/reach'
+import type { SshErrorCode } from '../../contract/ssh-connection'
 import { commandsIn } from './config'
 import type { Prompter } from './connection'
 

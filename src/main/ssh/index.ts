@@ -1,10 +1,10 @@
-export { SshConnectionPool } from './network'
+export { SshConnectionPool } from './connection-pool'
 export { resolveWithoutCommands, NON_INTERACTIVE, openConnectionPool } from './open'
 export { removeStaleTunnels, Tunnels } from './tunnels'
 export { commandsIn, listHosts } from './config'
 export { shellQuote } from './shell'
-export { createStagger } from './turns'
-export { awaitWithin } from './within'
+export { createStagger } from './stagger'
+export { awaitWithin } from './timeout'
 export { traceStep } from './connection'
 export type { HostSettings } from './settings'
 export type {

@@ -1,7 +1,7 @@
 import type { Prompter } from './connection'
 import { resolveHost } from './config'
 import { authorizeCommands } from './consent'
-import { SshConnectionPool, type SshConnectionPoolOptions } from './network'
+import { SshConnectionPool, type SshConnectionPoolOptions } from './connection-pool'
 
 /** The prompter for non-interactive use: it declines every prompt. */
 export const NON_INTERACTIVE: Prompter = {

@@ -5,7 +5,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { fail, ok, type Result } from '../../core/base'
-import type { SshErrorCode } from '../../contract/reach'
+import type { SshErrorCode } from '../../contract/ssh-connection'
 import type { Connection } from './connection'
 import { removeStaleTunnels, Tunnels, type Tunnel } from './tunnels'
 

@@ -8,10 +8,10 @@ import { connect as connectTo, createServer, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Failure, type Result } from '../../core/base'
-import type { SshErrorCode, SshRouteFailure } from '../../contract/reach'
+import type { SshErrorCode, SshRouteFailure } from '../../contract/ssh-connection'
 import type { Connection, Destination } from './connection'
-import type { SshConnectionPool } from './network'
-import { socketDirectory } from './socket-place'
+import type { SshConnectionPool } from './connection-pool'
+import { socketDirectory } from './socket-directory'
 
 const LIMITS = {
   /** Initial backoff after a failure. It doubles with each further failure. */

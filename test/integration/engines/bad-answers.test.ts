@@ -4,7 +4,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { NodeObservation } from '../../../src/core/observation'
 import { ObservedCluster, type Engine } from '../../../src/main/console/engines'
-import { ENGINES } from '../../../src/main/console/engines/table'
+import { ENGINES } from '../../../src/main/console/engines/driver-table'
 import { freePorts } from '../support/ports'
 import { PATIENCE_MS } from './support/servers'
 

@@ -3,7 +3,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, 
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { utf8Decode, utf8Encode } from '../../../src/core/base'
-import { withRetries } from '../../../src/main/console/sandbox/controls'
+import { withRetries } from '../../../src/main/console/managed/control-requests'
 import { write } from '../../../src/runtime/client'
 import { built } from '../support/built'
 import {

@@ -6,7 +6,7 @@ import type { Control, ControlOutcome, ProtocolName } from '../../../src/core/ma
 import type { NodeObservation } from '../../../src/core/observation'
 import { fromJson, present, toJson } from '../../../src/core/base'
 import { localFolder, type Folder } from '../../../src/main/console/hosts'
-import { CREDENTIALS_FILE, ensureCredentials, type MemberFolder } from '../../../src/main/console/sandbox/credentials'
+import { CREDENTIALS_FILE, ensureCredentials, type MemberFolder } from '../../../src/main/console/managed/credentials'
 import type { SignCommand } from '../../../src/runtime/signer'
 import { readCredentials, type Credentials } from '../../../src/runtime/trust'
 

@@ -34,8 +34,8 @@ export default async function setup(project: TestProject): Promise<() => void> {
       external: (id) => isPackage(id) && !id.startsWith('valibot'),
       output: { dir: main, format: 'es', entryFileNames: '[name].js' },
     },
-    ...['main', 'entrance'].map((name) => ({
-      input: { [name === 'main' ? 'keeper' : name]: path.join(root, `src/main/console/hosts/remote/${name}.ts`) },
+    ...Object.entries({ keeper: 'main', entrance: 'bootstrap' }).map(([name, file]) => ({
+      input: { [name]: path.join(root, `src/main/console/hosts/remote/${file}.ts`) },
       platform: 'node' as const,
       external: (id: string) => isPackage(id) && !id.startsWith('valibot'),
       output: { dir: main, format: 'es' as const, entryFileNames: '[name].js' },

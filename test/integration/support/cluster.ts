@@ -9,7 +9,7 @@ import {
   generateSigningKeys,
   SIGNING_KEY_FILE,
   type PublicKeys,
-} from '../../../src/main/console/sandbox/credentials'
+} from '../../../src/main/console/managed/credentials'
 import { commandSigner, readPrivateKey, type SignCommand } from '../../../src/runtime/signer'
 import { built } from './built'
 import { makeClusterFolders, ProcessCluster, type ClusterPlan } from './agent-process'

@@ -1,4 +1,8 @@
-import type { ConsistencyTestCounts, ConsistencyTestFault, ConsistencyTestRequest } from '../../../src/contract/probe'
+import type {
+  ConsistencyTestCounts,
+  ConsistencyTestFault,
+  ConsistencyTestRequest,
+} from '../../../src/contract/consistency-test'
 import type { Ended } from './quorate'
 
 /** What `quorate probe --json` prints, with its exit code. */

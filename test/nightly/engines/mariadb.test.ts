@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import { isUnknown } from '../../../src/core/observation'
-import { openCanary } from '../../../src/main/console/engines/mariadb'
+import { openCanary } from '../../../src/main/console/engines/drivers/mariadb'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import {
   commandsOfReadme,

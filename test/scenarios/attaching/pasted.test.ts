@@ -2,8 +2,12 @@
 import { homedir } from 'node:os'
 import { expect, test } from 'vitest'
 import { MASK, PASTED_CHARACTERS_MAX } from '../../../src/contract/attaching'
-import { ENGINES } from '../../../src/main/console/engines/table'
-import { loadEngineParsers, parsePastedInput, unmaskSecrets } from '../../../src/main/console/engines/understand'
+import { ENGINES } from '../../../src/main/console/engines/driver-table'
+import {
+  loadEngineParsers,
+  parsePastedInput,
+  unmaskSecrets,
+} from '../../../src/main/console/engines/attach/parse-input'
 
 const readers = await loadEngineParsers(ENGINES)
 const read = (text: string) => parsePastedInput(text, readers)

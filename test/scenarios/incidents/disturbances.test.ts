@@ -1,11 +1,11 @@
 /** What members say during a disturbance, and the incidents that the console makes of it. */
 import { describe, expect, test, vi } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../../src/contract/console-sentences'
-import type { ActiveFault } from '../../../src/contract/sandbox'
+import { CONSOLE_MESSAGES } from '../../../src/contract/console-messages'
+import type { ActiveFault } from '../../../src/contract/managed'
 import { NO_SPACE, type NodeObservation, type Reachability } from '../../../src/core/observation'
 import { renderMessage } from '../../../src/core/observe'
 import { responding, expectedMembers, link, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
-import { badgeOf } from '../../../src/main/console/badge'
+import { badgeOf } from '../../../src/main/console/clusters/badge'
 import { Watching } from './watching'
 
 const POLL_MS = 500

@@ -1,6 +1,6 @@
 /** Incidents of clusters that elect nobody. */
 import { expect, test, vi } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../../src/contract/console-sentences'
+import { CONSOLE_MESSAGES } from '../../../src/contract/console-messages'
 import type { ClusterMoment } from '../../../src/core/observation'
 import { renderMessage } from '../../../src/core/observe'
 import { NOW } from '../../../src/core/observe/cluster.fixture'

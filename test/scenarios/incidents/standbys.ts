@@ -8,8 +8,8 @@ import {
   type Reachability,
 } from '../../../src/core/observation'
 import { responding, expectedMembers, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
-import { ENGINES } from '../../../src/main/console/engines/table'
-import { formatInEnglish } from '../../../src/main/console/words'
+import { ENGINES } from '../../../src/main/console/engines/driver-table'
+import { formatInEnglish } from '../../../src/main/console/messages'
 import { Watching } from './watching'
 
 const POLL_MS = 500

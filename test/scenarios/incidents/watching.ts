@@ -15,7 +15,7 @@ import { DEFAULT_THRESHOLDS } from '../../../src/core/observe'
 import type { IncidentSnapshot } from '../../../src/main/console/incidents'
 import { createLive, type Live } from '../../../src/main/console/live'
 import type { Notification } from '../../../src/main/console/options'
-import { Recorder } from '../../../src/main/console/recorder'
+import { Recorder } from '../../../src/main/console/clusters/recorder'
 import { createNotices } from '../../../src/main/console/system'
 
 const quiet = (): void => undefined

@@ -2,7 +2,7 @@
 import type { Move, ShardTable } from '../../observation'
 import { slotsIn } from '../../shards'
 import { eventDraft, type EventDraft } from '../events'
-import { message } from '../sentence'
+import { message } from '../message-builders'
 
 const parametersOf = ({ slots, from, to }: Move) => ({ count: slotsIn(slots).length, from, to })
 

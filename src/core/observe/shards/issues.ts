@@ -1,9 +1,9 @@
 /** Issues of moves, transactions and sagas. Each kind is one issue, with the message of its first instance. */
 import type { SagaSummary } from '../../observation'
-import { message } from '../sentence'
+import { message } from '../message-builders'
 import type { HealthIssue, LocalizedMessage } from '../types'
 import type { ShardsDerivation } from './types'
-import { isGroupUnavailable, isMoveFinished, isSagaFinished } from './view'
+import { isGroupUnavailable, isMoveFinished, isSagaFinished } from './derive'
 
 type PartialIssue = Pick<HealthIssue, 'code' | 'severity' | 'sentence' | 'cause' | 'advice' | 'isEffect'>
 

@@ -5,7 +5,14 @@ import type { NewReceiver, Receiver } from '../../../contract/receivers'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Finish } from '../fault-command'
 import type { Outcome } from '../outcome'
-import { localTime, withHistory, historyCommand, messageOutcome, tableOutcome, type HistoryContext } from './records'
+import {
+  localTime,
+  withHistory,
+  historyCommand,
+  messageOutcome,
+  tableOutcome,
+  type HistoryContext,
+} from './history-access'
 
 const stateOf = ({ failure, deliveredAtMs }: Receiver): string =>
   failure

@@ -6,8 +6,15 @@ import { fail, ok, type Result } from '../../../core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import type { Outcome } from '../outcome'
-import { parseDuration, parseStartTime } from '../quantities'
-import { localTime, withHistory, historyCommand, messageOutcome, tableOutcome, type HistoryContext } from './records'
+import { parseDuration, parseStartTime } from '../parse-values'
+import {
+  localTime,
+  withHistory,
+  historyCommand,
+  messageOutcome,
+  tableOutcome,
+  type HistoryContext,
+} from './history-access'
 
 interface Flags {
   readonly for: string

@@ -26,7 +26,7 @@ import {
 import { EXIT, type ExitCode } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import { printed, type Outcome } from '../outcome'
-import { runLinearizabilityCheck, runSequentialCheck, runTransactionCheck, type CheckLimits } from './judge'
+import { runLinearizabilityCheck, runSequentialCheck, runTransactionCheck, type CheckLimits } from './run-check'
 import { guaranteeReport, reportJson, reportText, type PrintOptions } from './report'
 
 interface Options {

@@ -10,7 +10,7 @@ import {
   type Value,
 } from '../../../core/checker'
 import { toPublicJson } from '../../../core/base'
-import type { CheckRun, StopReason } from './judge'
+import type { CheckRun, StopReason } from './run-check'
 
 export interface PrintOptions {
   readonly json: boolean

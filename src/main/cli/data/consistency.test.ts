@@ -2,13 +2,13 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
-import type { ManagedClusterState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/managed'
 import { lineageOf, type Demand } from '../../../core/machine'
 import { encodeReply } from '../../../core/statemachine'
 import type { OperationClient } from '../../../runtime/client'
-import { get } from './carry-out'
+import { get } from './operations'
 import { withConsistency, type ConsistencyOptions } from './consistency'
-import { SessionStore } from './sessions'
+import { SessionStore } from './session-store'
 
 const NODES = [
   { nodeId: 'n1', member: 'voter', state: 'running' },

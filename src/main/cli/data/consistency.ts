@@ -2,17 +2,17 @@
  * `--consistency`, `--session` and `--member`: validation before a request is sent, and the source fields of a
  * response.
  */
-import type { ManagedClusterState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/managed'
 import { fail, ok, type Result } from '../../../core/base'
 import { memberOf } from '../../../core/clock'
 import { lineageOf, POSITION_STAMP, SessionPositions, type Level } from '../../../core/machine'
 import { levelsOf, offersLevel, PROTOCOLS } from '../../../core/protocols'
 import { groupPositions, positionAfterWriting, slotOf } from '../../../core/shards'
 import { atLevel, type Source } from '../../../runtime/client'
-import type { DataResponse } from './answer'
-import type { DataResult } from './carry-out'
-import type { DataConnection, ManagedDataConnection } from './reach'
-import { resetSessionHint, positionJson, SessionStore, type StoredSession, type SessionOwner } from './sessions'
+import type { DataResponse } from './response'
+import type { DataResult } from './operations'
+import type { DataConnection, ManagedDataConnection } from './cluster-connection'
+import { resetSessionHint, positionJson, SessionStore, type StoredSession, type SessionOwner } from './session-store'
 
 export interface ConsistencyOptions {
   readonly consistency?: Level

@@ -5,8 +5,8 @@ import { LEVELS } from '../../../core/machine'
 import { parseSaga, parseTransaction } from '../../../core/shards'
 import { clusterOption, dataOption, type Finish } from '../fault-command'
 import { failed, applyOutputFormat, type Outcome } from '../outcome'
-import { parseInteger } from '../quantities'
-import { responseOutcome } from './answer'
+import { parseInteger } from '../parse-values'
+import { responseOutcome } from './response'
 import {
   add,
   append,
@@ -24,14 +24,14 @@ import {
   setAdd,
   setRemove,
   type DataResult,
-} from './carry-out'
+} from './operations'
 import { withConsistency, type ConsistencyOptions } from './consistency'
 import { parseDelta, parseName, parseSeconds, readRequest, readValue } from './input'
 import { lockAndRun } from './lock'
-import { withDataConnection, type DataOptions, type DataConnection } from './reach'
+import { withDataConnection, type DataOptions, type DataConnection } from './cluster-connection'
 import { sessionCommand } from './session-command'
 import { executeSaga, executeTransaction } from './transactions'
-import { listPendingTransactions } from './unfinished'
+import { listPendingTransactions } from './list-transactions'
 
 const TIMEOUT_SECONDS = '10'
 const TIMEOUT_SECONDS_MAX = 3_600

@@ -6,7 +6,7 @@ import { KEY_BYTES_MAX, ReplicatedMachine, VALUE_BYTES_MAX } from '../../../core
 import type { Operation, OperationClient, Outcome as Exchange } from '../../../runtime/client'
 import { EXIT } from '../exit-codes'
 import type { Outcome } from '../outcome'
-import { responseOutcome, escapeControlCharacters, type DataResponse } from './answer'
+import { responseOutcome, escapeControlCharacters, type DataResponse } from './response'
 import {
   add,
   append,
@@ -21,10 +21,10 @@ import {
   remove,
   scan,
   type DataResult,
-} from './carry-out'
+} from './operations'
 import { parseDelta, parseName, parseSeconds, readRequest, readValue } from './input'
 import { lockAndRun } from './lock'
-import type { DataConnection } from './reach'
+import type { DataConnection } from './cluster-connection'
 import { executeTransaction } from './transactions'
 
 const CLUSTER = { id: 'sandbox-1', name: 'demo' }

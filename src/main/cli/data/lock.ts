@@ -8,9 +8,9 @@ import { ok, type Result } from '../../../core/base'
 import { openSession, operate, type ReadResult, type Session, type SessionLoss } from '../../../runtime/client'
 import { EXIT } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
-import { responseOutcome, type DataResponse } from './answer'
-import { dataFailure, queryLockState, unexpectedReply } from './carry-out'
-import type { DataConnection } from './reach'
+import { responseOutcome, type DataResponse } from './response'
+import { dataFailure, queryLockState, unexpectedReply } from './operations'
+import type { DataConnection } from './cluster-connection'
 
 export interface LockRequest {
   readonly lock: string

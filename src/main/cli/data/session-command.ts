@@ -4,7 +4,7 @@ import { dataOption, type Finish } from '../fault-command'
 import { EXIT } from '../exit-codes'
 import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
 import { formatColumns } from '../table'
-import { positionJson, SessionStore } from './sessions'
+import { positionJson, SessionStore } from './session-store'
 
 interface Options {
   readonly data: string

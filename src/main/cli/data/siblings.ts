@@ -2,7 +2,7 @@
 import { memberOf } from '../../../core/clock'
 import type { Reply, Version } from '../../../core/statemachine'
 import { formatColumns } from '../table'
-import { escapeControlCharacters, valueFields, valueText, type DataResponse } from './answer'
+import { escapeControlCharacters, valueFields, valueText, type DataResponse } from './response'
 
 const fieldsOf = ({ value, dot, atMs, by }: Version): object => ({
   ...(value === null ? { value } : valueFields(value)),

@@ -6,9 +6,9 @@ import type { Transaction } from '../../../core/statemachine'
 import { runSaga, transact, type SagaEnd } from '../../../runtime/client'
 import { stripControlCharacters } from '../outcome'
 import { formatColumns } from '../table'
-import { lockedResponse, escapeControlCharacters, valueFields, valueText } from './answer'
-import { dataFailure, type DataResult } from './carry-out'
-import type { DataConnection } from './reach'
+import { lockedResponse, escapeControlCharacters, valueFields, valueText } from './response'
+import { dataFailure, type DataResult } from './operations'
+import type { DataConnection } from './cluster-connection'
 
 const TRANSACTIONS_HINT = '`quorate data transactions` shows what it waits for.'
 const writtenKeys = ({ write }: Transaction): string[] => write.map(({ key }) => key)

@@ -10,7 +10,7 @@ import {
   CONSISTENCY_TEST_MODELS,
   type ConsistencyTestRun,
   type ConsistencyTestSettings,
-} from '../../../contract/probe'
+} from '../../../contract/consistency-test'
 import { fail, ok, type Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
 import { levelsOf } from '../../../core/protocols'
@@ -18,10 +18,10 @@ import type { ConsoleClient } from '../../../wire/client'
 import { EXIT } from '../exit-codes'
 import { dataOption, type Finish } from '../fault-command'
 import { failed, applyOutputFormat, type Outcome } from '../outcome'
-import { processTerminal } from '../person'
-import { parseInteger } from '../quantities'
-import { withManagedCluster } from '../sandbox'
-import { WATCHDOG_FLAG, runWatchdog, startWatchdog } from './guard'
+import { processTerminal } from '../terminal-io'
+import { parseInteger } from '../parse-values'
+import { withManagedCluster } from '../managed-clusters'
+import { WATCHDOG_FLAG, runWatchdog, startWatchdog } from './watchdog'
 import { formatTestProgress, testReportOutcome } from './report'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const

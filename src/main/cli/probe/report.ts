@@ -1,6 +1,11 @@
 /** Formats a consistency test as text, and as JSON according to docs/json.md. */
 import type { ClusterInfo } from '../../../contract/clusters'
-import { checkCommandOf, verdictOf, type ConsistencyTestFault, type ConsistencyTestRun } from '../../../contract/probe'
+import {
+  checkCommandOf,
+  verdictOf,
+  type ConsistencyTestFault,
+  type ConsistencyTestRun,
+} from '../../../contract/consistency-test'
 import { EXIT } from '../exit-codes'
 import { stripControlCharacters, printed, type Outcome } from '../outcome'
 

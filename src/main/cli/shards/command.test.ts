@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { ShardsState } from '../../../contract/shards'
 import { ok } from '../../../core/base'
 import { parseShardChange } from './command'
-import { describeShards, shardsDocument } from './words'
+import { describeShards, shardsDocument } from './format'
 
 it.each([
   ['move', '0-1024', { to: '2' }, 'from 0 to 1023'],

@@ -10,8 +10,8 @@ import type { ConsoleClient } from '../../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { dataOption, type Finish } from '../fault-command'
 import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
-import { processTerminal } from '../person'
-import { withManagedCluster } from '../sandbox'
+import { processTerminal } from '../terminal-io'
+import { withManagedCluster } from '../managed-clusters'
 import { withCommonOptions, type CommonOptions } from '../ssh-options'
 import {
   formatShardDelay,
@@ -20,7 +20,7 @@ import {
   planDocument,
   formatShardProgress,
   shardsDocument,
-} from './words'
+} from './format'
 
 const ACTIONS = ['add', 'remove', 'move', 'balance', 'undo'] as const
 type Action = (typeof ACTIONS)[number]

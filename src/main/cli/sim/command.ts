@@ -6,7 +6,7 @@ import { isShardProfile, possibleAims, PROFILES, PROTOCOLS, SHARD_PROFILES, type
 import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
 import { clearProgress, createProgressReporter, type ProgressTerminal } from '../progress'
-import { parseInteger } from '../quantities'
+import { parseInteger } from '../parse-values'
 import type { PlantedBug } from './jobs'
 import { isClean, runNightly, type NightlyHost } from './nightly'
 import { workerCount, runCampaign, runPlanted, SIM_LIMITS, type SimOptions } from './run'
@@ -18,7 +18,7 @@ import {
   formatNightlyReport,
   formatNightlyRun,
   formatPlantedOutcome,
-} from './words'
+} from './format'
 import { writeTrace } from './trace'
 
 export interface SimEnvironment extends ProgressTerminal {

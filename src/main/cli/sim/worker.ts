@@ -1,3 +1,3 @@
-import { serveJobs } from './answer-jobs'
+import { serveJobs } from './job-runner'
 
 serveJobs(null)

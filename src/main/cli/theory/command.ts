@@ -21,7 +21,7 @@ import { EXIT } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import { failed, applyOutputFormat, printed, type Outcome } from '../outcome'
 import { clearProgress, createProgressReporter, type ProgressTerminal } from '../progress'
-import { parseInteger } from '../quantities'
+import { parseInteger } from '../parse-values'
 import { formatColumns } from '../table'
 import { reportHandshakes } from './handshakes'
 
@@ -136,7 +136,7 @@ async function run(id: string, flags: Flags, environment: TheoryEnvironment): Pr
     return realModeUnsupported(scenario, half)
   const inquiry = new Inquiry(scenario, { half, seed: seed.value }, isReal ? 'processes' : 'simulator')
   const result: Result<Verdict> = isReal
-    ? await (await import('./real')).runWithEmbeddedConsole(inquiry, environment.write.err)
+    ? await (await import('./real-processes')).runWithEmbeddedConsole(inquiry, environment.write.err)
     : ok(await runInSimulator(inquiry, environment, flags.json === true))
   if (!result.ok && result.error.code !== 'cancelled') return failed(result.error)
   const { asExpected, isDone, runs, runsMax, sentence, reason } = result.ok ? result.value : STOPPED

@@ -9,7 +9,7 @@ import { fail, ok, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
 import type { AttachedCluster } from '../engines'
-import { withTimeoutOr } from '../time/or-after'
+import { withTimeoutOr } from '../time/with-timeout'
 import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
 

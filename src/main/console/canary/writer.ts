@@ -1,7 +1,7 @@
 /** The canary writes of one cluster: to one member, on one connection, one at a time. */
 import type { CanaryResult, NodeObservation } from '../../../core/observation'
 import type { CanaryConnection } from '../engines'
-import { withTimeoutOr } from '../time/or-after'
+import { withTimeoutOr } from '../time/with-timeout'
 
 export const CANARY_LIMITS = { everyMs: 5_000, blockedAfterMs: 5_000, connectMs: 10_000, errorCharacters: 200 } as const
 

@@ -1,7 +1,7 @@
 /** Handlers for the Conflicts page. Each call connects to the members that it queries, and retains no state. */
 import type { Duplex } from 'node:stream'
 import { CONFLICT_LIMITS, type conflictsContract, type MergeChoice } from '../../../contract/conflicts'
-import type { ManagedClusterState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/managed'
 import { fail, ok, type Result } from '../../../core/base'
 import { dotText } from '../../../core/clock'
 import { SessionPositions } from '../../../core/machine'

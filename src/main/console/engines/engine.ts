@@ -5,13 +5,13 @@
  */
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
 import type { NodeObservation } from '../../../core/observation'
-import type { PrometheusMapping } from './exported'
-import type { EngineDiscovery } from './at-hand'
-import type { KnownMember } from './membership'
-import type { TlsMaterial } from './pem'
+import type { PrometheusMapping } from './prometheus-series'
+import type { EngineDiscovery } from './attach/discovery'
+import type { KnownMember } from './polling/membership'
+import type { TlsMaterial } from './connection/tls'
 import type { Tunnel, Tunnels } from './ports'
-import type { ConnectionError } from './trouble'
-import type { DataPosition } from './went-back'
+import type { ConnectionError } from './connection/errors'
+import type { DataPosition } from './polling/position-regression'
 
 /** The fields of an observation that the console fills in, because the member does not know them. */
 export type ObservationIdentity = Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { Target } from '../../../contract/engines'
 import type { Log, SecretStore } from '../../../contract/ports'
-import type { SshErrorCode as SshCode, SshRouteFailure } from '../../../contract/reach'
+import type { SshErrorCode as SshCode, SshRouteFailure } from '../../../contract/ssh-connection'
 import type { Failure, Result } from '../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../core/observation'
 

@@ -4,7 +4,7 @@ import { SILENCE_LIMITS, type NewSilence } from '../../../contract/silences'
 import type { ClusterDerivation, HealthIssue, TopologyNode } from '../../../core/observe'
 import { unknown } from '../../../core/observation'
 import { Health, type AlertPersistence } from './health'
-import { inMemoryLists } from './kept-list.fixture'
+import { inMemoryLists } from './stored-list.fixture'
 
 const MINUTE = 60_000
 

@@ -14,8 +14,8 @@ import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thre
 import type { CommonErrorCode } from '../../../contract/define'
 import type { Handlers } from '../../../wire/handlers'
 import { updateOpenAlerts, EMPTY_TRACKER, restoreTracker, stepAlerts, type AlertTracker } from './alerts'
-import type { StoredList } from './kept-list'
-import { noSuchRule, RuleRegistry } from './rule-book'
+import type { StoredList } from './stored-list'
+import { noSuchRule, RuleRegistry } from './rule-registry'
 import { engineLimits, thresholdsOf } from './rules'
 import { Silences } from './silences'
 

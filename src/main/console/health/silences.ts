@@ -10,7 +10,7 @@ import {
   type Silence,
 } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
-import { readList, writeList, type StoredList } from './kept-list'
+import { readList, writeList, type StoredList } from './stored-list'
 
 export class Silences {
   private readonly stored: StoredList

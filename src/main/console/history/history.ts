@@ -2,20 +2,20 @@
  * The console's history: records observations, samples, events, alerts and incidents, and serves queries about the
  * past.
  */
-import { CONSOLE_MESSAGES } from '../../../contract/console-sentences'
+import { CONSOLE_MESSAGES } from '../../../contract/console-messages'
 import { statSync } from 'node:fs'
 import type { AlertState } from '../../../contract/health'
 import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../contract/history'
 import { diff, ok, type Result } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import { renderMessage, samplesOf, type Sample, type LocalizedMessage } from '../../../core/observe'
-import { GroupCompactor, narrowToGroup, expandAllGroups } from './crowd'
+import { GroupCompactor, narrowToGroup, expandAllGroups } from './group-compaction'
 import { checkNativeModule } from './database'
 import { documentText, saveDocument, type Documents } from './documents'
 import { matches, type MessageFormatter } from './event-store'
 import { exportEvents } from './export'
 import type { IncidentQuery, StoredIncident } from './incident-store'
-import { HistoryWriter, type HistoryLog } from './keeper'
+import { HistoryWriter, type HistoryLog } from './writer'
 import { HISTORY_LIMITS } from './limits'
 import { momentAt, recordingOf, type Recording } from './observation-reader'
 import type { SeriesQuery } from './sample-store'

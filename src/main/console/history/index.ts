@@ -1,3 +1,3 @@
-export { groupsWithMetrics } from './crowd'
+export { groupsWithMetrics } from './group-compaction'
 export { historyHandlers } from './handlers'
 export { openHistory, History } from './history'

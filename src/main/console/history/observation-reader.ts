@@ -1,10 +1,10 @@
 /** Rebuilds past moments and recordings from the observation store. */
 import { fromJson, toJson } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
-import { narrowToGroup, type RecordedObservation } from './crowd'
+import { narrowToGroup, type RecordedObservation } from './group-compaction'
 import { HISTORY_LIMITS } from './limits'
 import type { ObservationStore, Stream } from './observation-store'
-import { isStateChange } from './observation-stream'
+import { isStateChange } from './observation-codec'
 
 /** Segments to try, going backwards, in order to skip corrupt ones. */
 const SEGMENTS_TRIED = 3

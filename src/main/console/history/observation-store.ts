@@ -16,7 +16,7 @@ import {
   DeltaDecoder,
   type ObservationBody,
   type StoredRecord,
-} from './observation-stream'
+} from './observation-codec'
 
 interface HeadRecord extends StoredRecord {
   /** The full observation. It shares unchanged parts with the previous one. */

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { decodeHead } from './observation-stream'
+import { decodeHead } from './observation-codec'
 import { observed, createTempHistory, START, type ObservationOverrides, type TempHistory } from './recorded.fixture'
-import { addChecksum } from './sealed'
+import { addChecksum } from './blob-codec'
 
 let place: TempHistory
 beforeEach(() => {

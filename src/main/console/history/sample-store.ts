@@ -16,7 +16,7 @@ import {
 } from '../../../core/series'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
-import { compress, addChecksum, decompress, verifyChecksum } from './sealed'
+import { compress, addChecksum, decompress, verifyChecksum } from './blob-codec'
 
 interface Series {
   readonly id: number

@@ -4,7 +4,7 @@
  */
 import type { Result } from '../../../core/base'
 import type { FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
-import { SSH_REJECTED_CODES, type SshRejectedCode, type SshRouteFailure } from '../../../contract/reach'
+import { SSH_REJECTED_CODES, type SshRejectedCode, type SshRouteFailure } from '../../../contract/ssh-connection'
 
 /** The host was unreachable or rejected the login. */
 export type HostAccessCode = 'unreachable' | SshRejectedCode

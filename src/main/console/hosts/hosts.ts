@@ -1,10 +1,10 @@
 /** Registry of the hosts that run clusters: the local machine and remote ones reached over SSH. */
 import { ok, type Result } from '../../../core/base'
-import type { BootstrapErrorCode, SshErrorCode, SshConnectionStep } from '../../../contract/reach'
+import type { BootstrapErrorCode, SshErrorCode, SshConnectionStep } from '../../../contract/ssh-connection'
 import { traceStep, type SshConnectionPool } from '../../ssh'
 import type { Host } from './host'
-import { connectDaemon, readPrograms, type DaemonConnection, type Programs } from './remote/enter'
-import { daemonChannel } from './remote/lines'
+import { connectDaemon, readPrograms, type DaemonConnection, type Programs } from './remote/connect-daemon'
+import { daemonChannel } from './remote/line-reader'
 import { RemoteHost } from './remote/remote-host'
 
 /** Stored description of a remote host, so that its members are known before it is connected. */

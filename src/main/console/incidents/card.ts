@@ -1,7 +1,7 @@
 /** Builds the card of an incident from its record. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentCost } from '../../../contract/incidents'
 import type { LocalizedMessage } from '../../../core/observe'
-import { incidentMessage, type IncidentRecord, type BaseIncidentRecord } from './case'
+import { incidentMessage, type IncidentRecord, type BaseIncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
 
 /** The durations of an open incident are rounded to these steps, so that its card does not change constantly. */

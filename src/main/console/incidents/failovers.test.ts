@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { GroupObservation, NodeObservation, Position } from '../../../core/observation'
 import { derive } from '../../../core/observe'
 import { responding, expectedMembers, momentOf, NOW, unreachable } from '../../../core/observe/cluster.fixture'
-import { IncidentTracker } from './book'
+import { IncidentTracker } from './incident-tracker'
 import { toIncidentCard } from './card'
 import { lostAmount } from './failovers'
 

@@ -11,9 +11,9 @@ import {
   type Position,
 } from '../../../core/observation'
 import { formatBytes, isWritableKind, type LocalizedMessage } from '../../../core/observe'
-import { incidentMessage } from './case'
+import { incidentMessage } from './incident-record'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
-import { memberName, type IncidentSnapshot } from './signs'
+import { memberName, type IncidentSnapshot } from './symptoms'
 
 /** A member as it was last seen while it was primary. */
 interface Primary {

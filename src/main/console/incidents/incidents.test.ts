@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { WIRE_LIMITS } from '../../../wire/messages'
-import { addPart, createDraftRecord, incidentMessage } from './case'
+import { addPart, createDraftRecord, incidentMessage } from './incident-record'
 import { Incidents } from './incidents'
 
 test('the longest list fits into one message, and a damaged row is left out', () => {

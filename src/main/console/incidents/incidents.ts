@@ -6,13 +6,13 @@ import type { LoadSample } from '../../../contract/load'
 import { fail, ok, type Result } from '../../../core/base'
 import type { LocalizedMessage } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
-import type { TrackedIncident } from './belonging'
-import { IncidentTracker } from './book'
+import type { TrackedIncident } from './correlation'
+import { IncidentTracker } from './incident-tracker'
 import { toIncidentCard } from './card'
-import { incidentRecordSchema, incidentMessage, type IncidentRecord } from './case'
+import { incidentRecordSchema, incidentMessage, type IncidentRecord } from './incident-record'
 import { INCIDENT_LIMITS } from './limits'
-import { isCause, stopsWrites, type IncidentSnapshot } from './signs'
-import { DependencyCorrelator } from './stacks'
+import { isCause, stopsWrites, type IncidentSnapshot } from './symptoms'
+import { DependencyCorrelator } from './dependency-correlator'
 
 type Query = InputOf<(typeof incidentsContract)['incidents.list']>
 

@@ -1,3 +1,3 @@
 export { Incidents } from './incidents'
-export { startingMemberIds, type IncidentSnapshot } from './signs'
+export { startingMemberIds, type IncidentSnapshot } from './symptoms'
 export { SwitchoverTracker, type CompletedSwitchover } from './switchover'

@@ -1,7 +1,7 @@
 /** The durations that an incident accumulates: without a leader, with writes refused, and unobserved. Pure. */
-import { isUnobserved, type TrackedIncident } from './belonging'
-import type { IncidentRecord } from './case'
-import { toDiagnosis, memberNameParameters, NOT_OBSERVED, type IncidentSnapshot } from './signs'
+import { isUnobserved, type TrackedIncident } from './correlation'
+import type { IncidentRecord } from './incident-record'
+import { toDiagnosis, memberNameParameters, NOT_OBSERVED, type IncidentSnapshot } from './symptoms'
 
 const elapsedMs = (sinceMs: number | null, untilMs: number): number =>
   Math.max(0, Math.round(untilMs - (sinceMs ?? untilMs)))

@@ -5,7 +5,7 @@ import type { AlertState } from '../../../contract/health'
 import type { ClusterMoment } from '../../../core/observation'
 import { leaderOf, type ClusterDerivation, type HealthIssue } from '../../../core/observe'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
-import { countWritableGroups } from './reigns'
+import { countWritableGroups } from './leader-terms'
 
 /** Issue codes that a switchover never suppresses. */
 const NEVER_SUPPRESSED = ['data-lost', 'member-damaged', 'misbehaviour', 'not-observed', 'dependency-down']

@@ -6,7 +6,7 @@ import type { NodeObservation } from '../../../core/observation'
 import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
 import { responding, leader, momentOf, NOW, peer, unreachable } from '../../../core/observe/cluster.fixture'
 import { metricFamilies, GROUPS_MAX } from './families'
-import { exposition, negotiateFormat } from './text'
+import { exposition, negotiateFormat } from './exposition'
 
 const INFO: ClusterInfo = {
   id: 'c1',

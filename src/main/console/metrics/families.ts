@@ -22,7 +22,7 @@ import {
   type ShardGroup,
   type ShardsDerivation,
 } from '../../../core/observe'
-import type { MetricFamily, Labels, MetricSample } from './text'
+import type { MetricFamily, Labels, MetricSample } from './exposition'
 
 export interface ScrapeInput {
   readonly info: ClusterInfo

@@ -1,1 +1,1 @@
-export { isMetricsRequest, MetricsEndpoint } from './metrics'
+export { isMetricsRequest, MetricsEndpoint } from './endpoint'

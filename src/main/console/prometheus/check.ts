@@ -2,11 +2,11 @@
 import type { Metric } from '../../../contract/history'
 import type { PrometheusMemberMatch, PrometheusCode } from '../../../contract/prometheus'
 import { ok, type Result } from '../../../core/base'
-import type { PrometheusMetric } from '../engines/exported'
+import type { PrometheusMetric } from '../engines/prometheus-series'
 import { LIMITS } from './limits'
 import { rowsForMember, valuesByTime } from './members'
 import { identityQuery, presenceQuery, type QueryScope } from './queries'
-import type { Row, Rows, PrometheusClient } from './server'
+import type { Row, Rows, PrometheusClient } from './client'
 
 const INSTANCES_MAX = 5
 /** The step at which the last day is searched for different targets with the same member name. */

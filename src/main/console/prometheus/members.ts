@@ -1,7 +1,7 @@
 /** Assigns the series of a Prometheus response to members. Pure. */
 import type { ExpectedMember } from '../../../core/observation'
 import { aliasesOf, type QueryScope } from './queries'
-import type { Row } from './server'
+import type { Row } from './client'
 
 /** Returns the rows of one member. A row that matches two members is assigned to neither. */
 export function rowsForMember(

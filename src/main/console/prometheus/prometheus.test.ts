@@ -9,7 +9,7 @@ import { prometheusSourceSchema, type PrometheusSource } from '../../../contract
 import { ok } from '../../../core/base'
 import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
 import { expectedMembers, momentOf, NOW } from '../../../core/observe/cluster.fixture'
-import { backfillSeries } from './borrow'
+import { backfillSeries } from './backfill'
 import { Prometheus, type PrometheusPorts } from './prometheus'
 import { identityQuery } from './queries'
 

@@ -14,12 +14,12 @@ import {
 import { fail, ok, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { tunnelsTo, type EnginesPorts } from '../engines/ports'
-import { engineOf, ENGINES } from '../engines/table'
-import { backfillSeries, findHistoryGaps, EMPTY_BACKFILL } from './borrow'
+import { engineOf, ENGINES } from '../engines/driver-table'
+import { backfillSeries, findHistoryGaps, EMPTY_BACKFILL } from './backfill'
 import { checkMemberCoverage } from './check'
 import { LIMITS } from './limits'
 import type { QueryScope } from './queries'
-import { PrometheusClient } from './server'
+import { PrometheusClient } from './client'
 
 /** `sealed` is the encrypted secret: null if the system has no secret store, empty if there is no secret. */
 export const sourcesSchema = v.array(

@@ -1,6 +1,6 @@
 /** Builds PromQL for the metrics that an engine's members export. Pure. */
 import type { ExpectedMember } from '../../../core/observation'
-import type { PrometheusMapping, PrometheusMetric } from '../engines/exported'
+import type { PrometheusMapping, PrometheusMetric } from '../engines/prometheus-series'
 import { LIMITS } from './limits'
 
 /** The scope of a query: these members of this engine, among the series that the selector matches. */

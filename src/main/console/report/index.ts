@@ -2,11 +2,11 @@
 import type { Incident, ReportLanguage } from '../../../contract/incidents'
 import { CHINESE } from '../../../contract/zh-CN'
 import { formatDuration, formatTimeOfDay, type LocalizedMessage } from '../../../core/observe'
-import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './drawings'
+import { drawChart, drawLanes, drawLegend, MEMBERS_DRAWN_MAX, drawTopology, type Canvas } from './svg'
 import { chartsOf, samplesOf, spanOf, type RecordedCluster, type Sample } from './evidence'
 import { html, type Markup } from './html'
 import { STYLE } from './style'
-import { REPORT_MESSAGES } from './words'
+import { REPORT_MESSAGES } from './messages'
 
 export type { RecordedCluster } from './evidence'
 

@@ -7,7 +7,7 @@ import type { Reply } from '../../../core/statemachine'
 import { atLevel, connectCluster, operateOnce, query, type OperationClient } from '../../../runtime/client'
 import { readCredentials } from '../../../runtime/trust'
 import { SHORT_PATIENCE_MS, type Ask, type RealOperation } from '../../../theory'
-import { TEST_CLUSTER_LIMITS, RunAbortedError, type TestCluster } from './bench'
+import { TEST_CLUSTER_LIMITS, RunAbortedError, type TestCluster } from './test-cluster'
 
 /** Delay between repeated requests of a client. */
 const RETRY_DELAY_MS = 50

@@ -2,10 +2,10 @@
 import type { TheoryRun } from '../../../contract/theory'
 import { fail, ok, present, type Result } from '../../../core/base'
 import { judgeRecords, procedureOf, stagesOf, type Inquiry, type RunRecord, type Verdict } from '../../../theory'
-import { RunAbortedError, type TestCluster } from './bench'
+import { RunAbortedError, type TestCluster } from './test-cluster'
 import { SideRun } from './steps'
 
-export { TestCluster } from './bench'
+export { TestCluster } from './test-cluster'
 
 /**
  * Runs a scenario, which must support real processes. `onProgress` is called at each step and after each view update.

@@ -1,10 +1,10 @@
 /** Executes the steps of one side through console calls, and records the run. */
 import { isOperationInProgress } from '../../../contract/operations'
-import type { Fault, LinkFault } from '../../../contract/sandbox'
+import type { Fault, LinkFault } from '../../../contract/managed'
 import { present, type Failure } from '../../../core/base'
 import { leaderOf } from '../../../core/observe'
 import type { Deed, Look, ProcessSide, ProcessStep, RunRecord, Sight } from '../../../theory'
-import { RunAbortedError, type TestCluster } from './bench'
+import { RunAbortedError, type TestCluster } from './test-cluster'
 import { ScenarioClients } from './clients'
 
 type StepOf<Do extends ProcessStep['do']> = Extract<ProcessStep, { readonly do: Do }>

@@ -1,6 +1,6 @@
 /** Runs the transactions and sagas that the window submits. */
 import type { Duplex } from 'node:stream'
-import type { ManagedClusterState } from '../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../contract/managed'
 import {
   TRANSACTION_CALL_LIMITS,
   type TransactionResult,

@@ -2,7 +2,7 @@
 import type { HostCommand as Command } from '../../../contract/hosts'
 import { NO, YES } from './match'
 import { isNone, isOptionEnabled } from './options'
-import type { TrackedLine, ParsedConfig } from './reader'
+import type { TrackedLine, ParsedConfig } from './parser'
 
 /** Returns the commands that run when the host's settings are resolved. */
 export function resolvingCommands({ mentions }: ParsedConfig): readonly Command[] {

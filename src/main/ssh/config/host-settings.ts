@@ -1,9 +1,9 @@
 /** Converts OpenSSH options, from `ssh -G` or the built-in parser, into HostSettings. */
 import type { HostSettings } from '../settings'
-import type { LocalContext } from './here'
+import type { LocalContext } from './local-context'
 import { needsSystemSsh } from './needs-system-ssh'
 import { isNone, isOptionEnabled, optionValue, type Options } from './options'
-import type { ParsedConfig } from './reader'
+import type { ParsedConfig } from './parser'
 import { expand, expandHome, expandPath, tokensOf } from './tokens'
 
 /** Any other value means `ask`. */

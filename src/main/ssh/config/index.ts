@@ -1,4 +1,4 @@
-export { localContext, type LocalContext } from './here'
+export { localContext, type LocalContext } from './local-context'
 export { listHosts } from './list-hosts'
 export { parseName, type HostName } from './name'
 export { sshFlags } from './system-ssh'

@@ -1,9 +1,9 @@
 import { ok, type Result } from '../../../core/base'
 import { configFiles, type ConfigFiles } from './files'
-import { localContext as thisMachine, type LocalContext } from './here'
+import { localContext as thisMachine, type LocalContext } from './local-context'
 import { isSafeName } from './name'
 import { matchesList } from './patterns'
-import { includedFiles, sourcesOf, type ConfigSource } from './reader'
+import { includedFiles, sourcesOf, type ConfigSource } from './parser'
 import { configUnreadable, type ConfigOptions } from './resolve'
 
 /**

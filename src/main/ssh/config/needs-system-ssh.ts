@@ -1,7 +1,7 @@
 /** Detects features that the npm package ssh2 (1.17) lacks, and that therefore require the system's `ssh`. */
 import { readFile, stat } from 'node:fs/promises'
 import type { HostSettings } from '../settings'
-import type { LocalContext } from './here'
+import type { LocalContext } from './local-context'
 import { isOptionEnabled, optionValue, type Options } from './options'
 import { matchesList } from './patterns'
 

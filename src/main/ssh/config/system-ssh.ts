@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { fail, ok, type Result } from '../../../core/base'
-import type { LocalContext } from './here'
+import type { LocalContext } from './local-context'
 import type { HostName } from './name'
 import type { Options } from './options'
 

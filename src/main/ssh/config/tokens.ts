@@ -1,6 +1,6 @@
 /** Expands the placeholders in ssh_config values: `%h`, `${VARIABLE}` and `~`. */
 import { createHash } from 'node:crypto'
-import type { LocalContext } from './here'
+import type { LocalContext } from './local-context'
 import { parseName } from './name'
 import { optionValue, type Options } from './options'
 

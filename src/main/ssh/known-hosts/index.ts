@@ -2,7 +2,7 @@ export { fieldsOf, fingerprint, keyType } from './keys'
 export { knownHostsName, type HostEndpoint } from './names'
 export { parseKnownHosts, type KnownHostsLine } from './parse'
 export { readKnownHosts } from './read'
-export { addKnownHostKey } from './remember'
+export { addKnownHostKey } from './add-key'
 export {
   certificateAuthority,
   findKeys,
@@ -11,4 +11,4 @@ export {
   type HostKeyAlgorithm,
   type KnownKeys,
   type HostKeyStatus,
-} from './verdict'
+} from './check-key'

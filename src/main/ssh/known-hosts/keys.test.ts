@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { makeServerKeys } from './drawn.fixture'
+import { makeServerKeys } from './generated.fixture'
 import { keyType } from './keys'
 
 it('a key names its type; what a server sends in place of a key has none', () => {

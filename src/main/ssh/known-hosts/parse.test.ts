@@ -4,11 +4,11 @@ import path from 'node:path'
 import { expect, it, test } from 'vitest'
 import { seededRandom } from '../../../core/base'
 import { temporaryFolder } from '../../../../test/integration/support/folders'
-import { generateKnownHosts, makeServerKeys, pick, HOST_ENDPOINTS } from './drawn.fixture'
+import { generateKnownHosts, makeServerKeys, pick, HOST_ENDPOINTS } from './generated.fixture'
 import { fingerprint } from './keys'
 import { knownHostsName } from './names'
 import { parseKnownHosts } from './parse'
-import { findKeys } from './verdict'
+import { findKeys } from './check-key'
 
 const keys = makeServerKeys()
 const FILES = 300

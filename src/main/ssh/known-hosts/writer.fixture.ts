@@ -1,6 +1,6 @@
 /** A program that adds a given number of hosts, and prints the number of each once it is on disk. */
 import { writeSync } from 'node:fs'
-import { addKnownHostKey } from './remember'
+import { addKnownHostKey } from './add-key'
 
 const KEY = Buffer.from('AAAAC3NzaC1lZDI1NTE5AAAAIACH8lZGtZCU0AO9/tUHSdB0ZErU7bqfXd69y8CuJBcK', 'base64')
 

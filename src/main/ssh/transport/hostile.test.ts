@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { ok } from '../../../core/base'
 import { value } from '../../../../test/integration/support/console'
 import { openTestNetwork, settingsOf, startTestServer } from '../../../../test/integration/support/ssh-server'
-import { SshConnectionPool } from '../network'
+import { SshConnectionPool } from '../connection-pool'
 import { NON_INTERACTIVE } from '../open'
 import type * as Limits from '../limits'
 

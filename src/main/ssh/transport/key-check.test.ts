@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { value } from '../../../../test/integration/support/console'
 import { claimKey, makeKey, openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
 import { NON_INTERACTIVE } from '../open'
-import type { HostKeyVerifier } from '../trust'
+import type { HostKeyVerifier } from '../host-key-verification'
 import { connectBySsh2 } from './ssh2'
 
 describe('no login is tried', () => {

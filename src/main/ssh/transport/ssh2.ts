@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import { Client, type ClientChannel, type ParsedKey } from 'ssh2'
 import { ok, type Failure, type Result } from '../../../core/base'
-import type { SshErrorCode } from '../../../contract/reach'
+import type { SshErrorCode } from '../../../contract/ssh-connection'
 import {
   traceStep,
   type Connection,
@@ -14,10 +14,10 @@ import {
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
 import { SHELL_COMMAND, scriptLine } from '../shell'
-import type { HostKeyVerifier } from '../trust'
+import type { HostKeyVerifier } from '../host-key-verification'
 import { describeAlgorithms, SSH2_ALGORITHMS } from './algorithms'
 import { ChannelStream } from './channel-stream'
-import { CloseNotifier } from './ending'
+import { CloseNotifier } from './close-notifier'
 import {
   connectionBroken,
   connectionClosed,
@@ -33,8 +33,8 @@ import {
   timeoutFailure,
 } from './failures'
 import { loginHandler } from './login'
-import { isUnresponsive } from './silence'
-import { onAuthFailure, onRequest, onSent, ping, rekeyClient } from './ssh2-inside'
+import { isUnresponsive } from './liveness'
+import { onAuthFailure, onRequest, onSent, ping, rekeyClient } from './ssh2-internals'
 
 export interface Ssh2Options {
   readonly settings: HostSettings

@@ -19,7 +19,7 @@ import {
   settingsOf,
   startTestServer,
 } from '../../../../test/integration/support/ssh-server'
-import { SshLogParser } from './system/log'
+import { SshLogParser } from './system/log-parser'
 
 const hasSsh = process.platform !== 'win32' && spawnSync('ssh', ['-V']).status === 0
 const GOOD = {

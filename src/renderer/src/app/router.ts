@@ -30,7 +30,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/theory/:id(.*)?', name: 'theory', component: page('theory'), meta: { ownTime: true, ownAddress: true } },
   {
     path: '/clusters/:clusterId',
-    component: () => import('./shell/ClusterFrame.vue'),
+    component: () => import('./shell/ClusterLayout.vue'),
     props: true,
     children: [
       { path: '', redirect: (to) => ({ name: 'topology', params: to.params }) },

@@ -3,8 +3,8 @@
  * Live-updating age of a timestamp. `nowMs` pins it to another moment (the time bar). The tooltip shows the exact time.
  */
 import { computed } from 'vue'
-import { useNow } from './ticking'
-import { interpolate, spanText, useUiMessages } from './words'
+import { useNow } from './clock'
+import { interpolate, spanText, useUiMessages } from './messages'
 import { dateFormat } from './intl'
 
 const props = defineProps<{ atMs: number; nowMs?: number | null; plain?: boolean }>()

@@ -14,7 +14,7 @@ import {
 import Button from './Button.vue'
 import Field from './Field.vue'
 import TextInput from './TextInput.vue'
-import { interpolate, useUiMessages } from './words'
+import { interpolate, useUiMessages } from './messages'
 
 const open = defineModel<boolean>('open', { required: true })
 const props = defineProps<{

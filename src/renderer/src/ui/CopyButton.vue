@@ -6,7 +6,7 @@ import { computed, onScopeDispose, ref } from 'vue'
 import { Check, Copy, X } from 'lucide-vue-next'
 import Button from './Button.vue'
 import IconButton from './IconButton.vue'
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 const props = defineProps<{ text: string | (() => string); label?: string; bare?: boolean }>()
 const FEEDBACK_MS = 3_000

@@ -6,7 +6,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { ArrowDown, ArrowUp } from 'lucide-vue-next'
 import { sortByKeyOrder, sortRows, type Column, type SortOrder } from './data-table'
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 const props = defineProps<{
   rows: readonly Row[]

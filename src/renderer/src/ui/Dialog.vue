@@ -3,7 +3,7 @@
 import { DialogContent, DialogDescription, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
 import { X } from 'lucide-vue-next'
 import IconButton from './IconButton.vue'
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 const open = defineModel<boolean>('open', { required: true })
 /** `stays`: clicking outside does not close the dialog. */

@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { epochColour } from './epoch'
-import { interpolate, useUiMessages } from './words'
+import { interpolate, useUiMessages } from './messages'
 
 const props = defineProps<{ value: bigint | number; word?: string; shown?: string; bare?: boolean }>()
 const uiMessages = useUiMessages()

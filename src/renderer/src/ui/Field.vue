@@ -2,7 +2,7 @@
 /** A form field: label, slotted control, hint and error. The control gets its id from the field's context. */
 import { computed, provide, useId } from 'vue'
 import { FIELD } from './field-context'
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 const props = defineProps<{
   label: string

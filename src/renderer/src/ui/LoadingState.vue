@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Skeleton placeholder, shown only if loading takes noticeably long. */
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 withDefaults(defineProps<{ text?: string; rows?: number }>(), { rows: 4 })
 const uiMessages = useUiMessages()

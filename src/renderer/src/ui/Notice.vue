@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { CircleAlert, Info, OctagonAlert, X } from 'lucide-vue-next'
 import IconButton from './IconButton.vue'
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 const props = withDefaults(
   defineProps<{ severity?: 'info' | 'warning' | 'critical'; title?: string; dismissible?: boolean; band?: boolean }>(),

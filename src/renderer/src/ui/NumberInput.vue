@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { NumberFieldDecrement, NumberFieldIncrement, NumberFieldInput, NumberFieldRoot } from 'reka-ui'
 import { Minus, Plus } from 'lucide-vue-next'
 import { useField } from './field-context'
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 const model = defineModel<number>({ required: true })
 defineProps<{

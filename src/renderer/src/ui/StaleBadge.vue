@@ -2,8 +2,8 @@
 /** Marks data as stale, and shows how long ago it was last received. */
 import { computed } from 'vue'
 import { History } from 'lucide-vue-next'
-import { useNow } from './ticking'
-import { interpolate, spanText, useUiMessages } from './words'
+import { useNow } from './clock'
+import { interpolate, spanText, useUiMessages } from './messages'
 
 const props = defineProps<{ atMs: number; nowMs?: number | null }>()
 const uiMessages = useUiMessages()

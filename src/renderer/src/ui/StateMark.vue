@@ -5,7 +5,7 @@
  * label is shown beside it; with `bare` it is only announced.
  */
 import { computed } from 'vue'
-import { useUiMessages, type StateName } from './words'
+import { useUiMessages, type StateName } from './messages'
 
 const props = withDefaults(defineProps<{ state: StateName; bare?: boolean; sizePx?: number }>(), { sizePx: 14 })
 const uiMessages = useUiMessages()

@@ -3,7 +3,7 @@
 import { ToastClose, ToastDescription, ToastProvider, ToastRoot, ToastTitle, ToastViewport } from 'reka-ui'
 import { X } from 'lucide-vue-next'
 import type { ToastMessage } from './toast-message'
-import { useUiMessages } from './words'
+import { useUiMessages } from './messages'
 
 defineProps<{ messages: readonly ToastMessage[] }>()
 defineEmits<{ gone: [id: number] }>()

@@ -1,7 +1,7 @@
 /** One client of a probe: a session that moves between the members, with one request under way at a time. */
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ConsistencyTestPlan } from '../../../contract/probe'
+import type { ConsistencyTestPlan } from '../../../contract/consistency-test'
 import { SessionPositions } from '../../../core/machine'
 import type { Reply, SingleOperation } from '../../../core/statemachine'
 import { atLevel, operateOnce, query, type OperationClient } from '../../client'

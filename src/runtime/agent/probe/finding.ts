@@ -5,7 +5,7 @@ import {
   type ConsistencyTestFinding,
   type ConsistencyTestPlan,
   type ConsistencyTestRequest,
-} from '../../../contract/probe'
+} from '../../../contract/consistency-test'
 import { judgeLevel, timeline, type History, type Operation, type Value } from '../../../core/checker'
 import { NS_PER_MS, type Recording } from './record'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { CONSISTENCY_TEST_DEFAULTS, type ConsistencyTestPlan } from '../../../contract/probe'
+import { CONSISTENCY_TEST_DEFAULTS, type ConsistencyTestPlan } from '../../../contract/consistency-test'
 import { ReplicatedMachine } from '../../../core/statemachine'
 import { bank, findingOfModel, listAppend, type Send } from './models'
 import { Recording } from './record'

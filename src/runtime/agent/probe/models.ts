@@ -5,7 +5,7 @@ import {
   CONSISTENCY_TEST_LIMITS,
   type ConsistencyTestFinding,
   type ConsistencyTestPlan,
-} from '../../../contract/probe'
+} from '../../../contract/consistency-test'
 import { assert } from '../../../core/base'
 import {
   checkBank,

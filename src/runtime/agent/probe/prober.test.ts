@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { parseFromAgent } from '../../../contract/agent'
-import { CONSISTENCY_TEST_DEFAULTS, type ConsistencyTestEvent } from '../../../contract/probe'
+import { CONSISTENCY_TEST_DEFAULTS, type ConsistencyTestEvent } from '../../../contract/consistency-test'
 import { decodeCommand, decodeQuery, encodeReply, type Reply } from '../../../core/statemachine'
 import type { Operation, OperationClient } from '../../client'
 import { Prober } from './prober'

@@ -4,7 +4,11 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ToAgent } from '../../../contract/agent'
-import { CONSISTENCY_TEST_LIMITS, type ConsistencyTestEvent, type ConsistencyTestPlan } from '../../../contract/probe'
+import {
+  CONSISTENCY_TEST_LIMITS,
+  type ConsistencyTestEvent,
+  type ConsistencyTestPlan,
+} from '../../../contract/consistency-test'
 import { transact, type OperationClient } from '../../client'
 import type { ConsoleChannel } from '../console-channel'
 import { holdersOf, ProbeClient } from './client'

@@ -1,5 +1,5 @@
 /** The history of a probe, in memory for the checker and as lines for `quorate check`. */
-import type { ConsistencyTestCounts } from '../../../contract/probe'
+import type { ConsistencyTestCounts } from '../../../contract/consistency-test'
 import { HistoryRecorder, type History, type Operation, type Value } from '../../../core/checker'
 
 const COUNTED = { ok: 'ok', fail: 'failed', info: 'unknown' } as const

@@ -1,7 +1,7 @@
 /** A real engine attached to a real console, as a window sees it. */
 import type { Target } from '../../../../src/contract/engines'
 import type { ClusterView } from '../../../../src/contract/clusters'
-import { formatInEnglish } from '../../../../src/main/console/words'
+import { formatInEnglish } from '../../../../src/main/console/messages'
 import { startConsole, value } from '../../support/console'
 import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'

@@ -6,7 +6,7 @@ import * as v from 'valibot'
 import { timeMs } from '../../../../contract/fields'
 import { alertMembersOf, type AlertState } from '../../../../contract/health'
 import type { LocalizedMessage } from '../../../../core/observe'
-import { formatInEnglish } from '../../words'
+import { formatInEnglish } from '../../messages'
 
 /** Go's zero time, used as `endsAt` of an unresolved alert. */
 const NO_END = '0001-01-01T00:00:00Z'

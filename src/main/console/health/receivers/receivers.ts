@@ -15,7 +15,7 @@ import {
 import { fail, ok, type Result } from '../../../../core/base'
 import type { LocalizedMessage } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
-import { readList, writeList, type StoredList } from '../kept-list'
+import { readList, writeList, type StoredList } from '../stored-list'
 import { deliver, notDelivered, type Delivery } from './deliver'
 import { toAlertPayload } from './message'
 import { entrySchema, Outbox } from './outbox'

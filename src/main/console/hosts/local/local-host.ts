@@ -10,7 +10,7 @@ import type { FromAgent, ToAgent } from '../../../../contract/agent'
 import type { Agent, AgentExit, AgentSignal, Host } from '../host'
 import { localFolder } from './folder'
 import { freePort, LOOPBACK, portOwner } from './ports'
-import { holdPort, checkReachability } from './reach'
+import { holdPort, checkReachability } from './reachability'
 import { createReaper } from './reaper'
 
 /** An agent process as provided by Node or Electron. */

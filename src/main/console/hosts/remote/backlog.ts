@@ -5,7 +5,7 @@
  */
 import { deflateSync, inflateSync } from 'node:zlib'
 import { parseFromAgent, type FromAgent } from '../../../../contract/agent'
-import type { BacklogPage } from '../../../../contract/keeper'
+import type { BacklogPage } from '../../../../contract/host-daemon'
 import { fromJson, toJson } from '../../../../core/base'
 import { unreachableObservation, type NodeObservation, type Reachability } from '../../../../core/observation'
 import type { Agent, AgentExit } from '../host'

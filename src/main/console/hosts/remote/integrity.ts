@@ -7,7 +7,7 @@ import { createReadStream } from 'node:fs'
 import path from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fail, ok, type Result } from '../../../../core/base'
-import { REMOTE_PATHS } from './places'
+import { REMOTE_PATHS } from './paths'
 
 /** Number of hex digits of the SHA-256 used as a folder name. */
 export const VERSION_CHARACTERS = 16

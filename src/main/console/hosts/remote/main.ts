@@ -7,15 +7,15 @@ import { connect, createServer } from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
 import { parseFromAgent } from '../../../../contract/agent'
-import { hostDaemonContract } from '../../../../contract/keeper'
+import { hostDaemonContract } from '../../../../contract/host-daemon'
 import { socketChannel } from '../../../../wire/channel'
 import { serveChannel } from '../../../../wire/serve'
 import { childProcesses } from '../local/child-process'
 import { localHost } from '../local/local-host'
 import { freePort } from '../local/ports'
 import { checkProgram } from './integrity'
-import { HostDaemon } from './keeper'
-import { REMOTE_PATHS } from './places'
+import { HostDaemon } from './daemon'
+import { REMOTE_PATHS } from './paths'
 
 /** An idle daemon exits after this long. */
 const IDLE_MS = 60_000

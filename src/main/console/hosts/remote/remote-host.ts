@@ -11,7 +11,7 @@ import {
   type ToAgent,
 } from '../../../../contract/agent'
 import type { CallName, InputOf } from '../../../../contract/define'
-import type { EndedAgent, HostDaemonContract, HostDaemonEvent } from '../../../../contract/keeper'
+import type { EndedAgent, HostDaemonContract, HostDaemonEvent } from '../../../../contract/host-daemon'
 import type { Channel } from '../../../../wire/channel'
 import { createClient, type ClientOf } from '../../../../wire/client'
 import {
@@ -27,8 +27,8 @@ import {
   type ReachabilityResult,
 } from '../host'
 import { readBacklog } from './backlog'
-import { DaemonRoute } from './keeper-route'
-import { isWithin } from './places'
+import { DaemonRoute } from './daemon-route'
+import { isWithin } from './paths'
 import {
   exitReason,
   newerBuild,
@@ -36,7 +36,7 @@ import {
   replaceStartRecord,
   rebootReason,
   type StartRecord,
-} from './start-note'
+} from './start-record'
 
 export interface RemoteHostOptions {
   readonly name: string

@@ -9,7 +9,7 @@ import { connect as connectTo, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import type { SshErrorCode } from '../../../../contract/reach'
+import type { SshErrorCode } from '../../../../contract/ssh-connection'
 import {
   traceStep,
   type Connection,
@@ -23,9 +23,9 @@ import { knownHostsName } from '../../known-hosts'
 import { SSH_LIMITS } from '../../limits'
 import type { HostSettings } from '../../settings'
 import { SHELL_COMMAND, scriptLine } from '../../shell'
-import { socketDirectory } from '../../socket-place'
+import { socketDirectory } from '../../socket-directory'
 import { SYSTEM_SSH_ALGORITHMS } from '../algorithms'
-import { CloseNotifier } from '../ending'
+import { CloseNotifier } from '../close-notifier'
 import {
   connectionClosed,
   channelRefused,
@@ -33,10 +33,10 @@ import {
   connectionUnresponsive,
   timeoutFailure,
 } from '../failures'
-import { isUnresponsive } from '../silence'
-import { respondToPrompt, ASKPASS_SCRIPT, AskpassParser, type AskpassPrompt } from './ask'
+import { isUnresponsive } from '../liveness'
+import { respondToPrompt, ASKPASS_SCRIPT, AskpassParser, type AskpassPrompt } from './askpass'
 import { forwardSocket, openChannel } from './channel'
-import { SshLogParser } from './log'
+import { SshLogParser } from './log-parser'
 
 export interface SystemSshOptions {
   readonly settings: HostSettings

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { CONSOLE_MESSAGES } from '../../../../contract/console-sentences'
+import { CONSOLE_MESSAGES } from '../../../../contract/console-messages'
 import { MESSAGE_PARAMETERS } from '../../../../core/observe'
 import chinese from './zh-CN'
 import english from './en'

@@ -1,4 +1,4 @@
-import { messagePath } from '../../composables/sentence/useSentence'
+import { messagePath } from '../../composables/message/useMessageFormatter'
 
 const PREFIX = 'sentences.'
 

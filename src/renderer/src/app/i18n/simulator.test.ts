@@ -3,14 +3,14 @@ import { kindText } from '../../composables/drawing/drawing'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
 import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from '../../composables/simulation/choices'
 import { faultOf, FAULT_TOOLS } from '../../composables/simulation/faults'
-import { summarizePlan } from '../../features/simulator/facts'
+import { summarizePlan } from '../../features/simulator/plan-summary'
 import {
   eventPhrase,
   faultPhrase,
   translatePhrase,
   plannedPhrase,
   type Phrase,
-} from '../../composables/simulation/phrases'
+} from '../../composables/simulation/event-messages'
 import { SimulatorSession } from '../../composables/simulation/session'
 import english from './en'
 import chinese from './zh-CN'

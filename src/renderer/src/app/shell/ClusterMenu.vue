@@ -17,11 +17,11 @@ import {
   useFailureFormatter,
   useToasts,
 } from '../../composables'
-import { usePrometheusSources } from '../../composables/charts/sources'
-import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
+import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
+import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
 import { Button, Checkbox, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
 import CanaryDialog from './CanaryDialog.vue'
-import DependencyDialog from './DependsDialog.vue'
+import DependencyDialog from './DependencyDialog.vue'
 import PrometheusDialog from './PrometheusDialog.vue'
 
 const props = defineProps<{ cluster: ClusterInfo }>()

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { LABEL_SELECTOR, PROMETHEUS_URL, type PrometheusMemberMatch } from '../../../../contract/prometheus'
 import { useConsole, useFailureFormatter, useFormat, useRequest, useSystem } from '../../composables'
-import { usePrometheusSources } from '../../composables/charts/sources'
+import { usePrometheusSources } from '../../composables/charts/prometheus-sources'
 import { Button, Dialog, FailureNotice, Field, Switch, TextInput } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo }>()

@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useIncidents, useRanking, useMessageFormatter, useHistorySubscription } from '../../composables'
 import type { RankedCluster } from '../../composables/ranking/model'
-import UrgencyMark from '../../composables/ranking/NeedMark.vue'
+import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
 import { Tooltip } from '../../ui'
 
 const props = defineProps<{ ranked: RankedCluster; initials: string; current: boolean }>()

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The track of the time bar: a slider over recorded time, with elections as ticks. */
 import { computed, ref, useTemplateRef } from 'vue'
-import { useElementSize } from '../../ui/drawing/room'
+import { useElementSize } from '../../ui/drawing/element-size'
 import { labelTimes, momentAt, fractionOf, type TimeTick, type TimeWindow } from './time-scale'
 
 const props = defineProps<{

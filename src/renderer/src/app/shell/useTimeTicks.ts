@@ -1,7 +1,7 @@
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
 import { useConsole, useMessageFormatter } from '../../composables'
-import { useStable } from '../../composables/moments/useSteady'
-import { useInterval } from '../../ui/ticking'
+import { useStable } from '../../composables/moments/useStable'
+import { useInterval } from '../../ui/clock'
 import type { TimeTick, TimeWindow } from './time-scale'
 
 const EVENTS_MAX = 500

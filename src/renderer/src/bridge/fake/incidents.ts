@@ -1,7 +1,7 @@
 /** The incidents of a fake cluster: one for each member that was killed or paused. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentPart } from '../../../../contract/incidents'
 import { memoizeByVersion, type FakeCluster } from './cluster'
-import { alertsAt, eventsOf } from './past'
+import { alertsAt, eventsOf } from './history'
 
 const KINDS: Readonly<Record<string, IncidentPart['kind']>> = {
   'node-down': 'member',

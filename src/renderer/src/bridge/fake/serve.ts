@@ -6,7 +6,7 @@ import { consoleContract, type ConsoleContract } from '../../../../contract/cons
 import { deriveView } from '../../../../contract/groups'
 import type { AlertState } from '../../../../contract/health'
 import { LOAD_DEFAULTS } from '../../../../contract/load'
-import type { ManagedClusterState } from '../../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../../contract/managed'
 import { isSilenceActive, silenceEndMs, type Silence } from '../../../../contract/silences'
 import { SETTINGS_DEFAULTS, type SystemStatus } from '../../../../contract/system'
 import { listGroups } from '../../../../core/observe'
@@ -18,7 +18,16 @@ import { serveChannel } from '../../../../wire/serve'
 import { idsOf, outageOf, type FakeCluster } from './cluster'
 import { hostsOf, CONNECTION_TRACES } from './hosts'
 import { incidentsOf } from './incidents'
-import { alertsAt, eventsOf, matchesEventFilter, oldEventsOf, recordedAt, seriesOf, viewOf, fullMomentOf } from './past'
+import {
+  alertsAt,
+  eventsOf,
+  matchesEventFilter,
+  oldEventsOf,
+  recordedAt,
+  seriesOf,
+  viewOf,
+  fullMomentOf,
+} from './history'
 import { SCENES, type FakeClusterSpec, type SceneName } from './scenes'
 
 export const TICK_MS = 500

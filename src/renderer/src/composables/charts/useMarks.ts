@@ -5,7 +5,7 @@ import { useConsole } from '../connection/console'
 import { useRequest } from '../connection/useRequest'
 import { useStream } from '../connection/useStream'
 import { useIncidents } from '../incidents/incidents'
-import { useMessageFormatter } from '../sentence/useSentence'
+import { useMessageFormatter } from '../message/useMessageFormatter'
 import type { ChartMark } from './points'
 import type { TimeRange } from './range'
 

@@ -7,9 +7,9 @@ import type { Failure } from '../../../../core/base'
 import type { Metric, SeriesPoints, SeriesQuery } from '../../../../contract/history'
 import type { PrometheusBackfill } from '../../../../contract/prometheus'
 import { useConsole } from '../connection/console'
-import { BACKFILLED_RANGES, mergeBackfill } from './borrowed'
+import { BACKFILLED_RANGES, mergeBackfill } from './prometheus-backfill'
 import type { TimeRange } from './range'
-import { usePrometheusSources } from './sources'
+import { usePrometheusSources } from './prometheus-sources'
 
 const LIMITS = {
   /** About one point per pixel of a wide chart. */

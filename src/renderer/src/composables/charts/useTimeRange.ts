@@ -3,7 +3,7 @@ import { shallowRef, toValue, watch, type MaybeRefOrGetter, type ShallowRef } fr
 import { useClusters } from '../clusters/clusters'
 import { useTime } from '../time/time'
 import { rangeAround, type TimeRange } from './range'
-import { usePrometheusSources } from './sources'
+import { usePrometheusSources } from './prometheus-sources'
 
 /** Selectable range lengths. */
 export const SPAN_MINUTES = [5, 15, 60, 360, 1440] as const

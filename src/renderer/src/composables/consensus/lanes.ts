@@ -1,6 +1,6 @@
 /** A span of the epoch timeline, positioned within a time range. */
 import { isUnknown, type Epoch, type Measured } from '../../../../core/observation'
-import { formatEpoch } from '../fence/fence'
+import { formatEpoch } from '../epoch/epoch'
 import type { EpochTimeline, TimelineMark, TimelineSpan } from '../../../../core/observe/types'
 
 export interface LaneSpan extends TimelineSpan {

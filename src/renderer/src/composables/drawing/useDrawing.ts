@@ -4,10 +4,10 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ActiveFault } from '../../../../contract/sandbox'
+import type { ActiveFault } from '../../../../contract/managed'
 import { drawingKindOf } from '../../ui/drawing/layout'
 import { useDerivation } from '../moments/moments'
-import { useStable, useStableList } from '../moments/useSteady'
+import { useStable, useStableList } from '../moments/useStable'
 import { DRAWN_FIELDS, drawingLinks, drawingNodes, type ProcessStates } from './drawing'
 
 export function useDrawing(

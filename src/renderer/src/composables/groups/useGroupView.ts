@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import { withStaleness } from '../../../../core/observe'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
-import { useMomentQuery } from './useAsked'
+import { useMomentQuery } from './useMomentQuery'
 
 /**
  * Returns the view of one group as a standalone cluster, at the time bar's moment. The view is null while loading, or

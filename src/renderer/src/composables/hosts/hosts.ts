@@ -3,7 +3,7 @@ import { shallowRef } from 'vue'
 import type { HostPrompt, HostConnectionTrace } from '../../../../contract/hosts'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
-import { hostConnectionState, type HostConnectionState } from './way'
+import { hostConnectionState, type HostConnectionState } from './connection-state'
 
 /** SSH hosts: the connection trace of each, and the pending prompts. */
 export const useHosts = defineStore('hosts', () => {

@@ -7,7 +7,7 @@ import { createFakeConsole } from '../../bridge/fake/serve'
 import { provideConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { useMoments } from './moments'
-import { CACHED_OBSERVATIONS_MAX, RecordingCache } from './shelf'
+import { CACHED_OBSERVATIONS_MAX, RecordingCache } from './recording-cache'
 
 async function open() {
   vi.useFakeTimers()

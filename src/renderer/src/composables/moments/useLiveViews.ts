@@ -3,10 +3,10 @@ import { onScopeDispose, shallowReactive, watch } from 'vue'
 import type { ClusterView } from '../../../../contract/clusters'
 import { applyPatch } from '../../../../core/base'
 import type { ClusterDerivation } from '../../../../core/observe'
-import { useNow } from '../../ui/ticking'
+import { useNow } from '../../ui/clock'
 import { useConsole } from '../connection/console'
-import { useFrameThrottle } from './useFrame'
-import { differInKeys } from './useSteady'
+import { useFrameThrottle } from './useFrameThrottle'
+import { differInKeys } from './useStable'
 
 /** A page that lags this far behind the stream reopens it to get full views, at most this often. */
 const LAG_MS_MAX = 6_000

@@ -5,8 +5,8 @@ import { useClusters } from '../clusters/clusters'
 import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { createRecording, findRecording, type Recording } from './recording'
-import { RecordingCache } from './shelf'
-import { useFrameThrottle } from './useFrame'
+import { RecordingCache } from './recording-cache'
+import { useFrameThrottle } from './useFrameThrottle'
 
 const LIMITS = {
   /** A range is shortened if it would contain more than `stretchObservations` observations. */

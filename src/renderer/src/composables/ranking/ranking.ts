@@ -10,7 +10,7 @@ import { useClusters } from '../clusters/clusters'
 import { useIncidents } from '../incidents/incidents'
 import { isOpenAt } from '../incidents/model'
 import { useMoments } from '../moments/moments'
-import { useStable } from '../moments/useSteady'
+import { useStable } from '../moments/useStable'
 import { useTime } from '../time/time'
 import { sectionOf, debounceRank, worstFirst, type Rank, type RankedCluster, type DebouncedRank } from './model'
 

@@ -3,7 +3,7 @@ import { drawPlan } from '../../../../sim'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
 import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from './choices'
 import { cutLinks, faultOf, partitionFault } from './faults'
-import { formatVirtualTime } from './phrases'
+import { formatVirtualTime } from './event-messages'
 import { SimulatorSession } from './session'
 
 const choices = (change: Partial<Choices>): Choices => ({ ...DEFAULT_CHOICES, ...change })

@@ -1,6 +1,6 @@
 /** The simulator's worker, used by the Simulator and Theory pages. */
 import type { ToSimulator } from './messages'
-import { SimulatorServer } from './pursuit'
+import { SimulatorServer } from './simulator-server'
 import { handleTrialsCall, Trials, type TrialsCall } from './trials'
 
 const server = new SimulatorServer({

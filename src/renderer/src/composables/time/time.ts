@@ -5,7 +5,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
 import { useConsole } from '../connection/console'
-import { useInterval, useNow } from '../../ui/ticking'
+import { useInterval, useNow } from '../../ui/clock'
 
 export const TIME_LIMITS = {
   tickMs: 1_000,

@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { NumberInput } from '../../ui'
-import { scaleOf, type Limit } from './scale'
+import { scaleOf, type Limit } from './limit-unit'
 
 const props = defineProps<{ limit: Limit; label: string; disabled: boolean }>()
 const emit = defineEmits<{ set: [value: number] }>()

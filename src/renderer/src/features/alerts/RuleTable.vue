@@ -8,7 +8,7 @@ import { useFailureFormatter, useTime } from '../../composables'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
 import LimitInput from './LimitInput.vue'
 import { useRules } from './useRules'
-import { useRuleLabels } from './useRuleWords'
+import { useRuleLabels } from './useRuleLabels'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()

@@ -11,7 +11,7 @@ import { useAlerts, useDerivation, useMessageFormatter, useSilences, useTime, us
 import { Button, EmptyState, LoadingState, Panel } from '../../ui'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
-import { useRuleLabels } from './useRuleWords'
+import { useRuleLabels } from './useRuleLabels'
 
 const props = defineProps<{ clusterId: string; withPast?: boolean }>()
 const { t, locale } = useI18n()

@@ -6,7 +6,7 @@ import type { SilenceScope } from '../../../../contract/silences'
 import { useClusters, useDerivation } from '../../composables'
 import { Select } from '../../ui'
 import { useRules } from './useRules'
-import { useRuleLabels } from './useRuleWords'
+import { useRuleLabels } from './useRuleLabels'
 
 const scope = defineModel<SilenceScope>({ required: true })
 const props = defineProps<{ clusterId: string }>()

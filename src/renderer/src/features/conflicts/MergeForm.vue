@@ -9,7 +9,7 @@ import { CONFLICT_LIMITS, type ConflictView, type VersionView } from '../../../.
 import { useConsole, useFailureFormatter, useKeys, useTime, useToasts } from '../../composables'
 import { useRequest } from '../../composables/connection/useRequest'
 import { Button, FailureNotice, KeyHint, Notice, Panel, TextInput } from '../../ui'
-import ConflictTimeline from './ConflictStory.vue'
+import ConflictTimeline from './ConflictTimeline.vue'
 import { inStableOrder } from './model'
 import { usePolled } from './usePolled'
 

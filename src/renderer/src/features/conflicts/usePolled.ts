@@ -1,7 +1,7 @@
 import { shallowRef } from 'vue'
 import type { Failure, Result } from '../../../../core/base'
 import { useRequest } from '../../composables/connection/useRequest'
-import { useInterval } from '../../ui/ticking'
+import { useInterval } from '../../ui/clock'
 
 const POLL_INTERVAL_MS = 2_000
 

@@ -3,9 +3,9 @@
 import { useI18n } from 'vue-i18n'
 import { ChevronRight } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
-import IncidentMark from '../../composables/incidents/IncidentMark.vue'
+import IncidentMark from '../../components/incidents/IncidentMark.vue'
 import { incidentStatusAt } from '../../composables/incidents/model'
-import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentWords'
+import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
 
 defineProps<{ incident: Incident; viewMs: number | null; folded: boolean }>()
 const emit = defineEmits<{ toggle: [incidentId: string] }>()

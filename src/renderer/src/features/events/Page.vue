@@ -18,7 +18,7 @@ import { Button, DropdownMenu, EmptyState, FailureNotice, LoadingState } from '.
 import EventRow from './EventRow.vue'
 import FilterBar from './FilterBar.vue'
 import IncidentRow from './IncidentRow.vue'
-import { groupByIncident } from './lines'
+import { groupByIncident } from './incident-grouping'
 import { isFiltering, NO_FILTERS, ROWS_MAX, toggled, type Filters } from './model'
 import { useEvents } from './useEvents'
 

@@ -3,7 +3,7 @@ import { computed, shallowRef, watch, type Ref } from 'vue'
 import { GROUP_ROWS_MAX } from '../../../../contract/groups'
 import type { GroupOverview, GroupQuery } from '../../../../core/observe'
 import { useConsole } from '../../composables'
-import { useMomentQuery } from '../../composables/groups/useAsked'
+import { useMomentQuery } from '../../composables/groups/useMomentQuery'
 
 /** Rows are requested in blocks of this size, with one extra block at each end. */
 const STEP_ROWS = 20

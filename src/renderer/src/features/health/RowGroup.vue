@@ -8,10 +8,15 @@ import type { TopologyNode } from '../../../../core/observe'
 import { useFormat, useTime } from '../../composables'
 import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
-import TimeAxis from '../../composables/charts/TimeAxis.vue'
-import TimeChart from '../../composables/charts/TimeChart.vue'
-import { CERTIFICATE_ROW, DATABASE_ROW, type MetricRow } from '../../composables/vitals/rows'
-import { NO_EXPIRY_MS, useMemberMetrics, useMetricFormatter, type Cell } from '../../composables/vitals/useVitals'
+import TimeAxis from '../../components/charts/TimeAxis.vue'
+import TimeChart from '../../components/charts/TimeChart.vue'
+import { CERTIFICATE_ROW, DATABASE_ROW, type MetricRow } from '../../composables/metrics/rows'
+import {
+  NO_EXPIRY_MS,
+  useMemberMetrics,
+  useMetricFormatter,
+  type Cell,
+} from '../../composables/metrics/useMemberMetrics'
 import { Tooltip } from '../../ui'
 
 const props = defineProps<{

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { messageForGroups, message } from '../../../../core/observe/sentence'
-import { withShardTerms } from '../../../../core/observe/shards/answers'
+import { messageForGroups, message } from '../../../../core/observe/message-builders'
+import { withShardTerms } from '../../../../core/observe/shards/summary'
 import { electionsOf } from './elections'
 
 it('an election in a data group does not end the time of the leader of the configuration group', () => {

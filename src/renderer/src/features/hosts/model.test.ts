@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { SshConnectionStep } from '../../../../contract/reach'
+import type { SshConnectionStep } from '../../../../contract/ssh-connection'
 import { failureOf, hopsOf, reportOf, stateOf, zonesOf } from './model'
 
 const NOW = 1_000_000

@@ -1,7 +1,7 @@
 /** Rows of the host list, and a host's connection trace as hops and steps. Pure. */
 import { HOST_UNREACHABLE_AFTER_MS, type HostConnectionTrace, type UsedHost } from '../../../../contract/hosts'
-import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/reach'
-import type { HostConnectionState } from '../../composables/hosts/way'
+import { SSH_CONNECTION_STEPS, type SshConnectionStep } from '../../../../contract/ssh-connection'
+import type { HostConnectionState } from '../../composables/hosts/connection-state'
 
 /** `silent`: it responded earlier but has stopped. `idle`: nothing needs a connection to it. */
 export type HostState = 'reached' | 'connecting' | 'asking' | 'silent' | 'failed' | 'idle'

@@ -1,7 +1,7 @@
 import { shallowRef, type ShallowRef } from 'vue'
 import { HOST_POLL_INTERVAL_MS, HOSTS_HISTORY_ID } from '../../../../contract/hosts'
 import { useConsole } from '../../composables'
-import { useInterval } from '../../ui/ticking'
+import { useInterval } from '../../ui/clock'
 
 export const TREND_MS = 5 * 60_000
 const STEP_MS = 2 * HOST_POLL_INTERVAL_MS

@@ -4,9 +4,9 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ManagedNode } from '../../../../contract/sandbox'
-import { actionsFor, isDestructive, type NodeAction } from '../../composables/sandbox/actions'
-import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
+import type { ManagedNode } from '../../../../contract/managed'
+import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
+import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { Button } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'

@@ -2,9 +2,9 @@
 /** Lists the cluster's processes and the actions available for each. */
 import { useI18n } from 'vue-i18n'
 import { Users } from 'lucide-vue-next'
-import type { ManagedNode } from '../../../../contract/sandbox'
-import { actionsFor, isDestructive, type NodeAction } from '../../composables/sandbox/actions'
-import type { MemberAction } from '../../composables/sandbox/membership'
+import type { ManagedNode } from '../../../../contract/managed'
+import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
+import type { MemberAction } from '../../composables/managed/membership'
 import { Badge, Button, CopyButton, DropdownMenu } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'

@@ -11,7 +11,7 @@ import {
   type CancellableOperation,
   type Operation,
 } from '../../../../contract/operations'
-import type { ManagedClusterState } from '../../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../../contract/managed'
 import { useFailureFormatter, useToasts } from '../../composables'
 import { Button, FailureNotice, Progress } from '../../ui'
 import { outdatedMembers } from './options'

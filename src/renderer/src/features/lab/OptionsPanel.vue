@@ -2,7 +2,7 @@
 /** Shows the effective options of the cluster, based on what each process was started with. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ManagedClusterState } from '../../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../../contract/managed'
 import { PROTOCOLS } from '../../../../core/protocols'
 import { isOperationInProgress } from '../../../../contract/operations'
 import { Badge, Button, Notice } from '../../ui'

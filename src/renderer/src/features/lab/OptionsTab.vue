@@ -25,9 +25,9 @@ import {
   supports,
   type MembershipRequest,
   type MemberAction,
-} from '../../composables/sandbox/membership'
-import MembershipDialog from '../../composables/sandbox/MemberDialog.vue'
-import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
+} from '../../composables/managed/membership'
+import MembershipDialog from '../../components/managed/MembershipDialog.vue'
+import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { Badge, Button, ConfirmDialog, Notice, Panel } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import NodeList from './NodeList.vue'

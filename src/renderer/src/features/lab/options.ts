@@ -12,7 +12,7 @@ import {
   type OptionName,
   type ProtocolOptions,
 } from '../../../../core/protocols'
-import type { ManagedClusterState } from '../../../../contract/sandbox'
+import type { ManagedClusterState } from '../../../../contract/managed'
 import { supportedOptions } from '../../../../contract/shards'
 
 /** An option value, tagged with the kind that determines its formatting. */

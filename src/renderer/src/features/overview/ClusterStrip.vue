@@ -7,10 +7,10 @@ import type { Incident } from '../../../../contract/incidents'
 import { isMaintenance } from '../../../../contract/silences'
 import { useFormat, useIncidents, useSilences } from '../../composables'
 import { visibleAtMs } from '../../composables/incidents/model'
-import { useIncidentText } from '../../composables/incidents/useIncidentWords'
+import { useIncidentText } from '../../composables/incidents/useIncidentText'
 import { overlaps, placeOn, STRIP_POINTS, type Span, type Segment } from './strip'
-import StripSegment from './StripPiece.vue'
-import { AVAILABILITY_REFRESH, useAvailability } from './useHeard'
+import StripSegment from './StripSegment.vue'
+import { AVAILABILITY_REFRESH, useAvailability } from './useAvailability'
 
 const props = defineProps<{ cluster: ClusterInfo; axis: Span }>()
 defineEmits<{ open: [atMs: number] }>()

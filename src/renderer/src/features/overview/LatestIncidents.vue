@@ -4,8 +4,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { affectedClusterIds } from '../../../../contract/incidents'
 import { useClusters, useIncidents, useTime } from '../../composables'
-import IncidentMark from '../../composables/incidents/IncidentMark.vue'
-import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentWords'
+import IncidentMark from '../../components/incidents/IncidentMark.vue'
+import { cardRoute, useIncidentText } from '../../composables/incidents/useIncidentText'
 import { Panel } from '../../ui'
 
 const props = defineProps<{ clusterIds: readonly string[] }>()

@@ -14,12 +14,12 @@ import {
   useMessageFormatter,
   useHistorySubscription,
 } from '../../composables'
-import { useStable } from '../../composables/moments/useSteady'
+import { useStable } from '../../composables/moments/useStable'
 import { sectionOf, type RankedCluster } from '../../composables/ranking/model'
-import UrgencyMark from '../../composables/ranking/NeedMark.vue'
-import StateSummary from '../../composables/ranking/StateSentence.vue'
+import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
+import StateSummary from '../../components/ranking/StateSummary.vue'
 import ClusterStrip from './ClusterStrip.vue'
-import MetricCell from './FigureCell.vue'
+import MetricCell from './MetricCell.vue'
 import { overviewMetricsOf, type Size } from './model'
 import { HOUR_MS, type Span } from './strip'
 

@@ -4,12 +4,12 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useClusters, useRanking, useTime } from '../../composables'
-import ClusterPreview from '../../composables/drawing/ClusterGlance.vue'
+import ClusterPreview from '../../components/drawing/ClusterPreview.vue'
 import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
 import LatestIncidents from './LatestIncidents.vue'
 import { changesBetween, FEW_MAX, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
-import StripSegment from './StripPiece.vue'
+import StripSegment from './StripSegment.vue'
 
 const LEGEND = ['well', 'watch', 'needs-you', 'maintenance', 'stopped', 'no-word'] as const
 const DRAWINGS_MAX = 3

@@ -9,7 +9,7 @@ import { saveFile } from '../../bridge/desktop'
 import { useFormat, useToasts } from '../../composables'
 import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
-import TimeChart from '../../composables/charts/TimeChart.vue'
+import TimeChart from '../../components/charts/TimeChart.vue'
 import { FormattedNumber, IconButton } from '../../ui'
 import { CEILING_MIN, currentLagOf, lagText, lagStatusOf, type LagUnit } from './model'
 

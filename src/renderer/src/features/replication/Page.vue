@@ -7,7 +7,7 @@ import { niceCeiling } from '../../composables/charts/points'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
 import { useMoments } from '../../composables/moments/moments'
-import TimeRangePicker from '../../composables/spans/SpanChoice.vue'
+import TimeRangePicker from '../../components/spans/TimeRangePicker.vue'
 import { SPAN_MINUTES, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FailureNotice, LoadingState, Segmented } from '../../ui'
 import FollowersView from './FollowersView.vue'
@@ -15,7 +15,7 @@ import { CEILING_MIN, LAG_METRICS, type LagUnit, type PairCharts } from './model
 import { logUnitOf } from './primary'
 import PrimaryView from './PrimaryView.vue'
 import RouteView from './RouteView.vue'
-import LeaderlessView from './StoreView.vue'
+import LeaderlessView from './LeaderlessView.vue'
 
 /** With no leader, or with several, there is a series for each pair of members, and all must fit in one response. */
 const POINTS_MAX = { ofPair: 150, ofFollower: 900 } as const

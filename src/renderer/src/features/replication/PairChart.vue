@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useTime } from '../../composables'
 import { peaksOf } from '../../composables/charts/points'
-import TimeChart from '../../composables/charts/TimeChart.vue'
+import TimeChart from '../../components/charts/TimeChart.vue'
 import { lagText, type PairCharts } from './model'
 
 const props = defineProps<{ charts: PairCharts; from: string; to: string; label: string }>()

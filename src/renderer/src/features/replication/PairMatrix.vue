@@ -10,7 +10,7 @@ import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { CHARTS_MAX, type PairCharts } from './model'
 import PairChart from './PairChart.vue'
-import PairLagValue from './PairFigure.vue'
+import PairLagValue from './PairLagValue.vue'
 
 const props = defineProps<{
   nodes: readonly DrawingNode[]

@@ -16,7 +16,7 @@ import { FormattedNumber } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import type { PairCharts } from './model'
 import PairChart from './PairChart.vue'
-import PairLagValue from './PairFigure.vue'
+import PairLagValue from './PairLagValue.vue'
 import { gridPlacementOf, type Hop } from './route'
 
 const props = defineProps<{

@@ -12,7 +12,7 @@ import {
   type TopologyNode,
 } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import MemberMark from '../../composables/groups/MemberMark.vue'
+import MemberMark from '../../components/groups/MemberMark.vue'
 import { DropdownMenu, FormattedNumber } from '../../ui'
 import { loadOf } from './model'
 

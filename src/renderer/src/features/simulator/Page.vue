@@ -3,8 +3,8 @@
 import { useI18n } from 'vue-i18n'
 import { FlaskConical } from 'lucide-vue-next'
 import { Tabs } from '../../ui'
-import ProtocolComparison from './compare/SideBySide.vue'
-import SimulationRun from './OneRun.vue'
+import ProtocolComparison from './compare/ProtocolComparison.vue'
+import SimulationRun from './SimulationRun.vue'
 import { useSimulator } from './useSimulator'
 
 const { t } = useI18n()

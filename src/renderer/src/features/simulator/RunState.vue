@@ -3,9 +3,9 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { StateMark } from '../../ui'
-import { summarizePlan } from './facts'
+import { summarizePlan } from './plan-summary'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
-import { faultPhrase, translatePhrase } from '../../composables/simulation/phrases'
+import { faultPhrase, translatePhrase } from '../../composables/simulation/event-messages'
 
 const props = defineProps<{ frame: SimulatorFrame; isBeyond: boolean }>()
 const { t } = useI18n()

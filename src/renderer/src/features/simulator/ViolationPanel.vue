@@ -6,7 +6,7 @@ import { Scissors, X } from 'lucide-vue-next'
 import type { SimulationPlan, Violation } from '../../../../sim'
 import { Button, Notice, Spinner } from '../../ui'
 import type { ShortestRun } from '../../composables/simulation/messages'
-import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/phrases'
+import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/event-messages'
 
 const props = defineProps<{ violation: Violation; shortest: ShortestRun | null; isExplaining: boolean }>()
 const emit = defineEmits<{ explain: []; stop: []; open: [plan: SimulationPlan]; seek: [atMs: number] }>()

@@ -3,7 +3,7 @@ import { defineStore } from 'pinia'
 import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import type { FaultEvent, SimulationPlan } from '../../../../sim'
 import { DEFAULT_CHOICES, planOf, type Choices } from '../../composables/simulation/choices'
-import { SimulatorClient } from '../../composables/simulation/link'
+import { SimulatorClient } from '../../composables/simulation/simulator-client'
 import {
   ORIGIN_MS as originMs,
   type Branch,

@@ -4,7 +4,7 @@ import { RotateCcw, Unlink } from 'lucide-vue-next'
 import type { Assumption, Scenario, Setting, Settings } from '../../../../theory'
 import { Button, Select, Slider, Switch } from '../../ui'
 import { variantOf, isSearch } from './model'
-import { useTheoryMessages } from './words'
+import { useTheoryMessages } from './messages'
 
 const props = defineProps<{ scenario: Scenario; settings: Settings }>()
 const emit = defineEmits<{ change: [settings: Settings]; turn: [] }>()

@@ -2,7 +2,7 @@
 /** The text of a scenario: all of it, or the part for one slide. */
 import type { Scenario } from '../../../../theory'
 import type { Slide } from './usePresentation'
-import { useTheoryMessages } from './words'
+import { useTheoryMessages } from './messages'
 
 defineProps<{ scenario: Scenario; slide: Slide | null }>()
 const { localize } = useTheoryMessages()

@@ -4,8 +4,8 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardFilm, ShardFork } from '../../../../theory/shards/types'
 import { Field, Select } from '../../ui'
-import ForkForm from '../../composables/simulation/ForkForm.vue'
-import { useTheoryMessages } from './words'
+import ForkForm from '../../components/simulation/ForkForm.vue'
+import { useTheoryMessages } from './messages'
 
 const props = defineProps<{ film: ShardFilm; nowMs: number }>()
 const emit = defineEmits<{ inject: [fault: ShardFork] }>()

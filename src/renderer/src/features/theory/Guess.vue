@@ -3,7 +3,7 @@
 import type { Scenario } from '../../../../theory'
 import { useKeys } from '../../composables'
 import { Button, KeyHint } from '../../ui'
-import { useTheoryMessages } from './words'
+import { useTheoryMessages } from './messages'
 
 const props = defineProps<{ guess: Scenario['guess']; hasVerdict: boolean }>()
 const emit = defineEmits<{ answer: [option: number | null] }>()

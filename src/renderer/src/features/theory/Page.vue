@@ -4,13 +4,13 @@ import { computed, onBeforeUnmount, ref, watch } from 'vue'
 import { scenarioOf } from '../../../../theory/catalogue'
 import { useKeys } from '../../composables'
 import { Notice } from '../../ui'
-import ScenarioCatalogue from './Cards.vue'
-import ScenarioView from './OneScenario.vue'
-import ScenarioHeader from './ScenarioHead.vue'
-import { useScenarioRoute } from './useAddress'
+import ScenarioCatalogue from './ScenarioCatalogue.vue'
+import ScenarioView from './ScenarioView.vue'
+import ScenarioHeader from './ScenarioHeader.vue'
+import { useScenarioRoute } from './useScenarioRoute'
 import { usePresentation } from './usePresentation'
 import { useResults } from './useResults'
-import { useTheoryMessages } from './words'
+import { useTheoryMessages } from './messages'
 
 const { localize } = useTheoryMessages()
 const { shared, notes, isFresh, open, choose, change } = useScenarioRoute()

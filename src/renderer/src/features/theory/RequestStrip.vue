@@ -4,9 +4,9 @@ import { computed, useTemplateRef, watch } from 'vue'
 import type { Operation } from '../../../../core/checker'
 import type { Finding } from '../../../../theory'
 import type { ObservedFault } from '../../composables/simulation/messages'
-import { formatVirtualTime } from '../../composables/simulation/phrases'
+import { formatVirtualTime } from '../../composables/simulation/event-messages'
 import { valueText, valuesOf, verbOf } from './model'
-import { useTheoryMessages } from './words'
+import { useTheoryMessages } from './messages'
 
 type Request = Operation & { readonly node: string }
 const props = defineProps<{

@@ -8,8 +8,8 @@ import { Search } from 'lucide-vue-next'
 import type { Scenario, Verdict } from '../../../../theory'
 import { Button, Progress } from '../../ui'
 import { useResults } from './useResults'
-import { useTheoryMessages } from './words'
-import { messageOf, ScenarioWorkerClient } from './worker-line'
+import { useTheoryMessages } from './messages'
+import { messageOf, ScenarioWorkerClient } from './scenario-worker-client'
 
 const props = defineProps<{ scenario: Scenario; seed: number }>()
 const { localize } = useTheoryMessages()

@@ -2,14 +2,14 @@
 /** One side of a run: the cluster, the scenario's picture, the clients' requests, and each checker's finding. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import EventList from '../../composables/simulation/EventList.vue'
-import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/phrases'
-import RunDrawing from '../../composables/simulation/RunDrawing.vue'
+import EventList from '../../components/simulation/EventList.vue'
+import { formatVirtualTime, eventPhrase, translatePhrase } from '../../composables/simulation/event-messages'
+import RunDrawing from '../../components/simulation/RunDrawing.vue'
 import OutcomeMark from './OutcomeMark.vue'
 import { PICTURES } from './pictures'
 import type { PictureProps } from './pictures/props'
 import RequestStrip from './RequestStrip.vue'
-import { useTheoryMessages } from './words'
+import { useTheoryMessages } from './messages'
 
 const props = defineProps<{ shown: PictureProps; isVeiled: boolean; isAlone: boolean; seed: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()

@@ -2,12 +2,12 @@
 /** The verdict in one sentence, with its minimal evidence. It is greyed out while a newer one is computed. */
 import { computed } from 'vue'
 import type { Verdict } from '../../../../theory'
-import HistoryDrawing from '../../composables/history/HistoryDrawing.vue'
-import { formatVirtualTime } from '../../composables/simulation/phrases'
+import HistoryDrawing from '../../components/history/HistoryDrawing.vue'
+import { formatVirtualTime } from '../../composables/simulation/event-messages'
 import { Spinner } from '../../ui'
 import { drawnRequests } from './model'
 import OutcomeMark from './OutcomeMark.vue'
-import { useTheoryMessages } from './words'
+import { useTheoryMessages } from './messages'
 
 const props = defineProps<{
   verdict: Verdict | null

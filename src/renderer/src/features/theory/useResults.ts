@@ -8,7 +8,7 @@ import type { Half, Scenario, Verdict } from '../../../../theory'
 import { needsProcesses } from '../../../../theory/processes/offer'
 import { useConsole } from '../../composables'
 import { runOnProcesses } from './processes'
-import { messageOf, ScenarioWorkerClient } from './worker-line'
+import { messageOf, ScenarioWorkerClient } from './scenario-worker-client'
 
 export type Result = Partial<Record<Half, Pick<Verdict, 'outcome' | 'asExpected' | 'sentence'>>> & {
   readonly tookMs?: number

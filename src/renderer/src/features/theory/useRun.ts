@@ -10,7 +10,7 @@ import { planAllowing } from '../../composables/simulation/faults'
 import type { SimulatorFrame } from '../../composables/simulation/messages'
 import type { RunReplay } from '../../composables/simulation/trials'
 import { verdictTimeOf } from './model'
-import { messageOf, ScenarioWorkerClient } from './worker-line'
+import { messageOf, ScenarioWorkerClient } from './scenario-worker-client'
 
 export type Fork = FaultEvent | ShardFork
 export const isShardFork = (fork: Fork): fork is ShardFork => 'whom' in fork

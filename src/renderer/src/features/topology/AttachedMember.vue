@@ -5,8 +5,8 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { NodeObservation } from '../../../../core/observation'
 import { useClusters, useConsole, useEngines, useRequest, useToasts } from '../../composables'
-import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
-import FailureAdvice from '../../composables/engines/Remedy.vue'
+import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
+import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button } from '../../ui'
 
 const props = defineProps<{ observation: NodeObservation }>()

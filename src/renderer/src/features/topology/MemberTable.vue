@@ -6,7 +6,7 @@ import { isUnknown, unknown, memberMetricOf, type NodeObservation } from '../../
 import type { ClusterDerivation } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import { namesWidthPx } from '../../composables/format/names'
-import { isUnreported } from '../../composables/vitals/model'
+import { isUnreported } from '../../composables/metrics/model'
 import { FormattedNumber, Panel } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'

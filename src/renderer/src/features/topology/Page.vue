@@ -15,9 +15,9 @@ import {
 } from '../../composables'
 import { replicationEdgesOf } from '../../composables/drawing/drawing'
 import { useDrawing } from '../../composables/drawing/useDrawing'
-import { useStable } from '../../composables/moments/useSteady'
-import MembershipDialog from '../../composables/sandbox/MemberDialog.vue'
-import { useManagedCluster } from '../../composables/sandbox/useSandbox'
+import { useStable } from '../../composables/moments/useStable'
+import MembershipDialog from '../../components/managed/MembershipDialog.vue'
+import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import {
   Button,
   ContextMenu,
@@ -40,7 +40,7 @@ import SideColumn from './SideColumn.vue'
 import TopologyTables from './TopologyTables.vue'
 import { useElectionPulse } from './useElectionPulse'
 import { useTopologyActions } from './useTopologyActions'
-import MetricsStrip from './VitalsStrip.vue'
+import MetricsStrip from './MetricsStrip.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()

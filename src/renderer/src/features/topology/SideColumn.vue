@@ -9,13 +9,13 @@ import { useRouter } from 'vue-router'
 import type { Incident } from '../../../../contract/incidents'
 import type { NodeObservation } from '../../../../core/observation'
 import { useFailureFormatter } from '../../composables'
-import IncidentCard from '../../composables/incidents/IncidentCard.vue'
-import IncidentLine from '../../composables/incidents/IncidentLine.vue'
-import IncidentWeek from '../../composables/incidents/LastWeek.vue'
+import IncidentCard from '../../components/incidents/IncidentCard.vue'
+import IncidentLine from '../../components/incidents/IncidentLine.vue'
+import IncidentWeek from '../../components/incidents/IncidentWeek.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
-import { cardRoute } from '../../composables/incidents/useIncidentWords'
+import { cardRoute } from '../../composables/incidents/useIncidentText'
 import { FailureNotice, LoadingState, Panel } from '../../ui'
-import UpcomingEvents from './Coming.vue'
+import UpcomingEvents from './UpcomingEvents.vue'
 
 const props = defineProps<{
   clusterId: string

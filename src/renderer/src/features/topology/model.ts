@@ -6,7 +6,7 @@ import {
   type Measured,
   type NodeObservation,
 } from '../../../../core/observation'
-import { formatEpoch } from '../../composables/fence/fence'
+import { formatEpoch } from '../../composables/epoch/epoch'
 import type { ClusterDerivation } from '../../../../core/observe/types'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 

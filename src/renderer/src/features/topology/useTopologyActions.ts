@@ -4,15 +4,15 @@
  */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { actionsFor, isDestructive, isNodeAction, type NodeAction } from '../../composables/sandbox/actions'
+import { actionsFor, isDestructive, isNodeAction, type NodeAction } from '../../composables/managed/actions'
 import {
   membershipRequestOf,
   isMemberAction,
   memberActionsFor,
   type MembershipRequest,
-} from '../../composables/sandbox/membership'
+} from '../../composables/managed/membership'
 import type { TopologyNode } from '../../../../core/observe/types'
-import type { ManagedClusterHandle } from '../../composables/sandbox/useSandbox'
+import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { BEHAVIOURS, type Behaviour } from '../../../../contract/agent'
 import type { MenuEntry } from '../../ui'
 

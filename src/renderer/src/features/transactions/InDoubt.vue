@@ -4,8 +4,8 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardsDerivation, TransactionInDoubt } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import CommandLine from '../../composables/shards/CommandLine.vue'
-import InDoubtDrawing from '../../composables/shards/DoubtDrawing.vue'
+import CommandLine from '../../components/shards/CommandLine.vue'
+import InDoubtDrawing from '../../components/shards/InDoubtDrawing.vue'
 import { Panel } from '../../ui'
 
 const props = defineProps<{ shards: ShardsDerivation; name: string; isHeard: boolean }>()

@@ -4,7 +4,7 @@ import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
 import { useConsole, useFailureFormatter } from '../../composables'
-import CommandLine from '../../composables/shards/CommandLine.vue'
+import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, FailureNotice, Notice, Panel, Segmented, Select, TextInput } from '../../ui'
 import { EXAMPLES, type ExampleName } from './examples'
 

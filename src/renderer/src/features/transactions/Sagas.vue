@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isSagaFinished, type ShardSaga, type ShardsDerivation } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import SagaDrawing from '../../composables/shards/SagaDrawing.vue'
+import SagaDrawing from '../../components/shards/SagaDrawing.vue'
 import { Badge, Panel } from '../../ui'
 
 const props = defineProps<{

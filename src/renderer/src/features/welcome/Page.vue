@@ -3,7 +3,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { CREATE_TIMEOUT_MS } from '../../../../contract/sandbox'
+import { CREATE_TIMEOUT_MS } from '../../../../contract/managed'
 import { SHARD_NODES_MIN } from '../../../../contract/shards'
 import type { Failure } from '../../../../core/base'
 import type { ProtocolName } from '../../../../core/machine'

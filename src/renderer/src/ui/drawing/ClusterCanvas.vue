@@ -6,8 +6,8 @@ import { layoutOf, nextInDirection, nodeAt, type Layout } from './layout'
 import type { CanvasLink, DrawingNode } from './glyphs'
 import { CELL, paint, readPalette, type Palette } from './paint'
 import { usePanZoom } from './panZoom'
-import { useElementSize } from './room'
-import { useDrawingKeys } from './arrows'
+import { useElementSize } from './element-size'
+import { useDrawingKeys } from './keyboard'
 
 const props = withDefaults(
   defineProps<{

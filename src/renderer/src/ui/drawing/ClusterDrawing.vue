@@ -11,8 +11,8 @@ import { chainOf, layoutOf, nextInDirection, sidesOf, type Layout, type Point } 
 import DrawingMessages from './DrawingMessages.vue'
 import type { DrawingLink, DrawingMessage, DrawingNode, Pulse } from './glyphs'
 import { usePanZoom } from './panZoom'
-import { useElementSize } from './room'
-import { useDrawingKeys } from './arrows'
+import { useElementSize } from './element-size'
+import { useDrawingKeys } from './keyboard'
 
 const props = withDefaults(
   defineProps<{

@@ -1,5 +1,5 @@
 import { ENGLISH_MESSAGES } from '../../../../../core/observe'
-import { CONSOLE_MESSAGES } from '../../../../../contract/console-sentences'
+import { CONSOLE_MESSAGES } from '../../../../../contract/console-messages'
 import { ENGLISH_UI_MESSAGES } from '../../../ui'
 import alerting from './alerting'
 import attach from './attach'

@@ -3,9 +3,9 @@ import { defineStore } from 'pinia'
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { PROTOCOL_NAMES } from '../../../../../core/protocols'
 import { comparisonPlan, type Comparison } from '../../../../../sim'
-import { SimulatorClient } from '../../../composables/simulation/link'
+import { SimulatorClient } from '../../../composables/simulation/simulator-client'
 import type { MeasuredRun } from '../../../composables/simulation/messages'
-import type { Requirement } from './figures'
+import type { Requirement } from './metrics'
 
 export const LOADS = [
   { writers: 1, readers: 1, valueBytes: 256 },

@@ -5,11 +5,11 @@
  */
 import { computed } from 'vue'
 import type { GroupSpan } from '../../../../../theory/shards/types'
-import InDoubtDrawing from '../../../composables/shards/DoubtDrawing.vue'
-import { useTheoryMessages } from '../words'
-import ClientResponses from './Answers.vue'
+import InDoubtDrawing from '../../../components/shards/InDoubtDrawing.vue'
+import { useTheoryMessages } from '../messages'
+import ClientResponses from './ClientResponses.vue'
 import type { PictureProps } from './props'
-import { useShardPlayback } from './shard-film'
+import { useShardPlayback } from './useShardPlayback'
 
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The leadership timeline of the whole run. */
 import { computed } from 'vue'
-import EpochTimelineView from '../../../composables/consensus/EpochTimelineView.vue'
+import EpochTimelineView from '../../../components/consensus/EpochTimelineView.vue'
 import { lanesOf } from '../../../composables/consensus/lanes'
 import { ORIGIN_MS } from '../../../composables/simulation/messages'
 import type { PictureProps } from './props'

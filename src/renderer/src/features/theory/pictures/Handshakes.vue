@@ -4,7 +4,7 @@ import { computed, shallowRef } from 'vue'
 import type { Handshake } from '../../../../../contract/system'
 import { useConsole } from '../../../composables'
 import { Button } from '../../../ui'
-import { useTheoryMessages } from '../words'
+import { useTheoryMessages } from '../messages'
 import Bars from './Bars.vue'
 
 const { localize } = useTheoryMessages()

@@ -13,7 +13,7 @@ import {
   isWrong,
   keyFigures,
 } from '../../../../../theory/quantum/figures'
-import { useTheoryMessages } from '../words'
+import { useTheoryMessages } from '../messages'
 import Bars from './Bars.vue'
 import Handshakes from './Handshakes.vue'
 import type { PictureProps } from './props'

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** The hash ring, the keys of each group, and how many keys each change has moved. */
 import { computed, ref } from 'vue'
-import ShardRing from '../../../composables/shards/ShardRing.vue'
-import { useTheoryMessages } from '../words'
+import ShardRing from '../../../components/shards/ShardRing.vue'
+import { useTheoryMessages } from '../messages'
 import Bars from './Bars.vue'
 import type { PictureProps } from './props'
-import { useShardPlayback } from './shard-film'
+import { useShardPlayback } from './useShardPlayback'
 
 const props = defineProps<PictureProps>()
 const { localize } = useTheoryMessages()

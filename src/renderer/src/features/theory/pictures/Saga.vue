@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** A saga's steps and compensations, beside what readers observed. */
 import { computed } from 'vue'
-import SagaDrawing from '../../../composables/shards/SagaDrawing.vue'
-import { useTheoryMessages } from '../words'
-import ClientResponses from './Answers.vue'
+import SagaDrawing from '../../../components/shards/SagaDrawing.vue'
+import { useTheoryMessages } from '../messages'
+import ClientResponses from './ClientResponses.vue'
 import type { PictureProps } from './props'
-import { useShardPlayback } from './shard-film'
+import { useShardPlayback } from './useShardPlayback'
 
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()

@@ -9,7 +9,7 @@ import { derive } from '../../../../../core/observe'
 import type { Text } from '../../../../../theory'
 import { drawingLinks, drawingNodes } from '../../../composables/drawing/drawing'
 import ClusterDrawing from '../../../ui/drawing/ClusterDrawing.vue'
-import { useTheoryMessages } from '../words'
+import { useTheoryMessages } from '../messages'
 import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()

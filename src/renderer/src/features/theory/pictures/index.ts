@@ -8,7 +8,7 @@ import Quantum from './Quantum.vue'
 import Ring from './Ring.vue'
 import Saga from './Saga.vue'
 import Sheet from './Sheet.vue'
-import MessageFlow from './Waves.vue'
+import MessageFlow from './MessageFlow.vue'
 
 /** `topology` and `history` need no entry: every simulated side shows its cluster and its requests. */
 export const PICTURES: Partial<Record<Picture, Component>> = {

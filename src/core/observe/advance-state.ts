@@ -1,0 +1,60 @@
+/** Updates the derivation state, one moment at a time. */
+import type { ClusterMoment } from '../observation'
+import { groupRankingOf } from './group-ranking'
+import {
+  stateOfOnlyGroup,
+  stateOfRow,
+  INITIAL_DERIVATION_STATE,
+  advanceGroupState,
+  type DerivationState,
+} from './derivation-state'
+import { groupMomentOf } from './group-table'
+import { GROUPS_SHOWN_MAX, onlyGroupId, withoutGroups } from './groups'
+import { DEFAULT_THRESHOLDS } from './thresholds'
+import type { Thresholds } from './types'
+
+/** Returns the state after one more moment. */
+export function advanceDerivationState(
+  earlier: DerivationState,
+  moment: ClusterMoment,
+  thresholds: Thresholds = DEFAULT_THRESHOLDS,
+): DerivationState {
+  const ranking = groupRankingOf(moment, thresholds, earlier)
+  if (ranking === null) {
+    const groupId = onlyGroupId(moment)
+    const { answeredAtMs, linked } = earlier
+    return {
+      ...advanceGroupState({ ...stateOfOnlyGroup(earlier, groupId), answeredAtMs, linked }, moment, thresholds),
+      groupId,
+      census: ranking,
+      groups: INITIAL_DERIVATION_STATE.groups,
+    }
+  }
+  const members = advanceGroupState(earlier, withoutGroups(moment), thresholds)
+  const groups = new Map(
+    ranking.ranked
+      .slice(0, GROUPS_SHOWN_MAX)
+      .map(({ row }) => [
+        row.groupId,
+        advanceGroupState(stateOfRow(earlier, row, thresholds), groupMomentOf(moment, row), thresholds),
+      ]),
+  )
+  const lags = ranking.ranked.some(({ row }) => row.overLimit > 0)
+  return {
+    ...members,
+    census: ranking,
+    groups,
+    strainedSinceMs: members.strainedSinceMs ?? (lags ? (earlier.strainedSinceMs ?? moment.atMs) : null),
+  }
+}
+
+/** Builds the state from a list of moments, oldest first. */
+export function buildDerivationState(
+  moments: readonly ClusterMoment[],
+  thresholds: Thresholds = DEFAULT_THRESHOLDS,
+): DerivationState {
+  return moments.reduce(
+    (earlier, moment) => advanceDerivationState(earlier, moment, thresholds),
+    INITIAL_DERIVATION_STATE,
+  )
+}

@@ -1,0 +1,288 @@
+/**
+ * Derives a multi-group cluster: members and links once, the worst groups individually, and all other groups by shape.
+ */
+import { present } from '../base'
+import { unknown, type ClusterMoment } from '../observation'
+import { withNotes } from './summary'
+import { GROUP_CONDITION_TESTS, deriveRow } from './group-ranking'
+import type { MarginLimit } from './dependency'
+import {
+  groupOverviewOf,
+  summaryInputOf,
+  withMatrixAndPositions,
+  groupIssues,
+  withMarginLimit,
+  groupAttentionLevel,
+  withWrites,
+  type DerivedGroup,
+} from './derive-group'
+import type { DerivationState } from './derivation-state'
+import { withoutSupersededIssues } from './engine-issues'
+import { multiGroupSummary } from './multi-group-summary'
+import { groupMomentOf, type GroupRanking, type GroupRow, type Placement, type GroupVerdict } from './group-table'
+import { GROUP_KINDS, GROUPS_SHOWN_MAX, WRITABLE_GROUPS_SUFFIX, isWritableKind, withoutGroups } from './groups'
+import { issuesOf } from './issues'
+import { GROUPS_NAMED_MAX, messageForGroups, message } from './message-builders'
+import { overviewWithShardTerms, withShardTerms, shardedSummary } from './shards/summary'
+import { shardIssuesOf } from './shards/issues'
+import { deriveShards } from './shards/derive'
+import { groupStateOf, type GroupState } from './group-state'
+import { assumedLink, nodesOf, topologyOf } from './topology'
+import {
+  GROUP_CONDITIONS,
+  type ClusterDerivation,
+  type GroupTotals,
+  type HealthIssue,
+  type QuorumState,
+  type AttentionLevel,
+  type Thresholds,
+  type TopologyNode,
+} from './types'
+import { metricIssuesOf } from './metric-issues'
+import { withRefusals, writesOfAll } from './writes'
+
+export function totalsOf({ cohorts, ranked }: GroupRanking): GroupTotals {
+  const count = (holds: (verdict: GroupVerdict, first: GroupRow | undefined) => boolean): number =>
+    [...cohorts].reduce((sum, [verdict, rows]) => sum + (holds(verdict, rows[0]) ? rows.length : 0), 0)
+  const members = new Map<string, { nodeId: string; groups: number; leads: number; neededBy: number }>()
+  for (const [{ leaderId, state, margin }, rows] of cohorts) {
+    for (const [at, nodeId] of rows[0]?.ids.entries() ?? []) {
+      const member = members.get(nodeId) ?? { nodeId, groups: 0, leads: 0, neededBy: 0 }
+      const isNeeded =
+        margin.critical.includes(nodeId) || (state !== 'quorate' && state !== 'at-risk' && rows[0]?.words[at] !== null)
+      members.set(nodeId, {
+        nodeId,
+        groups: member.groups + rows.length,
+        leads: member.leads + (leaderId === nodeId ? rows.length : 0),
+        neededBy: member.neededBy + (isNeeded ? rows.length : 0),
+      })
+    }
+  }
+  return {
+    total: ranked.length,
+    members: [...members.values()].sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1)),
+    kinds: GROUP_KINDS.map((kind) => ({ kind, total: count((_verdict, first) => first?.kind === kind) })).filter(
+      ({ total }) => total > 0,
+    ),
+    conditions: Object.fromEntries(
+      GROUP_CONDITIONS.map((name) => [name, count(GROUP_CONDITION_TESTS[name])]),
+    ) as GroupTotals['conditions'],
+  }
+}
+
+/** Returns the moment without its groups. A member that only a group lists is a cluster member too. */
+function membersOnlyMoment({ moment, cohorts }: GroupRanking): ClusterMoment {
+  const expected = new Map(moment.expected.map((each) => [each.id, each]))
+  for (const [row] of cohorts.values()) {
+    if (row?.ids.some((id) => !expected.has(id)))
+      for (const each of groupMomentOf(moment, row).expected) if (!expected.has(each.id)) expected.set(each.id, each)
+  }
+  return { ...withoutGroups(moment), expected: [...expected.values()] }
+}
+
+/**
+ * Aggregates each issue over all groups that have it, with the message of the worst group. Its key names no group, so
+ * it is stable while groups come and go.
+ */
+function aggregatedIssues(
+  { cohorts }: GroupRanking,
+  derivedOf: (row: GroupRow) => DerivedGroup,
+  writers: number,
+): HealthIssue[] {
+  const aggregates = new Map<string, { key: string; first: GroupRow; count: number; worst: string[] }>()
+  for (const [{ issues }, rows] of cohorts) {
+    const first = present(rows[0], 'a cohort has a group')
+    for (const key of issues) {
+      const name = key + (isWritableKind(first.kind) ? WRITABLE_GROUPS_SUFFIX : `@${first.kind}`)
+      const aggregate = aggregates.get(name) ?? { key, first, count: 0, worst: [] }
+      const worst = [...aggregate.worst, ...rows.slice(0, GROUPS_NAMED_MAX + 1).map(({ groupId }) => groupId)].slice(
+        0,
+        GROUPS_NAMED_MAX + 1,
+      )
+      aggregates.set(name, { ...aggregate, count: aggregate.count + rows.length, worst })
+    }
+  }
+  return [...aggregates].flatMap(([name, { key, first, count, worst }]) =>
+    groupIssues(derivedOf(first))
+      .filter((issue) => issue.key === key)
+      .map((issue) => {
+        const isPlain = isWritableKind(first.kind) ? writers === 1 : issue.sentence.key.startsWith('groups.')
+        return {
+          ...issue,
+          key: name,
+          groups: { count, worst },
+          sentence: isPlain ? issue.sentence : messageForGroups(first.kind, worst, count, issue.sentence),
+        }
+      }),
+  )
+}
+
+/**
+ * A member has its role in its only group, or in the meta group. A member of many groups is a leader if it leads any.
+ */
+function topologyOfAll(
+  { cohorts }: GroupRanking,
+  groupState: GroupState,
+  totals: GroupTotals,
+  derivedOf: (row: GroupRow) => DerivedGroup,
+): ClusterDerivation['topology'] {
+  const firsts = [...cohorts].flatMap(([{ leaderId }, [row]]) => (row === undefined ? [] : [{ row, leaderId }]))
+  const withRole = (node: TopologyNode): TopologyNode => {
+    const tally = totals.members.find(({ nodeId }) => nodeId === node.id)
+    if (groupState.byId.get(node.id)?.answering !== true) return node
+    const row = firsts.find(
+      (each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id),
+    )?.row
+    const own = row && nodesOf(derivedOf(row).survey).find(({ id }) => id === node.id)
+    if (own !== undefined && typeof own.role === 'string') return own
+    return {
+      ...node,
+      role: tally === undefined ? 'observer' : tally.leads > 0 ? 'leader' : 'follower',
+      fence: unknown('not-supported'),
+    }
+  }
+  const { nodes, links } = topologyOf(groupState)
+  const flows = new Map(
+    firsts.flatMap(({ row: { ids }, leaderId }) =>
+      leaderId !== null && ids.includes(leaderId)
+        ? ids.filter((id) => id !== leaderId).map((id) => [`${leaderId}>${id}`, assumedLink(leaderId, id)] as const)
+        : [],
+    ),
+  )
+  return {
+    nodes: nodes.map(withRole),
+    links:
+      links.length > 0 ? links : [...flows].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, link]) => link),
+  }
+}
+
+/** Only a group that accepts writes can stop them. Any other degradation puts the cluster at risk. */
+function stateOfAll({ cohorts }: GroupRanking, members: GroupState): QuorumState {
+  const all = [...cohorts].map(([{ state }, [row]]) => ({
+    state,
+    writes: row !== undefined && isWritableKind(row.kind),
+  }))
+  const writing = all.filter(({ writes }) => writes).map(({ state }) => state)
+  if (writing.includes('no-quorum')) return 'no-quorum'
+  const [worst] =
+    writing.length > 0 || members.voices.some(({ answering }) => answering) ? writing : all.map(({ state }) => state)
+  if (worst !== undefined && !writing.includes('quorate') && !writing.includes('at-risk')) return worst
+  return all.every(({ state }) => state === 'quorate') && members.voters.every(({ answering }) => answering)
+    ? 'quorate'
+    : 'at-risk'
+}
+
+/**
+ * Adds what follows from the shard table, moves and transactions. `attentionWith` computes the attention level from the
+ * issues of the whole cluster.
+ */
+function withShards(
+  general: ClusterDerivation,
+  ranking: GroupRanking,
+  placement: Placement,
+  groupState: GroupState,
+  attentionWith: (issues: readonly HealthIssue[]) => AttentionLevel,
+): ClusterDerivation {
+  const shards = deriveShards(ranking, placement, general.groups, general.atMs, groupState.thresholds.staleAfterMs)
+  const own = shardIssuesOf(
+    shards,
+    general.clusterId,
+    groupState.voices.filter(({ answering }) => !answering).map(({ id }) => id),
+  )
+  const issues = [...general.issues.map((issue) => ({ ...issue, sentence: withShardTerms(issue.sentence) })), ...own]
+  const isStarting = general.state !== 'no-quorum' && shards.groups.some(({ state }) => state === 'starting')
+  return {
+    ...general,
+    shards,
+    issues,
+    need: attentionWith(issues),
+    state: isStarting ? 'starting' : general.state,
+    groups: general.groups.map(overviewWithShardTerms),
+    sentence: shardedSummary(shards, general.sentence, own),
+  }
+}
+
+/**
+ * A failover needs a quorum of the watchers. So apart from the primary, only as many members may fail as the watchers
+ * can lose.
+ */
+function watchersLimit({ cohorts }: GroupRanking): MarginLimit | null {
+  const spare = [...cohorts].find(([, [row]]) => row?.kind === 'watchers')?.[0].margin.canLose ?? null
+  if (spare === null) return null
+  const canLose = Math.max(0, spare + 1)
+  return { canLose, sentences: canLose === 0 ? [] : [message('margin.plain', { canLose })] }
+}
+
+export function deriveMultiGroup(
+  ranking: GroupRanking,
+  asOfMs: number,
+  thresholds: Thresholds,
+  earlier: DerivationState,
+): ClusterDerivation {
+  const { moment, ranked } = ranking
+  const derived = new Map<GroupRow, DerivedGroup>()
+  const derivedOf = (row: GroupRow): DerivedGroup =>
+    present(
+      derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, earlier)).get(row),
+      'it was just set',
+    )
+  const groups = ranked
+    .slice(0, GROUPS_SHOWN_MAX)
+    .map(({ row, verdict }) => groupOverviewOf(row.groupId, derivedOf(row), verdict.need))
+  const writing = ranked.filter(({ row }) => isWritableKind(row.kind))
+  const { row, verdict } = present(writing[0] ?? ranked[0], 'a census has a group')
+  const [worst, totals, groupState] = [
+    withMarginLimit(derivedOf(row), watchersLimit(ranking)),
+    totalsOf(ranking),
+    groupStateOf(membersOnlyMoment(ranking), asOfMs, thresholds),
+  ]
+  const topology = topologyOfAll(ranking, groupState, totals, derivedOf)
+  const found = withoutSupersededIssues(
+    [
+      ...aggregatedIssues(ranking, derivedOf, writing.length),
+      ...issuesOf({ ...worst.group, survey: groupState, links: topology.links }, 'members'),
+      ...metricIssuesOf(groupState, earlier.vitals),
+    ],
+    thresholds,
+  )
+  const verdicts = [...ranking.cohorts].flatMap(([each, [first]]) =>
+    writing.length === 0 || (first !== undefined && isWritableKind(first.kind)) ? [each] : [],
+  )
+  const issues = withRefusals(found, verdicts)
+  const state = stateOfAll(ranking, groupState)
+  const whole = withWrites(
+    { ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } },
+    found,
+    writesOfAll(verdicts.map(({ writes }) => writes)),
+  )
+  const attentionWith = (all: readonly HealthIssue[]): AttentionLevel => {
+    const need = groupAttentionLevel(whole, all)
+    return need === 'well' && state === 'at-risk' ? 'watch' : need
+  }
+  // The most urgent group may not be the one with the smallest margin.
+  const canLose =
+    whole.group.margin.canLose &&
+    Math.min(whole.group.margin.canLose, ...verdicts.map(({ margin }) => margin.canLose ?? Infinity))
+  const findings = summaryInputOf(whole, issues)
+  const general = {
+    clusterId: moment.clusterId,
+    atMs: asOfMs,
+    ...withMatrixAndPositions(whole),
+    margin: { ...whole.group.margin, canLose },
+    groupId: row.groupId,
+    state,
+    need: attentionWith(issues),
+    sentence: withNotes(
+      multiGroupSummary(ranking, findings, groupOverviewOf(row.groupId, worst, verdict.need), groupState),
+      findings,
+      groupState,
+    ),
+    topology,
+    issues,
+    groups,
+    totals,
+  }
+  return ranking.placement === null
+    ? general
+    : withShards(general, ranking, ranking.placement, groupState, attentionWith)
+}

@@ -1,0 +1,168 @@
+/**
+ * Evaluates and ranks all groups of a cluster. The cost grows with the changes and the number of shapes, and hardly
+ * with the number of groups.
+ */
+import type { ClusterMoment } from '../observation'
+import { deriveGroup, groupIssues, groupAttentionLevel, type DerivedGroup } from './derive-group'
+import { stateOfRow, INITIAL_DERIVATION_STATE, type DerivationState } from './derivation-state'
+import {
+  blankRow,
+  EMPTY_TABLE,
+  isBeingCreatedOrDeleted,
+  groupMomentOf,
+  tableAt,
+  type GroupRanking,
+  type GroupRow,
+  type GroupTable,
+  type EvaluatedGroup,
+  type GroupVerdict,
+} from './group-table'
+import { ineligibleByWatchers, leaderOf, isWritableKind, hasSeveralGroups } from './groups'
+import { isLinkSuspect } from './partition'
+import { isEmptyShard, placementAt, shardTableAt } from './shards/rows'
+import type { ClusterState, GroupCondition, AttentionLevel, Thresholds } from './types'
+import { refusingRule } from './writes'
+
+/** Cluster states, most urgent first. */
+export const WORST_FIRST: readonly ClusterState[] = [
+  'no-quorum',
+  'at-risk',
+  'unknown',
+  'behind',
+  'starting',
+  'stopped',
+  'quorate',
+]
+const ATTENTION_LEVELS: readonly AttentionLevel[] = ['needs-you', 'watch', 'well']
+/** Margins beyond this many members rank equally. */
+const MARGIN_RANKED_MAX = 49
+
+export const deriveRow = (
+  row: GroupRow,
+  moment: ClusterMoment,
+  asOfMs: number,
+  thresholds: Thresholds,
+  earlier: DerivationState,
+): DerivedGroup =>
+  deriveGroup(row.kind, groupMomentOf(moment, row), asOfMs, thresholds, stateOfRow(earlier, row, thresholds))
+
+function evaluateRow(row: GroupRow, moment: ClusterMoment, thresholds: Thresholds): GroupVerdict {
+  // A list shows lag immediately, without a grace period.
+  const derived = deriveGroup(row.kind, groupMomentOf(moment, row), moment.atMs, thresholds, {
+    ...INITIAL_DERIVATION_STATE,
+    ...row.known,
+    everLed: row.everLed,
+    strainedSinceMs: -Infinity,
+  })
+  const [{ state, writes, margin }, issues] = [derived.group, groupIssues(derived)]
+  const need = groupAttentionLevel(derived, issues)
+  const spare = MARGIN_RANKED_MAX + Math.max(-MARGIN_RANKED_MAX, Math.min(MARGIN_RANKED_MAX, margin.canLose ?? 0))
+  const rank = [
+    ATTENTION_LEVELS.indexOf(need),
+    Number(writes !== 'refused'),
+    WORST_FIRST.indexOf(state),
+    spare,
+    Number(!isWritableKind(row.kind)),
+  ].reduce((sum, digit) => 100 * sum + digit)
+  return {
+    state,
+    writes,
+    refusal: refusingRule(derived.survey),
+    need,
+    margin,
+    rank,
+    leaderId: leaderOf(derived.group),
+    issues: issues.map(({ key }) => key),
+  }
+}
+
+function contextKey(moment: ClusterMoment, { staleAfterMs, lowAvailabilityShare, rulesOff }: Thresholds): string {
+  const { atMs, expected, observations } = moment
+  const memberStatuses = observations.map(
+    ({ nodeId, reachability, atMs: observedAtMs, links, peerStatus, canary, dependency }) => [
+      nodeId,
+      reachability,
+      peerStatus,
+      canary?.outcome,
+      dependency,
+      atMs - observedAtMs > staleAfterMs,
+      links.flatMap((link) =>
+        isLinkSuspect(link, staleAfterMs) ? [link.peerId, link.connected, isLinkSuspect(link, 2 * staleAfterMs)] : [],
+      ),
+    ],
+  )
+  return JSON.stringify([lowAvailabilityShare, rulesOff, expected, memberStatuses, ineligibleByWatchers(moment)])
+}
+
+/**
+ * Omits groups that are being created or deleted, unless most are: then a member has lost them. If no data member
+ * responds, only the watchers show that there is a primary.
+ */
+function rankableRows({ rows }: GroupTable, atMs: number): GroupRow[] {
+  const all = [...rows.values()]
+  const stable = all.filter((row) => !isBeingCreatedOrDeleted(row, atMs))
+  if (all.some(({ kind }) => kind !== 'watchers')) return 2 * stable.length < all.length ? all : stable
+  const ids = [
+    ...new Set(
+      all.flatMap(({ words }) =>
+        words.flatMap((report) => (typeof report?.leaderId === 'string' ? [report.leaderId] : [])),
+      ),
+    ),
+  ]
+  return ids.length === 0 ? all : [{ ...blankRow('data'), ids, words: ids.map(() => null), shape: ids.join() }, ...all]
+}
+
+function buildRanking(moment: ClusterMoment, thresholds: Thresholds, before: GroupRanking | null): GroupRanking | null {
+  const [placement, last] = [placementAt(moment, before?.placement ?? null), before?.table ?? EMPTY_TABLE]
+  const table =
+    placement === null
+      ? tableAt(last, moment, thresholds.lagEntries)
+      : shardTableAt(last, moment, placement, thresholds.lagEntries)
+  const context = contextKey(moment, thresholds)
+  const known = before?.context === context ? before : null
+  if (known?.table.rows === table.rows && known.named.length >= table.rows.size) return { ...known, moment, table }
+  const rows = rankableRows(table, moment.atMs)
+  if (rows.length < 2 && rows.every(({ kind }) => kind === 'data')) return null
+  const verdicts = new Map<string, GroupVerdict>()
+  const named = rows
+    .map((row): EvaluatedGroup => {
+      let verdict = verdicts.get(row.shape)
+      if (verdict === undefined)
+        verdicts.set(row.shape, (verdict = known?.verdicts.get(row.shape) ?? evaluateRow(row, moment, thresholds)))
+      return { row, verdict }
+    })
+    .filter(({ row, verdict }) => placement === null || !isEmptyShard(placement, row, verdict.state === 'quorate'))
+  const ranked = named.toSorted(
+    (one, other) => one.verdict.rank - other.verdict.rank || other.row.overLimit - one.row.overLimit,
+  )
+  const cohorts = new Map<GroupVerdict, GroupRow[]>()
+  for (const { row, verdict } of ranked) if (cohorts.get(verdict)?.push(row) === undefined) cohorts.set(verdict, [row])
+  return { moment, table, placement, context, verdicts, named, ranked, cohorts }
+}
+
+/**
+ * Maps a ranking to the one last built from it. Derivation, event detection and the state update all request the same
+ * one.
+ */
+const nextRankingCache = new WeakMap<GroupRanking, GroupRanking>()
+
+/** Returns the ranking of all groups; null for a single-group cluster. */
+export function groupRankingOf(
+  moment: ClusterMoment,
+  thresholds: Thresholds,
+  { census: before }: DerivationState,
+): GroupRanking | null {
+  if (before === null) return hasSeveralGroups(moment) ? buildRanking(moment, thresholds, null) : null
+  const cached = [before, nextRankingCache.get(before)].find((each) => each?.moment === moment)
+  const ranking = cached ?? buildRanking(moment, thresholds, before)
+  if (cached === undefined && ranking !== null) nextRankingCache.set(before, ranking)
+  return ranking
+}
+
+export const GROUP_CONDITION_TESTS: Readonly<Record<GroupCondition, (verdict: GroupVerdict) => boolean>> = {
+  stopped: ({ writes }) => writes === 'refused',
+  edge: ({ margin }) => margin.canLose === 0,
+  reduced: ({ state, margin }) => state === 'at-risk' && (margin.canLose ?? 0) > 0,
+  lagging: ({ issues }) => issues.some((key) => key.startsWith('replication-lag')),
+  unknown: ({ writes }) => writes === 'unknown',
+}

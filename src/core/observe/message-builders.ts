@@ -1,0 +1,91 @@
+import type { Epoch, GroupKind, Measured } from '../observation'
+import { isUnknown } from '../observation'
+import type { GroupState, MemberState } from './group-state'
+import { epochLabel, nameOf } from './group-state'
+import type { DataLoss, QuorumState, QuorumMargin, LocalizedMessage } from './types'
+
+/** The reporter of a derived value that no single member reported. */
+export const CONSOLE = 'console'
+
+export const message = (key: string, parameters: LocalizedMessage['parameters'] = {}): LocalizedMessage => ({
+  key,
+  parameters,
+})
+
+/** Returns an epoch as two parameters: the message key of its kind, and its value. */
+export const epochParameters = (epoch: Measured<Epoch>): { fenceKey: string; fence: string } =>
+  isUnknown(epoch)
+    ? { fenceKey: 'fence.unknown', fence: '' }
+    : { fenceKey: `fence.${epoch.kind}`, fence: epochLabel(epoch) }
+
+/** Describes who lost data, and how much. */
+export function dataLossMessage(groupState: GroupState, loss: DataLoss): LocalizedMessage {
+  const names = {
+    name: nameOf(groupState, loss.nodeId),
+    ...(loss.leaderId !== null && { leader: nameOf(groupState, loss.leaderId) }),
+  }
+  return 'had' in loss
+    ? message(`issue.data-lost.${loss.leaderId === null ? 'own' : 'leader'}`, {
+        ...names,
+        had: Number(loss.had),
+        has: Number(loss.has),
+      })
+    : message('issue.data-lost.told', names)
+}
+
+/** The most members that a message names. The rest are counted. */
+const NAMES_MAX = 5
+
+export function formatNames(members: readonly Pick<MemberState, 'name'>[]): string {
+  const names = members
+    .slice(0, NAMES_MAX)
+    .map(({ name }) => name)
+    .join(', ')
+  return members.length > NAMES_MAX ? `${names} +${members.length - NAMES_MAX}` : names
+}
+
+export const membersMessage = (
+  key: string,
+  members: readonly Pick<MemberState, 'name'>[],
+  more: LocalizedMessage['parameters'] = {},
+): LocalizedMessage => message(key, { names: formatNames(members), count: members.length, ...more })
+
+/** The most groups that a message names. */
+export const GROUPS_NAMED_MAX = 3
+
+/** Formats a list of group names. `first` are the first of `count` groups. */
+export const formatGroupNames = (first: readonly string[], count: number): string =>
+  `${first.slice(0, GROUPS_NAMED_MAX).join(', ')}${count > GROUPS_NAMED_MAX ? ', …' : ''}`
+
+/**
+ * Wraps a message that applies equally to `count` groups, so that it names the first one. The list holds some of their
+ * ids.
+ */
+export function messageForGroups(
+  kind: GroupKind,
+  [group = '', ...others]: readonly string[],
+  count: number,
+  { key, parameters }: LocalizedMessage,
+): LocalizedMessage {
+  const params = { ...parameters, groupKey: key, group, kindKey: `group.noun.${kind}` }
+  return count === 1
+    ? message('group.one', params)
+    : message('group.many', { ...params, more: count - 1, groups: formatGroupNames(others, count - 1) })
+}
+
+/** Describes the margin of a group that accepts no writes (meta or watchers), or the impact of losing it. */
+export function controlGroupMessage(
+  kind: GroupKind,
+  { agreeing, voters, needed, canLose }: QuorumMargin,
+): LocalizedMessage {
+  const how = canLose === null ? 'unknown' : canLose < 0 ? 'lost' : canLose === 0 ? 'edge' : 'spare'
+  return message(`groups.${kind}.${how}`, { agreeing, voters, needed, canLose: canLose ?? 0 })
+}
+
+/** Describes a console that has fallen behind: the age of its data, and the last known state. */
+export function consoleBehindMessage(last: QuorumState, forMs: number): LocalizedMessage {
+  const isKnown = last === 'quorate' || last === 'at-risk' || last === 'no-quorum'
+  return isKnown
+    ? message('state.behind.last-seen', { forMs, lastKey: `last.${last}` })
+    : message('state.behind.unseen', { forMs })
+}

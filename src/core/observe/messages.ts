@@ -1,0 +1,460 @@
+/**
+ * The English template of every message, for the CLI, notifications and logs, and as the UI's English catalogue. A bar
+ * separates singular from plural.
+ */
+import { AVAILABILITY_MESSAGES_EN } from './availability-messages'
+import { GROUP_MESSAGES_EN } from './group-messages'
+import type { MessageKey } from './message-keys'
+import { SHARD_MESSAGES_EN } from './shards/messages'
+import type { LocalizedMessage } from './types'
+
+type Parameters = LocalizedMessage['parameters']
+
+export const ENGLISH_MESSAGES = {
+  'writes.go-on': 'Writes go on.',
+  'writes.unless-hung':
+    'Writes may be blocked: if {names} hangs, every commit waits until it is out of the view. | Writes may be blocked: if {names} hang, every commit waits until they are out of the view.',
+  'writes.stopped': 'Writes have stopped.',
+  'writes.stopped-for': 'Writes have stopped for {forMs}.',
+  'writes.unread': 'Reads and strong writes have stopped.',
+  'writes.split': 'Split brain.',
+  'writes.alarm.nospace': 'The database is full (alarm {alarm}).',
+  'writes.alarm.corrupt': 'The data of the members differs (alarm {alarm}).',
+  'leads.since': '{leader} leads since {sinceAtMs} ({fenceKey} {fence}).',
+  'leads.for': '{leader} leads for {forMs} ({fenceKey} {fence}).',
+  'leads.now': '{leader} leads ({fenceKey} {fence}).',
+  'leads.named': 'The others still name {leader} as leader ({fenceKey} {fence}).',
+  'leads.unfenced': '{leader} leads.',
+  'leads.nobody': 'No leader is needed.',
+  'leads.too-few': '{answering} of {voters} voters answers. | {answering} of {voters} voters answer.',
+  'leads.undecided':
+    'No leader, though {answering} of {voters} voters answers. | No leader, though {answering} of {voters} voters answer.',
+  'leads.line': '{leader} leads as head, {tail} is the tail ({fenceKey} {fence}).',
+  'leads.star': '{leader} leads as primary ({fenceKey} {fence}).',
+  'leads.alone': '{leader} leads alone ({fenceKey} {fence}).',
+  'leads.any': 'Any member takes them by itself.',
+  'leads.view': 'Any member of {fenceKey} {fence} takes them.',
+  'leads.quorums': 'A write needs {write} of {voters} members, a read {read}.',
+  'leads.each-side': 'Each side takes its own, so conflicts may follow.',
+  'leads.some-sides': 'Only {names} take them.',
+  'waits.change': 'Every write waits for {names}, or for a new configuration.',
+  'waits.stuck':
+    'Every write waits for {names}, and nobody can be taken out: {needed} of {voters} must agree on who belongs.',
+  'waits.last': 'Only {names} is known to hold all writes. | Only {names} are known to hold all writes.',
+  'waits.quorums':
+    'A write needs {write} of {voters} members and a read {read}, but a request reaches only {agreeing}.',
+  'waits.view': 'No member that answers has a majority of the last view.',
+  'waits.standbys':
+    'Every commit of {leader} waits for {count} standby, and {present} can confirm. | Every commit of {leader} waits for {count} standbys, and {present} can confirm.',
+  'waits.primary.manual': 'No member is primary, and nothing promotes a standby.',
+  'waits.primary.automatic': 'No member is primary, and no standby has taken over yet.',
+  'waits.primary.unattached':
+    'No attached member is primary. {name} gets nothing from its source {source}, which is not attached: add the address at which Quorate can reach it.',
+  'waits.nobody': 'No member answers.',
+  'store.on-one-disk':
+    '{count} acknowledged update is on one disk only. | {count} acknowledged updates are on one disk only.',
+  'store.stranded':
+    'When last heard, {names} alone held {count} acknowledged update. | When last heard, {names} alone held {count} acknowledged updates.',
+  'store.conflicts': 'There are siblings to merge in {count} key. | There are siblings to merge in {count} keys.',
+  'margin.votes.more': 'Can lose {canLose} more: {needed} of {voters} must agree on who belongs.',
+  'margin.votes.none': 'Losing one more stops writes: {needed} of {voters} must agree on who belongs.',
+  'margin.members.more': 'Can lose {canLose} more: one member with the data must be left.',
+  'margin.members.none': 'Losing one more stops writes: only one member holds all the data.',
+  'margin.store.whole': 'All {voters} answer; can lose {canLose}.',
+  'margin.store.small': 'None to spare, as built.',
+  'margin.whole': '{agreeing} of {voters} voters agree; can lose {canLose}.',
+  'margin.view.unasked':
+    '{count} of them cannot be asked, and counts on the word of the others. | {count} of them cannot be asked, and count on the word of the others.',
+  'margin.small': '{agreeing} of {voters} voters agree; none to spare, as built.',
+  'margin.single': 'One voter, as built.',
+  'margin.standbys.whole':
+    '{count} standby follows; can lose {canLose}. | {count} standbys follow; can lose {canLose}.',
+  'margin.standbys.needed':
+    '{count} standby follows; none to spare, as built. | {count} standbys follow; none to spare, as built.',
+  'margin.standbys.awaited':
+    '{count} standby follows; every commit waits for {names}. | {count} standbys follow; every commit waits for {names}.',
+  'margin.standbys.none': 'It has no standby.',
+  'margin.standbys.unasked':
+    'It feeds {names}, whose address is not known. | It feeds {names}, whose addresses are not known.',
+  'margin.failover.manual': 'Failover is manual.',
+  'margin.failover.paused': 'Automatic failover is paused.',
+  'margin.more': '{troubleKey}; can lose {canLose} more.',
+  'margin.none': '{troubleKey}; losing one more stops writes.',
+  'margin.lost': '{troubleKey}.',
+  'margin.unrecorded': 'Nothing was recorded of {names}.',
+  'margin.places.one': 'Losing {places} stops writes.',
+  'margin.places.any': 'Losing any of these stops writes: {places}.',
+  'trouble.lasting': '{whoKey} for {forMs}',
+  'trouble.refused': '{names} refuses connections | {names} refuse connections',
+  'trouble.timeout': '{names} is silent | {names} are silent',
+  'trouble.auth-failed': '{names} rejects the credentials | {names} reject the credentials',
+  'trouble.no-secret': 'The password or key for {names} was not kept',
+  'trouble.tunnel-down': 'The tunnel to {names} is down',
+  'trouble.stopped': '{names} is stopped | {names} are stopped',
+  'trouble.ended': '{names} is down | {names} are down',
+  'trouble.damaged': '{names} is damaged and takes no part | {names} are damaged and take no part',
+  'trouble.unknown': '{names} does not answer | {names} do not answer',
+  'trouble.host': 'Host {place} ({names}) is silent',
+  'trouble.domain': 'Zone {place} ({names}) is silent',
+  'trouble.cut-off': '{names} is cut off from the others | {names} are cut off from the others',
+  'trouble.data-lost.leader':
+    'Acknowledged writes are lost, as {names} proves | Acknowledged writes are lost, as {names} prove',
+  'trouble.data-lost.own': '{names} has lost data from its disk | {names} have lost data from their disks',
+  'trouble.refill':
+    '{names} is refilled and does not vote yet: it waits for {waitsKey} | {names} are refilled and do not vote yet: they wait for {waitsKey}',
+  'trouble.disagrees': '{names} does not follow | {names} do not follow',
+  'trouble.outside': '{names} has yet to join | {names} have yet to join',
+  'trouble.out-of-view': '{names} is not in that view | {names} are not in that view',
+  'trouble.undecided': 'The configuration group has no leader',
+  'trouble.no-vote': '{names} does not follow the configuration group | {names} do not follow the configuration group',
+  'trouble.mute': '{names} says nothing to the others | {names} say nothing to the others',
+  'trouble.misbehaves':
+    '{names} has broken the protocol, according to other members | {names} have broken the protocol, according to other members',
+  'state.overrun':
+    'Do not trust this cluster. {names} have broken the protocol, according to other members, and the group tolerates only {most}.',
+  'state.starting':
+    'Starting. {answering} of {voters} voters answers; no leader has been elected yet. | Starting. {answering} of {voters} voters answer; no leader has been elected yet.',
+  'state.stopped': 'Stopped. Its only voter was stopped. | Stopped. All {voters} voters were stopped.',
+  'state.unknown.never': 'Unknown. Nothing has been heard yet.',
+  'state.unknown.no-answer': 'Unknown. No member has answered yet.',
+  'state.unknown.no-secret': 'Unknown. The password or key was not kept on this machine; enter it again.',
+  'state.unknown.rejected':
+    'Unknown. {names} asks for valid credentials. | Unknown. {names} ask for valid credentials.',
+  'state.unknown.silent': 'Unknown. Nothing heard for {forMs}.',
+  'state.unknown.last-seen': 'Unknown. Nothing heard for {forMs}; last seen {lastKey}.',
+  'state.unknown.primary':
+    'Unknown. {answering} standby answers, and no primary can be asked. | Unknown. {answering} standbys answer, and no primary can be asked.',
+  'state.unknown.partly':
+    'Unknown. {answering} of {voters} voters answers, too few to tell. | Unknown. {answering} of {voters} voters answer, too few to tell.',
+  'state.behind.unseen': 'This console is behind. What it shows is {forMs} old.',
+  'state.behind.last-seen':
+    'This console is behind. What it shows is {forMs} old; the cluster was last seen {lastKey}.',
+
+  ...AVAILABILITY_MESSAGES_EN,
+  ...GROUP_MESSAGES_EN,
+  ...SHARD_MESSAGES_EN,
+  'group.says': 'Group {group}: {groupKey}',
+  'refill.others': 'the others to say where they are',
+  'refill.view': 'a later view',
+  'refill.checkpoint': 'the next checkpoint',
+  'last.quorate': 'quorate',
+  'last.at-risk': 'at risk',
+  'last.no-quorum': 'without a quorum',
+
+  'fence.raft-term': 'term',
+  'fence.ballot': 'ballot',
+  'fence.view': 'view',
+  'fence.pg-timeline': 'timeline',
+  'fence.redis-epoch': 'epoch',
+  'fence.zab-epoch': 'epoch',
+  'fence.leader-epoch': 'leader epoch',
+  'fence.configuration': 'configuration',
+  'fence.writer': 'last writer',
+  'fence.unknown': 'an unknown epoch',
+
+  'role.leader': 'leader',
+  'role.follower': 'follower',
+  'role.candidate': 'candidate',
+  'role.learner': 'learner',
+  'role.observer': 'observer',
+  'role.witness': 'witness',
+  'role.watcher': 'watcher',
+  'role.primary': 'primary',
+  'role.standby': 'standby',
+  'role.replica': 'replica',
+
+  'reachability.ok': 'it answers',
+  'reachability.refused': 'the connection is refused',
+  'reachability.timeout': 'no answer in time',
+  'reachability.auth-failed': 'the credentials were rejected',
+  'reachability.no-secret': 'its password or key was not kept on this machine',
+  'reachability.tunnel-down': 'the tunnel to it is down',
+  'reachability.stopped': 'its process was stopped',
+  'reachability.ended': 'its process is not running',
+  'reachability.damaged': 'its data is damaged',
+  'reachability.unknown': 'the reason is not known',
+
+  'about.leader': 'who leads',
+  'about.fence': 'the current epoch',
+  'about.members': 'who the members are',
+  'about.leaders-in-one-reign': 'the leader of one and the same epoch',
+
+  'issue.node-failed': '{name} does not answer: {whyKey}.',
+  'issue.data-lost.leader':
+    'Acknowledged writes are lost. {name} has {had} entries committed, and {leader}, a later leader, has only {has}.',
+  'issue.data-lost.told':
+    'Acknowledged writes are lost. {name} has committed entries that {leader}, a later leader, lacks.',
+  'issue.data-lost.own': '{name} has lost data: it had {had} committed entries on its disk, and has only {has} now.',
+  'issue.member-damaged': 'The data of {name} is damaged. It does not vote until it is refilled.',
+  'issue.alarm.nospace': 'The database is full (alarm {alarm}); writes have stopped.',
+  'issue.alarm.corrupt': 'The data of the members differs (alarm {alarm}); writes have stopped.',
+  'issue.partition': '{names} is cut off from {others}. | {names} are cut off from {others}.',
+  'issue.partitions':
+    'The members form {sides} sides that do not hear each other in time: {names}, apart from {others}.',
+  'issue.link-cut': '{from} and {to} do not hear each other.',
+  'issue.link-failed': '{to} hears nothing from {from}.',
+  'issue.high-latency.node': '{name} takes {rttMs} to answer; the limit is {limitMs}.',
+  'issue.high-latency.link': 'The round trip from {from} to {to} takes {rttMs}; the limit is {limitMs}.',
+  'issue.low-availability':
+    'Low availability. {answering} of {voters} voters answers ({share} %). | Low availability. {answering} of {voters} voters answer ({share} %).',
+  'issue.quorum-lost':
+    'Quorum lost. {answering} of {voters} voters answers; {needed} are needed. Writes have stopped. | Quorum lost. {answering} of {voters} voters answer; {needed} are needed. Writes have stopped.',
+  'issue.quorum-lost-one':
+    'Quorum lost. {answering} of {voters} voters answer; {needed} is needed. Writes have stopped.',
+  'issue.quorum-lost-all':
+    'Quorum lost. The only member does not answer. Writes have stopped. | Quorum lost. None of {voters} members answers. Writes have stopped.',
+  'issue.no-leader':
+    'No leader. {answering} of {voters} voters answer, and fewer than {needed} agree on a leader. Writes have stopped.',
+  'issue.quorum-at-risk':
+    'Quorum at risk. {agreeing} of {voters} voters agree, and {needed} are needed. Losing one more stops writes.',
+  'issue.quorum-at-risk-one':
+    'Quorum at risk. {agreeing} of {voters} voters agree, and {needed} is needed. Losing one more stops writes.',
+  'issue.members-disagree.leader': 'Members disagree on who leads. {views}.',
+  'issue.members-disagree.fence': 'Members disagree on the current epoch. {views}.',
+  'issue.members-disagree.members': 'Members disagree on who the members are. {views}.',
+  'issue.members-disagree.leaders-in-one-reign': 'Two leaders in one epoch. {views}.',
+  'issue.replication-lag': '{name} is {entries} entries behind; the limit is {limit}.',
+  'issue.host-away': '{name} does not answer over SSH.',
+  'issue.host-memory': '{name} uses {share} % of its memory; the limit is {limit} %.',
+  'issue.host-cpu': '{name} uses {share} % of its CPU; the limit is {limit} %.',
+  'issue.host-disk': 'The disk of {name} is {share} % full; the limit is {limit} %.',
+  'issue.slow-disk': 'The disk of {name} is slow: a flush takes {flushMs}; the limit is {limitMs}.',
+  'issue.quota.share': 'The database of {name} fills {share} % of its quota (warning from {limit} %).',
+  'issue.quota.disk-full': 'The disk of {name} is full.',
+  'issue.certificate-expiry.soon': 'The certificate of {name} expires in {spanMs}.',
+  'issue.certificate-expiry.over': 'The certificate of {name} expired {spanMs} ago.',
+  'issue.leader-changes':
+    'The leader changed {count} time within {withinMs}; the limit is {limit}. | The leader changed {count} times within {withinMs}; the limit is {limit}.',
+  'issue.host-clock.ahead': 'The clock of {name} is {offMs} ahead of this one; the limit is {limitMs}.',
+  'issue.host-clock.behind': 'The clock of {name} is {offMs} behind this one; the limit is {limitMs}.',
+  'issue.misbehaviour': '{name} broke the protocol, according to {by}. {text}',
+  'issue.engine-alarm': '{name} raises the alarm {alarm}: {text}',
+  'issue.two-primaries.alike': '{names} each take writes as primary. Their data drifts apart.',
+  'issue.two-primaries.views': '{names} take writes in separate views. Their data drifts apart.',
+  'issue.two-primaries.one-old':
+    '{names} each take writes as primary. {name} is still in {fenceKey} {fence}, which {fenceKey} {later} has replaced.',
+  'issue.standby-astray.left-behind':
+    '{name} is left behind in {fenceKey} {fence}; {leader} writes in {fenceKey} {later}.',
+  'issue.standby-astray.detached': '{name} gets nothing from the primary {leader}.',
+
+  'cause.process-down': 'The process has ended, or does not listen at this address.',
+  'cause.hangs-or-cut-off': 'The process hangs or is paused, or the network drops its packets.',
+  'cause.credentials': 'The user, password or certificate is no longer accepted.',
+  'cause.no-secret': 'This system has no secret store, or the store is locked.',
+  'cause.tunnel': 'The SSH connection to its host is down.',
+  'cause.host-busy': 'Members or other programs need more than the host has.',
+  'cause.disk-fills': 'Logs, snapshots or other programs fill the disk that holds the home folder.',
+  'cause.slow-disk': 'Other work shares the disk, or the disk is throttled or failing.',
+  'cause.database-grows': 'The data has grown, or old revisions are not compacted.',
+  'cause.not-renewed': 'The certificate was not renewed, or the member still uses the old one.',
+  'cause.late-heartbeats': 'Leaders fail, or their heartbeats come late because of disk, load or network.',
+  'cause.clock': 'The host, or this computer, does not get its time from a time server.',
+  'cause.stopped': 'The process was stopped on purpose.',
+  'cause.ended': 'The process was killed, crashed, or could not start.',
+  'cause.damaged':
+    'Its disk lost or changed what was written, or files in its data folder were changed, removed or replaced.',
+  'cause.data-lost':
+    'A disk lost what was written to it, or an old or shortened data folder was put in the place of the right one.',
+  'cause.not-told': 'The cause is not known.',
+  'cause.network-cut-both': 'The network between them may drop packets, or their machines may be too busy to answer.',
+  'cause.network-cut': 'The network between the two may drop packets in this direction, or a machine may be too busy.',
+  'cause.overload-or-distance': 'The host is overloaded, its disk is slow, or the path is long or congested.',
+  'cause.several-down': 'Members are down, or cannot be reached from here.',
+  'cause.majority-down': 'A majority of the voters is down or cannot be reached.',
+  'cause.election-not-won':
+    'An election is under way or cannot be won, for example because members do not hear each other.',
+  'cause.members-missing': 'One or more voters do not answer or do not follow the leader.',
+  'cause.protocol-violated':
+    'Data may have diverged: two nodes with one identity, a restored old data folder, or a defect.',
+  'cause.partition-or-election': 'A network partition, or an election that has not reached every member.',
+  'cause.membership-change': 'A membership change that has not reached every member.',
+  'cause.slow-follower': 'The follower is slow, was away, or its link is too narrow for the load.',
+  'cause.lies': 'The member runs something else than the protocol, its key is in other hands, or its accuser lies.',
+  'cause.alarm.nospace': 'The database has reached its quota: the data has grown, or old revisions are not compacted.',
+  'cause.alarm.corrupt': 'A disk has changed the data of a member, or its data folder was replaced.',
+  'cause.other-build': 'A member runs another version, or has another list of members.',
+  'cause.engine-says': 'The engine itself reports it.',
+  'cause.standbys-missing': 'Replication is synchronous, and the standbys that must confirm are down or disconnected.',
+  'cause.primary-gone': 'The primary is down, hangs, or has become a standby.',
+  'cause.source-unattached':
+    'The source is down, has another address from here, or does not accept the monitoring user.',
+  'cause.old-primary': 'A standby was promoted, and the old primary was not stopped or has started again.',
+  'cause.no-view': 'Half or more of the last view failed at once, or the network is split.',
+  'cause.two-views': 'A part of the cluster was started as a cluster of its own while the rest went on.',
+  'cause.standby.left-behind':
+    'After a failover it still follows the old primary, or it holds writes that the new one lacks.',
+  'cause.standby.detached': 'It cannot reach the primary, is not allowed to replicate, or follows another server.',
+
+  'advice.check-node': 'Look at the process and its log on its host; start it again if it has ended.',
+  'advice.check-old-primary':
+    'Look at the process and its log on its host. If it was the primary and another has taken over, start it only as a standby of that one.',
+  'advice.refill':
+    'Refill it from the others, in the Lab or with the command quorate cluster member refill. If too few others are left for that, quorate cluster recover tells the way on.',
+  'advice.save-data':
+    'Stop writing to the cluster and copy the data folder of this member before anything else: it still holds what the others lost. Then replace the member.',
+  'advice.replace-member':
+    'Replace it: neither what it acknowledged nor how it voted can be relied on. Then look for what was lost.',
+  'advice.check-credentials': 'Enter the credentials again.',
+  'advice.check-tunnel': 'Check the SSH connection to the host.',
+  'advice.see-hosts': 'Open the page Hosts: it tells at which step the way there ends.',
+  'advice.relieve-host': 'Find the largest processes on the host, or move a member to another host.',
+  'advice.free-disk': 'Free some space on the host: a member stops when it cannot write.',
+  'advice.relieve-disk': 'Move other work off that disk. If the member leads, hand leadership to another.',
+  'advice.compact': 'Compact and defragment the database, or raise the quota. Writes stop when it is full.',
+  'advice.free-disk-and-start': 'Free space on that disk, then start the member again.',
+  'advice.renew-certificate': 'Renew the certificate, one member at a time.',
+  'advice.steady-leader': 'Check flush times and round trips. Raise the election timeout if they come near it.',
+  'advice.check-clock': 'See whether the time service runs on the host, and on this computer.',
+  'advice.check-network': 'Check the load of the hosts, and the network between them: routes, firewalls, packet loss.',
+  'advice.check-load': 'Check processor, disk and network load of the host.',
+  'advice.restore-members': 'Bring the missing members back before anything else is changed.',
+  'advice.restore-majority':
+    'Bring members back until a majority answers. Only if they are lost for good, go on without them: the Lab can do that for clusters that Quorate runs.',
+  'advice.check-links': 'Check the links between the members, and their clocks and disks.',
+  'advice.stop-writes': 'Stop writing to this cluster, and find out which member holds the true data.',
+  'advice.compare-matrix': 'Compare the members in the disagreement matrix; check the links of the odd one out.',
+  'advice.check-follower': 'Check disk and network of the follower, and whether the lag shrinks.',
+  'advice.replace-liar':
+    'Stop the member, and do not trust what it holds. If only one member accuses it, doubt that one too. After a repair, trust it again in the Lab.',
+  'advice.alarm.nospace':
+    'Compact, then defragment each member, or raise the quota. Writes go on once you disarm the alarm.',
+  'advice.alarm.corrupt':
+    'Stop the member that the alarm names, keep a copy of its data, and replace it. Then disarm the alarm.',
+  'advice.restore-votes': 'Bring a missing member back. With witnesses, a cluster can take more members out.',
+  'advice.compare-members': 'Compare the versions of the members, and whom each of them lists.',
+  'advice.see-engine': 'Follow the manual of the engine for this alarm.',
+  'advice.restore-standbys':
+    'Bring a standby back. Lower the number of synchronous standbys only if you accept the risk of loss.',
+  'advice.promote':
+    'Start the primary again. If it is lost, make sure that it stays down, then promote the standby that is furthest ahead.',
+  'advice.attach-source':
+    'Check that the source runs. Then choose “Add a member’s address”, or give the addresses of both on the command line.',
+  'advice.watch-failover':
+    'Wait for the failover. If none comes, check what decides on it, and whether a standby is fit to take over.',
+  'advice.stop-old-primary':
+    'Stop writes to the old primary at once. Keep a copy of its data, then make it a standby of the new one.',
+  'advice.restore-view':
+    'Bring the missing members back. If they are lost and stay down, begin a new view at the one member that has committed most.',
+  'advice.keep-one-view':
+    'Stop writes to one part at once. Keep a copy of its data, then let its members join the other part with empty data folders.',
+  'advice.standby.left-behind': 'Point it at the new primary. If it cannot follow, rewind it or copy it again.',
+  'advice.standby.detached': 'Read its log, and check which primary it is set to follow.',
+
+  'event.leader-elected': '{leader} was elected leader in {fenceKey} {fence}.',
+  'event.new-primary': '{leader} is the primary now, in {fenceKey} {fence}.',
+  'event.primary-named': '{leader} is primary in {fenceKey} {fence}.',
+  'event.gave-up': '{leader} no longer takes writes.',
+  'event.took-over': '{leader} takes writes as primary.',
+  'event.leader-lost': '{leader} no longer leads in {fenceKey} {fence}.',
+  'event.election-started': '{name} stands for election in {fenceKey} {fence}.',
+  'event.seeks-leader': '{name} looks for a leader.',
+  'event.view-change-started': '{name} asks for {fenceKey} {fence}.',
+  'event.epoch-changed': 'The {fenceKey} went from {earlier} to {fence}.',
+  'event.configuration': 'Configuration {fence}: {members}. {howKey}',
+  'change.left': '{names} was left out. | {names} were left out.',
+  'change.joined': '{names} joined.',
+  'change.first': 'The cluster begins.',
+  'change.same': 'The same members go on.',
+  'event.writes-waited': 'Writes waited for {forMs}.',
+  'event.merged': 'All siblings are merged.',
+  'event.role-changed': '{name} went from {fromKey} to {toKey}.',
+  'event.node-down': '{name} stopped answering: {whyKey}.',
+  'event.node-up': '{name} answers again.',
+  'event.node-answers': '{name} answers.',
+  'event.member-added': '{name} joined the members.',
+  'event.member-removed': '{name} left the members.',
+  'event.link-down': 'The link from {from} to {to} is down.',
+  'event.link-up': 'The link from {from} to {to} is up again.',
+  'event.link-made': 'The link from {from} to {to} is up.',
+  'event.no-leader': 'There was no leader for {forMs}.',
+  'event.quorum-lost':
+    'Quorum lost: {answering} of {voters} voters answers. | Quorum lost: {answering} of {voters} voters answer.',
+  'event.quorum-regained': 'Quorum regained: {agreeing} of {voters} voters agree.',
+  'event.alarm-raised': '{name} raised the alarm {alarm}.',
+  'event.misbehaviour': '{name} says that {accused} broke the protocol. {text}',
+  'event.alarm-cleared': '{name} cleared the alarm {alarm}.',
+  'event.version-changed': '{name} went from version {from} to {to}.',
+  'event.disagreement': 'Members disagree on {aboutKey}.',
+  'event.two-leaders': 'Two leaders in one and the same epoch.',
+  'event.agreement': 'The members agree again.',
+
+  'notice.history.set-aside-corrupt':
+    'The history could not be read and was set aside as {file}. A new one was started.',
+  'notice.history.set-aside-newer':
+    'The history was written by a newer version of Quorate (format {version}) and was set aside as {file}. A new one was started.',
+  'notice.history.removed': 'The history file {file} was removed while it was in use. A new one was started.',
+  'notice.history.disk-full': 'The disk is full: history is not being recorded. Recording resumes once there is space.',
+  'notice.history.not-writable': 'The history file {file} cannot be written: history is not being recorded.',
+  'notice.history.no-database': 'The database module cannot be loaded here: history is not being recorded.',
+} satisfies Readonly<Record<MessageKey, string>>
+
+const UNITS = { ms: 'ms', s: 's', min: 'min', h: 'h', d: 'd' }
+
+/** Formats a duration in one unit, rounded down: "340 ms", "12 s", "2 min", "5 h", "3 d". */
+export function formatDuration(ms: number, units = UNITS): string {
+  if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ${units.ms}`
+  if (ms < 120_000) return `${Math.floor(ms / 1_000)} ${units.s}`
+  if (ms < 2 * 3_600_000) return `${Math.floor(ms / 60_000)} ${units.min}`
+  if (ms < 48 * 3_600_000) return `${Math.floor(ms / 3_600_000)} ${units.h}`
+  return `${Math.floor(ms / 86_400_000)} ${units.d}`
+}
+
+const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
+
+/** Formats a size: "812 B", "38.4 GiB". */
+export function formatBytes(bytes: number): string {
+  const power = Math.min(BYTE_UNITS.length - 1, Math.max(0, Math.floor(Math.log2(bytes) / 10)))
+  return `${Math.round((bytes / 1_024 ** power) * 10) / 10} ${BYTE_UNITS[power] ?? ''}`
+}
+
+/** Formats a time in the local time zone: "11:36:48". */
+export const formatTimeOfDay = (atMs: number): string => new Date(atMs).toTimeString().slice(0, 8)
+
+/** The first of these parameters that a message has selects singular or plural. */
+const PLURAL_PARAMETERS = ['count', 'answering', 'agreeing', 'voters'] as const
+
+export const pluralCount = (parameters: Parameters): number | undefined =>
+  PLURAL_PARAMETERS.map((name) => parameters[name]).find((value) => typeof value === 'number')
+
+/** Parameters that count groups, of which there may be thousands. */
+const LARGE_COUNT_PARAMETERS = ['count', 'going', 'total', 'more', 'slots']
+
+/** Formats a count with thousands separators: "4,180". */
+export const formatCount = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')
+
+const isMessageKey = (key: string): key is MessageKey => Object.hasOwn(ENGLISH_MESSAGES, key)
+
+/**
+ * Renders a message in English. `extraTemplates` holds templates from outside this folder, or in another language. An
+ * unknown key is returned as it is, with its parameters.
+ */
+export function renderMessage(
+  { key, parameters, rest }: LocalizedMessage,
+  extraTemplates: Readonly<Record<string, string>> = {},
+  units = UNITS,
+): string {
+  if (rest !== undefined)
+    return [{ key, parameters }, ...rest].map((each) => renderMessage(each, extraTemplates, units)).join(' ')
+  const forms: string | undefined = Object.hasOwn(extraTemplates, key)
+    ? extraTemplates[key]
+    : isMessageKey(key)
+      ? ENGLISH_MESSAGES[key]
+      : undefined
+  if (forms === undefined) {
+    const pairs = Object.entries(parameters).map(([name, value]) => `${name}: ${value}`)
+    return pairs.length === 0 ? key : `${key} (${pairs.join(', ')})`
+  }
+  const [one = '', many = one] = forms.split(' | ')
+  const template = pluralCount(parameters) === 1 ? one : many
+  return template
+    .replaceAll(/\{(\w+)\}/g, (_match, name: string) => {
+      const value = parameters[name]
+      if (value === undefined) return ''
+      if (name.endsWith('Key') && typeof value === 'string')
+        return renderMessage({ key: value, parameters }, extraTemplates, units)
+      if (name.endsWith('AtMs') && typeof value === 'number') return formatTimeOfDay(value)
+      if (typeof value === 'number' && LARGE_COUNT_PARAMETERS.includes(name)) return formatCount(value)
+      return name.endsWith('Ms') && typeof value === 'number' ? formatDuration(value, units) : String(value)
+    })
+    .replaceAll(/ +(?=[ .;,])/g, '')
+}

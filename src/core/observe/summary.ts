@@ -1,0 +1,443 @@
+/** The cluster summary: whether writes are accepted, who leads, and what is wrong. */
+import { isUnknown, unreachableReasonOf, type Writes } from '../observation'
+import { accusationsOf } from './accusations'
+import {
+  membershipFailureClause,
+  smallerMarginMessage,
+  chainRolesMessage,
+  blockedWritesDiagnosis,
+} from './configuration'
+import { dependencyMessages, type MarginLimit } from './dependency'
+import type { DerivationState } from './derivation-state'
+import { isEngineRule } from './engine-issues'
+import { layoutMessages } from './layouts'
+import { cutOffMembers, PARTITION_ISSUE_KEY } from './link-issues'
+import { lacksMajority } from './margin'
+import { notObservedIssues } from './not-observed'
+import { coPrimariesMessage, standbyMessages, primaryOutageDiagnosis } from './primary'
+import { ineligibleMessages } from './promotion'
+import { membersMessage, epochParameters, message } from './message-builders'
+import { startTimesOf, leaderTermKey, type StartTimes } from './start-times'
+import {
+  openConflictCount,
+  leaderlessMessages,
+  strandedUpdateMessages,
+  quorumShortfallMessage,
+  writersMessage,
+} from './leaderless'
+import { nameOf, type GroupState, type MemberState } from './group-state'
+import type { HealthIssue, IssueCode, QuorumState, AttentionLevel, QuorumMargin, LocalizedMessage } from './types'
+import { viewMarginMessages, viewOutageDiagnosis } from './membership-view-messages'
+import { canaryMessages, writesInDoubtRule, isReadOnly, possiblyHungMembers, refusingRule } from './writes'
+
+/** Beyond this age, a time of day is ambiguous. */
+const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
+/** A single slow response raises these issues, so they count only after `TRANSIENT_GRACE_MS`. */
+const TRANSIENT_ISSUES: readonly IssueCode[] = ['high-latency', 'replication-lag']
+const isTransient = ({ code, measure }: HealthIssue): boolean =>
+  TRANSIENT_ISSUES.includes(code) || (isEngineRule(code) && measure !== undefined)
+const TRANSIENT_GRACE_MS = 5_000
+/** Critical issues for which `failureClause` has a shorter message. */
+const COVERED_BY_FAILURE_CLAUSE: readonly IssueCode[] = ['data-lost', 'member-damaged', 'misbehaviour']
+/** Issues that the margin messages already cover. */
+const COVERED_BY_MARGIN_MESSAGES: readonly IssueCode[] = ['not-observed', 'cannot-take-over']
+
+export interface SummaryInput {
+  readonly survey: GroupState
+  readonly state: QuorumState
+  readonly writes: Writes
+  readonly margin: QuorumMargin
+  readonly limit: MarginLimit | null
+  readonly earlier: DerivationState
+  readonly issues: readonly HealthIssue[]
+}
+
+export const joinMessages = (first: LocalizedMessage, ...rest: readonly LocalizedMessage[]): LocalizedMessage => ({
+  ...first,
+  rest: [...(first.rest ?? []), ...rest],
+})
+const unreachableMembers = ({ counted }: GroupState): MemberState[] => counted.filter((member) => !member.answering)
+
+const relevantIssues = ({ survey: groupState, issues }: SummaryInput): HealthIssue[] =>
+  issues.filter(({ code, severity }) => severity !== 'info' && groupState.thresholds.rulesOff?.includes(code) !== true)
+
+export function worstIssue(input: SummaryInput): HealthIssue | undefined {
+  const { survey: groupState, earlier, issues } = input
+  const hasPersisted = groupState.nowMs - (earlier.strainedSinceMs ?? groupState.nowMs) >= TRANSIENT_GRACE_MS
+  const relevant = relevantIssues(input)
+  // The first RTT of a one-off check includes the handshake.
+  const measured = hasPersisted
+    ? relevant[0]
+    : relevant.find(({ code }) => groupState.thresholds.isSingleLook === true && code !== 'high-latency')
+  return (
+    issues.find(({ severity }) => severity === 'critical') ?? relevant.find((issue) => !isTransient(issue)) ?? measured
+  )
+}
+
+/** True if all unreachable members are only gaps in the recording. A running console records every failed poll. */
+function isUnrecorded(groupState: GroupState): boolean {
+  const unreachable = unreachableMembers(groupState)
+  return (
+    unreachable.length > 0 &&
+    unreachable.every(({ observation, stale }) => observation?.reachability === 'unknown' && stale)
+  )
+}
+
+export function attentionLevelOf(input: SummaryInput): AttentionLevel {
+  const { survey: groupState, writes, margin, limit } = input
+  const state =
+    input.state === 'quorate' && (limit?.isAtRisk === true || limit?.canLose === null) ? 'at-risk' : input.state
+  const issue =
+    worstIssue(input) ?? (groupState.thresholds.isSingleLook === true ? relevantIssues(input)[0] : undefined)
+  const isAsIntended = writes === 'accepted' || isReadOnly(groupState)
+  if (state !== 'stopped' && !isAsIntended && writes !== 'unknown') return 'needs-you'
+  if (issue?.severity === 'critical' || (state === 'at-risk' && margin.canLose === 0 && !isUnrecorded(groupState)))
+    return 'needs-you'
+  // From the console, a cluster that has lost power looks the same as an unreachable one.
+  if (
+    state === 'unknown' &&
+    groupState.voters.some(({ stale, observation }) => !stale && observation?.reachability === 'timeout')
+  )
+    return 'needs-you'
+  return state === 'stopped' ||
+    (state === 'quorate' && isAsIntended && issue === undefined && openConflictCount(groupState) === 0)
+    ? 'well'
+    : 'watch'
+}
+
+function leadershipMessage(groupState: GroupState, { reigns }: StartTimes): LocalizedMessage {
+  const { reign, nowMs, lineup, rule } = groupState
+  if (lineup !== null) return chainRolesMessage(lineup)
+  if (typeof rule === 'object') return writersMessage(groupState, rule)
+  if (groupState.view !== null) return message('leads.view', epochParameters(groupState.view.fence))
+  if (reign === null || reign.leaderId === null) return message('leads.nobody')
+  const several = coPrimariesMessage(groupState)
+  if (several !== null) return several
+  const params = { leader: nameOf(groupState, reign.leaderId), ...epochParameters(reign.fence) }
+  if (isUnknown(reign.fence)) return message('leads.unfenced', params)
+  if (groupState.byId.get(reign.leaderId)?.voter === true && !reign.agreeing.has(reign.leaderId))
+    return message('leads.named', params)
+  const sinceAtMs = reigns.get(leaderTermKey(reign.leaderId, reign.fence)) ?? null
+  if (sinceAtMs === null) return message('leads.now', params)
+  return nowMs - sinceAtMs <= TIME_OF_DAY_MS_MAX
+    ? message('leads.since', { ...params, sinceAtMs })
+    : message('leads.for', { ...params, forMs: nowMs - sinceAtMs })
+}
+
+/** Describes unreachable members. Names the host or zone if exactly its voters are unreachable. */
+function unreachableClause(groupState: GroupState, unreachable: readonly MemberState[]): LocalizedMessage {
+  const reasons = new Set(
+    unreachable.map(({ stale, observation }) =>
+      stale || observation === null || observation.reachability === 'tunnel-down'
+        ? 'unknown'
+        : unreachableReasonOf(observation),
+    ),
+  )
+  const [reason] = reasons.size === 1 ? reasons : ['unknown']
+  for (const kind of unreachable.length > 1 && reason !== 'stopped' && reason !== 'damaged'
+    ? (['host', 'domain'] as const)
+    : []) {
+    const place = unreachable[0]?.[kind]
+    if (place !== undefined && groupState.counted.every((member) => member.answering !== (member[kind] === place)))
+      return membersMessage(`trouble.${kind}`, unreachable, { place })
+  }
+  return membersMessage(`trouble.${reason}`, unreachable)
+}
+
+function unreachableClauseWithDuration(
+  { survey: groupState, earlier }: Pick<SummaryInput, 'survey' | 'earlier'>,
+  unreachable: readonly MemberState[],
+): LocalizedMessage {
+  const who = unreachableClause(groupState, unreachable)
+  const forMs =
+    groupState.nowMs -
+    Math.max(...unreachable.map(({ id }) => earlier.answeredAtMs.get(id) ?? Number.POSITIVE_INFINITY))
+  return forMs < 0 || who.key === 'trouble.damaged'
+    ? who
+    : message('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
+}
+
+const accusedMembers = (groupState: GroupState): Pick<MemberState, 'name'>[] =>
+  [...new Set(accusationsOf(groupState).map((each) => each.about))].map((id) => ({ name: nameOf(groupState, id) }))
+
+/** Returns a clause on why some voters cannot be relied on; null if none stands out. */
+function failureClause(input: SummaryInput): LocalizedMessage | null {
+  const { survey: groupState, margin } = input
+  const proofs = groupState.voices.filter(({ id }) => groupState.lost.has(id))
+  if (proofs.length > 0)
+    return membersMessage(
+      `trouble.data-lost.${proofs.some(({ id }) => typeof groupState.lost.get(id)?.leaderId === 'string') ? 'leader' : 'own'}`,
+      proofs,
+    )
+  const failed = unreachableMembers(groupState).filter(({ id }) => !groupState.unobserved.has(id))
+  if (failed.length > 0) return unreachableClauseWithDuration(input, failed)
+  const partitioned = cutOffMembers(groupState)
+  if (partitioned.length > 0) return membersMessage('trouble.cut-off', partitioned)
+  if (!groupState.quorum) return null
+  if (groupState.lineup !== null)
+    return unreachableMembers(groupState).length > 0 ? null : membershipFailureClause(groupState, groupState.lineup)
+  const disagreeing = groupState.voters.filter(
+    ({ id }) => groupState.reign?.agreeing.has(id) !== true && !groupState.unobserved.has(id),
+  )
+  if (disagreeing.length === 0)
+    return margin.faulty > 0 ? membersMessage('trouble.misbehaves', accusedMembers(groupState)) : null
+  if (groupState.view !== null) return membersMessage('trouble.out-of-view', disagreeing)
+  if (disagreeing.every(({ id }) => groupState.mute.has(id))) return membersMessage('trouble.mute', disagreeing)
+  const rebuildStep = disagreeing[0]?.group?.refill
+  return rebuildStep !== undefined && disagreeing.every(({ group }) => group?.refill !== undefined)
+    ? membersMessage('trouble.refill', disagreeing, { waitsKey: `refill.${rebuildStep}` })
+    : membersMessage('trouble.disagrees', disagreeing)
+}
+
+/** Returns the message for a partition, if the clause describes a different failure. */
+const partitionMessages = ({ issues }: SummaryInput, failure: LocalizedMessage | null): LocalizedMessage[] =>
+  failure === null || failure.key === 'trouble.cut-off'
+    ? []
+    : issues.filter(({ key }) => key === PARTITION_ISSUE_KEY).map((issue) => issue.sentence)
+
+const clauseAsMessages = (failure: LocalizedMessage | null): LocalizedMessage[] =>
+  failure === null ? [] : [message('margin.lost', { ...failure.parameters, troubleKey: failure.key })]
+
+const unobservedMessages = (groupState: GroupState): LocalizedMessage[] =>
+  notObservedIssues({ survey: groupState }).map((issue) => issue.sentence)
+
+function marginMessages(
+  { survey: groupState, margin, limit }: SummaryInput,
+  failure: LocalizedMessage | null,
+): LocalizedMessage[] {
+  const { voters, agreeing } = margin
+  const canLose = margin.canLose ?? 0
+  if (groupState.counted.some(({ id }) => groupState.unobserved.has(id))) {
+    return [
+      ...clauseAsMessages(failure),
+      ...unobservedMessages(groupState),
+      ...(limit?.sentences ?? [canLose > 0 ? message('margin.at-least', { canLose }) : message('margin.not-known')]),
+    ]
+  }
+  if (limit !== null && (failure !== null || groupState.rule !== 'primary'))
+    return [
+      ...(failure === null ? [message('margin.agree', { agreeing, voters })] : clauseAsMessages(failure)),
+      ...limit.sentences,
+    ]
+  if (groupState.lineup !== null) return [...clauseAsMessages(failure), smallerMarginMessage(groupState, canLose)]
+  if (failure !== null)
+    return [
+      message(canLose > 0 ? 'margin.more' : 'margin.none', { ...failure.parameters, troubleKey: failure.key, canLose }),
+    ]
+  if (groupState.view !== null) return viewMarginMessages(groupState.view, canLose)
+  if (groupState.rule === 'primary') return standbyMessages(groupState, canLose, limit?.sentences ?? null)
+  if (typeof groupState.rule === 'object')
+    return [message(canLose > 0 ? 'margin.store.whole' : 'margin.store.small', { voters, canLose })]
+  return [
+    message(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', {
+      agreeing,
+      voters,
+      canLose,
+    }),
+  ]
+}
+
+function problemMessages(input: SummaryInput): LocalizedMessage[] {
+  const {
+    survey: groupState,
+    margin: { critical },
+  } = input
+  const canLose = input.margin.canLose ?? 0
+  if (isUnrecorded(groupState)) return [membersMessage('margin.unrecorded', unreachableMembers(groupState))]
+  const failure = input.state === 'at-risk' ? failureClause(input) : null
+  const issue = worstIssue(input)
+  const showsIssue =
+    issue !== undefined &&
+    !COVERED_BY_MARGIN_MESSAGES.includes(issue.code) &&
+    (failure === null ||
+      issue.code === 'standby-astray' ||
+      (issue.severity === 'critical' && !COVERED_BY_FAILURE_CLAUSE.includes(issue.code)))
+  return [
+    ...(showsIssue ? [issue.sentence] : []),
+    ...partitionMessages(input, failure),
+    ...marginMessages(input, failure),
+    ...ineligibleMessages(groupState),
+    ...strandedUpdateMessages(groupState, input.earlier.vitals.answers),
+    ...leaderlessMessages(groupState, failure === null),
+    // Voters that share a host or a zone fail together, which the count alone does not show.
+    ...(canLose > 0 && critical.length > 0
+      ? [message(`margin.places.${critical.length === 1 ? 'one' : 'any'}`, { places: critical.join(', ') })]
+      : []),
+  ]
+}
+
+/** Returns null unless several members accept writes independently. That takes priority over the write status. */
+export function splitBrainMessage({ issues }: SummaryInput): LocalizedMessage | null {
+  const issue = issues.find(({ code }) => code === 'two-primaries')
+  return issue === undefined ? null : joinMessages(message('writes.split'), issue.sentence)
+}
+
+/**
+ * Returns the message of a rule's issue, or the rule's title if the rule is disabled or the issues are those of one
+ * group.
+ */
+const ruleMessages = ({ issues }: SummaryInput, rule: string | undefined): LocalizedMessage[] =>
+  rule === undefined
+    ? []
+    : [issues.find(({ code }) => code === rule)?.sentence ?? message('writes.rule', { ruleKey: `rule.${rule}` })]
+
+/** Returns why the engine rejects writes, apart from a missing leader; empty if it gives no reason. */
+export function refusalMessages(input: SummaryInput): LocalizedMessage[] {
+  const { key, parameters } = input.issues.find(({ stopsWrites }) => stopsWrites)?.sentence ?? {}
+  if (key === undefined || parameters === undefined) return ruleMessages(input, refusingRule(input.survey))
+  return [message(key.replace(/^issue\.alarm\./, 'writes.alarm.'), parameters)]
+}
+
+function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): LocalizedMessage {
+  const { survey: groupState, margin } = input
+  const most = margin.voters - margin.needed
+  if (margin.faulty > most) return membersMessage('state.overrun', accusedMembers(groupState), { most })
+  const split = splitBrainMessage(input)
+  if (split !== null) return split
+  const leads = leadershipMessage(groupState, startTimes)
+  if (isReadOnly(groupState)) return joinMessages(message('writes.read-only'), leads, ...problemMessages(input))
+  if (input.writes === 'refused') return joinMessages(message('writes.stopped'), leads, ...refusalMessages(input))
+  if (input.writes === 'accepted') return joinMessages(message('writes.go-on'), leads, ...problemMessages(input))
+  const [doubt, hung] = [
+    input.issues.find(({ stopsSomeWrites }) => stopsSomeWrites)?.code ?? writesInDoubtRule(groupState),
+    possiblyHungMembers(groupState),
+  ]
+  const headline =
+    input.writes === 'partial'
+      ? message('writes.partial')
+      : hung.length > 0
+        ? membersMessage('writes.unless-hung', hung)
+        : message('writes.unknown')
+  const issues = input.issues.filter(({ code }) => code !== doubt)
+  return joinMessages(headline, leads, ...ruleMessages(input, doubt), ...problemMessages({ ...input, issues }))
+}
+
+function outageMessage({ survey: groupState, margin: { answering, voters } }: SummaryInput): LocalizedMessage {
+  if (groupState.lineup !== null) return blockedWritesDiagnosis(groupState).sentence
+  if (groupState.rule === 'last-view') return viewOutageDiagnosis(groupState).sentence
+  if (groupState.rule === 'primary') return primaryOutageDiagnosis(groupState).sentence
+  return typeof groupState.rule === 'object'
+    ? quorumShortfallMessage(groupState, groupState.rule)
+    : message(lacksMajority(groupState) ? 'leads.too-few' : 'leads.undecided', { answering, voters })
+}
+
+function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): LocalizedMessage {
+  const { survey: groupState, margin } = input
+  const lacksReaders = typeof groupState.rule === 'object' && margin.agreeing >= groupState.rule.write
+  const forMs = groupState.nowMs - (outage?.sinceMs ?? groupState.nowMs)
+  const [failure, refusal] = [failureClause(input), refusalMessages(input)]
+  return (
+    splitBrainMessage(input) ??
+    joinMessages(
+      lacksReaders
+        ? message('writes.unread')
+        : forMs > 0
+          ? message('writes.stopped-for', { forMs })
+          : message('writes.stopped'),
+      ...(refusal.length > 0 && !lacksMajority(groupState) ? refusal : [outageMessage(input)]),
+      ...input.issues.flatMap((issue) => (issue.code === 'dependency-down' ? [issue.sentence] : [])),
+      ...partitionMessages(input, failure),
+      ...clauseAsMessages(failure),
+      ...unobservedMessages(groupState),
+    )
+  )
+}
+
+function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, earlier: DerivationState): LocalizedMessage {
+  const alone = groupState.voters.filter(({ answering, observation }) => answering && observation?.isUnidentified)
+  if (alone.length > 0) return membersMessage('state.unknown.alone', alone)
+  if (margin.answering > 0 && groupState.rule === 'primary')
+    return message('state.unknown.primary', { answering: margin.answering })
+  if (margin.answering > 0)
+    return message('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
+  if (groupState.voices.some(({ observation }) => observation?.lacksSecret)) return message('state.unknown.no-secret')
+  const rejecting = groupState.voters.filter(
+    ({ stale, observation }) => !stale && observation?.reachability === 'auth-failed',
+  )
+  if (rejecting.length > 0) return membersMessage('state.unknown.rejected', rejecting)
+  const unidentified = groupState.voices.filter(
+    ({ observation }) => observation?.isUnidentified && observation.reachability !== 'tunnel-down',
+  )
+  const unread = unidentified.find(({ observation }) => observation?.reachability === 'unknown')?.observation?.reason
+  if (unread !== undefined) return message('state.unknown.unread', { reason: unread })
+  if (unidentified.length > 0) return membersMessage('state.unknown.unidentified', unidentified)
+  const responseTimes = [...earlier.answeredAtMs.values()]
+  for (const { observation } of groupState.voices)
+    if (observation?.reachability === 'ok') responseTimes.push(observation.atMs)
+  if (responseTimes.length === 0) {
+    return message(
+      groupState.voices.some((member) => !member.stale) ? 'state.unknown.no-answer' : 'state.unknown.never',
+      {},
+    )
+  }
+  const forMs = Math.max(0, groupState.nowMs - Math.max(...responseTimes))
+  if (earlier.lastSeen === null) return message('state.unknown.silent', { forMs })
+  return message('state.unknown.last-seen', { forMs, lastKey: `last.${earlier.lastSeen}` })
+}
+
+const KEYS_NAMING_THE_CAUSE = [
+  'state.unknown.no-secret',
+  'state.unknown.rejected',
+  'state.unknown.unidentified',
+  'state.unknown.unread',
+]
+
+export function summaryOf(input: SummaryInput): LocalizedMessage {
+  const { survey: groupState, state, margin, earlier } = input
+  if ((state === 'starting' || state === 'unknown') && input.writes === 'refused')
+    return joinMessages(message('writes.stopped'), ...refusalMessages(input))
+  if (state === 'starting') return message('state.starting', { answering: margin.answering, voters: margin.voters })
+  if (state === 'stopped') return message('state.stopped', { voters: margin.voters })
+  if (state === 'unknown') {
+    const why = unknownStateMessage(groupState, margin, earlier)
+    return KEYS_NAMING_THE_CAUSE.includes(why.key) || groupState.unobserved.size === 0
+      ? why
+      : joinMessages(why, ...unobservedMessages(groupState))
+  }
+  return (state === 'no-quorum' ? summaryWithoutQuorum : summaryWithQuorum)(
+    input,
+    startTimesOf(groupState, state, earlier),
+  )
+}
+
+/**
+ * Appends the intended layouts and the last test write to the summary of a cluster that accepts writes. `members` is
+ * the state of all members.
+ */
+export function withNotes(
+  summary: LocalizedMessage,
+  { writes, limit, issues }: SummaryInput,
+  members: GroupState,
+): LocalizedMessage {
+  if ((writes !== 'accepted' && summary.key !== 'writes.read-only') || summary.key === 'writes.split') return summary
+  const dependency =
+    limit === null && !issues.some(({ code }) => code === 'dependency-down') ? dependencyMessages(members) : []
+  const notes = [...layoutMessages(members), ...dependency, ...canaryMessages(members)]
+  return notes.length === 0 ? summary : joinMessages(summary, ...notes)
+}
+
+/** Describes which of the `unreachable` members have failed, and which only the console cannot reach. */
+export function unreachableMessages(
+  input: Pick<SummaryInput, 'survey' | 'earlier'>,
+  unreachable: readonly MemberState[],
+): LocalizedMessage[] {
+  const failed = unreachable.filter(({ id }) => !input.survey.unobserved.has(id))
+  return [
+    ...clauseAsMessages(failed.length > 0 ? unreachableClauseWithDuration(input, failed) : null),
+    ...(failed.length < unreachable.length ? unobservedMessages(input.survey) : []),
+  ]
+}
+
+/** Returns a group's main problem as one message; null if it is healthy. */
+export function symptomOf(input: SummaryInput): LocalizedMessage | null {
+  const { state, issues } = input
+  if (state === 'no-quorum') return outageMessage(input)
+  if (state !== 'quorate' && state !== 'at-risk') return summaryOf(input)
+  return (
+    ruleMessages(input, refusingRule(input.survey) ?? writesInDoubtRule(input.survey))[0] ??
+    issues.find(({ severity }) => severity === 'critical')?.sentence ??
+    clauseAsMessages(state === 'at-risk' ? failureClause(input) : null)[0] ??
+    issues[0]?.sentence ??
+    null
+  )
+}

@@ -1,0 +1,140 @@
+/**
+ * Shared by the alert, incident and event commands: access to the recorded history, and formatting of rows and times.
+ */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { Command } from 'commander'
+import type { ClusterInfo } from '../../../contract/clusters'
+import { fail, ok, type Result } from '../../../core/base'
+import { formatInEnglish } from '../../console/messages'
+import type { ConsoleClient } from '../../../wire/client'
+import { acquireConsoleOrHistory } from '../console-connection'
+import { EXIT } from '../exit-codes'
+import { dataOption } from '../fault-command'
+import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
+import { formatColumns } from '../table'
+
+/** A suspended console accepts the connection but never responds. */
+const RESPONSE_TIMEOUT_MS = 10_000
+
+export interface HistoryContext {
+  readonly client: ConsoleClient
+  /** False if no console runs, so the clusters are not being monitored. */
+  readonly isLive: boolean
+  /** The cluster given on the command line; null if none was. */
+  readonly clusterId: string | null
+  readonly nameOf: (clusterId: string | null) => string | null
+  /** Adds a line to standard error, also with --json. */
+  readonly warn: (text: string) => void
+}
+
+type HistoryAction = (records: HistoryContext) => Promise<Result<Outcome>>
+
+export const historyCommand = (name: string, description: string, dataDirectory: string): Command =>
+  new Command(name)
+    .description(description)
+    .option('--json', 'for programs (docs/json.md)')
+    .addOption(dataOption(dataDirectory))
+
+function resolveClusterId(
+  clusters: readonly Pick<ClusterInfo, 'id' | 'name'>[],
+  name: string | undefined,
+): Result<string | null> {
+  if (name === undefined) return ok(null)
+  const found = clusters.find((each) => each.id === name) ?? clusters.find((each) => each.name === name)
+  return found
+    ? ok(found.id)
+    : fail(
+        'not-found',
+        `There is no cluster called ${name}.`,
+        clusters.length === 0 ? 'There is none at all.' : `There are: ${clusters.map((each) => each.name).join(', ')}.`,
+      )
+}
+
+async function runInDataDirectory(
+  folder: string,
+  cluster: string | undefined,
+  work: HistoryAction,
+  warn: HistoryContext['warn'],
+): Promise<Result<Outcome>> {
+  const acquired = await acquireConsoleOrHistory(folder)
+  if (!acquired.ok) return acquired
+  const { client, release, isLive } = acquired.value
+  try {
+    const listed = await client.call('clusters.list', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
+    if (!listed.ok)
+      return fail(
+        listed.error.code,
+        listed.error.message,
+        `The console on ${folder} may hang or be suspended. Resume it or end it, then try again.`,
+      )
+    const detached = await client.call('engines.detached', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
+    const known = [...listed.value, ...(detached.ok ? detached.value.toReversed() : [])]
+    const chosen = resolveClusterId(known, cluster)
+    const result = chosen.ok
+      ? await work({
+          client,
+          isLive,
+          warn,
+          clusterId: chosen.value,
+          nameOf: (clusterId) => known.find(({ id }) => id === clusterId)?.name ?? clusterId,
+        })
+      : chosen
+    // Checked last, because corruption may be detected only when the history is read.
+    const status = await client.call('system.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
+    for (const { severity, sentence } of status.ok ? status.value.notices : [])
+      if (severity !== 'info') warn(formatInEnglish(sentence))
+    return result
+  } finally {
+    await release()
+  }
+}
+
+/**
+ * Runs `work` on the history. A missing data directory is created only if `adds` is set; other commands read an empty
+ * temporary one.
+ */
+export async function withHistory(
+  command: Command,
+  cluster: string | undefined,
+  work: HistoryAction,
+  { adds = false } = {},
+): Promise<Outcome> {
+  // Options that a command shares with its parent are parsed by the parent.
+  const { data, json } = command.optsWithGlobals<{ data: string; json?: boolean }>()
+  const isMissing = !existsSync(data)
+  const warnings = isMissing ? [`No data folder was found at ${data}.`] : []
+  const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
+  try {
+    const result = await runInDataDirectory(empty ?? data, cluster, work, (text) => void warnings.push(text))
+    const outcome = applyOutputFormat(result.ok ? result.value : failed(result.error), json)
+    return { ...outcome, stderr: warnings.map((text) => `! ${oneLine(text)}\n`).join('') + (outcome.stderr ?? '') }
+  } finally {
+    if (empty !== null) rmSync(empty, { recursive: true, force: true })
+  }
+}
+
+export const formatMessageKey = (key: string): string => formatInEnglish({ key, parameters: {} })
+
+/** Collapses whitespace. A line break in text from a member could look like another row. */
+export const oneLine = (text: string): string => stripControlCharacters(text.replace(/\s+/g, ' '))
+
+export const messageOutcome = (text: string, document: object): Result<Outcome, never> =>
+  ok(printed(oneLine(text), EXIT.ok, document))
+
+export const tableOutcome = (
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+  none: string,
+  document: object,
+): Outcome =>
+  printed(
+    rows.length === 0 ? none : formatColumns([headings, ...rows.map((row) => row.map(oneLine))]),
+    EXIT.ok,
+    document,
+  )
+
+/** Formats a time as 2026-03-01 03:12:08, in the local time zone. */
+export const localTime = (atMs: number): string =>
+  new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace('T', ' ')

@@ -1,0 +1,210 @@
+/** `quorate incidents`, `quorate alerts` and `quorate events`: recorded history, newest first. */
+import type { Command } from 'commander'
+import { alertMembersOf, type AlertState } from '../../../contract/health'
+import type { RecordedEvent } from '../../../contract/history'
+import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
+import { ok, type Result } from '../../../core/base'
+import { formatDuration } from '../../../core/observe'
+import { formatInEnglish } from '../../console/messages'
+import { EXIT_CODES_HELP } from '../exit-codes'
+import type { Finish } from '../fault-command'
+import type { Outcome } from '../outcome'
+import { parseDuration } from '../parse-values'
+import { receiversCommand } from './receivers'
+import {
+  localTime,
+  withHistory,
+  historyCommand,
+  tableOutcome,
+  formatMessageKey,
+  type HistoryContext,
+} from './history-access'
+import { publicIncident, showIncidentCommand } from './show-incident'
+import { silenceCommands } from './silences'
+
+const PAGE_ROWS = 1_000
+const EVENTS_LISTED_MAX = 50_000
+
+interface Flags {
+  readonly since: string
+  readonly json?: boolean
+}
+
+interface List {
+  readonly headings: readonly string[]
+  readonly rows: readonly (readonly string[])[]
+  /** The rows for JSON output. */
+  readonly entries: readonly object[]
+  readonly truncated: boolean
+}
+type ListReader = (records: HistoryContext, fromMs: number) => Promise<Result<List>>
+
+const readIncidents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
+  const listed = await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
+  if (!listed.ok) return listed
+  const entries = listed.value.map((incident) => publicIncident(incident, nameOf))
+  const rows = entries.map(({ id, sinceMs, untilMs, isSilenced, cluster, what }) => [
+    localTime(sinceMs),
+    cluster ?? '',
+    untilMs !== null ? formatDuration(untilMs - sinceMs) : isSilenced ? 'open, silenced' : 'open',
+    id,
+    what,
+  ])
+  return ok({
+    headings: ['SINCE', 'CLUSTER', 'LASTED', 'ID', 'WHAT'],
+    rows,
+    entries,
+    truncated: entries.length === INCIDENTS_LISTED_MAX,
+  })
+}
+
+function publicAlert(alert: AlertState, cluster: string | null) {
+  const {
+    id,
+    clusterId,
+    code,
+    severity,
+    phase,
+    nodeId,
+    peerId,
+    sinceMs,
+    firedAtMs,
+    resolvedAtMs,
+    by,
+    acknowledged,
+    silencedUntilMs,
+  } = alert
+  return {
+    id,
+    clusterId,
+    cluster,
+    code,
+    severity,
+    phase,
+    nodeId,
+    peerId,
+    members: alertMembersOf(alert),
+    sinceMs,
+    firedAtMs,
+    resolvedAtMs,
+    by,
+    sentence: formatInEnglish(alert.sentence),
+    cause: formatMessageKey(alert.cause),
+    advice: formatMessageKey(alert.advice),
+    acknowledged,
+    silencedUntilMs,
+  }
+}
+
+const readAlerts: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
+  const listed = await client.call('health.list', { clusterId, resolvedSinceMs: fromMs, limit: PAGE_ROWS })
+  if (!listed.ok) return listed
+  const entries = listed.value
+    .map((alert) => publicAlert(alert, nameOf(alert.clusterId)))
+    .sort((one, other) => other.sinceMs - one.sinceMs)
+  const rows = entries.map(({ sinceMs, cluster, phase, silencedUntilMs, severity, code, sentence }) => [
+    localTime(sinceMs),
+    cluster ?? '',
+    phase !== 'resolved' && silencedUntilMs !== null ? 'silenced' : phase,
+    severity,
+    code,
+    sentence,
+  ])
+  return ok({
+    headings: ['SINCE', 'CLUSTER', 'STATE', 'SEVERITY', 'RULE', 'WHAT'],
+    rows,
+    entries,
+    truncated: entries.length === PAGE_ROWS,
+  })
+}
+
+/** These events repeat the message of their alert, so a prefix distinguishes them. */
+const ALERT_EVENT_PREFIXES = new Map([
+  ['alert-resolved', 'Resolved: '],
+  ['alert-acknowledged', 'Acknowledged: '],
+  ['alert-silenced', 'Silenced: '],
+  ['alert-unsilenced', 'No longer silenced: '],
+])
+
+const readEvents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {
+  const filter = { clusterId, nodeIds: [], kinds: [], severities: [], text: '', fromMs, toMs: null }
+  const found: RecordedEvent[] = []
+  let truncated = true
+  for (let requested = 0; truncated && requested < EVENTS_LISTED_MAX; requested += PAGE_ROWS) {
+    const page = await client.call('history.events', { filter, beforeId: found.at(-1)?.id ?? null, limit: PAGE_ROWS })
+    if (!page.ok) return page
+    found.push(...page.value.events)
+    truncated = page.value.more
+  }
+  const entries = found.map((event) => ({
+    ...event,
+    cluster: nameOf(event.clusterId),
+    sentence: (ALERT_EVENT_PREFIXES.get(event.kind) ?? '') + formatInEnglish(event.sentence),
+  }))
+  const rows = entries.map(({ atMs, cluster, severity, kind, sentence }) => [
+    localTime(atMs),
+    cluster ?? '-',
+    severity,
+    kind,
+    sentence,
+  ])
+  return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'WHAT'], rows, entries, truncated })
+}
+
+async function list(
+  name: string,
+  read: ListReader,
+  { since, json }: Flags,
+  records: HistoryContext,
+): Promise<Result<Outcome>> {
+  const duration = parseDuration(since)
+  const listed = duration.ok ? await read(records, Math.max(0, Date.now() - duration.value)) : duration
+  if (!listed.ok) return listed
+  const { headings, rows, entries, truncated } = listed.value
+  const { isLive } = records
+  const notes = [
+    ...(isLive ? [] : ['No console runs: this is what was recorded until it stopped.']),
+    ...(truncated ? [`Only the newest ${rows.length} are listed.`] : []),
+  ]
+  return ok({
+    ...tableOutcome(headings, rows, `No ${name} in the last ${since}.`, { [name]: entries, truncated, isLive }),
+    stderr: json ? '' : notes.map((note) => `${note}\n`).join(''),
+  })
+}
+
+export function listCommands(dataDirectory: string, finish: Finish): Command[] {
+  const command = (name: string, description: string, read: ListReader): Command =>
+    historyCommand(name, description, dataDirectory)
+      .argument('[cluster]', 'name or id; without it, all clusters')
+      .option('--since <span>', 'how far back: 30m, 2h, 7d', '24h')
+      .action(async (cluster: string | undefined, flags: Flags, self: Command) =>
+        finish(await withHistory(self, cluster, (records) => list(name, read, flags, records))),
+      )
+      .addHelpText(
+        'after',
+        `
+Newest first. Without a running console the data folder is read; no cluster is started.
+
+Examples:
+  $ quorate ${name}
+  $ quorate ${name} orders --since 2h --json
+${EXIT_CODES_HELP}`,
+      )
+  const alertsCommand = command(
+    'alerts',
+    'list alerts; silence them, or send them to webhooks and commands',
+    readAlerts,
+  )
+  for (const each of [...silenceCommands(dataDirectory, finish), receiversCommand(dataDirectory, finish)])
+    alertsCommand.addCommand(each)
+  const incidentsCommand = command(
+    'incidents',
+    'list disturbances: what happened, and what it cost',
+    readIncidents,
+  ).addCommand(showIncidentCommand(dataDirectory, finish))
+  return [
+    incidentsCommand,
+    alertsCommand,
+    command('events', 'list elections, failures, faults and changes', readEvents),
+  ]
+}

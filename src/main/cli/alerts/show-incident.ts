@@ -1,0 +1,100 @@
+/** `quorate incidents show ID`: one incident in full, or as an HTML file. */
+import { writeFile } from 'node:fs/promises'
+import path from 'node:path'
+import { Option, type Command } from 'commander'
+import { REPORT_LANGUAGES, type Incident, type ReportLanguage } from '../../../contract/incidents'
+import { fail, ok, type Result } from '../../../core/base'
+import { formatDuration } from '../../../core/observe'
+import { formatInEnglish } from '../../console/messages'
+import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
+import type { Finish } from '../fault-command'
+import { printed, type Outcome } from '../outcome'
+import { formatColumns } from '../table'
+import {
+  localTime,
+  oneLine,
+  withHistory,
+  historyCommand,
+  messageOutcome,
+  formatMessageKey,
+  type HistoryContext,
+} from './history-access'
+
+interface Flags {
+  readonly html?: string
+  readonly lang: ReportLanguage
+}
+
+export const publicIncident = (incident: Incident, nameOf: HistoryContext['nameOf']) => ({
+  ...incident,
+  cluster: nameOf(incident.clusterId),
+  what: incident.what.map(formatInEnglish).join(' '),
+  likelyCause: formatMessageKey(incident.likelyCause),
+  advice: formatMessageKey(incident.advice),
+  parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
+  lostWrites: incident.lostWrites ?? [],
+  dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
+})
+
+function formatIncident(incident: ReturnType<typeof publicIncident>, nameOf: HistoryContext['nameOf']): string {
+  const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts } = incident
+  const facts = [
+    ['Cluster', [cluster, ...dependents.map((each) => each.cluster)].join(', ')],
+    ['Began', localTime(sinceMs)],
+    ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${formatDuration(untilMs - sinceMs)})`],
+    ['Likely cause', likelyCause],
+    ['What to do', advice],
+  ]
+  const timelineRows = parts.map(({ atMs, clusterId, sentence }) => [
+    localTime(atMs),
+    `${clusterId === undefined ? '' : `${nameOf(clusterId) ?? ''}: `}${sentence}`,
+  ])
+  return [
+    oneLine(what),
+    ...[facts, timelineRows]
+      .filter((rows) => rows.length > 0)
+      .map((rows) => formatColumns(rows.map((row) => row.map(oneLine)))),
+  ].join('\n\n')
+}
+
+async function show(
+  incidentId: string,
+  { html, lang }: Flags,
+  { client, nameOf }: HistoryContext,
+): Promise<Result<Outcome>> {
+  const found = await client.call('incidents.get', { incidentId })
+  if (!found.ok) return found
+  const incident = publicIncident(found.value, nameOf)
+  if (html === undefined) return ok(printed(formatIncident(incident, nameOf), EXIT.ok, { incident }))
+  const report = await client.call('incidents.report', { incidentId, language: lang })
+  if (!report.ok) return report
+  const file = path.resolve(html)
+  const code = await writeFile(file, report.value.html).then(
+    () => null,
+    (error: unknown) => (error as NodeJS.ErrnoException).code ?? 'unknown',
+  )
+  if (code !== null)
+    return fail(
+      'write-failed',
+      `${file} could not be written (${code}).`,
+      'Check that its folder exists and may be written to.',
+    )
+  return messageOutcome(`The report is in ${file}.`, { incident, file })
+}
+
+export const showIncidentCommand = (dataDirectory: string, finish: Finish): Command =>
+  historyCommand('show', 'one incident in full, or as a report to hand over', dataDirectory)
+    .argument('<id>', 'as `quorate incidents` lists it')
+    .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
+    .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))
+    .action(async (id: string, flags: Flags, self: Command) =>
+      finish(await withHistory(self, undefined, (records) => show(id, flags, records))),
+    )
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ quorate incidents show ID
+  $ quorate incidents show ID --html failover.html
+${EXIT_CODES_HELP}`,
+    )

@@ -1,0 +1,161 @@
+/**
+ * `quorate cluster attach ADDRESS` and `forget`: commands for externally managed clusters, sent to the console of the
+ * data directory.
+ */
+import path from 'node:path'
+import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
+import type { ClusterInfo } from '../../contract/clusters'
+import type { Target } from '../../contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '../../contract/fields'
+import type { ConsoleClient } from '../../wire/client'
+import { EXIT } from './exit-codes'
+import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
+import { withConsole } from './managed-clusters'
+import { sshOptions, type SshFlags } from './ssh-options'
+import type { AddressTarget } from './target'
+import { withSshTunnels } from './ssh-tunnels'
+
+const TUNNEL_CALL_OPTIONS = { timeoutMs: VIA_SSH_TIMEOUT_MS }
+
+const clusterOutcome = (text: string, { id, name, engine }: ClusterInfo): Outcome =>
+  printed(stripControlCharacters(text), EXIT.ok, { cluster: { id, name, engine } })
+
+/** Resolves the TLS file paths, because the console has a different working directory. */
+function withAbsolutePaths({ tls, ...target }: Target): Target {
+  const full = (file: string | null): string | null => file && path.resolve(file)
+  return { ...target, tls: tls && { ...tls, ca: full(tls.ca), certificate: full(tls.certificate), key: full(tls.key) } }
+}
+
+async function requiresPassword(client: ConsoleClient, target: Target): Promise<boolean> {
+  const connectionTest = await client.call('engines.probe', { target }, TUNNEL_CALL_OPTIONS)
+  return (
+    connectionTest.ok &&
+    (connectionTest.value.steps.some(({ step, ok }) => step === 'auth' && !ok) ||
+      connectionTest.value.observations.some(({ reachability }) => reachability === 'auth-failed'))
+  )
+}
+
+/** Returns a warning if the database login fails. Such a failure does not prevent attaching. */
+async function dbLoginWarning(client: ConsoleClient, target: Target): Promise<string> {
+  const connectionTest = target.dbAuth && (await client.call('engines.probe', { target }, TUNNEL_CALL_OPTIONS))
+  const step = connectionTest?.ok
+    ? connectionTest.value.steps.find((each) => each.step === 'auth' && !each.ok)
+    : undefined
+  return step === undefined ? '' : `\n${step.text} ${step.hint ?? ''}`
+}
+
+/** Formats a detected dependency, with the command that records it. */
+export const formatDependencySuggestion = (cluster: ClusterInfo, store: ClusterInfo): string =>
+  `${cluster.name} keeps its lock in ${store.name}. To count that in its margin: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
+
+/** Lists the detected dependencies that involve the new cluster, in either direction. */
+async function dependencySuggestions(client: ConsoleClient, newId: string): Promise<string> {
+  const listed = await client.call('clusters.list', {})
+  const all = listed.ok ? listed.value.filter(({ isManaged }) => !isManaged) : []
+  const lines = []
+  for (const cluster of all) {
+    const found = await client.call('dependencies.get', { clusterId: cluster.id })
+    const store = all.find(({ id }) => found.ok && id === found.value.suggested)
+    if (store !== undefined && [cluster.id, store.id].includes(newId))
+      lines.push(`\n${formatDependencySuggestion(cluster, store)}`)
+  }
+  return lines.join('')
+}
+
+/**
+ * Restores secrets that the console lost in a restart, when `attach` is repeated. Returns null if no cluster of that
+ * name lacks any.
+ */
+async function renewSecrets(client: ConsoleClient, name: string, target: Target): Promise<Outcome | null> {
+  const listed = await client.call('clusters.list', {})
+  const cluster = listed.ok ? listed.value.find((each) => each.name === name && each.kind === target.engine) : undefined
+  const storedTarget = cluster && (await client.call('engines.target', { clusterId: cluster.id }))
+  if (cluster === undefined || !storedTarget?.ok || storedTarget.value.secretsHeld !== 'missing') return null
+  const endpoints = [...new Set([...target.endpoints, ...storedTarget.value.target.endpoints])]
+  const renewed = await client.call(
+    'engines.authenticate',
+    { clusterId: cluster.id, target: { ...target, endpoints } },
+    TUNNEL_CALL_OPTIONS,
+  )
+  return renewed.ok ? clusterOutcome(`${cluster.name} has its credentials again.`, cluster) : failed(renewed.error)
+}
+
+export function attachAddress(
+  dataDirectory: string,
+  { target: parsedTarget, ifAsked }: AddressTarget,
+  name: string | undefined,
+  ssh: SshFlags,
+): Promise<Outcome> {
+  const target = withAbsolutePaths(parsedTarget)
+  const attach = (): Promise<Outcome> =>
+    withConsole(
+      dataDirectory,
+      async (client) => {
+        const auth = ifAsked !== undefined && (await requiresPassword(client, target)) ? ifAsked : target.auth
+        const attachName =
+          name ?? `${target.engine ?? ''} ${target.endpoints[0] ?? ''}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX)
+        const renewed = await renewSecrets(client, attachName, { ...target, auth })
+        if (renewed !== null) return renewed
+        const attached = await client.call(
+          'engines.attach',
+          { name: attachName, target: { ...target, auth } },
+          TUNNEL_CALL_OPTIONS,
+        )
+        if (!attached.ok) return failed(attached.error)
+        const storedTarget = await client.call('engines.target', { clusterId: attached.value.id })
+        const warning =
+          storedTarget.ok && storedTarget.value.secretsHeld === 'memory'
+            ? '\nThis console has no secret store. After a restart, repeat this command to give it the password again.'
+            : ''
+        return clusterOutcome(
+          `${attached.value.name} is attached: ${attached.value.engine}.${warning}${await dbLoginWarning(client, target)}${await dependencySuggestions(client, attached.value.id)}`,
+          attached.value,
+        )
+      },
+      { onlyLooks: true },
+    )
+  // A first connection from this process stores what these two options allow, so that it also applies to the console.
+  return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true)
+    ? withSshTunnels(target.via, sshOptions(ssh), dataDirectory, attach)
+    : attach()
+}
+
+export function withAttachedCluster(
+  dataDirectory: string,
+  name: string,
+  work: (client: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>,
+): Promise<Outcome> {
+  return withConsole(
+    dataDirectory,
+    async (client) => {
+      const listed = await client.call('clusters.list', {})
+      if (!listed.ok) return failed(listed.error)
+      const attached = listed.value.filter(({ isManaged }) => !isManaged)
+      const found = attached.find((each) => each.id === name) ?? attached.find((each) => each.name === name)
+      const hint =
+        attached.length === 0
+          ? 'No cluster is attached by its address.'
+          : `These are attached: ${attached.map((each) => each.name).join(', ')}.`
+      return found === undefined
+        ? failed({ code: 'not-found', message: `No attached cluster is called ${name}.`, hint })
+        : work(client, found)
+    },
+    { onlyLooks: true },
+  )
+}
+
+export const forgetMember = (dataDirectory: string, name: string, member: string): Promise<Outcome> =>
+  withAttachedCluster(dataDirectory, name, async (client, cluster) => {
+    const view = await client.call('clusters.view', { clusterId: cluster.id })
+    if (!view.ok) return failed(view.error)
+    const { expected } = view.value.moment
+    const [found, another] = expected.filter((each) => [each.id, each.name, each.endpoint].includes(member))
+    const hint = `Name one of ${expected.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
+    if (found === undefined)
+      return failed({ code: 'not-found', message: `${cluster.name} has no member ${member}.`, hint })
+    if (another !== undefined) return failed({ code: 'usage', message: `Several members are called ${member}.`, hint })
+    const forgotten = await client.call('engines.forget', { clusterId: cluster.id, nodeId: found.id })
+    return forgotten.ok
+      ? clusterOutcome(`${found.name} is no longer on the list of ${cluster.name}.`, cluster)
+      : failed(forgotten.error)
+  })

@@ -1,0 +1,173 @@
+/** `quorate cluster canary`, `depends` and `add-address`: settings of an attached cluster. */
+import { Command } from 'commander'
+import * as v from 'valibot'
+import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
+import type { CanaryStatus } from '../../contract/canary'
+import type { ClusterInfo } from '../../contract/clusters'
+import { endpointSchema } from '../../contract/engines'
+import type { ConsoleClient } from '../../wire/client'
+import { engineOf, ENGINES } from '../console/engines'
+import { withAttachedCluster, formatDependencySuggestion } from './attached-clusters'
+import { EXIT } from './exit-codes'
+import { dataOption, type Finish } from './fault-command'
+import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
+import { readPassword } from './password-file'
+import { formatColumns } from './table'
+
+interface Flags {
+  readonly data: string
+  readonly json?: boolean
+  readonly user?: string
+  readonly passwordFile?: string
+  readonly on?: string
+  readonly none?: boolean
+}
+
+const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
+const identity = ({ id, name, engine }: ClusterInfo) => ({ id, name, engine })
+
+function formatCanaryStatus(name: string, { isOn, target, isInMemory, result }: CanaryStatus): string {
+  if (!isOn) return `The canary of ${name} is off.`
+  const last =
+    result === null
+      ? 'It is not writing now: it waits for a leader that takes writes.'
+      : result.outcome === 'confirmed'
+        ? `Its last write was confirmed in ${result.latencyMs} ms.`
+        : result.outcome === 'blocked'
+          ? 'Its last write is blocked.'
+          : `Its last write ${result.outcome === 'failed' ? 'failed' : 'was refused'}: ${result.error}`
+  return [
+    `The canary of ${name} is on, and writes ${target}.`,
+    last,
+    ...(isInMemory ? ['This console has no secret store. After a restart, switch the canary on again.'] : []),
+  ].join('\n')
+}
+
+async function runCanary(
+  name: string,
+  requestedState: string | undefined,
+  flags: Flags,
+  environment: NodeJS.ProcessEnv,
+): Promise<Outcome> {
+  if (requestedState !== undefined && requestedState !== 'on' && requestedState !== 'off')
+    return usageError('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
+  if (requestedState !== 'on' && (flags.user ?? flags.passwordFile) !== undefined)
+    return usageError('A login is given, and the canary is not switched on.', 'Add the word on.')
+  const read = await readPassword(flags.passwordFile)
+  if (!read.ok) return failed(read.error)
+  // The password in the environment may belong to the monitoring user, so it is used only together with --user.
+  const password = read.value ?? (flags.user === undefined ? undefined : environment['QUORATE_PASSWORD'])
+  return withAttachedCluster(flags.data, name, async (client, cluster) => {
+    const [clusterId, user] = [
+      cluster.id,
+      flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser),
+    ]
+    if (user === undefined && password !== undefined)
+      return usageError('A password is given, and no user.', 'Name the user with --user NAME.')
+    const auth = user === undefined ? null : { user, password: password ?? '' }
+    const status = await (requestedState === 'on'
+      ? client.call('canary.start', { clusterId, auth })
+      : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
+    return status.ok
+      ? printed(stripControlCharacters(formatCanaryStatus(cluster.name, status.value)), EXIT.ok, {
+          cluster: identity(cluster),
+          canary: status.value,
+        })
+      : failed(status.error)
+  })
+}
+
+async function runDepends(client: ConsoleClient, cluster: ClusterInfo, { on, none }: Flags): Promise<Outcome> {
+  const listed = await client.call('clusters.list', {})
+  if (!listed.ok) return failed(listed.error)
+  const find = (text: string | null | undefined) =>
+    listed.value.find(({ id }) => id === text) ?? listed.value.find(({ name }) => name === text)
+  if (on !== undefined && find(on) === undefined)
+    return failed({
+      code: 'not-found',
+      message: `No cluster is called ${on}.`,
+      hint: `Name one of: ${listed.value.map(({ name }) => name).join(', ')}.`,
+    })
+  const set =
+    on !== undefined || none === true
+      ? await client.call('dependencies.set', { clusterId: cluster.id, on: find(on)?.id ?? null })
+      : null
+  const now = set?.ok === false ? set : await client.call('dependencies.get', { clusterId: cluster.id })
+  if (!now.ok) return failed(now.error)
+  const [other, suggested] = [find(now.value.on), find(now.value.suggested)]
+  const lines = [
+    `${cluster.name} depends on ${other?.name ?? 'no other cluster'}.`,
+    ...(suggested ? [formatDependencySuggestion(cluster, suggested)] : []),
+  ]
+  return printed(stripControlCharacters(lines.join('\n')), EXIT.ok, {
+    cluster: identity(cluster),
+    dependsOn: other ? identity(other) : null,
+    suggested: suggested ? identity(suggested) : null,
+  })
+}
+
+async function addAddress(client: ConsoleClient, cluster: ClusterInfo, endpoint: string): Promise<Outcome> {
+  if (!v.is(endpointSchema, endpoint))
+    return usageError('The address is not host:port.', 'For example: db2.example.com:5432')
+  const added = await client.call(
+    'engines.addEndpoint',
+    { clusterId: cluster.id, endpoint },
+    { timeoutMs: VIA_SSH_TIMEOUT_MS },
+  )
+  return added.ok
+    ? printed(stripControlCharacters(`${endpoint} is observed as a member of ${cluster.name}.`), EXIT.ok, {
+        cluster: identity(cluster),
+      })
+    : failed(added.error)
+}
+
+export function attachedSettingCommands(
+  dataDirectory: string,
+  environment: NodeJS.ProcessEnv,
+  finish: Finish,
+): Command[] {
+  const command = (name: string, description: string): Command =>
+    new Command(name)
+      .description(description)
+      .argument('<name>', 'an attached cluster')
+      .option('--json', 'print JSON as described in docs/json.md')
+      .addOption(dataOption(dataDirectory))
+  const finishWith = async (outcome: Outcome | Promise<Outcome>, { json }: Flags): Promise<void> => {
+    finish(applyOutputFormat(await outcome, json))
+  }
+  return [
+    command('canary', 'confirm writes with a test write to the leader every 5 s; off by default')
+      .argument('[on|off]', 'left out: show its state')
+      .option('--user <name>', 'its own login, which may write the key or table below')
+      .option('--password-file <file>', 'file with its password; else QUORATE_PASSWORD is taken')
+      .addHelpText(
+        'after',
+        `\nWhat it writes:\n${formatColumns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
+      )
+      .action((name: string, requestedState: string | undefined, flags: Flags) =>
+        finishWith(runCanary(name, requestedState, flags, environment), flags),
+      ),
+    command(
+      'depends',
+      'show or set the cluster that this one needs, such as its store; the margin is the weaker of the two',
+    )
+      .option('--on <other>', 'the name of that cluster')
+      .option('--none', 'remove the dependency')
+      .action((name: string, flags: Flags) =>
+        finishWith(
+          flags.on !== undefined && flags.none === true
+            ? usageError('--on and --none contradict each other.', 'Give one of them.')
+            : withAttachedCluster(flags.data, name, (client, cluster) => runDepends(client, cluster, flags)),
+          flags,
+        ),
+      ),
+    command('add-address', 'observe a member whose address the others do not report')
+      .argument('<address>', 'host:port; it gets the credentials of the cluster')
+      .action((name: string, endpoint: string, flags: Flags) =>
+        finishWith(
+          withAttachedCluster(flags.data, name, (client, cluster) => addAddress(client, cluster, endpoint)),
+          flags,
+        ),
+      ),
+  ]
+}

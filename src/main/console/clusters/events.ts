@@ -1,0 +1,196 @@
+/** Events that the console service itself adds to the event log. */
+import type { ConsoleMessageKey } from '../../../contract/console-messages'
+import type { RecordedEvent } from '../../../contract/history'
+import type { Operation } from '../../../contract/operations'
+import type { Fault, ManagedNode } from '../../../contract/managed'
+import type { RecoveryLosses } from '../../../contract/shards'
+import type { ClusterDerivation, ClusterEvent } from '../../../core/observe'
+import { CONFIGURATION_GROUP } from '../../../core/shards'
+import type { CompletedSwitchover } from '../incidents'
+
+export type NewEvent = Omit<RecordedEvent, 'id'>
+type Parameters = RecordedEvent['sentence']['parameters']
+
+/** Shorter gaps in observation produce no event. */
+export const GAP_EVENT_MIN_MS = 10_000
+
+interface EventContext {
+  readonly atMs: number
+  readonly clusterId: string | null
+  readonly nodeId?: string
+  readonly severity?: RecordedEvent['severity']
+}
+
+export function consoleEvent(
+  kind: string,
+  key: ConsoleMessageKey,
+  context: EventContext,
+  parameters: Parameters = {},
+): NewEvent {
+  const { atMs, clusterId, nodeId = null, severity = 'info' } = context
+  return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters } }
+}
+
+/** Events that are expected during any switchover. */
+const SWITCHOVER_EVENT_KINDS: readonly ClusterEvent['kind'][] = [
+  'leader-lost',
+  'no-leader',
+  'quorum-lost',
+  'disagreement',
+  'groups-changed',
+]
+
+export const recordedEvent = (event: ClusterEvent): NewEvent => ({ ...event, nodeId: event.nodeId ?? null })
+
+export const plannedEvent = (event: ClusterEvent): NewEvent =>
+  recordedEvent(SWITCHOVER_EVENT_KINDS.includes(event.kind) ? { ...event, severity: 'info' } : event)
+
+export function switchoverEvent(
+  { fromIds, toIds, tookMs }: CompletedSwitchover,
+  { clusterId, atMs, topology }: ClusterDerivation,
+): NewEvent {
+  const names = (ids: readonly string[]): string =>
+    ids.map((id) => topology.nodes.find((node) => node.id === id)?.name ?? id).join(', ')
+  const context = { atMs, clusterId, ...(toIds[0] !== undefined && { nodeId: toIds[0] }) }
+  return consoleEvent('switchover', tookMs > 0 ? 'event.switchover.took' : 'event.switchover', context, {
+    from: names(fromIds),
+    to: names(toIds),
+    forMs: Math.round(tookMs),
+  })
+}
+
+export function faultEvent(fault: Fault, context: EventContext): NewEvent {
+  if (fault.kind === 'partition') {
+    const groups = fault.groups.map((group) => group.join(' ')).join(' | ')
+    return consoleEvent('fault-injected', 'event.fault-partition', context, { groups })
+  }
+  const { from, to, bothWays, cut } = fault
+  const key = cut
+    ? bothWays
+      ? 'event.fault-cut-both'
+      : 'event.fault-cut'
+    : bothWays
+      ? 'event.fault-link-both'
+      : 'event.fault-link'
+  return consoleEvent('fault-injected', key, context, { from, to })
+}
+
+/** Returns an event if a running node went down unexpectedly, otherwise null. */
+export function nodeExitEvent(
+  before: ManagedNode | undefined,
+  after: ManagedNode,
+  context: EventContext,
+): NewEvent | null {
+  const isBroken = after.state === 'failed' || after.state === 'damaged'
+  if (!before || before.state === after.state || !(isBroken || after.state === 'killed') || after.reason === undefined)
+    return null
+  const severity = isBroken ? 'critical' : 'warning'
+  return consoleEvent(
+    'fault-node-ended',
+    'event.node-ended',
+    { ...context, nodeId: after.nodeId, severity },
+    { name: after.nodeId, reason: after.reason },
+  )
+}
+
+/** Returns events for the progress of a multi-step operation since `before`. */
+export function operationEvents(
+  before: Operation | null,
+  after: Operation | null,
+  context: EventContext,
+): readonly NewEvent[] {
+  if (after === null || before?.startedAtMs !== after.startedAtMs) return []
+  const { kind, steps, phase, failure } = after
+  const isDone = ({ step }: Operation['steps'][number]): boolean => step === 'done'
+  const restarted =
+    kind === 'options' ? steps.filter((each, i) => isDone(each) && before.steps[i]?.step !== 'done') : []
+  const events = restarted.map(({ nodeId }) =>
+    consoleEvent('operation-options-changed', 'event.options-member', { ...context, nodeId }, { name: nodeId }),
+  )
+  return phase === before.phase || phase === 'cancelling'
+    ? events
+    : [
+        ...events,
+        operationEndEvent(after, steps.filter(isDone).length, failure?.message ?? 'It was cancelled.', context),
+      ]
+}
+
+function operationEndEvent(
+  { kind, steps, phase }: Operation,
+  done: number,
+  reason: string,
+  context: EventContext,
+): NewEvent {
+  const warning = { ...context, severity: 'warning' as const }
+  if (kind === 'options') {
+    if (phase === 'done') return consoleEvent('operation-options-changed', 'event.options-done', context)
+    if (phase === 'failed')
+      return consoleEvent('operation-options-changed', 'event.options-failed', warning, {
+        done,
+        all: steps.length,
+        reason,
+      })
+    return consoleEvent('operation-options-changed', 'event.options-cancelled', warning, {
+      left: steps.flatMap(({ nodeId, step }) => (step === 'done' ? [] : [nodeId])).join(', '),
+    })
+  }
+  if (kind === 'upgrade') {
+    if (phase === 'done') return consoleEvent('operation-members-changed', 'event.upgrade-done', context)
+    return consoleEvent('operation-members-changed', 'event.upgrade-stopped', warning, {
+      done,
+      all: steps.length,
+      reason,
+    })
+  }
+  if (kind === 'shards')
+    return consoleEvent(
+      'operation-shards-changed',
+      phase === 'done' ? 'event.shards-done' : phase === 'failed' ? 'event.shards-stopped' : 'event.shards-cancelled',
+      phase === 'done' ? context : warning,
+      { reason },
+    )
+  const [name = '–', old = '–'] = steps.map(({ nodeId }) => nodeId)
+  if (steps.length > 0 && (kind === 'add' || kind === 'remove')) {
+    if (phase !== 'done')
+      return consoleEvent('operation-members-changed', 'event.members-change-failed', warning, { name, reason })
+    return consoleEvent(
+      'operation-members-changed',
+      kind === 'add' ? 'event.members-joined' : 'event.members-remove',
+      { ...context, nodeId: name },
+      { name },
+    )
+  }
+  if (kind !== 'replace') return consoleEvent('operation-members-changed', 'event.members-unknown', warning, { reason })
+  if (phase === 'done')
+    return consoleEvent(
+      'operation-members-changed',
+      'event.members-replaced',
+      { ...context, nodeId: name },
+      { name, old },
+    )
+  return consoleEvent('operation-members-changed', 'event.members-replace-failed', warning, { name, old, reason })
+}
+
+/** Returns events for the data lost in the forced recovery of a sharded cluster. */
+export const lossEvents = ({ groups, halfDone }: RecoveryLosses, context: EventContext): readonly NewEvent[] => [
+  ...groups.map(({ group, survivor, lost, slots }) => {
+    const key =
+      survivor === null
+        ? 'event.group-given-up'
+        : group === CONFIGURATION_GROUP
+          ? 'event.configuration-recovered'
+          : 'event.group-recovered'
+    return consoleEvent('operation-members-changed', key, context, {
+      group,
+      slots,
+      name: survivor ?? '–',
+      lost: lost.join(', '),
+    })
+  }),
+  ...halfDone.map(({ id, keys, keyCount }) =>
+    consoleEvent('operation-members-changed', 'event.half-done', context, {
+      transaction: id,
+      keys: [...keys, ...(keyCount > keys.length ? ['…'] : [])].join(', '),
+    }),
+  ),
+]

@@ -1,0 +1,69 @@
+import { expect, test, vi } from 'vitest'
+import { ok, toJson } from '../../../core/base'
+import { DEFAULT_THRESHOLDS, renderMessage } from '../../../core/observe'
+import { expectedMembers, momentOf, NOW, unreachable } from '../../../core/observe/cluster.fixture'
+import { BROKERS, brokers } from '../../../core/observe/groups.fixture'
+import { channelPair } from '../../../wire/channel'
+import { clientOver } from '../../../wire/client'
+import { serveChannel } from '../../../wire/serve'
+import { groupsContract } from '../../../contract/groups'
+import { groupHandlers, type GroupHandlersOptions } from './group-handlers'
+import { createLive } from '../live'
+
+test('the view of 10,000 queues is small, and calls tell of the others, now and in the past', async () => {
+  const onSettled = vi.fn()
+  const live = createLive({
+    nowMs: () => NOW,
+    delayMs: () => 0,
+    thresholds: () => DEFAULT_THRESHOLDS,
+    onUpdate: onSettled,
+  })
+  live.expected('c1', expectedMembers(BROKERS))
+  for (const said of brokers(10_000)) live.observe(said)
+  live.tick()
+  await vi.waitFor(() => expect(onSettled).toHaveBeenCalled(), 30_000)
+  live.close()
+  expect(toJson(live.view('c1')).length).toBeLessThan(500_000)
+
+  const past = (_id: string, atMs: number) =>
+    ok(
+      momentOf(
+        [...brokers(30, atMs).slice(0, 1), unreachable('mq2', 'refused', atMs), unreachable('mq3', 'refused', atMs)],
+        expectedMembers(BROKERS),
+        atMs,
+      ),
+    )
+  const [near, far] = channelPair()
+  serveChannel(
+    far,
+    groupsContract,
+    groupHandlers({ registry: { get: () => ({}) } as unknown as GroupHandlersOptions['registry'], live, past }),
+    { log: console },
+  )
+  const client = clientOver(near)
+  const listed = await client.call('groups.list', {
+    clusterId: 'c1',
+    atMs: null,
+    text: '',
+    only: null,
+    order: 'name',
+    offset: 9_998,
+    limit: 5,
+    held: [],
+  })
+  expect(listed.ok && [listed.value.matching, ...listed.value.rows.map(({ groupId }) => groupId)]).toEqual([
+    10_000,
+    'q9998',
+    'q9999',
+  ])
+  const sentenceOf = async (groupId: string | null, atMs: number | null) => {
+    const view = await client.call('groups.view', { clusterId: 'c1', atMs, groupId })
+    return view.ok ? renderMessage(view.value.derivation.sentence) : `${view.error.message} ${view.error.hint ?? ''}`
+  }
+  expect(await sentenceOf('q9999', null)).toBe('Writes go on. mq1 leads (term 3). 3 of 3 voters agree; can lose 1.')
+  expect(await sentenceOf('9999', null)).toBe('The cluster has no group called 9999. Did you mean q9999?')
+  expect(await sentenceOf(null, NOW - 1)).toBe(
+    'Writes have stopped. 30 of 30 queues take no writes (q1, q4, q7, …). mq2, mq3 refuse connections.',
+  )
+  client.close()
+})

@@ -1,0 +1,58 @@
+/** Handlers of contract/groups.ts. */
+import { deriveView, type groupsContract, type DerivationInput } from '../../../contract/groups'
+import { fail, ok, type Result } from '../../../core/base'
+import type { ClusterMoment } from '../../../core/observation'
+import { listGroups, INITIAL_DERIVATION_STATE, advanceDerivationState } from '../../../core/observe'
+import type { Handlers } from '../../../wire/handlers'
+import type { Live } from '../live'
+import type { Registry } from '../registry'
+
+/** A group whose members are all unreachable is taken from the moment this long before. */
+const LOOKBACK_MS = 10 * 60_000
+
+export interface GroupHandlersOptions {
+  readonly registry: Pick<Registry, 'get'>
+  readonly live: Pick<Live, 'whole'>
+  /** Returns a recorded moment with all of its groups. */
+  readonly past: (clusterId: string, atMs: number) => Result<ClusterMoment, 'unavailable'>
+}
+
+export function groupHandlers({ registry, live, past }: GroupHandlersOptions): Handlers<typeof groupsContract> {
+  /** The last past moment. A page requests the same one repeatedly: for its list, its drawer and its summary. */
+  let cached: DerivationInput | null = null
+
+  function fullMomentAt(clusterId: string, atMs: number | null): Result<DerivationInput, 'not-found' | 'unavailable'> {
+    if (!registry.get(clusterId)) return fail('not-found', 'There is no such cluster.')
+    const now = live.whole(clusterId)
+    if (atMs === null) return ok(now)
+    if (cached?.moment.clusterId === clusterId && cached.moment.atMs === atMs) return ok(cached)
+    const { thresholds } = now
+    const moment = past(clusterId, atMs)
+    if (!moment.ok) return moment
+    const before = moment.value.observations.some(({ reachability }) => reachability !== 'ok')
+      ? past(clusterId, Math.max(0, atMs - LOOKBACK_MS))
+      : null
+    const priorState = {
+      ...INITIAL_DERIVATION_STATE,
+      census: before?.ok ? advanceDerivationState(INITIAL_DERIVATION_STATE, before.value, thresholds).census : null,
+    }
+    return ok(
+      (cached = {
+        moment: moment.value,
+        thresholds,
+        earlier: advanceDerivationState(priorState, moment.value, thresholds),
+      }),
+    )
+  }
+
+  return {
+    'groups.list': ({ clusterId, atMs, ...query }) => {
+      const whole = fullMomentAt(clusterId, atMs)
+      return whole.ok ? ok(listGroups(query, whole.value.moment, whole.value.thresholds, whole.value.earlier)) : whole
+    },
+    'groups.view': ({ clusterId, atMs, groupId }) => {
+      const whole = fullMomentAt(clusterId, atMs)
+      return whole.ok ? deriveView(whole.value, groupId) : whole
+    },
+  }
+}

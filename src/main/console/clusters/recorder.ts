@@ -1,0 +1,434 @@
+/** Feeds every cluster update into history, alerting and incident tracking. */
+import path from 'node:path'
+import type { ClusterInfo } from '../../../contract/clusters'
+import type { AlertState, healthContract } from '../../../contract/health'
+import type { historyContract, SeriesPoints, SeriesQuery } from '../../../contract/history'
+import { HOSTS_HISTORY_ID } from '../../../contract/hosts'
+import {
+  affectedClusterIds,
+  type Incident,
+  type IncidentNotification,
+  type incidentsContract,
+  type ReportLanguage,
+} from '../../../contract/incidents'
+import type { LoadSample } from '../../../contract/load'
+import { isOperationInProgress } from '../../../contract/operations'
+import type { silencesContract } from '../../../contract/silences'
+import type { Settings } from '../../../contract/system'
+import { fail, ok, type Result } from '../../../core/base'
+import { shareOf, type HostFigures } from '../../../core/host'
+import { isUnknown, type ClusterMoment, type Measured } from '../../../core/observation'
+import {
+  derive,
+  samplesOfLag,
+  withHostIssues,
+  type HostStatus,
+  type Sample,
+  type LocalizedMessage,
+} from '../../../core/observe'
+import type { Handlers } from '../../../wire/handlers'
+import { Backfill, type BackfillOptions } from './backfill'
+import { consoleEvent, plannedEvent, recordedEvent, switchoverEvent, type NewEvent } from './events'
+import { Health, Receivers, type AlertPersistence, type AlertTransition, type StoredList } from '../health'
+import { groupsWithMetrics, historyHandlers, openHistory, type History } from '../history'
+import { Incidents, startingMemberIds, SwitchoverTracker, type IncidentSnapshot } from '../incidents'
+import type { ClusterUpdate } from '../live'
+import { formatInEnglish, notificationText } from '../messages'
+import type { ConsoleOptions } from '../options'
+import { ENGINES } from '../engines/driver-table'
+import { renderIncidentReport, type RecordedCluster } from '../report'
+import type { Notices } from '../system'
+
+export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
+  readonly options: ConsoleOptions
+  readonly directory: string
+  readonly notices: Notices
+  readonly settings: () => Settings
+  /** Opens one of the user's stored alert settings. */
+  readonly openStoredList: (name: 'alert-rules' | 'silences' | 'receivers') => StoredList
+  readonly cluster: (clusterId: string) => ClusterInfo | null
+  /** Returns a detached cluster whose history was retained. */
+  readonly detached?: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined
+  readonly lab: (clusterId: string) => IncidentSnapshot['lab']
+  /** Returns the status of a cluster's hosts. */
+  readonly hosts: (clusterId: string) => readonly HostStatus[]
+  /** Called when the user makes a change that may cause an election. */
+  readonly onPlanned: (clusterId: string) => void
+}
+
+/** Used when history is unavailable: alerts then last only as long as the process. */
+const NO_ALERT_PERSISTENCE: AlertPersistence = { open: () => [], save: () => true, resolved: () => [], at: () => [] }
+
+/** Event kinds of changes that may cause an election. */
+const PLANNED_CHANGE_KINDS = ['operation-members-changed', 'operation-options-changed', 'operation-shards-changed']
+
+const HISTORY_FILE = 'history.db'
+
+/** If the database is corrupt, full or cannot be opened, a notice is raised and the console runs without it. */
+export class Recorder {
+  readonly handlers: Handlers<
+    typeof historyContract & typeof healthContract & typeof silencesContract & typeof incidentsContract
+  >
+  readonly health: Health
+  readonly incidents: Incidents
+  readonly receivers: Receivers
+  private readonly dependencies: RecorderOptions
+  private readonly history: History | null
+  private readonly backfill: Backfill | null
+  /** The latest summary, by cluster ID. */
+  private readonly summaries = new Map<string, LocalizedMessage>()
+  private readonly switchovers = new Map<string, SwitchoverTracker>()
+  private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
+  private noticeIds: readonly string[] = []
+
+  constructor(dependencies: RecorderOptions) {
+    this.dependencies = dependencies
+    this.history = this.open()
+    this.backfill =
+      this.history &&
+      new Backfill({
+        history: this.history,
+        members: dependencies.members,
+        thresholds: dependencies.thresholds,
+        nowMs: dependencies.options.nowMs,
+        log: dependencies.options.log,
+      })
+    this.health = new Health({
+      alerts: this.history?.alerts ?? NO_ALERT_PERSISTENCE,
+      openStoredList: dependencies.openStoredList,
+      isKnown: (clusterId) => dependencies.cluster(clusterId) !== null,
+      engineRules: (clusterId) => [
+        ...new Set(
+          ENGINES.flatMap(({ id, rules }) =>
+            clusterId === null || this.describe(clusterId)?.kind === id ? rules : [],
+          ),
+        ),
+      ],
+      nowMs: dependencies.options.nowMs,
+      isPaused: (clusterId) => dependencies.cluster(clusterId)?.paused ?? true,
+      onTransition: (alert, kind) => this.event(alertEvent(alert, kind, dependencies.options.nowMs())),
+    })
+    this.incidents = this.openIncidents()
+    this.handlers = {
+      ...historyHandlers(this.history),
+      ...this.health.handlers,
+      ...this.incidents.handlers,
+      'incidents.report': ({ incidentId, language }) => this.report(incidentId, language),
+      'incidents.notifications': (_input, sink) => {
+        this.browsers.add(sink)
+        return ok(() => void this.browsers.delete(sink))
+      },
+    }
+    this.receivers = this.openReceivers()
+    this.history?.setRetention(dependencies.settings().retentionDays)
+    this.history?.onStatus(() => this.syncHistoryNotices())
+    this.syncHistoryNotices()
+  }
+
+  /** Records an update. Its events, alerts and incidents share one fsync. */
+  onClusterUpdate(update: ClusterUpdate): void {
+    this.batch(() => this.applyUpdate(update))
+  }
+
+  /** Commits everything that `work` records in one transaction, then notifies alert subscribers. */
+  batch(work: () => void): void {
+    this.health.batch(() => (this.history === null ? work() : this.history.batch(work)))
+  }
+
+  private applyUpdate({ moment, observations, events, derivation }: ClusterUpdate): void {
+    const { clusterId } = moment
+    for (const observation of observations) {
+      this.backfill?.beforeRecord(observation)
+      this.history?.record(observation, groupsWithMetrics(derivation))
+    }
+    this.history?.recordExpected(clusterId, moment.atMs, moment.expected)
+    if (observations.length > 0) this.history?.recordSamples(clusterId, samplesOfLag(derivation))
+    const switchovers = this.switchovers.get(clusterId) ?? new SwitchoverTracker()
+    this.switchovers.set(clusterId, switchovers)
+    const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)
+    // Members are expected to go down while their cluster is deliberately stopped, so no events are recorded.
+    if (!this.dependencies.cluster(clusterId)?.paused)
+      this.history?.recordEvents(events.map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent))
+    if (completed !== null) this.event(switchoverEvent(completed, derivation))
+    // While the console lags behind it has no new information, so no alert fires or resolves.
+    if (derivation.state === 'behind') return
+    const withHosts = {
+      ...derivation,
+      issues: withHostIssues(
+        derivation.issues,
+        moment,
+        this.dependencies.hosts(clusterId),
+        this.dependencies.thresholds(clusterId),
+      ),
+    }
+    const lab = this.dependencies.lab(clusterId)
+    if (completed !== null || (lab !== null && isOperationInProgress(lab.operation)))
+      this.dependencies.onPlanned(clusterId)
+    this.summaries.set(clusterId, derivation.sentence)
+    this.health.observe(
+      { ...withHosts, issues: switchovers.unsuppressedIssues(withHosts.issues, () => this.health.open(clusterId)) },
+      startingMemberIds(lab),
+    )
+    this.incidents.observe({
+      moment,
+      derivation: withHosts,
+      events,
+      alerts: this.health.open(clusterId),
+      lab,
+      switchover: switchovers.phase,
+    })
+  }
+
+  /** Returns a recorded moment with all of its groups. */
+  readonly past = (clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> =>
+    this.history?.fullMoment(clusterId, atMs) ??
+    fail('unavailable', 'No history is being recorded.', 'The notices tell why.')
+
+  event(event: NewEvent): void {
+    this.history?.recordEvents([event])
+    if (event.clusterId === null || !PLANNED_CHANGE_KINDS.includes(event.kind)) return
+    this.incidents.recordPlannedChange(event.clusterId, event.atMs)
+    this.dependencies.onPlanned(event.clusterId)
+  }
+
+  loadSample(clusterId: string, sample: LoadSample): void {
+    this.history?.recordSamples(clusterId, loadSamples(sample))
+    this.incidents.recordLoadSample(clusterId, sample)
+  }
+
+  recordHostMetrics(name: string, atMs: number, values: HostFigures): void {
+    this.history?.recordSamples(HOSTS_HISTORY_ID, hostSamples(name, atMs, values))
+  }
+
+  /** Closes the open alerts and incidents of a cluster that was removed from the registry. Its history is retained. */
+  detach(clusterId: string): void {
+    const atMs = this.dependencies.options.nowMs()
+    this.batch(() => {
+      // An unregistered cluster counts as paused, which resolves its alerts.
+      this.health.observe(derive({ clusterId, atMs, expected: [], observations: [] }, atMs))
+      this.incidents.detach(clusterId, atMs)
+      this.event(
+        consoleEvent(
+          'operation-cluster-detached',
+          'event.cluster-detached',
+          { atMs, clusterId },
+          { cluster: this.describe(clusterId)?.name ?? clusterId },
+        ),
+      )
+    })
+    this.summaries.delete(clusterId)
+    this.switchovers.delete(clusterId)
+    this.history?.closeSegments(clusterId)
+  }
+
+  /** Deletes everything recorded for a cluster. */
+  forget(clusterId: string): void {
+    this.health.forget(clusterId)
+    this.incidents.forget(clusterId, this.dependencies.options.nowMs())
+    this.switchovers.delete(clusterId)
+    this.receivers.forget(clusterId)
+    this.summaries.delete(clusterId)
+    this.backfill?.forget(clusterId)
+    this.history?.forget(clusterId)
+  }
+
+  /**
+   * Closes the alerts and incidents of all other clusters. Those of clusters removed while the console was down would
+   * otherwise stay open forever.
+   */
+  retainOnly(clusterIds: readonly string[]): void {
+    this.health.retainOnly(clusterIds)
+    this.incidents.retainOnly(clusterIds, this.dependencies.options.nowMs())
+  }
+
+  /** Queries time series. Returns an empty list if history is unavailable. */
+  series(query: SeriesQuery): readonly SeriesPoints[] {
+    const found = this.history?.series(query)
+    return found?.ok === true ? found.value : []
+  }
+
+  setRetentionDays(days: number): void {
+    this.history?.setRetention(days)
+  }
+
+  /** Returns null if history is unavailable. */
+  databaseBytes(): number | null {
+    return this.history?.bytes() ?? null
+  }
+
+  close(): void {
+    this.receivers.close()
+    this.backfill?.close()
+    this.history?.close()
+  }
+
+  private report(incidentId: string, language: ReportLanguage): Result<{ html: string }, 'not-found'> {
+    const found = this.incidents.find(incidentId)
+    if (!found.ok) return found
+    const { version, nowMs } = this.dependencies.options
+    const clusters = affectedClusterIds(found.value).map((id) => this.recordedCluster(id))
+    return ok({
+      html: renderIncidentReport({
+        incident: found.value,
+        clusters,
+        language,
+        version,
+        nowMs: nowMs(),
+        say: (messages) => notificationText(messages, language),
+      }),
+    })
+  }
+
+  private recordedCluster(id: string): RecordedCluster {
+    const { name = id, engine = '', kind } = this.describe(id) ?? {}
+    return {
+      id,
+      name,
+      engine,
+      thresholds: this.dependencies.thresholds(id),
+      metrics: ENGINES.find((each) => each.id === kind)?.metrics?.filter((each) => typeof each !== 'string') ?? [],
+      moment: (atMs) => {
+        const past = this.past(id, atMs)
+        return past.ok ? past.value : null
+      },
+      series: (metrics, span, pointsMax) =>
+        this.series({ clusterId: id, metrics: metrics as SeriesQuery['metrics'], nodeIds: null, ...span, pointsMax }),
+    }
+  }
+
+  private describe(clusterId: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined {
+    return this.dependencies.cluster(clusterId) ?? this.dependencies.detached?.(clusterId)
+  }
+
+  private openReceivers(): Receivers {
+    const {
+      openStoredList,
+      notices,
+      cluster,
+      options: { secrets, nowMs, onlyRecords, onlyLooks, mayRun = () => Promise.resolve(false) },
+    } = this.dependencies
+    const receivers = new Receivers({
+      kept: openStoredList('receivers'),
+      secrets,
+      nowMs,
+      mayRun,
+      nameOf: (clusterId) => cluster(clusterId)?.name ?? null,
+      summaryOf: (clusterId) => this.summaries.get(clusterId),
+      onFailure: ({ id, name }, reason) =>
+        reason === null
+          ? notices.withdraw(`receiver-${id}`)
+          : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason }),
+    })
+    if (onlyRecords === true || onlyLooks === true) return receivers
+    this.health.onChange(() => receivers.sync(this.health.open()))
+    receivers.sync(this.health.open())
+    return receivers
+  }
+
+  private open(): History | null {
+    const { options, directory, notices } = this.dependencies
+    const { nativeBinding, nowMs, log } = options
+    const opened = openHistory({
+      file: path.join(directory, HISTORY_FILE),
+      nativeBinding,
+      now: nowMs,
+      log,
+      inWords: formatInEnglish,
+    })
+    if (opened.ok) return opened.value
+    log.error(`${opened.error.message} ${opened.error.hint ?? ''}`)
+    notices.raise('notice.history.no-database', 'critical', 'notice.history.no-database', {}, false)
+    return null
+  }
+
+  private openIncidents(): Incidents {
+    const { history, health } = this
+    return new Incidents({
+      store: history?.incidents ?? null,
+      seenUntilMs: (clusterId) => {
+        const extent = history?.extent(clusterId)
+        return extent?.ok === true ? extent.value.toMs : null
+      },
+      nameOf: (clusterId) => this.describe(clusterId)?.name,
+      isSilenced: (clusterId, nodeId) => health.isSilenced(clusterId, nodeId, null),
+      notifies: (clusterId, code) => health.rule(clusterId, code)?.notify === true,
+      notify: (incident, messages) => this.notify(incident, messages),
+    })
+  }
+
+  private notify({ id, clusterId, untilMs }: Incident, messages: readonly LocalizedMessage[]): void {
+    const { settings, cluster, options } = this.dependencies
+    if (!settings().notifications) return
+    const notification = {
+      title: cluster(clusterId)?.name ?? clusterId,
+      body: notificationText(messages, settings().language, options.locale),
+      clusterId,
+      incidentId: id,
+      critical: untilMs === null,
+    }
+    options.notify(notification)
+    for (const browser of this.browsers) browser.push(notification)
+  }
+
+  /**
+   * Mirrors the history status as notices. An error that blocks recording stays until it clears; a notice that a file
+   * was moved aside can be dismissed.
+   */
+  private syncHistoryNotices(): void {
+    const { notices } = this.dependencies
+    const messages = this.history?.status().notices ?? []
+    for (const id of this.noticeIds) if (!messages.some(({ key }) => key === id)) notices.withdraw(id)
+    for (const { key, parameters } of messages) {
+      if (this.noticeIds.includes(key)) continue
+      const isOver = key.startsWith('notice.history.set-aside') || key === 'notice.history.removed'
+      notices.raise(key, isOver ? 'warning' : 'critical', key, parameters, isOver)
+    }
+    this.noticeIds = messages.map(({ key }) => key)
+  }
+}
+
+/** Returns the event for an alert transition. It carries the alert's message, and its kind is the transition. */
+function alertEvent(
+  { clusterId, nodeId, severity, sentence }: AlertState,
+  transition: AlertTransition,
+  atMs: number,
+): NewEvent {
+  return {
+    atMs,
+    clusterId,
+    nodeId,
+    kind: transition,
+    severity: transition === 'alert-fired' ? severity : 'info',
+    sentence,
+  }
+}
+
+const LOAD_NODE_ID = 'load'
+
+function loadSamples(sample: LoadSample): readonly Sample[] {
+  const { atMs, intervalMs, completed, errors, unknownOutcomes, p50Ms, p99Ms } = sample
+  if (intervalMs <= 0) return []
+  const perSecond = (count: number): number => (count * 1000) / intervalMs
+  const values: readonly (readonly [Sample['metric'], number | null])[] = [
+    ['load-operations-per-second', perSecond(completed)],
+    ['load-p50-ms', p50Ms],
+    ['load-p99-ms', p99Ms],
+    ['load-errors-per-second', perSecond(errors)],
+    ['load-unknown-per-second', perSecond(unknownOutcomes)],
+  ]
+  return values.flatMap(([metric, value]) => (value === null ? [] : [{ nodeId: LOAD_NODE_ID, metric, atMs, value }]))
+}
+
+function hostSamples(nodeId: string, atMs: number, values: HostFigures): readonly Sample[] {
+  const { cpuShare, load, memory, disk, receivedPerSecond, sentPerSecond, clock } = values
+  const measured: readonly (readonly [Sample['metric'], Measured<number>])[] = [
+    ['host-cpu-share', cpuShare],
+    ['host-load', load],
+    ['host-memory-share', shareOf(memory)],
+    ['host-disk-share', shareOf(disk)],
+    ['host-received-per-second', receivedPerSecond],
+    ['host-sent-per-second', sentPerSecond],
+    ['host-clock-ms', isUnknown(clock) ? clock : clock.aheadMs],
+  ]
+  return measured.flatMap(([metric, value]) => (isUnknown(value) ? [] : [{ nodeId, metric, atMs, value }]))
+}

@@ -1,0 +1,2 @@
+export { ConsistencyTests } from './consistency-tests'
+export type { ConsistencyTestTarget } from './target'

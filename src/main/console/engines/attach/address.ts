@@ -1,0 +1,152 @@
+/** The address format of all engines: `scheme://[user[:password]@]host[:port][,host[:port]…][/path][?name=value&…]`. */
+import type { TargetDraft } from '../../../../contract/attaching'
+import { addressOf, type EngineDescription, type TargetField } from '../../../../contract/engines'
+import { fail, ok, type Result } from '../../../../core/base'
+import type { EngineSpec } from '../engine'
+
+export interface Address {
+  /** Null for `http://`, `https://` and schemes that no engine lists. */
+  readonly engine: EngineSpec | null
+  readonly scheme: string
+  /** The raw text before the @; null if there is none. */
+  readonly credentials: string | null
+  readonly hosts: readonly string[]
+  readonly path: string
+  readonly parameters: readonly (readonly [name: string, value: string])[]
+}
+
+/**
+ * Users leave @, / and ? in passwords unescaped, so the credentials extend to the last @, unless that @ is in a
+ * parameter value.
+ */
+const ADDRESS =
+  /^([a-z][a-z0-9+.-]*):\/\/(?:(?![^@]*\?[\w-]+=)(.*)@(?=[^@]*$|[^@?]*\?[\w-]+=))?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/is
+
+function decodeOrKeep(text: string): string {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return text
+  }
+}
+
+/** Splits a text at the first `separator`. The second part is missing if the separator does not occur. */
+export function splitAt(text: string, separator: string): readonly [string, string?] {
+  const at = text.indexOf(separator)
+  return at < 0 ? [text] : [text.slice(0, at), text.slice(at + separator.length)]
+}
+
+export const withPort = (host: string, port: number | string): string =>
+  /^(\[[^\]]*\]|[^:]*)$/.test(host) ? `${host}:${String(port)}` : host
+
+export const exampleAddress = ({ id, defaultPort }: EngineDescription): string =>
+  `${id}://10.0.0.1:${String(defaultPort)}`
+
+/** Alias schemes take the same TLS suffix as the engine's own scheme. */
+export const isTlsScheme = ({ id, tls, otherSchemes = [] }: EngineSpec, scheme: string): boolean =>
+  'scheme' in tls && [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
+
+/** Returns null if the text has no scheme. */
+export function parseAddress(text: string, engines: readonly EngineSpec[]): Address | null {
+  const [, raw, credentials = null, hosts = '', path = '', query = ''] = ADDRESS.exec(text.trim()) ?? []
+  if (raw === undefined) return null
+  const scheme = raw.toLowerCase()
+  return {
+    engine:
+      engines.find((each) => each.id === scheme || isTlsScheme(each, scheme) || each.otherSchemes?.includes(scheme)) ??
+      null,
+    scheme,
+    credentials,
+    path: decodeOrKeep(path),
+    // Some tools repeat the scheme before each host.
+    hosts: (hosts.endsWith(':') && path.startsWith('/')
+      ? text
+          .trim()
+          .split(',')
+          .map((each) => ADDRESS.exec(each.trim())?.[3] ?? each)
+      : hosts.split(',')
+    ).map((each) => each.trim()),
+    parameters: query
+      .split('&')
+      .filter(Boolean)
+      .map((each) => splitAt(each, '='))
+      .map(([name, value = '']) => [decodeOrKeep(name), decodeOrKeep(value)]),
+  }
+}
+
+/**
+ * Builds a draft from named values, such as the parameters of an address. Names that the engine does not know are
+ * listed as `ignored`.
+ */
+export function draftFromParameters(
+  engine: EngineSpec,
+  parameters: Address['parameters'],
+): Result<TargetDraft, 'usage'> {
+  const { tls } = engine
+  const fields: Partial<Record<TargetField, string>> = {}
+  const options: Record<string, string> = {}
+  const ignored: string[] = []
+  let security: TargetDraft['security']
+  for (const [raw, value] of parameters) {
+    const name = new Map(Object.entries(engine.synonyms ?? {})).get(raw) ?? raw
+    const field = engine.fields.find((each) => each === name)
+    if ('parameter' in tls && name === tls.parameter) {
+      const known = Object.entries(tls.values).find(([each]) => each.toLowerCase() === value.toLowerCase())
+      if (known === undefined)
+        return fail(
+          'usage',
+          `${engine.name} has no such ${name}.`,
+          `Give one of ${Object.keys(tls.values).join(', ')}.`,
+        )
+      security = known[1] ?? 'plain'
+    } else if (field !== undefined) fields[field] = value
+    else if (engine.options?.some((each) => each.name === name) === true) options[name] = value
+    else ignored.push(raw)
+  }
+  return ok({
+    engine: engine.id,
+    ...fields,
+    ...(security && { security }),
+    ...(Object.keys(options).length > 0 && { options }),
+    ...(ignored.length > 0 && { ignored }),
+  })
+}
+
+/** Returns the credentials, path and query of an address as named values. */
+export function addressParameters(
+  engine: EngineSpec | undefined,
+  { credentials, path, parameters }: Address,
+): Address['parameters'] {
+  const [user, password = ''] = splitAt(credentials ?? '', ':')
+  const inPath = path.startsWith('/') ? undefined : engine?.options?.find(({ isPath }) => isPath)
+  const before: Address['parameters'] = [
+    ['user', decodeOrKeep(user)],
+    ['password', decodeOrKeep(password)],
+    ...(inPath ? [[inPath.name, path] as const] : []),
+  ]
+  return [...before.filter(([, value]) => value !== ''), ...parameters]
+}
+
+/** Builds the draft for a cluster of this engine from an address. */
+export function draftFromAddress(engine: EngineSpec, address: Address): Result<TargetDraft, 'usage'> {
+  const parsed = draftFromParameters(engine, addressParameters(engine, address))
+  const endpoints = address.hosts.map((host) => withPort(host, engine.defaultPort))
+  return parsed.ok
+    ? ok({ endpoints, ...(isTlsScheme(engine, address.scheme) && { security: 'full' as const }), ...parsed.value })
+    : parsed
+}
+
+/** Lists the address formats of an engine, for help texts. */
+export function describeAddressFormats(engine: EngineSpec): string {
+  const path = engine.options?.find(({ isPath }) => isPath)
+  const others = (engine.options ?? []).filter((each) => each !== path).map(({ name }) => `?${name}=…`)
+  return [
+    addressOf(
+      engine,
+      `HOST[:${String(engine.defaultPort)}]${path === undefined ? '' : `[/${path.name.toUpperCase()}]`}`,
+      false,
+    ),
+    `${addressOf(engine, '…', true)} for TLS`,
+    ...others,
+  ].join(', ')
+}

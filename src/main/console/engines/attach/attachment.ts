@@ -1,0 +1,180 @@
+/** One attached cluster: its stored record, its secrets in memory, and the `ObservedCluster` that polls its members. */
+import { isDeepStrictEqual } from 'node:util'
+import type { ClusterInfo } from '../../../../contract/clusters'
+import type { Target } from '../../../../contract/engines'
+import type { Engine } from '../engine'
+import { expectedMembersOf, type Membership } from '../polling/membership'
+import { ObservedCluster } from '../polling/observed-cluster'
+import { isPemText, loadTls, type TlsMaterial } from '../connection/tls'
+import { tunnelsTo, type EnginesPorts } from '../ports'
+import { unsealSecrets, withSecrets, type EngineRecord, type PlaintextSecrets } from './stored-record'
+import { missingSecretError, type ConnectionError } from '../connection/errors'
+
+/** Issuers renew certificate files in place, so certificates given as paths are reloaded at this interval. */
+const CERTIFICATE_RELOAD_INTERVAL_MS = 60_000
+
+export class Attachment {
+  readonly engine: Engine
+  readonly #ports: EnginesPorts
+  #info: ClusterInfo
+  #record: EngineRecord
+  #secrets: PlaintextSecrets | null
+  #observed: ObservedCluster
+  #certificatesReadMs: number
+  #lastPollAtMs = -Infinity
+  #closed = false
+
+  /** `secrets` is null if they were not stored. No member is polled until they are entered again. */
+  private constructor(
+    ports: EnginesPorts,
+    engine: Engine,
+    info: ClusterInfo,
+    record: EngineRecord,
+    secrets: PlaintextSecrets | null,
+    tlsState: TlsState,
+  ) {
+    this.#ports = ports
+    this.engine = engine
+    this.#info = info
+    this.#record = record
+    this.#secrets = secrets
+    this.#certificatesReadMs = ports.nowMs()
+    this.#observed = this.#createObservedCluster(tlsState)
+  }
+
+  static async open(
+    ports: EnginesPorts,
+    engine: Engine,
+    info: ClusterInfo,
+    record: EngineRecord,
+    secrets: PlaintextSecrets | null,
+  ): Promise<Attachment> {
+    return new Attachment(ports, engine, info, record, secrets, await loadTlsState(record, secrets, ports.nowMs()))
+  }
+
+  static async resume(
+    ports: EnginesPorts,
+    engine: Engine,
+    info: ClusterInfo,
+    record: EngineRecord,
+  ): Promise<Attachment> {
+    return Attachment.open(ports, engine, info, record, await unsealSecrets(ports.secrets, record))
+  }
+
+  get info(): ClusterInfo {
+    return this.#info
+  }
+
+  get record(): EngineRecord {
+    return this.#record
+  }
+
+  /** The target including its secrets; null if they are missing. */
+  get target(): Target | null {
+    return this.#secrets && withSecrets(this.#record.target, this.#secrets)
+  }
+
+  /**
+   * The endpoints that the user gave, except those of removed members. Falls back to the members' endpoints if none is
+   * left.
+   */
+  get endpoints(): string[] {
+    const { given } = this.#record.membership
+    return given.length > 0 ? [...given] : this.#observed.expected.map(({ endpoint }) => endpoint).filter(Boolean)
+  }
+
+  get observed(): ObservedCluster {
+    return this.#observed
+  }
+
+  /**
+   * Where the secrets are: not needed (`none`), stored on disk (`kept`), only in this process (`memory`), or `missing`.
+   */
+  get secretsHeld(): 'none' | 'kept' | 'memory' | 'missing' {
+    const { password, secondPassword, dbPassword, key } = this.#record
+    const kinds = [password, secondPassword, dbPassword, key].map((secret) => secret?.kind ?? 'none')
+    if (kinds.every((kind) => kind === 'none')) return 'none'
+    if (this.#secrets === null || (dbPassword !== undefined && this.#secrets.dbPassword === null)) return 'missing'
+    return kinds.includes('memory') ? 'memory' : 'kept'
+  }
+
+  /** Returns true, and counts a polling round, if the engine's minimum interval has passed. */
+  tryStartRound(): boolean {
+    if (performance.now() - this.#lastPollAtMs < (this.engine.intervalMsMin ?? 0)) return false
+    this.#lastPollAtMs = performance.now()
+    return true
+  }
+
+  /** Saves the engine's version once a member has reported it. */
+  updateVersion(): void {
+    const { engine } = this.#observed
+    if (engine === this.engine.name || engine === this.#info.engine) return
+    this.#info = { ...this.#info, engine }
+    this.#ports.clusters.add(this.#info, this.#record)
+  }
+
+  /** Switches to the certificates that are in the files now. Unusable ones are ignored. */
+  async reloadCertificates(): Promise<void> {
+    const { tls } = this.#record.target
+    const now = this.#ports.nowMs()
+    const fromFiles =
+      tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
+    if (
+      !fromFiles ||
+      this.#secrets === null ||
+      Math.abs(now - this.#certificatesReadMs) < CERTIFICATE_RELOAD_INTERVAL_MS
+    )
+      return
+    this.#certificatesReadMs = now
+    const read = await loadTls(withSecrets(this.#record.target, this.#secrets).tls, now)
+    // If the cluster was detached meanwhile, nothing would close new connections.
+    if (!read.ok || this.#closed || isDeepStrictEqual(read.value, this.#observed.tls)) return
+    const before = this.#observed
+    this.#observed = this.#createObservedCluster({ tls: read.value, withheld: null })
+    before.close()
+  }
+
+  close(): void {
+    this.#closed = true
+    this.#observed.close()
+  }
+
+  #createObservedCluster(tlsState: TlsState): ObservedCluster {
+    const { target, membership } = this.#record
+    const { nowMs, onObservation } = this.#ports
+    return new ObservedCluster({
+      clusterId: this.#info.id,
+      engine: this.engine,
+      tunnels: tunnelsTo(target, this.#ports),
+      target: this.#secrets === null ? target : withSecrets(target, this.#secrets),
+      ...tlsState,
+      membership,
+      nowMs,
+      onObservation,
+      onMembership: (next) => {
+        this.#saveMembership(next)
+      },
+    })
+  }
+
+  #saveMembership(membership: Membership): void {
+    this.#record = { ...this.#record, membership }
+    this.#ports.clusters.add(this.#info, this.#record)
+    this.#ports.onExpected(this.#info.id, expectedMembersOf(membership, this.engine.forgetsMembers))
+  }
+}
+
+interface TlsState {
+  readonly tls: TlsMaterial | null
+  /** The error that prevents polling; null if there is none. */
+  readonly withheld: ConnectionError | null
+}
+
+async function loadTlsState(record: EngineRecord, secrets: PlaintextSecrets | null, nowMs: number): Promise<TlsState> {
+  if (secrets === null)
+    return { tls: null, withheld: missingSecretError(record.password.kind === 'none' ? 'client key' : 'password') }
+  const tls = await loadTls(withSecrets(record.target, secrets).tls, nowMs)
+  if (tls.ok) return { tls: tls.value, withheld: null }
+  const { message, hint = 'Give the certificates again.' } = tls.error
+  return { tls: null, withheld: { code: 'bad-certificate', reachability: 'auth-failed', step: 'tls', message, hint } }
+}

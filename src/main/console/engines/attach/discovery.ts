@@ -1,0 +1,38 @@
+/** How an engine is recognised in pasted text and on a host. Each driver defines this in its own `discovery.ts`. */
+import type { Result } from '../../../../core/base'
+import type { ConnectionErrorCode } from '../../../../contract/engines'
+import type { ParsedSetting, CliTool } from './shell-parser'
+import type { Tunnels } from '../ports'
+
+/** The processes, files and ports that identify an engine on a host. */
+export interface HostSignature {
+  /** Shell patterns for its process names as the kernel reports them, at most 15 characters. */
+  readonly programs: readonly string[]
+  /** Must match the command line, if other software runs a program of the same name. */
+  readonly command?: RegExp
+  /** Shell patterns for the usual paths of its configuration files. */
+  readonly files: readonly string[]
+  /**
+   * Extracts the port that Quorate needs from a command line, or from the lines of a file that contain "port" or
+   * "listen".
+   */
+  readonly port: RegExp
+}
+
+export interface EngineDiscovery {
+  readonly traces: HostSignature
+  readonly tool?: CliTool
+  /**
+   * Schemes of the engine's application port, which is not the polled one. Only host and credentials are taken from
+   * such an address.
+   */
+  readonly applicationSchemes?: readonly string[]
+  /** In `scheme://value@host` the value is the password, not the user. */
+  readonly hasLonePassword?: true
+  /** Parses a configuration file. Returns null if the text is not for this engine. */
+  readonly readFile?: (text: string) => readonly ParsedSetting[] | null
+  /** Splits a compound setting into its parts. */
+  readonly expandSetting?: (setting: ParsedSetting) => readonly ParsedSetting[]
+  /** Looks up the member addresses in the coordination store (`store`) that a file names. */
+  readonly locate?: (text: string, tunnels: Tunnels | null) => Promise<Result<readonly string[], ConnectionErrorCode>>
+}

@@ -1,0 +1,84 @@
+/** Handlers of the attaching contract: the steps before a target exists. */
+import type { attachingContract, DetectedEngine } from '../../../../contract/attaching'
+import type { ConnectionErrorCode, Target } from '../../../../contract/engines'
+import { fail, ok, type Result } from '../../../../core/base'
+import type { Handlers } from '../../../../wire/handlers'
+import { withPort } from './address'
+import type { PendingSecrets } from './pending-secrets'
+import { loadTls } from '../connection/tls'
+import { tunnelsTo, type EnginesPorts, type Tunnels } from '../ports'
+import { detectEngine } from './detect-engine'
+import { scanHost } from './host-scan'
+import { ENGINES } from '../driver-table'
+import { withTunnel } from '../connection/tunnel'
+import { loadEngineParsers, parsePastedInput, unmaskSecrets } from './parse-input'
+
+export const findEnginesOnHost = async (tunnels: Tunnels): ReturnType<typeof scanHost> =>
+  scanHost(tunnels, await loadEngineParsers(ENGINES))
+
+/** Detects the engine at an address. If it has no port, the default port of each engine is tried. */
+async function detectEngineAtHost(
+  host: string,
+  given: Target['tls'],
+  tunnels: Tunnels | null,
+  nowMs: number,
+): Promise<Result<DetectedEngine, ConnectionErrorCode>> {
+  const tls = await loadTls(given, nowMs)
+  if (!tls.ok) return tls
+  const reached = await tunnels?.connectHost()
+  if (reached?.ok === false) return reached
+  const hasPort = withPort(host, 0) === host
+  const candidates = hasPort
+    ? [{ endpoint: host, engines: ENGINES }]
+    : ENGINES.map((engine) => ({ endpoint: withPort(host, engine.defaultPort), engines: [engine] }))
+  const results = await Promise.all(
+    candidates.map(async ({ endpoint, engines }) => ({
+      endpoint,
+      ...(await withTunnel(tunnels, endpoint, (tunnel) => detectEngine(endpoint, { tls: tls.value, tunnel }, engines))),
+    })),
+  )
+  const found = results.find(({ engine }) => engine !== null) ?? results.find(({ trouble }) => trouble === null)
+  if (found !== undefined)
+    return ok({ engine: found.engine?.id ?? null, endpoint: found.endpoint, isSecure: found.isSecure })
+  const trouble = (results.find((each) => each.trouble?.code === 'wrong-engine') ?? results[0])?.trouble
+  return trouble && (hasPort || trouble.step !== 'tcp')
+    ? fail(trouble.code, trouble.message, trouble.hint)
+    : fail(
+        'unreachable',
+        `No engine answers at its usual port of ${host}.`,
+        'Give the port too, or a host to go through.',
+      )
+}
+
+export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Handlers<typeof attachingContract> {
+  const restoreSecrets = async (text: string, id: string | undefined): Promise<string> =>
+    unmaskSecrets(text, (await held.get(id))?.secrets ?? [])
+  return {
+    'engines.understand': async ({ text, held: before }) => {
+      const {
+        draft: { password = null, ...draft },
+        failure,
+        masked,
+        secrets,
+      } = parsePastedInput(await restoreSecrets(text, before), await loadEngineParsers(ENGINES))
+      return ok({
+        draft,
+        failure,
+        masked,
+        hasPassword: password !== null,
+        held: secrets.length === 0 && password === null ? null : await held.add({ secrets, password }),
+      })
+    },
+    'engines.locate': async ({ text: masked, held: id, ...route }) => {
+      const [text, parsers] = [await restoreSecrets(masked, id), await loadEngineParsers(ENGINES)]
+      const { engine } = parsePastedInput(text, parsers).draft
+      return (
+        (await parsers.find((each) => each.engine.id === engine)?.locate?.(text, tunnelsTo(route, ports))) ??
+        fail('not-found', 'The text names no store of addresses.', 'Give the address of one member.')
+      )
+    },
+    'engines.recognise': ({ endpoint, tls, ...route }) =>
+      detectEngineAtHost(endpoint, tls, tunnelsTo(route, ports), ports.nowMs()),
+    'engines.survey': ({ via, sshConfig }) => findEnginesOnHost(ports.tunnels(via, sshConfig ?? null)),
+  }
+}

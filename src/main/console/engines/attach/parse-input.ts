@@ -1,0 +1,250 @@
+/**
+ * Parses pasted text into a cluster draft: an address, a command line, environment variables or a configuration file.
+ * Pure, except for reading the path of the home folder.
+ */
+import { homedir } from 'node:os'
+import { MASK, type TargetDraft } from '../../../../contract/attaching'
+import { ok, type Failure, type Result } from '../../../../core/base'
+import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
+import type { EngineDiscovery } from './discovery'
+import type { Engine } from '../engine'
+import { joinHostPort } from '../polling/membership'
+import {
+  parseAssignment,
+  parseShellCommands,
+  matchGroups,
+  UNEXPANDED,
+  sliceSource,
+  sourceTextAt,
+  settingsFromInvocation,
+  settingsFromVariables,
+  syntheticText,
+  type SourceText,
+  type ParsedSetting,
+} from './shell-parser'
+
+export interface EngineParser extends Partial<EngineDiscovery> {
+  readonly engine: Engine
+}
+
+export interface ParsedInput {
+  /** Empty if nothing could be parsed. */
+  readonly draft: TargetDraft
+  /** Why a part of the text is invalid; null if all is valid. */
+  readonly failure: Failure | null
+  /** The text with a mask in place of each secret. */
+  readonly masked: string
+  /** The raw text behind each mask. */
+  readonly secrets: readonly string[]
+}
+
+export const loadEngineParsers = (engines: readonly Engine[]): Promise<EngineParser[]> =>
+  Promise.all(engines.map(async (engine) => ({ engine, ...(await engine.loadDiscovery?.())?.DISCOVERY })))
+
+const LOOPBACK = '127.0.0.1'
+const HOSTS = /^(?:\S*:\S*@)?(?:[\w.-]+|\[[\w:.%]+\])(?::\d+)?$/
+/**
+ * Secrets that are masked anywhere, even in text that cannot be parsed: in an address, after `name=`, after `name: `.
+ */
+const SECRET_PATTERNS = [
+  /(?:^|:\/\/)[^\s:@/]*:(?!\/\/|\d+[/?][^@\s]*=)(\S+)@/,
+  /(?:pass(?:w(?:or)?d)?|pwd|secret|token)=(?:'([^'\n]+)'|"([^"\n]+)"|([^\s&'";]+))/i,
+  /(?:pass(?:w(?:or)?d)?|secret|token)["']?:[ \t]+(\S.*)/i,
+]
+
+function parserForScheme(text: string, parsers: readonly EngineParser[]): EngineParser | undefined {
+  const { engine, scheme = '' } =
+    parseAddress(
+      text,
+      parsers.map((each) => each.engine),
+    ) ?? {}
+  return parsers.find((each) => each.engine === engine || each.applicationSchemes?.includes(scheme))
+}
+
+/** Determines the engine and the settings of a text. Command arguments override environment variables. */
+function extractSettings(
+  text: string,
+  parsers: readonly EngineParser[],
+): { readonly parser?: EngineParser | undefined; readonly settings: readonly ParsedSetting[] } {
+  const at = (address: SourceText) => ({
+    parser: parserForScheme(address.text, parsers),
+    settings: [['address', address] as const],
+  })
+  const [, before, alone] = /^(\s*(?:jdbc:)?)([a-z][\w+.-]*:\/\/\S*)\s*$/i.exec(text) ?? []
+  if (alone !== undefined) return at(sourceTextAt(alone, before?.length))
+  const commands = parseShellCommands(text)
+  const strategies = [
+    ({ readFile }: EngineParser) => readFile?.(text),
+    ({ tool }: EngineParser) => {
+      const called = tool && settingsFromInvocation(tool, commands)
+      return (
+        tool &&
+        called && [['host', syntheticText(LOOPBACK)] as const, ...settingsFromVariables(tool, commands), ...called]
+      )
+    },
+    ({ tool }: EngineParser) => {
+      const set = tool ? settingsFromVariables(tool, commands) : []
+      return set.length > 0 ? [['host', syntheticText(LOOPBACK)] as const, ...set] : null
+    },
+  ]
+  for (const strategy of strategies) {
+    for (const parser of parsers) {
+      const settings = strategy(parser)
+      if (settings) return { parser, settings }
+    }
+  }
+  const addresses = commands
+    .flat()
+    .map((word) => parseAssignment(word)?.[1] ?? word)
+    .filter((word) => parseAddress(word.text, []) !== null)
+  if (addresses[0] !== undefined) return at(addresses[0])
+  const hosts = text.split(/[\s,;]+/).filter(Boolean)
+  const areHosts = hosts.every((each) => HOSTS.test(each) && (hosts.length === 1 || /[.:]/.test(each)))
+  return areHosts && hosts.length > 0 ? at(syntheticText(`tcp://${hosts.join(',')}`)) : { settings: [] }
+}
+
+/** Splits addresses and credentials into single settings. */
+function expandAddressSetting(
+  [name, value]: ParsedSetting,
+  parser: EngineParser | undefined,
+): readonly ParsedSetting[] {
+  const colon = value.text.indexOf(':')
+  if (name === 'credentials')
+    return colon < 0
+      ? [['user', value]]
+      : [
+          ['user', sliceSource(value, 0, colon)],
+          ['password', sliceSource(value, colon + 1)],
+        ]
+  if (name !== 'address') return [[name, value]]
+  const address = parseAddress(value.text, [])
+  if (address === null) return [['host', value]]
+  const { scheme, hosts, credentials } = address
+  const isOtherPort = parser?.applicationSchemes?.includes(scheme) === true
+  const isLone = parser?.hasLonePassword === true && credentials?.includes(':') === false
+  const parameters = addressParameters(parser?.engine, {
+    ...address,
+    ...(isLone && { credentials: `:${credentials}` }),
+    ...(isOtherPort && { path: '', parameters: [] }),
+  })
+  const start = value.text.indexOf('://') + '://'.length
+  return [
+    [
+      'host',
+      syntheticText(hosts.map((host) => (isOtherPort ? host.replace(/:\d+$/, '') : host)).join(',') || LOOPBACK),
+    ],
+    ...(scheme === 'https' || (parser && isTlsScheme(parser.engine, scheme))
+      ? [['tls', syntheticText('true')] as const]
+      : []),
+    ...parameters.map(([each, text]): ParsedSetting => [each, syntheticText(text)]),
+    ...(credentials !== null && (isLone || credentials.includes(':'))
+      ? [['secret', sliceSource(value, start + credentials.indexOf(':') + 1, start + credentials.length)] as const]
+      : []),
+  ]
+}
+
+function endpointsOf(hosts: string, ports: readonly string[], engine: Engine | undefined): readonly string[] {
+  return hosts
+    .split(',')
+    .map((each) => each.trim())
+    .filter(Boolean)
+    .map((raw, index) => {
+      // A directory means a Unix socket on this machine.
+      const host = raw.startsWith('/') ? LOOPBACK : raw
+      const port = (ports[index] ?? ports[0]) || engine?.defaultPort
+      return port === undefined ? host : /^[^[]*:.*:/.test(host) ? joinHostPort(host, port) : withPort(host, port)
+    })
+}
+
+function draftFromSettings(
+  settings: readonly ParsedSetting[],
+  engine: Engine | undefined,
+): Result<TargetDraft, 'usage'> {
+  const unexpanded = settings
+    .filter(([name, { text }]) => text.includes(UNEXPANDED) && name !== 'unused')
+    .map(([name]) => name)
+  const given = Object.fromEntries(
+    settings
+      .filter(([, { text }]) => text !== '')
+      .map(([name, { text }]) => [
+        name,
+        name === 'password' ? text : text.replace(/^(~|\$HOME)(?=\/)/, () => homedir()),
+      ]),
+  )
+  const {
+    host = '',
+    port = '',
+    tls,
+    insecure,
+    name,
+    store,
+    ...rest
+  } = Object.fromEntries(
+    Object.entries(given).filter(([each, text]) => !text.includes(UNEXPANDED) && !['unused', 'secret'].includes(each)),
+  )
+  const { user, password } = rest
+  const parsed =
+    engine === undefined
+      ? ok<TargetDraft>({ ...(user !== undefined && { user }), ...(password !== undefined && { password }) })
+      : draftFromParameters(engine, Object.entries(rest))
+  if (!parsed.ok) return parsed
+  const isOn = (value: string | undefined): boolean => value !== undefined && !/^(false|0|no)$/i.test(value)
+  const hasCertificates = parsed.value.ca !== undefined || parsed.value.certificate !== undefined
+  const isVerified = !isOn(insecure) && (isOn(tls) || engine === undefined || 'scheme' in engine.tls)
+  const [endpoints, ignored] = [
+    endpointsOf(host, port.split(','), engine),
+    [...unexpanded, ...(parsed.value.ignored ?? [])],
+  ]
+  return ok({
+    ...((isOn(tls) || hasCertificates) && { security: isVerified ? ('full' as const) : ('none' as const) }),
+    ...parsed.value,
+    ...(endpoints.length > 0 && { endpoints }),
+    ...(name !== undefined && { name }),
+    ...(store !== undefined && { store }),
+    ...(ignored.length > 0 && { ignored }),
+  })
+}
+
+function maskSecrets(text: string, sources: readonly SourceText[]): Pick<ParsedInput, 'masked' | 'secrets'> {
+  const isHidden = new Uint8Array(text.length)
+  for (const { at } of sources.filter((each) => each.at.length > 0 && !each.text.includes(UNEXPANDED)))
+    isHidden.fill(
+      1,
+      at.reduce((a, b) => Math.min(a, b)),
+      at.reduce((a, b) => Math.max(a, b)) + 1,
+    )
+  const runs = [...isHidden.join('').matchAll(/0+|1+/g)].map(({ 0: run, index }) => ({
+    isSecret: run.startsWith('1'),
+    text: text.slice(index, index + run.length),
+  }))
+  return {
+    masked: runs.map((run) => (run.isSecret ? MASK : run.text)).join(''),
+    secrets: runs.flatMap((run) => (run.isSecret ? [run.text] : [])),
+  }
+}
+
+/**
+ * Restores the masked secrets. If a mask was added or removed, they cannot be matched up, so all masks become empty.
+ */
+export function unmaskSecrets(text: string, secrets: readonly string[]): string {
+  const parts = text.split(MASK)
+  return parts
+    .map(
+      (part, index) =>
+        part.replaceAll(MASK.charAt(0), '') + (parts.length === secrets.length + 1 ? (secrets[index] ?? '') : ''),
+    )
+    .join('')
+}
+
+export function parsePastedInput(text: string, parsers: readonly EngineParser[]): ParsedInput {
+  const { parser, settings: raw } = extractSettings(text, parsers)
+  const settings = raw
+    .flatMap((each) => parser?.expandSetting?.(each) ?? [each])
+    .flatMap((each) => expandAddressSetting(each, parser))
+  const draft = draftFromSettings(settings, parser?.engine)
+  const secrets = [
+    ...settings.flatMap(([name, value]) => (name === 'password' || name === 'secret' ? [value] : [])),
+    ...SECRET_PATTERNS.flatMap((pattern) => matchGroups(sourceTextAt(text), pattern).flat()),
+  ]
+  return { draft: draft.ok ? draft.value : {}, failure: draft.ok ? null : draft.error, ...maskSecrets(text, secrets) }
+}

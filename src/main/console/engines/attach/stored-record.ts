@@ -1,0 +1,133 @@
+/** The stored record of an attached cluster. Contains no plaintext secret. */
+import * as v from 'valibot'
+import { targetSchema, type Target } from '../../../../contract/engines'
+import type { SecretStore } from '../../../../contract/ports'
+import type { Membership } from '../polling/membership'
+import { isPemText } from '../connection/tls'
+
+const text = v.pipe(v.string(), v.maxLength(2_048))
+const texts = v.pipe(v.array(text), v.maxLength(1_000))
+/** How one secret of a target is stored: not needed, encrypted (`sealed`), or in memory only. */
+const storedSecret = v.variant('kind', [
+  v.object({ kind: v.literal('none') }),
+  v.object({ kind: v.literal('sealed'), sealed: v.pipe(v.string(), v.maxLength(1024 * 1024)) }),
+  v.object({ kind: v.literal('memory') }),
+])
+const membershipFields = {
+  given: texts,
+  members: v.array(
+    v.object({
+      id: text,
+      name: text,
+      addresses: texts,
+      voter: v.boolean(),
+      notes: v.exactOptional(v.record(text, text)),
+    }),
+  ),
+  answeredAt: v.record(text, text),
+  lists: v.record(text, v.array(v.object({ id: text, voter: v.boolean() }))),
+  removed: texts,
+  vouched: v.exactOptional(texts),
+}
+const membership = v.union([
+  v.object({ engineClusterId: v.nullable(text), ...membershipFields }),
+  // The format of version 0.1.0.
+  v.pipe(
+    v.object({ etcdClusterId: v.nullable(text), ...membershipFields }),
+    v.transform(({ etcdClusterId, ...rest }) => ({ engineClusterId: etcdClusterId, ...rest })),
+  ),
+])
+
+export const recordSchema = v.object({
+  /** The target without its secrets: the password is '', and a key that was given as text is null. */
+  target: targetSchema,
+  password: storedSecret,
+  secondPassword: v.exactOptional(storedSecret),
+  dbPassword: v.exactOptional(storedSecret),
+  key: storedSecret,
+  /** The members and their addresses, stored because engines forget dead members. */
+  membership,
+})
+export interface EngineRecord extends Omit<v.InferOutput<typeof recordSchema>, 'membership'> {
+  readonly membership: Membership
+}
+
+export interface PlaintextSecrets {
+  readonly password: string | null
+  readonly secondPassword: string | null
+  readonly dbPassword: string | null
+  readonly key: string | null
+}
+
+/** Extracts the secrets. An empty password and a key's path are not secrets; a key's PEM text is. */
+export function secretsOf(target: Target): PlaintextSecrets {
+  const key = target.tls?.key ?? null
+  return {
+    password: target.auth?.password || null,
+    secondPassword: target.auth?.secondPassword ?? null,
+    dbPassword: target.dbAuth?.password || null,
+    key: key !== null && isPemText(key) ? key : null,
+  }
+}
+
+export function withoutSecrets(target: Target): Target {
+  const { key } = secretsOf(target)
+  return {
+    ...target,
+    tls: target.tls === null || key === null ? target.tls : { ...target.tls, key: null },
+    auth: target.auth === null ? null : { user: target.auth.user, password: '' },
+    ...(target.dbAuth && { dbAuth: { user: target.dbAuth.user, password: '' } }),
+  }
+}
+
+export function withSecrets(target: Target, secrets: PlaintextSecrets): Target {
+  return {
+    ...target,
+    tls: target.tls === null || secrets.key === null ? target.tls : { ...target.tls, key: secrets.key },
+    auth: target.auth && {
+      ...target.auth,
+      password: secrets.password ?? target.auth.password,
+      ...(secrets.secondPassword !== null && { secondPassword: secrets.secondPassword }),
+    },
+    ...(target.dbAuth && secrets.dbPassword !== null && { dbAuth: { ...target.dbAuth, password: secrets.dbPassword } }),
+  }
+}
+
+async function sealOne(store: SecretStore, secret: string | null): Promise<EngineRecord['key']> {
+  if (secret === null) return { kind: 'none' }
+  const sealed = await store.seal(secret)
+  return sealed === null ? { kind: 'memory' } : { kind: 'sealed', sealed }
+}
+
+export async function sealSecrets(
+  store: SecretStore,
+  secrets: PlaintextSecrets,
+): Promise<Pick<EngineRecord, keyof PlaintextSecrets>> {
+  return {
+    password: await sealOne(store, secrets.password),
+    key: await sealOne(store, secrets.key),
+    ...(secrets.secondPassword !== null && { secondPassword: await sealOne(store, secrets.secondPassword) }),
+    ...(secrets.dbPassword !== null && { dbPassword: await sealOne(store, secrets.dbPassword) }),
+  }
+}
+
+/**
+ * Returns null if a required secret is unavailable. The database password is optional: members can be polled without
+ * it.
+ */
+export async function unsealSecrets(store: SecretStore, record: EngineRecord): Promise<PlaintextSecrets | null> {
+  const unsealed: Record<keyof PlaintextSecrets, string | null> = {
+    password: null,
+    secondPassword: null,
+    dbPassword: null,
+    key: null,
+  }
+  for (const name of ['password', 'secondPassword', 'dbPassword', 'key'] as const) {
+    const secret = record[name]
+    if (secret === undefined || secret.kind === 'none') continue
+    const plaintext = secret.kind === 'sealed' ? await store.unseal(secret.sealed).catch(() => null) : null
+    if (plaintext === null && name !== 'dbPassword') return null
+    unsealed[name] = plaintext
+  }
+  return unsealed
+}

@@ -1,0 +1,345 @@
+/** An error in connecting to a member, with a hint on what to do next. Never contains a secret. */
+import {
+  addressOf,
+  type EngineDescription,
+  type ConnectionTestStep,
+  type ConnectionErrorCode,
+  type Target,
+} from '../../../../contract/engines'
+import type { SshRouteFailure } from '../../../../contract/ssh-connection'
+import type { Failure } from '../../../../core/base'
+import type { Reachability } from '../../../../core/observation'
+import { formatBytes } from '../../../../core/observe'
+import type { TunnelFailure } from '../ports'
+
+export interface ConnectionError {
+  readonly code: ConnectionErrorCode
+  readonly reachability: Exclude<Reachability, 'ok'>
+  readonly step: ConnectionTestStep['step']
+  readonly message: string
+  readonly hint: string
+  readonly lacksSecret?: true
+  /** For 'tunnel-down': the first hop of the route that does not respond. */
+  readonly unreachedHost?: string
+}
+
+export const connectionError = (
+  code: ConnectionErrorCode,
+  reachability: Exclude<Reachability, 'ok'>,
+  step: ConnectionTestStep['step'],
+  message: string,
+  hint: string,
+): ConnectionError => ({ code, reachability, step, message, hint })
+
+/** An exception that carries a `ConnectionError` out of a driver, through any library in between. */
+export class DriverError extends Error {
+  readonly trouble: ConnectionError
+
+  constructor(details: ConnectionError) {
+    super(details.message)
+    this.trouble = details
+  }
+}
+
+export const timeoutError = (endpoint: string, step: ConnectionTestStep['step'], timeoutMs: number): ConnectionError =>
+  connectionError(
+    'unreachable',
+    'timeout',
+    step,
+    `${endpoint} did not answer within ${String(timeoutMs)} ms.`,
+    'The member may hang or be stopped, or a firewall drops the packets. Check the process and the route to it.',
+  )
+
+export const connectionRefusedError = (endpoint: string): ConnectionError =>
+  connectionError(
+    'unreachable',
+    'refused',
+    'tcp',
+    `${endpoint} refuses connections.`,
+    'Nothing listens there. Check that the member runs, and that host and port are where it listens for clients.',
+  )
+
+const TRY_SSH = 'Try the same host with `quorate ssh-debug`.'
+
+export const fromRouteBreak = ({ host, code, message, hint = TRY_SSH }: SshRouteFailure): ConnectionError => ({
+  ...connectionError(code, 'tunnel-down', 'ssh', message, hint),
+  unreachedHost: host,
+})
+
+/** Converts the failure of an SSH tunnel. */
+export function fromTunnelFailure(
+  endpoint: string,
+  via: string,
+  { isBehindHost, code, message, hint = TRY_SSH }: TunnelFailure,
+): ConnectionError {
+  if (!isBehindHost) return fromRouteBreak({ host: via, code, message, hint })
+  return connectionError(
+    'unreachable',
+    /refused/i.test(message) ? 'refused' : 'timeout',
+    'tcp',
+    `${endpoint} was not reached from ${via}: ${message}`,
+    hint,
+  )
+}
+
+/** Converts a socket or DNS error. */
+export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException): ConnectionError {
+  const host = endpoint.replace(/:\d+$/, '')
+  switch (error.code) {
+    case 'ECONNREFUSED':
+      return connectionRefusedError(endpoint)
+    case 'ENOTFOUND':
+    case 'EAI_AGAIN':
+    case 'EAI_NODATA':
+      return connectionError(
+        'unreachable',
+        'unknown',
+        'dns',
+        `The name ${host} is not known (${error.code}).`,
+        'Check the spelling, or give the IP address.',
+      )
+    case 'EHOSTUNREACH':
+    case 'ENETUNREACH':
+    case 'EADDRNOTAVAIL':
+      return connectionError(
+        'unreachable',
+        'unknown',
+        'tcp',
+        `There is no route to ${endpoint} (${error.code}).`,
+        'Check the address, the network and the VPN.',
+      )
+    case 'ETIMEDOUT':
+      return connectionError(
+        'unreachable',
+        'timeout',
+        'tcp',
+        `${endpoint} did not take the connection.`,
+        'A firewall may drop the packets, or the host is down.',
+      )
+    case undefined:
+    default:
+      return connectionError(
+        'unreachable',
+        'unknown',
+        'tcp',
+        `The connection to ${endpoint} failed: ${error.message}.`,
+        'Check that the member runs there and is reachable from this machine.',
+      )
+  }
+}
+
+const EXPIRED = ['CERT_HAS_EXPIRED', 'CERT_NOT_YET_VALID']
+const SELF_SIGNED = ['DEPTH_ZERO_SELF_SIGNED_CERT', 'SELF_SIGNED_CERT_IN_CHAIN']
+const UNKNOWN_ISSUER = [
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'UNABLE_TO_GET_ISSUER_CERT',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+  'CERT_SIGNATURE_FAILURE',
+]
+/**
+ * Matches the peer's rejection of the client certificate, as an OpenSSL message ("alert bad certificate") or a Node
+ * error code.
+ */
+const PEER_ALERT =
+  /alert[ _](certificate.(required|unknown|expired)|bad.certificate|unknown.ca|access.denied|decrypt.error)/i
+
+function serverCertificateError(endpoint: string, what: string, hint: string): ConnectionError {
+  return connectionError('certificate-rejected', 'auth-failed', 'tls', `The certificate of ${endpoint} ${what}.`, hint)
+}
+
+/** Converts a TLS handshake error. `hasClientCertificate` is true if one was offered. */
+export function fromTlsError(
+  endpoint: string,
+  error: NodeJS.ErrnoException,
+  hasClientCertificate: boolean,
+  spec: EngineDescription,
+): ConnectionError {
+  const code = error.code ?? ''
+  if (EXPIRED.includes(code)) {
+    return serverCertificateError(
+      endpoint,
+      code === 'CERT_HAS_EXPIRED' ? 'has expired' : 'is not valid yet',
+      "Renew the member's certificate, and check the clocks of both machines.",
+    )
+  }
+  if (SELF_SIGNED.includes(code)) {
+    return serverCertificateError(
+      endpoint,
+      'is signed by an authority that was not given',
+      'Give the CA file that the cluster was set up with, or the self-signed certificate itself.',
+    )
+  }
+  if (UNKNOWN_ISSUER.includes(code)) {
+    return serverCertificateError(
+      endpoint,
+      'was not issued by the CA that was given',
+      'Check that the CA file belongs to this cluster.',
+    )
+  }
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    return serverCertificateError(
+      endpoint,
+      'is for another name',
+      'Use a name the certificate holds as the endpoint, or give it as the server name.',
+    )
+  }
+  if (PEER_ALERT.test(`${code} ${error.message}`)) {
+    const rejects = (message: string, hint: string): ConnectionError =>
+      connectionError('certificate-rejected', 'auth-failed', 'tls', message, hint)
+    return hasClientCertificate
+      ? rejects(
+          `${endpoint} rejects the client certificate that was given.`,
+          'Give a certificate that the CA of the cluster issued for client authentication.',
+        )
+      : rejects(
+          `${endpoint} asks for a client certificate and none was given.`,
+          'Give a client certificate and its key.',
+        )
+  }
+  if (
+    /wrong.version.number|packet length too long|WRONG_VERSION_NUMBER|PACKET_LENGTH|http request/i.test(
+      `${code} ${error.message}`,
+    )
+  ) {
+    return tlsNotSupportedError(endpoint, spec)
+  }
+  if (['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'EAI_AGAIN'].includes(code))
+    return fromSocketError(endpoint, error)
+  return connectionError(
+    'tls-failed',
+    'auth-failed',
+    'tls',
+    `The TLS handshake with ${endpoint} failed: ${error.message}.`,
+    'Check that the port speaks TLS to clients.',
+  )
+}
+
+export const tlsNotSupportedError = (endpoint: string, engine: EngineDescription): ConnectionError =>
+  connectionError(
+    'tls-failed',
+    'auth-failed',
+    'tls',
+    `${endpoint} does not speak TLS.`,
+    `Attach it without TLS (${addressOf(engine, endpoint, false)}), or check the port.`,
+  )
+
+export const tlsRequiredError = (endpoint: string, engine: EngineDescription): ConnectionError =>
+  connectionError(
+    'tls-failed',
+    'auth-failed',
+    'tls',
+    `${endpoint} expects TLS.`,
+    `Attach it with TLS (${addressOf(engine, endpoint, true)}) and give the CA of the cluster.`,
+  )
+
+export const wrongEngineError = (
+  endpoint: string,
+  { name, defaultPort }: EngineDescription,
+  what: string,
+): ConnectionError =>
+  connectionError(
+    'wrong-engine',
+    'unknown',
+    'status',
+    `${endpoint} answers, but it is not ${name}: ${what}.`,
+    `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`,
+  )
+
+export const otherEngineError = (
+  endpoint: string,
+  { name, defaultPort }: EngineDescription,
+  other: EngineDescription,
+  isSecure: boolean,
+): ConnectionError =>
+  connectionError(
+    'wrong-engine',
+    'unknown',
+    'status',
+    `${endpoint} answers, but it is not ${name}: it is ${other.name}.`,
+    `Give the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`,
+  )
+
+export const authFailedError = (endpoint: string, auth: Target['auth']): ConnectionError =>
+  auth === null
+    ? connectionError(
+        'auth-failed',
+        'auth-failed',
+        'auth',
+        `${endpoint} asks for a user and a password.`,
+        'Give those of a monitoring user.',
+      )
+    : connectionError(
+        'auth-failed',
+        'auth-failed',
+        'auth',
+        `${endpoint} does not accept the user name or the password.`,
+        'Check both, then authenticate again.',
+      )
+
+export const untrustedHostError = (endpoint: string): ConnectionError =>
+  connectionError(
+    'auth-failed',
+    'auth-failed',
+    'auth',
+    `${endpoint} asks for a password, and got none: any client of the cluster could have announced this address.`,
+    'If it is a member, give its address beside the others.',
+  )
+
+/** `grant` is the command that grants the privilege. */
+export const missingPrivilegeError = (endpoint: string, privilege: string, grant: string): ConnectionError =>
+  connectionError(
+    'no-rights',
+    'auth-failed',
+    'auth',
+    `The user lacks ${privilege} at ${endpoint}.`,
+    `Grant it: ${grant}`,
+  )
+
+export const versionTooOldError = (
+  endpoint: string,
+  { name }: EngineDescription,
+  version: string,
+  oldest: string,
+): ConnectionError =>
+  connectionError(
+    'too-old',
+    'unknown',
+    'status',
+    `${endpoint} runs ${name} ${version}, which is too old.`,
+    `Quorate reads ${name} ${oldest} and later.`,
+  )
+
+export const badResponseError = (endpoint: string, { name }: EngineDescription, reason: string): ConnectionError =>
+  connectionError(
+    'bad-answer',
+    'unknown',
+    'status',
+    `The answer of ${endpoint} cannot be read: ${reason}.`,
+    `Check that ${name} runs there, and read its log.`,
+  )
+
+export const responseTooLargeError = (endpoint: string, bytesMax: number): ConnectionError =>
+  connectionError(
+    'bad-answer',
+    'unknown',
+    'status',
+    `The answer of ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
+    'Check what runs at that port.',
+  )
+
+export const missingSecretError = (what: string): ConnectionError => ({
+  ...connectionError(
+    'auth-failed',
+    'auth-failed',
+    'auth',
+    `The ${what} was not kept on this machine.`,
+    'Enter it again to go on observing.',
+  ),
+  lacksSecret: true,
+})
+
+export const unknownEngineError = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ConnectionErrorCode> => ({
+  code: 'wrong-engine',
+  message: `This version of Quorate does not know the engine ${engine}.`,
+  hint: 'Update Quorate, or choose another engine.',
+})

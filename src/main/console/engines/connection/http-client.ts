@@ -1,0 +1,172 @@
+/** HTTP client for a member, using the cluster's certificates and tunnel. Redirects are never followed. */
+import { Agent as HttpAgent, request as httpRequest } from 'node:http'
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
+import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
+import { gunzipSync } from 'node:zlib'
+import type { ConnectionConfig } from '../engine'
+import { POLL_RESPONSE_BYTES_MAX, CHAIN_LENGTH_MAX } from '../limits'
+import { tlsOptionsOf } from './tls'
+import { splitEndpoint } from './transport'
+import { responseTooLargeError, DriverError } from './errors'
+
+export interface HttpResponse {
+  readonly status: number
+  readonly text: string
+  /** The member's clock from the Date header, with a resolution of one second; NaN if the header is missing. */
+  readonly dateMs: number
+  /** The earliest expiry in the certificate chain; Infinity without TLS. */
+  readonly certificateEndsAtMs: number
+}
+
+export interface HttpClientOptions {
+  /**
+   * Connections are kept alive, unless each request must see the certificate: only a new handshake shows a renewed one.
+   */
+  readonly handshake?: 'once' | 'each-time'
+  /** The size limit of one response, both compressed and decompressed. */
+  readonly bytesMax?: number
+  /** Sent with each request, as basic authentication. */
+  readonly auth?: ConnectionConfig['auth']
+  /** Sent with each request, as a bearer token. */
+  readonly token?: string
+}
+
+/** A slow request delays no other while fewer than this many are in flight. */
+const CONNECTIONS_MAX = 4
+const CHUNK_BYTES = { min: 1_024, max: 1024 * 1024 } as const
+
+/** The gzip trailer holds the uncompressed size. With a chunk of that size, zlib need not concatenate buffers. */
+function decompress(body: Buffer, bytesMax: number): Buffer {
+  const declaredBytes = body.length < 4 ? 0 : body.readUInt32LE(body.length - 4)
+  return gunzipSync(body, {
+    maxOutputLength: bytesMax,
+    chunkSize: Math.min(CHUNK_BYTES.max, declaredBytes + CHUNK_BYTES.min),
+  })
+}
+
+export class HttpClient {
+  readonly #endpoint: string
+  readonly #isSecure: boolean
+  readonly #agent: HttpAgent
+  readonly #socketPath: string | undefined
+  readonly #options: HttpClientOptions
+
+  constructor(
+    endpoint: string,
+    { tls, tunnel }: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
+    options: HttpClientOptions = {},
+  ) {
+    this.#endpoint = endpoint
+    this.#isSecure = tls !== null
+    this.#socketPath = tunnel?.file
+    this.#options = options
+    this.#agent =
+      tls === null
+        ? new HttpAgent({ keepAlive: true, maxSockets: CONNECTIONS_MAX })
+        : new HttpsAgent({
+            keepAlive: options.handshake !== 'each-time',
+            maxSockets: CONNECTIONS_MAX,
+            maxCachedSessions: 0,
+            ...tlsOptionsOf(tls, splitEndpoint(endpoint).host),
+          })
+  }
+
+  /**
+   * Rejects unless the full response arrives within the timeout and size limit. Sends a POST request if `post` is
+   * given, for servers that take queries that way.
+   */
+  async get(
+    path: string,
+    timeoutMs: number,
+    post?: { readonly body: string; readonly headers: Readonly<Record<string, string>> },
+  ): Promise<HttpResponse> {
+    const { auth, token, bytesMax = POLL_RESPONSE_BYTES_MAX } = this.#options
+    const options = {
+      ...splitEndpoint(this.#endpoint),
+      path,
+      agent: this.#agent,
+      socketPath: this.#socketPath,
+      method: post ? 'POST' : 'GET',
+      headers: {
+        'accept-encoding': 'gzip',
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
+        ...post?.headers,
+      },
+      ...(auth && { auth: `${auth.user}:${auth.password}` }),
+    }
+    const request = (this.#isSecure ? httpsRequest : httpRequest)(options)
+    let timer: NodeJS.Timeout | undefined
+    const received = new Promise<Omit<HttpResponse, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>(
+      (resolve, reject) => {
+        const stop = (error: Error): void => {
+          reject(error)
+          request.destroy()
+        }
+        // AbortSignal.timeout would wake the process and create an error for each request, long after its response.
+        timer = setTimeout(
+          () => {
+            stop(Object.assign(new Error('The operation was aborted'), { name: 'AbortError', code: 'ABORT_ERR' }))
+          },
+          Math.max(0, timeoutMs),
+        ).unref()
+        request
+          .on('error', reject)
+          .on('response', (response) => {
+            const head = {
+              status: response.statusCode ?? 0,
+              dateMs: Date.parse(response.headers.date ?? ''),
+              certificateEndsAtMs: certificateChainExpiryMs(response.socket),
+              isPacked: response.headers['content-encoding'] === 'gzip',
+            }
+            const parts: Buffer[] = []
+            let bytes = 0
+            const { socket } = response
+            response
+              .on('error', reject)
+              .on('end', () => {
+                resolve({ ...head, body: Buffer.concat(parts) })
+                // The server has closed its side. Node would otherwise send a shutdown and wait for it.
+                if (!request.shouldKeepAlive) socket.destroy()
+              })
+              .on('data', (part: Buffer) => {
+                if ((bytes += part.length) > bytesMax)
+                  stop(new DriverError(responseTooLargeError(this.#endpoint, bytesMax)))
+                else parts.push(part)
+              })
+            request.off('close', endedEarly)
+          })
+          .on('close', endedEarly)
+          .end(post?.body)
+        function endedEarly(): void {
+          reject(new Error('the connection ended before the answer did'))
+        }
+      },
+    )
+    const { body, isPacked, ...head } = await received.finally(() => {
+      clearTimeout(timer)
+    })
+    return { ...head, text: (isPacked ? decompress(body, bytesMax) : body).toString('utf8') }
+  }
+
+  /** Like `get`, for an optional request: resolves to null on any failure. */
+  tryGet(path: string, timeoutMs: number): Promise<HttpResponse | null> {
+    return timeoutMs <= 0 ? Promise.resolve(null) : this.get(path, timeoutMs).catch(() => null)
+  }
+
+  close(): void {
+    this.#agent.destroy()
+  }
+}
+
+/** Returns the earliest expiry in the peer's certificate chain; Infinity without TLS. */
+export function certificateChainExpiryMs(socket: unknown): number {
+  let endMs = Infinity
+  let certificate: Partial<DetailedPeerCertificate> | undefined =
+    socket instanceof TLSSocket ? socket.getPeerCertificate(true) : undefined
+  // A root is its own issuer.
+  for (let depth = 0; certificate?.valid_to !== undefined && depth < CHAIN_LENGTH_MAX; depth += 1) {
+    endMs = Math.min(endMs, Date.parse(certificate.valid_to))
+    certificate = certificate.issuerCertificate
+  }
+  return endMs
+}

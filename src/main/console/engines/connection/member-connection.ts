@@ -1,0 +1,124 @@
+/**
+ * The connection to one member. A driver opens all its sockets here, so that each uses the tunnel, has a size limit,
+ * and closes with this object.
+ */
+import { connect, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
+import type { ConnectionConfig } from '../engine'
+import { certificateChainExpiryMs, HttpClient, type HttpClientOptions } from './http-client'
+import { POLL_RESPONSE_BYTES_MAX } from '../limits'
+import { tlsOptionsOf } from './tls'
+import { splitEndpoint } from './transport'
+import { responseTooLargeError, DriverError } from './errors'
+
+export class MemberConnection {
+  readonly endpoint: string
+  readonly host: string
+  readonly port: number
+  readonly access: ConnectionConfig
+  /** Null without TLS. */
+  readonly tlsOptions: ConnectionOptions | null
+  /** When the member's certificate expires, according to the last handshake; Infinity if there was none. */
+  certificateExpiresAtMs = Infinity
+  /** The time of the last handshake, by `performance.now()`. */
+  lastHandshakeAtMs = Infinity
+  /** Why this object destroyed a socket. A client library may report only that the connection broke. */
+  abortError: DriverError | null = null
+  /** The most that the sockets may receive in one poll. */
+  responseBytesMax = POLL_RESPONSE_BYTES_MAX
+  readonly #resources = new Set<{ close(): void }>()
+  #bytes = 0
+  #isClosed = false
+
+  constructor(endpoint: string, access: ConnectionConfig) {
+    const { host, port } = splitEndpoint(endpoint)
+    this.endpoint = endpoint
+    this.host = host
+    this.port = port
+    this.access = access
+    this.tlsOptions = access.tls && tlsOptionsOf(access.tls, host)
+  }
+
+  /** The destination for a library that dials by itself. Pass its socket to `trackSocket`. */
+  get destination(): { readonly path: string } | { readonly host: string; readonly port: number } {
+    return this.access.tunnel === null ? { host: this.host, port: this.port } : { path: this.access.tunnel.file }
+  }
+
+  /** Opens a socket without TLS. It may still be connecting when it is returned. */
+  openPlainSocket(): Socket {
+    return this.trackSocket(connect(this.destination).setNoDelay())
+  }
+
+  upgradeToTls(socket: Socket): TLSSocket {
+    return this.trackSocket(connectTls({ socket, ...this.tlsOptions }))
+  }
+
+  /** Opens a socket, with TLS from the start if the cluster uses it. */
+  openSocket(): Socket {
+    return this.tlsOptions === null ? this.openPlainSocket() : this.upgradeToTls(this.openPlainSocket())
+  }
+
+  /** Takes ownership of a socket, such as one that a library opened. */
+  trackSocket<Stream extends Duplex>(socket: Stream): Stream {
+    const resource = this.#register({ close: () => void socket.destroy() })
+    // Unlike `on`, this does not start the flow of data before the reader is attached.
+    socket.prependListener('data', (part: Buffer | string) => {
+      this.#bytes += part.length
+      if (this.#bytes > this.responseBytesMax)
+        socket.destroy((this.abortError = new DriverError(responseTooLargeError(this.endpoint, this.responseBytesMax))))
+    })
+    socket.once('secureConnect', () => {
+      ;[this.certificateExpiresAtMs, this.lastHandshakeAtMs] = [certificateChainExpiryMs(socket), performance.now()]
+    })
+    return socket.on('error', () => undefined).once('close', () => this.#resources.delete(resource))
+  }
+
+  /**
+   * Creates an HTTP client for the member's port, or for another port of its host. `isPlain` means that the port has no
+   * TLS, even if the cluster does.
+   */
+  httpClient({
+    port = this.port,
+    isPlain = false,
+    ...options
+  }: HttpClientOptions & { readonly port?: number; readonly isPlain?: boolean } = {}): HttpClient {
+    const other = port === this.port ? undefined : this.access.tunnels?.open({ host: this.host, port })
+    const tunnel = other === undefined ? this.access.tunnel : this.#register(other)
+    return this.#register(
+      new HttpClient(
+        this.endpoint.replace(/\d+$/, String(port)),
+        { tls: isPlain ? null : this.access.tls, tunnel },
+        options,
+      ),
+    )
+  }
+
+  /** Opens a connection to another host over the same route. It closes with this one at the latest. */
+  openSibling(endpoint: string): MemberConnection {
+    const tunnel = this.access.tunnels?.open(splitEndpoint(endpoint)) ?? null
+    const other = new MemberConnection(endpoint, { ...this.access, tunnel })
+    if (tunnel !== null) other.#register(tunnel)
+    other.#register({ close: () => void this.#resources.delete(other) })
+    return this.#register(other)
+  }
+
+  /** Restarts the byte count for the next poll. */
+  resetByteCount(): void {
+    this.#bytes = 0
+  }
+
+  close(): void {
+    this.#isClosed = true
+    // Close TLS before its underlying socket. Otherwise Node frees the TLS state immediately, and crashes if a
+    // handshake is still using it.
+    for (const each of [...this.#resources].reverse()) each.close()
+    this.#resources.clear()
+  }
+
+  #register<Resource extends { close(): void }>(resource: Resource): Resource {
+    if (this.#isClosed) resource.close()
+    else this.#resources.add(resource)
+    return resource
+  }
+}

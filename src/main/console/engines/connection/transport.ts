@@ -1,0 +1,346 @@
+/**
+ * Tests the transport to an endpoint step by step: DNS, TCP, TLS, and which server responds. Used to explain why a
+ * member is unreachable.
+ */
+import { lookup } from 'node:dns/promises'
+import { connect, isIP } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { connect as connectTls } from 'node:tls'
+import { CONSOLE_MESSAGES, type ConsoleMessageKey } from '../../../../contract/console-messages'
+import type { ConnectionTestStep } from '../../../../contract/engines'
+import { renderMessage, type LocalizedMessage } from '../../../../core/observe'
+import type { ConnectionConfig, EngineSpec, Greeting } from '../engine'
+import { withTimeoutOr } from '../../time/with-timeout'
+import { tlsOptionsOf, type TlsMaterial } from './tls'
+import type { Tunnel } from '../ports'
+import {
+  fromSocketError,
+  fromTlsError,
+  fromTunnelFailure,
+  tlsRequiredError,
+  timeoutError,
+  tlsNotSupportedError,
+  connectionError as troubleOf,
+  wrongEngineError,
+  type ConnectionError,
+} from './errors'
+
+export interface TransportReport {
+  readonly steps: readonly ConnectionTestStep[]
+  readonly trouble: ConnectionError | null
+  readonly greeting: Greeting
+}
+
+const GREETING_TIMEOUT_MS = 1_500
+const GREETING_BYTES_MAX = 16 * 1024
+
+export function splitEndpoint(endpoint: string): { readonly host: string; readonly port: number } {
+  const at = endpoint.lastIndexOf(':')
+  return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
+}
+
+/** Returns the Latin-1 request that elicits the greeting. */
+export const greetingRequest = ({ greeting }: EngineSpec, host: string): string =>
+  'path' in greeting
+    ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host.includes(':') ? `[${host}]` : host}\r\nConnection: close\r\n\r\n`
+    : greeting.send
+
+/**
+ * Returns a name such as "MySQL 9.6.0" if this is the first packet of MySQL or of a fork such as Percona Server;
+ * otherwise null. Protocol 10 and the version are followed by 13 bytes and the capabilities, whose lowest bit is
+ * CLIENT_MYSQL. Other servers of this protocol clear that bit, or start their version with 5.5.5.
+ */
+export function parseMysqlGreeting(bytes: Buffer): string | null {
+  const [, version, flags = '\0'] =
+    /^.{3}\0\n(?!5\.5\.5-)(\d{1,3}\.\d{1,3}\.\d{1,3})[ -~]*\0.{13}(.)/s.exec(bytes.toString('latin1')) ?? []
+  return version === undefined || flags.charCodeAt(0) % 2 === 0 ? null : `MySQL ${version}`
+}
+
+export const unsupportedServerError = (endpoint: string, server: string): ConnectionError =>
+  troubleOf(
+    'wrong-engine',
+    'unknown',
+    'status',
+    `${endpoint} runs ${server}, which is not supported.`,
+    'Give the address of a supported engine.',
+  )
+
+const isMysql = (greeting: Greeting): greeting is { readonly kind: 'other'; readonly what: `MySQL ${string}` } =>
+  greeting.kind === 'other' && greeting.what.startsWith('MySQL ')
+
+export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greeting {
+  if (bytes.length === 0) return { kind: 'silent' }
+  // A TLS alert record: content type 21, then the version, 3.x.
+  if (bytes[0] === 0x15 && bytes[1] === 0x03) return { kind: 'expects-tls' }
+  const text = bytes.toString('latin1')
+  if (text.includes('HTTP request to an HTTPS server')) return { kind: 'expects-tls' }
+  if (greeting.pattern.test(text)) return { kind: 'expected' }
+  const line = /^HTTP\/[\d.]+ (\d{3})/.exec(text)
+  if (line !== null) {
+    const server = /\r\nserver: ([^\r\n]{1,80})/i.exec(text)?.[1]
+    return {
+      kind: 'http',
+      what: `an HTTP server (${server === undefined ? '' : `${server}, `}status ${line[1] ?? ''}${'path' in greeting ? ` for ${greeting.path}` : ''})`,
+    }
+  }
+  return {
+    kind: 'other',
+    what: parseMysqlGreeting(bytes) ?? `it says ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}`,
+  }
+}
+
+type Outcome<Value> =
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly trouble: ConnectionError }
+
+async function resolveName(endpoint: string, host: string, timeoutMs: number): Promise<Outcome<string>> {
+  if (isIP(host) !== 0) return { ok: true, value: host }
+  const found = lookup(host).then(
+    ({ address }): Outcome<string> => ({ ok: true, value: address }),
+    (error: unknown): Outcome<string> => ({
+      ok: false,
+      trouble: fromSocketError(endpoint, error as NodeJS.ErrnoException),
+    }),
+  )
+  return withTimeoutOr(found, timeoutMs, { ok: false, trouble: timeoutError(endpoint, 'dns', timeoutMs) })
+}
+
+/** Opens one connection to an endpoint. */
+type Dial = () => Promise<Outcome<Duplex>>
+
+const dialThrough =
+  (endpoint: string, tunnel: Tunnel): Dial =>
+  async () => {
+    const { via } = tunnel
+    const dialled = await tunnel.dial()
+    return dialled.ok
+      ? dialled
+      : {
+          ok: false,
+          trouble: fromTunnelFailure(endpoint, via, tunnel.failure ?? { ...dialled.error, isBehindHost: false }),
+        }
+  }
+
+function dial(endpoint: string, address: string, port: number, timeoutMs: number): Promise<Outcome<Duplex>> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: address, port })
+    const timer = setTimeout(() => {
+      socket.destroy()
+      resolve({ ok: false, trouble: timeoutError(endpoint, 'tcp', timeoutMs) })
+    }, timeoutMs)
+    socket.once('connect', () => {
+      clearTimeout(timer)
+      resolve({ ok: true, value: socket })
+    })
+    socket.on('error', (error) => {
+      clearTimeout(timer)
+      resolve({ ok: false, trouble: fromSocketError(endpoint, error) })
+    })
+  })
+}
+
+function handshake(
+  spec: EngineSpec,
+  endpoint: string,
+  socket: Duplex,
+  host: string,
+  tls: TlsMaterial,
+  timeoutMs: number,
+): Promise<Outcome<Duplex>> {
+  return new Promise((resolve) => {
+    const secure = connectTls({
+      socket,
+      ...tlsOptionsOf(tls, host),
+      ...('path' in spec.greeting && { ALPNProtocols: ['http/1.1'] }),
+    })
+    const timer = setTimeout(() => {
+      secure.destroy()
+      resolve({ ok: false, trouble: timeoutError(endpoint, 'tls', timeoutMs) })
+    }, timeoutMs)
+    const failed = (error: NodeJS.ErrnoException): void => {
+      clearTimeout(timer)
+      resolve({ ok: false, trouble: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
+    }
+    secure.once('secureConnect', () => {
+      clearTimeout(timer)
+      resolve({ ok: true, value: secure })
+    })
+    secure.on('error', failed)
+    secure.once('close', () => {
+      failed(new Error('the member closed the connection'))
+    })
+  })
+}
+
+/**
+ * Sends the greeting and classifies the response. With TLS 1.3, a rejected client certificate shows only here, on the
+ * first read.
+ */
+function greet(
+  spec: EngineSpec,
+  endpoint: string,
+  socket: Duplex,
+  host: string,
+  tls: TlsMaterial | null,
+): Promise<Outcome<Greeting>> {
+  return new Promise((resolve) => {
+    const parts: Buffer[] = []
+    let bytes = 0
+    const finish = (outcome: Outcome<Greeting>): void => {
+      clearTimeout(timer)
+      socket.destroy()
+      resolve(outcome)
+    }
+    const done = (): void => {
+      finish({ ok: true, value: classifyGreeting(Buffer.concat(parts), spec) })
+    }
+    const timer = setTimeout(done, GREETING_TIMEOUT_MS)
+    socket.on('data', (part: Buffer) => {
+      bytes += part.length
+      parts.push(part)
+      const greeting = classifyGreeting(Buffer.concat(parts), spec)
+      if (bytes > GREETING_BYTES_MAX || greeting.kind === 'expected' || isMysql(greeting)) done()
+    })
+    socket.on('end', done)
+    socket.on('close', done)
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      if (tls === null || bytes > 0 || error.code === 'ECONNRESET') done()
+      else finish({ ok: false, trouble: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
+    })
+    socket.write(greetingRequest(spec, host), 'latin1')
+  })
+}
+
+/**
+ * Detects a TLS port that silently closes plaintext connections. No data is sent, so the certificate is not verified.
+ */
+async function speaksTls(dialled: Dial, timeoutMs: number): Promise<boolean> {
+  const plain = await dialled()
+  if (!plain.ok) return false
+  return new Promise((resolve) => {
+    const socket = connectTls({ socket: plain.value, rejectUnauthorized: false })
+    const finish = (speaks: boolean): void => {
+      clearTimeout(timer)
+      socket.destroy()
+      resolve(speaks)
+    }
+    const timer = setTimeout(
+      () => {
+        finish(false)
+      },
+      Math.min(timeoutMs, GREETING_TIMEOUT_MS),
+    )
+    socket.once('secureConnect', () => {
+      finish(true)
+    })
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      finish(/alert/i.test(`${error.code ?? ''} ${error.message}`))
+    })
+    socket.once('close', () => {
+      finish(false)
+    })
+  })
+}
+
+/** Detects a plaintext port that silently closes TLS connections. */
+async function speaksPlain(spec: EngineSpec, endpoint: string, host: string, dialled: Dial): Promise<boolean> {
+  const socket = await dialled()
+  if (!socket.ok) return false
+  const greeting = await greet(spec, endpoint, socket.value, host, null)
+  return greeting.ok && (greeting.value.kind === 'expected' || greeting.value.kind === 'http')
+}
+
+export const passedStep = (
+  endpoint: string,
+  step: ConnectionTestStep['step'],
+  key: ConsoleMessageKey,
+  parameters: LocalizedMessage['parameters'] = {},
+): ConnectionTestStep => ({
+  endpoint,
+  step,
+  ok: true,
+  text: renderMessage({ key, parameters }, CONSOLE_MESSAGES),
+  sentence: { key, parameters },
+})
+export const membersStep = (endpoint: string, names: readonly string[]): ConnectionTestStep =>
+  passedStep(endpoint, 'members', 'passed.members', { count: names.length, names: names.join(', ') })
+export const failedStep = (endpoint: string, { step, code, message, hint }: ConnectionError): ConnectionTestStep => ({
+  endpoint,
+  step,
+  ok: false,
+  code,
+  text: message,
+  hint,
+})
+
+/** Never throws. Each step takes about `timeoutMs` at most. A tunnel has its own timeouts. */
+export async function testTransport(
+  spec: EngineSpec,
+  endpoint: string,
+  { tunnel, ...access }: Pick<ConnectionConfig, 'tls' | 'tunnel'>,
+  timeoutMs: number,
+): Promise<TransportReport> {
+  const tls = spec.startsPlain === true ? null : access.tls
+  const { host, port } = splitEndpoint(endpoint)
+  const steps: ConnectionTestStep[] = []
+  const end = (trouble: ConnectionError, greeting: Greeting = { kind: 'silent' }): TransportReport => ({
+    steps: [...steps, failedStep(endpoint, trouble)],
+    trouble,
+    greeting,
+  })
+  // With a tunnel, the SSH host resolves the name.
+  const address = tunnel === null ? await resolveName(endpoint, host, timeoutMs) : { ok: true as const, value: host }
+  if (!address.ok) return end(address.trouble)
+  if (tunnel === null)
+    steps.push(
+      passedStep(endpoint, 'dns', address.value === host ? 'passed.address' : 'passed.resolved', {
+        host,
+        address: address.value,
+      }),
+    )
+  const dialled = tunnel === null ? () => dial(endpoint, address.value, port, timeoutMs) : dialThrough(endpoint, tunnel)
+  const socket = await dialled()
+  if (tunnel !== null && (socket.ok || socket.trouble.step !== 'ssh'))
+    steps.push(passedStep(endpoint, 'ssh', 'passed.ssh', { host: tunnel.via }))
+  if (!socket.ok) return end(socket.trouble)
+  steps.push(passedStep(endpoint, 'tcp', 'passed.tcp', { port: String(port) }))
+  const stream = tls === null ? socket : await handshake(spec, endpoint, socket.value, host, tls, timeoutMs)
+  if (!stream.ok) {
+    socket.value.destroy()
+    // A plaintext port may treat the handshake as the start of a line and wait for the rest.
+    const plain =
+      (stream.trouble.code === 'tls-failed' || stream.trouble.reachability === 'timeout') &&
+      (await speaksPlain(spec, endpoint, host, dialled))
+    return end(plain ? tlsNotSupportedError(endpoint, spec) : stream.trouble)
+  }
+  const greeting = await greet(spec, endpoint, stream.value, host, tls)
+  socket.value.destroy()
+  if (!greeting.ok) return end(greeting.trouble)
+  // A proxy may greet as MySQL, so a driver of that protocol still runs.
+  if (isMysql(greeting.value) && spec.otherSchemes?.includes('mysql') !== true)
+    return end(unsupportedServerError(endpoint, greeting.value.what), greeting.value)
+  const silent = tls === null && greeting.value.kind === 'silent'
+  const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
+  // An engine that normally upgrades from plaintext may also have a TLS-only port.
+  if (expectsTls && spec.startsPlain === true && access.tls !== null)
+    return { steps, trouble: null, greeting: { kind: 'expects-tls' } }
+  if (expectsTls) return end(tlsRequiredError(endpoint, spec), { kind: 'expects-tls' })
+  if (tls !== null) steps.push(passedStep(endpoint, 'tls', 'passed.tls'))
+  return { steps, trouble: null, greeting: greeting.value }
+}
+
+/** Refines the error of a failed request by what responded to the greeting. */
+export function diagnoseFailure(
+  spec: EngineSpec,
+  endpoint: string,
+  { trouble, greeting }: Pick<TransportReport, 'trouble' | 'greeting'>,
+  failed: ConnectionError,
+): ConnectionError {
+  if (trouble !== null) return trouble
+  if (isMysql(greeting)) return unsupportedServerError(endpoint, greeting.what)
+  if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngineError(endpoint, spec, greeting.what)
+  if (greeting.kind === 'silent' && failed.code === 'unreachable' && failed.reachability === 'unknown') {
+    return wrongEngineError(endpoint, spec, `it takes connections and says nothing that ${spec.name} would`)
+  }
+  return failed
+}

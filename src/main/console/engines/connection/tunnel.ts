@@ -1,0 +1,72 @@
+/** Connects to members whose addresses are reachable only from an SSH host. */
+import type { SshRouteFailure } from '../../../../contract/ssh-connection'
+import { sanitizePollResult } from '../polling/sanitize'
+import type { ConnectionConfig, PollResult, Engine, MemberClient } from '../engine'
+import type { Tunnel, Tunnels } from '../ports'
+import { splitEndpoint } from './transport'
+import { fromRouteBreak, fromTunnelFailure } from './errors'
+
+/**
+ * Wraps the poll of a member behind a tunnel. A driver sees only that its connection hangs or breaks, and SSH may take
+ * 45 s to notice a lost route. So a failure is attributed to the member only if the host responds meanwhile.
+ */
+function withRouteCheck(tunnel: Tunnel, endpoint: string, pollMember: MemberClient['poll']): MemberClient['poll'] {
+  let lastBreak: SshRouteFailure | null = null
+  return async (timeoutMs, known): Promise<PollResult> => {
+    let checking: Promise<SshRouteFailure | null> | undefined
+    const check = (): Promise<SshRouteFailure | null> => (checking ??= tunnel.findBrokenHop(timeoutMs / 2))
+    // Started halfway, the route check ends together with the request.
+    const halfway = setTimeout(() => void check(), timeoutMs / 2)
+    const outcome = await pollMember(timeoutMs, known).finally(() => clearTimeout(halfway))
+    const found = outcome.ok ? null : await check()
+    // A request that started while the route was broken did not get its full timeout.
+    const cause = found ?? lastBreak
+    // After a failure the tunnel backs off before it reconnects.
+    lastBreak = !outcome.ok && tunnel.failure?.isBehindHost === false ? cause : found
+    if (outcome.ok) return outcome
+    if (cause !== null) return { ok: false, trouble: fromRouteBreak(cause) }
+    return tunnel.failure === null
+      ? outcome
+      : { ok: false, trouble: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
+  }
+}
+
+/** `tunnels` is null for a direct connection. */
+export function connectMember(
+  engine: Engine,
+  endpoint: string,
+  access: Omit<ConnectionConfig, 'tunnel'>,
+  tunnels: Tunnels | null,
+): MemberClient {
+  const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
+  const member = engine
+    .driver()
+    .then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
+  const pollMember: MemberClient['poll'] = async (timeoutMs, known) =>
+    sanitizePollResult(endpoint, engine, await (await member).poll(timeoutMs, known))
+  return {
+    poll: tunnel === null ? pollMember : withRouteCheck(tunnel, endpoint, pollMember),
+    close: () => {
+      void member.then((each) => {
+        each.close()
+      })
+      tunnel?.close()
+    },
+  }
+}
+
+/** Opens a tunnel to an endpoint for the duration of `use`. `tunnels` is null if none is needed. */
+export async function withTunnel<Value>(
+  tunnels: Tunnels | null,
+  endpoint: string,
+  use: (tunnel: Tunnel | null) => Promise<Value>,
+): Promise<Value> {
+  // Connecting to the SSH host has its own, longer timeouts. The tunnel reports the error if it fails.
+  await tunnels?.connectHost()
+  const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
+  try {
+    return await use(tunnel)
+  } finally {
+    tunnel?.close()
+  }
+}

@@ -1,0 +1,51 @@
+/** The engines that Quorate attaches to. */
+import type { EngineDescription, Target } from '../../../contract/engines'
+import type { Engine } from './engine'
+import { ETCD } from './drivers/etcd/description'
+import { MARIADB } from './drivers/mariadb/description'
+import { NATS } from './drivers/nats/description'
+import { PATRONI } from './drivers/patroni/description'
+import { POSTGRES } from './drivers/postgres/description'
+import { RABBITMQ } from './drivers/rabbitmq/description'
+import { REDIS } from './drivers/redis/description'
+import { ZOOKEEPER } from './drivers/zookeeper/description'
+
+export const ENGINES: readonly [Engine, ...Engine[]] = [
+  { ...ETCD, driver: () => import('./drivers/etcd') },
+  { ...POSTGRES, driver: () => import('./drivers/postgres') },
+  { ...REDIS, driver: () => import('./drivers/redis') },
+  { ...RABBITMQ, driver: () => import('./drivers/rabbitmq') },
+  { ...PATRONI, driver: () => import('./drivers/patroni') },
+  { ...ZOOKEEPER, driver: () => import('./drivers/zookeeper') },
+  { ...MARIADB, driver: () => import('./drivers/mariadb') },
+  { ...NATS, driver: () => import('./drivers/nats') },
+]
+
+const DESCRIPTION_FIELDS = [
+  'id',
+  'name',
+  'tls',
+  'defaultPort',
+  'fields',
+  'options',
+  'defaultUser',
+  'takesDbAuth',
+  'secondPassword',
+  'forgetsMembers',
+  'rules',
+  'sharedRules',
+  'metrics',
+  'canaryTarget',
+] as const satisfies readonly (keyof EngineDescription)[]
+
+/** The data-only description of each engine, for the renderer. */
+export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(
+  (engine) =>
+    Object.fromEntries(
+      DESCRIPTION_FIELDS.flatMap((key) => (key in engine ? [[key, engine[key]]] : [])),
+    ) as unknown as EngineDescription,
+)
+
+/** Returns null for an unknown engine, as when a newer version of Quorate attached the cluster. */
+export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null =>
+  engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null)

@@ -1,0 +1,181 @@
+/** The gRPC channel to one member. Every call has its own deadline, so a dead member does not block the others. */
+import {
+  Client,
+  connectivityState,
+  credentials,
+  Metadata,
+  status as Code,
+  type ChannelOptions,
+  type MethodDefinition,
+  type ServiceError,
+} from '@grpc/grpc-js'
+import * as v from 'valibot'
+import { fail, ok, type Result } from '../../../../../core/base'
+import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECONNECT_BACKOFF_MS_MAX } from './limits'
+import type { ConnectionConfig } from '../../engine'
+import { POLL_RESPONSE_BYTES_MAX } from '../../limits'
+import type { TlsMaterial } from '../../connection/tls'
+import type { Tunnel } from '../../ports'
+import { splitEndpoint } from '../../connection/transport'
+import {
+  authenticateSchema,
+  memberListSchema,
+  METHODS,
+  rangeSchema,
+  statusSchema,
+  type EtcdStatus,
+  type MemberList,
+} from './protocol'
+
+export type CallOutcome<Value> =
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly error: ServiceError }
+
+const CHANNEL_OPTIONS: ChannelOptions = {
+  // Connect directly: no proxy from the environment, no shared subchannels, no implicit retries.
+  'grpc.enable_http_proxy': 0,
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.enable_retries': 0,
+  'grpc.enable_channelz': 0,
+  'grpc.service_config_disable_resolution': 1,
+  'grpc.initial_reconnect_backoff_ms': 200,
+  'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MS_MAX,
+  'grpc.keepalive_time_ms': KEEPALIVE_MS,
+  'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
+  'grpc.max_receive_message_length': POLL_RESPONSE_BYTES_MAX,
+}
+
+function channelCredentials(tls: TlsMaterial | null) {
+  if (tls === null) return credentials.createInsecure()
+  const buffer = (pem: string | null): Buffer | null => (pem === null ? null : Buffer.from(pem))
+  return credentials.createSsl(buffer(tls.ca), buffer(tls.key), buffer(tls.certificate))
+}
+
+export class EtcdEndpoint {
+  readonly endpoint: string
+  readonly #tls: TlsMaterial | null
+  readonly #tunnel: Tunnel | null
+  #client: Client
+
+  constructor(endpoint: string, { tls, tunnel }: Pick<ConnectionConfig, 'tls' | 'tunnel'>) {
+    this.endpoint = endpoint
+    this.#tls = tls
+    this.#tunnel = tunnel
+    this.#client = this.#createClient()
+  }
+
+  #createClient(): Client {
+    const serverName = this.#tls?.serverName ?? null
+    // gRPC assumes "localhost" for every UNIX socket. Override that, so that the member's own host name is verified and
+    // sent as the authority.
+    const name = serverName ?? (this.#tunnel === null ? null : splitEndpoint(this.endpoint).host)
+    const options =
+      name === null
+        ? CHANNEL_OPTIONS
+        : {
+            ...CHANNEL_OPTIONS,
+            'grpc.ssl_target_name_override': name,
+            'grpc.default_authority': serverName ?? this.endpoint,
+          }
+    return new Client(
+      this.#tunnel === null ? this.endpoint : `unix:${this.#tunnel.file}`,
+      channelCredentials(this.#tls),
+      options,
+    )
+  }
+
+  /** True if the connection is established, so that a call's duration is an RTT and includes no handshake. */
+  get connected(): boolean {
+    return this.#client.getChannel().getConnectivityState(false) === connectivityState.READY
+  }
+
+  async status(token: string | null, deadlineMs: number): Promise<CallOutcome<EtcdStatus>> {
+    return this.#call(METHODS.status, {}, statusSchema, token, deadlineMs)
+  }
+
+  /** Returns the member's local view of the member list. The read is serializable, so it needs no quorum. */
+  async memberList(token: string | null, deadlineMs: number): Promise<CallOutcome<MemberList>> {
+    return this.#call(METHODS.memberList, { linearizable: false }, memberListSchema, token, deadlineMs)
+  }
+
+  /** Returns an auth token for later calls. */
+  async authenticate(user: string, password: string, deadlineMs: number): Promise<CallOutcome<string>> {
+    const response = await this.#call(
+      METHODS.authenticate,
+      { name: user, password },
+      authenticateSchema,
+      null,
+      deadlineMs,
+    )
+    return response.ok ? { ok: true, value: response.value.token } : response
+  }
+
+  /** Returns the member's local value of a key, or null if the key does not exist. Needs no quorum. */
+  async get(key: string, token: string | null, deadlineMs: number): Promise<CallOutcome<string | null>> {
+    const request = { key: Buffer.from(key), serializable: true }
+    const response = await this.#call(METHODS.range, request, rangeSchema, token, deadlineMs)
+    return response.ok ? { ok: true, value: response.value.kvs[0]?.value.toString() ?? null } : response
+  }
+
+  /** Has no deadline: etcd itself aborts the wait for a commit after its request timeout. */
+  put(key: string, value: string, token: string | null): Promise<CallOutcome<unknown>> {
+    return this.#call(METHODS.put, { key: Buffer.from(key), value: Buffer.from(value) }, v.unknown(), token, Infinity)
+  }
+
+  /** Replaces the connection, because a half-open one would block calls for minutes. Calls in flight are cancelled. */
+  reconnect(): void {
+    const old = this.#client
+    this.#client = this.#createClient()
+    old.close()
+  }
+
+  close(): void {
+    this.#client.close()
+  }
+
+  async #call<Schema extends v.GenericSchema>(
+    method: MethodDefinition<object, object>,
+    request: object,
+    schema: Schema,
+    token: string | null,
+    deadlineMs: number,
+  ): Promise<CallOutcome<v.InferOutput<Schema>>> {
+    const metadata = new Metadata()
+    if (token !== null) metadata.set('token', token)
+    // With this header, a member without a leader fails the call immediately instead of waiting for an election.
+    if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
+    const outcome = await new Promise<CallOutcome<object>>((resolve) => {
+      this.#client.makeUnaryRequest(
+        method.path,
+        method.requestSerialize,
+        method.responseDeserialize,
+        request,
+        metadata,
+        { deadline: deadlineMs },
+        (error, value) => {
+          if (error !== null) resolve({ ok: false, error })
+          else resolve({ ok: true, value: value ?? {} })
+        },
+      )
+    })
+    if (!outcome.ok) return outcome
+    const parsed = parse(schema, outcome.value)
+    return parsed.ok ? parsed : { ok: false, error: invalidResponseError(parsed.error.message) }
+  }
+}
+
+function parse<Schema extends v.GenericSchema>(
+  schema: Schema,
+  value: unknown,
+): Result<v.InferOutput<Schema>, 'strange'> {
+  const result = v.safeParse(schema, value)
+  return result.success ? ok(result.output) : fail('strange', result.issues[0].message)
+}
+
+function invalidResponseError(reason: string): ServiceError {
+  return Object.assign(new Error(reason), {
+    code: Code.UNIMPLEMENTED,
+    details: `the answer is not etcd's: ${reason}`,
+    metadata: new Metadata(),
+  })
+}

@@ -1,0 +1,109 @@
+/** The etcd v3 driver. */
+import type { ConnectionTestStep } from '../../../../../contract/engines'
+import type { ConnectionConfig, Driver, DriverTestResult, Greeting } from '../../engine'
+import { failedStep, diagnoseFailure, membersStep, passedStep as step } from '../../connection/transport'
+import { wrongEngineError, type ConnectionError } from '../../connection/errors'
+import type { EtcdResponse } from './response'
+import { EtcdMemberConnection } from './poll'
+import { ETCD } from './description'
+import { classifyGrpcError } from './grpc-errors'
+import { buildMemberResponse, isGrpcProxy } from './observation'
+
+export { openCanary, readKey } from './keys'
+
+interface AuthReport {
+  readonly step: ConnectionTestStep | null
+  readonly trouble: ConnectionError | null
+}
+
+async function testAuthentication(
+  endpoint: string,
+  member: EtcdMemberConnection,
+  deadlineMs: number,
+): Promise<AuthReport> {
+  const state = await member.token.get(deadlineMs)
+  switch (state.kind) {
+    case 'not-needed':
+      return { step: null, trouble: null }
+    case 'held':
+      return { step: step(endpoint, 'auth', 'passed.password'), trouble: null }
+    case 'rejected':
+      return { step: failedStep(endpoint, state.trouble), trouble: state.trouble }
+    case 'none': {
+      const text = `${endpoint} gives no token, so the password was not checked.`
+      const hint = 'A login needs a quorum, and a learner takes none. Observing goes on without a token.'
+      return { step: { endpoint, step: 'auth', ok: false, code: 'unreachable', text, hint }, trouble: null }
+    }
+  }
+}
+
+function statusStep(endpoint: string, response: EtcdResponse): ConnectionTestStep {
+  const { version, leader, raftTerm, header } = response.status
+  const identity = { engine: `etcd ${version}`, name: header.member_id }
+  if (leader === null || raftTerm === null) return step(endpoint, 'status', 'passed.status', identity)
+  const key = leader === header.member_id ? 'passed.leads' : leader === '0' ? 'passed.no-leader' : 'passed.follows'
+  return step(endpoint, 'status', key, { ...identity, leader, term: raftTerm.toString() })
+}
+
+function describeMembers(endpoint: string, response: EtcdResponse): ConnectionTestStep {
+  const failed = (text: string, hint: string): ConnectionTestStep => ({
+    endpoint,
+    step: 'members',
+    ok: false,
+    text,
+    hint,
+  })
+  if (isGrpcProxy(response))
+    return failed('This is a gRPC proxy, which hides the members.', 'Give the address of a member.')
+  if (response.members !== null)
+    return membersStep(
+      endpoint,
+      response.members.map((each) => each.name || each.ID),
+    )
+  return failed(
+    'This member does not tell its member list.',
+    'A learner never does, and a voter may need a token. Give the addresses of the others.',
+  )
+}
+
+/** A client port may serve only gRPC, so it takes a Status call to distinguish etcd from another HTTP server. */
+async function isOtherServer(endpoint: string, access: ConnectionConfig, deadlineMs: number): Promise<boolean> {
+  const unauthenticated = new EtcdMemberConnection(endpoint, { ...access, auth: null })
+  const outcome = await unauthenticated.channel.status(null, deadlineMs)
+  unauthenticated.close()
+  return !outcome.ok && classifyGrpcError(endpoint, outcome.error, 'status', deadlineMs - Date.now()).vague
+}
+
+export async function testConnection(
+  endpoint: string,
+  access: ConnectionConfig,
+  greeting: Greeting,
+  deadlineMs: number,
+): Promise<DriverTestResult> {
+  const steps: ConnectionTestStep[] = []
+  const failWith = (failure: ConnectionError): DriverTestResult => ({
+    steps: [...steps, failedStep(endpoint, failure)],
+    outcome: { ok: false, trouble: failure },
+  })
+  if ((greeting.kind === 'http' || greeting.kind === 'other') && (await isOtherServer(endpoint, access, deadlineMs)))
+    return failWith(wrongEngineError(endpoint, ETCD, greeting.what))
+  const member = new EtcdMemberConnection(endpoint, access)
+  try {
+    const auth = await testAuthentication(endpoint, member, deadlineMs)
+    if (auth.step !== null) steps.push(auth.step)
+    if (auth.trouble !== null) return { steps, outcome: { ok: false, trouble: auth.trouble } }
+    const read = await member.read(Math.max(1_000, deadlineMs - Date.now()))
+    // A port that has responded over gRPC is etcd, regardless of its response to the greeting.
+    const isEtcd = greeting.kind !== 'silent' || (!read.ok && read.trouble.step === 'auth')
+    if (!read.ok)
+      return failWith(
+        isEtcd ? read.trouble : diagnoseFailure(ETCD, endpoint, { trouble: null, greeting }, read.trouble),
+      )
+    steps.push(statusStep(endpoint, read.answer), describeMembers(endpoint, read.answer))
+    return { steps, outcome: { ok: true, answer: buildMemberResponse(read.answer) } }
+  } finally {
+    member.close()
+  }
+}
+
+export const connect: Driver['connect'] = (endpoint, access) => new EtcdMemberConnection(endpoint, access)

@@ -1,0 +1,238 @@
+/** Polls one etcd member at its own endpoint. */
+import { setTimeout as delay } from 'node:timers/promises'
+import type { ConnectionConfig, PollResult, MemberClient } from '../../engine'
+import { withTimeoutOr } from '../../../time/with-timeout'
+import { findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { createRefreshSchedule } from '../../polling/background-fetch'
+import { timed } from '../../polling/observation-builders'
+import { StallDetector } from '../../polling/stall-detector'
+import { testTransport, diagnoseFailure } from '../../connection/transport'
+import type { ConnectionError } from '../../connection/errors'
+import type { EtcdResponse, StatusAuthFailure } from './response'
+import { laggingIndexes } from './availability'
+import { ETCD } from './description'
+import { EtcdEndpoint, type CallOutcome } from './endpoint'
+import { classifyGrpcError, isStaleToken, statusAuthFailureOf, statusUnavailableError } from './grpc-errors'
+import { parseHealthAlarms, statusFromHttpEndpoints } from './status-fallback'
+import { DIAGNOSIS_INTERVAL_MS, TIMEOUTS_BEFORE_RECONNECT } from './limits'
+import { buildMemberResponse } from './observation'
+import { MemberHttpEndpoints } from './http-endpoints'
+import { parseDebugVars, type RaftStatus } from './raft-status'
+import { NO_LEADER, type EtcdStatus, type MemberList } from './protocol'
+import { TokenHolder } from './token'
+import { MetricsScraper } from './member-metrics'
+
+export type ReadOutcome =
+  | { readonly ok: true; readonly answer: EtcdResponse }
+  | { readonly ok: false; readonly trouble: ConnectionError }
+
+type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
+
+/** The fraction of the remaining poll time that may be spent waiting for a token or for the first scrape. */
+const WAIT_FRACTION = 0.6
+const waitBudgetMs = (deadlineMs: number): number => WAIT_FRACTION * (deadlineMs - Date.now())
+
+export class EtcdMemberConnection implements MemberClient {
+  readonly channel: EtcdEndpoint
+  readonly #access: ConnectionConfig
+  readonly #token: TokenHolder
+  readonly #http: MemberHttpEndpoints
+  readonly #scraper: MetricsScraper
+  readonly #stalls = new StallDetector()
+  readonly #isScrapeDue = createRefreshSchedule()
+  readonly #areAlarmsDue = createRefreshSchedule()
+  readonly #areMembersDue = createRefreshSchedule('rarely')
+  /** The member list from the last poll; null if that poll returned none. */
+  #members: EtcdResponse['members'] = null
+  #clusterId: string | null = null
+  /** Alarms from /health; null if it has not reported them. */
+  #alarms: readonly string[] | null = null
+  #hasResponded = false
+  #diagnosis: { readonly about: string; readonly trouble: ConnectionError; readonly atMs: number } | null = null
+  #diagnosing: Promise<ConnectionError> | null = null
+  #consecutiveTimeouts = 0
+
+  constructor(endpoint: string, access: ConnectionConfig) {
+    this.channel = new EtcdEndpoint(endpoint, access)
+    this.#access = access
+    this.#token = new TokenHolder(this.channel, access)
+    this.#http = new MemberHttpEndpoints(endpoint, access)
+    this.#scraper = new MetricsScraper(this.#http)
+  }
+
+  get token(): TokenHolder {
+    return this.#token
+  }
+
+  close(): void {
+    this.channel.close()
+    this.#scraper.close()
+  }
+
+  async poll(timeoutMs: number, known: readonly KnownMember[] = []): Promise<PollResult> {
+    const [previousMembers, deadlineMs] = [this.#members, Date.now() + timeoutMs]
+    const read = await this.read(timeoutMs, known)
+    this.#members = read.ok ? read.answer.members : null
+    if (!read.ok) {
+      this.#scraper.reset('not-measured')
+      this.#stalls.reset()
+      return read
+    }
+    if (this.#isScrapeDue()) void this.#scraper.refresh()
+    // A one-shot check needs the quota from the first scrape and peer liveness from the second.
+    if (this.#scraper.scrapeCount < 2) await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)
+    const measured = { ...read.answer, health: this.#scraper.latest }
+    const { ids: stalled, recheckInMs } = this.#stalls.update(laggingIndexes(measured), performance.now())
+    const repollInMs = this.#hasResponded ? recheckInMs : 0
+    this.#hasResponded = true
+    return {
+      ok: true,
+      answer: {
+        ...buildMemberResponse(
+          { ...measured, stalled, ...(this.#scraper.hasFailed && { portWithoutMetrics: this.#http.port }) },
+          known,
+        ),
+        ...(previousMembers !== null && previousMembers === this.#members && { repeatsMembers: true }),
+        ...(repollInMs !== null && { moreToTell: delay(repollInMs) }),
+      },
+    }
+  }
+
+  /** Queries the member and returns the response in etcd's own terms. */
+  async read(timeoutMs: number, known: readonly KnownMember[] = []): Promise<ReadOutcome> {
+    const deadlineMs = Date.now() + timeoutMs
+    this.#token.known = known
+    const tokenState = await this.#token.get(Date.now() + waitBudgetMs(deadlineMs))
+    if (tokenState.kind === 'rejected') return { ok: false, trouble: tokenState.trouble }
+    const { status, rttMs } = await this.#timedStatus(deadlineMs)
+    if (!status.ok) {
+      const refusal = statusAuthFailureOf(status.error, this.#access.auth !== null)
+      if (refusal !== null) return this.#readWithoutStatus(refusal, rttMs, deadlineMs, known)
+      const failure = await this.#classifyFailure(status, timeoutMs, deadlineMs)
+      this.#countTimeout(failure)
+      return { ok: false, trouble: failure }
+    }
+    this.#consecutiveTimeouts = 0
+    const { leader, header, raftTerm } = status.value
+    this.#clusterId = header.cluster_id
+    this.#http.memberId = header.member_id
+    const isFollower = leader !== NO_LEADER && leader !== header.member_id
+    const cachedMembers =
+      !this.#areMembersDue(known, header.member_id, leader, raftTerm) && isFollower ? this.#members : null
+    const [members, raft] = await Promise.all([
+      cachedMembers ?? this.#listMembers(deadlineMs).then((list) => list?.members ?? null),
+      isFollower ? null : this.#readRaft(deadlineMs),
+    ])
+    this.#diagnosis = null
+    return { ok: true, answer: { status: status.value, members, raft, rttMs } }
+  }
+
+  /**
+   * Falls back to the HTTP endpoints, which need no authentication. The rejection of Status proves that the member is
+   * alive.
+   */
+  async #readWithoutStatus(
+    refusal: StatusAuthFailure,
+    rttMs: number,
+    deadlineMs: number,
+    known: readonly KnownMember[],
+  ): Promise<ReadOutcome> {
+    const { endpoint } = this.channel
+    this.#consecutiveTimeouts = 0
+    const list = await this.#listMembers(deadlineMs)
+    this.#clusterId = list?.header?.cluster_id ?? this.#clusterId
+    this.#http.memberId = list?.header?.member_id ?? findMemberByAddress(known, endpoint)?.id ?? null
+    await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)
+    const [raft] = await Promise.all([this.#readRaft(deadlineMs), this.#readAlarms(deadlineMs)])
+    const { metrics } = this.#scraper.latest
+    const status = metrics && statusFromHttpEndpoints(metrics, raft, this.#clusterId, this.#alarms ?? [])
+    if (status === null) return { ok: false, trouble: statusUnavailableError(endpoint, refusal) }
+    return {
+      ok: true,
+      answer: { status, members: list?.members ?? null, raft, rttMs, refusal, areAlarmsUnknown: this.#alarms === null },
+    }
+  }
+
+  async #readAlarms(deadlineMs: number): Promise<void> {
+    if (!this.#areAlarmsDue(this.#scraper.scrapeCount)) return
+    this.#alarms = parseHealthAlarms(
+      (await this.#http.tryGet('/health?serializable=true', deadlineMs - Date.now()))?.text ?? '',
+    )
+  }
+
+  /** Reads /debug/vars. Discards a response from another member, which a load balancer may return. */
+  async #readRaft(deadlineMs: number): Promise<RaftStatus | null> {
+    const raft = parseDebugVars((await this.#http.tryGet('/debug/vars', deadlineMs - Date.now()))?.text ?? '')
+    const { memberId } = this.#http
+    return memberId === null || (raft?.id ?? memberId) === memberId ? raft : null
+  }
+
+  async #listMembers(deadlineMs: number): Promise<MemberList | null> {
+    const listed = await this.#withToken((token) => this.channel.memberList(token, deadlineMs), deadlineMs)
+    return listed.ok ? listed.value : null
+  }
+
+  #countTimeout(failure: ConnectionError): void {
+    this.#consecutiveTimeouts = failure.reachability === 'timeout' ? this.#consecutiveTimeouts + 1 : 0
+    if (this.#consecutiveTimeouts < TIMEOUTS_BEFORE_RECONNECT) return
+    this.#consecutiveTimeouts = 0
+    this.channel.reconnect()
+  }
+
+  /** Calls Status. `rttMs` is the duration of one call on an established connection, excluding authentication. */
+  async #timedStatus(
+    deadlineMs: number,
+  ): Promise<{ readonly status: CallOutcome<EtcdStatus>; readonly rttMs: number }> {
+    let rttMs = 0
+    const call = async (token: string | null): Promise<CallOutcome<EtcdStatus>> => {
+      const wasConnected = this.channel.connected
+      const response = await timed(() => this.channel.status(token, deadlineMs))
+      rttMs = response.rttMs
+      return wasConnected || !this.channel.connected ? response.value : call(token)
+    }
+    return { status: await this.#withToken(call, deadlineMs), rttMs }
+  }
+
+  async #withToken<Value>(
+    call: (token: string | null) => Promise<CallOutcome<Value>>,
+    deadlineMs: number,
+  ): Promise<CallOutcome<Value>> {
+    const state = this.#token.state
+    const token = state.kind === 'held' ? state.token : null
+    const first = await call(token)
+    if (first.ok || token === null || !isStaleToken(first.error)) return first
+    this.#token.invalidate(token)
+    const renewed = await this.#token.get(Date.now() + waitBudgetMs(deadlineMs))
+    return renewed.kind === 'held' ? call(renewed.token) : first
+  }
+
+  /**
+   * Classifies a failed call. An ambiguous error starts a diagnosis, whose result is reported now if it arrives in time
+   * and otherwise with the next poll.
+   */
+  async #classifyFailure(outcome: FailedStatus, timeoutMs: number, deadlineMs: number): Promise<ConnectionError> {
+    const { vague: isAmbiguous, ...failure } = classifyGrpcError(
+      this.channel.endpoint,
+      outcome.error,
+      'status',
+      timeoutMs,
+    )
+    if (!isAmbiguous) return failure
+    const errorDetails = outcome.error.details
+    const now = Date.now()
+    const known = this.#diagnosis
+    if (known !== null && known.about === errorDetails && Math.abs(now - known.atMs) < DIAGNOSIS_INTERVAL_MS)
+      return known.trouble
+    this.#diagnosing ??= this.#diagnose(errorDetails, failure, timeoutMs).finally(() => {
+      this.#diagnosing = null
+    })
+    return withTimeoutOr(this.#diagnosing, deadlineMs - now, failure)
+  }
+
+  async #diagnose(errorDetails: string, grpc: ConnectionError, timeoutMs: number): Promise<ConnectionError> {
+    const { endpoint } = this.channel
+    const failure = diagnoseFailure(ETCD, endpoint, await testTransport(ETCD, endpoint, this.#access, timeoutMs), grpc)
+    this.#diagnosis = { about: errorDetails, trouble: failure, atMs: Date.now() }
+    return failure
+  }
+}

@@ -1,0 +1,73 @@
+/** The replication channels of a server, which may also be a Galera node. Pure. */
+import type { Reading } from '../../../../../core/observation'
+import { findMemberByAddress } from '../../polling/membership'
+import { splitEndpoint } from '../../connection/transport'
+import { resolveReportedEndpoint, type ReplicationSource } from './responses'
+import type { Metrics, PollContext } from './server'
+
+export const isIoRunning = (source: ReplicationSource): boolean => source.Slave_IO_Running === 'Yes'
+export const isReplicating = (source: ReplicationSource): boolean =>
+  isIoRunning(source) && source.Slave_SQL_Running === 'Yes'
+
+export const sourceAddressOf = (
+  { Master_Host, Master_Port }: ReplicationSource,
+  { endpoint }: PollContext,
+): string | null => resolveReportedEndpoint(Master_Host, Master_Port, splitEndpoint(endpoint).host)
+
+/**
+ * Master_Server_Id remains that of the last server reached, even after CHANGE MASTER. It is valid only while the IO
+ * thread runs.
+ */
+export const sourceIdOf = (source: ReplicationSource, context: PollContext): string | undefined =>
+  isIoRunning(source)
+    ? source.Master_Server_Id
+    : findMemberByAddress(context.known, sourceAddressOf(source, context) ?? '')?.id
+
+const lagMsOf = ({ Seconds_Behind_Master: seconds, SQL_Delay }: ReplicationSource): number | null =>
+  seconds === null ? null : 1_000 * Math.max(0, seconds - SQL_Delay)
+
+export function lagMetric(sources: readonly ReplicationSource[]): Metrics {
+  const lags = sources.flatMap((source) => lagMsOf(source) ?? [])
+  return lags.length === 0 ? {} : { 'mariadb.replica-lag': Math.max(...lags) }
+}
+
+export function channelReadings(source: ReplicationSource, name: string, context: PollContext): Reading[] {
+  const {
+    Connection_name: channel,
+    Slave_IO_Running: io,
+    Slave_SQL_Running: sql,
+    Last_IO_Error: ioError,
+    Last_SQL_Error: sqlError,
+  } = source
+  const subject = channel === '' ? name : `${name} (${channel})`
+  const stop = channel === '' ? 'STOP SLAVE' : `STOP SLAVE '${channel}'`
+  const [lagMs, sourceId] = [lagMsOf(source) ?? 0, sourceIdOf(source, context)]
+  const readings: (Reading | false)[] = [
+    io === 'No' &&
+      sql === 'No' &&
+      ioError === '' &&
+      sqlError === '' && { rule: 'mariadb.replication-stopped', subject },
+    io === 'No' &&
+      (sql !== 'No' || ioError !== '') && {
+        rule: 'mariadb.io-stopped',
+        subject,
+        detail: ioError || `${stop} IO_THREAD`,
+      },
+    sql === 'No' &&
+      (io !== 'No' || sqlError !== '') && {
+        rule: 'mariadb.sql-stopped',
+        subject,
+        detail: sqlError || `${stop} SQL_THREAD`,
+      },
+    // The reading is about the source, so that a source that is down remains a single issue.
+    io === 'Connecting' &&
+      ioError !== '' && {
+        rule: 'mariadb.source-unreachable',
+        subject,
+        detail: ioError,
+        ...(sourceId !== undefined && { about: sourceId }),
+      },
+    lagMs > 0 && { rule: 'mariadb.time-lag', subject, value: lagMs },
+  ]
+  return readings.filter((each) => each !== false)
+}

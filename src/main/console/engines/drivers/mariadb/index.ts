@@ -1,0 +1,272 @@
+/** The MariaDB driver. Polls a server and detects whether it is a Galera node. */
+import { randomUUID } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import * as v from 'valibot'
+import type { ConnectionConfig, MemberResponse } from '../../engine'
+import type { MemberConnection } from '../../connection/member-connection'
+import { findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { createRefreshSchedule } from '../../polling/background-fetch'
+import { timed } from '../../polling/observation-builders'
+import { createSessionDriver, type Session } from '../../polling/session'
+import { unsupportedServerError } from '../../connection/transport'
+import { missingPrivilegeError, versionTooOldError, connectionError, DriverError } from '../../connection/errors'
+import { ActivityTracker } from './activity'
+import {
+  clockSchema,
+  commitLockTestSql,
+  galeraSchema,
+  variableRowsSchema,
+  optionsSchema,
+  QUERIES,
+  replicasSchema,
+  replicationSchema,
+  sourcesSchema,
+  waitsSchema,
+  type GaleraStatus,
+  type ReplicationStatus,
+  type ServerStatus,
+  type ReplicationSource,
+} from './responses'
+import { Client, ignoreErrnos, type MysqlError } from './connection'
+import { MARIADB } from './description'
+import { buildGaleraResponse } from './galera'
+import { buildReplicationResponse } from './replication'
+import { versionOf, type PollContext } from './server'
+import { sharedReportsFor, upstreamOf, type ServerReport, type ServerReports } from './topology'
+
+export { openCanary } from './canary'
+
+const MIN_VERSION = '10.5'
+const [ACCESS_DENIED, UNKNOWN_VARIABLE, LOCK_TIMEOUT] = [1227, 1193, 1205]
+/** A server blocks a host after 100 consecutive failed handshakes, so each rejection doubles the backoff. */
+const LOGIN_BACKOFF_MS = { first: 500, max: 10 * 60_000 }
+/** Backups hold the commit lock briefly. It is reported only if it is still held after this time. */
+const LOCK_RECHECK_MS = 250
+
+/** By member. An entry outlives the member's sessions, and is dropped when the user provides new credentials. */
+const loginRejections = new WeakMap<
+  ConnectionConfig,
+  { readonly error: DriverError; readonly waitMs: number; readonly atMs: number }
+>()
+
+/** Resolves to null on any server error. For queries that only add evidence. */
+const ignoreServerError = (result: Promise<unknown>): Promise<unknown> =>
+  result.catch((error: unknown) => {
+    if ((error as MysqlError).sqlState === undefined) throw error
+    return null
+  })
+
+type BasePollContext = Pick<PollContext, 'endpoint' | 'known' | 'clock' | 'certificateEndsAtMs' | 'rates'>
+
+class MariadbSession implements Session {
+  readonly #connection: MemberConnection
+  readonly #activity = new ActivityTracker()
+  readonly #lockTestSql = commitLockTestSql(`quorate-${randomUUID()}`)
+  readonly #isWeightDue = createRefreshSchedule('rarely')
+  #client: Client | null = null
+  #reports: ServerReports = new Map()
+  #position: string | null = null
+  #wasCommitLocked = false
+  #hasMissedReport = false
+  #weight = 1
+
+  constructor(connection: MemberConnection) {
+    this.#connection = connection
+  }
+
+  async read(known: readonly KnownMember[]): Promise<MemberResponse> {
+    this.#reports = sharedReportsFor(known, this.#reports)
+    const client = this.#client ?? (await this.#logIn())
+    const { endpoint, certificateExpiresAtMs: certificateEndsAtMs } = this.#connection
+    const clock = await timed(async () => v.parse(clockSchema, await client.query(QUERIES.clock))[0].seconds)
+    const values = await this.#readVariables(client)
+    const galera = 'wsrep_last_committed' in values ? v.parse(galeraSchema, values) : null
+    const server = v.parse(replicationSchema, values)
+    const baseContext = {
+      endpoint,
+      known,
+      clock,
+      certificateEndsAtMs,
+      rates: this.#activity.rates(server, galera, client.queryCount),
+    }
+    // A Galera node that a replica or a source has reported by its server ID is observed as a member of their cluster.
+    const isKnownByServerId = findMemberByAddress(known, endpoint)?.id === server.server_id
+    return galera === null || isKnownByServerId
+      ? this.#readReplication(client, server, galera, baseContext)
+      : this.#readGalera(client, galera, baseContext)
+  }
+
+  close(): void {
+    this.#client?.close()
+  }
+
+  async #readReplication(
+    client: Client,
+    server: ReplicationStatus['server'],
+    galera: GaleraStatus | null,
+    baseContext: BasePollContext,
+  ): Promise<MemberResponse> {
+    const sources = await this.#readSources(client)
+    if (sources === null && galera === null) {
+      throw new DriverError(
+        missingPrivilegeError(
+          baseContext.endpoint,
+          'the right SLAVE MONITOR',
+          `GRANT SLAVE MONITOR ON *.* TO '${this.#connection.access.auth?.user ?? ''}';`,
+        ),
+      )
+    }
+    const replicas = v.parse(
+      v.nullable(replicasSchema),
+      await ignoreErrnos([ACCESS_DENIED], client.query(QUERIES.replicas)),
+    )
+    const isIdle = this.#isIdle(server, server.gtid_binlog_pos)
+    // Galera has no XA.
+    const isCommitLocked = await this.#isCommitLocked(client, isIdle && galera === null)
+    const waitState = await this.#readWaitState(client, server, isIdle)
+    const { isStalled, moreToTell } = this.#activity.checkStall(
+      server.rpl_semi_sync_master_wait_sessions > 0,
+      server.rpl_semi_sync_master_yes_tx,
+    )
+    const context = {
+      ...baseContext,
+      isStalled,
+      isCommitLocked,
+      waitState,
+      sourceStatus: this.#activity.sourceStatus(sources ?? []),
+    }
+    const before = this.#reports.get(server.server_id)
+    const result = buildReplicationResponse(
+      { server, sources: sources ?? [], replicas, galera },
+      context,
+      this.#reports,
+    )
+    const repoll =
+      moreToTell ?? (this.#needsAnotherPoll(server.server_id, before, baseContext.known) && Promise.resolve())
+    return { ...result, ...(repoll && { moreToTell: repoll }) }
+  }
+
+  async #readGalera(client: Client, galera: GaleraStatus, baseContext: BasePollContext): Promise<MemberResponse> {
+    const sources = galera.gtid_slave_pos === '' ? null : await this.#readSources(client)
+    if (this.#isWeightDue(galera.wsrep_cluster_conf_id, galera.wsrep_cluster_weight)) {
+      const options =
+        v.parse(v.nullable(optionsSchema), await ignoreServerError(client.query(QUERIES.options)))?.[0].options ?? ''
+      this.#weight = Number(/\bpc\.weight = (\d{1,3})\b/.exec(options)?.[1] ?? 1)
+    }
+    const waitState = await this.#readWaitState(
+      client,
+      galera,
+      this.#isIdle(galera, String(galera.wsrep_last_committed)),
+    )
+    const { isStalled, moreToTell } = this.#activity.checkStall(
+      galera.wsrep_flow_control_active === 'true',
+      galera.wsrep_last_committed,
+    )
+    const context = { ...baseContext, isStalled, isCommitLocked: false, waitState, sourceStatus: new Map() }
+    return {
+      ...buildGaleraResponse(galera, { sources: sources ?? [], weight: this.#weight }, context),
+      ...(moreToTell && { moreToTell }),
+    }
+  }
+
+  /** Returns null if the user lacks the privilege. */
+  async #readSources(client: Client): Promise<ReplicationSource[] | null> {
+    return v.parse(v.nullable(sourcesSchema), await ignoreErrnos([ACCESS_DENIED], client.query(QUERIES.sources)))
+  }
+
+  /**
+   * True if the server is writable and has committed nothing since the last poll. Only then is it checked for blocked
+   * commits.
+   */
+  #isIdle(server: ServerStatus, position: string): boolean {
+    const before = this.#position ?? position
+    this.#position = position
+    return !server.read_only && before === position
+  }
+
+  async #isCommitLocked(client: Client, shouldCheck: boolean): Promise<boolean> {
+    const isHeld = async (): Promise<boolean> =>
+      (await ignoreServerError(
+        ignoreErrnos([LOCK_TIMEOUT], client.query(this.#lockTestSql)).then((ok) => ok === null),
+      )) === true
+    this.#wasCommitLocked =
+      shouldCheck && (await isHeld()) && (this.#wasCommitLocked || (await sleep(LOCK_RECHECK_MS).then(isHeld)))
+    return this.#wasCommitLocked
+  }
+
+  async #readWaitState(client: Client, { threads_running }: ServerStatus, isIdle: boolean): Promise<string | null> {
+    if (!isIdle || threads_running <= 1) return null
+    return v.parse(v.nullable(waitsSchema), await ignoreServerError(client.query(QUERIES.waits)))?.[0]?.state ?? null
+  }
+
+  /**
+   * Servers respond in any order, and each is evaluated against the others' reports. A one-shot check therefore polls
+   * again if this report has changed, and once if a report that determines this server's role or data was missing.
+   */
+  #needsAnotherPoll(id: string, before: ServerReport | undefined, known: readonly KnownMember[]): boolean {
+    const { server, sourceIds = [], isPrimary } = this.#reports.get(id) ?? {}
+    if (before !== undefined && (before.isPrimary !== isPrimary || before.sourceIds.join() !== sourceIds.join()))
+      return true
+    const deciding =
+      server?.read_only === true && sourceIds.length === 0
+        ? known.map((each) => each.id)
+        : upstreamOf(sourceIds, this.#reports)
+    if (this.#hasMissedReport) return false
+    this.#hasMissedReport = known.some((member) => deciding.includes(member.id) && !this.#reports.has(member.id))
+    return this.#hasMissedReport
+  }
+
+  async #logIn(): Promise<Client> {
+    const { access } = this.#connection
+    const last = loginRejections.get(access)
+    if (last !== undefined && performance.now() - last.atMs < last.waitMs) throw last.error
+    const client = new Client(this.#connection)
+    await client.logIn().catch((error: unknown) => {
+      const isRefused =
+        error instanceof DriverError &&
+        (error.trouble.reachability === 'auth-failed' || error.trouble.code === 'wrong-engine')
+      if (isRefused)
+        loginRejections.set(access, {
+          error,
+          waitMs: Math.min(LOGIN_BACKOFF_MS.max, last === undefined ? LOGIN_BACKOFF_MS.first : 2 * last.waitMs),
+          atMs: performance.now(),
+        })
+      throw error
+    })
+    loginRejections.delete(access)
+    this.#client = client
+    // Otherwise a Galera node would first catch up, or reject queries outside the primary component.
+    await ignoreErrnos([UNKNOWN_VARIABLE], client.query('SET SESSION wsrep_sync_wait = 0'))
+    // The commit lock test is invalid in sql_mode ORACLE.
+    await client.query("SET SESSION sql_mode = ''")
+    return client
+  }
+
+  async #readVariables(client: Client): Promise<Record<string, string | null>> {
+    const rows = [
+      ...v.parse(variableRowsSchema, await client.query(QUERIES.variables)),
+      ...v.parse(variableRowsSchema, await client.query(QUERIES.counters)),
+    ]
+    const values = Object.fromEntries(rows.map(({ Variable_name, Value }) => [Variable_name.toLowerCase(), Value]))
+    const { endpoint } = this.#connection
+    const version = versionOf(values['version'] ?? '').slice(0, 40)
+    if (!('gtid_current_pos' in values) && values['version']?.includes('MariaDB') !== true)
+      throw new DriverError(unsupportedServerError(endpoint, `MySQL ${version}`))
+    if (version.localeCompare(MIN_VERSION, 'en', { numeric: true }) < 0)
+      throw new DriverError(versionTooOldError(endpoint, MARIADB, version, MIN_VERSION))
+    if (values['wsrep_cluster_status'] === 'Primary' && !('wsrep_last_committed' in values)) {
+      throw new DriverError(
+        connectionError(
+          'bad-answer',
+          'unknown',
+          'status',
+          `${endpoint} has wsrep_on=OFF: its writes reach no other node, and it reports no state of Galera.`,
+          'Keep clients away from it. If it has taken writes, it needs a full state transfer; else run SET GLOBAL wsrep_on = ON.',
+        ),
+      )
+    }
+    return values
+  }
+}
+
+export const { connect, testConnection } = createSessionDriver(MARIADB, (connection) => new MariadbSession(connection))

@@ -1,0 +1,383 @@
+/**
+ * The MariaDB alerts that Quorate's shared rules do not cover. MariaDB publishes none; the mixin of its exporter has
+ * some.
+ */
+import type { EngineRule } from '../../../../../contract/engines'
+import { positionRegressionRule } from '../../polling/position-regression'
+import { WRITE_RULES } from './write-rules'
+
+const MIXIN = 'Prometheus, mysqld_exporter/mysqld-mixin'
+const QUORATE_SOURCE = 'Quorate'
+
+export const RULES: readonly EngineRule[] = [
+  {
+    code: 'mariadb.replication-stopped',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 5_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Replication is stopped',
+        says: 'Replication is stopped at {subject}.',
+        cause: 'Somebody ran STOP SLAVE, or the server started with skip-slave-start.',
+        advice: 'Run START SLAVE once the reason is gone. If the server is the new primary, run RESET SLAVE ALL.',
+      },
+      'zh-CN': {
+        title: '复制已停止',
+        says: '{subject} 的复制已停止。',
+        cause: '有人执行了 STOP SLAVE，或服务器以 skip-slave-start 启动。',
+        advice: '原因消除后执行 START SLAVE。若该服务器是新的主节点，执行 RESET SLAVE ALL。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.io-stopped',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 5_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'A replica receives nothing',
+        says: 'The IO thread of {subject} has stopped: {detail}.',
+        cause:
+          'The source no longer has the binary log that is needed, the two have diverged, or somebody stopped the thread.',
+        advice: 'Read Last_IO_Error in SHOW ALL SLAVES STATUS. If the log is gone, copy the replica again.',
+      },
+      'zh-CN': {
+        title: '副本不再接收',
+        says: '{subject} 的 IO 线程已停止：{detail}。',
+        cause: '源已没有所需的二进制日志、两者已分叉，或有人停止了该线程。',
+        advice: '查看 SHOW ALL SLAVES STATUS 中的 Last_IO_Error。若日志已不存在，重新复制该副本。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.sql-stopped',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 5_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'A replica applies nothing',
+        says: 'The SQL thread of {subject} has stopped: {detail}.',
+        cause: 'A write of the source does not fit the data of the replica, or somebody stopped the thread.',
+        advice:
+          'Read Last_SQL_Error in SHOW ALL SLAVES STATUS. Mend the data before START SLAVE: a skipped write leaves the two different.',
+      },
+      'zh-CN': {
+        title: '副本不再应用',
+        says: '{subject} 的 SQL 线程已停止：{detail}。',
+        cause: '源的某次写入与副本的数据不符，或有人停止了该线程。',
+        advice:
+          '查看 SHOW ALL SLAVES STATUS 中的 Last_SQL_Error。先修复数据再执行 START SLAVE：跳过写入会使两者不一致。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.source-unreachable',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 15_000,
+    isEffect: true,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'A replica cannot connect',
+        says: '{subject} cannot connect to its source: {detail}.',
+        cause: 'The source is down, the network is cut, or the replication user is refused.',
+        advice: 'Check the address, the user and the password that CHANGE MASTER was given.',
+      },
+      'zh-CN': {
+        title: '副本无法连接',
+        says: '{subject} 无法连接到其源：{detail}。',
+        cause: '源已宕机、网络中断，或复制用户被拒绝。',
+        advice: '检查 CHANGE MASTER 所用的地址、用户和密码。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.time-lag',
+    severity: 'warning',
+    limit: { value: 30_000, unit: 'ms' },
+    pendingForMs: 60_000,
+    source: MIXIN,
+    words: {
+      en: {
+        title: 'A replica applies old writes',
+        says: '{subject} applies writes {valueMs} late; the limit is {limitMs}.',
+        cause: 'A large transaction, a table without a primary key, or more load than the replica can apply.',
+        advice: 'Look at what the replica runs in SHOW PROCESSLIST, and at slave_parallel_threads.',
+      },
+      'zh-CN': {
+        title: '副本应用滞后',
+        says: '{subject} 应用写入滞后 {valueMs}；上限为 {limitMs}。',
+        cause: '存在大事务、没有主键的表，或负载超出副本的应用能力。',
+        advice: '用 SHOW PROCESSLIST 查看副本正在执行什么，并检查 slave_parallel_threads。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.asynchronous',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 3_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Replication has become asynchronous',
+        says: '{name} no longer waits for a replica: semi-synchronous replication has fallen back to asynchronous.',
+        cause: 'No replica confirmed within rpl_semi_sync_master_timeout. Clients get no error.',
+        advice:
+          'Bring a semi-synchronous replica back. Until it has caught up, a failover can lose acknowledged writes.',
+      },
+      'zh-CN': {
+        title: '复制已变为异步',
+        says: '{name} 不再等待副本：半同步复制已退回异步。',
+        cause: '在 rpl_semi_sync_master_timeout 内没有副本确认。客户端不会收到错误。',
+        advice: '恢复一个半同步副本。在它追上之前，故障转移可能丢失已确认的写入。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.unlisted-replicas',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 30_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Replicas cannot be found',
+        says: 'The user may not list the replicas of {name}, so {value} of them cannot be asked.',
+        cause: 'SHOW SLAVE HOSTS needs the right REPLICATION MASTER ADMIN.',
+        advice:
+          'Give the address of each replica, or run GRANT REPLICATION MASTER ADMIN ON *.* TO the monitoring user.',
+      },
+      'zh-CN': {
+        title: '找不到副本',
+        says: '该用户无权列出 {name} 的副本，因此其中 {value} 个无法询问。',
+        cause: 'SHOW SLAVE HOSTS 需要 REPLICATION MASTER ADMIN 权限。',
+        advice: '提供每个副本的地址，或对监控用户执行 GRANT REPLICATION MASTER ADMIN ON *.*。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.connections',
+    severity: 'warning',
+    limit: { value: 0.8, unit: 'share' },
+    pendingForMs: 120_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Connections run out',
+        says: '{name} uses {value} of its connections; the limit is {limit}.',
+        cause: 'Clients leak connections, or wait for slow statements.',
+        advice: 'Look at SHOW PROCESSLIST before you raise max_connections.',
+      },
+      'zh-CN': {
+        title: '连接即将用尽',
+        says: '{name} 已使用 {value} 的连接；上限为 {limit}。',
+        cause: '客户端泄漏连接，或在等待缓慢的语句。',
+        advice: '在提高 max_connections 之前先查看 SHOW PROCESSLIST。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.non-primary',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 3_000,
+    isEffect: true,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Outside the primary component',
+        says: '{name} is outside the primary component ({detail}), and refuses reads and writes.',
+        cause: 'It is cut off from the majority, or has left the cluster after an error.',
+        advice: 'Read its error log, and check the network between the members.',
+      },
+      'zh-CN': {
+        title: '不在主组件中',
+        says: '{name} 不在主组件中（{detail}），拒绝读写。',
+        cause: '它与多数派隔离，或因错误而退出了集群。',
+        advice: '查看其错误日志，并检查成员之间的网络。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.not-synced',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 300_000,
+    source: MIXIN,
+    words: {
+      en: {
+        title: 'A member is not in sync',
+        says: '{name} is not in sync: its state is {detail}.',
+        cause: 'It has joined, and gets or applies what it missed.',
+        advice: 'Follow the state transfer in its error log. Send it no clients until it is Synced.',
+      },
+      'zh-CN': {
+        title: '成员未同步',
+        says: '{name} 未同步：其状态为 {detail}。',
+        cause: '它刚加入，正在获取或应用错过的写入。',
+        advice: '在其错误日志中跟踪状态传输。在它变为 Synced 之前不要向它发送客户端。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.donor',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 300_000,
+    source: MIXIN,
+    words: {
+      en: {
+        title: 'A member is a donor',
+        says: '{name} gives its state to another member, or to a backup ({detail}).',
+        cause: 'A member joins and needs a state transfer, or a backup holds a lock.',
+        advice: 'Check that the transfer advances. With rsync, the donor takes no writes meanwhile.',
+      },
+      'zh-CN': {
+        title: '成员正作为捐献者',
+        says: '{name} 正在向其他成员或备份提供其状态（{detail}）。',
+        cause: '有成员加入并需要状态传输，或备份持有锁。',
+        advice: '确认传输仍在推进。使用 rsync 时，捐献者在此期间不接受写入。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.donor-behind',
+    severity: 'warning',
+    limit: { value: 100, unit: 'count' },
+    pendingForMs: 300_000,
+    source: MIXIN,
+    words: {
+      en: {
+        title: 'A donor falls behind',
+        says: 'The donor {name} has {value} writes in its receive queue; the limit is {limit}.',
+        cause: 'A donor does not slow the others down, so its queue grows under load.',
+        advice: 'Send it no readers, and let the transfer or the backup end.',
+      },
+      'zh-CN': {
+        title: '捐献者落后',
+        says: '捐献者 {name} 的接收队列中有 {value} 个写入；上限为 {limit}。',
+        cause: '捐献者不会让其他成员减速，因此其队列在负载下增长。',
+        advice: '不要向它发送读请求，并等待传输或备份结束。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.flow-control',
+    severity: 'warning',
+    limit: { value: 0.1, unit: 'share' },
+    pendingForMs: 30_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Flow control pauses writes',
+        says: 'Flow control pauses writes {value} of the time; the limit is {limit}.',
+        cause: 'One member applies writes more slowly than the others take them.',
+        advice:
+          'Find the member with the longest receive queue on the page Replication. Check its disk and wsrep_slave_threads.',
+      },
+      'zh-CN': {
+        title: '流量控制暂停写入',
+        says: '流量控制使写入在 {value} 的时间内暂停；上限为 {limit}。',
+        cause: '某个成员应用写入的速度慢于其他成员接受写入的速度。',
+        advice: '在“复制”页面找出接收队列最长的成员，检查其磁盘和 wsrep_slave_threads。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.weights',
+    severity: 'info',
+    limit: null,
+    pendingForMs: 0,
+    isLayout: true,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Members have weights',
+        says: 'The members have weights; the margin holds even if the heaviest fail.',
+        cause: 'pc.weight is not 1 at every member. The next view needs more than half of the weight.',
+        advice: 'Compare pc.weight in wsrep_provider_options before you stop a member.',
+      },
+      'zh-CN': {
+        title: '成员带有权重',
+        says: '成员带有权重；即使权重最高的成员故障，所示余量也成立。',
+        cause: '并非每个成员的 pc.weight 都是 1。下一个视图需要超过一半的权重。',
+        advice: '停止成员之前，比较 wsrep_provider_options 中的 pc.weight。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.unfound-members',
+    severity: 'warning',
+    limit: null,
+    pendingForMs: 30_000,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'Members cannot be found',
+        says: 'The address of {value} of the members is not known.',
+        cause: 'They announce no address for clients, and do not answer at the same port as the others.',
+        advice: 'Give the address of each member, or set wsrep_node_incoming_address to its host and port.',
+      },
+      'zh-CN': {
+        title: '找不到成员',
+        says: '有 {value} 个成员的地址未知。',
+        cause: '它们未公布客户端地址，也不在与其他成员相同的端口上应答。',
+        advice: '提供每个成员的地址，或将 wsrep_node_incoming_address 设为其主机和端口。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.galera-node',
+    severity: 'info',
+    limit: null,
+    pendingForMs: 0,
+    isLayout: true,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'A member belongs to a Galera cluster',
+        says: '{name} is also a node of a Galera cluster.',
+        cause: 'Asynchronous replication leads into or out of Galera. The other nodes do not count here.',
+        advice: 'Attach the Galera cluster separately, by the address of one of its nodes.',
+      },
+      'zh-CN': {
+        title: '成员属于 Galera 集群',
+        says: '{name} 同时是一个 Galera 集群的节点。',
+        cause: '有异步复制进出 Galera。其余节点不计入此处。',
+        advice: '用其中一个节点的地址单独接入该 Galera 集群。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.asynchronous-replicas',
+    severity: 'info',
+    limit: null,
+    pendingForMs: 0,
+    isLayout: true,
+    source: QUORATE_SOURCE,
+    words: {
+      en: {
+        title: 'A node has asynchronous replicas',
+        says: '{name} also feeds asynchronous replicas ({value}).',
+        cause: 'They read its binary log. They are no members of Galera, and do not count in the margin.',
+        advice: 'To observe them, attach one of them as a cluster of its own.',
+      },
+      'zh-CN': {
+        title: '节点带有异步副本',
+        says: '{name} 还向异步副本（{value} 个）提供数据。',
+        cause: '它们读取其二进制日志，不是 Galera 成员，也不计入余量。',
+        advice: '若要观察它们，请将其中一个作为单独的集群接入。',
+      },
+    },
+  },
+  ...WRITE_RULES,
+  positionRegressionRule('mariadb'),
+]

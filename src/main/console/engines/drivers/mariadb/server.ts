@@ -1,0 +1,78 @@
+/** The part of the observation that is common to replication and Galera. Pure. */
+import type { EngineMetricName, Reading, MemberMetrics } from '../../../../../core/observation'
+import type { MemberResponse } from '../../engine'
+import type { KnownMember } from '../../polling/membership'
+import { clockOffsetMs, buildObservation as saidWith, type Timed } from '../../polling/observation-builders'
+import type { ServerStatus } from './responses'
+
+export type Metrics = Readonly<Record<EngineMetricName, number>>
+
+/** The context of one poll of one server. */
+export interface PollContext {
+  /** The endpoint that is polled. */
+  readonly endpoint: string
+  readonly known: readonly KnownMember[]
+  /** The server's clock, in Unix seconds. */
+  readonly clock: Timed<number>
+  /** Certificate expiry; Infinity without TLS. */
+  readonly certificateEndsAtMs: number
+  readonly rates: Metrics
+  /** True if commits have waited without progress: for a semi-synchronous replica, or for Galera's flow control. */
+  readonly isStalled: boolean
+  /** A global read lock or a backup stage blocks commits. */
+  readonly isCommitLocked: boolean
+  /**
+   * The state of statements that have waited for seconds while nothing was committed; null if there are none or they
+   * are not visible.
+   */
+  readonly waitState: string | null
+  /** The status of each source, by channel name. */
+  readonly sourceStatus: ReadonlyMap<string, 'up' | 'down'>
+}
+
+export const versionOf = (version: string): string => /^\d+\.\d+\.\d+/.exec(version)?.[0] ?? version
+
+type ModeSpecificFields = Pick<
+  MemberResponse['said'],
+  'groups' | 'version' | 'extras' | 'clientAddress' | 'metrics'
+> & {
+  readonly readings: readonly Reading[]
+  readonly vitals?: MemberMetrics
+  readonly peerStatus: Readonly<Record<string, 'up' | 'down'>>
+}
+
+/** Connection usage below this fraction is not reported: it changes with every poll. */
+const CONNECTION_USAGE_MIN = 0.25
+
+export function buildObservation(
+  server: ServerStatus,
+  { endpoint, clock, certificateEndsAtMs, rates }: PollContext,
+  { peerStatus, ...fields }: ModeSpecificFields,
+): MemberResponse['said'] {
+  const connectionUsage = Math.round((100 * server.threads_connected) / Math.max(1, server.max_connections)) / 100
+  const lockWaits = server.innodb_row_lock_current_waits
+  const reportsUsage =
+    connectionUsage >= CONNECTION_USAGE_MIN && !fields.readings.some(({ rule }) => rule === 'mariadb.no-connections')
+  return saidWith({
+    clientAddress: endpoint,
+    ...fields,
+    rttMs: clock.rttMs,
+    ...(Object.keys(peerStatus).length > 0 && { peerStatus }),
+    readings: [
+      ...fields.readings,
+      ...(reportsUsage ? [{ rule: 'mariadb.connections', value: connectionUsage } as const] : []),
+    ],
+    vitals: {
+      ...fields.vitals,
+      'clock-offset-ms': clockOffsetMs(clock, Math.floor(clock.value * 1_000)),
+      ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
+    },
+    metrics: {
+      ...rates,
+      ...fields.metrics,
+      'mariadb.connections': connectionUsage,
+      'mariadb.threads-running': server.threads_running,
+      ...(lockWaits !== undefined && { 'mariadb.row-lock-waits': lockWaits }),
+    },
+  })
+}

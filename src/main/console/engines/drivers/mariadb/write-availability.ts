@@ -1,0 +1,62 @@
+/** Determines why a primary or a Galera node rejects or blocks writes. Pure. */
+import type { GroupObservation, Reading } from '../../../../../core/observation'
+import { DISK_FULL_STATE, type GaleraStatus, type ServerStatus } from './responses'
+import type { PollContext } from './server'
+
+/** InnoDB accepts writes up to this level of `innodb_force_recovery`. */
+const RECOVERY_WRITABLE_MAX = 4
+
+export interface WriteEvidence {
+  readonly group: Pick<GroupObservation, 'writesRefused' | 'writesInDoubt'>
+  readonly readings: readonly Reading[]
+}
+
+/** Returns the startup option that makes InnoDB read-only; null if it accepts writes. */
+export function innodbReadOnlyOption({
+  innodb_force_recovery: level = 0,
+  innodb_read_only,
+}: ServerStatus): string | null {
+  if (level > RECOVERY_WRITABLE_MAX) return `innodb_force_recovery=${level}`
+  return innodb_read_only === true ? 'innodb_read_only=ON' : null
+}
+
+export function galeraWriteRejection({
+  wsrep_ready,
+  wsrep_reject_queries: rejects,
+  wsrep_local_state_comment: state,
+}: GaleraStatus): Reading | null {
+  if (rejects !== 'NONE') return { rule: 'mariadb.rejects-queries', detail: rejects }
+  return wsrep_ready ? null : { rule: 'mariadb.not-ready', detail: state }
+}
+
+function writeRejectionOf(server: ServerStatus, { isCommitLocked }: PollContext): Reading | null {
+  const option = innodbReadOnlyOption(server)
+  if (option !== null) return { rule: 'mariadb.innodb-read-only', detail: option }
+  if (server.read_only) return { rule: 'mariadb.read-only' }
+  const variable = (['transaction_read_only', 'tx_read_only'] as const).find((each) => server[each])
+  if (variable !== undefined) return { rule: 'mariadb.read-only-transactions', detail: variable }
+  return isCommitLocked ? { rule: 'mariadb.commit-lock' } : null
+}
+
+function suspectedBlockOf(server: ServerStatus, { waitState }: PollContext): Reading | null {
+  if (waitState === DISK_FULL_STATE) return { rule: 'mariadb.disk-full' }
+  if (waitState !== null) return { rule: 'mariadb.commits-wait', detail: waitState }
+  return server.threads_connected >= server.max_connections ? { rule: 'mariadb.no-connections' } : null
+}
+
+/**
+ * Reports only the first cause: exhausted connections and waiting statements follow from it. `modeRejection` is a
+ * rejection by replication or by Galera.
+ */
+export function writeEvidenceOf(
+  server: ServerStatus,
+  context: PollContext,
+  modeRejection: Reading | null,
+): WriteEvidence {
+  const rejection = writeRejectionOf(server, context) ?? modeRejection
+  if (rejection !== null) return { group: { writesRefused: rejection.rule }, readings: [rejection] }
+  const suspected = suspectedBlockOf(server, context)
+  return suspected === null
+    ? { group: {}, readings: [] }
+    : { group: { writesInDoubt: suspected.rule }, readings: [suspected] }
+}

@@ -1,0 +1,29 @@
+import type { EngineSpec } from '../../engine'
+import { METRICS } from './metrics'
+import { RULES } from './rules'
+
+export const NATS: EngineSpec = {
+  id: 'nats',
+  name: 'NATS',
+  tls: { scheme: 'tls' },
+  defaultPort: 4222,
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  startsPlain: true,
+  forgetsMembers: true,
+  // The client port sends INFO first, and the monitoring port responds to the request. Both include the server ID.
+  greeting: { path: '/varz', pattern: /"server_id":\s*"N[A-Z2-7]{55}"/ },
+  rules: RULES,
+  intervalMsMin: 1_000,
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'members-disagree',
+    'cannot-take-over',
+    'quorum-at-risk',
+    'low-availability',
+    'replication-lag',
+    'clock-offset',
+  ],
+  metrics: METRICS,
+  loadDiscovery: () => import('./discovery'),
+}

@@ -1,0 +1,11 @@
+import type { EngineDiscovery } from '../../attach/discovery'
+
+export const DISCOVERY: EngineDiscovery = {
+  traces: {
+    programs: ['nats-server'],
+    files: ['/etc/nats-server.conf', '/etc/nats/*.conf'],
+    port: /(?:^(?:port|listen)\s*[:=]?\s*"?(?:\S*:)?| (?:-p|--port)[ =])(\d+)/,
+  },
+  // A single credential in the URL is a token.
+  hasLonePassword: true,
+}

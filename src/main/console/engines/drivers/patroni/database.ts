@@ -1,0 +1,150 @@
+/** The connection to a member's PostgreSQL, which the PostgreSQL driver polls. */
+import { once } from 'node:events'
+import { targetOfDraft } from '../../../../../contract/attaching'
+import { withTimeoutOr } from '../../../time/with-timeout'
+import type { ConnectionConfig, PollResult, CanaryConnection, Driver, MemberClient } from '../../engine'
+import { MemberConnection } from '../../connection/member-connection'
+import type { KnownMember } from '../../polling/membership'
+import { loadTls } from '../../connection/tls'
+import { POSTGRES } from '../postgres/description'
+import { connectMember } from '../../connection/tunnel'
+import { splitEndpoint } from '../../connection/transport'
+import { fromTunnelFailure, connectionError, DriverError } from '../../connection/errors'
+import { storedDatabaseAddress } from './poll-result'
+
+/** Each rejected login is a line in the server's log, and may count toward a lockout. */
+const LOGIN_RETRY_MS = 10_000
+/** PostgreSQL responds to this with one letter, before any login. */
+const GSSENC_REQUEST = Buffer.from('0000000804d21630', 'hex')
+const SSL_MODES = 'values' in POSTGRES.tls ? POSTGRES.tls.values : {}
+
+/** Loaded lazily: its client library is needed only if there is a database login. */
+const driver = () => import('../postgres')
+
+/**
+ * The REST API and PostgreSQL have separate certificates, so the options `sslmode` and `sslrootcert` configure TLS
+ * here.
+ */
+async function databaseAccess(
+  { options = {}, tls: apiTls }: ConnectionConfig,
+  auth: ConnectionConfig['auth'],
+): Promise<Omit<ConnectionConfig, 'tunnel'>> {
+  const { sslrootcert, sslmode = sslrootcert === undefined ? 'disable' : 'verify-full' } = options
+  const tlsError = (message: string, hint = ''): DriverError =>
+    new DriverError(connectionError('bad-certificate', 'auth-failed', 'tls', message, hint))
+  const verify = new Map(Object.entries(SSL_MODES)).get(sslmode)
+  if (verify === undefined)
+    throw tlsError(`PostgreSQL has no sslmode ${sslmode}.`, `Give one of ${Object.keys(SSL_MODES).join(', ')}.`)
+  const ca = sslrootcert ?? (verify === 'none' ? null : apiTls?.ca)
+  const tls = await loadTls(targetOfDraft({ security: verify ?? 'plain', ...(ca && { ca }) }).tls, Date.now())
+  if (!tls.ok) throw tlsError(tls.error.message, tls.error.hint)
+  return { tls: tls.value, auth, options }
+}
+
+/** Patroni sets each standby's application_name to its member name. */
+const toPostgresMembers = (known: readonly KnownMember[]): KnownMember[] =>
+  known.map((member) => ({
+    ...member,
+    addresses: [storedDatabaseAddress(member) ?? []].flat(),
+    notes: { managedAs: member.name },
+  }))
+
+/** Rewrites the postgres:// addresses in the PostgreSQL driver's hints to patroni://. */
+function withPatroniHints(outcome: PollResult): PollResult {
+  if (outcome.ok) return outcome
+  const hint = outcome.trouble.hint.replace(
+    /postgres:\/\/[^\s/?)]+\/?/g,
+    (written) => `patroni://…${written.endsWith('/') ? '?database=' : ''}`,
+  )
+  return { ok: false, trouble: { ...outcome.trouble, hint } }
+}
+
+export class DatabaseConnection {
+  readonly address: string
+  readonly #access: ConnectionConfig
+  #member: Promise<MemberClient> | null = null
+  #loginRejection: { readonly outcome: PollResult; readonly atMs: number } | null = null
+
+  constructor(address: string, access: ConnectionConfig) {
+    this.address = address
+    this.#access = access
+  }
+
+  /** Never throws. */
+  async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
+    if (this.#loginRejection !== null && performance.now() - this.#loginRejection.atMs < LOGIN_RETRY_MS)
+      return this.#loginRejection.outcome
+    this.#member ??= databaseAccess(this.#access, this.#access.dbAuth ?? null).then((access) =>
+      connectMember({ ...POSTGRES, driver }, this.address, access, this.#access.tunnels ?? null),
+    )
+    const outcome = await this.#member.then(
+      async (member) => withPatroniHints(await member.poll(timeoutMs, toPostgresMembers(known))),
+      (error: unknown): PollResult => ({ ok: false, trouble: (error as DriverError).trouble }),
+    )
+    this.#loginRejection =
+      !outcome.ok && outcome.trouble.reachability === 'auth-failed' ? { outcome, atMs: performance.now() } : null
+    // The next attempt reads the CA file again.
+    if (this.#loginRejection !== null) this.close()
+    return outcome
+  }
+
+  close(): void {
+    void this.#member?.then(
+      (member) => {
+        member.close()
+      },
+      () => undefined,
+    )
+    this.#member = null
+  }
+}
+
+/** `silent` (no response) includes an unreachable host, which is no evidence about the server. */
+export type PortState = 'answers' | 'refused' | 'silent'
+
+/** Checks whether PostgreSQL responds at the address. Needs no login. */
+export async function checkDatabasePort(
+  address: string,
+  { tunnels }: ConnectionConfig,
+  timeoutMs: number,
+): Promise<PortState> {
+  const tunnel = tunnels?.open(splitEndpoint(address)) ?? null
+  const connection = new MemberConnection(address, { tls: null, auth: null, tunnel })
+  const socket = connection.openPlainSocket()
+  socket.write(GSSENC_REQUEST)
+  const port = await withTimeoutOr(
+    Promise.race([once(socket, 'data'), once(socket, 'close')]).then(
+      ([chunk]): PortState => (/^[NGE]/.test(String(chunk)) ? 'answers' : 'refused'),
+      ({ code = '' }: NodeJS.ErrnoException): PortState =>
+        ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code) ? 'refused' : 'silent',
+    ),
+    timeoutMs,
+    'silent',
+  )
+  const isBlocked = tunnel?.failure && fromTunnelFailure(address, tunnel.via, tunnel.failure).reachability !== 'refused'
+  connection.close()
+  tunnel?.close()
+  return isBlocked ? 'silent' : port
+}
+
+export const openCanary: NonNullable<Driver['openCanary']> = async (
+  { endpoint, clientAddress },
+  access,
+): Promise<CanaryConnection> => {
+  if (clientAddress === undefined) throw new Error(`${endpoint} names no address of its PostgreSQL.`)
+  const [postgres, login] = await Promise.all([driver(), databaseAccess(access, access.auth)])
+  const tunnel = access.tunnels?.open(splitEndpoint(clientAddress)) ?? null
+  const canary = await postgres
+    .openCanary({ endpoint: clientAddress }, { ...login, tunnel })
+    .catch((error: unknown) => {
+      tunnel?.close()
+      throw error
+    })
+  return {
+    write: () => canary.write(),
+    close: () => {
+      canary.close()
+      tunnel?.close()
+    },
+  }
+}

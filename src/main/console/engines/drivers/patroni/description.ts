@@ -1,0 +1,59 @@
+import type { EngineSpec } from '../../engine'
+import { CANARY_TABLE, POSTGRES } from '../postgres/description'
+import { PROMETHEUS_SERIES } from './prometheus-series'
+import { METRICS } from './metrics'
+import { RULES } from './rules'
+
+/** These rules do not apply: Patroni decides who the members are, and which of them are synchronous. */
+const NOT_UNDER_PATRONI = ['postgres.sync-lost', 'postgres.unlisted']
+const DATABASE_METRICS = [
+  'transactions',
+  'connections',
+  'retained-wal',
+  'xid-age',
+  'longest-transaction',
+  'commit-waits',
+].map((name) => `postgres.${name}`)
+
+export const PATRONI: EngineSpec = {
+  id: 'patroni',
+  name: 'Patroni',
+  tls: { scheme: 'patronis' },
+  defaultPort: 8008,
+  fields: ['ca', 'certificate', 'key', 'serverName'],
+  forgetsMembers: true,
+  takesDbAuth: true,
+  options: [
+    ...(POSTGRES.options ?? []).map(({ name, label, usual }) => ({ name, label, usual })),
+    {
+      name: 'sslmode',
+      label: { en: 'TLS to the database (sslmode)', 'zh-CN': '数据库的 TLS（sslmode）' },
+      usual: 'disable',
+    },
+    {
+      name: 'sslrootcert',
+      label: { en: 'Authority of the database (full path)', 'zh-CN': '数据库的证书颁发机构（完整路径）' },
+      usual: '',
+    },
+  ],
+  greeting: { path: '/patroni', pattern: /"patroni"\s*:\s*\{/ },
+  exported: PROMETHEUS_SERIES,
+  rules: [...RULES, ...POSTGRES.rules.filter(({ code }) => !NOT_UNDER_PATRONI.includes(code))],
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'two-primaries',
+    'standby-astray',
+    'cannot-take-over',
+    'quorum-at-risk',
+    'clock-offset',
+  ],
+  metrics: [
+    ...METRICS,
+    ...(POSTGRES.metrics ?? []).filter(
+      (metric) => typeof metric !== 'string' && DATABASE_METRICS.includes(metric.name),
+    ),
+  ],
+  canaryTarget: CANARY_TABLE,
+  loadDiscovery: () => import('./discovery'),
+}

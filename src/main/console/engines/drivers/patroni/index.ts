@@ -1,0 +1,32 @@
+/** The Patroni driver. */
+import type { Driver } from '../../engine'
+import { POLL_TIMEOUT_MS } from '../../limits'
+import { failedStep, passedStep } from '../../connection/transport'
+import { DatabaseConnection } from './database'
+import { apiDriver, PatroniMember } from './member'
+
+export { openCanary } from './database'
+
+export const connect: Driver['connect'] = (endpoint, access) => new PatroniMember(endpoint, access)
+
+/** A failed database login is reported as a failed step. The cluster can still be attached. */
+export const testConnection: Driver['testConnection'] = async (endpoint, access, greeting, deadlineMs) => {
+  const { steps, outcome } = await apiDriver().testConnection(endpoint, access, greeting, deadlineMs)
+  const address = outcome.ok ? outcome.answer.said.clientAddress : undefined
+  if (address === undefined || access.dbAuth === undefined) return { steps, outcome }
+  const database = new DatabaseConnection(address, access)
+  const login = await database.poll(Math.max(POLL_TIMEOUT_MS, deadlineMs - Date.now()), [])
+  database.close()
+  const step = login.ok
+    ? passedStep(address, 'auth', access.dbAuth.password === '' ? 'passed.user' : 'passed.password')
+    : failedStep(address, { ...login.trouble, step: 'auth' })
+  return { steps: [...steps, step], outcome }
+}
+
+/** Returns the key that Patroni writes to its DCS when it bootstraps a cluster, in the default namespace. */
+export function storeKeys(engineClusterId: string): { readonly key: string; readonly value: string } | null {
+  const [, scope, system] = /^(.+) (\d+)$/.exec(engineClusterId) ?? []
+  return scope === undefined || system === undefined
+    ? null
+    : { key: `/service/${scope}/initialize`.replace(/\/+/g, '/'), value: system }
+}

@@ -1,0 +1,106 @@
+/**
+ * Merges the reports of Patroni and its PostgreSQL into one observation. PostgreSQL is authoritative for WAL and
+ * writes, Patroni for failover. Pure.
+ */
+import { isUnknown, type GroupObservation, type Reading } from '../../../../../core/observation'
+import type { MemberResponse, PollResult } from '../../engine'
+import type { ConnectionError } from '../../connection/errors'
+import { PATRONI } from './description'
+import { STANDBY_CLUSTER } from './observation'
+
+const RULES = new Set(PATRONI.rules.map(({ code }) => code))
+const METRICS = new Set<string | undefined>(
+  PATRONI.metrics?.map((metric) => (typeof metric === 'string' ? metric : metric.name)),
+)
+/** Patroni can only infer these from its configuration. */
+const INFERRED_RULES = ['patroni.read-only', 'patroni.confirmation-unknown']
+
+/**
+ * In synchronous mode Patroni replaces a failed standby, so PostgreSQL's own list is used only while it is too short.
+ */
+function requiredAcksOf(
+  patroni: GroupObservation,
+  { waitsFor }: GroupObservation,
+  isManaged: boolean,
+): GroupObservation['waitsFor'] {
+  return isManaged && waitsFor !== undefined && waitsFor.among.length >= waitsFor.count ? patroni.waitsFor : waitsFor
+}
+
+function mergeGroups(patroni: GroupObservation, postgres: GroupObservation, managesSync: boolean): GroupObservation {
+  const { groupId, failover, hasFailsafe, canLoseMax, forkedAt, role } = patroni
+  const { waitsFor: _own, ...server } = postgres
+  const ineligible = [...(patroni.ineligible ?? []), ...(postgres.ineligible ?? [])]
+  // To PostgreSQL, the leader of a standby cluster is a standby of a server that is not a member.
+  if (patroni.writesRefused === STANDBY_CLUSTER)
+    return { ...patroni, peers: postgres.peers, slots: postgres.slots ?? [] }
+  const waitsFor = requiredAcksOf(patroni, postgres, managesSync)
+  return {
+    ...server,
+    groupId,
+    failover: failover ?? 'automatic',
+    ...(role === 'replica' && postgres.role === 'standby' && { role }),
+    ...(waitsFor && { waitsFor }),
+    ...(hasFailsafe && { hasFailsafe }),
+    ...(canLoseMax !== undefined && { canLoseMax }),
+    ...(forkedAt && { forkedAt }),
+    ...(ineligible.length > 0 && { ineligible }),
+  }
+}
+
+/** The members remain visible through Patroni, so all login failures form one cluster-wide issue. */
+function loginFailureReading(
+  { said: observation }: MemberResponse,
+  { code, reachability, message, hint }: ConnectionError,
+  hasPassword: boolean,
+): Reading | null {
+  // Patroni holds its own connection, and as a superuser it may use the reserved slots.
+  if (observation.groups[0]?.role === 'primary' && /too many clients|connection slots/.test(message)) {
+    return { rule: 'postgres.connections-exhausted', detail: 'max_connections' }
+  }
+  if (code === 'auth-failed' && !hasPassword && message.includes('password'))
+    return { rule: 'patroni.db-password', about: null }
+  const shouldRespond = reachability === 'auth-failed' || observation.extras['databaseState'] === 'running'
+  return shouldRespond ? { rule: 'patroni.db-login', about: null, detail: `${message} ${hint}` } : null
+}
+
+export function mergeResponses(response: MemberResponse, database: PollResult, hasPassword: boolean): MemberResponse {
+  const { said: observation } = response
+  if (!database.ok) {
+    const reading = loginFailureReading(response, database.trouble, hasPassword)
+    return reading === null
+      ? response
+      : { ...response, said: { ...observation, readings: [...(observation.readings ?? []), reading] } }
+  }
+  const server = database.answer.said
+  const [patroni, postgres] = [observation.groups[0], server.groups[0]]
+  if (patroni === undefined || postgres === undefined) return response
+  const isExpected = ({ rule }: Reading): boolean =>
+    patroni.writesRefused === STANDBY_CLUSTER && rule.startsWith('postgres.upstream-')
+  const certificateExpiries = [observation, server]
+    .flatMap(({ vitals }) => vitals?.['certificate-ends-at'] ?? [])
+    .filter((each) => typeof each === 'number')
+  return {
+    ...response,
+    said: {
+      ...observation,
+      rttMs: isUnknown(observation.rttMs) ? server.rttMs : observation.rttMs,
+      storage: server.storage,
+      groups: [mergeGroups(patroni, postgres, observation.extras['synchronousMode'] === true)],
+      readings: [
+        ...(observation.readings ?? []).filter(({ rule }) => !INFERRED_RULES.includes(rule)),
+        ...(server.readings ?? []).filter((reading) => RULES.has(reading.rule) && !isExpected(reading)),
+      ],
+      metrics: {
+        ...observation.metrics,
+        ...Object.fromEntries(Object.entries(server.metrics ?? {}).filter(([name]) => METRICS.has(name))),
+      },
+      vitals: {
+        ...server.vitals,
+        ...observation.vitals,
+        ...(certificateExpiries.length > 0 && { 'certificate-ends-at': Math.min(...certificateExpiries) }),
+      },
+      peerStatus: { ...observation.peerStatus, ...server.peerStatus },
+      extras: { ...server.extras, ...observation.extras },
+    },
+  }
+}

@@ -1,0 +1,277 @@
+/** Converts one member's REST API responses to an observation. Pure. */
+import {
+  unknown,
+  type GroupObservation,
+  type Measured,
+  type NodeObservation,
+  type PeerObservation,
+  type Position,
+  type Reading,
+  type Role,
+  type SyncState,
+} from '../../../../../core/observation'
+import { formatBytes } from '../../../../../core/observe'
+import type { MemberResponse } from '../../engine'
+import type { KnownMember } from '../../polling/membership'
+import {
+  clockOffsetMs,
+  buildLag,
+  buildLogObservation,
+  NOT_REPORTED,
+  buildObservation,
+} from '../../polling/observation-builders'
+import { metricsOf } from './metrics'
+import { lockHolderOf, isVersionAtLeast, acceptsWrites, type MemberStatus } from './responses'
+import { failoverTagBlocker, failoverModeOf, ineligibleMembers, isNeverSynchronous, isTooFarBehind } from './promotion'
+import {
+  CLOCK_RESOLUTION_MS,
+  currentCluster,
+  storedDatabaseAddress,
+  memberIdOf,
+  knownMembersOf,
+  identifySelf,
+  dcsUnreachableForMs,
+  type ApiPollResult,
+} from './poll-result'
+
+export const GROUP_ID = 'streaming'
+export const STANDBY_CLUSTER = 'patroni.standby-cluster'
+const SYNC_STATES: readonly SyncState[] = ['sync', 'quorum', 'potential', 'async']
+
+export const clusterIdOf = ({ patroni, database_system_identifier: system }: MemberStatus): string | null =>
+  system ? `${patroni.scope} ${system}` : null
+
+/**
+ * The role in `/patroni` is "master" or "primary" depending on the version, and remains so after PostgreSQL has
+ * stopped.
+ */
+export function roleOf(own: MemberStatus): Measured<Role> {
+  if (!own.xlog) return NOT_REPORTED
+  if (['master', 'primary', 'standby_leader'].includes(own.role)) return 'primary'
+  return failoverTagBlocker(own, own.tags) === null ? 'standby' : 'replica'
+}
+
+/**
+ * Patroni reports which standbys stream from a member, but not their positions. A WAL sender in the state `startup` is
+ * not streaming.
+ */
+function peersOf({ own }: ApiPollResult, members: readonly KnownMember[]): PeerObservation[] {
+  const senders = own.replication.filter(
+    ({ application_name: name, state }) => ['streaming', 'catchup'].includes(state) && name !== 'pg_basebackup',
+  )
+  return [...new Map(senders.map((each) => [memberIdOf(each.application_name), each]))].map(
+    ([id, { application_name: name, state, sync_state }]) => {
+      const sync = SYNC_STATES.find((each) => each === sync_state)
+      return {
+        id,
+        ...(!members.some((each) => each.id === id) && { name }),
+        stage: 'applied',
+        position: NOT_REPORTED,
+        lag: buildLag({ basis: 'self-report-difference' }),
+        flow: state,
+        ...(sync && { sync }),
+      }
+    },
+  )
+}
+
+/**
+ * Stopping a paused Patroni leaves its primary running, and its keys expire. If that happened before Quorate's first
+ * poll, only running standbys without a leader remain visible, although the primary may still be up.
+ */
+function mayFollowUnlisted(result: ApiPollResult): boolean {
+  const { own, known } = result
+  const members = currentCluster(result)?.members ?? []
+  const mayStream = own.replication_state === 'streaming' || !isVersionAtLeast(own, '3.0.4')
+  return (
+    own.pause &&
+    own.cluster_unlocked &&
+    mayStream &&
+    members.length > 0 &&
+    members.every(({ role, state }) => role !== 'leader' && ['running', 'streaming'].includes(state)) &&
+    known.every(({ name }) => members.some((each) => each.name === name))
+  )
+}
+
+const isSynchronous = ({ sync }: PeerObservation): boolean => sync === 'sync' || sync === 'quorum'
+
+/** The setting can still be overridden in a session, or by ALTER SYSTEM. */
+export const commitsWait = ({ settings }: Pick<ApiPollResult, 'settings'>): boolean =>
+  settings !== null &&
+  settings.synchronous_mode !== false &&
+  !['off', 'local', 'false'].includes(settings.postgresql.parameters.synchronous_commit)
+
+/** Patroni lowers synchronous_node_count to the number of available standbys; in strict mode not below 1. */
+function strictModeFields(
+  result: ApiPollResult,
+  peers: readonly PeerObservation[],
+): Pick<GroupObservation, 'waitsFor' | 'writesInDoubt'> {
+  const { own, cluster, settings } = result
+  if (!commitsWait(result) || !settings?.synchronous_mode_strict) return {}
+  const isCandidate = ({ id }: PeerObservation): boolean =>
+    cluster?.members.some(({ name, tags }) => memberIdOf(name) === id && !isNeverSynchronous(own, tags)) ?? true
+  const among = peers.filter((peer) => isSynchronous(peer) || isCandidate(peer))
+  // A hung standby disappears from the DCS long before its WAL sender exits.
+  const isUncertain =
+    among.length > 0 && among.every(({ id }) => cluster?.members.every(({ name }) => memberIdOf(name) !== id))
+  return {
+    waitsFor: { count: 1, among: among.map(({ id }) => id) },
+    ...(isUncertain && { writesInDoubt: 'patroni.confirmation-unknown' }),
+  }
+}
+
+function primaryFields(result: ApiPollResult, peers: readonly PeerObservation[]): Partial<GroupObservation> {
+  const { own, settings, history } = result
+  const fork = history?.find(([timeline]) => timeline + 1n === own.timeline)
+  return {
+    ...strictModeFields(result, peers),
+    ...(fork && { forkedAt: walPosition(own, ...fork) }),
+    ...(settings?.postgresql.parameters.default_transaction_read_only && { writesRefused: 'patroni.read-only' }),
+    ...((settings?.failsafe_mode === true || own.failsafe_mode_is_active) && { hasFailsafe: true }),
+    // With ANY k of N, a promotion needs N - k + 1 standbys, so that one of them holds every commit.
+    ...(settings?.synchronous_mode === 'quorum' && { canLoseMax: Math.max(1, settings.synchronous_node_count) }),
+  }
+}
+
+const walPosition = (own: MemberStatus, timeline: MemberStatus['timeline'], value: bigint): Position => ({
+  unit: 'bytes',
+  lineage: `${own.database_system_identifier ?? '?'}/${timeline ?? '?'}`,
+  value,
+  notation: 'lsn',
+})
+
+function groupOf(result: ApiPollResult, ownId: string, members: readonly KnownMember[]): GroupObservation {
+  const {
+    own,
+    own: { xlog, timeline },
+  } = result
+  const role = roleOf(own)
+  const at = (value: bigint | null | undefined): Measured<Position> =>
+    typeof value === 'bigint' ? walPosition(own, timeline, value) : NOT_REPORTED
+  const [peers, ineligible] = [peersOf(result, members), ineligibleMembers(result, ownId)]
+  return {
+    groupId: GROUP_ID,
+    rule: 'primary',
+    role,
+    failover: failoverModeOf(result),
+    members: NOT_REPORTED,
+    peers,
+    fence: typeof timeline === 'bigint' ? { kind: 'pg-timeline', value: timeline } : NOT_REPORTED,
+    leaderId:
+      role === 'primary' ? ownId : !xlog ? null : mayFollowUnlisted(result) ? unknown('unreachable') : NOT_REPORTED,
+    log: buildLogObservation({
+      last: at(xlog?.location ?? xlog?.received_location),
+      persisted: at(xlog?.received_location),
+      applied: at(xlog?.location ?? xlog?.replayed_location),
+      committed: role === 'primary' ? at(xlog?.location ?? xlog?.replayed_location) : NOT_REPORTED,
+    }),
+    ...(acceptsWrites(own) && primaryFields(result, peers)),
+    ...(ineligible.length > 0 && { ineligible }),
+    ...(own.role === 'standby_leader' && { writesRefused: STANDBY_CLUSTER }),
+    ...(own.tags.nostream && own.replication_state === 'in archive recovery' && { isFedFromArchive: true }),
+  }
+}
+
+/**
+ * The DCS is Patroni's failure detector: the leader is alive while it holds the lock, and a member whose key has
+ * expired is down.
+ */
+function peerStatusOf(result: ApiPollResult, ownId: string): NonNullable<NodeObservation['peerStatus']> {
+  const cluster = currentCluster(result)
+  if (cluster === null) return {}
+  const lockHolder = result.own.cluster_unlocked ? undefined : lockHolderOf(cluster)
+  return Object.fromEntries(
+    result.known.flatMap(({ id, name }): [string, 'up' | 'down'][] => {
+      if (id === ownId) return []
+      if (name === lockHolder?.name) return [[id, 'up']]
+      return cluster.members.some((each) => each.name === name) ? [] : [[id, 'down']]
+    }),
+  )
+}
+
+function formatScheduledSwitchover({ cluster }: ApiPollResult): string | null {
+  const { at, from, to } = cluster?.scheduled_switchover ?? {}
+  return at === undefined ? null : `${at}, ${from ?? '*'} → ${to ?? '*'}`
+}
+
+function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt }: GroupObservation): Reading[] {
+  const { own, cluster, settings, lag } = result
+  const [unseenMs, switchover] = [dcsUnreachableForMs(result), formatScheduledSwitchover(result)]
+  const found: readonly (Reading | false)[] = [
+    unseenMs !== null && { rule: 'patroni.store-unseen', value: unseenMs },
+    acceptsWrites(own) && own.cluster_unlocked && cluster !== null && unseenMs === null && { rule: 'patroni.unlocked' },
+    acceptsWrites(own) &&
+      settings !== null &&
+      settings.synchronous_mode !== false &&
+      !settings.synchronous_mode_strict &&
+      !peers.some(isSynchronous) && { rule: 'patroni.asynchronous' },
+    !own.xlog && { rule: 'patroni.not-running', detail: own.state },
+    isTooFarBehind(result) && {
+      rule: 'patroni.too-far-behind',
+      detail: `${formatBytes(Number(lag))} > ${formatBytes(settings?.maximum_lag_on_failover ?? 0)}`,
+    },
+    own.watchdog_failed && { rule: 'patroni.watchdog' },
+    own.pause && { rule: 'patroni.paused', about: null },
+    switchover !== null && { rule: 'patroni.switchover', about: null, detail: switchover },
+    own.pending_restart && { rule: 'patroni.pending-restart' },
+    writesRefused !== undefined && { rule: writesRefused },
+    writesInDoubt !== undefined && { rule: writesInDoubt },
+  ]
+  return found.filter((each) => each !== false)
+}
+
+function extrasOf(result: ApiPollResult): NodeObservation['extras'] {
+  const { own, settings } = result
+  const cluster = currentCluster(result)
+  const [lockHolder, switchover] = [
+    cluster === null || own.cluster_unlocked ? undefined : lockHolderOf(cluster),
+    formatScheduledSwitchover(result),
+  ]
+  return {
+    scope: own.patroni.scope,
+    ...(cluster !== null && { locked: !own.cluster_unlocked }),
+    ...(lockHolder && { lockHolder: lockHolder.name }),
+    paused: own.pause,
+    ...(switchover !== null && { scheduledSwitchover: switchover }),
+    ...(own.scheduled_restart && { scheduledRestart: own.scheduled_restart.schedule }),
+    pendingRestart: own.pending_restart,
+    ...(settings && acceptsWrites(own) && { synchronousMode: settings.synchronous_mode !== false }),
+    ...(own.failsafe_mode_is_active && { failsafeActive: true }),
+    databaseState: own.state,
+    ...(own.xlog?.paused === true && { replayPaused: true }),
+    ...(typeof own.server_version === 'number' && { databaseVersion: formatServerVersion(own.server_version) }),
+  }
+}
+
+/** 150018 is 15.18, and 90624 is 9.6.24. */
+const formatServerVersion = (number: number): string =>
+  [Math.floor(number / 10_000), ...(number < 100_000 ? [Math.floor(number / 100) % 100] : []), number % 100].join('.')
+
+export function buildMemberResponse(result: ApiPollResult): MemberResponse {
+  const { endpoint, known, own, cluster, rttMs, dateMs, certificateEndsAtMs } = result
+  const [self, listed] = [identifySelf(result), knownMembersOf(cluster)]
+  const [ownId, clientAddress] = [self?.id ?? memberIdOf(endpoint), storedDatabaseAddress(self)]
+  const members = self === undefined || listed.some(({ id }) => id === ownId) ? listed : [...listed, self]
+  const group = groupOf(result, ownId, [...members, ...known])
+  return {
+    clusterId: clusterIdOf(own),
+    clusterName: own.patroni.scope,
+    memberId: self?.id ?? null,
+    members,
+    said: buildObservation({
+      rttMs,
+      version: own.patroni.version,
+      groups: [group],
+      readings: readingsOf(result, group),
+      extras: extrasOf(result),
+      metrics: metricsOf(result),
+      peerStatus: peerStatusOf(result, ownId),
+      ...(clientAddress && { clientAddress }),
+      ...(result.isSwitchingOver && { isSwitchingOver: true }),
+      vitals: {
+        'clock-offset-ms': clockOffsetMs(result, dateMs, CLOCK_RESOLUTION_MS),
+        ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
+      },
+    }),
+  }
+}

@@ -1,0 +1,48 @@
+/** The canary's connection. It changes no setting, so that its commit behaves like an application's. */
+import pg from 'pg'
+import type { ConnectionConfig, CanaryConnection } from '../../engine'
+import { MemberConnection } from '../../connection/member-connection'
+import { openPgConnection, redactedMessage, type PgConnection } from './connection'
+import { CANARY_TABLE } from './description'
+
+const WRITE = `insert into ${CANARY_TABLE} (id, written_at) values (1, pg_catalog.now())
+  on conflict (id) do update set written_at = pg_catalog.now()`
+const IF_IN_RECOVERY = 'select where pg_catalog.pg_is_in_recovery()'
+/** read_only_sql_transaction, disk_full, out_of_memory, program_limit_exceeded (wraparound) and io_error. */
+const WRITE_REJECTION_CODES = ['25006', '53100', '53200', '54000', '58030']
+
+/** `endpoint` is the address of the PostgreSQL server. */
+export async function openCanary(
+  { endpoint }: { readonly endpoint: string },
+  access: ConnectionConfig,
+): Promise<CanaryConnection> {
+  const transport = new MemberConnection(endpoint, access)
+  const connect = (): Promise<PgConnection> =>
+    openPgConnection(transport).catch((error: unknown) => {
+      transport.close()
+      throw error
+    })
+  let connection: PgConnection | null = await connect()
+  return {
+    async write() {
+      transport.resetByteCount()
+      const client = (connection ??= await connect())
+      try {
+        await client.query(WRITE)
+        return null
+      } catch (error) {
+        if (!(error instanceof pg.DatabaseError) || !WRITE_REJECTION_CODES.includes(error.code ?? '')) throw error
+        if ((await client.query(IF_IN_RECOVERY))?.length !== 0)
+          throw new Error(`${endpoint} is a standby.`, { cause: error })
+        // A session retains the settings that its database and role had at login, so it would stay read-only.
+        client.close()
+        connection = null
+        return redactedMessage(transport, error)
+      }
+    },
+    close() {
+      connection?.close()
+      transport.close()
+    },
+  }
+}

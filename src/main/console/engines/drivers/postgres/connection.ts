@@ -1,0 +1,303 @@
+/** One `pg` connection over the member connection, and the messages for server errors. */
+import type { Socket } from 'node:net'
+import { Duplex } from 'node:stream'
+import pg from 'pg'
+import { addressOf } from '../../../../../contract/engines'
+import type { MemberConnection } from '../../connection/member-connection'
+import {
+  badResponseError,
+  missingPrivilegeError,
+  tlsRequiredError,
+  tlsNotSupportedError,
+  connectionError,
+  DriverError,
+  authFailedError,
+  type ConnectionError,
+} from '../../connection/errors'
+import { SSL_REQUEST, POSTGRES, DEFAULTS } from './description'
+
+const MESSAGE_CHARACTERS_MAX = 200
+/** Limit per login or query. A few bytes of a message can make `pg` copy everything that it has received. */
+const MESSAGES_MAX = 100
+
+/**
+ * Wraps a connected socket in the interface that `pg` expects to dial. `pg` throws inside its listeners on malformed
+ * bytes; here that closes only the connection.
+ */
+class ConnectedStream extends Duplex {
+  readonly #socket: Socket
+
+  constructor(socket: Socket) {
+    super()
+    this.#socket = socket
+    socket
+      .on('data', (chunk) => this.destroyed || this.push(chunk))
+      .on('error', (error) => this.destroy(error))
+      .on('close', () => this.destroy())
+    this.on('error', () => undefined)
+  }
+
+  connect(): void {
+    queueMicrotask(() => this.emit('connect'))
+  }
+
+  setNoDelay(): void {
+    this.#socket.setNoDelay()
+  }
+
+  override emit(event: string | symbol, ...values: unknown[]): boolean {
+    try {
+      return super.emit(event, ...values)
+    } catch (error) {
+      this.destroy(error instanceof Error ? error : new Error(String(error)))
+      return true
+    }
+  }
+
+  override _read(): void {
+    this.#socket.resume()
+  }
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    this.#socket.write(chunk)
+    done()
+  }
+}
+
+const waitForEvent = <Value>(socket: Socket, event: 'data' | 'secureConnect'): Promise<Value> =>
+  new Promise((resolve, reject) => {
+    socket
+      .once(event, resolve)
+      .once('error', reject)
+      .once('close', () => {
+        reject(new Error('the connection ended before the answer did'))
+      })
+  })
+
+async function openSocket(transport: MemberConnection): Promise<Socket> {
+  const plain = transport.openPlainSocket()
+  if (transport.tlsOptions === null) return plain
+  plain.write(SSL_REQUEST, 'latin1')
+  // Bytes after the letter would be accepted as the server's although TLS does not protect them (CVE-2021-23222).
+  const response = (await waitForEvent<Buffer>(plain, 'data')).toString('latin1')
+  if (response !== 'S')
+    throw new DriverError(
+      response === 'N'
+        ? tlsNotSupportedError(transport.endpoint, POSTGRES)
+        : badResponseError(transport.endpoint, POSTGRES, 'it neither accepts nor declines TLS'),
+    )
+  const secure = transport.upgradeToTls(plain)
+  await waitForEvent(secure, 'secureConnect')
+  return secure
+}
+
+const userOf = ({ access }: MemberConnection): string => access.auth?.user ?? DEFAULTS.user
+const databaseOf = ({ access }: MemberConnection): string => access.options?.['database'] || DEFAULTS.database
+const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : pg.escapeIdentifier(name))
+
+export const missingPgMonitorError = (transport: MemberConnection): ConnectionError =>
+  missingPrivilegeError(transport.endpoint, 'the role pg_monitor', `GRANT pg_monitor TO ${quoted(userOf(transport))};`)
+
+const cleartextPasswordError = ({ endpoint }: MemberConnection): ConnectionError =>
+  connectionError(
+    'auth-failed',
+    'auth-failed',
+    'auth',
+    `${endpoint} asks for the password in clear text, and has not proved who it is.`,
+    `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`,
+  )
+
+export interface PgConnection {
+  /** The backend process ID announced at login. A pooler sends a fake one. */
+  readonly pid: unknown
+  /** Returns the rows of the last statement, each as an array of values. */
+  query(text: string): Promise<readonly unknown[] | undefined>
+  close(): void
+}
+
+/**
+ * `pg` fills each omitted or empty setting from PG* variables, and a missing password from ~/.pgpass, so all are set
+ * explicitly.
+ */
+export async function openPgConnection(transport: MemberConnection): Promise<PgConnection> {
+  const { auth, tls, options } = transport.access
+  const stream = new ConnectedStream(await openSocket(transport))
+  const settings = {
+    stream: () => stream,
+    host: 'line',
+    port: transport.port,
+    ssl: false,
+    sslnegotiation: 'postgres',
+    client_encoding: 'utf8',
+    connectionTimeoutMillis: 0,
+    user: userOf(transport),
+    database: databaseOf(transport),
+    password: () => auth?.password || Promise.reject(new DriverError(authFailedError(transport.endpoint, null))),
+  } as const
+  const client = new pg.Client(settings).on('error', () => undefined)
+  // Poolers reject most other startup parameters, and `pg` would add those of PGOPTIONS and PGREPLICATION.
+  const startup = { user: settings.user, database: settings.database, application_name: 'quorate' }
+  Object.assign(client, { getStartupConf: () => startup })
+  // Addresses that members report are tried too, and anyone may be listening there.
+  if ((tls === null || tls.verify === 'none') && options?.['cleartext'] !== 'allow') {
+    client.connection.on('authenticationCleartextPassword', () => {
+      throw new DriverError(cleartextPasswordError(transport))
+    })
+  }
+  let [messages, challenges] = [0, 0]
+  client.connection.on('message', ({ name }: { readonly name: string }) => {
+    // Each challenge takes up to 100,000 hash iterations, in the thread pool that also serves file reads and DNS
+    // lookups.
+    if (name === 'authenticationSASLContinue' && (challenges += 1) > 1) throw new Error('it repeats its challenge')
+    if ((messages += 1) > MESSAGES_MAX) throw new Error('it sends too many messages')
+  })
+  await client.connect()
+  return {
+    pid: 'processID' in client ? client.processID : null,
+    query: async (text) => {
+      messages = 0
+      return [await client.query({ text, rowMode: 'array' })].flat().at(-1)?.rows
+    },
+    close: () => {
+      client.end().catch(() => undefined)
+    },
+  }
+}
+
+function authorizationError(transport: MemberConnection, serverMessage: string): ConnectionError {
+  const { endpoint, access } = transport
+  if (/certificate/i.test(serverMessage))
+    return connectionError(
+      'certificate-rejected',
+      'auth-failed',
+      'auth',
+      `${endpoint} says: ${serverMessage}.`,
+      'Give a client certificate that was issued to this user.',
+    )
+  if (!serverMessage.includes('pg_hba.conf')) return authFailedError(endpoint, access.auth)
+  const entry = `host ${quoted(databaseOf(transport))} ${quoted(userOf(transport))} ADDRESS/32 scram-sha-256`
+  // The server returns the same error whether it requires TLS or has no pg_hba.conf entry for this user at all.
+  return access.tls === null
+    ? {
+        ...tlsRequiredError(endpoint, POSTGRES),
+        message: `${endpoint} expects TLS, or does not admit this user: ${serverMessage}.`,
+        hint: `Attach it as ${addressOf(POSTGRES, endpoint, true)}, or add to pg_hba.conf: ${entry}`,
+      }
+    : connectionError(
+        'no-rights',
+        'auth-failed',
+        'auth',
+        `${endpoint} does not admit this user: ${serverMessage}.`,
+        `Add to pg_hba.conf: ${entry}`,
+      )
+}
+
+const unknownDatabaseError = (transport: MemberConnection): ConnectionError =>
+  connectionError(
+    'auth-failed',
+    'auth-failed',
+    'auth',
+    `${transport.endpoint} has no database ${databaseOf(transport)}.`,
+    `Name any database that exists: ${addressOf(POSTGRES, `${transport.endpoint}/NAME`, false)}`,
+  )
+
+/**
+ * A pooler's failure is no evidence about the server behind it. As with a timeout, the other members decide whether
+ * that server is down.
+ */
+export const poolerError = (endpoint: string, serverMessage: string): ConnectionError =>
+  connectionError(
+    'unreachable',
+    'timeout',
+    'status',
+    `The server behind the pooler at ${endpoint} cannot be reached: ${serverMessage}.`,
+    'Check the pooler and its log, or give the port of the server itself.',
+  )
+
+/** PgBouncer gives all its errors the code of a protocol violation. */
+function classifyPoolerError(transport: MemberConnection, serverMessage: string): ConnectionError {
+  if (/authentication failed|no such user/.test(serverMessage))
+    return authFailedError(transport.endpoint, transport.access.auth)
+  if (serverMessage.includes('no such database')) return unknownDatabaseError(transport)
+  if (serverMessage.includes('SSL required')) return tlsRequiredError(transport.endpoint, POSTGRES)
+  if (serverMessage.includes('no more connections'))
+    return tooManyConnectionsError(transport.endpoint, serverMessage, 'max_client_conn')
+  const isServerUnreachable = /cannot connect|server login|server conn crashed|_timeout|is disabled/.test(serverMessage)
+  return isServerUnreachable
+    ? poolerError(transport.endpoint, serverMessage)
+    : badResponseError(transport.endpoint, POSTGRES, serverMessage)
+}
+
+const tooManyConnectionsError = (endpoint: string, serverMessage: string, setting: string): ConnectionError =>
+  connectionError(
+    'unreachable',
+    'unknown',
+    'status',
+    `${endpoint} has no connection to spare: ${serverMessage}.`,
+    `End idle sessions, or raise ${setting}.`,
+  )
+
+/** True if the server is starting up, recovering from a crash, or shutting down. */
+export const isCannotConnectNow = (error: unknown): error is Error =>
+  error instanceof pg.DatabaseError && error.code === '57P03'
+
+/** Returns the server's error message, truncated and without the password. */
+export function redactedMessage({ access: { auth } }: MemberConnection, { message }: Error): string {
+  return (auth?.password ? String(message).replaceAll(auth.password, '…') : String(message)).slice(
+    0,
+    MESSAGE_CHARACTERS_MAX,
+  )
+}
+
+/** Classifies an error by "Appendix A. PostgreSQL Error Codes". Null if the error did not come from the server. */
+export function classifyServerError(transport: MemberConnection, error: unknown): ConnectionError | null {
+  if (!(error instanceof pg.DatabaseError)) return null
+  const {
+    endpoint,
+    access: { auth },
+  } = transport
+  const serverMessage = redactedMessage(transport, error)
+  switch (error.code ?? '') {
+    case '28P01':
+      return authFailedError(endpoint, auth)
+    case '28000':
+      return authorizationError(transport, serverMessage)
+    case '42501':
+      return error.routine === 'CheckMyDatabase'
+        ? missingPrivilegeError(
+            endpoint,
+            'the right CONNECT',
+            `GRANT CONNECT ON DATABASE ${quoted(databaseOf(transport))} TO ${quoted(userOf(transport))};`,
+          )
+        : missingPgMonitorError(transport)
+    case '3D000':
+      return unknownDatabaseError(transport)
+    case '08P01':
+      return classifyPoolerError(transport, serverMessage)
+    case '57P01':
+    case '57P03':
+      return error.detail === 'Hot standby mode is disabled.'
+        ? connectionError(
+            'unreachable',
+            'unknown',
+            'status',
+            `${endpoint} is a standby that takes no connections.`,
+            'Set hot_standby = on to observe it.',
+          )
+        : connectionError(
+            'unreachable',
+            'refused',
+            'status',
+            `${endpoint} takes no connections now: ${serverMessage}.`,
+            'Wait until it has started, and read its log.',
+          )
+    case '53300':
+      return tooManyConnectionsError(
+        endpoint,
+        serverMessage,
+        /for (role|database)/.test(serverMessage) ? 'the CONNECTION LIMIT' : 'max_connections',
+      )
+    default:
+      return badResponseError(endpoint, POSTGRES, serverMessage)
+  }
+}

@@ -1,0 +1,43 @@
+/** Computes the values of the metrics. */
+import { knownOr } from '../../../../../core/observation'
+import { createRates } from '../../polling/rates'
+import type { METRICS } from './metrics'
+import { walBytesAfter, walEndOf } from './wal-positions'
+import type { Status } from './queries'
+import { toSlotObservation } from './slots'
+
+type Values = Partial<Record<(typeof METRICS)[number]['name'], number>>
+
+/** Three significant digits keep the history small. */
+const rounded = (value: bigint | number): number => Number(Number(value).toPrecision(3))
+
+export const connectionUsage = ({ sessions: { open, allowed } }: Status): number =>
+  Math.round((100 * open) / Math.max(1, allowed)) / 100
+
+/** Create one per session. */
+export function createMetricsCollector(): (status: Status) => Values {
+  const ratesOf = createRates<keyof Values>()
+  return (status) => {
+    const { nowMs, primary, standby, sessions, counters, slots } = status
+    const backlog = standby === null ? null : knownOr(walBytesAfter(status, standby.replayed), null)
+    return {
+      ...ratesOf({
+        'postgres.transactions': counters.transactions,
+        'postgres.block-reads': counters.blockReads,
+        'postgres.wal-rate': Number(walEndOf(status) ?? NaN),
+      }),
+      'postgres.connections': connectionUsage(status),
+      'postgres.lock-waits': sessions.lockWaits,
+      'postgres.longest-transaction': rounded(Math.max(0, nowMs - (sessions.transactionSinceMs ?? nowMs))),
+      'postgres.retained-wal': Math.max(
+        0,
+        ...slots.map((slot) => rounded(knownOr(toSlotObservation(status, slot).keptBytes, 0n))),
+      ),
+      ...(primary && {
+        'postgres.xid-age': rounded(Math.max(primary.xidAge, primary.multixactAge)),
+        'postgres.commit-waits': sessions.commitWaits,
+      }),
+      ...(backlog !== null && { 'postgres.replay-backlog': rounded(backlog) }),
+    }
+  }
+}

@@ -1,0 +1,77 @@
+/** The monitoring connection to one server. */
+import * as v from 'valibot'
+import { parseWithSchema, parseBoundedJson } from '../../polling/bounded-json'
+import type { MemberConnection } from '../../connection/member-connection'
+import { versionTooOldError, DriverError } from '../../connection/errors'
+import { openPgConnection, missingPgMonitorError, isCannotConnectNow, type PgConnection } from './connection'
+import { POSTGRES } from './description'
+import { SERVER_INFO_QUERY, serverInfoSchema } from './queries'
+
+const MIN_VERSION = { name: '12', number: 120_000 }
+/** The server cancels a query after this time, so that none keeps running after Quorate has timed out. */
+const STATEMENT_TIMEOUT_MS = 10_000
+const RENEW_AFTER_MS = 30_000
+
+/**
+ * Runs a read-only query and validates its JSON result. Settings are transaction-local, because a pooler reassigns the
+ * server connection afterwards.
+ */
+export async function queryJson<Schema extends v.GenericSchema>(
+  client: PgConnection,
+  text: string,
+  schema: Schema,
+  timeoutMs = STATEMENT_TIMEOUT_MS,
+): Promise<v.InferOutput<Schema>> {
+  const settings = `set transaction read only; set local search_path = pg_catalog; set local statement_timeout = ${timeoutMs}`
+  const [[json]] = parseWithSchema(v.tuple([v.tuple([v.string()])]), await client.query(`${settings}; ${text}`))
+  return parseWithSchema(schema, parseBoundedJson(json))
+}
+
+interface Login {
+  readonly client: PgConnection
+  readonly version: string
+  readonly isPooled: boolean
+}
+
+async function logIn(transport: MemberConnection): Promise<Login> {
+  const client = await openPgConnection(transport)
+  try {
+    const { version, versionNumber, isMonitor, pid } = await queryJson(client, SERVER_INFO_QUERY, serverInfoSchema)
+    if (versionNumber < MIN_VERSION.number)
+      throw new DriverError(versionTooOldError(transport.endpoint, POSTGRES, version, MIN_VERSION.name))
+    if (!isMonitor) throw new DriverError(missingPgMonitorError(transport))
+    return { client, version, isPooled: client.pid !== pid }
+  } catch (error) {
+    client.close()
+    throw error
+  }
+}
+
+/**
+ * Renews the connection in the background. An open session notices neither a smart shutdown, which waits for it to end,
+ * nor a change to its role's settings. If a new login fails for another reason, such as max_connections, the old
+ * connection stays in use.
+ */
+export function createRenewingLogin(transport: MemberConnection): { current(): Promise<Login>; close(): void } {
+  let login: Login | null = null
+  let next: Login | Error | null = null
+  let renewAtMs = performance.now() + RENEW_AFTER_MS
+  async function renew(): Promise<void> {
+    renewAtMs = Infinity
+    next = await logIn(transport).catch((error: unknown) => (isCannotConnectNow(error) ? error : null))
+    renewAtMs = performance.now() + RENEW_AFTER_MS
+  }
+  return {
+    async current() {
+      if (next instanceof Error) throw next
+      if (next !== null) login?.client.close()
+      login = next ?? login ?? (await logIn(transport))
+      next = null
+      if (performance.now() >= renewAtMs) void renew()
+      return login
+    },
+    close: () => {
+      login?.client.close()
+    },
+  }
+}

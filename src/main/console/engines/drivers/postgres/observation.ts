@@ -1,0 +1,207 @@
+/** Converts one server's status to the engine-independent observation. Pure. */
+import {
+  isUnknown,
+  unknown,
+  type GroupObservation,
+  type Ineligibility,
+  type Measured,
+  type NodeObservation,
+  type Reading,
+} from '../../../../../core/observation'
+import type { MemberResponse } from '../../engine'
+import { findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { buildLogObservation, NOT_REPORTED, buildObservation } from '../../polling/observation-builders'
+import { splitEndpoint } from '../../connection/transport'
+import { isOnSameHost, trustedUpstreams } from './candidate-members'
+import {
+  clusterNameOf,
+  memberIdOf,
+  isLocalHost,
+  matchSendersToMembers,
+  noteOf,
+  buildOwnMember,
+  upstreamMember,
+  upstreamEndpoints,
+  type PollResult,
+} from './identity'
+import { upstreamLiveness, type Liveness, type PollHistory } from './liveness'
+import { connectionUsage } from './metric-values'
+import { peerReadings, promotionRiskOf, buildDownstream, type Downstream } from './peers'
+import { walEndOf, positionOnCurrentTimeline, positionOnTimeline, timelineOf } from './wal-positions'
+import { isTableCopy, servesStandby, type WalSender, type Status } from './queries'
+import { toSlotObservation, slotReadings } from './slots'
+import { synchronousCommitLevels, commitsWait, requiredAcksOf, hasSynchronousStandbyNames } from './synchronous-commit'
+import { writeAvailabilityOf } from './write-availability'
+
+const when = (condition: boolean, reading: Reading): Reading[] => (condition ? [reading] : [])
+
+function syncReadings({ status, known }: PollResult, self: KnownMember): Reading[] {
+  if (status.primary === null || commitsWait(status)) return []
+  if (hasSynchronousStandbyNames(status))
+    return [{ rule: 'postgres.sync-unused', detail: synchronousCommitLevels(status).join(', ') }]
+  const formerSyncMember = [self, ...known.filter(({ id }) => id !== self.id)].find(
+    (member) => noteOf(member, 'syncNames') !== '',
+  )
+  return when(formerSyncMember !== undefined, {
+    rule: 'postgres.sync-lost',
+    detail: `${formerSyncMember?.name ?? ''}: ${noteOf(formerSyncMember, 'syncNames')}`,
+  })
+}
+
+function ownReadings({ status, isPooled = false }: PollResult): Reading[] {
+  const { primary, standby, senders, notArchived } = status
+  return [
+    { rule: 'postgres.connections', value: connectionUsage(status) },
+    ...when(primary !== null, {
+      rule: 'postgres.wraparound',
+      value: Math.max(primary?.xidAge ?? 0, primary?.multixactAge ?? 0),
+    }),
+    ...when(standby?.isPaused === true, { rule: 'postgres.replay-paused' }),
+    ...when(notArchived !== null, { rule: 'postgres.archiver', detail: notArchived ?? '' }),
+    ...when(senders.some(isTableCopy), { rule: 'postgres.table-copy' }),
+    ...when(isPooled, { rule: 'postgres.pooler' }),
+  ]
+}
+
+const isArchiveOnly = ({ standby, receiver, conninfo }: Status): boolean =>
+  standby?.hasRestoreCommand === true && receiver === null && conninfo.trim() === ''
+
+function ownIneligibility(status: Status): Omit<Ineligibility, 'memberId'> | null {
+  if (status.standby?.isPaused === true) return { reason: 'replay-stopped', setting: 'pg_wal_replay_pause()' }
+  if ((status.standby?.delayMs ?? 0) > 0) return { reason: 'delayed', setting: 'recovery_min_apply_delay' }
+  // It lacks the WAL segment that is being written.
+  return isArchiveOnly(status) ? { reason: 'delayed', setting: 'restore_command' } : null
+}
+
+function groupOf(
+  status: Status,
+  self: KnownMember,
+  leaderId: GroupObservation['leaderId'],
+  downstreams: readonly Downstream[],
+): GroupObservation {
+  const { primary, standby } = status
+  const [last, waits, promotedAt] = [
+    positionOnCurrentTimeline(status, walEndOf(status)),
+    commitsWait(status),
+    primary?.promotedAt ?? null,
+  ]
+  const risks = [
+    [self, ownIneligibility(status)] as const,
+    ...downstreams.map((each) => [each.member, promotionRiskOf(status, each, waits)] as const),
+  ]
+  const ineligible = risks.flatMap(([member, risk]) => (member && risk ? [{ memberId: member.id, ...risk }] : []))
+  return {
+    groupId: 'wal',
+    rule: 'primary',
+    failover: 'manual',
+    role: primary === null ? 'standby' : 'primary',
+    fence: { kind: 'pg-timeline', value: timelineOf(status) },
+    leaderId,
+    members: NOT_REPORTED,
+    // A standby receives only WAL that its primary has flushed.
+    log: buildLogObservation(
+      primary === null
+        ? {
+            last,
+            persisted: last,
+            committed: last,
+            applied: positionOnCurrentTimeline(status, standby?.replayed ?? null),
+          }
+        : { last, persisted: positionOnCurrentTimeline(status, primary.flushed), committed: last, applied: last },
+    ),
+    peers: downstreams.flatMap(({ sender, peer }) => (isTableCopy(sender) ? [] : [peer])),
+    slots: status.slots.map((slot) => toSlotObservation(status, slot)),
+    ...(waits && { waitsFor: requiredAcksOf(status, downstreams) }),
+    ...(ineligible.length > 0 && { ineligible }),
+    ...(isArchiveOnly(status) && { isFedFromArchive: true }),
+    ...(promotedAt !== null && {
+      forkedAt: positionOnTimeline(status, noteOf(self, 'standbyTimeline') || timelineOf(status) - 1n, promotedAt),
+    }),
+  }
+}
+
+function peerStatusOf(
+  peers: readonly { readonly member: KnownMember | undefined; readonly liveness: Liveness }[],
+): Pick<NodeObservation, 'peerStatus'> {
+  const entries = peers.flatMap(({ member, liveness }) =>
+    member && (liveness === 'up' || liveness === 'down') ? [[member.id, liveness] as const] : [],
+  )
+  return entries.length === 0 ? {} : { peerStatus: Object.fromEntries(entries) }
+}
+
+export interface PostgresMemberResponse extends MemberResponse {
+  readonly memberId: string
+  /** WAL senders to standbys that are not known members. */
+  readonly strangers: readonly WalSender[]
+  /**
+   * True if an unknown server may run on this server's machine: a standby, or the successor of a primary that ran
+   * there.
+   */
+  readonly hasNeighbour: boolean
+}
+
+type Measurements = Pick<MemberResponse['said'], 'rttMs' | 'version' | 'vitals' | 'metrics'> & {
+  readonly usedBytes: Measured<bigint>
+}
+
+export function buildMemberResponse(
+  poll: PollResult,
+  history: PollHistory,
+  { usedBytes, ...measured }: Measurements,
+): PostgresMemberResponse {
+  const { status } = poll
+  const id = memberIdOf(poll)
+  const members = matchSendersToMembers(poll, id)
+  const [self, upstream, clusterName, waits] = [
+    buildOwnMember(poll, id, members),
+    upstreamMember(poll, id),
+    clusterNameOf(poll),
+    commitsWait(status),
+  ]
+  const downstreams = status.senders.map((sender) =>
+    buildDownstream(status, history, sender, members.get(sender), waits),
+  )
+  const unknownSenders = status.senders.filter((sender) => servesStandby(sender) && !members.has(sender))
+  const leaderId =
+    status.primary !== null
+      ? id
+      : status.receiver?.isStreaming !== true
+        ? null
+        : (upstream?.id ?? unknown('unreachable'))
+  const upstreams = typeof leaderId === 'string' ? [] : upstreamEndpoints(poll)
+  const awaited =
+    leaderId === null && upstreams.every((each) => findMemberByAddress(poll.known, each) === undefined) ? upstreams : []
+  const writes = writeAvailabilityOf(status, history, downstreams)
+  return {
+    clusterId: status.systemId,
+    memberId: id,
+    members: [self],
+    hints: trustedUpstreams(poll, upstreams),
+    ...(clusterName && { clusterName }),
+    strangers: unknownSenders,
+    hasNeighbour:
+      unknownSenders.some((sender) => isOnSameHost(poll, sender)) ||
+      awaited.some((each) => isLocalHost(splitEndpoint(each).host)),
+    said: buildObservation({
+      ...measured,
+      groups: [{ ...groupOf(status, self, leaderId, downstreams), ...writes.verdict }],
+      storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },
+      clientAddress: poll.endpoint,
+      ...peerStatusOf([...downstreams, { member: upstream, liveness: upstreamLiveness(poll, id, upstream) }]),
+      readings: [
+        ...writes.readings,
+        ...syncReadings(poll, self),
+        ...when(isUnknown(leaderId), { rule: 'postgres.upstream-unknown', subject: upstreams[0] ?? '' }),
+        ...when(awaited.length > 0, { rule: 'postgres.upstream-away', subject: awaited.join(', ') }),
+        ...status.slots.flatMap((slot) => slotReadings(status, slot)),
+        ...downstreams.flatMap((each) => peerReadings(status, each)),
+        ...ownReadings(poll),
+      ],
+      extras: {
+        system_identifier: status.systemId,
+        synchronous_standby_names: status.syncNames,
+        synchronous_commit: synchronousCommitLevels(status).join(', '),
+      },
+    }),
+  }
+}

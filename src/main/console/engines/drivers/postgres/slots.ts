@@ -1,0 +1,47 @@
+/** Replication slots and their problems. Pure. */
+import { isUnknown, type EngineRuleCode, type Reading, type SlotObservation } from '../../../../../core/observation'
+import { formatBytes } from '../../../../../core/observe'
+import { walBytesAfter } from './wal-positions'
+import { isTableCopy, type Status } from './queries'
+
+type Slot = Status['slots'][number]
+
+/** A slot is at risk when less than this percentage of its max_slot_wal_keep_size allowance is left. */
+const SAFE_PERCENT_MIN = 20n
+
+/** Rules by invalidation_reason. Versions before 16 have only the first. */
+const INVALIDATIONS = new Map<string, EngineRuleCode>([
+  ['wal_removed', 'postgres.slot-lost'],
+  ['idle_timeout', 'postgres.slot-timed-out'],
+])
+
+export function toSlotObservation(
+  status: Status,
+  { name, kind, database, isActive, restart, status: wal, safeBytes, invalidation }: Slot,
+): SlotObservation {
+  const isLost = wal === 'lost' || invalidation !== null
+  const retainedBytes = restart === null || isLost ? 0n : walBytesAfter(status, restart)
+  const isNearLimit =
+    safeBytes !== null && !isUnknown(retainedBytes) && safeBytes * 100n < (safeBytes + retainedBytes) * SAFE_PERCENT_MIN
+  return {
+    name,
+    kind,
+    ...(database !== null && { database }),
+    keptBytes: retainedBytes,
+    isActive: isActive || status.senders.some((sender) => isTableCopy(sender) && sender.application === name),
+    state: isLost ? 'lost' : wal === 'unreserved' || isNearLimit ? 'at-risk' : 'kept',
+  }
+}
+
+export function slotReadings(status: Status, slot: Slot): Reading[] {
+  const { name: subject, isActive, keptBytes: retainedBytes, state } = toSlotObservation(status, slot)
+  const reason = slot.invalidation ?? 'wal_removed'
+  if (state === 'lost')
+    return [{ rule: INVALIDATIONS.get(reason) ?? 'postgres.slot-conflict', subject, detail: reason }]
+  if (isUnknown(retainedBytes) || slot.restart === null) return []
+  const detail = formatBytes(Number(retainedBytes))
+  if (state === 'at-risk') return [{ rule: 'postgres.slot-at-risk', subject, detail }]
+  const size: Reading = { rule: 'postgres.slot-size', subject, value: Number(retainedBytes) }
+  // Slots that are synchronized to a standby for failover have no consumer until it is promoted.
+  return isActive || status.primary === null ? [size] : [{ rule: 'postgres.slot-inactive', subject, detail }, size]
+}

@@ -1,0 +1,31 @@
+import type { EngineSpec } from '../../engine'
+import { PROMETHEUS_SERIES } from './prometheus-series'
+import { METRICS } from './metrics'
+import { RULES } from './rules'
+
+export const RABBITMQ: EngineSpec = {
+  id: 'rabbitmq',
+  name: 'RabbitMQ',
+  tls: { scheme: 'rabbitmqs' },
+  defaultPort: 15672,
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  needsPassword: true,
+  isSidePort: true,
+  greeting: { path: '/api/overview', pattern: /realm="RabbitMQ Management"/ },
+  rules: RULES,
+  exported: PROMETHEUS_SERIES,
+  intervalMsMin: 2_000,
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'members-disagree',
+    'cannot-take-over',
+    'quorum-at-risk',
+    'low-availability',
+    'link-failed',
+    'replication-lag',
+    'clock-offset',
+  ],
+  metrics: METRICS,
+  loadDiscovery: () => import('./discovery'),
+}

@@ -1,0 +1,11 @@
+import type { EngineDiscovery } from '../../attach/discovery'
+
+export const DISCOVERY: EngineDiscovery = {
+  traces: {
+    programs: ['beam.smp', 'beam'],
+    command: /rabbit/,
+    files: ['/etc/rabbitmq/*.conf', '/etc/rabbitmq/conf.d/*.conf'],
+    port: /^\s*management\.(?:tcp|ssl|listener)\.port\s*=\s*(\d+)/,
+  },
+  applicationSchemes: ['amqp', 'amqps'],
+}

@@ -1,0 +1,391 @@
+/**
+ * Builds the groups of one node: quorum queues, streams, durable classic queues and Khepri. The queue list reports each
+ * leader, and the node's gauges each term. They are sampled at different times, and pairing a leader with the wrong
+ * term would show two leaders in one term. The value that lags behind the other is therefore reported as unknown.
+ */
+import {
+  unknown,
+  type GroupObservation,
+  type Ineligibility,
+  type Measured,
+  type Position,
+  type Reading,
+} from '../../../../../core/observation'
+import { GroupCache, type GroupDraft } from '../../polling/group-cache'
+import { memberIdFromName } from '../../polling/membership'
+import type { Fetched } from '../../polling/background-fetch'
+import { listFirstNames } from '../../polling/broker-metrics'
+import { buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
+import { queueKey, KHEPRI, type Node, type Queue, type QueueList, type QueueStatistics } from './responses'
+import type { MemberChecks, StoppedVhosts } from './health-checks'
+import { queueGauges, type GaugeScrape, type Gauges } from './gauges'
+import { isAtLengthLimit } from './length-limits'
+
+/** Members update their gauges every 5 s, not in sync with each other. */
+const GAUGE_AGE_MS_MAX = 10_000
+
+export interface QueueInputs {
+  readonly self: string
+  readonly nowMs: number
+  readonly list: Fetched<QueueList>
+  /**
+   * True if the list is too old to identify a leader by itself. It is still valid for a queue whose term has not
+   * changed.
+   */
+  readonly isListOld: boolean
+  /** Null if the gauges are unknown or too old. */
+  readonly gauges: Fetched<GaugeScrape> | null
+  readonly nodes: readonly Node[] | null
+  /** Keyed by `queueKey`, for the queues that need them. */
+  readonly statistics?: ReadonlyMap<string, QueueStatistics> | undefined
+  readonly checks?: MemberChecks | undefined
+  readonly vhosts?: StoppedVhosts | undefined
+  /** All nodes, if the metadata store is Khepri. */
+  readonly khepri?: readonly string[] | undefined
+  readonly nodeCount?: number
+}
+
+export interface QueueState {
+  readonly groups: readonly GroupObservation[]
+  readonly readings: readonly Reading[]
+  /** Nodes that are members of queues, and online in none. */
+  readonly offline: readonly string[]
+}
+
+/** The last consistent pair of leader and term of a queue. */
+interface LeaderTerm {
+  readonly leader: string | null
+  readonly term: bigint | undefined
+  /** Since when only one of the two has changed. */
+  readonly mismatchSinceMs?: number
+  /**
+   * When a list arrived that names the same leader in the new term. A list requested while that leader hung does so
+   * wrongly, so one more is required.
+   */
+  readonly reconfirmedAtMs?: number
+  /** The term in which, and the time at which, this node started counting messages; null if it counts none. */
+  readonly counts: { readonly term: bigint | undefined; readonly sinceMs: number } | null
+}
+
+type MemberStatus = Pick<
+  GroupObservation,
+  'role' | 'leaderId' | 'followsUnnamed' | 'rule' | 'writesRefused' | 'writesInDoubt' | 'ineligible'
+> & { readonly term?: bigint | undefined }
+
+/** Rules whose readings are the same on every node. */
+const CLUSTER_WIDE_RULES: readonly Reading['rule'][] = [
+  'rabbitmq.queue-down',
+  'rabbitmq.majority-stopped',
+  'rabbitmq.members-missing',
+  'rabbitmq.single-member',
+  'rabbitmq.unreplicated',
+]
+
+const NOT_MEASURED = unknown('not-measured')
+const NOT_SUPPORTED = unknown('not-supported')
+
+function nextLeaderTerm(
+  previous: LeaderTerm | undefined,
+  { leader }: Queue,
+  { term, messages }: Gauges,
+  { list, gauges, nowMs }: QueueInputs,
+): LeaderTerm {
+  const counts =
+    messages === undefined ? null : (previous?.counts ?? { term, sinceMs: previous === undefined ? -Infinity : nowMs })
+  const now = { leader, term, counts }
+  if (previous?.term === undefined || previous.leader === null || term === undefined) return now
+  if (leader === null) return { leader: previous.leader, term: previous.term, counts }
+  if ((leader === previous.leader) === (term === previous.term)) return now
+  const { mismatchSinceMs: apartSinceMs = nowMs, reconfirmedAtMs: namedAgainAtMs } = previous
+  const mismatched = { ...previous, mismatchSinceMs: apartSinceMs, counts }
+  if (leader !== previous.leader) return (gauges?.askedAtMs ?? 0) > apartSinceMs + GAUGE_AGE_MS_MAX ? now : mismatched
+  if (namedAgainAtMs !== undefined) return list.askedAtMs > namedAgainAtMs ? now : mismatched
+  return list.askedAtMs > apartSinceMs ? { ...mismatched, reconfirmedAtMs: nowMs } : mismatched
+}
+
+function raftMemberStatus(
+  leaderTerm: LeaderTerm,
+  { leader, members, online }: Queue,
+  { term }: Gauges,
+  { self, isListOld, nodes, nowMs }: QueueInputs,
+): MemberStatus {
+  const unknownStatus = { role: NOT_MEASURED, leaderId: NOT_MEASURED, term }
+  // With a majority but not all members online, the list may just be stale: it records no new leader while a node
+  // hangs.
+  const hasNoLeader =
+    !online.includes(self) ||
+    (leader === null && (online.length <= members.length / 2 || online.length === members.length))
+  if (hasNoLeader) return isListOld ? unknownStatus : { role: NOT_REPORTED, leaderId: null, term }
+  if (term !== undefined && (term !== leaderTerm.term || leaderTerm.leader === null)) {
+    if (leaderTerm.counts === null) return { ...unknownStatus, role: 'follower', followsUnnamed: true }
+    // Until their own gauges are refreshed, the other nodes still report the previous leader.
+    return leaderTerm.counts.term === term && nowMs - leaderTerm.counts.sinceMs >= GAUGE_AGE_MS_MAX
+      ? { role: 'leader', leaderId: memberIdFromName(self), term }
+      : unknownStatus
+  }
+  if (
+    leader === null ||
+    (isListOld && term === undefined) ||
+    nodes?.some(({ name, running }) => name === leader && !running) === true
+  )
+    return unknownStatus
+  return {
+    role: leader === self ? 'leader' : 'follower',
+    leaderId: memberIdFromName(leader),
+    term: leader === leaderTerm.leader ? term : undefined,
+  }
+}
+
+/** Before 3.13 only the statistics have the members of a stream. */
+function withStreamMembers(queue: Queue, { statistics }: QueueInputs): Queue {
+  const reported = queue.type === 'stream' && queue.members.length === 1 ? statistics?.get(queueKey(queue)) : undefined
+  return reported === undefined || reported.members.length < 2
+    ? queue
+    : { ...queue, members: reported.members, online: reported.online }
+}
+
+/** Returns the result of the last check, unless the number of online nodes has changed since. */
+function currentCheck(queue: Queue, { checks }: QueueInputs) {
+  const check = checks?.get(queueKey(queue))
+  return check?.onlineCount === queue.online.length ? check : undefined
+}
+
+/**
+ * True if this node runs but its member of a quorum queue or stream does not. Since 3.13 `online` only lists the
+ * running nodes.
+ */
+function isStoppedHere(queue: Queue, own: Gauges, inputs: QueueInputs): boolean {
+  const { self, nodes, isListOld } = inputs
+  if (!queue.online.includes(self)) return !isListOld
+  if (queue.type !== 'quorum') return false
+  return (
+    (own.isStopped === true && queue.leader === self) ||
+    currentCheck(queue, inputs)?.stopped?.includes(self) === true ||
+    nodes?.some(({ name, being_drained }) => name === self && being_drained) === true
+  )
+}
+
+const isDown = ({ type, state = '' }: Queue): boolean =>
+  type === 'classic' && ['down', 'stopped', 'crashed'].includes(state)
+
+/** A classic queue has no elections: its node serves it, and on 3.x a mirror takes over. */
+function classicMemberStatus(queue: Queue, { self }: QueueInputs): MemberStatus {
+  const [leader, leads] = [queue.leader ?? '', queue.leader === self]
+  if (queue.members.length === 1) return { role: 'leader', leaderId: memberIdFromName(leader) }
+  const unsynchronised = leads ? queue.slave_nodes.filter((name) => !queue.synchronised_slave_nodes.includes(name)) : []
+  const ineligible = unsynchronised.map((name): Ineligibility => ({
+    memberId: memberIdFromName(name),
+    reason: 'syncing',
+    setting: 'unsynchronised mirror',
+  }))
+  return { rule: 'primary', role: leads ? 'primary' : 'replica', leaderId: memberIdFromName(leader), ineligible }
+}
+
+/**
+ * Returns why a queue that this node leads accepts no publishes. `earlier` are its gauges from at least 10 s before.
+ */
+function publishRejectionOf(
+  queue: Queue,
+  own: Gauges,
+  earlier: Gauges | undefined,
+  inputs: QueueInputs,
+): Partial<MemberStatus> {
+  if (isDown(queue)) return { writesRefused: 'rabbitmq.queue-down' }
+  if (inputs.vhosts?.everywhere.includes(queue.vhost) === true) return { writesRefused: 'rabbitmq.vhost-down' }
+  if (isAtLengthLimit(queue, inputs.statistics?.get(queueKey(queue)), own))
+    return { writesRefused: 'rabbitmq.queue-full' }
+  const check = currentCheck(queue, inputs)
+  // Missing nodes and stopped members are reported as separate causes.
+  if (queue.online.length <= queue.members.length / 2 || (check?.stopped?.length ?? 0) > 0) return {}
+  const isStuck =
+    earlier?.committed !== undefined &&
+    earlier.term === own.term &&
+    earlier.committed === own.committed &&
+    (earlier.written ?? 0n) > earlier.committed
+  if (isStuck) return { writesRefused: 'rabbitmq.commits-stuck' }
+  return check !== undefined && check.stopped === undefined ? { writesInDoubt: 'rabbitmq.members-missing' } : {}
+}
+
+function offlineNodes(queues: readonly Queue[]): string[] {
+  const online = new Set(queues.flatMap((queue) => queue.online))
+  return [...new Set(queues.flatMap(({ members }) => members))].filter((name) => !online.has(name))
+}
+
+export class QueueGroups {
+  readonly #cache = new GroupCache()
+  #leaderTerms = new Map<string, LeaderTerm>()
+  /**
+   * Gauge scrapes, oldest first. Only the first may be old enough for every member to have updated its gauges since.
+   */
+  #scrapeHistory: Fetched<GaugeScrape>[] = []
+  #last: { readonly of: readonly unknown[]; readonly queueing: QueueState } | null = null
+
+  /** Returns the queues that this node is a member of, and classic queues whose node is down. */
+  update(inputs: QueueInputs): QueueState {
+    const { list, isListOld, gauges, nodes, statistics, checks, vhosts, khepri, nodeCount } = inputs
+    const nodeStates = nodes?.map(({ name, running, being_drained }) => [name, running, being_drained]).join()
+    const cacheKey = [
+      list,
+      isListOld,
+      gauges,
+      nodeStates,
+      statistics,
+      checks,
+      vhosts?.everywhere.join(),
+      khepri?.join(),
+      nodeCount,
+    ]
+    if (this.#last === null || cacheKey.some((each, at) => each !== this.#last?.of[at]))
+      this.#last = { of: cacheKey, queueing: this.#derive(inputs) }
+    return this.#last.queueing
+  }
+
+  /** Returns a placeholder group for a cluster that has neither Khepri nor queues to watch. */
+  nodeGroup(names: readonly string[]): readonly GroupObservation[] {
+    return this.#cache.update([this.#metaGroupDraft('nodes', names, { role: 'primary', leaderId: null }, {})])
+  }
+
+  #derive(inputs: QueueInputs): QueueState {
+    const { self, list, gauges, khepri, nodeCount = 1 } = inputs
+    const earlier = this.#baselineScrape(gauges)
+    const isOldEnough = (gauges?.askedAtMs ?? 0) - (earlier?.askedAtMs ?? Infinity) >= GAUGE_AGE_MS_MAX
+    const [leaderTerms, queuesByRule] = [new Map<string, LeaderTerm>(), new Map<Reading['rule'], string[]>()]
+    const record = (rule: Reading['rule'], { groupId }: Queue): void => {
+      if (queuesByRule.get(rule)?.push(groupId) === undefined) queuesByRule.set(rule, [groupId])
+    }
+    const drafts = list.value.watched.flatMap((listed): GroupDraft[] => {
+      const queue = withStreamMembers(listed, inputs)
+      if (queue.members.length === 1 && nodeCount > 1) {
+        record('rabbitmq.unreplicated', queue)
+        if (queue.type === 'quorum') record('rabbitmq.single-member', queue)
+      }
+      const isLost = queue.members.length === 1 && queue.online.length === 0
+      if (isDown(queue) || (isLost && !queue.members.includes(self))) record('rabbitmq.queue-down', queue)
+      // Otherwise a console that never saw the queue's node would get no report of it.
+      if (!queue.members.includes(self))
+        return isLost
+          ? [this.#draftOf(queue, { role: 'observer', leaderId: null, writesRefused: 'rabbitmq.queue-down' }, {})]
+          : []
+      const own = (gauges && queueGauges(gauges.value, queue)) ?? {}
+      const previous = earlier && queueGauges(earlier.value, queue)
+      const status =
+        queue.type === 'classic'
+          ? classicMemberStatus(queue, inputs)
+          : this.#replicatedMemberStatus(queue, own, inputs, leaderTerms)
+      if (queue.type !== 'classic' && isStoppedHere(queue, own, inputs) && status.writesRefused === undefined)
+        record('rabbitmq.member-stopped', queue)
+      const leads = status.role === 'leader' || status.role === 'primary'
+      const withRejection = leads
+        ? { ...status, ...publishRejectionOf(queue, own, isOldEnough ? previous : undefined, inputs) }
+        : status
+      const rule = withRejection.writesRefused ?? withRejection.writesInDoubt
+      if (rule !== undefined && rule !== 'rabbitmq.queue-down' && rule !== 'rabbitmq.vhost-down') record(rule, queue)
+      return [this.#draftOf(queue, withRejection, own, leads ? previous?.committed : undefined)]
+    })
+    this.#leaderTerms = leaderTerms
+    // RabbitMQ does not expose over HTTP which node leads Khepri.
+    if (khepri !== undefined)
+      drafts.unshift(
+        this.#metaGroupDraft(
+          KHEPRI,
+          khepri,
+          { role: NOT_REPORTED, leaderId: NOT_REPORTED },
+          gauges?.value.khepri ?? {},
+        ),
+      )
+    return {
+      groups: this.#cache.update(drafts),
+      offline: offlineNodes(list.value.watched.filter(({ type }) => type === 'quorum')),
+      readings: [...queuesByRule].map(([rule, names]) => ({
+        rule,
+        value: names.length,
+        detail: listFirstNames(names),
+        ...(CLUSTER_WIDE_RULES.includes(rule) && { about: null }),
+      })),
+    }
+  }
+
+  #replicatedMemberStatus(
+    queue: Queue,
+    own: Gauges,
+    inputs: QueueInputs,
+    leaderTerms: Map<string, LeaderTerm>,
+  ): MemberStatus {
+    const leaderTerm = nextLeaderTerm(this.#leaderTerms.get(queue.groupId), queue, own, inputs)
+    leaderTerms.set(queue.groupId, leaderTerm)
+    const { stopped = [], nonVoters = [] } = currentCheck(queue, inputs) ?? {}
+    if (isStoppedHere(queue, own, inputs)) {
+      const running = queue.online.filter((name) => name !== inputs.self && !stopped.includes(name))
+      if (running.length <= queue.members.length / 2)
+        return { role: NOT_REPORTED, leaderId: null, writesRefused: 'rabbitmq.majority-stopped' }
+      // The node still routes publishes to the leader.
+      const leaderId =
+        queue.leader !== null && running.includes(queue.leader) ? memberIdFromName(queue.leader) : NOT_REPORTED
+      return {
+        role: NOT_REPORTED,
+        leaderId,
+        ineligible: [{ memberId: memberIdFromName(inputs.self), reason: 'unhealthy', setting: 'noproc' }],
+      }
+    }
+    const ineligible = nonVoters.map(([name, setting]): Ineligibility => ({
+      memberId: memberIdFromName(name),
+      reason: 'syncing',
+      setting,
+    }))
+    return { ...raftMemberStatus(leaderTerm, queue, own, inputs), ineligible }
+  }
+
+  #baselineScrape(scrape: Fetched<GaugeScrape> | null): Fetched<GaugeScrape> | undefined {
+    if (scrape === null) this.#scrapeHistory = []
+    else {
+      if (scrape.askedAtMs - (this.#scrapeHistory.at(-1)?.askedAtMs ?? -Infinity) >= GAUGE_AGE_MS_MAX / 2)
+        this.#scrapeHistory.push(scrape)
+      while (scrape.askedAtMs - (this.#scrapeHistory[1]?.askedAtMs ?? Infinity) >= GAUGE_AGE_MS_MAX)
+        this.#scrapeHistory.shift()
+    }
+    return this.#scrapeHistory[0]
+  }
+
+  /** Returns a group of all nodes that is available while a majority of them is, regardless of its leader. */
+  #metaGroupDraft(groupId: string, members: readonly string[], status: MemberStatus, gauges: Gauges): GroupDraft {
+    const majority = Math.floor(members.length / 2) + 1
+    return this.#draftOf(
+      { groupId, members, type: 'meta' },
+      { ...status, rule: { read: majority, write: majority }, term: gauges.term },
+      gauges,
+    )
+  }
+
+  #draftOf(
+    queue: Pick<Queue, 'groupId' | 'type'> & { readonly members: readonly string[] },
+    { term, ineligible = [], ...status }: MemberStatus,
+    gauges: Gauges,
+    earlier?: bigint,
+  ): GroupDraft {
+    const [{ groupId, members, type }, { committed, applied, written }] = [queue, gauges]
+    const kind = type === 'stream' || type === 'meta' ? type : 'queue'
+    const missing = type === 'classic' || type === 'stream' ? NOT_SUPPORTED : NOT_REPORTED
+    const at = (value: bigint): Position => ({ unit: 'entries', lineage: groupId, value })
+    const position = (value: bigint | undefined): Measured<Position> => (value === undefined ? missing : at(value))
+    return {
+      groupId,
+      key: [type, JSON.stringify([status, ineligible]), term, committed, applied, written, earlier, members].join(' '),
+      make: () => ({
+        groupId,
+        kind,
+        ...status,
+        ...this.#cache.ineligible(ineligible),
+        members: this.#cache.voters(members, memberIdFromName),
+        peers: [],
+        fence: term === undefined ? missing : { kind: 'raft-term', value: term },
+        // RabbitMQ's "last written index" is the end of the log, which may not be on disk yet.
+        log: buildLogObservation({
+          last: position(written),
+          committed: position(committed),
+          applied: position(applied),
+          ...(earlier !== undefined && earlier < (committed ?? 0n) && { committedEarlier: at(earlier) }),
+        }),
+      }),
+    }
+  }
+}

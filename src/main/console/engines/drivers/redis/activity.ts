@@ -1,0 +1,82 @@
+/** Derives what needs successive INFO replies of one server: rates, and the outcome of its latest writes. */
+import { createRates } from '../../polling/rates'
+import { parseFields, numericField, type Fields } from './fields'
+
+/** Without another error, a rejection expires after this long: its setting may have changed since. */
+const REJECTION_TTL_MS = 30_000
+/** Clients that are blocked for this long while no key changes indicate a pause. */
+export const STALL_MS = 1_000
+
+/** Null if no write was attempted recently. */
+type WriteOutcome = 'accepted' | 'refused' | null
+
+export interface Activity {
+  readonly rates: Partial<Record<'errors' | 'evictions' | 'hits' | 'misses' | 'offset', number>>
+  /** By error code: whether the latest writes failed with that error. */
+  readonly outcomes: Readonly<Record<'OOM' | 'MISCONF' | 'NOREPLICAS', WriteOutcome>>
+  readonly isStalled: boolean
+}
+
+/** Redis lists only the errors that it has returned. */
+export const errorCount = (info: Fields, code: string): number =>
+  numericField(parseFields(info.get(`errorstat_${code}`) ?? 'count=0', ',', '='), 'count')
+
+const changesOf = (info: Fields): number => numericField(info, 'rdb_changes_since_last_save')
+
+/**
+ * True if some clients are blocked without a timeout and on no key. Before 7.2 they are indistinguishable from clients
+ * in BLPOP.
+ */
+export const hasPostponedClients = (info: Fields): boolean =>
+  info.get('total_blocking_keys') === '0' &&
+  numericField(info, 'blocked_clients') > numericField(info, 'clients_in_timeout_table')
+
+/** An outcome is reset when the role or `cause`, the INFO field that determines the error, changes. */
+function createOutcomeTracker(
+  code: string,
+  cause: string,
+): (before: Fields, info: Fields, atMs: number) => WriteOutcome {
+  let outcome: WriteOutcome = null
+  let rejectedAtMs = 0
+  return (before, info, atMs) => {
+    if (['role', cause].some((name) => before.get(name) !== info.get(name))) outcome = null
+    else if (errorCount(info, code) > errorCount(before, code)) [outcome, rejectedAtMs] = ['refused', atMs]
+    else if (changesOf(info) > changesOf(before)) outcome = 'accepted'
+    else if (outcome === 'refused' && atMs - rejectedAtMs > REJECTION_TTL_MS) outcome = null
+    return outcome
+  }
+}
+
+/** Returns a function that takes the INFO of each poll. Create one per session. */
+export function createActivityTracker(): (info: Fields, atMs?: number) => Activity {
+  const ratesOf = createRates<keyof Activity['rates']>()
+  const memory = createOutcomeTracker('OOM', 'maxmemory')
+  const disk = createOutcomeTracker('MISCONF', 'rdb_last_bgsave_status')
+  const replicas = createOutcomeTracker('NOREPLICAS', 'min_slaves_good_slaves')
+  let last: Fields = new Map()
+  let progressedAtMs = 0
+  return (info, atMs = performance.now()) => {
+    const before = last
+    last = info
+    if (!hasPostponedClients(before) || !hasPostponedClients(info) || changesOf(info) !== changesOf(before))
+      progressedAtMs = atMs
+    return {
+      rates: ratesOf(
+        {
+          errors: numericField(info, 'total_error_replies'),
+          evictions: numericField(info, 'evicted_keys'),
+          hits: numericField(info, 'keyspace_hits'),
+          misses: numericField(info, 'keyspace_misses'),
+          offset: numericField(info, 'master_repl_offset'),
+        },
+        atMs,
+      ),
+      outcomes: {
+        OOM: memory(before, info, atMs),
+        MISCONF: disk(before, info, atMs),
+        NOREPLICAS: replicas(before, info, atMs),
+      },
+      isStalled: atMs - progressedAtMs >= STALL_MS,
+    }
+  }
+}

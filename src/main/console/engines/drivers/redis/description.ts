@@ -1,0 +1,47 @@
+import type { EngineSpec } from '../../engine'
+import { METRICS } from './metrics'
+import { RULES } from './rules'
+
+/** The canary's key, and its hash slot in a cluster. */
+export const CANARY = { key: 'quorate:canary', slot: 6_534 } as const
+
+export const REDIS: EngineSpec = {
+  id: 'redis',
+  name: 'Redis',
+  tls: { scheme: 'rediss' },
+  defaultPort: 6379,
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  defaultUser: 'default',
+  otherSchemes: ['valkey'],
+  options: [
+    {
+      name: 'master',
+      label: { en: 'Name of the primary at the sentinels', 'zh-CN': '主节点在哨兵中的名称' },
+      usual: '',
+    },
+  ],
+  secondPassword: { en: 'Password of the sentinels, if it differs', 'zh-CN': '哨兵的密码（如有不同）' },
+  greeting: {
+    send: 'PING\r\n',
+    pattern: /^(\+PONG|-(NOAUTH|NOPERM|DENIED|LOADING|BUSY|MASTERDOWN|MISCONF|ERR max number of clients))/,
+  },
+  forgetsMembers: true,
+  hasHearsay: true,
+  rules: RULES,
+  metrics: METRICS,
+  canaryTarget: CANARY.key,
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'members-disagree',
+    'two-primaries',
+    'standby-astray',
+    'cannot-take-over',
+    'quorum-at-risk',
+    'low-availability',
+    'link-failed',
+    'leader-changes',
+    'clock-offset',
+  ],
+  loadDiscovery: () => import('./discovery'),
+}

@@ -1,0 +1,29 @@
+import type { EngineDiscovery } from '../../attach/discovery'
+
+export const DISCOVERY: EngineDiscovery = {
+  // A server replaces its process title with its address.
+  traces: {
+    programs: ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'],
+    files: ['/etc/redis/*.conf', '/etc/redis.conf', '/etc/redis-sentinel.conf', '/etc/valkey/*.conf'],
+    port: /(?:^(?:tls-)?port +|--(?:tls-)?port +|(?:redis|valkey)-\w+ \S*:)([1-9]\d*)/,
+  },
+  hasLonePassword: true,
+  tool: {
+    programs: ['redis-cli', 'valkey-cli'],
+    flags: {
+      '-h': 'host',
+      '-p': 'port',
+      '-u': 'address',
+      '-a': 'password',
+      '--pass': 'password',
+      '--user': 'user',
+      '--cacert': 'ca',
+      '--cert': 'certificate',
+      '--key': 'key',
+      '--sni': 'serverName',
+      '-n': 'unused',
+    },
+    switches: { '--tls': 'tls', '--insecure': 'insecure' },
+    variables: { REDISCLI_AUTH: 'password', VALKEYCLI_AUTH: 'password' },
+  },
+}

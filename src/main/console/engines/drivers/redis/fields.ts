@@ -1,0 +1,72 @@
+/**
+ * Parses Redis replies, nearly all of which are name-value pairs of strings. Pure. An exception thrown here is reported
+ * as an invalid response.
+ */
+import * as v from 'valibot'
+import { knownOr, type Measured } from '../../../../../core/observation'
+import { joinHostPort } from '../../polling/membership'
+import { NOT_REPORTED } from '../../polling/observation-builders'
+
+export type Fields = ReadonlyMap<string, string>
+
+const VALUE_CHARACTERS_MAX = 256
+const FIELDS_MAX = 4_096
+const COUNTER = /^\d{1,20}$/
+/** The ID of a process, a sentinel, a cluster node or a replication history. */
+export const ID = /^[0-9a-f]{40}$/
+
+export const parseString = (reply: unknown): string => v.parse(v.string('a text is missing'), reply)
+
+/** Parses INFO and CLUSTER INFO or, with other separators, one of their values. */
+export function parseFields(text: string, delimiter: string | RegExp = /\r?\n/, separator = ':'): Fields {
+  const fields = new Map<string, string>()
+  for (const each of text.split(delimiter, FIELDS_MAX)) {
+    const at = each.indexOf(separator)
+    if (at > 0) fields.set(each.slice(0, at), each.slice(at + 1, at + 1 + VALUE_CHARACTERS_MAX))
+  }
+  return fields
+}
+
+/** Parses a flat array of alternating names and values. */
+export function parsePairs(reply: unknown): Fields {
+  const texts = v.parse(v.array(v.string('a text is missing'), 'a list is missing'), reply)
+  return new Map(
+    texts.flatMap((name, at) =>
+      at % 2 === 0 ? [[name, texts[at + 1]?.slice(0, VALUE_CHARACTERS_MAX) ?? ''] as const] : [],
+    ),
+  )
+}
+
+export const parseRecords = (reply: unknown): Fields[] =>
+  v.parse(v.array(v.unknown(), 'a list is missing'), reply).map(parsePairs)
+
+export function requiredField(fields: Fields, name: string, pattern: RegExp): string {
+  const value = fields.get(name) ?? ''
+  if (!pattern.test(value)) throw new Error(`${name} is missing or malformed`)
+  return value
+}
+
+export const parseCounter = (text = ''): Measured<bigint> => (COUNTER.test(text) ? BigInt(text) : NOT_REPORTED)
+
+/** For metrics that tolerate rounding. */
+export const parseAmount = (text = ''): Measured<number> => (COUNTER.test(text) ? Number(text) : NOT_REPORTED)
+
+/** For arithmetic. NaN fails every comparison, so a missing field proves nothing. */
+export const numericField = (fields: Fields, name: string, fallback = Number.NaN): number =>
+  knownOr(parseAmount(fields.get(name)), fallback)
+
+/** Returns null unless host and port form a connectable address. */
+export const addressOf = (host = '', port = ''): string | null =>
+  /^[\w.:-]{1,253}$/.test(host) && /^[1-9]\d{0,4}$/.test(port) && Number(port) < 2 ** 16
+    ? joinHostPort(host, port)
+    : null
+
+/** Returns the values of the fields named `prefix` plus a number, such as slave0. */
+export const numberedFields = (fields: Fields, prefix: string): string[] =>
+  [...fields.keys()]
+    .filter((name) => name.startsWith(prefix) && COUNTER.test(name.slice(prefix.length)))
+    .map((name) => fields.get(name) ?? '')
+
+/** Returns those of `names` that are present, for `extras`. */
+export const pickFields = (fields: Fields, names: readonly string[]): Record<string, string> =>
+  Object.fromEntries(names.filter((name) => fields.has(name)).map((name) => [name, fields.get(name) ?? '']))

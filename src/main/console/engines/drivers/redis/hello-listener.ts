@@ -1,0 +1,63 @@
+/**
+ * Subscribes to the hello messages of a server's sentinels. Nothing else on the server reports their addresses or the
+ * configuration epoch.
+ */
+import { MEMBERS_MAX } from '../../limits'
+import { parseHello, type SentinelHellos, type Hello } from './sentinel'
+
+export const HELLO_CHANNEL = '__sentinel__:hello'
+/** Each sentinel publishes a hello every 2 s. */
+const FIRST_HELLO_MS_MAX = 3_000
+
+export class HelloListener {
+  readonly #master: string | undefined
+  readonly #hellos = new Map<string, Hello>()
+  readonly #unreported = new Set<string>()
+  #first: Promise<void> | null = null
+  #endWait = (): void => undefined
+  #hasWaited = false
+
+  /** If `master` is undefined, hellos about any primary are accepted. */
+  constructor(master: string | undefined) {
+    this.#master = master
+  }
+
+  receive(message: string): void {
+    const hello = parseHello(message)
+    if (
+      hello === null ||
+      hello.master !== (this.#master ?? hello.master) ||
+      (this.#hellos.size >= MEMBERS_MAX && !this.#hellos.has(hello.address))
+    )
+      return
+    this.#hellos.set(hello.address, hello)
+    this.#unreported.add(hello.address)
+    this.stopWaiting()
+  }
+
+  /** Returns all hellos and those received since the last call. */
+  drain(): Pick<SentinelHellos, 'hellos' | 'news'> {
+    const hellos = [...this.#hellos.values()]
+    return { hellos, news: hellos.filter(({ address }) => this.#unreported.delete(address)) }
+  }
+
+  /** Resolves at the first hello, or when that is overdue. Null if either has happened. */
+  firstHello(): Promise<void> | null {
+    return this.#hasWaited
+      ? null
+      : (this.#first ??= new Promise((resolve) => {
+          const timer = setTimeout(() => {
+            this.stopWaiting()
+          }, FIRST_HELLO_MS_MAX)
+          this.#endWait = () => {
+            clearTimeout(timer)
+            resolve()
+          }
+        }))
+  }
+
+  stopWaiting(): void {
+    this.#hasWaited = true
+    this.#endWait()
+  }
+}

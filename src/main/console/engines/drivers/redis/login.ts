@@ -1,0 +1,97 @@
+/** Authentication, and the messages for Redis error replies. */
+import type { ConnectionConfig } from '../../engine'
+import type { MemberConnection } from '../../connection/member-connection'
+import {
+  missingPrivilegeError,
+  connectionError,
+  DriverError,
+  authFailedError,
+  type ConnectionError,
+} from '../../connection/errors'
+import { openRedisConnection, errorReplyOf, type RedisConnection, type ErrorReply } from './connection'
+import { REDIS } from './description'
+import { parseFields, parseString } from './fields'
+import { modeOf } from './info'
+
+const ERROR_CHARACTERS_MAX = 160
+const WITH_SUBCOMMANDS = ['cluster', 'sentinel', 'config', 'pubsub']
+/** A server without a password replies with this error, and accepts every client. */
+const NO_PASSWORD = /no password is set|without any password configured/
+const MAX_CLIENTS_ERROR = /^ERR max number of clients/
+
+/**
+ * Returns the arguments of AUTH in the order in which they are tried. Servers without ACLs take only a password. The
+ * sentinels' password may belong to the user or to no user.
+ */
+function authAttempts({ user, password, secondPassword }: NonNullable<ConnectionConfig['auth']>): string[][] {
+  const named = user === REDIS.defaultUser ? [] : [user]
+  const second =
+    secondPassword === undefined ? [] : [...(named.length > 0 ? [[user, secondPassword]] : []), [secondPassword]]
+  return [[...named, password], ...second]
+}
+
+export async function logIn(
+  transport: MemberConnection,
+  onMessage: (message: string) => void = () => undefined,
+): Promise<RedisConnection> {
+  const {
+    endpoint,
+    access: { auth },
+  } = transport
+  const connection = await openRedisConnection(transport, onMessage)
+  if (auth === null) return connection
+  for (const login of authAttempts(auth)) {
+    const errorReply = await errorReplyOf(connection.call('auth', ...login))
+    if (errorReply === null || (NO_PASSWORD.test(errorReply.message) && auth.user === REDIS.defaultUser))
+      return connection
+    if (errorReply.code === 'DENIED' || MAX_CLIENTS_ERROR.test(errorReply.message)) throw errorReply
+  }
+  // Sentinels often need no authentication although the data nodes do.
+  if (modeOf(parseFields(await connection.call('info', 'server').then(parseString, () => ''))) === 'sentinel')
+    return connection
+  throw new DriverError(authFailedError(endpoint, auth))
+}
+
+/** Returns the rule that allows a command, in the syntax of ACL SETUSER. */
+export function aclRuleFor([name = '', first = '']: readonly string[]): string {
+  if (name === 'psubscribe') return `+psubscribe +punsubscribe &${first}`
+  if (name === 'set') return `+set ~${first}`
+  return WITH_SUBCOMMANDS.includes(name) ? `+${name}|${first}` : `+${name}`
+}
+
+export const aclGrantCommand = ({ auth }: ConnectionConfig, aclRules: string): string =>
+  `ACL SETUSER ${auth?.user ?? 'default'} ${aclRules}`
+
+/** Returns the error text without passwords: an error reply may echo the command's arguments. */
+export function redactedMessage({ auth }: ConnectionConfig, { message }: ErrorReply): string {
+  const { password = '', secondPassword = '' } = auth ?? {}
+  const text = [password, secondPassword]
+    .filter(Boolean)
+    .reduce((left, secret) => left.replaceAll(secret, '…'), message)
+  return text.slice(0, ERROR_CHARACTERS_MAX).replace(/\.$/, '')
+}
+
+export function classifyErrorReply({ endpoint, access }: MemberConnection, errorReply: ErrorReply): ConnectionError {
+  const [{ code }, aclRule] = [errorReply, aclRuleFor(errorReply.command)]
+  if (code === 'NOAUTH') return authFailedError(endpoint, access.auth)
+  if (code === 'NOPERM')
+    return missingPrivilegeError(endpoint, `the right ${aclRule}`, aclGrantCommand(access, aclRule))
+  if (code === 'DENIED') {
+    return connectionError(
+      'auth-failed',
+      'auth-failed',
+      'auth',
+      `${endpoint} is in protected mode, and takes only local clients.`,
+      'Set a password there, or reach it through its own host.',
+    )
+  }
+  return connectionError(
+    'bad-answer',
+    'unknown',
+    'status',
+    `${endpoint} answers with an error: ${redactedMessage(access, errorReply)}.`,
+    MAX_CLIENTS_ERROR.test(errorReply.message)
+      ? 'Close idle connections, or raise maxclients.'
+      : 'Wait if it is loading or busy; else read its log.',
+  )
+}

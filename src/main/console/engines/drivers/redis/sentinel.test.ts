@@ -1,0 +1,234 @@
+import { describe, expect, test } from 'vitest'
+import { present } from '../../../../../core/base'
+import { NOT_REPORTED } from '../../polling/observation-builders'
+import {
+  at,
+  attached,
+  withFields,
+  HELLOS,
+  HELLO,
+  NO_QUORUM,
+  OTHER_REPLICA,
+  PRIMARY,
+  REPLICA,
+  REPLICAS,
+  replication,
+  SENTINEL,
+  sentinel,
+  server,
+  WATCHED,
+  withSentinels,
+  type MockMember,
+} from './recorded.fixture'
+import { selectPrimary, parseHello } from './sentinel'
+
+describe('plain replication', () => {
+  test('one replica leads to all members, and nothing promotes it', async () => {
+    expect(await attached(at(27_002), replication())()).toMatchObject({
+      label: 'Redis 7.0.15',
+      codes: [],
+      text: 'Writes go on. 127.0.0.1:27001 leads. 2 standbys follow; can lose 2. Failover is manual.',
+    })
+  })
+
+  test.each([
+    ['a restart that loads the data', { db0: 'keys=90,expires=0,avg_ttl=0' }, []],
+    ['a failover, after which keys are deleted', { master_replid2: PRIMARY.get('master_replid') ?? '' }, []],
+    [
+      'servers that still load their data',
+      { loading: '1' },
+      ['redis.primary-loading', 'redis.loading', 'redis.loading'],
+    ],
+    ['wiped servers', { db0: 'keys=900,expires=899,avg_ttl=9' }, ['redis.went-back']],
+  ])('a new replication id: %s', async (_story, changes: Record<string, string>, codes) => {
+    const plays = new Map<string, MockMember>()
+    const look = attached(at(27_001), plays)
+    for (const told of [{ db0: 'keys=100,expires=0,avg_ttl=0' }, { master_replid: 'b'.repeat(40), ...changes }]) {
+      for (const [index, info] of [PRIMARY, REPLICA, OTHER_REPLICA].entries())
+        plays.set(at(27_001 + index), server(withFields(info, told)))
+      await look()
+    }
+    expect((await look()).codes).toEqual(codes)
+  })
+
+  test('a primary that was dead before the first look is shown', async () => {
+    const seen = await attached(
+      at(27_002),
+      new Map([[at(27_002), server(withFields(REPLICA, { master_link_status: 'down' }))]]),
+    )()
+    expect(seen.text).toBe(
+      'Writes have stopped. No member is primary, and nothing promotes a standby. 127.0.0.1:27001 refuses connections.',
+    )
+  })
+
+  test('a replica that is fed by a primary which Quorate cannot reach does not say that writes have stopped', async () => {
+    expect((await attached(at(27_002), new Map([[at(27_002), server(REPLICA)]]))()).derivation.state).toBe('unknown')
+  })
+
+  test('a server is one member under another name and after a restart, also if the name moves to another server', async () => {
+    const plays = replication().set('db.example:6379', server(PRIMARY))
+    const look = attached('db.example:6379', plays)
+    const { nodeId } = present((await look()).said(27_001), 'the replicas name it')
+    const restarted = server(withFields(PRIMARY, { run_id: 'a'.repeat(40) }))
+    plays.set(at(27_001), restarted).set('db.example:6379', restarted)
+    expect((await look()).said(27_001)).toMatchObject({ nodeId, reachability: 'ok' })
+    plays.set('db.example:6379', server(REPLICA))
+    expect(await look()).toMatchObject({ names: [27_001, 27_002, 27_003].map(at), codes: [] })
+  })
+
+  test('offsets beyond 2^53 stay exact, and a clock that is an hour off is an issue', async () => {
+    const info = withFields(PRIMARY, {
+      master_repl_offset: '9007199254740995',
+      slave0: 'ip=127.0.0.1,port=27002,state=online,offset=9007199254740993,lag=0',
+      slave1: '',
+      server_time_usec: '1798228357906210',
+    })
+    const seen = await attached(at(27_001), replication().set(at(27_001), server(info)))()
+    expect(seen.group(27_001)?.peers).toMatchObject([
+      { position: { value: 9_007_199_254_740_993n }, lag: { bytes: 2n } },
+    ])
+    expect(seen.codes).toEqual(['clock-offset'])
+  })
+
+  test('a replica that gets its first copy has no lag yet, and one of another history has none that can be told', async () => {
+    const plays = replication().set(
+      at(27_001),
+      server(withFields(PRIMARY, { slave0: 'ip=127.0.0.1,port=27002,state=wait_bgsave,offset=0,lag=0', slave1: '' })),
+    )
+    const look = attached(
+      at(27_003),
+      plays.set(at(27_003), server(withFields(OTHER_REPLICA, { master_replid: 'b'.repeat(40) }))),
+    )
+    expect((await look()).derivation.lag.map(({ bytes }) => bytes)).toEqual([
+      NOT_REPORTED,
+      { unknown: 'not-supported' },
+    ])
+  })
+
+  test('min-replicas-to-write bounds the margin, and stops writes', async () => {
+    const needing = (count: number) =>
+      attached(
+        at(27_001),
+        replication().set(
+          at(27_001),
+          server(withFields(PRIMARY, { min_slaves_good_slaves: '1' }), [], { replicasToWrite: count }),
+        ),
+      )()
+    expect((await needing(1)).derivation.margin.canLose).toBe(0)
+    expect((await needing(2)).text).toMatch(
+      /^Writes have stopped\. .* only with 2 standbys, and 1 can confirm \(min-replicas-to-write\)/,
+    )
+  })
+
+  test.each([
+    [{ maxmemory: '1600000' }, ['redis.maxmemory']],
+    [{ maxmemory: '1600000', maxmemory_policy: 'allkeys-lru' }, []],
+    [{ total_system_memory: '1600000' }, ['redis.system-memory']],
+    [{ rdb_last_bgsave_status: 'err' }, ['redis.not-saved']],
+    [{ connected_clients: '9500' }, ['redis.clients']],
+    [{ repl_backlog_size: '16384' }, ['redis.beyond-backlog']],
+    [{ slave1: 'ip=127.0.0.1,port=27003,state=online,offset=803,lag=11' }, ['redis.replica-silent']],
+  ])('%j raises %j', async (changes, codes) => {
+    expect(
+      (await attached(at(27_001), replication().set(at(27_001), server(withFields(PRIMARY, changes))))()).codes,
+    ).toEqual(codes)
+  })
+})
+
+describe('Sentinel', () => {
+  test.each([27_011, 27_003])('the port %i leads to all six members', async (port) => {
+    expect(await attached(at(port), withSentinels())()).toMatchObject({
+      label: 'Redis 7.0.15 with Sentinel',
+      codes: [],
+      names: { length: 6 },
+      text: 'Writes go on. 127.0.0.1:27001 leads (epoch 0). 2 standbys follow; can lose 2. 3 of 3 watchers agree; they can lose 1.',
+    })
+  })
+
+  test('a stopped replica stays online, and lag is by the word of the primary, not by the old offsets of a sentinel', async () => {
+    const plays = withSentinels()
+    plays.delete(at(27_003))
+    const seen = await attached(at(27_011), plays)()
+    expect(seen.derivation.lag).toMatchObject([
+      { name: at(27_002), bytes: 0n, seconds: NOT_REPORTED },
+      { name: at(27_003), bytes: 100_827n, silentForMs: 3_000, flow: 'online' },
+    ])
+    expect(seen.codes).toEqual(['node-failed'])
+  })
+
+  test.each([
+    ['1', 2],
+    ['3', 3],
+  ])('with a quorum of %s, a failover takes %i of three', async (quorum, needed) => {
+    expect(
+      (await attached(at(27_011), withSentinels({ primary: withFields(WATCHED, { quorum }) }))()).group(27_011)?.needed,
+    ).toBe(needed)
+  })
+
+  test('after SENTINEL RESET the others stay known, and the error of CKQUORUM is told', async () => {
+    const plays = withSentinels()
+    const look = attached(at(27_011), plays)
+    await look()
+    plays.set(at(27_011), sentinel(0, { sentinels: [], replicas: [], noQuorum: NO_QUORUM }))
+    expect(await look()).toMatchObject({
+      derivation: { state: 'at-risk', margin: { canLose: 1 } },
+      issues: [
+        '2 of 3 watchers agree; losing one more stops failovers.',
+        `SENTINEL CKQUORUM fails at 127.0.0.1:27011: ${NO_QUORUM}.`,
+      ],
+    })
+  })
+
+  test('after FAILOVER behind their backs, the sentinels send clients to a replica', async () => {
+    const plays = withSentinels({ primary: withFields(WATCHED, { 'role-reported': 'slave' }) }).set(
+      at(27_002),
+      server(withFields(REPLICA, { role: 'master' }), HELLOS),
+    )
+    for (const [port, info] of [
+      [27_001, PRIMARY],
+      [27_003, OTHER_REPLICA],
+    ] as const)
+      plays.set(
+        at(port),
+        server(withFields(REPLICA, { run_id: info.get('run_id') ?? '', master_port: '27002' }), HELLOS),
+      )
+    const seen = await attached(at(27_011), plays)()
+    expect(seen.text).toContain('127.0.0.1:27002 leads. Sentinels send clients to 127.0.0.1:27001, which is a replica.')
+    expect(seen.derivation.need).toBe('needs-you')
+  })
+
+  test('the sentinel that leads a failover names the promoted replica with the new epoch', async () => {
+    const primary = withFields(WATCHED, { 'config-epoch': '9007199254740993', 'failover-state': 'reconf_slaves' })
+    const replicas = REPLICAS.map((each, index) =>
+      index === 0 ? withFields(each, { flags: 'slave,promoted', 'role-reported': 'master' }) : each,
+    )
+    const seen = await attached(at(27_011), withSentinels({ primary, replicas }))()
+    expect(seen.group(27_011)).toMatchObject({
+      leaderId: seen.said(27_002)?.nodeId,
+      fence: { value: 9_007_199_254_740_993n },
+    })
+  })
+
+  test('if only sentinels answer, writes have stopped', async () => {
+    const plays = new Map([...withSentinels()].slice(3))
+    expect((await attached(at(27_011), plays)()).text).toMatch(/^Writes have stopped/)
+  })
+
+  test('of several primaries the one is taken that a server has heard of; else the user is asked', async () => {
+    const primaries = [withFields(WATCHED, { name: 'cache', port: '27099', runid: '' }), WATCHED]
+    const plays = withSentinels()
+    for (const index of [0, 1, 2])
+      plays.set(at(27_011 + index), (asked) =>
+        sentinel(index, { primary: selectPrimary(asked(SENTINEL), primaries, undefined) })(asked),
+      )
+    expect(await attached(at(27_002), plays)()).toMatchObject({ codes: [], names: { length: 6 } })
+    expect((await attached(at(27_011), plays)()).said(27_011)?.reason).toBe(
+      'The sentinel 127.0.0.1:27011 watches several primaries. Add ?master=NAME to the address, with one of these: cache, shop.',
+    )
+  })
+
+  test.each(['', 'a,b', HELLO.replace('27012', '0'), HELLO.replace('127.0.0.1', 'a b'), `${HELLO}x`])(
+    '%j is no hello',
+    (message) => expect(parseHello(message)).toBeNull(),
+  )
+})

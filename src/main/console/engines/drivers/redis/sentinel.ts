@@ -1,0 +1,317 @@
+/** One primary with its replicas, and the sentinels that may monitor it. Pure. */
+import {
+  isUnknown,
+  knownOr,
+  unknown,
+  type GroupObservation,
+  type Ineligibility,
+  type Reading,
+} from '../../../../../core/observation'
+import type { MemberResponse } from '../../engine'
+import { MEMBERS_MAX } from '../../limits'
+import { canonicalEndpoint, endpointId, findMemberByAddress, type KnownMember } from '../../polling/membership'
+import { buildLogObservation, NOT_REPORTED } from '../../polling/observation-builders'
+import { connectionError, DriverError } from '../../connection/errors'
+import {
+  addressOf,
+  parseAmount,
+  parseCounter,
+  ID,
+  numericField,
+  pickFields,
+  requiredField,
+  type Fields,
+} from './fields'
+import { isMasterLinkUp, isPrimary, productOf, versionOf, type PollContext } from './info'
+import { HEARTBEAT_MS, peerStatusOf, livenessAfter, type PeerLiveness } from './liveness'
+import { toMemberClaim, epochOf, replicasOf, replicationOf, buildObservation, positionCheckpointOf } from './server'
+
+export const DATA_GROUP_ID = 'data'
+const SENTINEL_GROUP_ID = 'sentinels'
+const ID_CHARACTERS = 12
+const NAMES_LISTED_MAX = 10
+
+/** The message that a sentinel publishes every two seconds on each server that it monitors. */
+export interface Hello {
+  readonly address: string
+  readonly run: string
+  readonly master: string
+  readonly primary: string
+  readonly epoch: bigint
+}
+
+export function parseHello(message: string): Hello | null {
+  const [host, port, run = '', , master = '', primaryHost, primaryPort, configEpoch] = message.split(',', 8)
+  const [address, primary, epoch] = [
+    addressOf(host, port),
+    addressOf(primaryHost, primaryPort),
+    parseCounter(configEpoch),
+  ]
+  return address === null || primary === null || isUnknown(epoch) || !ID.test(run) || !/^\S{1,256}$/.test(master)
+    ? null
+    : { address, run, master, primary, epoch }
+}
+
+export const isSentinel = ({ notes }: KnownMember): boolean => notes?.['master'] !== undefined
+const distinct = (members: readonly KnownMember[]): KnownMember[] =>
+  members.filter(({ id }, at) => members.findIndex((each) => each.id === id) === at)
+
+/**
+ * A server has no persistent ID and does not know its own address. It is identified by its run ID (`run`) under any
+ * address, and by its address after a restart. A sentinel's notes hold its name for the primary.
+ */
+export function identifyMember(known: readonly KnownMember[], address: string, run = '', master?: string): KnownMember {
+  const isRun = ID.test(run)
+  const existing = known.find(({ notes }) => notes?.['run'] === run) ?? findMemberByAddress(known, address)
+  const id = existing?.id ?? (isRun ? run.slice(0, ID_CHARACTERS) : endpointId(canonicalEndpoint(address)))
+  return {
+    id,
+    name: existing?.addresses.at(-1) ?? address,
+    addresses: [address],
+    voter: true,
+    notes: { ...(isRun && { run }), ...(master !== undefined && { master }) },
+  }
+}
+
+/** The polled address may move with the primary, so it is not reported as the server's own. */
+const selfOf = ({ known, endpoint }: PollContext, run: string, master?: string): KnownMember => ({
+  ...identifyMember(known, endpoint, run, master),
+  addresses: [],
+})
+
+/** Sentinels that monitor several primaries belong to several clusters, which the `master` option distinguishes. */
+const clusterIdOf = (master: string | undefined): string =>
+  master === undefined ? 'replication' : `replication of ${master}`
+
+const labelOf = (info: Fields, isMonitored: boolean): string =>
+  `${productOf(info)} ${versionOf(info)}${isMonitored ? ' with Sentinel' : ''}`
+
+/**
+ * Returns the members that Sentinel would not promote, as far as a replica knows. Sentinel discovers replicas only in
+ * the primary's INFO.
+ */
+function skippedBySentinel(info: Fields, memberId: string, members: readonly KnownMember[]): Ineligibility[] {
+  if (isPrimary(info)) return []
+  const chained = replicasOf(info).flatMap(({ address }) => findMemberByAddress(members, address) ?? [])
+  return [
+    ...(info.get('slave_priority') === '0'
+      ? [{ memberId, reason: 'priority', setting: 'replica-priority 0' } as const]
+      : []),
+    ...chained.map(({ id }) => ({ memberId: id, reason: 'other-source', setting: 'replicaof' }) as const),
+  ]
+}
+
+export interface SentinelHellos {
+  /** The user's `master` option. */
+  readonly master: string | undefined
+  readonly hasSentinels: boolean
+  /** The last hello of each sentinel. */
+  readonly hellos: readonly Hello[]
+  /** The hellos received since the last report. */
+  readonly news: readonly Hello[]
+}
+
+export function buildServerResponse(
+  context: PollContext,
+  { master, hasSentinels, hellos, news: newHellos }: SentinelHellos,
+): MemberResponse {
+  const {
+    known,
+    info: { value: info },
+  } = context
+  const self = selfOf(context, requiredField(info, 'run_id', ID))
+  const source = addressOf(info.get('master_host'), info.get('master_port'))
+  // A connected primary may be a known member under another address; polling that address will show it.
+  const disconnectedSource = source === null || isMasterLinkUp(info) ? [] : [identifyMember(known, source)]
+  const members = distinct([
+    self,
+    ...disconnectedSource,
+    ...newHellos.map((hello) => identifyMember(known, hello.address, hello.run, hello.master)),
+  ])
+  const all = distinct([...known, ...members])
+  const sourceId = (source === null ? undefined : findMemberByAddress(all, source)?.id) ?? unknown('unreachable')
+  const primaryId = isPrimary(info) ? self.id : sourceId
+  const epochs = hellos.flatMap(({ primary, epoch }) =>
+    findMemberByAddress(all, primary)?.id === primaryId ? [epoch] : [],
+  )
+  const isMonitored = hasSentinels || all.some(isSentinel)
+  const servers = all.filter((each) => !isSentinel(each))
+  const { group, ...replication } = replicationOf(context, {
+    members: all,
+    memberId: self.id,
+    sourceId,
+    replicaCount: servers.length - 1,
+    ineligible: isMonitored ? skippedBySentinel(info, self.id, all) : [],
+  })
+  const clusterName = master ?? all.find(isSentinel)?.notes?.['master']
+  // Anyone who may publish can send a hello. Being listed here requires the permission to replicate.
+  const allowedAddresses = [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address)]
+  return {
+    clusterId: clusterIdOf(master),
+    memberId: self.id,
+    members,
+    label: labelOf(info, isMonitored),
+    ...(clusterName !== undefined && { clusterName }),
+    ...positionCheckpointOf(info),
+    vouchesFor: allowedAddresses,
+    hints: [...allowedAddresses, ...hellos.map(({ primary }) => primary)],
+    said: buildObservation(context, {
+      ...replication,
+      clientAddress: self.name,
+      groups: [
+        {
+          ...group,
+          groupId: DATA_GROUP_ID,
+          kind: 'data',
+          failover: isMonitored ? 'automatic' : 'manual',
+          fence:
+            epochs.length === 0
+              ? NOT_REPORTED
+              : { kind: 'redis-epoch', value: epochs.reduce((one, other) => (one > other ? one : other)) },
+          members: isMonitored ? servers.map(toMemberClaim) : NOT_REPORTED,
+        },
+      ],
+    }),
+  }
+}
+
+/**
+ * Selects among the primaries that a sentinel monitors: the one that the user named, else the one observed so far, else
+ * the only one.
+ */
+export function selectPrimary(
+  { known, endpoint }: PollContext,
+  primaries: readonly Fields[],
+  master: string | undefined,
+): Fields {
+  const name = master ?? known.find(isSentinel)?.notes?.['master']
+  const [chosen, ...others] = primaries.filter((each) => name === undefined || each.get('name') === name)
+  if (chosen !== undefined && others.length === 0) return chosen
+  const names = primaries
+    .slice(0, NAMES_LISTED_MAX)
+    .map((each) => each.get('name'))
+    .join(', ')
+  const what =
+    chosen !== undefined ? 'several primaries' : name === undefined ? 'no primary' : `no primary called ${name}`
+  const hint =
+    primaries.length === 0
+      ? 'Give it one with SENTINEL MONITOR.'
+      : `Add ?master=NAME to the address, with one of these: ${names}.`
+  throw new DriverError(
+    connectionError('different-clusters', 'unknown', 'status', `The sentinel ${endpoint} watches ${what}.`, hint),
+  )
+}
+
+export interface SentinelReplies {
+  readonly master: string | undefined
+  /** The ID by which other sentinels know this one. */
+  readonly run: string
+  readonly primary: Fields
+  readonly replicas: readonly Fields[]
+  readonly sentinels: readonly Fields[]
+  /** Why CKQUORUM fails; null if it does not. */
+  readonly noQuorum: string | null
+}
+
+const hasFlag = (fields: Fields, flag: string): boolean => fields.get('flags')?.split(',').includes(flag) === true
+
+function statusOf(fields: Fields): PeerLiveness {
+  if (hasFlag(fields, 's_down')) return 'down'
+  const status = livenessAfter(numericField(fields, 'last-ping-reply'), HEARTBEAT_MS.sentinel)
+  // The time since the last reply starts counting at discovery.
+  return status === 'up' && hasFlag(fields, 'disconnected') ? undefined : status
+}
+
+/** The replica offsets that a sentinel reports are up to 10 s old, and are not used. */
+export function buildSentinelResponse(
+  context: PollContext,
+  { master, run, primary, replicas, sentinels, noQuorum }: SentinelReplies,
+): MemberResponse {
+  const {
+    known,
+    info: { value: info },
+  } = context
+  const name = requiredField(primary, 'name', /./)
+  const self = selfOf(context, run, name)
+  const listed = [primary, ...sentinels, ...replicas].slice(0, MEMBERS_MAX).flatMap((fields) => {
+    const address = addressOf(fields.get('ip'), fields.get('port'))
+    return address === null
+      ? []
+      : [
+          {
+            fields,
+            member: identifyMember(known, address, fields.get('runid'), sentinels.includes(fields) ? name : undefined),
+          },
+        ]
+  })
+  const members = [self, ...listed.map(({ member }) => member)]
+  // The sentinel that leads a failover has the new epoch as soon as a replica is promoted, and lists the old primary
+  // until the end.
+  const isSwitching = ['reconf_slaves', 'update_config'].includes(primary.get('failover-state') ?? '')
+  const reportedPrimary = listed.find(({ fields }) => (isSwitching ? hasFlag(fields, 'promoted') : fields === primary))
+  const isTilted = info.get('sentinel_tilt') === '1'
+  const down = listed.filter(({ fields }) => hasFlag(fields, 's_down'))
+  const ineligible: Ineligibility[] = [
+    ...(isTilted ? [{ memberId: self.id, reason: 'unhealthy', setting: 'sentinel_tilt 1' } as const] : []),
+    ...(noQuorum === null ? [] : [{ memberId: self.id, reason: 'disconnected', setting: 'NOQUORUM' } as const]),
+    ...down
+      .filter(({ fields }) => replicas.includes(fields))
+      .map(({ member }) => ({ memberId: member.id, reason: 'disconnected', setting: 's_down' }) as const),
+  ]
+  const group: GroupObservation = {
+    groupId: SENTINEL_GROUP_ID,
+    kind: 'watchers',
+    role: 'watcher',
+    fence: epochOf(primary.get('config-epoch')),
+    leaderId: reportedPrimary?.member.id ?? NOT_REPORTED,
+    log: buildLogObservation({}),
+    peers: [],
+    // After SENTINEL RESET a sentinel knows no other for some seconds.
+    members: distinct([...known, ...members])
+      .filter(isSentinel)
+      .map(toMemberClaim),
+    needed: Math.max(knownOr(parseAmount(primary.get('quorum')), 0), Math.floor((sentinels.length + 1) / 2) + 1),
+    ...(ineligible.length > 0 && { ineligible }),
+  }
+  const readings: Reading[] = [
+    ...(noQuorum === null ? [] : [{ rule: 'redis.sentinel-no-quorum', about: null, detail: noQuorum } as const]),
+    ...(isTilted ? [{ rule: 'redis.sentinel-tilt' } as const] : []),
+    ...(reportedPrimary?.fields.get('role-reported') === 'slave'
+      ? [{ rule: 'redis.names-a-replica', about: reportedPrimary.member.id } as const]
+      : []),
+    ...down.map(({ member }) => ({ rule: 'redis.seen-as-down', about: member.id }) as const),
+  ]
+  const extras = {
+    master: name,
+    ...pickFields(primary, [
+      'flags',
+      'quorum',
+      'num-slaves',
+      'num-other-sentinels',
+      'down-after-milliseconds',
+      'failover-state',
+    ]),
+    ckquorum: noQuorum ?? 'OK',
+  }
+  // A sentinel, too, knows the other sentinels only by their hellos.
+  const allowedAddresses = listed.flatMap(({ fields, member }) => (sentinels.includes(fields) ? [] : member.addresses))
+  // In TILT mode a sentinel does not trust its own timers.
+  const peerStatus = peerStatusOf(isTilted ? [] : listed.map(({ fields, member }) => [member.id, statusOf(fields)]))
+  const isPlanned = hasFlag(primary, 'force_failover') || hasFlag(primary, 'coordinated_failover')
+  return {
+    clusterId: clusterIdOf(master),
+    memberId: self.id,
+    members,
+    vouchesFor: allowedAddresses,
+    label: labelOf(info, true),
+    clusterName: name,
+    said: buildObservation(context, {
+      groups: [group],
+      readings,
+      extras,
+      peerStatus,
+      clientAddress: self.name,
+      ...(isPlanned && { isSwitchingOver: true }),
+    }),
+  }
+}

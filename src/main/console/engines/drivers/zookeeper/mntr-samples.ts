@@ -1,0 +1,78 @@
+/** Derives rates and recent increases from successive samples of `mntr`. */
+import { parseMntr } from './four-letter-words'
+
+/** An error counter is relevant for this long after it increased. */
+const RECENT_MS = 30_000
+
+export const QUOTA_ERRORS = 'quota_exceeded_error_per_namespace'
+/** Names the counter that increases with each packet that the leader sends to this server, and so with each ping. */
+export const packetCounterName = (serverId: string): string => `cnt_${serverId}_learner_handler_qp_size`
+
+const RATE_METRICS = ['Received', 'sum_fsynctime', 'cnt_fsynctime', 'sum_snapshottime']
+/** Regular expressions for the metrics that are parsed. */
+const METRIC_PATTERNS = [
+  ...RATE_METRICS,
+  'approximate_data_size',
+  'watch_count',
+  'open_file_descriptor_count',
+  'digest_mismatches_count',
+  'global_sessions',
+  'synced_followers',
+  'synced_non_voting_followers',
+  'synced_observers',
+  'throttled_ops',
+  'cnt_readlatency',
+  'cnt_updatelatency',
+  packetCounterName(String.raw`\d{1,19}`),
+  String.raw`[^\t\n]{1,100}_(?:quota_(?:count|bytes)_(?:limit|usage)_per_namespace|${QUOTA_ERRORS})`,
+]
+
+export interface MetricsSample {
+  /** Metrics, by their names in `mntr` without `zk_`, or in `srvr`. */
+  readonly figures: ReadonlyMap<string, number>
+  /** Rates per second. */
+  readonly rates: ReadonlyMap<string, number>
+  /** When each metric last increased, if that was recently. */
+  readonly roseAtMs: ReadonlyMap<string, number>
+  /** The time of the sample, by `performance.now()`. */
+  readonly atMs: number
+}
+
+export const EMPTY_SAMPLE: MetricsSample = {
+  figures: new Map(),
+  rates: new Map(),
+  roseAtMs: new Map(),
+  atMs: -Infinity,
+}
+
+export function nextSample(
+  previous: MetricsSample,
+  mntr: string,
+  srvrMetrics: MetricsSample['figures'],
+  atMs: number,
+): MetricsSample {
+  const metrics = new Map([...parseMntr(mntr, METRIC_PATTERNS), ...srvrMetrics])
+  // A namespace's counter appears with its first error.
+  const increaseOf = (name: string): number =>
+    (metrics.get(name) ?? NaN) -
+    (previous.figures.get(name) ?? (name.endsWith(QUOTA_ERRORS) && previous.figures.has('watch_count') ? 0 : NaN))
+  const rates = RATE_METRICS.map(
+    (name) => [name, Number(((increaseOf(name) * 1_000) / (atMs - previous.atMs)).toPrecision(3))] as const,
+  )
+  return {
+    // Counters reset after each election.
+    figures: metrics,
+    atMs,
+    rates: new Map(rates.filter(([, rate]) => rate >= 0)),
+    roseAtMs: new Map([
+      ...[...previous.roseAtMs].filter(([, roseAtMs]) => atMs - roseAtMs < RECENT_MS),
+      ...[...metrics.keys()].flatMap((name) => (increaseOf(name) > 0 ? [[name, atMs] as const] : [])),
+    ]),
+  }
+}
+
+/** Returns how many requests the server has completed; null without `mntr`. */
+export function completedRequestCount({ figures: metrics }: MetricsSample): bigint | null {
+  const count = (metrics.get('cnt_readlatency') ?? NaN) + (metrics.get('cnt_updatelatency') ?? NaN)
+  return Number.isInteger(count) ? BigInt(count) : null
+}

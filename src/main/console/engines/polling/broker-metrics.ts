@@ -1,0 +1,40 @@
+/** Helpers shared by the message broker drivers. Pure. */
+import type { EngineMetric } from '../../../../contract/engines'
+import type { EngineMetricName } from '../../../../core/observation'
+
+const LISTED_NAMES_MAX = 3
+
+/** Lists the first few of possibly thousands of queues or streams, as the detail of one reading. */
+export const listFirstNames = (names: readonly string[]): string =>
+  [...names.slice(0, LISTED_NAMES_MAX), ...(names.length > LISTED_NAMES_MAX ? ['…'] : [])].join(', ')
+
+type MetricTexts = readonly [title: string, help: string]
+type MetricRow = readonly [
+  EngineMetricName,
+  EngineMetric['unit'],
+  EngineMetric['whole'],
+  english: MetricTexts,
+  chinese: MetricTexts,
+  rule?: EngineMetric['rule'],
+]
+
+export const defineBrokerMetrics = (rows: readonly MetricRow[]): EngineMetric[] =>
+  rows.map(([name, unit, whole, english, chinese, rule]) => ({
+    name,
+    unit,
+    whole,
+    ...(rule && { rule }),
+    words: { en: { title: english[0], help: english[1] }, 'zh-CN': { title: chinese[0], help: chinese[1] } },
+  }))
+
+/**
+ * Omits values that were not measured. Rounds fractions to three significant digits, so that the history stays small.
+ */
+export const compactMetricValues = (
+  values: Readonly<Record<EngineMetricName, number | undefined>>,
+): Record<EngineMetricName, number> =>
+  Object.fromEntries(
+    Object.entries(values).flatMap(([name, value = Number.NaN]) =>
+      Number.isFinite(value) ? [[name, Number.isInteger(value) ? value : Number(value.toPrecision(3))]] : [],
+    ),
+  )

@@ -1,0 +1,437 @@
+/** An externally run cluster. Each member is polled separately, and each observation is published as it arrives. */
+import type { Target } from '../../../../contract/engines'
+import { diff } from '../../../../core/base'
+import {
+  unreachableObservation,
+  type ClusterMoment,
+  type ExpectedMember,
+  type NodeObservation,
+} from '../../../../core/observation'
+import { isDialable } from './sanitize'
+import type { ObservationIdentity, ConnectionConfig, MemberResponse, PollResult, Engine, MemberClient } from '../engine'
+import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, POLL_TIMEOUT_MS } from '../limits'
+import {
+  applyMembershipReport,
+  applyBootstrapResponse,
+  canonicalEndpoint,
+  endpointId,
+  expectedMembersOf,
+  knownMembersOf,
+  memberListKey,
+  findMemberByAddress,
+  newMembership,
+  pollTargetsOf,
+  withoutMember,
+  type MembershipReport,
+  type Membership,
+  type PollTarget,
+} from './membership'
+import type { TlsMaterial } from '../connection/tls'
+import type { Tunnels } from '../ports'
+import { connectMember } from '../connection/tunnel'
+import { splitEndpoint } from '../connection/transport'
+import { untrustedHostError, connectionError, type ConnectionError } from '../connection/errors'
+import { extendAllowlist, isHostAllowed, tlsAuthenticatesMembers } from './password-allowlist'
+import { RegressionDetector } from './position-regression'
+
+export interface ObservedClusterOptions {
+  readonly clusterId: string
+  readonly engine: Engine
+  readonly target: Target
+  readonly tls: TlsMaterial | null
+  /** The SSH tunnels to the members; null for direct connections. */
+  readonly tunnels: Tunnels | null
+  /** The error that prevents polling; null if there is none. */
+  readonly withheld: ConnectionError | null
+  readonly membership?: Membership
+  readonly nowMs: () => number
+  readonly timeoutMs?: number
+  readonly onObservation?: (observation: NodeObservation) => void
+  readonly onMembership?: (membership: Membership) => void
+}
+
+const buildRoster = (membership: Membership, { forgetsMembers }: Engine) => ({
+  expected: expectedMembersOf(membership, forgetsMembers),
+  targets: pollTargetsOf(membership),
+  known: knownMembersOf(membership),
+})
+type Roster = ReturnType<typeof buildRoster>
+
+export class ObservedCluster {
+  readonly #options: ObservedClusterOptions
+  readonly #clients = new Map<string, MemberClient & { readonly isTrusted: boolean }>()
+  readonly #inFlight = new Map<string, Promise<NodeObservation>>()
+  readonly #latest = new Map<string, NodeObservation>()
+  /** By member: the fields of its last response other than the observation. */
+  readonly #responseMetadata = new Map<
+    string,
+    Pick<
+      MemberResponse,
+      'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'
+    >
+  >()
+  /** By member: its last membership report, if that changed nothing. An identical report can be skipped. */
+  readonly #unchangedReports = new Map<string, MembershipReport>()
+  /** When each hinted endpoint was last tried. */
+  readonly #hintTriedAtMs = new Map<string, number>()
+  /** The `moreToTell` promises already awaited. An unreachable member still has its last one. */
+  readonly #awaited = new WeakSet<Promise<void>>()
+  readonly #regressions: RegressionDetector
+  #membership: Membership
+  /** Derived from the membership and cached: every response needs it, and it rarely changes. */
+  #roster: Roster
+  #closed = false
+
+  constructor(options: ObservedClusterOptions) {
+    this.#options = options
+    this.#regressions = new RegressionDetector(options.engine.id)
+    this.#membership = options.membership ?? newMembership(options.target.endpoints)
+    this.#roster = buildRoster(this.#membership, options.engine)
+  }
+
+  get tls(): TlsMaterial | null {
+    return this.#options.tls
+  }
+
+  get membership(): Membership {
+    return this.#membership
+  }
+
+  get expected(): readonly ExpectedMember[] {
+    return this.#roster.expected
+  }
+
+  /** The engine's name, with its version once a member has reported it. */
+  get engine(): string {
+    const { name } = this.#options.engine
+    for (const { label } of this.#responseMetadata.values()) if (label !== undefined) return label
+    for (const { version } of this.#latest.values()) if (typeof version === 'string') return `${name} ${version}`
+    return name
+  }
+
+  /** Undefined unless several groups accept writes. */
+  get canaryGroupId(): string | undefined {
+    return [...this.#responseMetadata].find(
+      ([id, { canaryGroupId }]) => canaryGroupId !== undefined && this.#latest.get(id)?.reachability === 'ok',
+    )?.[1].canaryGroupId
+  }
+
+  /**
+   * Returns the settings for a connection outside of polling; the caller closes its tunnel. Returns null if the member
+   * may not receive the password.
+   */
+  connectionConfigFor(endpoint: string, auth = this.#options.target.auth): ConnectionConfig | null {
+    const {
+      tls,
+      tunnels,
+      target: { options },
+    } = this.#options
+    return this.#mayReceivePassword(auth, endpoint)
+      ? { tls, auth, options, tunnel: tunnels?.open(splitEndpoint(endpoint)) ?? null, ...(tunnels && { tunnels }) }
+      : null
+  }
+
+  moment(): ClusterMoment {
+    const expected = this.expected
+    const observations = expected.map((member) => this.#latest.get(member.id)).filter((each) => each !== undefined)
+    return { clusterId: this.#options.clusterId, atMs: this.#options.nowMs(), expected, observations }
+  }
+
+  /** Runs one polling round. A poll that is still in flight is awaited, not repeated. */
+  async observeAll(): Promise<readonly NodeObservation[]> {
+    if (this.#closed) return []
+    const targets = [...this.#roster.targets, ...this.#dueHints()]
+    this.#closeUnusedClients(targets)
+    const { known } = this.#roster
+    const reported = await Promise.all(targets.map((target) => this.#observe(target)))
+    reported.push(...(await Promise.all(this.#targetsWithStaleLists(known).map((target) => this.#observe(target)))))
+    const byNode = new Map(reported.map((observation) => [observation.nodeId, observation]))
+    const observations = this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
+    const responding = observations.filter(({ reachability }) => reachability === 'ok')
+    this.#regressions.evaluate(
+      responding.map(({ nodeId: id, name, groups }) => ({
+        id,
+        name,
+        leads: groups.some(({ leaderId }) => leaderId === id),
+      })),
+      this.#options.nowMs(),
+    )
+    return observations
+  }
+
+  /**
+   * Runs rounds until every reported member has been polled. Each round polls all members, so that the observations are
+   * from the same time.
+   */
+  async discover(): Promise<void> {
+    for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
+      const before = this.#membership
+      await this.observeAll()
+      const awaited = [...this.#responseMetadata.values()]
+        .flatMap(({ moreToTell }) => moreToTell ?? [])
+        .filter((each) => !this.#awaited.has(each))
+      for (const each of awaited) this.#awaited.add(each)
+      await Promise.all(awaited)
+      // Without an agreed member list, a member's report about its peers depends on which members are known.
+      const hasChanged =
+        awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)
+      if (
+        !hasChanged &&
+        this.#dueHints().length === 0 &&
+        this.expected.every(({ id, endpoint }) => this.#latest.get(id)?.source.endpoint === endpoint)
+      )
+        return
+    }
+  }
+
+  /**
+   * Removes a member and returns null. If a reachable member (itself included) still lists it, removes nothing and
+   * returns that member's name.
+   */
+  forget(nodeId: string): string | null {
+    const blockingMember = [...this.#latest.values()].find(
+      (each) =>
+        each.reachability === 'ok' &&
+        (each.nodeId === nodeId || this.#responseMetadata.get(each.nodeId)?.members?.some(({ id }) => id === nodeId)),
+    )
+    if (blockingMember === undefined) this.#setMembership(withoutMember(this.#membership, nodeId))
+    return blockingMember?.name ?? null
+  }
+
+  close(): void {
+    this.#closed = true
+    for (const member of this.#clients.values()) member.close()
+    this.#clients.clear()
+  }
+
+  /**
+   * Returns the members that reported a cached member list and must read it again. A cached list counts only if it
+   * equals a freshly read one. Otherwise a change would be missed, or would look like a disagreement between members.
+   */
+  #targetsWithStaleLists(knownBefore: Roster['known']): readonly PollTarget[] {
+    const responding = this.#roster.targets.filter(
+      ({ nodeId }) => this.#latest.get(nodeId)?.reachability === 'ok' && this.#responseMetadata.get(nodeId)?.members,
+    )
+    const repeating = responding.filter(({ nodeId }) => this.#responseMetadata.get(nodeId)?.repeatsMembers)
+    if (this.#closed || repeating.length === 0) return []
+    const lists = new Set(
+      responding
+        .map(({ nodeId }) => this.#responseMetadata.get(nodeId))
+        .map((reported) => `${reported?.membersVersion ?? ''} ${memberListKey(reported?.members ?? [])}`),
+    )
+    if (knownBefore === this.#roster.known && lists.size === 1 && repeating.length < responding.length) return []
+    this.#roster = { ...this.#roster, known: [...this.#roster.known] }
+    return repeating
+  }
+
+  #dueHints(): PollTarget[] {
+    const hinted = new Set(
+      [...this.#responseMetadata.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX),
+    )
+    for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
+    const isNew = (endpoint: string): boolean =>
+      findMemberByAddress(this.#roster.known, endpoint) === undefined &&
+      !this.#membership.given.map(canonicalEndpoint).includes(canonicalEndpoint(endpoint))
+    const isDue = (endpoint: string): boolean =>
+      this.#inFlight.has(endpointId(endpoint)) ||
+      Math.abs(this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity)) >= HINT_RETRY_MS
+    return [...hinted]
+      .filter((endpoint) => isNew(endpoint) && isDue(endpoint) && isDialable(endpoint))
+      .map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
+  }
+
+  #observe(target: PollTarget): Promise<NodeObservation> {
+    const running = this.#inFlight.get(target.nodeId)
+    if (running !== undefined) return running
+    const pending = this.#poll(target).finally(() => this.#inFlight.delete(target.nodeId))
+    this.#inFlight.set(target.nodeId, pending)
+    return pending
+  }
+
+  async #poll(target: PollTarget): Promise<NodeObservation> {
+    const { withheld, timeoutMs = POLL_TIMEOUT_MS } = this.#options
+    if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
+    const outcome: PollResult =
+      withheld === null ? await this.#pollEndpoint(target, timeoutMs) : { ok: false, trouble: withheld }
+    const observation = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
+    // An unidentified endpoint that does not respond counts as a member only while no member is known.
+    const counts = this.expected.some((member) => member.id === observation.nodeId)
+    if (!this.#closed && counts) {
+      this.#latest.set(observation.nodeId, observation)
+      this.#options.onObservation?.(observation)
+    }
+    return observation
+  }
+
+  /** While the poll of an unidentified endpoint was failing, another member may have reported whose endpoint it is. */
+  #resolveTarget(target: PollTarget): PollTarget {
+    if (target.memberId !== null) return target
+    return this.#roster.targets.find((each) => each.endpoint === target.endpoint) ?? target
+  }
+
+  async #pollEndpoint(target: PollTarget, timeoutMs: number): Promise<PollResult> {
+    if (target.endpoint === '') {
+      const unclaimed = this.#roster.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
+      return {
+        ok: false,
+        trouble: connectionError(
+          'unreachable',
+          'unknown',
+          'dns',
+          `${target.name} announces no address for clients.`,
+          unclaimed.length > 0
+            ? `It may be the one at ${unclaimed.join(' or ')}, where no member has answered.`
+            : 'It may be down, or may not have joined yet. If it has an address, give that beside the others.',
+        ),
+      }
+    }
+    const member = this.#clientFor(target.endpoint)
+    const outcome = await member.poll(timeoutMs, this.#roster.known)
+    return member.isTrusted || outcome.ok || outcome.trouble.step !== 'auth'
+      ? outcome
+      : { ok: false, trouble: untrustedHostError(target.endpoint) }
+  }
+
+  #observationOf(target: PollTarget, outcome: PollResult): NodeObservation {
+    const about: ObservationIdentity = {
+      clusterId: this.#options.clusterId,
+      nodeId: target.nodeId,
+      name: target.name,
+      atMs: this.#options.nowMs(),
+      source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
+    }
+    if (!outcome.ok) {
+      const { message, hint, lacksSecret, unreachedHost } = outcome.trouble
+      const reachability =
+        outcome.trouble.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
+          ? 'unknown'
+          : outcome.trouble.reachability
+      const clientAddress = this.#latest.get(target.nodeId)?.clientAddress
+      return {
+        ...unreachableObservation(about, reachability, `${message} ${hint}`),
+        ...(clientAddress !== undefined && { clientAddress }),
+        ...(lacksSecret && { lacksSecret }),
+        ...(unreachedHost !== undefined && { unreachedHost }),
+        ...(this.#membership.members.length === 0 && { isUnidentified: true }),
+      }
+    }
+    const { clusterId, memberId, said, vouchesFor, trail, replaces = [], ...reported } = outcome.answer
+    const own = this.#membership.engineClusterId
+    if (own !== null && clusterId !== null && own !== clusterId) {
+      return unreachableObservation(
+        about,
+        'unknown',
+        `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is meant.`,
+      )
+    }
+    if (memberId === null) {
+      this.#setMembership(
+        applyBootstrapResponse(this.#membership, { endpoint: target.endpoint, clusterId, members: reported.members }),
+      )
+      if (reported.moreToTell !== undefined)
+        this.#responseMetadata.set(target.nodeId, { members: null, moreToTell: reported.moreToTell })
+      const { members, given } = this.#membership
+      return { ...said, ...about, ...(members.length === 0 && given.length === 1 && { isUnidentified: true }) }
+    }
+    if (this.#membership.removed.includes(memberId)) {
+      return unreachableObservation(
+        about,
+        'unknown',
+        `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`,
+      )
+    }
+    this.#responseMetadata.set(memberId, reported)
+    if (vouchesFor !== undefined) this.#setMembership(extendAllowlist(this.#membership, target.endpoint, vouchesFor))
+    this.#applyReport({
+      endpoint: target.endpoint,
+      clusterId,
+      memberId,
+      members: reported.members,
+      dropsNobody: reported.namesSome ?? this.#options.engine.forgetsMembers,
+    })
+    for (const { id } of this.#membership.members)
+      if (id !== memberId && replaces.includes(id)) this.#setMembership(withoutMember(this.#membership, id))
+    if (target.memberId !== null && target.memberId !== memberId) {
+      return unreachableObservation(
+        about,
+        'unknown',
+        `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`,
+      )
+    }
+    const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
+    if (trail !== undefined) this.#regressions.record(memberId, trail, about.atMs)
+    const regression = this.#regressions.readingAt(about.atMs)
+    return {
+      ...said,
+      ...about,
+      nodeId: memberId,
+      name: name === '' ? memberId : name,
+      ...(regression && { readings: [...(said.readings ?? []), regression] }),
+    }
+  }
+
+  /** A closed management port is no evidence of failure while the other members report the member as up. */
+  #runsBehindClosedPort(nodeId: string): boolean {
+    const reports =
+      this.#options.engine.isSidePort === true
+        ? [...this.#latest.values()].map(({ peerStatus }) => peerStatus?.[nodeId])
+        : []
+    return reports.includes('up') && !reports.includes('down')
+  }
+
+  #applyReport(report: MembershipReport & { readonly dropsNobody: boolean | undefined }): void {
+    if (diff(this.#unchangedReports.get(report.memberId), report) === undefined) return
+    // Cache only reports of known members, since an unknown server can respond with a new id each time.
+    if (this.#roster.known.some(({ id }) => id === report.memberId)) this.#unchangedReports.set(report.memberId, report)
+    this.#setMembership(applyMembershipReport(this.#membership, report, report.dropsNobody))
+  }
+
+  #setMembership(next: Membership): void {
+    if (next === this.#membership) return
+    this.#unchangedReports.clear()
+    this.#membership = next
+    this.#roster = buildRoster(next, this.#options.engine)
+    const ids = new Set(this.expected.map((member) => member.id))
+    for (const known of [this.#latest, this.#responseMetadata])
+      for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
+    this.#regressions.retainOnly(ids)
+    if (!this.#closed) this.#options.onMembership?.(next)
+  }
+
+  #mayReceivePassword(auth: Target['auth'], endpoint: string): boolean {
+    return (
+      this.#options.engine.hasHearsay !== true ||
+      auth === null ||
+      tlsAuthenticatesMembers(this.#options.tls) ||
+      isHostAllowed(this.#membership, endpoint)
+    )
+  }
+
+  #clientFor(endpoint: string): MemberClient & { readonly isTrusted: boolean } {
+    const {
+      engine,
+      tls,
+      tunnels,
+      target: { auth, dbAuth, options },
+    } = this.#options
+    const isTrusted = this.#mayReceivePassword(auth, endpoint)
+    const known = this.#clients.get(endpoint)
+    if (known?.isTrusted === isTrusted) return known
+    known?.close()
+    const member = {
+      ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options }, tunnels),
+      isTrusted,
+    }
+    this.#clients.set(endpoint, member)
+    return member
+  }
+
+  #closeUnusedClients(targets: readonly PollTarget[]): void {
+    const used = new Set(targets.map((target) => target.endpoint))
+    for (const [endpoint, member] of this.#clients) {
+      if (used.has(endpoint)) continue
+      member.close()
+      this.#clients.delete(endpoint)
+    }
+  }
+}

@@ -1,0 +1,44 @@
+/**
+ * Sanitizes the ids, names and addresses that members report, for every engine: they are stored on disk, dialled and
+ * printed. Pure.
+ */
+import * as v from 'valibot'
+import { endpointSchema, type EngineDescription } from '../../../../contract/engines'
+import { nodeId } from '../../../../contract/fields'
+import type { PollResult } from '../engine'
+import type { KnownMember } from './membership'
+import { badResponseError } from '../connection/errors'
+
+const NAME_CHARACTERS_MAX = 300
+const TEXT_CHARACTERS_MAX = 2_000
+const ADDRESSES_MAX = 16
+
+export const isDialable = (endpoint: string): boolean =>
+  endpoint.length <= NAME_CHARACTERS_MAX && v.is(endpointSchema, endpoint) && !/\p{C}|\s|:0+$/u.test(endpoint)
+
+const sanitizeMember = ({ id, name, addresses, voter, notes }: KnownMember): KnownMember => ({
+  id,
+  voter,
+  name: name.slice(0, NAME_CHARACTERS_MAX).replace(/\p{Cc}/gu, ' '),
+  addresses: addresses.filter(isDialable).slice(0, ADDRESSES_MAX),
+  ...(notes && {
+    notes: Object.fromEntries(Object.entries(notes).map(([key, text]) => [key, text.slice(0, TEXT_CHARACTERS_MAX)])),
+  }),
+})
+
+export function sanitizePollResult(endpoint: string, engine: EngineDescription, outcome: PollResult): PollResult {
+  if (!outcome.ok) return outcome
+  const { clusterId, memberId, members } = outcome.answer
+  if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !v.is(nodeId, memberId)))
+    return { ok: false, trouble: badResponseError(endpoint, engine, 'its id is empty or too long') }
+  const { clientAddress, ...withoutAddress } = outcome.answer.said
+  const observation = clientAddress === undefined || isDialable(clientAddress) ? outcome.answer.said : withoutAddress
+  return {
+    ok: true,
+    answer: {
+      ...outcome.answer,
+      said: observation,
+      members: members?.filter(({ id }) => v.is(nodeId, id)).map(sanitizeMember) ?? null,
+    },
+  }
+}

@@ -1,0 +1,234 @@
+/**
+ * Builds a driver from the only engine-specific part: how to read a member over a `MemberConnection`. Deadlines,
+ * reconnecting and error messages are shared by all engines.
+ */
+import { isValiError } from 'valibot'
+import { withTimeoutOr } from '../../time/with-timeout'
+import type {
+  ConnectionConfig,
+  MemberResponse,
+  PollResult,
+  Driver,
+  DriverTestResult,
+  EngineSpec,
+  Greeting,
+  MemberClient,
+} from '../engine'
+import { ABANDON_AFTER_MS, POLL_TIMEOUT_MS } from '../limits'
+import { MemberConnection } from '../connection/member-connection'
+import type { KnownMember } from './membership'
+import { engineLabel } from './observation-builders'
+import { diagnoseFailure, failedStep, membersStep, passedStep } from '../connection/transport'
+import {
+  badResponseError,
+  fromSocketError,
+  fromTlsError,
+  timeoutError,
+  DriverError,
+  type ConnectionError,
+} from '../connection/errors'
+
+/**
+ * A persistent session with one member. After any failure the connection is closed, and the next poll opens a new
+ * session.
+ */
+export interface Session {
+  /**
+   * Runs the requests of one poll; never called concurrently. Throws a `DriverError` if the engine refuses a request,
+   * and passes other errors through.
+   */
+  read(known: readonly KnownMember[]): Promise<MemberResponse>
+  /** Ends the session gracefully and stops background work. The connection is closed afterwards. */
+  close?(): void
+}
+
+const TLS_ERROR_CODES = /CERT|SSL|TLS|UNABLE_TO_|SELF_SIGNED|EPROTO/
+const SOCKET_ERROR_CODES = /^(ECONNREFUSED|ENOTFOUND|EAI_|E(HOST|NET)UNREACH|EADDRNOTAVAIL|ETIMEDOUT)/
+const REASON_CHARACTERS_MAX = 200
+
+function toConnectionError(
+  spec: EngineSpec,
+  { endpoint, access, abortError: cut }: MemberConnection,
+  thrown: unknown,
+): ConnectionError {
+  const error: NodeJS.ErrnoException = cut ?? (thrown instanceof Error ? thrown : new Error(String(thrown)))
+  if (error instanceof DriverError) return error.trouble
+  if (error.name === 'AbortError') return timeoutError(endpoint, 'status', POLL_TIMEOUT_MS)
+  if (SOCKET_ERROR_CODES.test(String(error.code))) return fromSocketError(endpoint, error)
+  if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
+    return fromTlsError(endpoint, error, access.tls.certificate !== null, spec)
+  if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
+    return badResponseError(endpoint, spec, 'the connection ended before the answer did')
+  const path = isValiError(error) ? error.issues[0].path?.map(({ key }) => String(key)).join('.') : undefined
+  return badResponseError(
+    endpoint,
+    spec,
+    `${path === undefined ? '' : `${path}: `}${error.message}`.slice(0, REASON_CHARACTERS_MAX).replace(/\.$/, ''),
+  )
+}
+
+/**
+ * Only a new handshake shows a renewed certificate, so a session is replaced after `afterMs`, or after `soonAfterMs` if
+ * its certificate expires within `endsWithinMs`.
+ */
+const REHANDSHAKE = { afterMs: 3_600_000, soonAfterMs: 60_000, endsWithinMs: 15 * 86_400_000 } as const
+
+const needsHandshake = ({
+  lastHandshakeAtMs: shookHandsAtMs,
+  certificateExpiresAtMs: certificateEndsAtMs,
+}: MemberConnection): boolean =>
+  performance.now() - shookHandsAtMs >=
+  (certificateEndsAtMs - Date.now() < REHANDSHAKE.endsWithinMs ? REHANDSHAKE.soonAfterMs : REHANDSHAKE.afterMs)
+
+interface OpenSession {
+  readonly connection: MemberConnection
+  readonly session: Session
+}
+
+function closeSession(current: OpenSession | null): void {
+  current?.session.close?.()
+  current?.connection.close()
+}
+
+class SessionClient implements MemberClient {
+  readonly #open: () => OpenSession
+  readonly #spec: EngineSpec
+  readonly #endpoint: string
+  #current: OpenSession | null = null
+  #inFlight: Promise<PollResult> | null = null
+  /** Stops waiting for the read in flight. */
+  #abortRead = (): void => undefined
+  #isClosed = false
+
+  constructor(
+    spec: EngineSpec,
+    endpoint: string,
+    access: ConnectionConfig,
+    open: (connection: MemberConnection) => Session,
+  ) {
+    this.#spec = spec
+    this.#endpoint = endpoint
+    this.#open = () => {
+      const connection = new MemberConnection(endpoint, access)
+      return { connection, session: open(connection) }
+    }
+  }
+
+  /**
+   * A hung member has at most one request in flight, so that connections do not pile up on it. The late response to
+   * that request is stale and is discarded.
+   */
+  async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
+    const timeoutResult: PollResult = { ok: false, trouble: timeoutError(this.#endpoint, 'status', timeoutMs) }
+    const deadlineMs = performance.now() + timeoutMs
+    if (this.#inFlight !== null && (await withTimeoutOr(this.#inFlight, timeoutMs, null)) === null) return timeoutResult
+    this.#inFlight ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => {
+      this.#inFlight = null
+    })
+    return withTimeoutOr(this.#inFlight, deadlineMs - performance.now(), timeoutResult)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#disconnect()
+  }
+
+  async #read(known: readonly KnownMember[], abortAfterMs: number): Promise<PollResult> {
+    const abandoned: PollResult = { ok: false, trouble: timeoutError(this.#endpoint, 'status', abortAfterMs) }
+    if (this.#isClosed) return abandoned
+    if (this.#current !== null && needsHandshake(this.#current.connection))
+      return this.#readWithNewSession(this.#current, known, abortAfterMs)
+    const isNew = this.#current === null
+    const { connection, session } = (this.#current ??= this.#open())
+    connection.resetByteCount()
+    const outcome = await withTimeoutOr(
+      new Promise<PollResult>((resolve) => {
+        this.#abortRead = () => {
+          resolve(abandoned)
+        }
+        Promise.resolve()
+          .then(() => session.read(known))
+          .then(
+            (answer) => {
+              resolve({ ok: true, answer })
+            },
+            (error: unknown) => {
+              resolve({ ok: false, trouble: toConnectionError(this.#spec, connection, error) })
+            },
+          )
+      }),
+      abortAfterMs,
+      abandoned,
+    )
+    if (outcome.ok) return outcome
+    this.#disconnect()
+    // A reused connection may have been closed long ago. Only a new one shows the member's current state.
+    return isNew || outcome === abandoned ? outcome : this.#read(known, abortAfterMs)
+  }
+
+  /** Falls back to the old session if no new one can be opened, for example because the certificate has expired. */
+  async #readWithNewSession(
+    old: OpenSession,
+    known: readonly KnownMember[],
+    abortAfterMs: number,
+  ): Promise<PollResult> {
+    this.#current = null
+    const outcome = await this.#read(known, abortAfterMs)
+    if (outcome.ok || this.#isClosed) {
+      closeSession(old)
+      return outcome
+    }
+    old.connection.lastHandshakeAtMs = performance.now()
+    this.#current = old
+    return this.#read(known, abortAfterMs)
+  }
+
+  #disconnect(): void {
+    const current = this.#current
+    this.#current = null
+    this.#abortRead()
+    closeSession(current)
+  }
+}
+
+async function testMemberConnection(
+  spec: EngineSpec,
+  member: MemberClient,
+  endpoint: string,
+  access: ConnectionConfig,
+  greeting: Greeting,
+  deadlineMs: number,
+): Promise<DriverTestResult> {
+  const outcome = await member.poll(Math.max(POLL_TIMEOUT_MS, deadlineMs - Date.now()), [])
+  member.close()
+  if (!outcome.ok) {
+    const trouble = diagnoseFailure(spec, endpoint, { trouble: null, greeting }, outcome.trouble)
+    return { steps: [failedStep(endpoint, trouble)], outcome: { ok: false, trouble } }
+  }
+  const { memberId, members } = outcome.answer
+  const names = (members ?? []).map(({ id, name }) => name || id)
+  return {
+    outcome,
+    steps: [
+      ...(spec.startsPlain === true && access.tls !== null ? [passedStep(endpoint, 'tls', 'passed.tls')] : []),
+      ...(access.auth === null
+        ? []
+        : [passedStep(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
+      passedStep(endpoint, 'status', 'passed.status', {
+        engine: engineLabel(spec.name, outcome.answer),
+        name: members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint,
+      }),
+      ...(names.length === 0 ? [] : [membersStep(endpoint, names)]),
+    ],
+  }
+}
+
+/** `open` must not throw: the session connects on its first read. */
+export function createSessionDriver(spec: EngineSpec, open: (connection: MemberConnection) => Session): Driver {
+  const connect: Driver['connect'] = (endpoint, access) => new SessionClient(spec, endpoint, access, open)
+  return {
+    connect,
+    testConnection: (endpoint, access, greeting, deadlineMs) =>
+      testMemberConnection(spec, connect(endpoint, access), endpoint, access, greeting, deadlineMs),
+  }
+}

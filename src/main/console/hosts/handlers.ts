@@ -1,0 +1,36 @@
+/** Handlers of contract/hosts.ts. */
+import { fail, ok } from '../../../core/base'
+import type { hostsContract } from '../../../contract/hosts'
+import type { Handlers } from '../../../wire/handlers'
+import { listHosts } from '../../ssh'
+import type { PromptBroker } from './prompts'
+import { findHost, type UsedHosts } from './used-hosts'
+import type { ConnectionTraces } from './connection-traces'
+
+export function hostHandlers({
+  desk,
+  ways,
+  used,
+}: {
+  readonly desk: PromptBroker
+  readonly ways: ConnectionTraces
+  readonly used: UsedHosts
+}): Handlers<typeof hostsContract> {
+  return {
+    'hosts.list': async ({ sshConfig: configFile = null }) => {
+      const names = await listHosts({ configFile })
+      return names.ok ? ok(await Promise.all(names.value.map((name) => findHost(name, configFile)))) : names
+    },
+    'hosts.watch': (_input, sink) => ok(ways.watch((each) => sink.push(each))),
+    'hosts.used': (_input, sink) => ok(used.watch((each) => sink.push(each))),
+    'hosts.retry': (host) => {
+      desk.clearRefusals()
+      return used.retry(host) ? ok(null) : fail('not-found', `No cluster of this console uses ${host.name}.`)
+    },
+    'hosts.questions': (_input, sink) => ok(desk.watch((questions) => sink.push(questions))),
+    'hosts.answer': ({ questionId, answer, keep }) =>
+      desk.answer(questionId, answer, keep)
+        ? ok(null)
+        : fail('not-found', 'This question has been answered already, or it waited too long.'),
+  }
+}

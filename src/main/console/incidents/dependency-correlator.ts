@@ -1,0 +1,93 @@
+/**
+ * Correlates incidents across dependent clusters: a cluster's failures while its coordination store accepts no writes
+ * are part of the store's incident. Pure.
+ */
+import { DEPENDENCY_DOWN, isUnobserved, type TrackedIncident } from './correlation'
+import { isOutage, type IncidentRecord } from './incident-record'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import { stopsWrites, type IncidentSnapshot } from './symptoms'
+
+/** The latest write outage of a cluster, and its incident. */
+interface Outage {
+  readonly record: IncidentRecord
+  readonly sinceMs: number
+  readonly seenAtMs: number
+}
+
+function followsFrom(record: IncidentRecord, { sinceMs, seenAtMs }: Outage): boolean {
+  const { family, cause } = record.head
+  const afterMs = record.sinceMs - sinceMs
+  if (isUnobserved(record.head) || record.sinceMs - seenAtMs > LIMITS.aftermathMs) return false
+  if (cause === DEPENDENCY_DOWN) return true
+  if (family === 'effect' || family === 'other')
+    return -afterMs <= (isOutage(record) ? LIMITS.stackMs : LIMITS.aftermathMs)
+  // A member may restart when it is demoted. One that fails much later has its own cause.
+  return (family === 'member' || family === 'network') && afterMs >= 0 && afterMs <= 2 * LIMITS.stackMs
+}
+
+export class DependencyCorrelator {
+  /** The coordination stores, by the id of the dependent cluster. */
+  private readonly stores = new Map<
+    string,
+    { readonly clusterId: string; readonly name: string; readonly isWell: boolean }
+  >()
+  private readonly outages = new Map<string, Outage>()
+
+  step(
+    { moment, derivation: { clusterId, atMs, writes } }: IncidentSnapshot,
+    incidents: readonly TrackedIncident[],
+  ): void {
+    const [latest] = moment.observations.toSorted((one, other) => other.atMs - one.atMs)
+    const store = latest?.dependency
+    if (store === undefined) this.stores.delete(clusterId)
+    else
+      this.stores.set(clusterId, { clusterId: store.clusterId, name: store.name, isWell: store.writes === 'accepted' })
+    // An election that ends before its alert fires affects no other cluster.
+    const record =
+      writes === 'refused'
+        ? incidents.findLast((each) => !each.kept.isDraft && each.signs.some(stopsWrites))?.kept
+        : undefined
+    if (record === undefined) return
+    const known = this.outages.get(clusterId)
+    const sinceMs =
+      known?.record === record ? known.sinceMs : (record.cost.leaderlessSinceMs ?? record.refusal?.sinceMs ?? atMs)
+    this.outages.set(clusterId, { record, sinceMs, seenAtMs: atMs })
+  }
+
+  dependentsOf(clusterId: string): string[] {
+    return this.outages.has(clusterId)
+      ? [...this.stores].flatMap(([id, store]) => (store.clusterId === clusterId ? [id] : []))
+      : []
+  }
+
+  /** Returns the store's incident that caused this one, if there is one. */
+  causeOf(record: IncidentRecord): { readonly kept: IncidentRecord; readonly storeName: string } | null {
+    const store = this.stores.get(record.clusterId)
+    const outage = this.outages.get(store?.clusterId ?? '')
+    return store !== undefined && outage !== undefined && followsFrom(record, outage)
+      ? { kept: outage.record, storeName: store.name }
+      : null
+  }
+
+  /** True if the store is unhealthy and its own incident may be about to open. */
+  awaitsCause({ clusterId, sinceMs }: IncidentRecord, atMs: number): boolean {
+    return this.stores.get(clusterId)?.isWell === false && atMs - sinceMs < LIMITS.storeWaitMs
+  }
+
+  /** True if the store recovered long ago and writes are accepted, so that the remaining problem has another cause. */
+  outlasts(record: IncidentRecord, parent: IncidentRecord, atMs: number): boolean {
+    const outage = this.outages.get(parent.clusterId)
+    const recoveredAtMs = outage?.record === parent ? outage.seenAtMs : (parent.untilMs ?? atMs)
+    return (
+      record.wellSinceMs === null &&
+      !isOutage(record) &&
+      record.head.cause !== DEPENDENCY_DOWN &&
+      atMs - recoveredAtMs > LIMITS.stackMs
+    )
+  }
+
+  forget(clusterId: string): void {
+    this.stores.delete(clusterId)
+    this.outages.delete(clusterId)
+  }
+}

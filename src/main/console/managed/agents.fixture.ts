@@ -1,0 +1,212 @@
+/** Fake host and agents for the tests in this folder. Folders are real, ports are not. */
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { fail, ok, type Result } from '../../../core/base'
+import type { FromAgent, ToAgent } from '../../../contract/agent'
+import type { ControlOutcome, MemberKind, ProtocolName } from '../../../core/machine'
+import { unreachableObservation, unknown, type NodeObservation } from '../../../core/observation'
+import type { ProtocolOptions } from '../../../core/protocols'
+import type { ManagedClusterState } from '../../../contract/managed'
+import { localFolder, type Agent, type AgentExit, type AgentSignal, type Host } from '../hosts'
+import type { ManagedClustersOptions } from './dependencies'
+import { ManagedClusters } from './managed-clusters'
+
+/** An in-memory process with configurable behaviour. Records the messages it receives. */
+export class FakeAgent implements Agent {
+  readonly startedWith = null
+  readonly pid: number
+  readonly name: string
+  readonly received: ToAgent[] = []
+  readonly signals: AgentSignal[] = []
+  responds = true
+  startsWith: FromAgent | null = { kind: 'ready', port: 1, recoveredEntries: 0 }
+  stopsOnRequest = true
+  /** Its response to a control request, or null for no response. */
+  outcome: ControlOutcome | null = { kind: 'done' }
+  /** Its response to an observe request. */
+  observation: NodeObservation = baseObservation
+  alive = true
+  private readonly listeners: ((message: FromAgent) => void)[] = []
+  private readonly exitListeners: ((exit: AgentExit) => void)[] = []
+
+  constructor(pid: number, name: string) {
+    this.pid = pid
+    this.name = name
+  }
+
+  post(message: ToAgent): void {
+    if (!this.alive) return
+    this.received.push(message)
+    setImmediate(() => this.react(message))
+  }
+
+  onMessage(listener: (message: FromAgent) => void): void {
+    this.listeners.push(listener)
+  }
+
+  onExit(listener: (exit: AgentExit) => void): void {
+    this.exitListeners.push(listener)
+  }
+
+  async signal(signal: AgentSignal): Promise<Result<null, 'wrong-state'>> {
+    if (!this.alive) return fail('wrong-state', 'The process has just ended.')
+    this.signals.push(signal)
+    if (signal === 'SIGKILL') this.end({ code: null, signal })
+    return ok(null)
+  }
+
+  emit(message: FromAgent): void {
+    for (const listener of this.listeners) listener(message)
+  }
+
+  end(exit: AgentExit): void {
+    if (!this.alive) return
+    this.alive = false
+    for (const listener of this.exitListeners) listener(exit)
+  }
+
+  private react(message: ToAgent): void {
+    if (!this.alive) return
+    if (message.kind === 'start-node' && this.startsWith) {
+      this.emit(this.startsWith)
+      if (this.startsWith.kind === 'failed') this.end({ code: 1, signal: null })
+    } else if (message.kind === 'observe' && this.responds)
+      this.emit({ kind: 'observation', id: message.id, observation: this.observation })
+    else if (message.kind === 'control' && this.outcome)
+      this.emit({ kind: 'control-outcome', id: message.id, outcome: this.outcome })
+    else if (message.kind === 'stop' && this.stopsOnRequest) this.end({ code: 0, signal: null })
+  }
+}
+
+export const baseObservation: NodeObservation = {
+  ...unreachableObservation(
+    { clusterId: 'other', nodeId: 'other', name: 'other', atMs: 0, source: { endpoint: 'none', path: 'simulated' } },
+    'unknown',
+    '',
+  ),
+  reachability: 'ok',
+}
+
+export function fakeHost(directory: string, start: Host['start'], change: Partial<Host> = {}): Host {
+  let port = 20_000
+  return {
+    name: 'nowhere',
+    address: '127.0.0.1',
+    via: 'process',
+    keepsAgents: false,
+    start,
+    close: () => {},
+    setLock: async () => true,
+    uninstall: async () => {},
+    checkReachability: async () => ({ why: null, tookMs: 0 }),
+    holdPort: async () => ok(null),
+    portOwner: async () => null,
+    folder: (name) => localFolder(path.join(directory, name)),
+    folders: async () => ok(existsSync(directory) ? readdirSync(directory) : []),
+    freePort: async () => ok((port += 1)),
+    ...change,
+  }
+}
+
+/** Returns the observation of a Raft member with 100 committed entries. */
+export function raftObservation(
+  nodeId: string,
+  leaderId: string | null,
+  members: Iterable<readonly [string, MemberKind]>,
+  applied = 100n,
+): NodeObservation {
+  const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
+  const none = unknown('not-reported')
+  return {
+    ...baseObservation,
+    nodeId,
+    groups: [
+      {
+        groupId: 'g',
+        role: nodeId === leaderId ? 'leader' : 'follower',
+        fence: { kind: 'raft-term', value: 2n },
+        leaderId,
+        peers: [],
+        members: [...members].map(([id, kind]) => ({
+          id,
+          name: id,
+          address: 'a:1',
+          voter: kind !== 'learner',
+          ...(kind === 'witness' ? { witness: true } : {}),
+        })),
+        log: { firstAvailable: none, last: none, persisted: none, committed: at(100n), applied: at(applied) },
+      },
+    ],
+  }
+}
+
+/** Creates `ManagedClusters` whose callbacks are no-ops unless given in `overrides`. */
+export const managedClustersIn = (
+  directory: string,
+  hostOf: ManagedClustersOptions['hostOf'],
+  overrides: Partial<ManagedClustersOptions> = {},
+): ManagedClusters =>
+  new ManagedClusters({
+    directory,
+    hostOf,
+    zoneOf: () => null,
+    nowMs: Date.now,
+    log: { info: () => {}, warn: () => {}, error: () => {} },
+    onObservation: () => {},
+    onState: () => {},
+    onMembers: () => {},
+    onLoadState: () => {},
+    onLoadSample: () => {},
+    ...overrides,
+  })
+
+/** Registers a cleanup function: vitest's `onTestFinished`. */
+type AtEnd = (end: () => Promise<void> | void) => void
+
+/** Like `managedClustersIn`, but polled until the test ends. */
+export function polledManagedClusters(atEnd: AtEnd, ...given: Parameters<typeof managedClustersIn>): ManagedClusters {
+  const clusters = managedClustersIn(...given)
+  const rounds = setInterval(() => clusters.poll(), 20)
+  atEnd(async () => {
+    clearInterval(rounds)
+    await clusters.close()
+  })
+  return clusters
+}
+
+/** Creates a temporary folder and a fake host for one test. `agents` lists the processes that the host has started. */
+export function fakeEnvironment<Made extends FakeAgent>(
+  atEnd: AtEnd,
+  make: (pid: number, name: string) => Made,
+  onStart: (agent: Made) => void = () => {},
+) {
+  const directory = mkdtempSync(path.join(tmpdir(), 'quorate-sandbox-'))
+  atEnd(() => rmSync(directory, { recursive: true, force: true }))
+  const agents: FakeAgent[] = []
+  const host = fakeHost(directory, async (name) => {
+    const agent = make(agents.length, name)
+    agents.push(agent)
+    onStart(agent)
+    return agent.alive ? ok(agent) : fail('start-failed', 'The system has no processes left.')
+  })
+  return { directory, host, agents }
+}
+
+export async function startCluster(
+  clusters: ManagedClusters,
+  protocol: ProtocolName = 'raft',
+  nodes = 3,
+  options?: ProtocolOptions,
+): Promise<string> {
+  const created = await clusters.create('Story', nodes, protocol, options)
+  const started = created.ok ? await clusters.start(created.value.clusterId) : created
+  if (!created.ok || !started.ok) throw new Error(JSON.stringify(started))
+  return created.value.clusterId
+}
+
+export function stateIn(clusters: ManagedClusters, clusterId: string): ManagedClusterState {
+  const state = clusters.state(clusterId)
+  if (!state.ok) throw new Error(state.error.message)
+  return state.value
+}

@@ -1,0 +1,521 @@
+/** Handlers of contract/sandbox.ts and contract/load.ts. */
+import type { Result } from '../../../core/base'
+import { fail, ok } from '../../../core/base'
+import type { ClusterInfo } from '../../../contract/clusters'
+import type { InputOf } from '../../../contract/define'
+import type { ConsoleMessageKey } from '../../../contract/console-messages'
+import type { loadContract, LoadState } from '../../../contract/load'
+import type { NewCluster, managedContract, ManagedMemberChange, ManagedClusterState } from '../../../contract/managed'
+import { checkShards } from '../../../contract/shards'
+import { checkShape, PROTOCOLS } from '../../../core/protocols'
+import type { Handlers } from '../../../wire/handlers'
+import { consoleEvent, faultEvent, lossEvents, type NewEvent } from '../clusters/events'
+import { optionsHandlers } from './options-handlers'
+import { isHostAccessError, type Hosts } from '../hosts'
+import type { Registry } from '../registry'
+import { remoteHostsOf, risksWrites, waitForLeaders, type ClusterFile, type ManagedClusters } from '.'
+import type { Notices } from '../system'
+import type { Topic } from '../../../wire/topic'
+
+export interface ManagedHandlersOptions {
+  readonly sandbox: ManagedClusters
+  readonly hosts: Hosts
+  readonly registry: Registry
+  readonly notices: Notices
+  readonly states: Topic<ManagedClusterState>
+  readonly loads: Topic<LoadState>
+  readonly nowMs: () => number
+  readonly onEvent: (event: NewEvent) => void
+  /** Called when the user requests an action that needs a connection to hosts. */
+  readonly onConnectRequested: () => void
+  readonly onCreated: (clusterId: string) => void
+  /** Deletes everything recorded for a deleted cluster. */
+  readonly onDeleted: (clusterId: string) => void
+}
+
+export function managedClusterInfo({ clusterId, name, createdAtMs, running, protocol }: ClusterFile): ClusterInfo {
+  return {
+    id: clusterId,
+    name,
+    kind: 'sandbox',
+    isManaged: true,
+    engine: PROTOCOLS[protocol].title,
+    critical: false,
+    group: null,
+    createdAtMs,
+    paused: !running,
+  }
+}
+
+const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
+
+/** Starts a cluster and reports a failure as a notice, because no caller waits for the result. */
+export async function startAndReport(
+  clusterId: string,
+  options: Pick<ManagedHandlersOptions, 'sandbox' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>,
+): ReturnType<ManagedClusters['start']> {
+  const { sandbox, registry, notices, onEvent, nowMs } = options
+  const cluster = registry.get(clusterId)?.name ?? clusterId
+  const found = sandbox.cluster(clusterId)
+  const wasRunning = found?.members.every(({ nodeId }) => found.node(nodeId)?.isStateUnknown)
+  const started = await sandbox.start(clusterId)
+  const id = `sandbox-not-started-${clusterId}`
+  if (started.ok) {
+    notices.withdraw(id)
+    if (!wasRunning)
+      onEvent(
+        consoleEvent('operation-cluster-started', 'event.cluster-started', { atMs: nowMs(), clusterId }, { cluster }),
+      )
+  } else if (!wasRunning || !isHostAccessError(started.error.code))
+    notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: started.error.message })
+  return started
+}
+
+/** Creates and registers a cluster without starting it. */
+export async function createManagedCluster(
+  {
+    name,
+    nodes,
+    witnesses,
+    shards,
+    commit,
+    protocol = 'raft',
+    options: runWith,
+    hosts,
+    port,
+    sshConfig,
+    acceptNew = false,
+    allowCommands = false,
+  }: NewCluster,
+  options: ManagedHandlersOptions,
+) {
+  const { sandbox, registry, onEvent, nowMs } = options
+  if (registry.nameTaken(name)) return nameTaken(name)
+  const sharded = checkShards({ protocol, nodes, shards, commit, options: runWith, isOnHosts: hosts !== undefined })
+  const validated = sharded.ok ? checkShape({ protocol, nodes, witnesses, options: runWith }) : sharded
+  if (!validated.ok) return validated
+  const found = await Promise.all(
+    (hosts ?? []).map((host) =>
+      options.hosts.resolve(host.name, {
+        address: host.address ?? null,
+        config: sshConfig ?? null,
+        acceptNew,
+        allowCommands,
+      }),
+    ),
+  )
+  const lost = found.find((each) => !each.ok)
+  if (lost?.ok === false) return lost
+  const created = await sandbox.create(name, nodes, protocol, runWith, {
+    places: found.flatMap((each) => (each.ok ? [each.value] : [])),
+    port,
+    witnesses,
+    shards,
+    commit,
+  })
+  if (!created.ok) return created
+  const info = managedClusterInfo(created.value)
+  const { clusterId } = created.value
+  // Another cluster may have taken the name while ports were being allocated.
+  const listed = registry.nameTaken(name) ? nameTaken(name) : registry.add(info)
+  if (!listed.ok) {
+    await sandbox.remove(clusterId)
+    return listed
+  }
+  options.onCreated(clusterId)
+  onEvent(
+    consoleEvent(
+      'operation-cluster-created',
+      'event.cluster-created',
+      { atMs: nowMs(), clusterId },
+      { cluster: name, nodes, protocol: PROTOCOLS[protocol].title },
+    ),
+  )
+  return ok(info)
+}
+
+/** Adopts and registers a cluster that another console created. */
+async function adoptCluster(
+  {
+    host,
+    name,
+    sshConfig,
+    acceptNew = false,
+    allowCommands = false,
+  }: InputOf<(typeof managedContract)['sandbox.attach']>,
+  options: ManagedHandlersOptions,
+) {
+  const { sandbox, registry, onEvent, nowMs } = options
+  const find = (each: string) =>
+    options.hosts.resolve(each, { address: null, config: sshConfig ?? null, acceptNew, allowCommands })
+  const place = await find(host)
+  if (!place.ok) return place
+  const attached = await sandbox.adoptFromHost(place.value, name ?? null, async (other, read) => {
+    // `acceptNew` and `allowCommands` apply to every host of the cluster.
+    if (acceptNew || allowCommands) await find(other.name)
+    return read()
+  })
+  if (!attached.ok) return attached
+  const made = managedClusterInfo(attached.value)
+  // Two consoles may each have a cluster of this name.
+  const info = registry.nameTaken(made.name) ? { ...made, name: `${made.name} on ${host}` } : made
+  const listed = registry.add(info)
+  if (!listed.ok) return listed
+  options.onCreated(info.id)
+  onEvent(
+    consoleEvent(
+      'operation-cluster-attached',
+      'event.cluster-taken-up',
+      { atMs: nowMs(), clusterId: info.id },
+      { cluster: info.name, name: host },
+    ),
+  )
+  return ok(info)
+}
+
+/** Connects to the hosts of a cluster. `acceptNew` and `allowCommands` apply to all of them. */
+async function connectToHosts(
+  {
+    clusterId,
+    sshConfig,
+    acceptNew = false,
+    allowCommands = false,
+  }: InputOf<(typeof managedContract)['sandbox.reach']>,
+  { sandbox, hosts }: ManagedHandlersOptions,
+) {
+  const cluster = sandbox.cluster(clusterId)
+  if (!cluster) return sandbox.notManaged(clusterId)
+  const found = await Promise.all(
+    remoteHostsOf(cluster.file).map(({ name, address, config = null }) =>
+      hosts.resolve(name, { address, config: sshConfig ?? config, acceptNew, allowCommands }),
+    ),
+  )
+  const [first] = found
+  if (first?.ok === false && found.every((each) => !each.ok)) return first
+  return sshConfig === undefined || first === undefined ? ok(null) : sandbox.setSshConfig(clusterId, sshConfig)
+}
+
+type LifecycleHandlers = Pick<
+  Handlers<typeof managedContract>,
+  | 'sandbox.create'
+  | 'sandbox.attach'
+  | 'sandbox.reach'
+  | 'sandbox.start'
+  | 'sandbox.look'
+  | 'sandbox.stop'
+  | 'sandbox.delete'
+>
+
+function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
+  const { sandbox, registry, onEvent, nowMs, onDeleted, onConnectRequested } = options
+  const eventContext = (clusterId: string) => ({ atMs: nowMs(), clusterId })
+  return {
+    'sandbox.create': async (input) => {
+      onConnectRequested()
+      const created = await createManagedCluster(input, options)
+      if (!created.ok) return created
+      // Not awaited: the window shows the nodes while they start.
+      const starting = startAndReport(created.value.id, options)
+      if (input.shards === undefined) return created
+      const [started, cluster] = [await starting, sandbox.cluster(created.value.id)]
+      if (!started.ok && cluster?.phase === 'stopped') return started
+      await waitForLeaders(cluster, true)
+      return created
+    },
+    'sandbox.attach': async (input) => {
+      onConnectRequested()
+      const attached = await adoptCluster(input, options)
+      if (attached.ok && !attached.value.paused) void startAndReport(attached.value.id, options)
+      return attached
+    },
+    'sandbox.reach': (input) => {
+      onConnectRequested()
+      return connectToHosts(input, options)
+    },
+    'sandbox.start': async ({ clusterId }) => {
+      onConnectRequested()
+      const started = await sandbox.start(clusterId)
+      if (started.ok)
+        onEvent(
+          consoleEvent('operation-cluster-started', 'event.cluster-started', eventContext(clusterId), {
+            cluster: registry.get(clusterId)?.name ?? clusterId,
+          }),
+        )
+      if (started.ok) await waitForLeaders(sandbox.cluster(clusterId))
+      return started
+    },
+    'sandbox.look': ({ clusterId }) => sandbox.attachReadOnly(clusterId),
+    'sandbox.stop': async ({ clusterId }) => {
+      const stopped = await sandbox.stop(clusterId)
+      if (stopped.ok)
+        onEvent(
+          consoleEvent('operation-cluster-stopped', 'event.cluster-stopped', eventContext(clusterId), {
+            cluster: registry.get(clusterId)?.name ?? clusterId,
+          }),
+        )
+      return stopped
+    },
+    'sandbox.delete': async ({ clusterId, name }) => {
+      const known = registry.get(clusterId)
+      if (!known || !sandbox.has(clusterId)) return sandbox.notManaged(clusterId)
+      if (known.name !== name)
+        return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
+      const removed = await sandbox.remove(clusterId)
+      if (!removed.ok) return removed
+      onDeleted(clusterId)
+      return registry.remove(clusterId)
+    },
+  }
+}
+
+export function managedClusterHandlers(options: ManagedHandlersOptions): Handlers<typeof managedContract> {
+  const { sandbox, states, onEvent, nowMs } = options
+  const eventContext = (clusterId: string, nodeId?: string) =>
+    nodeId === undefined ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
+  return {
+    ...lifecycleHandlers(options),
+    'sandbox.state': ({ clusterId }) => sandbox.state(clusterId),
+    'sandbox.node': async ({ clusterId, nodeId, action }) => {
+      const cluster = await sandbox.untilNodeVisible(clusterId, nodeId)
+      const done = await (cluster?.act(nodeId, action) ?? sandbox.notManaged(clusterId))
+      if (done.ok)
+        onEvent(
+          consoleEvent(
+            isFaultAction(action) ? 'fault-injected' : 'fault-removed',
+            `event.node-${action}`,
+            eventContext(clusterId, nodeId),
+            { name: nodeId },
+          ),
+        )
+      return done
+    },
+    'sandbox.lie': ({ clusterId, nodeId, behaviour }) => {
+      const done = sandbox.cluster(clusterId)?.setBehaviour(nodeId, behaviour) ?? sandbox.notManaged(clusterId)
+      if (done.ok)
+        onEvent(
+          consoleEvent(
+            behaviour === 'honest' ? 'fault-removed' : 'fault-injected',
+            `event.lie-${behaviour}`,
+            eventContext(clusterId, nodeId),
+            { name: nodeId },
+          ),
+        )
+      return done
+    },
+    'sandbox.trust': ({ clusterId, nodeId }) => {
+      const done = sandbox.cluster(clusterId)?.trust(nodeId) ?? sandbox.notManaged(clusterId)
+      if (done.ok)
+        onEvent(
+          consoleEvent('operation-member-trusted', 'event.member-trusted', eventContext(clusterId, nodeId), {
+            name: nodeId,
+          }),
+        )
+      return done
+    },
+    ...memberHandlers(options),
+    ...optionsHandlers(options),
+    'sandbox.addFault': ({ clusterId, fault }) => {
+      const added = sandbox.cluster(clusterId)?.addFault(fault) ?? sandbox.notManaged(clusterId)
+      if (added.ok) onEvent(faultEvent(fault, eventContext(clusterId)))
+      return added
+    },
+    'sandbox.removeFault': async ({ clusterId, faultId }) => {
+      const removed = await (sandbox.cluster(clusterId)?.removeFault(faultId) ?? sandbox.notManaged(clusterId))
+      if (removed.ok) onEvent(consoleEvent('fault-removed', 'event.fault-removed', eventContext(clusterId)))
+      return removed
+    },
+    'sandbox.healAll': async ({ clusterId }) => {
+      const healed = await (sandbox.cluster(clusterId)?.healAll() ?? sandbox.notManaged(clusterId))
+      if (healed.ok) onEvent(consoleEvent('fault-healed', 'event.fault-healed', eventContext(clusterId)))
+      return healed
+    },
+    'sandbox.watch': ({ clusterId }, sink) =>
+      watch(sandbox.state(clusterId), states, clusterId, (state) => sink.push(state)),
+  }
+}
+
+function memberEvent(change: ManagedMemberChange, name: string): ConsoleMessageKey {
+  if (change.kind === 'refill') return name === change.nodeId ? 'event.members-refill' : 'event.members-replace'
+  return change.kind === 'add' && change.member !== undefined && change.member !== 'voter'
+    ? `event.members-add-${change.member}`
+    : `event.members-${change.kind}`
+}
+
+type MemberHandlers = Pick<
+  Handlers<typeof managedContract>,
+  'sandbox.member' | 'sandbox.transfer' | 'sandbox.recover' | 'sandbox.restartTerms'
+>
+
+/** Returns the membership handlers. Every change is recorded as an event, including one whose outcome is unknown. */
+function memberHandlers({
+  sandbox,
+  hosts,
+  registry,
+  onEvent,
+  nowMs,
+  onConnectRequested,
+}: ManagedHandlersOptions): MemberHandlers {
+  const recordOutcome = (
+    clusterId: string,
+    nodeId: string | null,
+    key: ConsoleMessageKey,
+    outcome: Result<unknown>,
+    parameters: Record<string, string> = {},
+  ): void => {
+    const eventContext = nodeId === null ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
+    if (outcome.ok) onEvent(consoleEvent('operation-members-changed', key, eventContext, parameters))
+    else if (outcome.error.code === 'unknown-outcome') {
+      onEvent(
+        consoleEvent(
+          'operation-members-changed',
+          'event.members-unknown',
+          { ...eventContext, severity: 'warning' },
+          { reason: outcome.error.message },
+        ),
+      )
+    }
+  }
+  return {
+    'sandbox.member': async ({
+      clusterId,
+      change,
+      sshConfig = sandbox.cluster(clusterId)?.state().sshConfig,
+      acceptNew = false,
+      allowCommands = false,
+    }) => {
+      onConnectRequested()
+      const host =
+        'host' in change && change.host !== undefined
+          ? await hosts.resolve(change.host.name, {
+              address: change.host.address ?? null,
+              config: sshConfig ?? null,
+              acceptNew,
+              allowCommands,
+            })
+          : null
+      if (host?.ok === false) return host
+      const cluster = sandbox.cluster(clusterId)
+      const abandonedNodeId =
+        cluster && 'acceptLoss' in change && change.acceptLoss && risksWrites(cluster, change.nodeId)
+          ? change.nodeId
+          : null
+      const changed = await sandbox.changeMembers(clusterId, change, host?.value)
+      if (changed.ok && abandonedNodeId !== null)
+        onEvent(
+          consoleEvent(
+            'operation-members-changed',
+            'event.members-given-up',
+            { atMs: nowMs(), clusterId, nodeId: abandonedNodeId, severity: 'critical' },
+            { name: abandonedNodeId },
+          ),
+        )
+      // In a sharded cluster these changes have only started. The event is recorded when they finish.
+      if (changed.ok && cluster?.file.shards !== undefined && (change.kind === 'add' || change.kind === 'remove'))
+        return changed
+      const name = changed.ok ? changed.value.nodeId : ''
+      recordOutcome(
+        clusterId,
+        changed.ok ? name : null,
+        memberEvent(change, name),
+        changed,
+        change.kind === 'replace' || change.kind === 'refill' ? { name, old: change.nodeId } : { name },
+      )
+      return changed
+    },
+    'sandbox.transfer': async ({ clusterId, to, group }) => {
+      const done = await sandbox.transferLeadership(clusterId, to, group)
+      recordOutcome(
+        clusterId,
+        to,
+        to === null ? 'event.leadership-handed-on' : 'event.leadership-handed-to',
+        done,
+        to === null ? {} : { name: to },
+      )
+      return done
+    },
+    'sandbox.restartTerms': async ({ clusterId, name }) => {
+      if (registry.get(clusterId)?.name !== name)
+        return fail('name-mismatch', 'The name given is not the name of this cluster.')
+      const done = await sandbox.restartTerms(clusterId)
+      recordOutcome(clusterId, null, 'event.terms-restarted', done)
+      return done
+    },
+    'sandbox.recover': async ({ clusterId, name }) => {
+      const known = registry.get(clusterId)
+      if (!known || !sandbox.has(clusterId)) return sandbox.notManaged(clusterId)
+      if (known.name !== name)
+        return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
+      const done = await sandbox.recover(clusterId)
+      if (!done.ok) {
+        recordOutcome(clusterId, null, 'event.members-recovered', done)
+        return done
+      }
+      const { nodeId, lost, losses } = done.value
+      if (losses !== undefined) {
+        for (const event of lossEvents(losses, { atMs: nowMs(), clusterId, severity: 'critical' })) onEvent(event)
+        return ok({ nodeId, losses })
+      }
+      onEvent(
+        consoleEvent(
+          'operation-members-changed',
+          'event.members-recovered',
+          { atMs: nowMs(), clusterId, nodeId, severity: 'critical' },
+          { name: nodeId, lost: lost.length > 0 ? lost.join(', ') : 'others' },
+        ),
+      )
+      return ok({ nodeId })
+    },
+  }
+}
+
+const isFaultAction = (action: string): boolean =>
+  action === 'kill' || action === 'stop' || action === 'pause' || action === 'restart'
+
+export function loadHandlers(options: ManagedHandlersOptions): Handlers<typeof loadContract> {
+  const { sandbox, loads, onEvent, nowMs } = options
+  return {
+    'load.start': async ({ clusterId, settings }) => {
+      const started = await sandbox.startLoad(clusterId, settings)
+      if (started.ok)
+        onEvent(
+          consoleEvent(
+            'operation-load-started',
+            'event.load-started',
+            { atMs: nowMs(), clusterId },
+            { clients: settings.clients },
+          ),
+        )
+      return started
+    },
+    'load.adjust': ({ clusterId, settings }) =>
+      sandbox.loadGenerator(clusterId)?.adjust(settings) ?? fail('not-running', 'No load is running on this cluster.'),
+    'load.stop': async ({ clusterId }) => {
+      if (!sandbox.loadGenerator(clusterId)?.state().running) return ok(null)
+      await sandbox.loadGenerator(clusterId)?.stop()
+      onEvent(consoleEvent('operation-load-stopped', 'event.load-stopped', { atMs: nowMs(), clusterId }))
+      return ok(null)
+    },
+    'load.watch': ({ clusterId }, sink) => {
+      const state = sandbox.loadGenerator(clusterId)?.state()
+      return watch(state ? ok(state) : fail('not-found', 'This is not a local cluster.'), loads, clusterId, (each) =>
+        sink.push(each),
+      )
+    },
+  }
+}
+
+/** Pushes the current state, then every later state of the same cluster. */
+function watch<State extends { readonly clusterId: string }>(
+  now: Result<State>,
+  topic: Topic<State>,
+  clusterId: string,
+  push: (state: State) => void,
+): Result<() => void, 'not-found'> {
+  if (!now.ok) return fail('not-found', now.error.message)
+  push(now.value)
+  return ok(
+    topic.subscribe((state) => {
+      if (state.clusterId === clusterId) push(state)
+    }),
+  )
+}

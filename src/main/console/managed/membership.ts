@@ -1,0 +1,219 @@
+/** Membership changes of a running cluster. The group decides, and processes are started and stopped to match. */
+import * as v from 'valibot'
+import type { Result } from '../../../core/base'
+import { fail, ok } from '../../../core/base'
+import { MEMBER_KINDS } from '../../../core/machine'
+import { derive, leaderOf } from '../../../core/observe'
+import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../core/protocols'
+import { CONFIGURATION_GROUP } from '../../../core/shards'
+import { acceptLoss, managedNodeId } from '../../../contract/fields'
+import type { ManagedMemberChange } from '../../../contract/managed'
+import type { OperationSpec } from '../operations'
+import type { HostSpec } from '../hosts'
+import type { Cluster } from './cluster'
+import { hostSpecSchema } from './cluster-file'
+import { withRetries, type ControlCode } from './control-requests'
+import {
+  addMember,
+  holdersAtRisk,
+  memberAddress,
+  nextNodeId,
+  removeMember,
+  type MemberChangeResult,
+  type MemberCode,
+} from './add-remove-member'
+import { rebuildInPlace } from './rebuild'
+import { replacementOperation, swapOf } from './replacement'
+import { highestCommitted, hasCaughtUp } from './rollout-rules'
+import { transferInGroup } from './shards/leaders'
+import { changeShardMembers } from './shards/members'
+import { stableMoment } from './stable-moment'
+
+export type TransferCode = ControlCode | 'protocol-unsupported' | 'wrong-state' | 'not-found'
+
+/** Starts a membership change. `host` is the requested host for a new node, if any. */
+export async function changeMembers(
+  cluster: Cluster,
+  change: ManagedMemberChange,
+  host?: HostSpec,
+): Promise<MemberChangeResult> {
+  const changeable = supported(cluster.protocol, 'change-members')
+  if (!changeable.ok && change.kind !== 'refill') return changeable
+  if (cluster.phase !== 'running') return cluster.notRunningError()
+  if (change.kind !== 'add' && cluster.node(change.nodeId) === undefined)
+    return fail('not-found', `There is no node ${change.nodeId} in this cluster.`)
+  if (cluster.file.shards !== undefined)
+    return change.kind === 'refill' && !isDamaged(cluster, change.nodeId)
+      ? notDamagedError(change.nodeId)
+      : changeShardMembers(cluster, change, host)
+  const possible = checkMemberKind(cluster, change)
+  if (!possible.ok) return possible
+  const checked = change.kind === 'refill' ? await checkRebuild(cluster, change.nodeId) : await checkQuorum(cluster)
+  if (!checked.ok) return checked
+  const holders =
+    change.kind === 'add' || change.kind === 'promote' || change.acceptLoss === true
+      ? []
+      : holdersAtRisk(cluster, change.nodeId)
+  if (holders.length > 0) return writeLossError(holders)
+  if (change.kind === 'replace' || (change.kind === 'refill' && changeable.ok))
+    return cluster.operations.start(
+      replacementOperation(cluster, {
+        ...swapOf(cluster, change.nodeId, host),
+        ...(change.acceptLoss && { acceptLoss: true }),
+      }),
+    )
+  if (change.kind === 'add')
+    return cluster.operations.start(
+      memberChangeOperation(cluster, {
+        kind: 'add',
+        by: nextNodeId(cluster),
+        member: change.member ?? 'voter',
+        ...(host && { host }),
+      }),
+    )
+  if (change.kind === 'remove') return cluster.operations.start(memberChangeOperation(cluster, change))
+  return cluster.operations.start({
+    kind: change.kind,
+    begin: () =>
+      change.kind === 'promote' ? promoteMember(cluster, change.nodeId) : rebuildInPlace(cluster, change.nodeId),
+  })
+}
+
+/** `by` is the id of the node to add. */
+export const memberChangeSchema = v.variant('kind', [
+  v.object({
+    kind: v.literal('add'),
+    by: managedNodeId,
+    member: v.picklist(MEMBER_KINDS),
+    host: v.exactOptional(hostSpecSchema),
+  }),
+  v.object({ kind: v.literal('remove'), nodeId: managedNodeId, acceptLoss }),
+])
+
+/**
+ * Returns an idempotent add or remove operation. With `isResumed`, an earlier console may have done part of it, and a
+ * leader may have to be elected first.
+ */
+export function memberChangeOperation(
+  cluster: Cluster,
+  change: v.InferOutput<typeof memberChangeSchema>,
+  isResumed = false,
+): OperationSpec<{ readonly nodeId: string }, MemberCode> {
+  if (change.kind === 'remove') {
+    const remove = () => removeMember(cluster, change.nodeId, change.acceptLoss)
+    return { kind: 'remove', data: change, begin: () => (isResumed ? withRetries(remove) : remove()) }
+  }
+  const { by, member, host } = change
+  return {
+    kind: 'add',
+    data: change,
+    begin: () => addMember(cluster, by, member, { place: host && { host }, isResumed }),
+    undo: () => removeMember(cluster, by, true),
+  }
+}
+
+function checkMemberKind({ protocol }: Cluster, change: ManagedMemberChange): Result<null, 'protocol-unsupported'> {
+  const { title, members } = PROTOCOLS[protocol]
+  const kind = change.kind === 'promote' ? 'learner' : change.kind === 'add' ? change.member : undefined
+  if (kind === undefined || members.includes(kind)) return ok(null)
+  const why =
+    kind === 'witness'
+      ? 'witnesses: all its members keep the data'
+      : 'learners: a member is taken in once it has caught up'
+  return fail('protocol-unsupported', `${title} has no ${why}.`, `Add a ${members.join(' or a ')}.`)
+}
+
+/** Requires a quorum; without one, a node would be started that cannot be added. */
+async function checkQuorum(cluster: Cluster): Promise<Result<null, MemberCode>> {
+  const moment = await stableMoment(cluster)
+  if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
+  return fail(
+    'no-leader',
+    'The cluster has no quorum, so nobody can decide who its members are.',
+    restoreQuorumHint(cluster),
+  )
+}
+
+const restoreQuorumHint = ({ protocol }: Cluster): string =>
+  `Bring members back until a majority answers${hasConfigurationGroup(protocol) ? ', with one that was not left out' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost for good, `quorate cluster recover NAME --accept-loss` goes on with what is left.' : ''}`
+
+const writeLossError = (holders: readonly string[]) =>
+  holders.length === 1
+    ? fail(
+        'may-lose-writes',
+        `${holders.join()} is down, and may hold the only copy of acknowledged writes.`,
+        'Bring it back first. If it cannot come back, repeat this with --accept-loss.',
+      )
+    : fail(
+        'may-lose-writes',
+        `${holders.join(', ')} are down or being filled, and may be the only holders of acknowledged writes.`,
+        'Bring one back whole first. If none can be, repeat this with --accept-loss.',
+      )
+
+const isDamaged = (cluster: Cluster, nodeId: string): boolean => cluster.node(nodeId)?.state === 'damaged'
+const notDamagedError = (nodeId: string) =>
+  fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
+
+/**
+ * Checks that a member can be rebuilt. The group adds the new node and removes the damaged one, which needs a quorum
+ * without the damaged member, since it cannot vote.
+ */
+async function checkRebuild(cluster: Cluster, nodeId: string): Promise<Result<null, MemberCode>> {
+  if (!isDamaged(cluster, nodeId)) return notDamagedError(nodeId)
+  if (PROTOCOLS[cluster.protocol].leaderless === true) {
+    // No quorum is needed. Whether writes are at risk depends on the current state of the others.
+    await cluster.refresh()
+    return isDamaged(cluster, nodeId) ? ok(null) : notDamagedError(nodeId)
+  }
+  const moment = await stableMoment(cluster)
+  if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
+  return fail(
+    'no-leader',
+    `${nodeId} cannot be refilled: the others are no quorum, and none of them alone is sure to hold everything.`,
+    restoreQuorumHint(cluster),
+  )
+}
+
+/** Promotes a learner only if it has caught up: a lagging voter can stall writes. */
+async function promoteMember(cluster: Cluster, nodeId: string): Promise<MemberChangeResult> {
+  const committed = highestCommitted((await cluster.refresh()).observations)
+  const moment = await cluster.refresh()
+  if (
+    committed === null ||
+    !hasCaughtUp(cluster.observation(nodeId), leaderOf(derive(moment, moment.atMs)), committed)
+  ) {
+    return fail(
+      'not-caught-up',
+      `${nodeId} has not caught up yet. It stays a learner.`,
+      'Look at how far behind it is, and promote it once it has caught up.',
+    )
+  }
+  const promoted = await cluster.control({
+    kind: 'change-members',
+    mode: 'auto',
+    changes: [{ kind: 'set', id: nodeId, address: memberAddress(cluster, nodeId), member: 'voter', promote: false }],
+  })
+  return promoted.ok ? ok({ nodeId }) : promoted
+}
+
+/** Transfers leadership to `to`, or to the most up-to-date voter if it is null. `group` applies to sharded clusters. */
+export async function transferLeadership(
+  cluster: Cluster,
+  to: string | null,
+  group?: number,
+): Promise<Result<null, TransferCode>> {
+  const transferable = supported(cluster.protocol, 'transfer-leadership')
+  if (!transferable.ok) return transferable
+  if (cluster.phase !== 'running') return cluster.notRunningError()
+  if (to !== null && cluster.node(to) === undefined) return fail('not-found', `There is no node ${to} in this cluster.`)
+  if (to !== null && cluster.divergence.lackedBy(to) !== undefined)
+    return fail(
+      'wrong-state',
+      `${to} holds writes that the others have lost, so it would answer with other data.`,
+      'Copy its folder, then replace it.',
+    )
+  if (cluster.file.shards !== undefined) return transferInGroup(cluster, group ?? CONFIGURATION_GROUP, to)
+  return group === undefined
+    ? cluster.control({ kind: 'transfer-leadership', to })
+    : fail('not-found', 'This cluster has a single group.', 'Name no group.')
+}

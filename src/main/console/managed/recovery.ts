@@ -1,0 +1,168 @@
+/**
+ * Forced recovery of a cluster that has permanently lost its majority: the survivors form a new quorum, led by the one
+ * with the most up-to-date log. It runs only on request, is checked against fresh observations, and returns its result
+ * for the record.
+ */
+import type { Result } from '../../../core/base'
+import { fail, ok } from '../../../core/base'
+import { derive } from '../../../core/observe'
+import { hasConfigurationGroup, supported } from '../../../core/protocols'
+import { AGENT_LIMITS } from '../../../contract/agent'
+import type { RecoveryLosses } from '../../../contract/shards'
+import type { Cluster } from './cluster'
+import { mostUpToDateFirst, leadershipOrder, membersByLeader } from './leadership'
+import { MANAGED_LIMITS } from './limits'
+import type { MemberCode } from './add-remove-member'
+import type { LifecycleCode } from './node'
+import { planRecovery, recoverGroups } from './shards/recovery'
+import { stableMoment } from './stable-moment'
+
+export type RecoverCode = Exclude<MemberCode, 'too-many' | 'not-caught-up' | 'may-lose-writes'> | 'still-quorate'
+
+export interface Recovered {
+  /** The survivor. */
+  readonly nodeId: string
+  /** The members declared lost. */
+  readonly lost: readonly string[]
+  /** Present only for a sharded cluster. */
+  readonly losses?: RecoveryLosses
+}
+
+export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
+  // A slot move waiting for a lost group would block that group's recovery.
+  const losses =
+    cluster.operations.busyError !== null && cluster.file.shards !== undefined ? await planRecovery(cluster) : null
+  if (losses?.ok === true && losses.value.groups.length > 0) {
+    await cluster.operations.abandon(
+      fail(
+        'wrong-state',
+        'A group is being recovered by force.',
+        'Look at the shards afterwards: the move goes on, or is taken back.',
+      ).error,
+    )
+  }
+  return cluster.operations.start({ kind: 'recover', begin: () => recover(cluster) })
+}
+
+async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
+  const recoverable = supported(cluster.protocol, 'recover')
+  if (!recoverable.ok) return recoverable
+  if (cluster.phase !== 'running') return cluster.notRunningError('Start it first: its members may all be there.')
+  if (cluster.file.shards !== undefined) {
+    const losses = await recoverGroups(cluster)
+    return losses.ok ? ok({ ...(await removeLostNodes(cluster)), losses: losses.value }) : losses
+  }
+  // An earlier console may have exited after forcing the survivor.
+  if (cluster.lost.length > 0 && (await awaitLeaderWithout(cluster, cluster.lost)))
+    return ok(await removeLostNodes(cluster))
+  const moment = await stableMoment(cluster)
+  const { state, configuration } = derive(moment, moment.atMs)
+  if (state !== 'no-quorum') {
+    return fail(
+      'still-quorate',
+      'It is not certain that the majority is lost: enough members answer, or too little is known.',
+      'Change its members in the ordinary way, or look again in a moment.',
+    )
+  }
+  // A witness has no data and cannot become a data member, so it is dropped with the lost members and a new one added
+  // afterwards.
+  const witnesses = new Set(cluster.file.nodes.flatMap(({ nodeId, member }) => (member === 'witness' ? [nodeId] : [])))
+  const responding = moment.observations.filter(
+    ({ nodeId, reachability, groups }) =>
+      reachability === 'ok' && groups.length > 0 && !witnesses.has(nodeId) && cluster.node(nodeId)?.state === 'running',
+  )
+  // A learner may hold entries that no surviving voter has.
+  const [survivor] = mostUpToDateFirst(responding)
+  if (survivor === undefined)
+    return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
+  if (configuration && !responding.some(({ nodeId }) => configuration.members.includes(nodeId))) {
+    return fail(
+      'no-leader',
+      'The members that answer were left out, and cannot go on by themselves.',
+      `Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`,
+    )
+  }
+  const lost = cluster.file.nodes
+    .map(({ nodeId }) => nodeId)
+    .filter((nodeId) => !responding.some((each) => each.nodeId === nodeId))
+  // Mark them first: with their old membership they could elect another leader if a later console started them.
+  const written = await cluster.markLost(lost)
+  const forced = !written.ok
+    ? written
+    : await forceNewMembership(
+        cluster,
+        survivor.nodeId,
+        Number(survivor.lastIndex),
+        responding.map(({ nodeId }) => nodeId),
+      )
+  if (!forced.ok) {
+    await cluster.markLost([])
+    return forced
+  }
+  // Retain the lost nodes until the group runs without them. If this fails, the operator can retry.
+  if (!(await awaitLeaderWithout(cluster, lost))) {
+    return fail(
+      'unknown-outcome',
+      `${survivor.nodeId} was told to go on without the others, and the group does not do so yet.`,
+      'Heal cut links and let all that are left answer. Then look again, and repeat this if nobody leads.',
+    )
+  }
+  return ok(await removeLostNodes(cluster))
+}
+
+/** Removes the lost nodes. A folder that cannot be removed only wastes space, since its node is never started again. */
+async function removeLostNodes(cluster: Cluster): Promise<Recovered> {
+  const { lost } = cluster
+  for (const nodeId of lost) await cluster.removeNode(nodeId)
+  return { nodeId: leadershipOrder(cluster.moment().observations)[0] ?? '', lost }
+}
+
+/** Restarts a node with the remaining members as its forced membership. `lastIndex` is its last observed log index. */
+async function forceNewMembership(
+  cluster: Cluster,
+  nodeId: string,
+  lastIndex: number,
+  remaining: readonly string[],
+): Promise<Result<null, LifecycleCode | 'not-found'>> {
+  const node = cluster.node(nodeId)
+  if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
+  const members = cluster.members.filter((each) => remaining.includes(each.nodeId))
+  // Send them the new lineage before any log index is reused.
+  for (const each of remaining) cluster.node(each)?.applyAddresses()
+  const forced = await node.restartForced({ forced: { members, lastIndex } })
+  if (forced.ok) cluster.divergence.markAuthoritative(nodeId)
+  // Nothing was changed, so restart it normally.
+  else await node.start()
+  return forced
+}
+
+/** Waits for a leader whose membership excludes `lost`. Returns false if none emerges in time. */
+async function awaitLeaderWithout(cluster: Cluster, lost: readonly string[]): Promise<boolean> {
+  // Only the configuration group's voters were forced; the data group removes the lost members normally.
+  if (hasConfigurationGroup(cluster.protocol))
+    return (
+      await cluster.control({
+        kind: 'change-members',
+        mode: 'auto',
+        changes: lost.map((id) => ({ kind: 'remove', id })),
+      })
+    ).ok
+  const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
+  while (performance.now() < endMs && mayElect(cluster, lost)) {
+    const members = membersByLeader(cluster.moment().observations)
+    if (members.size > 0 && !lost.some((nodeId) => members.has(nodeId))) return true
+    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
+  }
+  return false
+}
+
+/** Returns false if no remaining member is running, or at least half of them are killed voters. */
+function mayElect(cluster: Cluster, lost: readonly string[]): boolean {
+  const remaining = cluster.file.nodes.filter(({ nodeId }) => !lost.includes(nodeId))
+  const killed = remaining.filter(
+    ({ nodeId, member }) => member === 'voter' && cluster.node(nodeId)?.state === 'killed',
+  )
+  return (
+    2 * killed.length < remaining.length && remaining.some(({ nodeId }) => cluster.node(nodeId)?.state === 'running')
+  )
+}

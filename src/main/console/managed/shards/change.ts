@@ -1,0 +1,212 @@
+/**
+ * A shard change as an operation. The console commits it to the shard table; the members execute it, whether or not a
+ * console is connected.
+ */
+import * as v from 'valibot'
+import { fail, ok, type Result } from '../../../../core/base'
+import type { NodeObservation, ShardTable } from '../../../../core/observation'
+import { placementIn } from '../../../../core/observe'
+import { changeTable, CONFIGURATION_GROUP, groupOf, isPlanRunning, type PlanChange } from '../../../../core/shards'
+import { managedNodeId } from '../../../../contract/fields'
+import { shardGroupId, type ShardChange, type ShardsPlan, type ShardsErrorCode } from '../../../../contract/shards'
+import type { ProgressWatcher, OperationSpec } from '../../operations'
+import type { HostCode } from '../../hosts'
+import type { Cluster } from '../cluster'
+import type { ControlCode } from '../control-requests'
+import { MANAGED_LIMITS } from '../limits'
+import { respondingNodes, currentTable, groupIn, groupOfEntry, hasMembers } from './groups'
+import { planChange, type PlannedShardChange } from './plan'
+import { planOutcome, blockerOf, blockerTimeout, slotProgress } from './progress'
+import {
+  allGroupsHaveLeaders,
+  nodesOf,
+  observeUntil,
+  placementOf,
+  sendChange,
+  stableObservations,
+  type TableCode,
+} from './table'
+
+/** `replicas` lists the groups whose members change, with their previous members. */
+export const shardOperationSchema = v.object({
+  planId: v.number(),
+  replicas: v.array(v.object({ group: shardGroupId, from: v.pipe(v.array(managedNodeId), v.readonly()) })),
+})
+type ShardOperationData = v.InferOutput<typeof shardOperationSchema>
+
+async function planAgainstCluster(
+  cluster: Cluster,
+  wanted: ShardChange,
+): Promise<Result<PlannedShardChange, TableCode | 'invalid-input'>> {
+  const observations = cluster.file.shards === undefined ? [] : await stableObservations(cluster)
+  const placement = placementOf(cluster, observations)
+  if (!placement.ok) return placement
+  const limits = cluster
+    .state()
+    .faults.flatMap(({ fault }) => (fault.kind === 'link' ? (fault.bytesPerSecondMax ?? []) : []))
+  const result = planChange(
+    { table: placement.value.table, nodes: nodesOf(cluster), observations, bytesPerSecondMax: Math.min(...limits) },
+    wanted,
+  )
+  if (!result.ok) return result
+  const { plan, change } = result.value
+  const busy =
+    cluster.phase === 'running'
+      ? cluster.operations.busyError
+      : fail('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs.').error
+  return ok({
+    change,
+    plan: { ...plan, refused: isPlanRunning(placement.value.table) ? plan.refused : (busy ?? plan.refused) },
+  })
+}
+
+export async function planShards(
+  cluster: Cluster,
+  wanted: ShardChange,
+): Promise<Result<ShardsPlan, TableCode | 'invalid-input'>> {
+  const result = await planAgainstCluster(cluster, wanted)
+  return result.ok ? ok(result.value.plan) : result
+}
+
+/** Starts a shard change. Resolves once it is in the table. */
+export async function changeShards(
+  cluster: Cluster,
+  wanted: ShardChange,
+): Promise<Result<ShardsPlan, TableCode | ShardsErrorCode | ControlCode | HostCode | 'invalid-input'>> {
+  const result = await planAgainstCluster(cluster, wanted)
+  if (!result.ok) return result
+  const { plan, change } = result.value
+  if (plan.refused !== null) return { ok: false, error: plan.refused }
+  const data = { planId: plan.table.plan.id, replicas: plan.replicas.map(({ group, from }) => ({ group, from })) }
+  const begun = await cluster.operations.start({
+    ...shardOperation(cluster, data),
+    begin: () => propose(cluster, change),
+  })
+  return begun.ok ? ok(plan) : begun
+}
+
+/**
+ * Proposes the change. The table rejects duplicates, so after an unknown outcome the change is resent and the table
+ * then checked.
+ */
+async function propose(cluster: Cluster, change: PlanChange): Promise<Result<null, ControlCode>> {
+  const sent = await sendChange(cluster, change)
+  if (sent.ok || sent.error.code !== 'unknown-outcome') return sent
+  const isApplied =
+    (await sendChange(cluster, change)).ok ||
+    placementIn(await stableObservations(cluster))?.table.plan.id === change.after + 1
+  return isApplied ? ok(null) : sent
+}
+
+/**
+ * Returns the operation that watches a plan. Also used to resume, since the table shows whether the change has begun.
+ */
+export const shardOperation = (cluster: Cluster, data: ShardOperationData): OperationSpec<null, never> => ({
+  kind: 'shards',
+  data,
+  begin: () => Promise.resolve(ok(null)),
+  watch: watchPlan(cluster, data),
+})
+
+/** Shows a running plan as an operation, even if another console started it. */
+export async function trackRunningPlan(cluster: Cluster): Promise<void> {
+  if (cluster.file.shards === undefined || cluster.phase !== 'running' || cluster.operations.busyError !== null) return
+  const table = currentTable(cluster.moment().observations)
+  if (table !== null && isPlanRunning(table))
+    await cluster.operations.track('shards', watchPlan(cluster, { planId: table.plan.id, replicas: [] }))
+}
+
+function watchPlan(cluster: Cluster, { planId, replicas }: ShardOperationData): ProgressWatcher {
+  const [progressOf, hasTimedOut] = [slotProgress(), blockerTimeout()]
+  let leadersDueMs: number | undefined
+  return async (isCancelling) => {
+    const { observations } = await cluster.refresh()
+    if (cluster.phase !== 'running')
+      return fail(
+        'wrong-state',
+        'The cluster was stopped meanwhile.',
+        'Start it, and the members go on with the change.',
+      )
+    const placement = placementIn(observations)
+    if ((currentTable(observations)?.plan.id ?? planId) < planId)
+      return fail('unknown-outcome', 'The change is not in the table of slots.', 'Ask for it again.')
+    if (placement === null || placement.table.plan.id < planId)
+      return ok({ slots: 0, slotsMoved: 0, groupsLeft: [], leftMs: null, waitsFor: { group: CONFIGURATION_GROUP } })
+    const { table } = placement
+    const pendingGroups = table.groups.filter(
+      (entry) =>
+        replicas.some(({ group }) => group === entry.id) &&
+        !hasMembers(groupOfEntry(observations, entry), entry.wanted),
+    )
+    const progress = { ...progressOf(placement, performance.now()), groupsLeft: pendingGroups.map(({ id }) => id) }
+    if (isPlanRunning(table)) {
+      if (groupIn(observations, CONFIGURATION_GROUP).leaderId === null)
+        return ok({ ...progress, leftMs: null, waitsFor: { group: CONFIGURATION_GROUP } })
+      // The next poll shows whether the table accepted it.
+      const cancel = { kind: 'cancel', after: table.plan.id } as const
+      if (isCancelling && changeTable(table, cancel).ok) await sendChange(cluster, cancel)
+      return ok(progress)
+    }
+    if (isCancelling && pendingGroups.length > 0)
+      return (await restoreMembers(
+        cluster,
+        table,
+        replicas.filter(({ group }) => progress.groupsLeft.includes(group)),
+      ))
+        ? ok('cancelled')
+        : ok(progress)
+    const end = planOutcome(table)
+    if (!end.ok || end.value === 'cancelled') return end
+    const [blocker] = pendingGroups.flatMap(
+      (entry) => blockerOf(groupOfEntry(observations, entry), entry.wanted, respondingNodes(observations)) ?? [],
+    )
+    if (blocker)
+      return hasTimedOut(blocker)
+        ? fail('not-caught-up', blocker.text, 'Bring the members back. The group then goes on by itself.')
+        : ok(progress)
+    // The change succeeds even if a preferred leader cannot lead.
+    leadersDueMs ??= performance.now() + (table.plan.kind === 'balance' ? MANAGED_LIMITS.spreadLeadersTimeoutMs : 0)
+    return ok(areLeadersSpread(observations) || performance.now() >= leadersDueMs ? 'done' : progress)
+  }
+}
+
+/** Reassigns these groups to their previous members. */
+async function restoreMembers(
+  cluster: Cluster,
+  table: ShardTable,
+  replicas: ShardOperationData['replicas'],
+): Promise<boolean> {
+  const groups = replicas.map(({ group: id, from: wanted }) => ({
+    id,
+    wanted,
+    preferredLeader: wanted.find((each) => each === groupOf(table, id)?.preferredLeader) ?? wanted[0] ?? '',
+  }))
+  return (await sendChange(cluster, { kind: 'assign', version: table.version, groups })).ok
+}
+
+const areLeadersSpread = (observations: readonly NodeObservation[]): boolean =>
+  (placementIn(observations)?.table.groups ?? []).every(
+    (entry) =>
+      !respondingNodes(observations).includes(entry.preferredLeader) ||
+      groupOfEntry(observations, entry).leaderId === entry.preferredLeader,
+  )
+
+/**
+ * Waits until every group of a just-started cluster accepts writes. A new cluster gets extra time to spread its
+ * leaders.
+ */
+export async function waitForLeaders(cluster: Cluster | undefined, isNew = false): Promise<void> {
+  if (cluster?.file.shards === undefined) return
+  const isDown = (): boolean => cluster.state().nodes.some(({ state }) => state !== 'running' && state !== 'starting')
+  const observations = await observeUntil(
+    cluster,
+    isDown() ? MANAGED_LIMITS.steadyTimeoutMs : MANAGED_LIMITS.groupsLedTimeoutMs,
+    allGroupsHaveLeaders,
+  )
+  if (isNew && allGroupsHaveLeaders(observations))
+    await observeUntil(
+      cluster,
+      MANAGED_LIMITS.preferredLeadTimeoutMs,
+      (now) => allGroupsHaveLeaders(now) && areLeadersSpread(now),
+    )
+}

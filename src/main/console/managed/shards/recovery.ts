@@ -1,0 +1,160 @@
+/**
+ * Forced recovery of a sharded cluster. Each group that has lost its majority continues from its most up-to-date
+ * member.
+ */
+import { fail, ok, present, type Result } from '../../../../core/base'
+import type { NodeObservation } from '../../../../core/observation'
+import { placementIn } from '../../../../core/observe'
+import { CONFIGURATION_GROUP, groupOf, slotsIn } from '../../../../core/shards'
+import type { PartialTransaction, RecoveryLosses } from '../../../../contract/shards'
+import type { Cluster } from '../cluster'
+import { withRetries } from '../control-requests'
+import { mostUpToDateFirst } from '../leadership'
+import { MANAGED_LIMITS } from '../limits'
+import type { LifecycleCode } from '../node'
+import { respondingNodes, groupLabel, groupsIn, type ShardGroupState } from './groups'
+import { groupReconciler } from './reconcile-groups'
+import { observeUntil, placementOf, sendChange, stableObservations, type TableCode } from './table'
+
+/** Returns the groups in which at most half of the voters respond. */
+const groupsWithoutQuorum = (observations: readonly NodeObservation[]): readonly ShardGroupState[] =>
+  groupsIn(observations).filter(
+    ({ voters, leaderId }) =>
+      leaderId === null &&
+      2 * voters.filter((id) => respondingNodes(observations).includes(id)).length <= voters.length,
+  )
+
+/** Returns what a recovery would lose now. Pure. */
+export function lossesIn(observations: readonly NodeObservation[]): RecoveryLosses {
+  const [table, withoutQuorum] = [placementIn(observations)?.table, groupsWithoutQuorum(observations)]
+  const groups = withoutQuorum.map(({ id, words, members }) => ({
+    group: id,
+    survivor: mostUpToDateFirst(words)[0]?.nodeId ?? null,
+    lost: members.filter((each) => !respondingNodes(observations).includes(each)),
+    slots: slotsIn((table && groupOf(table, id)?.slots) ?? '').length,
+  }))
+  // The most up-to-date member represents each group.
+  const shards = groupsIn(observations).flatMap(
+    ({ words }) => words.find(({ nodeId }) => nodeId === mostUpToDateFirst(words)[0]?.nodeId)?.groups[0]?.shard ?? [],
+  )
+  const halfDone = new Map<string, PartialTransaction>()
+  for (const { id, coordinator, groups: involved, keys, keyCount } of shards.flatMap(({ prepared }) => prepared)) {
+    const known = halfDone.get(id) ?? { keys: [], keyCount: 0 }
+    if (withoutQuorum.some((group) => group.id === coordinator || involved.includes(group.id)))
+      halfDone.set(id, { id, groups: involved, keys: [...known.keys, ...keys], keyCount: known.keyCount + keyCount })
+  }
+  return {
+    groups,
+    halfDone: [...halfDone.values()],
+    hasMore: shards.some(({ prepared, preparedCount }) => preparedCount > prepared.length),
+  }
+}
+
+export async function planRecovery(cluster: Cluster): Promise<Result<RecoveryLosses, TableCode>> {
+  const observations = cluster.file.shards === undefined ? [] : await stableObservations(cluster)
+  const placement = placementOf(cluster, observations)
+  return placement.ok ? ok(lossesIn(observations)) : placement
+}
+
+type Code = LifecycleCode | 'no-leader' | 'still-quorate' | 'wrong-state' | 'unknown-outcome'
+
+/**
+ * Recovers the groups and returns once all run without the lost nodes. An earlier console may already have forced some
+ * of them.
+ */
+export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLosses, Code>> {
+  const observations = await stableObservations(cluster)
+  if (placementIn(observations) === null)
+    return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
+  const [losses, withoutQuorum] = [
+    lossesIn(observations),
+    groupsWithoutQuorum(observations).filter(({ words }) => words.length > 0),
+  ]
+  if (losses.groups.length === 0 && cluster.lost.length === 0) {
+    return fail(
+      'still-quorate',
+      'No group has lost its majority: enough members of each one answer.',
+      'Change the members in the ordinary way, or heal the links.',
+    )
+  }
+  // An earlier console may have forced the configuration group and then stopped.
+  const mayMissIds = cluster.lost.length > 0 || withoutQuorum.some(({ id }) => id === CONFIGURATION_GROUP)
+  const lost = [...new Set([...cluster.lost, ...losses.groups.flatMap((group) => group.lost)])]
+  const forced = await forceGroups(cluster, withoutQuorum, lost)
+  if (!forced.ok) return forced
+  const findLeaderless = (now: readonly NodeObservation[]): ShardGroupState | undefined =>
+    groupsIn(now).find(({ id, leaderId }) => leaderId === null && withoutQuorum.some((group) => group.id === id))
+  const stillLeaderless = findLeaderless(
+    await observeUntil(cluster, MANAGED_LIMITS.groupsLedTimeoutMs, (now) => findLeaderless(now) === undefined),
+  )
+  if (stillLeaderless !== undefined)
+    return fail(
+      'unknown-outcome',
+      `${groupLabel(stillLeaderless.id)} was told to go on, and has no leader yet.`,
+      'Heal cut links and let all that are left answer. Then repeat this.',
+    )
+  const skipped = mayMissIds ? await withRetries(() => sendChange(cluster, { kind: 'skip-ids' })) : ok(null)
+  if (!skipped.ok)
+    return fail(
+      'unknown-outcome',
+      `The recovered table takes no changes yet. ${skipped.error.message}`,
+      'Let all that are left answer. Then repeat this.',
+    )
+  const regroup = groupReconciler(cluster, { leaving: lost, isForced: true })
+  for (let done = await regroup(); !done.ok || !done.value; done = await regroup()) if (!done.ok) return done
+  await stableObservations(cluster)
+  return ok(losses)
+}
+
+/**
+ * Forces the groups. The lost nodes are durably marked first, because with their old membership they could elect other
+ * leaders.
+ */
+async function forceGroups(
+  cluster: Cluster,
+  withoutQuorum: readonly ShardGroupState[],
+  lost: readonly string[],
+): Promise<Result<null, LifecycleCode>> {
+  const { file, lost: before } = cluster
+  const { firstTable, recoveries: known = [] } = present(file.shards, 'the cluster is sharded')
+  const ids = withoutQuorum.map(({ id }) => id).filter((id) => id !== CONFIGURATION_GROUP)
+  const isRemoved = (id: number): boolean => !groupsIn(cluster.moment().observations).some((group) => group.id === id)
+  const recoveries = [
+    ...known.filter(({ group }) => !ids.includes(group) && !isRemoved(group)),
+    ...ids.map((id) => ({ group: id, count: (known.find(({ group }) => group === id)?.count ?? 0) + 1 })),
+  ]
+  cluster.updateFile({ ...file, shards: { firstTable, recoveries } })
+  const written = await cluster.markLost(lost)
+  // Send the new lineages before any log index is reused.
+  for (const { nodeId } of written.ok ? file.nodes : []) cluster.node(nodeId)?.applyAddresses()
+  const starts = withoutQuorum.flatMap(({ id, words }) =>
+    mostUpToDateFirst(words)
+      .slice(0, 1)
+      .map(({ nodeId, lastIndex }) => ({
+        nodeId,
+        start: {
+          group: id,
+          lastIndex: Number(lastIndex),
+          members: cluster.members.filter((each) => words.some((observation) => observation.nodeId === each.nodeId)),
+        },
+      })),
+  )
+  for (const [at, nodeId] of [...new Set(starts.map((each) => each.nodeId))].entries()) {
+    const [node, own] = [
+      present(cluster.node(nodeId), 'a node that answers'),
+      starts.flatMap((each) => (each.nodeId === nodeId ? [each.start] : [])),
+    ]
+    const forced = own.find(({ group }) => group === CONFIGURATION_GROUP) ?? null
+    const started = written.ok
+      ? await node.restartForced({
+          forced,
+          shards: { firstTable, recoveries, forced: own.filter((each) => each !== forced) },
+        })
+      : written
+    if (started.ok) continue
+    // Restart the node normally. If no group was forced yet, the lost nodes may still rejoin.
+    await Promise.all([node.start(), at === 0 ? cluster.markLost(before) : null])
+    return started
+  }
+  return written
+}

@@ -1,0 +1,54 @@
+/**
+ * Membership changes in a cluster with a configuration group, whose voters mirror the members. The data group changes
+ * first, because a departing member needs the configuration group to hand over. Both halves are idempotent, so an
+ * interrupted change can be resumed.
+ */
+import { fail, ok, type Result } from '../../../core/base'
+import type { Control, MemberChange } from '../../../core/machine'
+import type { GroupControl } from '../../../contract/agent'
+import type { ClusterFileMember } from './cluster-file'
+import { withRetries, type ControlCode } from './control-requests'
+
+type ControlResult = Result<null, ControlCode>
+
+export interface TwoGroupContext {
+  readonly nodes: readonly Pick<ClusterFileMember, 'nodeId' | 'member'>[]
+  readonly isResponding: (nodeId: string) => boolean
+  readonly send: (request: GroupControl) => Promise<ControlResult>
+}
+
+export async function changeBothGroups(
+  control: Extract<Control, { kind: 'change-members' }>,
+  { nodes, isResponding, send }: TwoGroupContext,
+): Promise<ControlResult> {
+  const remaining = nodes.filter(
+    ({ nodeId }) => !control.changes.some(({ kind, id }) => kind === 'remove' && id === nodeId),
+  )
+  if (remaining.filter(({ nodeId }) => isResponding(nodeId)).length * 2 <= remaining.length) {
+    return fail(
+      'group-refused',
+      'Too few members would be left to agree on who belongs.',
+      'Bring members back first. Nothing was changed.',
+    )
+  }
+  const isWitness = (id: string): boolean => nodes.some(({ nodeId, member }) => nodeId === id && member === 'witness')
+  for (const change of control.changes.filter(({ id }) => !isWitness(id))) {
+    const changed = await withRetries(() => send({ control: { ...control, mode: 'auto', changes: [asVoter(change)] } }))
+    if (!isDone(changed)) return changed
+  }
+  const changes = control.changes.map((change) => (isWitness(change.id) ? asVoter(change) : change))
+  const followed = await withRetries(() => send({ group: 'configuration', control: { ...control, changes } }))
+  return followed.ok || isDone(followed)
+    ? ok(null)
+    : fail(
+        'unknown-outcome',
+        `The configuration group has not followed the change: ${followed.error.message}`,
+        'Bring members back, then ask for the change again.',
+      )
+}
+
+const asVoter = (change: MemberChange): MemberChange =>
+  change.kind === 'set' ? { ...change, member: 'voter', promote: false } : change
+
+/** A member unknown to the group has already left it. */
+const isDone = (result: ControlResult): boolean => result.ok || result.error.code === 'no-such-member'

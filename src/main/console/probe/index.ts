@@ -1,2 +1,0 @@
-export { ConsistencyTests } from './probes'
-export type { ConsistencyTestTarget } from './target'

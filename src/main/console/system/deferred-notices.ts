@@ -1,0 +1,30 @@
+/**
+ * A CLI command may be the first to find a corrupt file, and its output may go unread. It therefore saves the notice
+ * for the next console.
+ */
+import * as v from 'valibot'
+import { openDocument, type DataDirectory } from '../data-directory'
+import type { Notices } from '.'
+
+const schema = v.array(
+  v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), v.number()])) }),
+)
+
+/** Raises the notices that commands have saved. Returns the function to call at shutdown. */
+export function restoreDeferredNotices(
+  directory: DataDirectory,
+  notices: Notices,
+  isCommand: boolean,
+  nowMs: () => number,
+): () => void {
+  const deferred = openDocument(directory.file('notices.json'), schema, [], nowMs)
+  for (const { key, parameters } of deferred.get()) notices.raise(key, 'warning', key, parameters)
+  if (!isCommand && deferred.get().length > 0) deferred.set([])
+  return () => {
+    const messages = notices
+      .list()
+      .map(({ sentence }) => sentence)
+      .filter(({ key }) => key.includes('set-aside'))
+    if (isCommand && messages.length > 0) deferred.set(messages)
+  }
+}

@@ -1,0 +1,57 @@
+<script setup lang="ts">
+/** Shows the prompts of SSH connections one dialog at a time, on top of the current page. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useHosts } from '../../composables'
+import { Button, Dialog } from '../../ui'
+import SshCommandsDialog from './SshCommandsDialog.vue'
+import HostKeyDialog from './HostKeyDialog.vue'
+import SecretDialog from './SecretDialog.vue'
+
+const { t } = useI18n()
+const hosts = useHosts()
+const question = computed(() => hosts.questions[0] ?? null)
+const more = computed(() => hosts.questions.length - 1)
+const answer = (text: string | null, keep = false): void => {
+  if (question.value) hosts.answer(question.value.id, text, keep)
+}
+</script>
+
+<template>
+  <HostKeyDialog
+    v-if="question?.kind === 'new-key'"
+    :key="question.id"
+    :question="question"
+    :more="more"
+    @answer="answer"
+  />
+  <SshCommandsDialog
+    v-else-if="question?.kind === 'commands'"
+    :key="question.id"
+    :question="question"
+    :more="more"
+    @answer="answer"
+  />
+  <Dialog
+    v-else-if="question?.kind === 'touch'"
+    :key="question.id"
+    :open="true"
+    stays
+    :width-px="440"
+    :title="t('hosts.touch.title')"
+    :description="t('hosts.touch.text', { host: question.host })"
+    @update:open="answer(null)"
+  >
+    <p class="key">{{ question.text }}</p>
+    <template #foot><Button @press="answer(null)">{{ t('hosts.touch.hide') }}</Button></template>
+  </Dialog>
+  <SecretDialog v-else-if="question" :key="question.id" :question="question" :more="more" @answer="answer" />
+</template>
+
+<style scoped>
+.key {
+  color: var(--text-2);
+  font-size: var(--text-s);
+  overflow-wrap: anywhere;
+}
+</style>

@@ -1,0 +1,75 @@
+<script setup lang="ts">
+/** Prompts for permission to run the local commands of an SSH configuration. */
+import { useI18n } from 'vue-i18n'
+import type { HostPrompt } from '../../../../contract/hosts'
+import { Button, Dialog } from '../../ui'
+import { useClickGuard } from './click-guard'
+
+defineProps<{ question: Extract<HostPrompt, { kind: 'commands' }>; more: number }>()
+const emit = defineEmits<{ answer: [text: string | null] }>()
+const { t } = useI18n()
+const isArmed = useClickGuard()
+</script>
+
+<template>
+  <Dialog
+    :open="true"
+    stays
+    :width-px="620"
+    :title="t('hosts.commands.title')"
+    :description="t('hosts.commands.text', { host: question.host })"
+    @update:open="emit('answer', null)"
+  >
+    <ul>
+      <li v-for="command of question.commands" :key="JSON.stringify(command)">
+        <code>{{ command.text }}</code>
+        <p>{{ t('hosts.commands.where', { option: command.option, file: command.file, line: command.line }) }}</p>
+      </li>
+    </ul>
+    <template #foot>
+      <span v-if="more > 0" class="more">{{ t('hosts.more', { n: more }, more) }}</span>
+      <Button data-first class="refuse" @press="emit('answer', null)">{{ t('hosts.commands.refuse') }}</Button>
+      <Button variant="primary" :disabled="!isArmed" @press="emit('answer', '')">{{ t('hosts.commands.run') }}</Button>
+    </template>
+  </Dialog>
+</template>
+
+<style scoped>
+ul {
+  display: grid;
+  gap: var(--space-2);
+  max-height: 40vh;
+  margin: 0;
+  padding: 0;
+  overflow: auto;
+  list-style: none;
+}
+li {
+  padding: var(--space-3);
+  border: 1px solid var(--line-strong);
+  border-radius: var(--radius-m);
+  background: var(--surface-1);
+  overflow-wrap: anywhere;
+}
+code {
+  font-family: var(--font-mono);
+  white-space: pre-wrap;
+  user-select: text;
+}
+p {
+  margin-top: 4px;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+/* Focus is set programmatically, so the browser would not show the focus ring. */
+.refuse:focus {
+  outline: 2px solid var(--focus);
+  outline-offset: 1px;
+}
+.more {
+  margin-right: auto;
+  align-self: center;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+</style>

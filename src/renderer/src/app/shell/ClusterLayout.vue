@@ -1,0 +1,264 @@
+<script setup lang="ts">
+/** Layout of a cluster's pages: name, summary, tabs and the selected page. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
+import {
+  useClusterMoment,
+  useClusters,
+  useDerivation,
+  useFormat,
+  useIncidents,
+  useRanking,
+  useHistorySubscription,
+  useTime,
+} from '../../composables'
+import GroupScope from '../../components/groups/GroupScope.vue'
+import { displayedGroupKind } from '../../composables/groups/group-kind'
+import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
+import StateSummary from '../../components/ranking/StateSummary.vue'
+import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
+import { pagesOf } from '../cluster-pages'
+import ClusterLinks from './ClusterLinks.vue'
+import ClusterMenu from './ClusterMenu.vue'
+import ErrorBoundary from './ErrorBoundary.vue'
+
+const props = defineProps<{ clusterId: string }>()
+const STALE_AFTER_MS = 10_000
+const TONES = { 'needs-you': 'lost', watch: 'risk', well: 'ok', silenced: 'unknown' } as const
+const { t } = useI18n()
+const router = useRouter()
+const clusters = useClusters()
+const incidents = useIncidents()
+const time = useTime()
+const ranking = useRanking()
+useHistorySubscription(() => props.clusterId, 'page')
+const cluster = computed(() => clusters.byId(props.clusterId))
+const protocol = computed(() => PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === cluster.value?.engine))
+const status = computed(() => ranking.statusOf(props.clusterId))
+const { moment } = useClusterMoment(() => props.clusterId)
+const rank = computed(() => ranking.of(props.clusterId))
+const isSilenced = computed(() => rank.value?.isSilenced === true)
+/** No badge for a cluster that is stopped, starting or unknown: the summary is enough. */
+const need = computed(() =>
+  isSilenced.value
+    ? 'silenced'
+    : status.value && ['quorate', 'at-risk', 'no-quorum'].includes(status.value.state)
+      ? rank.value?.need
+      : null,
+)
+/** The rank lags the summary by two seconds, during which its badge would contradict the summary. */
+const isRankBehind = computed(() => !isSilenced.value && rank.value?.need !== status.value?.need)
+const lastSeenAtMs = computed(() =>
+  Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])),
+)
+const stale = computed(
+  () =>
+    lastSeenAtMs.value > 0 &&
+    time.atMs - lastSeenAtMs.value > STALE_AFTER_MS &&
+    status.value?.state !== 'stopped' &&
+    status.value?.state !== 'behind',
+)
+const open = computed(() => incidents.countOf(props.clusterId))
+const derivation = useDerivation(() => props.clusterId)
+const leaderless = computed(() => derivation.value?.store)
+const route = router.currentRoute
+const format = useFormat()
+const totals = computed(() => derivation.value?.totals)
+const tabs = computed(() => pagesOf(cluster.value, derivation.value, route.value.name))
+/** Pages scoped to one group. The selected group is retained when switching between them. */
+const GROUP_SCOPED_PAGES: readonly unknown[] = ['consensus', 'replication']
+const group = computed({
+  get: () => (typeof route.value.query['group'] === 'string' ? route.value.query['group'] : null),
+  set: (name) => void router.replace({ query: name === null ? {} : { group: name } }),
+})
+</script>
+
+<template>
+  <EmptyState v-if="!cluster" :title="t('shell.header.notFound')" :text="t('shell.header.notFoundHint')">
+    <Button variant="primary" @press="router.push('/')">{{ t('shell.header.toOverview') }}</Button>
+  </EmptyState>
+  <div v-else class="frame">
+    <header class="head" :class="{ critical: cluster.critical }">
+      <div class="title">
+        <h1>{{ cluster.name }}</h1>
+        <span class="faint">{{ protocol ? t(`simulator.protocols.${protocol}`) : cluster.engine }}</span>
+        <span v-if="derivation?.shards" class="faint">{{
+          t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length)
+        }}</span>
+        <Badge v-if="cluster.critical" tone="lost" outline>{{ t('shell.header.critical') }}</Badge>
+        <StaleBadge v-if="stale" :at-ms="lastSeenAtMs" :now-ms="time.viewMs" />
+        <ClusterMenu :cluster="cluster" />
+      </div>
+      <p class="state" role="status" aria-live="polite" aria-atomic="true">
+        <Spinner v-if="ranking.isLoading(clusterId)" />
+        <UrgencyMark
+          v-else
+          :class="{ behind: isRankBehind && need }"
+          :need="rank?.need ?? 'watch'"
+          :state="status?.state ?? 'unknown'"
+          :is-silenced="isSilenced"
+          :size-px="16"
+        />
+        <Badge v-if="need" class="need" :class="{ behind: isRankBehind }" :tone="TONES[need]">{{
+          t(`overview.needs.${need}`)
+        }}</Badge>
+        <StateSummary :sentence="status?.sentence" />
+      </p>
+      <ClusterLinks :cluster="cluster" />
+      <nav class="tabs" :aria-label="t('shell.tabs.label')">
+        <RouterLink
+          v-for="tab in tabs"
+          :key="tab"
+          class="tab"
+          :to="{
+            name: tab,
+            params: { clusterId },
+            query: group !== null && GROUP_SCOPED_PAGES.includes(tab) ? { group } : {},
+          }"
+        >
+          {{
+            t(
+              tab === 'groups' && totals && !derivation?.shards
+                ? `groups.tabs.${displayedGroupKind(totals)}`
+                : `shell.tabs.${tab}`,
+            )
+          }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
+          <span v-else-if="tab === 'groups' && totals && !derivation?.shards" class="count plain">{{
+            format.number(totals.total)
+          }}</span>
+          <span v-else-if="tab === 'transactions' && derivation?.shards?.inDoubtCount" class="count">{{
+            derivation.shards.inDoubtCount
+          }}</span>
+          <span v-else-if="tab === 'conflicts' && leaderless?.conflicts" class="count mild">{{
+            leaderless.conflicts
+          }}</span>
+        </RouterLink>
+      </nav>
+    </header>
+    <div class="content">
+      <GroupScope
+        v-slot="{ groupId }"
+        v-model="group"
+        :cluster-id="clusterId"
+        :is-of-one-group="GROUP_SCOPED_PAGES.includes(route.name)"
+        :has-charts="route.name === 'replication'"
+        @list="router.push({ name: 'groups', params: { clusterId } })"
+      >
+        <ErrorBoundary><RouterView :key="groupId ?? ''" /></ErrorBoundary>
+      </GroupScope>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.frame {
+  display: flex;
+  flex-direction: column;
+  min-height: 100%;
+  height: 100%;
+}
+.head {
+  flex: none;
+  padding: var(--space-3) var(--space-4) 0;
+  border-bottom: 1px solid var(--line);
+  background: var(--surface-2);
+}
+.head.critical {
+  border-top: 3px solid var(--danger);
+  padding-top: 9px;
+}
+.title {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 2px var(--space-2);
+}
+h1 {
+  min-width: 0;
+  overflow-wrap: anywhere;
+}
+.state {
+  display: flex;
+  align-items: flex-start;
+  gap: var(--space-2);
+  min-height: 22px;
+  margin-top: 2px;
+  color: var(--text-1);
+  font-size: var(--text-l);
+  line-height: 1.4;
+  font-variant-numeric: tabular-nums;
+}
+.state > :first-child {
+  margin-top: 3px;
+}
+.need {
+  flex: none;
+  margin-top: 2px;
+}
+.behind {
+  visibility: hidden;
+}
+.tabs {
+  display: flex;
+  gap: var(--space-1);
+  margin: var(--space-2) 0 0 calc(-1 * var(--space-2));
+  overflow-x: auto;
+  scrollbar-width: none;
+}
+.tab {
+  display: inline-flex;
+  align-items: center;
+  gap: 6px;
+  height: 34px;
+  padding: 0 var(--space-2);
+  border-bottom: 2px solid transparent;
+  color: var(--text-2);
+  font-weight: var(--weight-medium);
+  white-space: nowrap;
+}
+.tab:hover {
+  color: var(--text-1);
+  text-decoration: none;
+}
+.tab[aria-current='page'] {
+  color: var(--text-1);
+  border-bottom-color: var(--accent);
+}
+.tab:focus-visible {
+  outline-offset: -3px;
+}
+.count {
+  min-width: 17px;
+  padding: 0 4px;
+  border-radius: var(--radius-round);
+  background: var(--state-lost-soft);
+  color: var(--state-lost);
+  font-size: var(--text-s);
+  font-weight: var(--weight-strong);
+  text-align: center;
+}
+.content {
+  flex: 1;
+  min-height: 0;
+  overflow: auto;
+}
+@media (max-height: 560px) {
+  .frame {
+    height: auto;
+  }
+  .content {
+    overflow: visible;
+  }
+}
+.count.plain {
+  padding: 0 6px;
+  color: var(--text-1);
+  background: var(--surface-pressed);
+}
+.count.mild {
+  color: var(--state-risk);
+  background: var(--state-risk-soft);
+}
+</style>

@@ -1,0 +1,243 @@
+<script setup lang="ts">
+/**
+ * Time series chart. Its scale is frozen while it has the pointer or focus. Arrow keys move the crosshair, whose values
+ * are announced; Enter or a double click seeks to that moment.
+ */
+import { computed, inject, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
+import { clockText } from '../../composables/charts/axis'
+import { BACKFILLED_RANGES, BACKFILL_SOURCE } from '../../composables/charts/prometheus-backfill'
+import {
+  bytesOfDataUrl,
+  highestOf,
+  newestPoint,
+  niceCeiling,
+  pointAt,
+  seriesCsv,
+  type ChartMark,
+  type ChartSeries,
+} from '../../composables/charts/points'
+import { useChart } from '../../composables/charts/useChart'
+import { useCrosshair } from '../../composables/charts/useCrosshair'
+import { colourOf, useThemeTokens } from '../../composables/charts/useThemeTokens'
+
+const props = defineProps<{
+  label: string
+  series: readonly ChartSeries[]
+  fromMs: number
+  toMs: number
+  locale: string
+  formatValue: (value: number) => string
+  /** Text announced for a series that has no value at the crosshair. */
+  noValueText: string
+  /** Position of the time bar; null while live. */
+  momentMs?: number | null
+  /** Lower bound for the top of the scale. */
+  ceilingAtLeast?: number
+  /** Ends the scale at `ceilingAtLeast`. A higher peak is clipped, and its value is shown beside the scale. */
+  cutsPeaks?: boolean
+  marks?: readonly ChartMark[]
+  /** Hides axes and legend; the page draws one axis for several charts and shows the values itself. */
+  bare?: boolean
+}>()
+const emit = defineEmits<{ seek: [atMs: number] }>()
+
+const root = useTemplateRef<HTMLElement>('root')
+const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
+const crosshair = useCrosshair()
+const colours = useThemeTokens(root)
+const isInspected = ref(false)
+const prometheusRanges = inject(BACKFILLED_RANGES, null)
+/** Time ranges in which this chart shows points from Prometheus. */
+const backfilledRanges = computed(() =>
+  (prometheusRanges?.value ?? []).filter(({ fromMs, toMs }) =>
+    props.series.some(({ points }) => points.some(({ x, y }) => x >= fromMs && x <= toMs && !Number.isNaN(y))),
+  ),
+)
+const timeText = (atMs: number): string =>
+  clockText(atMs, props.locale, props.toMs - props.fromMs) +
+  (backfilledRanges.value.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs) ? ` · ${BACKFILL_SOURCE}` : '')
+
+function computeCeiling(): number {
+  const highest = highestOf(props.series, props.fromMs, props.toMs)
+  // A percentage needs no headroom above 100 %.
+  return props.ceilingAtLeast && (props.cutsPeaks || highest <= props.ceilingAtLeast)
+    ? props.ceilingAtLeast
+    : niceCeiling(highest * 1.05)
+}
+/** True while this chart, or another that shares its crosshair, is being inspected. */
+const isFrozen = computed(() => (isInspected.value && !props.bare) || crosshair.value !== null)
+const scale = ref({ fromMs: props.fromMs, toMs: props.toMs, ceiling: computeCeiling() })
+watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.ceilingAtLeast, isFrozen], () => {
+  if (!isFrozen.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: computeCeiling() }
+})
+
+const scaleText = computed(() => {
+  const { fromMs, toMs, ceiling } = scale.value
+  const peak = highestOf(props.series, fromMs, toMs)
+  return props.formatValue(ceiling) + (peak > ceiling ? ` ↑ ${props.formatValue(peak)}` : '')
+})
+const chart = useChart(canvas, () => ({
+  series: props.series,
+  ...scale.value,
+  colours: colours.value,
+  locale: props.locale,
+  crosshairMs: crosshair.value,
+  momentMs: props.momentMs ?? null,
+  formatValue: props.formatValue,
+  marks: props.marks ?? [],
+  borrowed: backfilledRanges.value,
+  scaleText: props.bare ? scaleText.value : null,
+}))
+onMounted(() => chart.update())
+watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
+watch([crosshair, () => props.momentMs, () => props.marks], () => chart.draw(), { flush: 'post' })
+
+const inspectedAtMs = computed(() => crosshair.value ?? props.momentMs ?? null)
+const readings = computed(() => {
+  const at = inspectedAtMs.value
+  return props.series.map((series) => {
+    const point = at === null ? newestPoint(series.points, scale.value.toMs) : pointAt(series.points, at)
+    return { ...series, text: point ? props.formatValue(point.y) : '–', known: point !== undefined }
+  })
+})
+/** Text of the marks within one arrow key step of the crosshair. */
+const marksText = computed(() => {
+  const [at, reachMs] = [crosshair.value ?? Infinity, (scale.value.toMs - scale.value.fromMs) / 100]
+  return (props.marks ?? [])
+    .filter(({ atMs }) => Math.abs(atMs - at) <= reachMs)
+    .map(({ text }) => text)
+    .join(' ')
+})
+const valueText = computed(() => {
+  const at = inspectedAtMs.value ?? scale.value.toMs
+  return `${timeText(at)}: ${readings.value.map((one) => `${one.label} ${one.known ? one.text : props.noValueText}`).join(', ')} ${marksText.value}`.trim()
+})
+
+function onMove(event: PointerEvent): void {
+  const box = canvas.value?.getBoundingClientRect()
+  const at = chart.timeAt(event.clientX - (box?.left ?? 0))
+  crosshair.value = at === null ? null : Math.min(scale.value.toMs, Math.max(scale.value.fromMs, at))
+}
+function leave(): void {
+  isInspected.value = false
+  crosshair.value = null
+}
+onBeforeUnmount(() => {
+  if (isInspected.value) leave()
+})
+function onKey(event: KeyboardEvent): void {
+  const span = scale.value.toMs - scale.value.fromMs
+  const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, PageDown: -10, PageUp: 10 }
+  const step = steps[event.key]
+  const at = crosshair.value ?? props.momentMs ?? scale.value.toMs
+  if (step !== undefined)
+    crosshair.value = Math.min(scale.value.toMs, Math.max(scale.value.fromMs, at + (step * span) / 100))
+  else if (event.key === 'Home') crosshair.value = scale.value.fromMs
+  else if (event.key === 'End') crosshair.value = scale.value.toMs
+  else if (event.key === 'Enter') emit('seek', Math.round(at))
+  else if (event.key === 'Escape') crosshair.value = null
+  else return
+  event.preventDefault()
+  event.stopPropagation()
+}
+defineExpose({
+  csv: () => seriesCsv(props.series),
+  png: (): Uint8Array<ArrayBuffer> | null => {
+    const url = chart.png()
+    return url === null ? null : bytesOfDataUrl(url)
+  },
+})
+</script>
+
+<template>
+  <figure
+    ref="root"
+    class="time-chart"
+    :data-label="label"
+    :data-borrowed="backfilledRanges.length > 0 ? BACKFILL_SOURCE : undefined"
+  >
+    <ul v-if="series.length > 1 && !bare" class="legend" aria-hidden="true">
+      <li v-for="one of readings" :key="one.id" :style="{ '--colour': colourOf(one, colours) }">
+        <i :class="{ dashed: one.dashed }" />{{ one.label }} <b>{{ one.text }}</b>
+      </li>
+    </ul>
+    <div
+      class="plot"
+      role="slider"
+      tabindex="0"
+      :aria-label="label"
+      :aria-valuemin="scale.fromMs"
+      :aria-valuemax="scale.toMs"
+      :aria-valuenow="Math.round(inspectedAtMs ?? scale.toMs)"
+      :aria-valuetext="valueText"
+      @pointerenter="isInspected = true"
+      @pointermove="onMove"
+      @pointerleave="leave"
+      @focus="isInspected = true"
+      @blur="leave"
+      @keydown="onKey"
+      @dblclick="crosshair !== null && emit('seek', Math.round(crosshair))"
+    >
+      <canvas ref="canvas" aria-hidden="true" />
+      <output v-if="crosshair !== null && (isInspected || !bare)" class="at" aria-hidden="true">
+        {{ timeText(crosshair) }}<template v-if="series.length === 1"> · <b>{{ readings[0]?.text }}</b></template>
+        <template v-if="isInspected && marksText"> · {{ marksText }}</template>
+      </output>
+    </div>
+  </figure>
+</template>
+
+<style scoped>
+.time-chart {
+  display: flex;
+  flex-direction: column;
+  min-width: 0;
+  min-height: 0;
+  height: 100%;
+}
+.plot {
+  position: relative;
+  flex: 1;
+  min-height: 0;
+  cursor: crosshair;
+}
+.plot canvas {
+  position: absolute;
+  inset: 0;
+}
+.legend {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 2px var(--space-3);
+  padding-left: 62px;
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.legend b {
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+}
+.legend i {
+  display: inline-block;
+  width: 14px;
+  margin-right: 5px;
+  vertical-align: 3px;
+  border-top: 2px solid var(--colour);
+}
+.legend i.dashed {
+  border-top-style: dashed;
+}
+.at {
+  position: absolute;
+  z-index: 1;
+  max-width: calc(100% - 20px);
+  top: 2px;
+  right: 10px;
+  padding: 0 6px;
+  font-size: var(--text-s);
+  background: var(--surface-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-s);
+  pointer-events: none;
+}
+</style>

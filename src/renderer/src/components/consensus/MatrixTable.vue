@@ -1,0 +1,161 @@
+<script setup lang="ts">
+/**
+ * Matrix of what each member reports. Differences are marked by symbol and label as well as colour; each cell shows its
+ * source and age.
+ */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { DisagreementMatrix, MatrixCell, MatrixColumn } from '../../../../core/observe/types'
+import type { Epoch, ReplicationRoute } from '../../../../core/observation'
+import { parseEpochNumber } from '../../composables/epoch/epoch'
+import ReportedValue from '../../ui/ReportedValue.vue'
+import EpochChip from '../../ui/EpochChip.vue'
+import { spanText, useUiMessages } from '../../ui/messages'
+import { numberFormat } from '../../ui/intl'
+
+const props = defineProps<{
+  matrix: DisagreementMatrix
+  nowMs: number
+  noLeader: string
+  /** The kind of epoch that this cluster uses, for labels. */
+  fenceKind?: Epoch['kind']
+  route?: ReplicationRoute | undefined
+}>()
+const { t, locale } = useI18n()
+const uiMessages = useUiMessages()
+const NUMERIC_COLUMNS: readonly MatrixColumn[] = ['last', 'committed', 'applied']
+
+function headingOf(column: MatrixColumn): string {
+  if (props.route && column === 'leader') return t(`route.${props.route}.first`)
+  return t(props.route && column === 'fence' ? 'route.configuration' : `consensus.matrix.columns.${column}`)
+}
+function textOf(cell: MatrixCell): string {
+  if (!('value' in cell.claim)) return '–'
+  const { value } = cell.claim
+  if (cell.column === 'age') return spanText(Math.max(0, props.nowMs - Number(value)), uiMessages.value.units)
+  if (cell.column === 'leader' && value === props.noLeader) return t('consensus.matrix.noLeader')
+  if (NUMERIC_COLUMNS.includes(cell.column) && /^\d+$/.test(value))
+    return numberFormat(locale.value).format(BigInt(value))
+  return value
+}
+const epochOf = (cell: MatrixCell): bigint | null =>
+  cell.column === 'fence' && 'value' in cell.claim ? parseEpochNumber(cell.claim.value) : null
+const epochLabel = (cell: MatrixCell): string =>
+  props.fenceKind === undefined ? textOf(cell) : t(`drawing.epochs.${props.fenceKind}`, { value: textOf(cell) })
+const differing = computed(() =>
+  props.matrix.rows.flatMap((row) =>
+    row.cells.filter((cell) => cell.verdict === 'differs').map((cell) => `${row.name}: ${headingOf(cell.column)}`),
+  ),
+)
+</script>
+
+<template>
+  <div class="scroll">
+    <table class="matrix">
+      <caption class="visually-hidden">
+        {{ t('consensus.matrix.caption') }}
+        {{
+          differing.length
+            ? t('consensus.matrix.differing', { where: differing.join('; ') })
+            : t('consensus.matrix.agree')
+        }}
+      </caption>
+      <thead>
+        <tr>
+          <th scope="col">{{ t('consensus.matrix.who') }}</th>
+          <th
+            v-for="column of matrix.columns"
+            :key="column"
+            scope="col"
+            :class="{ figure: NUMERIC_COLUMNS.includes(column) || column === 'age' }"
+          >
+            {{ headingOf(column) }}
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="row of matrix.rows" :key="row.nodeId" :class="{ stale: row.stale }">
+          <th scope="row">{{ row.name }}</th>
+          <td
+            v-for="cell of row.cells"
+            :key="cell.column"
+            :class="[cell.verdict, { figure: NUMERIC_COLUMNS.includes(cell.column) || cell.column === 'age' }]"
+            :data-cell="`${row.nodeId}/${cell.column}`"
+          >
+            <span class="cell">
+              <span
+                v-if="cell.verdict === 'differs'"
+                class="sign"
+                role="img"
+                :aria-label="t('consensus.matrix.verdicts.differs')"
+                >≠</span
+              >
+              <span
+                v-else-if="cell.verdict === 'behind'"
+                class="sign"
+                role="img"
+                :aria-label="t('consensus.matrix.verdicts.behind')"
+                >◂</span
+              >
+              <ReportedValue :claim="cell.claim" :by-name="row.name" :now-ms="nowMs" :text="textOf(cell)">
+                <EpochChip
+                  v-if="epochOf(cell) !== null"
+                  :value="epochOf(cell) ?? 0n"
+                  :shown="textOf(cell)"
+                  :word="epochLabel(cell)"
+                  bare
+                /><template v-else>{{ textOf(cell) }}</template>
+              </ReportedValue>
+            </span>
+          </td>
+        </tr>
+      </tbody>
+    </table>
+  </div>
+</template>
+
+<style scoped>
+.scroll {
+  overflow-x: auto;
+}
+.matrix {
+  width: 100%;
+  font-variant-numeric: tabular-nums;
+}
+th,
+td {
+  padding: 5px var(--space-3);
+  border-bottom: 1px solid var(--line);
+  text-align: left;
+  white-space: nowrap;
+}
+tbody th {
+  font-weight: var(--weight-strong);
+}
+.figure {
+  text-align: right;
+}
+.cell {
+  display: inline-flex;
+  align-items: center;
+  gap: 5px;
+}
+.sign {
+  font-weight: var(--weight-strong);
+}
+td.differs {
+  background: var(--state-lost-soft);
+  color: var(--state-lost);
+  box-shadow: inset 0 0 0 1px var(--state-lost);
+  font-weight: var(--weight-medium);
+}
+td.behind {
+  background: var(--state-risk-soft);
+  color: var(--state-risk);
+  box-shadow: inset 0 0 0 1px var(--state-risk);
+}
+.stale td:not(.behind) {
+  color: var(--text-3);
+  font-style: italic;
+}
+</style>

@@ -1,0 +1,70 @@
+<script setup lang="ts">
+/**
+ * Shows why a member is unreachable and how to fix it. The console's English hint is shown in every language and can be
+ * copied, since it may contain a command.
+ */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Failure } from '../../../../core/base'
+import { CopyButton } from '../../ui'
+import { useFailureFormatter } from '../../composables/failure/useFailureFormatter'
+
+const props = defineProps<{ failure: Failure }>()
+const { t } = useI18n()
+const formatFailure = useFailureFormatter()
+const formatted = computed(() => formatFailure(props.failure))
+const isTranslated = computed(() => formatted.value.text !== props.failure.message)
+/** In a `no-rights` hint, the command that grants the privilege follows the first colon. */
+const hint = computed(() => {
+  const { code, hint: whole = '' } = props.failure
+  const [, advice = whole, command = null] = (code === 'no-rights' && /^(.*?:) (.+)$/s.exec(whole)) || []
+  return { advice, command }
+})
+</script>
+
+<template>
+  <div class="remedy">
+    <p class="what">{{ formatted.text }}</p>
+    <p v-if="isTranslated">{{ formatted.hint }}</p>
+    <p :class="{ faint: isTranslated }" lang="en">
+      {{ isTranslated ? failure.message : '' }} {{ hint.advice }}
+      <CopyButton
+        v-if="hint.advice && hint.command === null"
+        bare
+        :text="hint.advice"
+        :label="t('attach.report.copyHint')"
+      />
+    </p>
+    <p v-if="hint.command !== null" class="command">
+      <code class="mono">{{ hint.command }}</code><CopyButton :text="hint.command" />
+    </p>
+  </div>
+</template>
+
+<style scoped>
+.remedy {
+  display: grid;
+  gap: 2px;
+  min-width: 0;
+  overflow-wrap: anywhere;
+  user-select: text;
+}
+.what {
+  color: var(--state-lost);
+  font-weight: var(--weight-medium);
+}
+.command {
+  display: flex;
+  align-items: flex-start;
+  justify-content: space-between;
+  gap: var(--space-2);
+  padding: var(--space-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-s);
+  background: var(--surface-1);
+}
+code {
+  align-self: center;
+  white-space: pre-wrap;
+}
+</style>

@@ -1,0 +1,366 @@
+<script setup lang="ts">
+/** Card of one incident: summary, impact, advice and timeline. `brief` fits a side column. */
+import { computed, nextTick, ref, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { BellOff, Check, ChevronRight, Clock3, FileDown } from 'lucide-vue-next'
+import type { AlertState } from '../../../../contract/health'
+import type { Incident, IncidentPart } from '../../../../contract/incidents'
+import { CONSOLE } from '../../../../core/observe'
+import { saveFile } from '../../bridge/desktop'
+import { Badge, Button, CopyButton, TextInput } from '../../ui'
+import {
+  useAlerts,
+  useClusters,
+  useConsole,
+  useFormat,
+  useMessageFormatter,
+  useTime,
+  useToasts,
+} from '../../composables/index'
+import IncidentMark from './IncidentMark.vue'
+import IncidentEntries from './IncidentEntries.vue'
+import { isNewPrimary, omittedPartCount, incidentStatusAt, visibleAtMs } from '../../composables/incidents/model'
+import { useIncidentText } from '../../composables/incidents/useIncidentText'
+
+/**
+ * `alerts` are the cluster's alerts at the moment shown. The `leading` card has the primary button and starts expanded.
+ */
+const props = defineProps<{
+  incident: Incident
+  alerts: readonly AlertState[]
+  nameOf: (nodeId: string) => string
+  brief?: boolean
+  leading?: boolean
+}>()
+const emit = defineEmits<{ silence: []; refill: [nodeId: string] }>()
+const STEPS_MAX = 4
+const { t, locale } = useI18n()
+const router = useRouter()
+const client = useConsole()
+const time = useTime()
+const toasts = useToasts()
+const formatMessage = useMessageFormatter()
+const format = useFormat()
+const incidentText = useIncidentText()
+const clusters = useClusters()
+const live = useAlerts()
+
+const displayStatus = computed(() => incidentStatusAt(props.incident, time.viewMs))
+/** An incident with dependent clusters has alerts in several clusters. */
+const candidateAlerts = computed(() => (props.incident.dependents && time.isLive ? (live.active ?? []) : props.alerts))
+const incidentAlerts = computed(() =>
+  displayStatus.value === 'over' ? [] : candidateAlerts.value.filter(({ id }) => props.incident.alertIds.includes(id)),
+)
+const unacknowledged = computed(() => incidentAlerts.value.filter(({ acknowledged }) => acknowledged === null))
+const lastAcknowledgement = computed(
+  () =>
+    incidentAlerts.value
+      .flatMap(({ acknowledged }) => acknowledged ?? [])
+      .sort((one, other) => other.atMs - one.atMs)[0],
+)
+const silenceEndsAtMs = computed(() =>
+  Math.min(...incidentAlerts.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)),
+)
+const damaged = computed(() =>
+  incidentAlerts.value.flatMap(({ code, nodeId }) => (code === 'member-damaged' && nodeId !== null ? [nodeId] : [])),
+)
+
+const expandedOverride = ref<boolean | null>(null)
+const isExpanded = computed(() => expandedOverride.value ?? (props.leading && !props.brief))
+const steps = computed(() =>
+  props.incident.parts.filter(({ kind }) => kind !== 'link' && kind !== 'alert').slice(0, STEPS_MAX),
+)
+const hasPrimary = computed(() => props.incident.parts.some(({ sentence }) => isNewPrimary(sentence)))
+const counted = computed(() =>
+  (['alert', 'election', 'link'] as const)
+    .filter((kind) => props.incident.counts[kind] > 0)
+    .map((kind) =>
+      t(`incidents.counts.${kind === 'election' && hasPrimary.value ? 'primary' : kind}`, props.incident.counts[kind]),
+    ),
+)
+function noteOf({ alertId, atMs }: IncidentPart): string {
+  if (alertId === undefined || atMs > (time.viewMs ?? Infinity)) return ''
+  const alert = candidateAlerts.value.find(({ id }) => id === alertId)
+  if (!alert) return props.incident.dependents && !time.isLive ? '' : t('incidents.alert.resolved')
+  const names = (props.alerts.some(({ id }) => id === alertId) ? alert.by : [])
+    .map((id) => (id === CONSOLE ? t('incidents.console') : props.nameOf(id)))
+    .join(t('incidents.comma'))
+  return [
+    names && !props.brief && t('incidents.by', { names }),
+    t(alert.silencedUntilMs === null ? 'incidents.alert.firing' : 'incidents.alert.silenced'),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+
+/** An incident with dependents is shown for several clusters, so its card names the cluster with the root cause. */
+const rootClusterName = computed(() => props.incident.dependents && clusters.byId(props.incident.clusterId)?.name)
+const clusterOf = ({ clusterId = props.incident.clusterId }: IncidentPart): string =>
+  (props.incident.dependents && clusters.byId(clusterId)?.name) ?? ''
+
+function open(atMs: number, clusterId = props.incident.clusterId): void {
+  void router.push({ name: 'topology', params: { clusterId } })
+  time.goTo(Math.min(atMs, Date.now() - 1))
+}
+
+/** The card of a standalone alert is built in the window, so the console has no report for it. */
+const isRecorded = computed(() => !props.incident.alertIds.includes(props.incident.id))
+const isSaving = ref(false)
+async function saveReport(): Promise<void> {
+  isSaving.value = true
+  const report = await client.call('incidents.report', {
+    incidentId: props.incident.id,
+    language: locale.value === 'zh-CN' ? 'zh-CN' : 'en',
+  })
+  const saved = report.ok ? await saveFile(`incident-${props.incident.id}.html`, report.value.html) : report
+  isSaving.value = false
+  if (!saved.ok) toasts.fail(t('page.saveFailed'), saved.error)
+  else if (saved.value.path !== null) toasts.show(t('incidents.saved'), saved.value.path)
+}
+
+const card = useTemplateRef<HTMLElement>('card')
+const field = useTemplateRef<{ focus(): void }>('field')
+/** Null unless a note is being edited. */
+const note = ref<string | null>(null)
+async function editNote(text: string | null): Promise<void> {
+  note.value = text
+  await nextTick()
+  ;(field.value ?? card.value)?.focus()
+}
+async function acknowledge(): Promise<void> {
+  const text = note.value?.trim() ?? ''
+  for (const { id } of unacknowledged.value) {
+    const result = await client.call('health.acknowledge', { alertId: id, note: text })
+    if (!result.ok) return toasts.fail(t('incidents.notAcknowledged'), result.error)
+  }
+  await editNote(null)
+}
+</script>
+
+<template>
+  <article
+    ref="card"
+    class="card"
+    :class="[displayStatus, { brief }]"
+    tabindex="-1"
+    :data-incident="incident.id"
+    :aria-label="incidentText.head(incident)"
+  >
+    <div class="top">
+      <IncidentMark class="mark" :standing="displayStatus" :size-px="16" />
+      <h2>
+        <time>{{ format.when(incident.sinceMs) }}</time> {{ rootClusterName && `${rootClusterName} · `
+        }}{{ incidentText.head(incident) }}
+      </h2>
+      <p v-if="incident.what.length > 1">{{ incidentText.rest(incident) }}</p>
+      <p class="life faint tabular">
+        <Badge v-if="displayStatus === 'silenced'" tone="unknown">{{
+          silenceEndsAtMs < Infinity
+            ? t('incidents.silentUntil', { when: incidentText.short(silenceEndsAtMs) })
+            : t('incidents.alert.silenced')
+        }}</Badge>
+        <span v-if="displayStatus !== 'over'">{{
+          t(time.isLive ? 'incidents.openFor' : 'incidents.openThen', {
+            span: format.duration(Math.max(1_000, time.atMs - incident.sinceMs)),
+          })
+        }}</span>
+        <span v-if="incident.untilMs !== null">{{
+          t('incidents.overAt', { when: format.when(incident.untilMs), span: incidentText.lasted(incident) })
+        }}</span>
+        <template v-if="lastAcknowledgement"
+          ><Badge
+            ><Check :size="12" aria-hidden="true" />{{
+              t('incidents.seen', { when: incidentText.short(lastAcknowledgement.atMs) })
+            }}</Badge
+          ><q v-if="lastAcknowledgement.note">{{ lastAcknowledgement.note }}</q></template
+        >
+      </p>
+      <dl>
+        <template v-if="!brief"
+          ><dt>{{ t('incidents.cause') }}</dt>
+          <dd>{{ formatMessage({ key: incident.likelyCause, parameters: {} }) }}</dd></template
+        >
+        <template v-if="displayStatus !== 'over'"
+          ><dt>{{ t('incidents.advice') }}</dt>
+          <dd>{{ formatMessage({ key: incident.advice, parameters: {} }) }}</dd></template
+        >
+      </dl>
+      <div class="tools">
+        <Button size="s" :variant="leading ? 'primary' : 'default'" @press="open(visibleAtMs(incident))"
+          ><template #icon><Clock3 :size="13" aria-hidden="true" /></template>{{ t('incidents.openMoment') }}</Button
+        >
+        <CopyButton :text="() => incidentText.report(incident)" :label="t('incidents.copy')" />
+        <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"
+          ><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button
+        >
+        <template v-if="time.isLive && displayStatus !== 'over'">
+          <Button v-if="displayStatus !== 'silenced'" size="s" @press="emit('silence')"
+            ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
+          >
+          <Button v-if="!brief && unacknowledged.length > 0 && note === null" size="s" @press="editNote('')">{{
+            t('incidents.acknowledge')
+          }}</Button>
+          <Button v-for="nodeId of damaged" :key="nodeId" size="s" @press="emit('refill', nodeId)"
+            >{{ damaged.length > 1 ? `${nameOf(nodeId)}: ` : '' }}{{ t('lab.members.refill') }}</Button
+          >
+        </template>
+      </div>
+      <form
+        v-if="note !== null && time.isLive"
+        class="note"
+        @submit.prevent="acknowledge"
+        @keydown.esc.stop="editNote(null)"
+      >
+        <TextInput
+          ref="field"
+          v-model="note"
+          :label="t('incidents.note')"
+          :placeholder="t('incidents.noteHint')"
+          :maxlength="500"
+        />
+        <Button type="submit">{{ t('incidents.acknowledge') }}</Button>
+        <Button variant="quiet" @press="editNote(null)">{{ t('page.cancel') }}</Button>
+      </form>
+    </div>
+    <IncidentEntries
+      v-if="brief && steps.length > 0"
+      class="section steps"
+      :parts="steps"
+      :view-ms="time.viewMs"
+      :cluster-of="clusterOf"
+      @open="open"
+    />
+    <div v-if="incident.parts.length > (brief ? steps.length : 0)" class="section">
+      <button type="button" class="fold" :aria-expanded="isExpanded" @click="expandedOverride = !isExpanded">
+        <ChevronRight :size="13" aria-hidden="true" />{{
+          counted.length > 0
+            ? t('incidents.parts', { list: counted.join(t('incidents.comma')) })
+            : t('incidents.course')
+        }}
+      </button>
+      <template v-if="isExpanded">
+        <IncidentEntries
+          :parts="incident.parts"
+          :view-ms="time.viewMs"
+          :cluster-of="clusterOf"
+          :note-of="noteOf"
+          @open="open"
+        />
+        <p v-if="omittedPartCount(incident) > 0" class="left-out faint">
+          {{ t('incidents.leftOut', { count: omittedPartCount(incident) }) }}
+        </p>
+      </template>
+    </div>
+  </article>
+</template>
+
+<style scoped>
+.card {
+  border: 1px solid var(--line);
+  border-left: 3px solid var(--line-strong);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  overflow: clip;
+  overflow-wrap: anywhere;
+  scroll-margin: var(--space-3);
+}
+.needs-you {
+  border-left-color: var(--state-lost);
+}
+.watch {
+  border-left-color: var(--state-risk);
+}
+.silenced {
+  border-left-color: var(--state-unknown);
+}
+.top {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: 2px var(--space-2);
+  padding: var(--space-3);
+}
+.top > :not(.mark) {
+  grid-column: 2;
+}
+.brief .top > :not(.mark, h2) {
+  grid-column: 1 / -1;
+}
+.mark {
+  margin-top: 3px;
+}
+h2 {
+  font-size: var(--text-l);
+}
+h2 time {
+  color: var(--text-2);
+  font-weight: var(--weight-medium);
+}
+.life,
+.tools {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-1) 6px;
+}
+.life {
+  column-gap: var(--space-3);
+}
+dl {
+  display: grid;
+  grid-template-columns: max-content minmax(0, 1fr);
+  align-items: baseline;
+  gap: 2px var(--space-3);
+  margin: var(--space-1) 0 6px;
+}
+.brief dl {
+  display: block;
+}
+dt {
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+.note {
+  display: flex;
+  gap: var(--space-2);
+  max-width: 560px;
+  margin-top: var(--space-2);
+}
+.section {
+  padding: var(--space-1) 0;
+  border-top: 1px solid var(--line);
+}
+.fold {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  width: 100%;
+  min-height: 24px;
+  padding: 0 var(--space-3);
+  border: 0;
+  background: none;
+  color: var(--text-2);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+  text-align: left;
+}
+.fold:focus-visible {
+  outline-offset: -2px;
+}
+.fold[aria-expanded='true'] svg {
+  rotate: 90deg;
+}
+.left-out {
+  padding: 3px var(--space-3) 3px 33px;
+}
+@media (max-width: 640px) {
+  dl {
+    display: block;
+  }
+}
+@media (max-height: 760px) {
+  .steps:not(:last-child) {
+    display: none;
+  }
+}
+</style>

@@ -1,0 +1,67 @@
+<script setup lang="ts">
+/** Injects a fault at the current time, which forks the run. */
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { FaultEvent } from '../../../../sim'
+import { Field, Select } from '../../ui'
+import ForkForm from './ForkForm.vue'
+import { faultOf, NEEDS_NODE, FAULT_TOOLS, type FaultTool } from '../../composables/simulation/faults'
+
+const props = defineProps<{
+  ids: readonly string[]
+  nowMs: number
+  disabled: boolean
+  selected: string | null
+  hint?: string
+}>()
+const emit = defineEmits<{ inject: [fault: FaultEvent] }>()
+const { t } = useI18n()
+const tool = ref<FaultTool>('crash')
+const node = ref('n1')
+const durationSeconds = ref(5)
+const needsNode = computed(() => NEEDS_NODE.has(tool.value))
+watch(
+  () => props.selected,
+  (selected) => {
+    if (selected !== null) node.value = selected
+  },
+)
+watch(
+  () => props.ids,
+  (ids) => {
+    if (!ids.includes(node.value)) node.value = ids[0] ?? 'n1'
+  },
+)
+function inject(): void {
+  emit(
+    'inject',
+    faultOf(
+      tool.value,
+      node.value,
+      props.ids.filter((id) => id !== node.value),
+      Math.ceil(props.nowMs),
+      durationSeconds.value * 1000,
+    ),
+  )
+}
+</script>
+
+<template>
+  <ForkForm
+    v-model="durationSeconds"
+    :seconds-max="tool === 'transfer-leadership' ? null : 120"
+    :disabled="disabled"
+    :hint="disabled ? t('simulator.fork.over') : (hint ?? t('simulator.fork.hint'))"
+    @inject="inject"
+  >
+    <Field :label="t('simulator.fork.fault')"
+      ><Select
+        v-model="tool"
+        :options="FAULT_TOOLS.map((value) => ({ value, text: t(`simulator.tools.${value}`) }))"
+        :disabled="disabled"
+    /></Field>
+    <Field v-if="needsNode" :label="t('simulator.fork.node')"
+      ><Select v-model="node" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled"
+    /></Field>
+  </ForkForm>
+</template>

@@ -1,0 +1,109 @@
+/** State and actions of a managed cluster, for pages. A failed action shows a toast and returns false. */
+import { computed, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Failure, Result } from '../../../../core/base'
+import type { Behaviour } from '../../../../contract/agent'
+import type { CancellableOperation } from '../../../../contract/operations'
+import {
+  CREATE_TIMEOUT_MS,
+  type NodeProcessState,
+  type Fault,
+  type ActiveFault,
+  type ManagedMemberChange,
+  type ManagedClusterState,
+} from '../../../../contract/managed'
+import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
+import { useClusters } from '../clusters/clusters'
+import { useConsole } from '../connection/console'
+import { useStream } from '../connection/useStream'
+import { useTime } from '../time/time'
+import { useToasts } from '../toasts/toasts'
+import { cutLinks, type NodeAction } from './actions'
+
+const NO_FAULTS: readonly ActiveFault[] = []
+
+export type ManagedClusterHandle = ReturnType<typeof useManagedCluster>
+
+export function useManagedCluster(clusterId: string) {
+  const { t } = useI18n({ useScope: 'global' })
+  const client = useConsole()
+  const toasts = useToasts()
+  const clusters = useClusters()
+  const time = useTime()
+  /** Null until first received, and for clusters that are not managed. */
+  const state = shallowRef<ManagedClusterState | null>(null)
+  const failure = shallowRef<Failure | null>(null)
+  /** Actions in progress, each identified by a node id, a fault id or the name of the call. */
+  const busy = shallowRef<ReadonlySet<string>>(new Set())
+  const isManaged = computed(() => clusters.byId(clusterId)?.isManaged === true)
+  const canAct = computed(() => isManaged.value && time.isLive && state.value !== null)
+
+  useStream(
+    'sandbox.watch',
+    { clusterId },
+    (next) => (state.value = next),
+    (error) => (failure.value = error),
+  )
+
+  async function runAction(busyKey: string, title: string, call: () => Promise<Result<unknown>>): Promise<boolean> {
+    busy.value = new Set([...busy.value, busyKey])
+    const result = await call()
+    busy.value = new Set([...busy.value].filter((one) => one !== busyKey))
+    if (result.ok) toasts.withdraw(`${clusterId} ${busyKey}`)
+    else toasts.fail(title, result.error, `${clusterId} ${busyKey}`)
+    return result.ok
+  }
+  /** Faults apply to the live cluster; they are neither shown nor changed while viewing history. */
+  const faults = computed(() => (time.isLive ? (state.value?.faults ?? NO_FAULTS) : NO_FAULTS))
+  return {
+    isManaged,
+    state,
+    failure,
+    busy,
+    canAct,
+    faults,
+    /** Directed links that are cut, as "from>to". */
+    cut: computed(() => cutLinks(faults.value)),
+    processes: computed(
+      (): ReadonlyMap<string, NodeProcessState> =>
+        new Map(time.isLive ? state.value?.nodes.map((node) => [node.nodeId, node.state]) : []),
+    ),
+    protocol: computed(() => state.value?.protocol ?? null),
+    mayLie: computed(() => state.value !== null && PROTOCOLS[state.value.protocol].mayLie),
+    node: (nodeId: string, action: NodeAction) =>
+      runAction(nodeId, t(`sandbox.failed.${action}`, { name: nodeId }), () =>
+        client.call('sandbox.node', { clusterId, nodeId, action }),
+      ),
+    addFault: (fault: Fault) =>
+      runAction('addFault', t('sandbox.failed.addFault'), () => client.call('sandbox.addFault', { clusterId, fault })),
+    removeFault: (faultId: string) =>
+      runAction(faultId, t('sandbox.failed.removeFault'), () =>
+        client.call('sandbox.removeFault', { clusterId, faultId }),
+      ),
+    lie: (nodeId: string, behaviour: Behaviour) =>
+      runAction(`lie:${nodeId}`, t('sandbox.failed.lie', { name: nodeId }), () =>
+        client.call('sandbox.lie', { clusterId, nodeId, behaviour }),
+      ),
+    trust: (nodeId: string) =>
+      runAction(`trust:${nodeId}`, t('sandbox.failed.trust', { name: nodeId }), () =>
+        client.call('sandbox.trust', { clusterId, nodeId }),
+      ),
+    cancel: (kind: CancellableOperation) =>
+      runAction('cancel', t('operations.cancelFailed'), () => client.call('sandbox.cancel', { clusterId, kind })),
+    upgrade: () =>
+      runAction('upgrade', t('lab.life.upgradeFailed'), () => client.call('sandbox.upgrade', { clusterId })),
+    healAll: () =>
+      runAction('healAll', t('sandbox.failed.healAll'), () => client.call('sandbox.healAll', { clusterId })),
+    start: () => runAction('life', t('sandbox.failed.startAll'), () => client.call('sandbox.start', { clusterId })),
+    stop: () => runAction('life', t('sandbox.failed.stopAll'), () => client.call('sandbox.stop', { clusterId })),
+    // These calls show no toast; the caller reports the result. `name` repeats the cluster's name as confirmation.
+    changeMembers: (change: ManagedMemberChange) =>
+      client.call('sandbox.member', { clusterId, change }, { timeoutMs: CREATE_TIMEOUT_MS }),
+    transfer: (to: string | null) => client.call('sandbox.transfer', { clusterId, to }),
+    recover: (name: string) => client.call('sandbox.recover', { clusterId, name }),
+    losses: (signal: AbortSignal) => client.call('shards.losses', { clusterId }, { signal }),
+    planOptions: (options: ProtocolOptions) => client.call('sandbox.planOptions', { clusterId, options }),
+    setOptions: (options: ProtocolOptions) => client.call('sandbox.setOptions', { clusterId, options }),
+    remove: (name: string) => client.call('sandbox.delete', { clusterId, name }),
+  }
+}

@@ -1,0 +1,287 @@
+/**
+ * Chart lines and values for metric rows. Descendant charts share one crosshair and one time range, which is frozen
+ * while they are inspected.
+ */
+import { computed, shallowRef, watch, type Ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isUnknown, unknown, type Measured, type UnknownReason } from '../../../../core/observation'
+import { leaderOf } from '../../../../core/observe'
+import {
+  highestOf,
+  niceCeiling,
+  pointAt,
+  highestWithoutOutliers,
+  type ChartPoint,
+  type ChartSeries,
+  type ChartTone,
+} from '../charts/points'
+import type { TimeRange } from '../charts/range'
+import { provideCrosshair } from '../charts/useCrosshair'
+import { useSeries } from '../charts/useSeries'
+import { useFormat } from '../format/format'
+import { useClusterMoment, useDerivation } from '../moments/moments'
+import { useStable, useStableList } from '../moments/useStable'
+import { TIME_LIMITS, useTime } from '../time/time'
+import { isUnreported, pointsOf, valueOf, aggregateLine } from './model'
+import { CERTIFICATE_ROW, unitOf, type MetricRow } from './rows'
+
+/** Points per line and in total; a response must fit the message size limit. */
+const LIMITS = { pointsMin: 2, pointsMax: 300, allPointsMax: 24_000 } as const
+/** A certificate valid for more than a thousand years is shown as never expiring. */
+export const NO_EXPIRY_MS = 1_000 * 365 * 86_400_000
+
+export interface Cell {
+  readonly nodeId: string
+  readonly name: string
+  readonly value: Measured<number>
+  /** The last value of a member that is unreachable now. */
+  readonly last: ChartPoint | undefined
+  readonly tone: ChartTone
+}
+
+/**
+ * Live charts advance only when the change is visible: by one point's width, and at most on every second clock tick.
+ */
+const isNear = (one: TimeRange, other: TimeRange, everyMs: number): boolean =>
+  Math.max(Math.abs(one.fromMs - other.fromMs), Math.abs(one.toMs - other.toMs)) <
+  Math.max(everyMs, (other.toMs - other.fromMs) / LIMITS.pointsMax) - TIME_LIMITS.tickMs / 2
+
+/** Returns a ceiling that is a round number in the row's display unit. */
+function ceilingAbove(row: MetricRow, highest: number): number {
+  if (unitOf(row) === 'share') return niceCeiling(Math.max(1, highest * 105)) / 100
+  const unit = unitOf(row).startsWith('bytes') ? 1024 ** Math.floor(Math.log2(highest * 1.1 + 1) / 10) : 1
+  return niceCeiling(Math.max(1, (highest * 1.05) / unit)) * unit
+}
+
+/**
+ * Returns the members with the fields that colour their lines. The result retains its identity while those are
+ * unchanged, so that charts are not redrawn on every observation.
+ */
+function useChartMembers(clusterId: string) {
+  const derivation = useDerivation(clusterId)
+  const members = useStableList(() => derivation.value?.topology.nodes ?? [], ['id', 'name', 'stale', 'reachability'])
+  const issues = useStableList(() => derivation.value?.issues ?? [], ['nodeId', 'code'])
+  // In a sharded cluster the members' roles are those of the configuration group.
+  const leaderId = computed(() =>
+    derivation.value?.shards
+      ? derivation.value.shards.configuration.leaderId
+      : derivation.value
+        ? leaderOf(derivation.value)
+        : null,
+  )
+  return useStable(() =>
+    members.value.map(({ id, name, stale, reachability }) => ({
+      id,
+      name,
+      stale,
+      reachability,
+      leads: leaderId.value === id,
+      issues: issues.value.filter(({ nodeId }) => nodeId === id).map(({ code }): string => code),
+    })),
+  )
+}
+
+/** Returns the rows that some member reports. The result is unchanged while no member is reachable. */
+export function useReportedRows(clusterId: string, rows: () => readonly MetricRow[]) {
+  const { moment } = useClusterMoment(clusterId)
+  /**
+   * Engine metrics reported at least once. One that only a primary reports is missing during a failover, when its chart
+   * matters most.
+   */
+  const seen = new Set<string>()
+  const omittedIds = computed<string>((before = '') =>
+    rows()
+      .filter(({ id, metric, own }) => {
+        const isMissing = isUnreported(metric, moment.value?.observations ?? [])
+        if (own && isMissing === false) seen.add(id)
+        return !seen.has(id) && (isMissing ?? before.split(' ').includes(id))
+      })
+      .map(({ id }) => id)
+      .join(' '),
+  )
+  return computed(() => rows().filter(({ id }) => !omittedIds.value.split(' ').includes(id)))
+}
+
+/** With more than `linesMax` members only some get lines: the leader first, then those with issues. */
+export function useMemberMetrics(
+  clusterId: string,
+  rows: Readonly<Ref<readonly MetricRow[]>>,
+  requestedRange: Readonly<Ref<TimeRange>>,
+  { everyMs = (): number => 0, linesMax = Infinity } = {},
+) {
+  const time = useTime()
+  const { moment } = useClusterMoment(clusterId)
+  const crosshair = provideCrosshair()
+  const range = computed<TimeRange>((before) =>
+    before &&
+    (crosshair.value !== null ||
+      (time.isLive && isNear(before, requestedRange.value, Math.max(2 * TIME_LIMITS.tickMs, everyMs()))))
+      ? before
+      : requestedRange.value,
+  )
+  const members = useChartMembers(clusterId)
+  const isSample = computed(() => members.value.length > linesMax)
+  const charted = computed(() =>
+    isSample.value
+      ? members.value
+          .toSorted((one, other) => Number(other.leads) - Number(one.leads) || other.issues.length - one.issues.length)
+          .slice(0, linesMax)
+      : members.value,
+  )
+  const metrics = computed(() => ['up' as const, ...rows.value.map(({ metric }) => metric)])
+  const pointsMax = (): number =>
+    Math.max(
+      LIMITS.pointsMin,
+      Math.min(LIMITS.pointsMax, Math.floor(LIMITS.allPointsMax / metrics.value.length / charted.value.length)),
+    )
+  const { series, failure } = useSeries(
+    clusterId,
+    metrics,
+    range,
+    () => (isSample.value ? charted.value.map(({ id }) => id) : null),
+    pointsMax,
+  )
+  // While live, the axis moves when the points arrive, so that a chart is drawn once for both.
+  const loadedRange = shallowRef(range.value)
+  watch([series, failure, () => time.isLive], () => (loadedRange.value = range.value), { flush: 'sync' })
+  const drawn = computed(() => (time.isLive ? loadedRange.value : range.value))
+  const points = computed(() => {
+    const byMember = [...Map.groupBy(series.value ?? [], ({ key }) => key.nodeId)]
+    return new Map(
+      rows.value.map((row) => [
+        row.id,
+        new Map(byMember.map(([nodeId, memberSeries]) => [nodeId, pointsOf(row, memberSeries)])),
+      ]),
+    )
+  })
+  const lineOf = (row: MetricRow, nodeId: string): readonly ChartPoint[] => points.value.get(row.id)?.get(nodeId) ?? []
+  const observationsById = computed(() => new Map(moment.value?.observations.map((each) => [each.nodeId, each])))
+
+  const toneOf = (row: MetricRow, member: (typeof members.value)[number] | undefined): ChartTone =>
+    member?.issues.includes(row.issue ?? '') ? 'risk' : member?.leads ? 'leader' : 'plain'
+
+  /** Returns the members' values at the crosshair, or else at the moment shown. */
+  const cellsOf = (row: MetricRow): readonly Cell[] =>
+    members.value.map(({ id, name, stale, reachability }, index) => {
+      const [line, atMs] = [lineOf(row, id), isSample.value ? null : crosshair.value]
+      const value =
+        atMs === null
+          ? valueOf(row, stale ? undefined : observationsById.value.get(id))
+          : (pointAt(line, atMs)?.y ?? unknown('not-measured'))
+      const last =
+        atMs === null && (stale || reachability !== 'ok')
+          ? line.findLast(({ x, y }) => x <= time.atMs && !Number.isNaN(y))
+          : undefined
+      return { nodeId: id, name, value, last, tone: toneOf(row, members.value[index]) }
+    })
+  /** Returns why no member has a value at the moment shown; null if one has. */
+  const whyNone = (row: MetricRow): UnknownReason | null => {
+    const valueBy = ({ id, stale }: (typeof members.value)[number]): Measured<number> =>
+      valueOf(row, stale ? undefined : observationsById.value.get(id))
+    if (members.value.some((member) => !isUnknown(valueBy(member)))) return null
+    return (
+      members.value
+        .map(valueBy)
+        .filter(isUnknown)
+        .find((each) => each.unknown !== 'unreachable')?.unknown ?? 'unreachable'
+    )
+  }
+
+  /** `aggregateLabel` returns the label of a row drawn as one line for the cluster, or null for one line per member. */
+  function chartsOf(aggregateLabel: (row: MetricRow) => string | null) {
+    const charts = rows.value.map((row) => {
+      // Plot the magnitude: a negative clock offset is as significant as a positive one.
+      const height = ({ x, y }: ChartPoint): ChartPoint => ({
+        x,
+        y: row === CERTIFICATE_ROW ? Math.max(0, y) : Math.abs(y),
+      })
+      const each = charted.value.map((member): ChartSeries => ({
+        id: member.id,
+        label: member.name,
+        colour: toneOf(row, member),
+        points: lineOf(row, member.id).map(height),
+      }))
+      const label = isSample.value ? null : aggregateLabel(row)
+      const lines =
+        label === null
+          ? each
+          : [
+              {
+                id: '',
+                label,
+                colour: 1,
+                points: aggregateLine(
+                  row,
+                  each.map((line) => line.points),
+                ),
+              },
+            ]
+      return {
+        row,
+        lines,
+        isEmpty: lines.every((line) => line.points.length === 0),
+        highest: row.percentile ? highestWithoutOutliers(lines) : highestOf(lines, 0, Infinity),
+      }
+    })
+    const compared = Math.max(...charts.map(({ row, highest }) => (row.percentile ? highest : 0)))
+    return charts.map((chart) => ({
+      ...chart,
+      ceiling: ceilingAbove(chart.row, chart.row.percentile ? compared : chart.highest),
+    }))
+  }
+  return {
+    members,
+    charted,
+    range: drawn,
+    crosshair,
+    failure,
+    isLoading: computed(() => series.value === null && failure.value === null),
+    cellsOf,
+    whyNone,
+    chartsOf,
+  }
+}
+
+export function useMetricFormatter(clusterId: string) {
+  const derivation = useDerivation(clusterId)
+  const { t, locale } = useI18n()
+  const labelsOf = ({ own }: MetricRow) => own?.words[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
+  const format = useFormat()
+  return {
+    titleOf: (row: MetricRow): string =>
+      labelsOf(row)?.title ?? `${t(`health.rows.${row.id}`)} ${row.percentile ?? ''}`.trim(),
+    hintOf: (row: MetricRow): string => labelsOf(row)?.help ?? t(`health.hints.${row.id}`),
+    reasonOf: ({ id, percentile }: MetricRow, reason: UnknownReason): string =>
+      t(
+        derivation.value?.state === 'stopped'
+          ? 'health.none.stopped'
+          : reason === 'not-measured' && (percentile || id === 'snapshot')
+            ? `health.none.${id}`
+            : reason === 'not-supported' && id === CERTIFICATE_ROW.id
+              ? 'health.none.certificate'
+              : `ui.unknownBecause.${reason}`,
+      ),
+    textOf: (row: MetricRow, value: number): string => {
+      switch (unitOf(row)) {
+        case 'share':
+          return format.value.percent(value)
+        case 'bytes-per-second':
+          return `${format.value.bytes(value)}/${t('ui.units.s')}`
+        case 'ms':
+          return `${value < 0 ? '−' : ''}${format.value.milliseconds(Math.abs(value))}`
+        case 'bytes':
+          return format.value.bytes(value)
+        case 'rate':
+          return `${format.value.number(value, value > 0 && value < 10 ? 1 : 0)}/${t('ui.units.s')}`
+        case 'count':
+          return format.value.number(value)
+        case 'time':
+          return value > NO_EXPIRY_MS
+            ? t('health.endless')
+            : value < 0
+              ? t('health.expired')
+              : format.value.duration(value)
+      }
+    },
+  }
+}

@@ -1,0 +1,195 @@
+<script setup lang="ts">
+/** The timeline of a consistency test, above its progress or verdict. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { ScanSearch } from 'lucide-vue-next'
+import { checkCommandOf, verdictOf } from '../../../../../contract/consistency-test'
+import { LEVELS } from '../../../../../core/machine'
+import { useFormat, useTime } from '../../../composables'
+import { CopyButton, EmptyState, Notice, Panel, Progress } from '../../../ui'
+import TestTimeline from './TestTimeline.vue'
+import TestVerdict from './TestVerdict.vue'
+import VerdictMark from './VerdictMark.vue'
+import type { ConsistencyTestControls } from './useConsistencyTest'
+
+const props = defineProps<{ probe: ConsistencyTestControls }>()
+defineEmits<{ moment: [] }>()
+const { t } = useI18n()
+const [format, time] = [useFormat(), useTime()]
+/** The latest run, unless it started after the selected time. */
+const run = computed(() =>
+  props.probe.run && props.probe.run.startedAtMs <= (time.viewMs ?? Infinity) ? props.probe.run : null,
+)
+const done = computed(() => (run.value?.phase === 'done' ? run.value : null))
+const settings = computed(() => run.value?.settings ?? props.probe.settings)
+const status = computed(() => {
+  if (done.value) return t(`probe.verdicts.${verdictOf(done.value)}`)
+  return run.value ? t(`probe.phases.${run.value.isCancelled ? 'cancelling' : run.value.phase}`) : ''
+})
+const note = computed(() => {
+  if (!run.value) return ''
+  const {
+    counts: { ok, failed, unknown },
+    faults,
+  } = run.value
+  const areUndone = done.value && faults.length > 0 && faults.every(({ untilMs }) => untilMs !== null)
+  return [
+    t('probe.counted', { n: format.value.number(ok + failed + unknown), open: format.value.number(failed + unknown) }),
+    t('probe.made', faults.length),
+    ...(areUndone ? [t('probe.undone')] : []),
+  ].join(' · ')
+})
+const guarantees = computed(() =>
+  LEVELS.filter((level) => settings.value.model === 'kv' || level === 'strong').map((level) => {
+    const verdict =
+      done.value &&
+      (level === settings.value.consistency
+        ? verdictOf(done.value)
+        : (done.value.finding?.weaker.find((each) => each.level === level)?.verdict ?? null))
+    const { model } = settings.value
+    const [name, means] =
+      model === 'kv'
+        ? [`probe.levels.${level}`, `probe.means.${level}`]
+        : [`probe.models.${model}`, `probe.means.${model}`]
+    return {
+      level,
+      verdict,
+      name: t(name),
+      means: t(means),
+      word: t(`probe.verdicts.${verdict ?? (props.probe.offered.includes(level) ? 'untried' : 'refused')}`),
+    }
+  }),
+)
+const command = computed(() =>
+  done.value?.finding && done.value.files.history
+    ? checkCommandOf(done.value.files.history, done.value.finding, done.value.settings.model)
+    : null,
+)
+</script>
+
+<template>
+  <span class="visually-hidden" role="status">{{ status }}</span>
+  <Notice v-if="run?.trouble" severity="warning" :title="t('probe.trouble')"
+    ><span lang="en">{{ run.trouble }}</span></Notice
+  >
+  <Notice v-if="done && done.keysLeft !== 0" severity="warning">{{
+    t('probe.keysLeft', { prefix: done.prefix })
+  }}</Notice>
+  <div class="probe">
+    <Panel class="above" :heading="t('probe.done')" :note="note">
+      <template v-if="run" #tools
+        ><small
+          >{{ format.when(run.startedAtMs) }} – {{ format.when(run.startedAtMs + run.elapsedMs) }}</small
+        ></template
+      >
+      <TestTimeline :run="run" :seconds="settings.seconds" />
+    </Panel>
+    <TestVerdict v-if="done" :key="done.prefix" :run="done" @moment="$emit('moment')" />
+    <Panel v-else :heading="t('probe.verdict')">
+      <EmptyState
+        class="waiting"
+        :icon="ScanSearch"
+        :title="status || t(time.isLive ? 'probe.none' : 'probe.noneThen')"
+        :text="t('probe.what')"
+      >
+        <Progress
+          v-if="run"
+          class="progress"
+          :label="status"
+          :value="run.phase === 'running' ? run.elapsedMs : null"
+          :max="settings.seconds * 1_000"
+        />
+      </EmptyState>
+    </Panel>
+    <div class="side" tabindex="0">
+      <Panel :heading="t('probe.each')" flush>
+        <ul>
+          <li v-for="{ level, verdict, name, means, word } of guarantees" :key="level">
+            <b>{{ name }}</b
+            ><span class="word" :class="verdict"><VerdictMark v-if="verdict" :verdict="verdict" />{{ word }}</span
+            ><small>{{ means }}</small>
+          </li>
+        </ul>
+      </Panel>
+      <Panel v-if="command" :heading="t('probe.same')">
+        <template #tools><CopyButton :text="command" bare /></template>
+        <small>{{ t('probe.sameText') }}</small><code>{{ command }}</code>
+      </Panel>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.probe {
+  display: grid;
+  flex: 1;
+  grid-template: auto 1fr / minmax(0, 2fr) minmax(0, 1fr);
+  gap: var(--space-3);
+}
+.above {
+  grid-column: 1 / -1;
+}
+.waiting {
+  height: 100%;
+}
+.progress {
+  width: 280px;
+}
+.side {
+  display: grid;
+  grid-template-rows: 1fr;
+  gap: var(--space-3);
+  contain: size;
+  overflow: auto;
+}
+ul {
+  display: grid;
+  height: 100%;
+}
+li {
+  display: grid;
+  grid-template-columns: 1fr auto;
+  align-content: center;
+  padding: var(--space-1) var(--space-3);
+}
+li + li {
+  border-top: 1px solid var(--line);
+}
+li small {
+  grid-column: 1 / -1;
+}
+b,
+.word {
+  font-weight: var(--weight-medium);
+}
+.word {
+  display: flex;
+  align-items: center;
+  gap: var(--space-1);
+  color: var(--text-2);
+}
+.word.kept {
+  color: var(--state-ok);
+}
+.word.broken {
+  color: var(--state-lost);
+}
+code {
+  display: block;
+  margin-top: var(--space-1);
+  padding: var(--space-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-1);
+  font-size: var(--text-s);
+  overflow-wrap: anywhere;
+}
+@media (max-width: 700px) {
+  .probe {
+    grid-template: none / minmax(0, 1fr);
+  }
+  .side {
+    contain: none;
+  }
+}
+</style>

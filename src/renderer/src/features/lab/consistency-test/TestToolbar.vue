@@ -1,0 +1,129 @@
+<script setup lang="ts">
+/** The settings of a consistency test, and its start or cancel button. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { Play, X } from 'lucide-vue-next'
+import { CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_MODELS } from '../../../../../contract/consistency-test'
+import { LEVELS } from '../../../../../core/machine'
+import { Button, ConfirmDialog, Select } from '../../../ui'
+import type { ConsistencyTestControls } from './useConsistencyTest'
+
+const props = defineProps<{ probe: ConsistencyTestControls; disabled: boolean }>()
+const { t } = useI18n()
+const isConfirming = ref(false)
+/** Builds select options that include the current value: the command line may have set one that is not a preset. */
+const choices = <Value>(usual: readonly Value[], chosen: Value, textOf: (value: Value) => string) =>
+  [...new Set([...usual, chosen])].map((value) => ({ value, text: textOf(value) }))
+const kindsIn = (joined: string) => CONSISTENCY_TEST_FAULTS.filter((kind) => joined.includes(kind))
+const faultsText = (joined: string): string =>
+  joined === CONSISTENCY_TEST_FAULTS.join()
+    ? t('probe.kinds.all')
+    : kindsIn(joined)
+        .map((kind) => t(`probe.kinds.${kind}`))
+        .join(' + ') || t('probe.kinds.none')
+/** The single-key consistency levels, then the transaction models. */
+const guaranteeOptions = computed(() => [
+  ...LEVELS.map((value) => ({
+    value,
+    text: t(`probe.levels.${value}`),
+    disabled: !props.probe.offered.includes(value),
+  })),
+  ...CONSISTENCY_TEST_MODELS.filter((value) => value !== 'kv').map((value) => ({
+    value,
+    text: t('probe.ofTransactions', { model: t(`probe.models.${value}`) }),
+    disabled: !props.probe.hasTransactions,
+  })),
+])
+const guarantee = computed(() =>
+  props.probe.settings.model === 'kv' ? props.probe.settings.consistency : props.probe.settings.model,
+)
+const choose = (chosen: string): void =>
+  props.probe.choose({
+    consistency: LEVELS.find((each) => each === chosen) ?? 'strong',
+    model: CONSISTENCY_TEST_MODELS.find((each) => each === chosen) ?? 'kv',
+  })
+const clients = computed(() => choices([2, 4, 8, 16, 32], props.probe.settings.clients, String))
+const seconds = computed(() =>
+  choices([5, 10, 20, 60, 300], props.probe.settings.seconds, (n) => t('probe.seconds', { n })),
+)
+const faults = computed(() =>
+  choices(
+    ['partition,kill', ...CONSISTENCY_TEST_FAULTS, CONSISTENCY_TEST_FAULTS.join(), ''],
+    props.probe.settings.faults.join(),
+    faultsText,
+  ),
+)
+
+function press(isConfirmed: boolean): void {
+  const { probe } = props
+  if (probe.isRunning && !isConfirmed) return probe.cancel()
+  isConfirming.value = !isConfirmed && probe.hosts.length > 0 && probe.settings.faults.length > 0
+  if (!isConfirming.value) void probe.start(isConfirmed)
+}
+</script>
+
+<template>
+  <label
+    >{{ t('probe.promise')
+    }}<Select
+      :model-value="guarantee"
+      :options="guaranteeOptions"
+      :disabled="probe.isRunning"
+      @update:model-value="choose"
+  /></label>
+  <label
+    >{{ t('probe.clients')
+    }}<Select
+      :model-value="probe.settings.clients"
+      :options="clients"
+      :disabled="probe.isRunning"
+      @update:model-value="probe.choose({ clients: $event })"
+  /></label>
+  <label
+    >{{ t('probe.for')
+    }}<Select
+      :model-value="probe.settings.seconds"
+      :options="seconds"
+      :disabled="probe.isRunning"
+      @update:model-value="probe.choose({ seconds: $event })"
+  /></label>
+  <label
+    >{{ t('probe.faults')
+    }}<Select
+      :model-value="probe.settings.faults.join()"
+      :options="faults"
+      :disabled="probe.isRunning"
+      @update:model-value="probe.choose({ faults: kindsIn($event) })"
+  /></label>
+  <Button
+    class="go"
+    :variant="probe.isRunning ? 'default' : 'primary'"
+    :disabled="disabled && !probe.isRunning"
+    :busy="probe.isRunning && probe.run?.isCancelled === true"
+    @press="press(false)"
+  >
+    <template #icon><component :is="probe.isRunning ? X : Play" :size="13" aria-hidden="true" /></template
+    >{{ t(probe.isRunning ? 'probe.cancel' : probe.run ? 'probe.again' : 'probe.start') }}
+  </Button>
+  <ConfirmDialog
+    v-model:open="isConfirming"
+    :title="t('probe.ask.title')"
+    :description="t('probe.ask.text', { hosts: probe.hosts.join(', ') })"
+    :confirm="t('probe.start')"
+    @confirm="press(true)"
+  />
+</template>
+
+<style scoped>
+label {
+  display: flex;
+  align-items: center;
+  gap: var(--space-1);
+  color: var(--text-2);
+  font-size: var(--text-s);
+  white-space: nowrap;
+}
+.go {
+  min-width: 116px;
+}
+</style>

@@ -1,0 +1,204 @@
+<script setup lang="ts">
+/**
+ * Runs a scenario on real processes: shows its steps with the remaining time, the live cluster, and then the verdict.
+ */
+import { computed, onMounted, onScopeDispose, shallowRef, useTemplateRef, watch } from 'vue'
+import { Check, Cpu, Square } from 'lucide-vue-next'
+import type { Scenario, Shared } from '../../../../theory'
+import { needsProcesses, stepsOnProcesses } from '../../../../theory/processes/offer'
+import { failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
+import { Button, EmptyState, Notice, Panel, Progress, Spinner } from '../../ui'
+import LiveCluster from './LiveCluster.vue'
+import { variantOf } from './model'
+import { NOT_STARTED, runOnProcesses, type RealRun } from './processes'
+import RunSides from './RunSides.vue'
+import { useResults } from './useResults'
+import type { Run } from './useRun'
+import VerdictPanel from './VerdictPanel.vue'
+import { useTheoryMessages } from './messages'
+
+/** `wasAsked`: the user requested real processes for a simulated scenario. */
+const props = defineProps<{ scenario: Scenario; shared: Shared; wasAsked: boolean }>()
+const emit = defineEmits<{ begin: []; leave: [] }>()
+const { localize } = useTheoryMessages()
+const client = useConsole()
+const describeFailure = useFailureFormatter()
+const store = useResults()
+const list = useTemplateRef<HTMLElement>('list')
+const state = shallowRef<RealRun>(NOT_STARTED)
+const running = shallowRef<AbortController | null>(null)
+/** The last finished run. Its verdict stays visible, greyed out, when the assumptions change. */
+const lastRun = shallowRef<Run | null>(null)
+const steps = computed(() =>
+  state.value.steps.length > 0
+    ? state.value.steps
+    : stepsOnProcesses(props.scenario, props.shared.settings).map((text) => ({ text, state: 'waiting' })),
+)
+const doneCount = computed(() => steps.value.filter((step) => step.state === 'done').length)
+
+function cancel(): void {
+  running.value?.abort()
+  running.value = null
+  state.value = NOT_STARTED
+}
+async function start(): Promise<void> {
+  cancel()
+  emit('begin')
+  const {
+    scenario,
+    shared: { id, seed, settings },
+  } = props
+  const half = variantOf(scenario, settings)
+  running.value = new AbortController()
+  const { verdict } = await runOnProcesses(
+    client,
+    { id, half: half ?? 'holds', seed, settings },
+    running.value.signal,
+    (next) => {
+      state.value = next
+    },
+  )
+  running.value = null
+  if (!verdict) return
+  lastRun.value = { scenario, settings, verdict, forks: [], reels: [], endMs: 0 }
+  store.seen.add(id)
+  if (half && needsProcesses(scenario)) store.note(id, half, verdict)
+}
+const toggle = (): void => (running.value ? cancel() : void start())
+watch(() => props.shared, cancel)
+watch(doneCount, (count) => list.value?.children[count]?.scrollIntoView({ block: 'nearest' }))
+onMounted(() => {
+  if (props.wasAsked) void start()
+})
+onScopeDispose(cancel)
+useKeys(
+  () => localize('title'),
+  () => [{ keys: 'R', text: localize('runOrCancel'), run: toggle }],
+)
+</script>
+
+<template>
+  <div class="real">
+    <div class="tools">
+      <Button :variant="running ? 'default' : 'primary'" @press="toggle">
+        <template #icon><component :is="running ? Square : Cpu" :size="14" aria-hidden="true" /></template
+        >{{ localize(running ? 'cancel' : 'runOnReal') }}
+      </Button>
+      <template v-if="running">
+        <Progress class="wide" :label="localize('steps')" :value="doneCount" :max="steps.length" />
+        <span class="left tabular" role="timer">{{
+          state.leftMs === null
+            ? localize('starting')
+            : localize('timeLeft', { n: Math.max(1, Math.ceil(state.leftMs / 1_000)) })
+        }}</span>
+      </template>
+      <small v-else class="wide">{{ localize('realHint') }}</small>
+      <Button v-if="wasAsked" @press="emit('leave')">{{ localize('toSimulation') }}</Button>
+    </div>
+    <div v-if="state.verdict && lastRun" class="stage">
+      <RunSides :run="lastRun" :frames="[]" :now-ms="0" :is-veiled="false" />
+    </div>
+    <div v-else class="stage pair">
+      <Panel :heading="localize('steps')" flush>
+        <ol ref="list" tabindex="0">
+          <li
+            v-for="(step, at) of steps"
+            :key="at"
+            :class="step.state"
+            :aria-current="step.state === 'running' ? 'step' : undefined"
+          >
+            <span class="mark tabular"
+              ><Check v-if="step.state === 'done'" :size="14" aria-hidden="true" /><Spinner
+                v-else-if="running && step.state === 'running'"
+              /><template v-else>{{ at + 1 }}</template></span
+            >
+            {{ localize(step.text) }}
+          </li>
+        </ol>
+      </Panel>
+      <Panel flush
+        ><LiveCluster v-if="state.moment" :moment="state.moment" /><EmptyState
+          v-else
+          :title="localize(running ? 'starting' : 'noProcess')"
+      /></Panel>
+    </div>
+    <Notice v-if="state.failure" severity="critical">{{
+      localize('broke', { message: failureTextWithDetail(describeFailure(state.failure)) })
+    }}</Notice>
+    <VerdictPanel
+      v-else-if="lastRun"
+      class="below"
+      :verdict="lastRun.verdict"
+      :progress="null"
+      :is-old="!state.verdict"
+      :can-seek="false"
+      ><slot
+    /></VerdictPanel>
+  </div>
+</template>
+
+<style scoped>
+.real {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+}
+.tools {
+  display: flex;
+  flex: none;
+  align-items: center;
+  gap: var(--space-3);
+  min-height: 34px;
+  padding: 2px;
+}
+.wide {
+  flex: 1;
+}
+.left {
+  min-width: 9em;
+  color: var(--text-2);
+}
+.stage {
+  position: relative;
+  flex: 1;
+  min-height: 200px;
+  overflow-y: auto;
+}
+.pair {
+  display: grid;
+  grid-template: minmax(0, 1fr) / minmax(0, 1fr) minmax(0, 2fr);
+  gap: var(--space-3);
+}
+ol {
+  height: 100%;
+  padding: var(--space-1) 0;
+  overflow-y: auto;
+  outline-offset: -2px;
+}
+li {
+  display: flex;
+  gap: var(--space-2);
+  padding: var(--space-1) var(--space-3);
+  color: var(--text-2);
+}
+li.running {
+  background: var(--surface-selected);
+  color: var(--text-1);
+}
+.mark {
+  display: flex;
+  flex: none;
+  align-items: center;
+  justify-content: end;
+  width: 1.3em;
+  height: 1.45em;
+  color: var(--text-3);
+}
+.done .mark {
+  color: var(--state-ok);
+}
+.below {
+  flex: none;
+  max-height: 38%;
+}
+</style>

@@ -1,0 +1,98 @@
+<script setup lang="ts">
+/** The header of a scenario: its position, links to its neighbours, and sharing actions. */
+import { computed } from 'vue'
+import { ChevronLeft, ChevronRight, Download, Presentation, X } from 'lucide-vue-next'
+import type { Scenario, Shared } from '../../../../theory'
+import { SCENARIOS } from '../../../../theory/catalogue'
+import { fileOf, linkOf } from '../../../../theory/link'
+import { CHAPTERS } from '../../../../theory/scenario'
+import { saveFile } from '../../bridge/desktop'
+import { useKeys, useToasts } from '../../composables'
+import { Button, CopyButton, IconButton } from '../../ui'
+import { useTheoryMessages } from './messages'
+
+const props = defineProps<{
+  scenario: Scenario
+  shared: Shared
+  slides: { readonly place: number; readonly count: number } | null
+}>()
+const emit = defineEmits<{ choose: [id: string | null]; present: []; move: [by: number]; end: [] }>()
+const { localize } = useTheoryMessages()
+const toasts = useToasts()
+const at = computed(() => props.slides ?? { place: SCENARIOS.indexOf(props.scenario), count: SCENARIOS.length })
+
+function move(by: number): void {
+  const neighbour = SCENARIOS[at.value.place + by]
+  if (props.slides) emit('move', by)
+  else if (neighbour) emit('choose', neighbour.id)
+}
+async function save(): Promise<void> {
+  const saved = await saveFile(`${props.scenario.id}.quorate.json`, fileOf(props.shared))
+  if (!saved.ok) toasts.fail(localize('notSaved'), saved.error)
+}
+useKeys(
+  () => localize('title'),
+  () =>
+    props.slides
+      ? []
+      : [
+          { keys: '[', text: localize('previous'), run: () => move(-1) },
+          { keys: ']', text: localize('next'), run: () => move(1) },
+          { keys: 'F', text: localize('present'), run: () => emit('present') },
+          { keys: 'Escape', text: localize('toCards'), run: () => emit('choose', null) },
+        ],
+)
+</script>
+
+<template>
+  <header>
+    <span v-if="slides" class="up">{{ localize(CHAPTERS[scenario.chapter]) }}</span>
+    <RouterLink v-else class="up" to="/theory" aria-current="false">{{ localize('title') }}</RouterLink>
+    <ChevronRight :size="14" class="up" aria-hidden="true" />
+    <h1 :title="localize(scenario.title)">{{ scenario.number }}. {{ localize(scenario.title) }}</h1>
+    <IconButton size="s" :label="localize(slides ? 'slides' : 'previous')" :disabled="at.place === 0" @press="move(-1)"
+      ><ChevronLeft :size="15"
+    /></IconButton>
+    <small class="tabular">{{ localize('placeOf', { n: at.place + 1, all: at.count }) }}</small>
+    <IconButton
+      size="s"
+      :label="localize(slides ? 'slides' : 'next')"
+      :disabled="at.place === at.count - 1"
+      @press="move(1)"
+      ><ChevronRight :size="15"
+    /></IconButton>
+    <IconButton v-if="slides" :label="localize('endPresenting')" keys="Escape" @press="emit('end')"
+      ><X :size="16"
+    /></IconButton>
+    <template v-else>
+      <CopyButton :text="() => linkOf(shared)" :label="localize('copyLink')" />
+      <IconButton :label="localize('saveFile')" @press="save"><Download :size="15" /></IconButton>
+      <Button size="s" @press="emit('present')"
+        ><template #icon><Presentation :size="13" aria-hidden="true" /></template>{{ localize('present') }}</Button
+      >
+    </template>
+  </header>
+</template>
+
+<style scoped>
+header {
+  display: flex;
+  flex: none;
+  align-items: center;
+  gap: var(--space-2);
+  min-height: 48px;
+  padding: var(--space-1) var(--space-4);
+  border-bottom: 1px solid var(--line);
+  background: var(--surface-2);
+  white-space: nowrap;
+}
+h1 {
+  flex: 1;
+  min-width: 0;
+  overflow: hidden;
+  text-overflow: ellipsis;
+}
+.up {
+  color: var(--text-2);
+}
+</style>
