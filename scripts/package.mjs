@@ -83,7 +83,7 @@ async function pack({ targets, ...options }) {
   )
   if (targets.includes('tar.gz'))
     files.push(archive(unpacked, `quorate-${manifest.version}-linux-${process.arch}`, options.isFast))
-  return [path.join(unpacked, 'resources', 'app.asar'), ...files]
+  return files
 }
 
 await runStep(async () => {

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { build, minifySync } from 'vite'
+import { build } from 'vite'
 import { inRoot } from '../setup/places.mjs'
 import { manPage } from './man-page.mjs'
 
@@ -12,49 +12,16 @@ const SHARING_CHUNKS = ['console', 'cli', 'sim-worker']
 /** The first is on the way to the first paint; the others are copied to hosts. */
 const SINGLE_FILES = ['index', 'agent', 'keeper', 'entrance']
 const LICENCES = 'licences.md'
-const LIBRARY_SHARE_MIN = 0.75
 
-/**
- * Libraries try to load faster native parts, and would look for them outside of the package. mysql2 also brings
- * Amazon's certificates and tables of East Asian encodings, 600 KB that are loaded only on requests that Quorate never
- * makes.
- */
+/** Libraries try to load optional native add-ons, and would look for them outside the package. */
 const withoutAddons = {
   name: 'quorate:without-addons',
   enforce: 'pre',
   resolveId: {
-    filter: { id: /^(cpu-features|bufferutil|utf-8-validate|aws-ssl-profiles)$|\.node$|^\.\/tables\/[\w-]+\.json$/ },
+    filter: { id: /^(cpu-features|bufferutil|utf-8-validate)$|\.node$/ },
     handler: (id) => `\0absent:${path.basename(id)}.cjs`,
   },
   load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
-}
-
-/** mysql2 has a name for each error of the server. Quorate goes by their numbers. */
-const withoutErrorNames = {
-  name: 'quorate:without-error-names',
-  enforce: 'pre',
-  load: { filter: { id: /mysql2\/lib\/constants\/errors\.js$/ }, handler: () => 'module.exports = {}' },
-}
-
-/**
- * In a chunk that is nearly all library, functions lose their names too. Classes keep theirs: libraries name their
- * errors by them.
- */
-const shorterLibraries = {
-  name: 'quorate:shorter-libraries',
-  renderChunk(code, { fileName, modules }) {
-    const libraryCharacters = Object.entries(modules).reduce(
-      (sum, [id, { renderedLength }]) => sum + (id.includes('node_modules') ? renderedLength : 0),
-      0,
-    )
-    return libraryCharacters < LIBRARY_SHARE_MIN * code.length
-      ? null
-      : minifySync(fileName, code, {
-          module: true,
-          mangle: { keepNames: { class: true, function: false } },
-          compress: false,
-        }).code
-  },
 }
 
 /**
@@ -67,7 +34,7 @@ const bundle = (names, outDir) =>
     configFile: false,
     logLevel: 'error',
     publicDir: false,
-    plugins: [withoutAddons, withoutErrorNames, shorterLibraries],
+    plugins: [withoutAddons],
     ssr: { noExternal: true, external: ['electron'] },
     define: { __dirname: 'import.meta.dirname' },
     build: {

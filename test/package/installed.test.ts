@@ -154,7 +154,7 @@ it.skipIf(!etcdInstalled())('speaks to etcd', async () => {
     .toContain('"reachability": "ok"')
 })
 
-it.skipIf(!hasMariadb())('speaks to MariaDB, whose library is packed only in part', async () => {
+it.skipIf(!hasMariadb())('speaks to MariaDB', async () => {
   const mariadb = await MariadbCluster.start()
   onTestFinished(() => mariadb.close())
   const file = path.join(trial.folder, 'password')
