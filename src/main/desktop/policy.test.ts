@@ -1,12 +1,14 @@
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { contentSecurityPolicy, pageWithNonce } from '../../contract/csp'
 import { readArguments } from './arguments'
 import { childEnvironment } from './environment'
-import { sanitizeExternalLink } from './links'
+import { sanitizeExternalLink } from './open-external'
 import { isAppUrl, isSamePage } from './origin'
 import { RestartLimit } from './restart-limit'
 import { senderRejectionReason } from './sender'
+
+vi.mock('electron', () => ({}))
 
 describe('links that leave the app', () => {
   it('are https links, written plainly', () => {

@@ -5,8 +5,8 @@ import { readFile } from 'node:fs/promises'
 import { protocol } from 'electron'
 import type { Session } from 'electron'
 import { PAGE_HEADERS, contentSecurityPolicy, pageWithNonce } from '../../contract/csp'
-import { resolvePageFile } from './static-files'
-import { APP_SCHEME } from './origin'
+import { resolveStaticFile, type StaticFile } from '../static-files'
+import { APP_ORIGIN, APP_SCHEME } from './origin'
 
 const NONCE_BYTES = 16
 
@@ -20,11 +20,15 @@ export function registerAppScheme(): void {
   ])
 }
 
+/** Reads the URL as raw text: parsing would resolve dot segments, which no legitimate request contains. */
+export const resolvePageFile = (root: string, url: string): StaticFile | null =>
+  url.startsWith(APP_ORIGIN) ? resolveStaticFile(root, url.slice(APP_ORIGIN.length)) : null
+
 async function respond(root: string, request: Request): Promise<Response> {
-  const found = request.method === 'GET' || request.method === 'HEAD' ? resolvePageFile(root, request.url) : undefined
+  const found = request.method === 'GET' || request.method === 'HEAD' ? resolvePageFile(root, request.url) : null
   const nonce = randomBytes(NONCE_BYTES).toString('base64')
   const headers = { ...PAGE_HEADERS, 'Content-Security-Policy': contentSecurityPolicy(nonce) }
-  if (found === undefined)
+  if (found === null)
     return new Response('Not found', {
       status: 404,
       headers: { ...headers, 'Content-Type': 'text/plain; charset=utf-8' },

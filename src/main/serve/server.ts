@@ -16,7 +16,7 @@ import { portOwner } from '../console/hosts'
 import { isMetricsRequest } from '../console/metrics'
 import { listen, newToken } from '../listening'
 import { createGuard, type Guard } from './guard'
-import { resolveStaticFile } from './static-files'
+import { resolveStaticFile } from '../static-files'
 
 export interface ServerOptions {
   readonly host: '127.0.0.1' | '::1'

@@ -1,4 +1,7 @@
-/** Maps a request to a file of the built renderer. It never resolves to a file outside that folder. */
+/**
+ * Maps a request of the window or a browser to a file of the built renderer. It never resolves to a file outside that
+ * folder.
+ */
 import { realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { CONTENT_TYPES } from '../../contract/csp'
@@ -8,7 +11,7 @@ export interface StaticFile {
   readonly contentType: string
 }
 
-const TARGET_CHARACTERS_MAX = 512
+const PATH_CHARACTERS_MAX = 512
 /**
  * File names as the build writes them. Leading dots, backslashes, colons, percent signs and control characters are
  * rejected.
@@ -16,12 +19,12 @@ const TARGET_CHARACTERS_MAX = 512
 const SEGMENT = /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/
 
 /**
- * `target` is the raw target of the request line, and `root` is a real path. Returns null for "not found", whatever the
- * reason.
+ * `target` is the raw path and query of the request, and `root` is a real path. Returns null for "not found", whatever
+ * the reason.
  */
 export function resolveStaticFile(root: string, target: string): StaticFile | null {
-  if (target.length > TARGET_CHARACTERS_MAX || !target.startsWith('/')) return null
   const pathname = target.replace(/[?#].*$/s, '')
+  if (pathname.length > PATH_CHARACTERS_MAX || !pathname.startsWith('/')) return null
   const segments = pathname === '/' ? ['index.html'] : pathname.slice(1).split('/')
   if (!segments.every((segment) => SEGMENT.test(segment))) return null
   const contentType = CONTENT_TYPES[path.extname(segments.at(-1) ?? '')]

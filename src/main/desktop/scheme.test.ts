@@ -2,8 +2,10 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import os from 'node:os'
 import path from 'node:path'
 import fc from 'fast-check'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { resolvePageFile } from './static-files'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { resolvePageFile } from './scheme'
+
+vi.mock('electron', () => ({}))
 
 let folder = ''
 let root = ''
@@ -107,7 +109,7 @@ describe('the files behind app://quorate/', () => {
 
   it('has enough hostile addresses to mean something', () => expect(HOSTILE.length).toBeGreaterThanOrEqual(40))
 
-  it.each(HOSTILE)('refuses %j', (url) => expect(resolvePageFile(root, url)).toBeUndefined())
+  it.each(HOSTILE)('refuses %j', (url) => expect(resolvePageFile(root, url)).toBeNull())
 
   it('never names anything outside, whatever the address', () => {
     const part = fc.oneof(
@@ -132,7 +134,7 @@ describe('the files behind app://quorate/', () => {
     fc.assert(
       fc.property(fc.array(part, { maxLength: 8 }), (parts) => {
         const found = resolvePageFile(root, `app://quorate/${parts.join('/')}`)
-        expect(found === undefined || found.file.startsWith(root + path.sep)).toBe(true)
+        expect(found === null || found.file.startsWith(root + path.sep)).toBe(true)
       }),
     )
   })
