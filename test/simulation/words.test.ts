@@ -1,7 +1,7 @@
 /** Whatever a run may find broken is explained in the window, in both languages. */
 import { describe, expect, it } from 'vitest'
-import english from '../../src/renderer/src/app/i18n/en/simulator'
-import chinese from '../../src/renderer/src/app/i18n/zh-CN/simulator'
+import english from '../../src/renderer/src/features/simulator/messages.en'
+import chinese from '../../src/renderer/src/features/simulator/messages.zh-CN'
 import { PROTOCOLS } from '../../src/sim'
 import { adapterOf } from '../../src/sim/protocols'
 

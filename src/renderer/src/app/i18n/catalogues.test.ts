@@ -4,6 +4,7 @@ import { MESSAGE_PARAMETERS } from '../../../../core/observe'
 import chinese from './zh-CN'
 import english from './en'
 import { createAppI18n, setLanguage, systemLanguage } from './index'
+import { mergeMessages } from './merge'
 
 const leaves = (node: unknown, path: string): [string, string][] =>
   typeof node === 'string'
@@ -61,6 +62,13 @@ describe('the catalogues', () => {
       }
     }
   })
+})
+
+describe('merging catalogues', () => {
+  it('joins the keys of a shared namespace', () =>
+    expect(mergeMessages([{ a: { b: '1' } }, { a: { c: '2' }, d: '3' }])).toEqual({ a: { b: '1', c: '2' }, d: '3' }))
+  it('rejects a key that is defined twice', () =>
+    expect(() => mergeMessages([{ a: { b: '1' } }, { a: { b: '2' } }])).toThrow('"b" is defined twice'))
 })
 
 describe('the language of the system', () => {

@@ -3,8 +3,8 @@ import type { AgentFailureCode } from '../../../../contract/agent'
 import { consoleContract } from '../../../../contract/console'
 import type { CallDefinition, CommonErrorCode, Contract } from '../../../../contract/define'
 import { desktopContract } from '../../../../contract/desktop'
-import chinese from './zh-CN/failures'
-import english from './en/failures'
+import english from '../../composables/failure/messages.en'
+import chinese from '../../composables/failure/messages.zh-CN'
 
 /** Types leave nothing behind to iterate: a code that is added to them does not compile here until it is named. */
 const COMMON: Readonly<Record<CommonErrorCode, true>> = {
@@ -42,7 +42,7 @@ describe('the catalogue of failures', () => {
     ['en', english],
     ['zh-CN', chinese],
   ] as const)('tells every closed code in %s, with what to do', (_language, catalogue) => {
-    const told: Readonly<Record<string, { readonly text: string; readonly hint: string }>> = catalogue
+    const told: Readonly<Record<string, { readonly text: string; readonly hint: string }>> = catalogue.failures
     expect(codes.filter((code) => !told[code]?.text || !told[code].hint)).toEqual([])
     expect(Object.keys(told).filter((code) => code !== 'other' && !codes.includes(code))).toEqual([])
   })

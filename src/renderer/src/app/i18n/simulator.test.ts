@@ -3,6 +3,7 @@ import { kindText } from '../../composables/drawing/drawing'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
 import { FAULT_GROUPS, DEFAULT_CHOICES, nodeCounts, planOf, type Choices } from '../../composables/simulation/choices'
 import { faultOf, FAULT_TOOLS } from '../../composables/simulation/faults'
+import simulatorMessages from '../../features/simulator/messages.en'
 import { summarizePlan } from '../../features/simulator/plan-summary'
 import {
   eventPhrase,
@@ -44,7 +45,7 @@ describe('the simulator in both languages', () => {
   it.each(PROTOCOL_NAMES)(
     'has words for every fault that waits in a plan of %s, and for what the plan is made of',
     (protocol) => {
-      for (const profile of Object.keys(english.simulator.profiles) as Choices['profile'][]) {
+      for (const profile of Object.keys(simulatorMessages.simulator.profiles) as Choices['profile'][]) {
         for (let seed = 1; seed <= 10; seed++) {
           const plan = planOf({
             ...DEFAULT_CHOICES,
