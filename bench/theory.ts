@@ -15,11 +15,11 @@ const trials = new Trials(() => performance.now())
 
 function answerMs(scenario: Scenario, question: Question): number {
   const beganMs = performance.now()
-  let verdict = trials.begin(scenario, question)
+  let verdict = trials.start(scenario, question)
   if (question.half === 'holds' || !('among' in scenario.breaks)) {
-    while (!verdict.isDone) verdict = trials.goOn()
-    trials.film(verdict.trial.sides.flatMap(({ plan }) => plan ?? []))
-    trials.show(Infinity)
+    while (!verdict.isDone) verdict = trials.resume()
+    trials.record(verdict.trial.sides.flatMap(({ plan }) => plan ?? []))
+    trials.framesAt(Infinity)
   }
   return performance.now() - beganMs
 }

@@ -1,6 +1,5 @@
 /** Pictures of every page, to be looked at: `npm run pictures`. `PAGES=topology,alerts` takes only those. */
 import type { Page } from '@playwright/test'
-import { pagesOf } from '../../src/renderer/src/app/cluster-pages'
 import { expect, screenshotPath, test } from './support'
 import { command } from './support/command'
 import {
@@ -31,6 +30,7 @@ const LOOKS = [
 ] as const satisfies readonly (readonly [Language, string])[]
 /** Pages that look the same in every state: each state takes them in one of the sizes. */
 const STATELESS = ['welcome', 'attach', 'take-up', 'hosts', 'settings', 'simulator']
+const CLUSTER_PAGES = ['topology', 'health', 'consensus', 'replication', 'alerts', 'events', 'lab']
 const INCIDENT_VIEWS = ['past', 'silences', 'rules']
 const wanted = process.env['PAGES']?.split(',')
 
@@ -52,7 +52,7 @@ async function picturesOf(page: Page, base: string, state: (typeof STATES)[numbe
     await page.emulateMedia({ colorScheme })
     for (const path of [
       '/',
-      ...pagesOf({ isManaged: true }, null).map((name) => `${base}/${name}`),
+      ...CLUSTER_PAGES.map((name) => `${base}/${name}`),
       ...(hasAll ? STATELESS.map((name) => `/${name}`) : []),
     ]) {
       const name = path.split('/').at(-1) || 'overview'

@@ -204,6 +204,7 @@ export const LAYERS = [
   row(`${R}/bridge/fake`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, []),
   row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui`], false, [
     'vue',
+    'vue-router',
     'pinia',
     'vue-i18n',
     'chart.js',

@@ -9,20 +9,18 @@ import {
   useClusters,
   useDerivation,
   useFormat,
-  useIncidents,
   useRanking,
   useHistorySubscription,
   useTime,
 } from '../../composables'
 import GroupScope from '../../components/groups/GroupScope.vue'
-import { displayedGroupKind } from '../../composables/groups/group-kind'
 import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
-import { pagesOf } from '../cluster-pages'
 import ClusterLinks from './ClusterLinks.vue'
 import ClusterMenu from './ClusterMenu.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
+import { useClusterPages } from './useClusterPages'
 
 const props = defineProps<{ clusterId: string }>()
 const STALE_AFTER_MS = 10_000
@@ -30,7 +28,6 @@ const TONES = { 'needs-you': 'lost', watch: 'risk', well: 'ok', silenced: 'unkno
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
-const incidents = useIncidents()
 const time = useTime()
 const ranking = useRanking()
 useHistorySubscription(() => props.clusterId, 'page')
@@ -60,15 +57,11 @@ const stale = computed(
     status.value?.state !== 'stopped' &&
     status.value?.state !== 'behind',
 )
-const open = computed(() => incidents.countOf(props.clusterId))
 const derivation = useDerivation(() => props.clusterId)
-const leaderless = computed(() => derivation.value?.store)
 const route = router.currentRoute
 const format = useFormat()
-const totals = computed(() => derivation.value?.totals)
-const tabs = computed(() => pagesOf(cluster.value, derivation.value, route.value.name))
-/** Pages scoped to one group. The selected group is retained when switching between them. */
-const GROUP_SCOPED_PAGES: readonly unknown[] = ['consensus', 'replication']
+const tabs = useClusterPages(() => props.clusterId)
+const isGroupScoped = computed(() => tabs.value.some((tab) => tab.name === route.value.name && tab.isGroupScoped))
 const group = computed({
   get: () => (typeof route.value.query['group'] === 'string' ? route.value.query['group'] : null),
   set: (name) => void router.replace({ query: name === null ? {} : { group: name } }),
@@ -110,29 +103,13 @@ const group = computed({
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
         <RouterLink
           v-for="tab in tabs"
-          :key="tab"
+          :key="tab.name"
           class="tab"
-          :to="{
-            name: tab,
-            params: { clusterId },
-            query: group !== null && GROUP_SCOPED_PAGES.includes(tab) ? { group } : {},
-          }"
+          :to="{ name: tab.name, params: { clusterId }, query: group !== null && tab.isGroupScoped ? { group } : {} }"
         >
-          {{
-            t(
-              tab === 'groups' && totals && !derivation?.shards
-                ? `groups.tabs.${displayedGroupKind(totals)}`
-                : `shell.tabs.${tab}`,
-            )
-          }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
-          <span v-else-if="tab === 'groups' && totals && !derivation?.shards" class="count plain">{{
-            format.number(totals.total)
-          }}</span>
-          <span v-else-if="tab === 'transactions' && derivation?.shards?.inDoubtCount" class="count">{{
-            derivation.shards.inDoubtCount
-          }}</span>
-          <span v-else-if="tab === 'conflicts' && leaderless?.conflicts" class="count mild">{{
-            leaderless.conflicts
+          {{ tab.text
+          }}<span v-if="tab.badge?.count" class="count" :class="tab.badge.tone">{{
+            format.number(tab.badge.count)
           }}</span>
         </RouterLink>
       </nav>
@@ -142,7 +119,7 @@ const group = computed({
         v-slot="{ groupId }"
         v-model="group"
         :cluster-id="clusterId"
-        :is-of-one-group="GROUP_SCOPED_PAGES.includes(route.name)"
+        :is-of-one-group="isGroupScoped"
         :has-charts="route.name === 'replication'"
         @list="router.push({ name: 'groups', params: { clusterId } })"
       >
@@ -257,7 +234,7 @@ h1 {
   color: var(--text-1);
   background: var(--surface-pressed);
 }
-.count.mild {
+.count.risk {
   color: var(--state-risk);
   background: var(--state-risk-soft);
 }

@@ -34,18 +34,11 @@ useShellCommands({ openPalette: () => (paletteOpen.value = true), openKeys: () =
 useScenarioCommands(paletteOpen)
 
 const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
-const TITLES: Readonly<Record<string, string>> = {
-  settings: 'shell.rail.settings',
-  attach: 'shell.rail.attach',
-  hosts: 'hosts.page.title',
-  theory: 'shell.rail.theory',
-  'take-up': 'hosts.takeUp.title',
-}
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   const status = cluster && ranking.statusOf(cluster.id)
   if (cluster) return [cluster.name, status && formatMessage(status.sentence)].filter(Boolean).join(': ')
-  return t(TITLES[String(route.name)] ?? 'shell.rail.overview')
+  return t(route.meta.title ?? 'shell.rail.overview')
 })
 watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })
 const ready = computed(() => clusters.list !== null || route.name === 'gallery')

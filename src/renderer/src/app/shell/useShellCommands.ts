@@ -1,4 +1,3 @@
-/** Number of clusters that get a Mod+digit shortcut. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -7,7 +6,6 @@ import {
   useClusters,
   useCommands,
   useKeys,
-  useMoments,
   useSystem,
   useTime,
   useToasts,
@@ -15,8 +13,9 @@ import {
   type KeyBinding,
 } from '../../composables'
 import type { Settings } from '../../../../contract/system'
-import { pagesOf } from '../cluster-pages'
+import { useClusterPages } from './useClusterPages'
 
+/** Number of clusters that get a Mod+digit shortcut. */
 const NUMBERED_MAX = 9
 
 export function useShellCommands(open: { readonly openPalette: () => void; readonly openKeys: () => void }): void {
@@ -36,8 +35,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     const result = await system.change(part)
     if (!result.ok) toasts.fail(t('shell.failed.settings'), result.error)
   }
-  const moments = useMoments()
-  const pages = computed(() => pagesOf(clusters.byId(clusterId.value), moments.derivationOf(clusterId.value).value))
+  const pages = useClusterPages(() => clusterId.value)
 
   useKeys(
     () => t('shell.keys.window'),
@@ -60,7 +58,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       .map((cluster, at) => ({ keys: `Mod+${at + 1}`, text: '', run: () => go('topology', cluster.id) })),
     ...(clusterId.value === ''
       ? []
-      : pages.value.map((name, at) => ({ keys: `${at + 1}`, text: '', run: () => go(name, clusterId.value) }))),
+      : pages.value.map(({ name }, at) => ({ keys: `${at + 1}`, text: '', run: () => go(name, clusterId.value) }))),
   ])
   useKeys(
     () => t('shell.keys.timeBar'),
@@ -100,9 +98,9 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     return [
       ...(clusterId.value === ''
         ? []
-        : pages.value.map((name, at) => ({
+        : pages.value.map(({ name, text }, at) => ({
             id: `page.${name}`,
-            text: t(`shell.tabs.${name}`),
+            text,
             group: clusters.byId(clusterId.value)?.name ?? goTo,
             keys: `${at + 1}`,
             run: () => go(name, clusterId.value),

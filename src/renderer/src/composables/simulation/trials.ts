@@ -71,12 +71,13 @@ export class Trials {
   }
 
   /** Starts checking a scenario, replacing the previous check. */
-  begin(scenario: Scenario, question: Question): Verdict {
+  start(scenario: Scenario, question: Question): Verdict {
     this.#inquiry = new Inquiry(scenario, question)
-    return this.goOn()
+    return this.resume()
   }
 
-  goOn(): Verdict {
+  /** Continues the check for one time slice. */
+  resume(): Verdict {
     const inquiry = present(this.#inquiry, 'an inquiry has begun')
     const untilMs = this.#nowMs() + SLICE_MS
     let verdict = inquiry.step()
@@ -95,13 +96,14 @@ export class Trials {
     return verdictOf(scenario, settings, shardTrial(scenario.runs, settings, seed, forks))
   }
 
-  film(plans: readonly SimulationPlan[]): readonly RunReplay[] {
+  /** Runs each plan to its end, and retains the runs for `framesAt`. */
+  record(plans: readonly SimulationPlan[]): readonly RunReplay[] {
     this.#sessions = plans.map((plan) => new SimulatorSession(plan, ORIGIN_MS))
     return this.#sessions.map(replayOf)
   }
 
-  /** Returns one frame of each plan last passed to `film`. */
-  show(atMs: number): readonly SimulatorFrame[] {
+  /** Returns one frame of each plan last passed to `record`. */
+  framesAt(atMs: number): readonly SimulatorFrame[] {
     return this.#sessions.map((session) => {
       session.goTo(Math.min(atMs, session.simulation.endMs))
       return session.frame()

@@ -60,7 +60,7 @@ async function start(): Promise<void> {
   )
   running.value = null
   if (!verdict) return
-  lastRun.value = { scenario, settings, verdict, forks: [], reels: [], endMs: 0 }
+  lastRun.value = { scenario, settings, verdict, forks: [], recordings: [], endMs: 0 }
   store.seen.add(id)
   if (half && needsProcesses(scenario)) store.note(id, half, verdict)
 }

@@ -7,7 +7,7 @@ import SidePanel from './SidePanel.vue'
 import type { Run } from './useRun'
 
 const props = defineProps<{
-  run: Pick<Run, 'scenario' | 'settings' | 'verdict' | 'reels' | 'endMs'>
+  run: Pick<Run, 'scenario' | 'settings' | 'verdict' | 'recordings' | 'endMs'>
   frames: readonly SimulatorFrame[]
   nowMs: number
   isVeiled: boolean
@@ -15,16 +15,16 @@ const props = defineProps<{
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const findings = computed(() => Map.groupBy(props.run.verdict.trial.findings, ({ side }) => side))
 const sides = computed(() => {
-  const { scenario, settings, verdict, reels, endMs } = props.run
+  const { scenario, settings, verdict, recordings, endMs } = props.run
   return verdict.trial.sides.map((side, at): PictureProps => {
-    const [reel, frame] = [reels[at], props.frames[at]]
+    const [recording, frame] = [recordings[at], props.frames[at]]
     return {
       scenario,
       settings,
       side,
       findings: findings.value.get(at) ?? [],
       nowMs: endMs > 0 || props.isVeiled ? props.nowMs : Infinity,
-      film: reel && frame ? { ...reel, frame } : null,
+      replay: recording && frame ? { ...recording, frame } : null,
     }
   })
 })

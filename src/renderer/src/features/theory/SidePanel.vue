@@ -17,14 +17,14 @@ const { t } = useI18n()
 const { localize } = useTheoryMessages()
 const MARKS = { kept: 'holds', broken: 'breaks', undecided: 'undecided' } as const
 const selected = ref<string | null>(null)
-const film = computed(() => props.shown.film)
+const replay = computed(() => props.shown.replay)
 const picture = computed(() => PICTURES[props.shown.side.real ? 'sheet' : props.shown.scenario.picture])
 /**
  * The requests to show. A `sheet` scenario checks the console's own claims, not the requests of a load, so it has none.
  */
 const operations = computed(
   () =>
-    film.value?.operations ??
+    replay.value?.operations ??
     (props.shown.scenario.picture === 'sheet' ? [] : (props.shown.side.real?.operations ?? [])),
 )
 /** Undecided findings are hidden after a violation, which may end the run before the other checkers can decide. */
@@ -34,7 +34,7 @@ const findings = computed(() =>
   ),
 )
 const latest = computed(() => {
-  const { events = [], plan } = film.value?.frame ?? {}
+  const { events = [], plan } = replay.value?.frame ?? {}
   const event = events.findLast(({ kind }) => kind !== 'violated')
   return event && plan
     ? `${formatVirtualTime(event.atMs)} ${translatePhrase(eventPhrase(event, plan.protocol), t)}`
@@ -55,15 +55,15 @@ const latest = computed(() => {
       </li>
     </ul>
     <div class="parts" :class="{ beside: isAlone }">
-      <RunDrawing v-if="film" v-model:selected="selected" class="cluster" :frame="film.frame" />
-      <div v-if="picture && !(film && isVeiled)" class="picture" :class="{ second: film }">
+      <RunDrawing v-if="replay" v-model:selected="selected" class="cluster" :frame="replay.frame" />
+      <div v-if="picture && !(replay && isVeiled)" class="picture" :class="{ second: replay }">
         <component :is="picture" v-bind="shown" @seek="emit('seek', $event)" />
       </div>
-      <div v-else-if="film && isAlone && !isVeiled" class="picture second events">
+      <div v-else-if="replay && isAlone && !isVeiled" class="picture second events">
         <EventList
           shows-clients
-          :events="film.frame.events"
-          :protocol="film.frame.plan.protocol"
+          :events="replay.frame.events"
+          :protocol="replay.frame.plan.protocol"
           @seek="emit('seek', $event)"
         />
       </div>
@@ -71,8 +71,8 @@ const latest = computed(() => {
     <RequestStrip
       v-if="!isVeiled && operations.length > 0"
       :operations="operations"
-      :faults="film?.frame.faults ?? []"
-      :end-ms="film?.endMs ?? 0"
+      :faults="replay?.frame.faults ?? []"
+      :end-ms="replay?.endMs ?? 0"
       :findings="shown.findings"
       :now-ms="shown.nowMs"
       @seek="emit('seek', $event)"

@@ -22,8 +22,8 @@ export class ScenarioWorkerClient {
 
   /** Yields intermediate verdicts, then the final one. The runs stop when the caller exits the loop. */
   async *evaluate(scenario: Scenario, question: Question): AsyncGenerator<Verdict> {
-    let verdict = await this.call('begin', scenario, question)
-    for (; !verdict.isDone; verdict = await this.call('goOn')) yield verdict
+    let verdict = await this.call('start', scenario, question)
+    for (; !verdict.isDone; verdict = await this.call('resume')) yield verdict
     yield verdict
   }
 

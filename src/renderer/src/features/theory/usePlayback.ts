@@ -9,13 +9,15 @@ export function usePlayback({ run, nowMs, frames, goTo, isBusy }: ReturnType<typ
   const player = usePlayer({ show: goTo, isBusy, shownMs: () => nowMs.value })
   const endMs = computed(() => run.value?.endMs ?? 0)
   const stopsMs = computed(() => {
-    const { reels = [], verdict, scenario } = run.value ?? {}
+    const { recordings = [], verdict, scenario } = run.value ?? {}
     const arrivals =
       scenario?.picture === 'messages'
-        ? reels.flatMap((reel) => reel.operations.flatMap((operation) => messageFlowOf(reel, operation).stopsMs))
+        ? recordings.flatMap((recording) =>
+            recording.operations.flatMap((operation) => messageFlowOf(recording, operation).stopsMs),
+          )
         : []
     return [
-      ...reels.flatMap((reel) => reel.stopsMs),
+      ...recordings.flatMap((recording) => recording.stopsMs),
       ...(verdict?.trial.sides.flatMap(({ timeline }) => timeline?.stopsMs ?? []) ?? []),
       ...arrivals,
     ].sort((one, other) => one - other)

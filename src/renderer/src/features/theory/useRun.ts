@@ -22,7 +22,7 @@ export interface Run {
   /** The faults that the user has injected. */
   readonly forks: readonly Fork[]
   /** One recording per side, if the sides have plans. */
-  readonly reels: readonly RunReplay[]
+  readonly recordings: readonly RunReplay[]
   /** 0 if the run cannot be played. */
   readonly endMs: number
 }
@@ -88,21 +88,21 @@ export function useRun(isResultHidden: () => boolean) {
   })
   onScopeDispose(() => worker.terminate())
 
-  async function record(made: Omit<Run, 'reels' | 'endMs'>, atMs: number | null): Promise<void> {
+  async function record(made: Omit<Run, 'recordings' | 'endMs'>, atMs: number | null): Promise<void> {
     const { sides } = made.verdict.trial
-    const reels = await worker.call(
-      'film',
+    const recordings = await worker.call(
+      'record',
       sides.flatMap(({ plan }) => plan ?? []),
     )
     const endMs = Math.max(
       0,
-      ...reels.map((reel) => reel.endMs),
+      ...recordings.map((recording) => recording.endMs),
       ...sides.map(({ timeline }) => timeline?.durationMs ?? 0),
     )
     const nowMs = isResultHidden() ? 0 : Math.min(endMs, atMs ?? endMs)
-    const frames = await worker.call('show', nowMs)
+    const frames = await worker.call('framesAt', nowMs)
     if (jobs.isOutdated()) return
-    run.value = { ...made, reels, endMs }
+    run.value = { ...made, recordings, endMs }
     moment.value = { nowMs, frames }
     progress.value = null
   }
@@ -135,7 +135,7 @@ export function useRun(isResultHidden: () => boolean) {
   const goTo = (atMs: number): void =>
     jobs.add('moment', async () => {
       const nowMs = Math.max(0, Math.min(atMs, run.value?.endMs ?? 0))
-      moment.value = { nowMs, frames: await worker.call('show', nowMs) }
+      moment.value = { nowMs, frames: await worker.call('framesAt', nowMs) }
     })
   return {
     run,

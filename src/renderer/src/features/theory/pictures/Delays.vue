@@ -14,8 +14,8 @@ const CAPTION = {
 const [LEFT_PX, RIGHT_PX, TOP_PX, BOTTOM_PX] = [64, 20, 12, 22]
 const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const deltaMs = computed(() => Number(props.settings['deltaMs']))
-const endMs = computed(() => props.film?.endMs ?? 1)
-const messages = computed(() => props.film?.messages)
+const endMs = computed(() => props.replay?.endMs ?? 1)
+const messages = computed(() => props.replay?.messages)
 const all = computed(() =>
   (messages.value ?? [])
     .filter(({ lost }) => !lost)

@@ -8,12 +8,12 @@ import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
-const range = computed(() => ({ fromMs: ORIGIN_MS, toMs: ORIGIN_MS + (props.film?.endMs ?? 0) }))
+const range = computed(() => ({ fromMs: ORIGIN_MS, toMs: ORIGIN_MS + (props.replay?.endMs ?? 0) }))
 const lanes = computed(() =>
-  props.film
+  props.replay
     ? lanesOf(
-        props.film.frame.timeline,
-        props.film.frame.nodes.map(({ id }) => ({ id, name: id })),
+        props.replay.frame.timeline,
+        props.replay.frame.nodes.map(({ id }) => ({ id, name: id })),
         range.value,
       )
     : [],

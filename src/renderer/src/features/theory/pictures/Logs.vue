@@ -7,5 +7,5 @@ defineProps<PictureProps>()
 </script>
 
 <template>
-  <div v-if="film"><LogColumns :logs="film.frame.logs" /></div>
+  <div v-if="replay"><LogColumns :logs="replay.frame.logs" /></div>
 </template>

@@ -23,13 +23,13 @@ const CAPTION = {
 const [LEFT_PX, RIGHT_PX, HUES] = [44, 12, 7]
 const elementSize = useElementSize(useTemplateRef<SVGSVGElement>('root'))
 const operation = computed(() => {
-  const writes = props.film?.operations.filter(({ f }) => f !== 'read') ?? []
+  const writes = props.replay?.operations.filter(({ f }) => f !== 'read') ?? []
   return writes.findLast(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs) ?? writes[0]
 })
-const flow = computed(() => props.film && operation.value && messageFlowOf(props.film, operation.value))
+const flow = computed(() => props.replay && operation.value && messageFlowOf(props.replay, operation.value))
 const lanes = computed(() => [
   ...new Set([
-    ...(props.film?.frame.nodes.map(({ id }) => id) ?? []),
+    ...(props.replay?.frame.nodes.map(({ id }) => id) ?? []),
     ...(flow.value?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
   ]),
 ])

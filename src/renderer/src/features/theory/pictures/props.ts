@@ -15,5 +15,5 @@ export interface PictureProps {
   /** 0 before the user's guess. Afterwards, Infinity if the run has no timeline. */
   readonly nowMs: number
   /** Null if the side has no plan. */
-  readonly film: PlaybackState | null
+  readonly replay: PlaybackState | null
 }

@@ -1,0 +1,48 @@
+/** What a feature's `pages.ts` declares. The router and the tab bar collect these files (`app/pages.ts`). */
+import type { Component } from 'vue'
+import type { RouteRecordRaw } from 'vue-router'
+import type { ClusterDerivation } from '../../../../core/observe'
+
+declare module 'vue-router' {
+  interface RouteMeta {
+    /** Message key of the window title. */
+    readonly title?: string
+    /** The page has its own timeline and handles the time shortcuts instead of the time bar. */
+    readonly ownTime?: true
+    /** The page handles route changes itself and is not remounted when the route changes. */
+    readonly ownAddress?: true
+  }
+}
+
+/** The state of a cluster that decides which pages it has and how they are labelled. */
+export interface ClusterContext {
+  readonly isManaged: boolean
+  readonly derivation: ClusterDerivation | null
+  readonly openIncidents: number
+}
+
+/** A count beside a label; hidden while it is 0. */
+export interface PageBadge {
+  readonly count: number
+  readonly tone: 'lost' | 'risk' | 'plain'
+}
+
+/** A page at `/clusters/:clusterId/NAME`. */
+export interface ClusterPage {
+  readonly name: string
+  /** Position among the pages of a cluster. */
+  readonly order: number
+  readonly component: () => Promise<Component>
+  /** The page shows one consensus group. The selected group is retained when switching between such pages. */
+  readonly isGroupScoped?: true
+  /** Defaults to every cluster. */
+  readonly appliesTo?: (cluster: ClusterContext) => boolean
+  /** Returns the message key of the label; `shell.tabs.NAME` if undefined. */
+  readonly label?: (cluster: ClusterContext) => string | undefined
+  readonly badge?: (cluster: ClusterContext) => PageBadge | undefined
+}
+
+export interface FeaturePages {
+  readonly routes?: readonly RouteRecordRaw[]
+  readonly clusterPages?: readonly ClusterPage[]
+}

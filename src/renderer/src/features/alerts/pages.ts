@@ -1,0 +1,12 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [
+    {
+      name: 'alerts',
+      order: 50,
+      component: () => import('./Page.vue'),
+      badge: ({ openIncidents }) => ({ count: openIncidents, tone: 'lost' }),
+    },
+  ],
+} satisfies FeaturePages

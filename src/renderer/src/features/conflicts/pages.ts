@@ -1,0 +1,13 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [
+    {
+      name: 'conflicts',
+      order: 42,
+      component: () => import('./Page.vue'),
+      appliesTo: ({ derivation }) => derivation?.store !== undefined,
+      badge: ({ derivation }) => ({ count: derivation?.store?.conflicts ?? 0, tone: 'risk' }),
+    },
+  ],
+} satisfies FeaturePages

@@ -1,0 +1,5 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [{ name: 'events', order: 51, component: () => import('./Page.vue') }],
+} satisfies FeaturePages

@@ -1,0 +1,17 @@
+import type { FeaturePages } from '../../composables'
+import { displayedGroupKind } from '../../composables/groups/group-kind'
+
+export default {
+  clusterPages: [
+    {
+      name: 'groups',
+      order: 22,
+      component: () => import('./Page.vue'),
+      appliesTo: ({ derivation }) => (derivation?.totals?.total ?? 0) > 1,
+      label: ({ derivation }) =>
+        derivation?.totals && !derivation.shards ? `groups.tabs.${displayedGroupKind(derivation.totals)}` : undefined,
+      badge: ({ derivation }) =>
+        derivation?.totals && !derivation.shards ? { count: derivation.totals.total, tone: 'plain' } : undefined,
+    },
+  ],
+} satisfies FeaturePages

@@ -1,0 +1,7 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [
+    { name: 'lab', order: 60, component: () => import('./Page.vue'), appliesTo: ({ isManaged }) => isManaged },
+  ],
+} satisfies FeaturePages

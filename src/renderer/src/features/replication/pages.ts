@@ -1,0 +1,5 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [{ name: 'replication', order: 41, component: () => import('./Page.vue'), isGroupScoped: true }],
+} satisfies FeaturePages

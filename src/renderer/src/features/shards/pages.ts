@@ -1,0 +1,12 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [
+    {
+      name: 'shards',
+      order: 20,
+      component: () => import('./Page.vue'),
+      appliesTo: ({ derivation }) => derivation?.shards !== undefined,
+    },
+  ],
+} satisfies FeaturePages

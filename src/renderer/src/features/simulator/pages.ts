@@ -1,0 +1,5 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  routes: [{ path: '/simulator', name: 'simulator', component: () => import('./Page.vue'), meta: { ownTime: true } }],
+} satisfies FeaturePages

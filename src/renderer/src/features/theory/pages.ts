@@ -1,0 +1,12 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  routes: [
+    {
+      path: '/theory/:id(.*)?',
+      name: 'theory',
+      component: () => import('./Page.vue'),
+      meta: { title: 'shell.rail.theory', ownTime: true, ownAddress: true },
+    },
+  ],
+} satisfies FeaturePages

@@ -1,0 +1,5 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [{ name: 'topology', order: 10, component: () => import('./Page.vue') }],
+} satisfies FeaturePages

@@ -1,0 +1,13 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  clusterPages: [
+    {
+      name: 'transactions',
+      order: 21,
+      component: () => import('./Page.vue'),
+      appliesTo: ({ derivation }) => derivation?.shards !== undefined,
+      badge: ({ derivation }) => ({ count: derivation?.shards?.inDoubtCount ?? 0, tone: 'lost' }),
+    },
+  ],
+} satisfies FeaturePages
