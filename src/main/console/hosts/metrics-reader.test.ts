@@ -68,7 +68,7 @@ it('leaves a host that floods, and tries again after a pause that grows', async 
   state.isAway = true
   state.nowMs += 5_000
   reader.poll()
-  await vi.waitFor(() => expect(reader).toMatchObject({ begins: false }))
+  await vi.waitFor(() => expect(reader).toMatchObject({ isConnecting: false }))
   state.isAway = false
   state.nowMs += 5_000
   reader.poll()

@@ -24,7 +24,7 @@ vi.mock('./limits', async (original) => {
   const actual = await original<typeof Limits>()
   return {
     ...actual,
-    SANDBOX_LIMITS: {
+    MANAGED_LIMITS: {
       ...actual.MANAGED_LIMITS,
       get replaceChangeTimeoutMs() {
         return patience.changeMs

@@ -12,12 +12,12 @@ it('a member behind a tunnel has timed out only if the route worked throughout i
   const lost: SshRouteFailure = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
   let route: SshRouteFailure | null = null
   const tunnel = { via: 'db1', failure: null, findBreak: async () => route } as unknown as Tunnel
-  const ask: MemberClient['poll'] = (timeoutMs) =>
+  const poll: MemberClient['poll'] = (timeoutMs) =>
     new Promise(
       (resolve) =>
         void setTimeout(resolve, timeoutMs, { ok: false, trouble: timeoutError('a:1', 'status', timeoutMs) }),
     )
-  const engine = { driver: async () => ({ connect: () => ({ ask }) }) } as unknown as Engine
+  const engine = { driver: async () => ({ connect: () => ({ poll }) }) } as unknown as Engine
   const member = connectMember(engine, 'a:1', {} as ConnectionConfig, { open: () => tunnel } as unknown as Tunnels)
   const seen: unknown[] = []
   for (route of [null, lost, null, null]) {

@@ -20,7 +20,7 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
   let sessions = 0
   const member = createSessionDriver(TOY, (line) => {
     const [number, { isExpired }] = [++sessions, server]
-    Object.assign(line, { certificateEndsAtMs: server.endsAtMs, shookHandsAtMs: performance.now() })
+    Object.assign(line, { certificateExpiresAtMs: server.endsAtMs, lastHandshakeAtMs: performance.now() })
     open.add(number)
     const answer = {
       clusterId: null,

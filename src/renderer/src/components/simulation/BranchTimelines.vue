@@ -19,7 +19,7 @@ const emit = defineEmits<{ seek: [atMs: number]; show: [number: number] }>()
 const { t } = useI18n()
 const range = computed(() => ({
   fromMs: props.originMs,
-  toMs: props.originMs + Math.max(1_000, ...props.branches.map(({ simulatedToMs: seenToMs }) => seenToMs)),
+  toMs: props.originMs + Math.max(1_000, ...props.branches.map(({ simulatedToMs }) => simulatedToMs)),
 }))
 const rows = computed(() =>
   props.branches.map(({ name: { number, parent }, plan, timeline, violation, isShown }) => {

@@ -15,7 +15,7 @@ it('keeps the run that a fork came from, and runs it along without the fault', (
   branches.session.goTo(300)
   branches.fork(crash)
   while (!branches.advance(1_000));
-  expect(branches.outlines().map(({ simulatedToMs: seenToMs, isShown }) => [seenToMs, isShown])).toEqual([
+  expect(branches.outlines().map(({ simulatedToMs, isShown }) => [simulatedToMs, isShown])).toEqual([
     [1_000, false],
     [1_000, true],
   ])

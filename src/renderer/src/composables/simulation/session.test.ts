@@ -21,7 +21,7 @@ describe('a session', () => {
     expect(later.nowMs).toBe(2 * AT_MS)
     session.goTo(AT_MS)
     const again = session.frame()
-    expect({ ...again, seenToMs: 0, timeline: null }).toEqual({ ...first, seenToMs: 0, timeline: null })
+    expect({ ...again, simulatedToMs: 0, timeline: null }).toEqual({ ...first, simulatedToMs: 0, timeline: null })
     expect(again.simulatedToMs).toBe(2 * AT_MS)
     expect(again.timeline).toEqual(later.timeline)
     session.goTo(2 * AT_MS)

@@ -41,7 +41,7 @@ const exact = (atMs: number, of = plan()): SimulatorFrame => {
   session.goTo(atMs)
   return session.frame()
 }
-const without = (frame: SimulatorFrame) => ({ ...frame, seenToMs: 0, timeline: null, verdict: null })
+const without = (frame: SimulatorFrame) => ({ ...frame, simulatedToMs: 0, timeline: null, verdict: null })
 
 describe('a moment that the simulation has to run to', () => {
   it('ahead is told on the way, and then as it is', () => {
@@ -115,7 +115,7 @@ describe('a moment that the simulation has to run to', () => {
     const shown = ask({ kind: 'go-to', atMs: 20_000 })
     ask({ kind: 'stay' })
     settle()
-    expect(last()).toMatchObject({ isSettled: true, nowMs: shown.nowMs, seenToMs: shown.nowMs })
+    expect(last()).toMatchObject({ isSettled: true, nowMs: shown.nowMs, simulatedToMs: shown.nowMs })
   })
 
   it('is still run to where the film was paused behind what was seen', () => {

@@ -4,7 +4,7 @@ import { useGroupRows } from './useGroupRows'
 
 const answer = shallowRef<unknown>(null)
 vi.mock('../../composables', () => ({ useConsole: () => null }))
-vi.mock('../../composables/groups/useMomentQuery', () => ({ useAsked: () => ({ answer, failure: null }) }))
+vi.mock('../../composables/groups/useMomentQuery', () => ({ useMomentQuery: () => ({ answer, failure: null }) }))
 
 test('rows keep their place while they are held, and show fresh words there', async () => {
   const isHeld = ref(true)
