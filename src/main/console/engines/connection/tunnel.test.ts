@@ -11,7 +11,7 @@ it('a member behind a tunnel has timed out only if the route worked throughout i
   vi.useFakeTimers()
   const lost: SshRouteFailure = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
   let route: SshRouteFailure | null = null
-  const tunnel = { via: 'db1', failure: null, findBreak: async () => route } as unknown as Tunnel
+  const tunnel = { via: 'db1', failure: null, findBrokenHop: async () => route } as unknown as Tunnel
   const poll: MemberClient['poll'] = (timeoutMs) =>
     new Promise(
       (resolve) =>
