@@ -29,6 +29,8 @@ const ALONE = [
   'serve-recording',
   'strangers/*',
 ].map((name) => `test/integration/${name}.test.ts`)
+/** The one test of real processes that `npm test` runs. */
+const CLUSTER = 'test/integration/sandbox.test.ts'
 /** Real engines, two at a time. */
 const ENGINES = 'test/integration/engines/*.test.ts'
 /** Real processes on a slow machine. */
@@ -89,13 +91,14 @@ export default defineConfig({
         extends: true,
         test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] },
       },
+      { extends: true, test: { name: 'cluster', ...PATIENT, include: [CLUSTER] } },
       {
         extends: true,
         test: {
           name: 'together',
           ...PATIENT,
           include: ['test/integration/**/*.test.ts'],
-          exclude: [...ALONE, ENGINES],
+          exclude: [...ALONE, CLUSTER, ENGINES],
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },

@@ -1,4 +1,4 @@
-// npm run nightly [-- NAME ...]: what takes longer than npm test allows, all of it or the named parts. Exit code 1 if
+// npm run nightly [-- NAME ...]: what takes longer than test:full allows, all of it or the named parts. Exit code 1 if
 // any part failed.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ensureDependencies } from './setup/dependencies.mjs'

@@ -1,5 +1,5 @@
-// npm run test:package: builds the .deb, installs it, uses it as an ordinary user, and removes it. Also a part of npm
-// test.
+// npm run test:package: builds the .deb, installs it, uses it as an ordinary user, and removes it. Also a part of
+// test:full.
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'

@@ -1,11 +1,13 @@
-// npm test: sets up what is missing, then every check there is. Its last line says how many passed, failed and were
-// skipped.
+// npm test: the checks to run before a commit, in minutes and without database engines.
+// npm run test:full (--full): all other tests. Both set up what they need, and end with a line that says how many
+// passed, failed and were skipped. With CI set, what cannot be set up is a failure.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep, warn } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
+import { NEEDS } from './setup/packages.mjs'
 import { inRoot } from './setup/places.mjs'
 import { run } from './setup/run.mjs'
 import { say } from './setup/say.mjs'
@@ -14,17 +16,22 @@ const results = (name) => inRoot('test-results', name)
 const seconds = (sinceMs) => `${((Date.now() - sinceMs) / 1000).toFixed(0)} s`
 /**
  * Seeds beside those of the tests, about 25 s of one core for each protocol: always the same, so that a failure is one
- * of the change at hand.
+ * of the change at hand. `npm test` runs the first `quickShare` of them, and test:full the others.
  */
 const CAMPAIGN = {
   firstSeed: 1_000_000,
+  quickShare: 0.1,
   seeds: { raft: 250, paxos: 150, pbft: 50, 'primary-backup': 200, chain: 200, quorum: 200, 'multi-primary': 200 },
   sharded: { shards: 100, transactions: 100 },
 }
 
+/** The main job in the real Electron: a first cluster under load and a partition, then an alert and its report. */
+const MAIN_JOB = '\\b(sandbox|night)\\.spec\\.ts'
+
 /** Real clusters get the processor first, then unit tests, some of which have deadlines, then what only computes. */
 const NICE = { unit: 10, computing: 19 }
 
+const SKIPPED = { passed: 0, failed: 0, skipped: 1 }
 const FAILURE_CHARACTERS_MAX = 1_200
 
 /** One program whose exit code is the result. */
@@ -74,35 +81,68 @@ async function vitest(name, projects, nice) {
   return vitestCounts(report, code)
 }
 
-/** The simulator over many seeds: one result for each protocol, none of whose seeds may break an invariant. */
-const campaign = ([name, seeds]) =>
-  check(`campaign of ${name}, ${seeds} seeds`, process.execPath, [
+/** The simulator over a share of the seeds: one result for each protocol, which may break no invariant. */
+function campaign([name, seeds], [from, to]) {
+  const [skipped, count] = [Math.round(seeds * from), Math.round(seeds * to) - Math.round(seeds * from)]
+  return check(`campaign of ${name}, ${count} seeds`, process.execPath, [
     inRoot('scripts', 'sim.mjs'),
-    name in CAMPAIGN.sharded ? '--profile' : '--protocol',
-    name,
-    '--seed',
-    String(CAMPAIGN.firstSeed),
-    '--seeds',
-    String(seeds),
-    '--jobs',
-    '1',
+    `${name in CAMPAIGN.sharded ? '--profile' : '--protocol'}=${name}`,
+    `--seed=${CAMPAIGN.firstSeed + skipped}`,
+    `--seeds=${count}`,
+    '--jobs=1',
   ])
+}
 
-/** Two at a time: all at once would take more of the processor than the unit tests get. */
-async function campaigns() {
+/** Two at a time: all at once would take more of the processor than the other tests get. */
+async function campaigns(share) {
   const waiting = Object.entries({ ...CAMPAIGN.seeds, ...CAMPAIGN.sharded }).values()
   const counts = []
   const lane = async () => {
-    for (const each of waiting) counts.push(await campaign(each))
+    for (const each of waiting) counts.push(await campaign(each, share))
   }
   await Promise.all([lane(), lane()])
   return counts
 }
 
-async function runAll() {
+/**
+ * A suite is what it needs, and lanes that run side by side. The parts of a lane run in order. What only computes has
+ * lanes of its own, and gets the time that is left while real clusters are waited for.
+ */
+const QUICK = {
+  needs: NEEDS.quickTests,
+  lanes: ({ endToEnd, electron }) => [
+    {
+      'Format, lint and types': () =>
+        Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))),
+      'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]),
+    },
+    {
+      'A real local cluster': () => vitest('cluster', ['cluster']),
+      'The main job in Electron': () => (electron === null ? SKIPPED : endToEnd(MAIN_JOB)),
+      'Unit, renderer and architecture tests': () =>
+        vitest('unit', ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit),
+    },
+  ],
+}
+const FULL = {
+  needs: NEEDS.tests,
+  lanes: ({ endToEnd, canTestPackage }) => [
+    { 'Campaigns of the simulator': () => campaigns([CAMPAIGN.quickShare, 1]) },
+    { Simulator: () => vitest('simulation', ['simulation'], NICE.computing) },
+    {
+      'Integration tests, side by side': () => vitest('together', ['together']),
+      'Real engines': () => vitest('engines', ['engines']),
+      'Integration tests, one at a time': () => vitest('integration', ['integration']),
+      'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
+      'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|${MAIN_JOB}`),
+    },
+  ],
+}
+
+async function runSuite({ needs, lanes }) {
   const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   const { runEndToEnd } = await import('./e2e.mjs')
-  const missing = await prepareTests()
+  const missing = await prepareTests(needs)
   const electron = await prepareDesktop().catch((error) => (warn(error), null))
   await prepareBuild()
   mkdirSync(results('.'), { recursive: true })
@@ -110,36 +150,23 @@ async function runAll() {
   process.env.NODE_COMPILE_CACHE = results('compiled')
   process.env.QUORATE_E2E_PICTURES = 'none'
   const parts = []
-  const part = async (title, work) => {
-    const startedAt = Date.now()
-    const counts = [await work()].flat()
-    for (const each of counts) parts.push({ title, ...each })
-    say.done(`=== ${title}: ${seconds(startedAt)}`)
+  const failures = [...missing, ...(electron === null ? ['Electron'] : [])].map((name) => `CI needs ${name}.`)
+  if (process.env.CI && failures.length > 0)
+    parts.push({ title: 'Set-up', passed: 0, failed: failures.length, skipped: 0, failures })
+  const runLane = async (lane) => {
+    for (const [title, work] of Object.entries(lane)) {
+      const startedAt = Date.now()
+      for (const counts of [await work()].flat()) parts.push({ title, ...counts })
+      say.done(`=== ${title}: ${seconds(startedAt)}`)
+    }
   }
-  if (missing.includes('etcd')) say.note('etcd is missing: integration tests that need it will be skipped.')
-  /** What only computes gets the time that is left while real clusters are waited for. */
-  const checking = async () => {
-    await part('Lint and types', async () =>
-      Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))),
-    )
-    await part('Campaigns of the simulator', campaigns)
-  }
-  const simulating = () => part('Simulator', () => vitest('simulation', ['simulation'], NICE.computing))
-  const waiting = async () => {
-    await part('Integration tests, side by side', () => vitest('together', ['together']))
-    await part('Real engines', () => vitest('engines', ['engines']))
-    await Promise.all([
-      part('Integration tests, one at a time', () => vitest('integration', ['integration'])),
-      part('Unit, renderer and architecture tests', () =>
-        vitest('unit', ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit),
-      ),
-    ])
-    await part('The installed package', () =>
-      canTestPackage(missing, electron) ? vitest('package', ['package']) : { passed: 0, failed: 0, skipped: 1 },
-    )
-    await part('End-to-end tests', () => runEndToEnd({ electron, missing, extra: ['--grep-invert=@pictures'] }))
-  }
-  await Promise.all([checking(), simulating(), waiting()])
+  await Promise.all(
+    lanes({
+      electron,
+      endToEnd: (filter) => runEndToEnd({ electron, missing, extra: [filter] }),
+      canTestPackage: () => canTestPackage(missing, electron),
+    }).map(runLane),
+  )
   return parts
 }
 
@@ -161,7 +188,7 @@ function summarise(parts) {
 await runStep(async () => {
   await ensureDependencies()
   await ensureNode(import.meta.url)
-  const { passed, failed, skipped } = summarise(await runAll())
+  const { passed, failed, skipped } = summarise(await runSuite(process.argv.includes('--full') ? FULL : QUICK))
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`)
   process.exitCode = failed === 0 ? 0 : 1
 })

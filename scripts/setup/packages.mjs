@@ -20,10 +20,18 @@ const WINDOW = [
 const UNPACK = [command('unzip', 'unzip')]
 const COMPILE = [command('python3', 'python3'), command('make', 'make'), command('g++', 'g++')]
 const DEB = [command('dpkg-deb', 'dpkg')]
-const TESTS = [
-  ...DEB,
+/** For `npm test`, which installs no database engine. */
+const QUICK_TESTS = [
   command('Xvfb', 'xvfb'),
   command('xauth', 'xauth'),
+  command('openssl', 'openssl'),
+  command('ssh', 'openssh-client'),
+  { kind: 'font', name: 'a Chinese font', debian: ['fonts-wqy-microhei'] },
+]
+const TESTS = [
+  ...QUICK_TESTS,
+  ...DEB,
+  command('xdg-mime', 'xdg-utils'),
   command('chromium', 'chromium'),
   command('etcd', 'etcd-server'),
   command('etcdctl', 'etcd-client'),
@@ -43,12 +51,16 @@ const TESTS = [
   command('rsync', 'rsync'),
   command('promtool', 'promtool', 'prometheus'),
   command('prometheus', 'prometheus'),
-  command('openssl', 'openssl'),
-  command('ssh', 'openssh-client'),
   command('sshd', 'openssh-server'),
-  { kind: 'font', name: 'a Chinese font', debian: ['fonts-wqy-microhei'] },
 ]
-export const NEEDS = { window: WINDOW, unpack: UNPACK, compile: COMPILE, deb: DEB, tests: TESTS }
+export const NEEDS = {
+  window: WINDOW,
+  unpack: UNPACK,
+  compile: COMPILE,
+  deb: DEB,
+  quickTests: QUICK_TESTS,
+  tests: TESTS,
+}
 
 /** The path of a command, or undefined. An absolute name stands for itself. */
 export function findCommand(name) {

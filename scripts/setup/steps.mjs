@@ -14,7 +14,7 @@ export async function prepareDesktop() {
 }
 
 /** What only tests use; what cannot be had is named, and the tests that need it are skipped aloud. */
-export const prepareTests = () => wishFor(NEEDS.tests, 'Some tests will be skipped')
+export const prepareTests = (needs = NEEDS.tests) => wishFor(needs, 'Some tests cannot run')
 
 /** Says so where the package cannot be tested. */
 export function canTestPackage(missing, electron) {

@@ -9,7 +9,7 @@ const SELF = 'test/architecture/files.test.ts'
 
 const LEFTOVERS: readonly RegExp[] = [
   /\b(TODO|FIXME|XXX|HACK)\b/,
-  /eslint-disable/,
+  /(es|ox)lint-disable/,
   /@ts-(ignore|nocheck|expect-error)/,
   /\b(it|test|describe)\.(only|todo)\b/,
   /lorem ipsum/i,

@@ -1,6 +1,6 @@
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { importProblem, layerOf } from '../../tools/eslint/import-layers.js'
+import { importProblem, layerOf } from './imports.js'
 import { files, importsOf, read, under } from './project'
 
 const sources = under('src', /\.(ts|vue)$/)
@@ -17,11 +17,20 @@ describe('layers', () => {
     const problems = sources
       .filter(({ name }) => layerOf(name) !== undefined)
       .flatMap(({ name }) =>
-        importsOf(read(name)).flatMap((specifier) =>
-          importProblem(name, specifier) === undefined ? [] : [`${name} imports ${specifier}`],
-        ),
+        importsOf(read(name)).flatMap((specifier) => {
+          const problem = importProblem(name, specifier)
+          return problem === undefined ? [] : [`${name} imports ${specifier}, but tools/layers.js says: ${problem}`]
+        }),
       )
     expect(problems).toEqual([])
+  })
+
+  // Lint forbids the other ways to a clock.
+  it('pure code does not read the clock with new Date()', () => {
+    const pure = sources.filter(({ name }) =>
+      /^src\/(core|sim|theory|runtime\/(ports|driver|wal))\/.*(?<!\.test)\.ts$/.test(name),
+    )
+    expect(pure.map(({ name }) => name).filter((name) => read(name).includes('new Date()'))).toEqual([])
   })
 
   it.each([

@@ -1,6 +1,6 @@
 /**
  * Seeds of special conditions over our own code, and proof that the simulator would notice if something were wrong.
- * `npm test` runs a campaign of ordinary seeds beside this.
+ * scripts/test.mjs runs a campaign of ordinary seeds beside this.
  */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolName } from '../../src/core/machine'

@@ -11,6 +11,8 @@ import { LOOPBACK_SOCKET_PATH, loopbackProtocols, tokenInFragment } from '../../
 import { scrapeConfiguration } from '../../../src/contract/metrics'
 import type { Metric } from '../../../src/contract/history'
 import { PROMETHEUS_SERIES } from '../../../src/main/console/engines/drivers/etcd/prometheus-series'
+import { exposition } from '../../../src/main/console/metrics/exposition'
+import { metricFamilies } from '../../../src/main/console/metrics/families'
 import { clientOf, momentOf, startConsole, untilState, value } from '../support/console'
 import { EtcdTestCluster, etcdInstalled } from '../support/etcd-cluster'
 import { temporaryFolder } from '../support/folders'
@@ -94,6 +96,11 @@ it('opens a port only when asked, tells one that is in use, and keeps its token 
   value(await client.call('system.setSettings', { metrics: null }))
   value(await client.call('metrics.access', {}))
   await expect(ask(port, bearing(renewed))).rejects.toThrow('ECONNREFUSED')
+})
+
+it.skipIf(!prometheusInstalled())('has names that promtool accepts, also of the metrics that few engines have', () => {
+  const families = metricFamilies([], '1', 0).map((family) => ({ ...family, lines: [[{}, 1] as const] }))
+  expect(lint(exposition(families, 'text'))).toBe('')
 })
 
 describe.skipIf(!etcdInstalled() || !prometheusInstalled())('with a real Prometheus', () => {

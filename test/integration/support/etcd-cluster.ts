@@ -9,6 +9,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { freePorts } from './ports'
 import { until } from './until'
+import { installed } from '../engines/support/servers'
 
 export interface EtcdFiles {
   readonly ca: string
@@ -47,19 +48,7 @@ export interface EtcdMemberProcess {
 const ETCD = process.env['ETCD_BINARY'] ?? 'etcd'
 const READY_TIMEOUT_MS = 30_000
 
-/** Says how to install it where it is missing; tests skip on the answer. */
-export function etcdInstalled(): boolean {
-  const missing = [
-    [ETCD, '--version'],
-    ['etcdctl', 'version'],
-    ['openssl', 'version'],
-  ].filter(([command = '', argument = '']) => spawnSync(command, [argument]).status !== 0)
-  if (missing.length === 0) return true
-  console.warn(
-    `SKIPPED: this machine lacks ${missing.map(([command]) => command).join(', ')}. Install with: apt-get install etcd-server etcd-client openssl`,
-  )
-  return false
-}
+export const etcdInstalled = (): boolean => installed('etcd-server etcd-client openssl', ETCD, 'etcdctl', 'openssl')
 
 export class EtcdTestCluster {
   readonly members: EtcdMemberProcess[] = []

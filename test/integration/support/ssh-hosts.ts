@@ -14,13 +14,13 @@ import {
 } from '../../../src/main/ssh'
 import { value } from './console'
 import { temporaryFolder } from './folders'
+import { installed } from '../engines/support/servers'
 
 const tool = path.resolve(import.meta.dirname, '../../../tools/sshd.mjs')
-const sshd = ['/usr/sbin/sshd', '/usr/local/sbin/sshd', '/usr/lib/ssh/sshd'].some((file) => existsSync(file))
 
 /** Clusters on hosts need hosts that look apart: root may make namespaces. */
 export const mayHaveHosts = (): boolean =>
-  sshd && process.platform === 'linux' && process.getuid?.() === 0 && isolates()
+  process.platform === 'linux' && process.getuid?.() === 0 && isolates() && installed('openssh-server', 'sshd')
 
 function isolates(): boolean {
   try {

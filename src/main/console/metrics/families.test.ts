@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import type { ClusterInfo } from '../../../contract/clusters'
@@ -144,16 +143,4 @@ it('exports each metric that the dashboard uses, and the documents list them all
   expect(namesIn('resources/grafana-dashboard.json').length).toBeGreaterThan(10)
   expect(names).toEqual(expect.arrayContaining(namesIn('resources/grafana-dashboard.json')))
   expect(namesIn('docs/metrics.md')).toEqual(names)
-})
-
-it('has names that promtool accepts, also of the metrics that few engines have', ({ skip }) => {
-  const { error, status, stderr } = spawnSync('promtool', ['check', 'metrics'], {
-    input: exposition(
-      FAMILIES.map((family) => ({ ...family, lines: [[{}, 1]] })),
-      'text',
-    ),
-    encoding: 'utf8',
-  })
-  skip(error !== undefined, 'This machine lacks promtool. Install with: apt-get install prometheus')
-  expect([status, stderr]).toEqual([0, ''])
 })

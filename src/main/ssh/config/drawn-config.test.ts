@@ -1,5 +1,4 @@
 /** Drawn configurations: our own reader has to find for each what `ssh -G` finds. */
-import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
@@ -7,13 +6,14 @@ import { afterAll, expect, test } from 'vitest'
 import { seededRandom, type Random } from '../../../core/base'
 import type { HostCommand } from '../../../contract/hosts'
 import { localContext, resolveHost, type LocalContext } from '.'
+import { installed } from '../../../../test/integration/engines/support/servers'
 
 /** For one that failed: `CONFIG_SEED=12 CONFIG_CASES=1 npx vitest run --project unit drawn-config`. */
 const FIRST_SEED = Number(process.env['CONFIG_SEED'] ?? 1)
 const CASES = Number(process.env['CONFIG_CASES'] ?? 150)
 const AT_ONCE = 3
 
-const hasSsh = spawnSync('ssh', ['-V']).status === 0
+const hasSsh = installed('openssh-client', 'ssh')
 
 const home = mkdtempSync(path.join(tmpdir(), 'quorate-ssh-config-'))
 mkdirSync(path.join(home, '.ssh', 'conf.d'), { recursive: true })

@@ -1,12 +1,13 @@
-import { execFile, execFileSync, spawnSync } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { HostCommand } from '../../../contract/hosts'
 import { commandsIn, localContext, listHosts, resolveHost, type LocalContext } from '.'
+import { installed } from '../../../../test/integration/engines/support/servers'
 
-const hasSsh = spawnSync('ssh', ['-V']).status === 0
+const hasSsh = installed('openssh-client', 'ssh')
 
 const home = mkdtempSync(path.join(tmpdir(), 'quorate-ssh-config-'))
 mkdirSync(path.join(home, '.ssh'))

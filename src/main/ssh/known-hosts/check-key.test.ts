@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { Duplex } from 'node:stream'
@@ -12,6 +12,7 @@ import { fingerprint, typeForAlgorithm } from './keys'
 import { knownHostsName, type HostEndpoint } from './names'
 import { parseKnownHosts } from './parse'
 import { certificateAuthority, findKeys, hostKeyAlgorithms, checkHostKey, type KnownKeys } from './check-key'
+import { installed } from '../../../../test/integration/engines/support/servers'
 
 const keys = makeServerKeys()
 const [ed25519, otherEd25519, ecdsa, rsa] = keys
@@ -81,7 +82,7 @@ describe('the key of a host', () => {
 })
 
 const HOSTS = 30
-const hasSsh = spawnSync('ssh', ['-V']).error === undefined
+const hasSsh = installed('openssh-client', 'ssh')
 
 test.skipIf(!hasSsh)(
   `ssh asks ${HOSTS} drawn hosts for the same type of key, and says the same of the key`,

@@ -9,12 +9,13 @@ import { fingerprint } from './keys'
 import { knownHostsName } from './names'
 import { parseKnownHosts } from './parse'
 import { findKeys } from './check-key'
+import { installed } from '../../../../test/integration/engines/support/servers'
 
 const keys = makeServerKeys()
 const FILES = 300
 /** How ssh-keygen writes markers. */
 const MARKERS = { revoked: 'REVOKED', 'cert-authority': 'CA' }
-const hasKeygen = spawnSync('ssh-keygen', ['-?']).error === undefined
+const hasKeygen = installed('openssh-client', 'ssh-keygen')
 
 /**
  * Returns what ssh-keygen prints for each list of arguments. One shell starts all of them: it does so ten times as fast

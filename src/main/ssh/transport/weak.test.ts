@@ -2,7 +2,6 @@
  * Servers that offer one weak algorithm and no other of its kind. ssh2 refuses each, so the system's `ssh` is tried
  * too.
  */
-import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import path from 'node:path'
@@ -20,8 +19,9 @@ import {
   startTestServer,
 } from '../../../../test/integration/support/ssh-server'
 import { SshLogParser } from './system/log-parser'
+import { installed } from '../../../../test/integration/engines/support/servers'
 
-const hasSsh = process.platform !== 'win32' && spawnSync('ssh', ['-V']).status === 0
+const hasSsh = process.platform !== 'win32' && installed('openssh-client', 'ssh')
 const GOOD = {
   kex: 'curve25519-sha256',
   hostKey: 'ssh-ed25519',

@@ -26,13 +26,15 @@ import { until } from '../../support/until'
 export const PATIENCE_MS = 150_000
 const TOOL_BYTES_MAX = 64 * 1024 * 1024
 
-/** Returns whether all programs are there, and names the Debian packages if not. Tests skip on the answer. */
+/** Returns whether all programs are there. If not, names their Debian packages: tests then skip, but fail in CI. */
 export function installed(packages: string, ...programs: readonly string[]): boolean {
   const folders = [...(process.env['PATH'] ?? '').split(path.delimiter), '/usr/sbin']
   const missing = programs.filter((program) => !folders.some((folder) => existsSync(path.resolve(folder, program))))
-  if (missing.length > 0)
-    console.warn(`SKIPPED: this machine lacks ${missing.join(', ')}. Install with: apt-get install ${packages}`)
-  return missing.length === 0
+  if (missing.length === 0) return true
+  const message = `this machine lacks ${missing.join(', ')}. Install with: apt-get install ${packages}`
+  if (process.env['CI']) throw new Error(`CI skips no test, and ${message}`)
+  console.warn(`SKIPPED: ${message}`)
+  return false
 }
 
 function send(pid: number, signal: NodeJS.Signals): void {

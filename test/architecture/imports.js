@@ -1,7 +1,7 @@
-// Checks every import against the table in layers.js: the path of a file says what it may touch.
+// Checks every import against the table in tools/layers.js: the path of a file says what it may touch.
 import { builtinModules } from 'node:module'
 import path from 'node:path'
-import { HANDLERS, LAYERS, TEST_PACKAGES } from './layers.js'
+import { HANDLERS, LAYERS, TEST_PACKAGES } from '../../tools/layers.js'
 
 const BUILTIN = new Set(builtinModules)
 const segmentsOf = (file) => file.split('/')
@@ -29,7 +29,7 @@ function packageOf(specifier) {
 /** The reason why `file` may not import `specifier`, or nothing. */
 export function importProblem(file, specifier) {
   const layer = layerOf(file)
-  if (!layer) return { messageId: 'unknown', data: { file } }
+  if (!layer) return 'it is in no layer'
   const { row, island } = layer
   const isTest = /\.test\.ts$/.test(file)
   if (specifier.startsWith('.')) {
@@ -38,44 +38,14 @@ export function importProblem(file, specifier) {
     if (isTest && isUnder(target, 'test')) return
     if (HANDLERS.files.test(file) && HANDLERS.may.some((directory) => isUnder(target, directory))) return
     if (isUnder(target, island) || row.may.some((directory) => isUnder(target, directory))) return
-    return { messageId: 'layer', data: { from: island, to: target, allowed: row.may.join(', ') || 'nothing' } }
+    return `${island} may import ${row.may.join(', ') || 'nothing else'}`
   }
   if (specifier.startsWith('node:') || BUILTIN.has(specifier)) {
-    if (!row.node) return { messageId: 'node', data: { from: island, to: specifier } }
-    if (!specifier.startsWith('node:')) return { messageId: 'prefix', data: { to: specifier } }
+    if (!row.node) return `${island} may not use Node: ask for it through a port`
+    if (!specifier.startsWith('node:')) return `write 'node:${specifier}'`
     return
   }
   const name = packageOf(specifier)
   if ((isTest && TEST_PACKAGES.includes(name)) || row.pkg.includes(name)) return
-  return { messageId: 'package', data: { from: island, to: name, allowed: row.pkg.join(', ') || 'none' } }
-}
-
-export default {
-  meta: {
-    type: 'problem',
-    schema: [],
-    messages: {
-      layer: '{{from}} may not import {{to}} (allowed: {{allowed}}). See tools/eslint/layers.js.',
-      node: "{{from}} may not use Node built-ins ('{{to}}'). Ask for it through a port.",
-      prefix: "write 'node:{{to}}'.",
-      package: "{{from}} may not depend on package '{{to}}' (allowed: {{allowed}}).",
-      unknown: '{{file}} is in no layer: add a row to tools/eslint/layers.js.',
-    },
-  },
-  create(context) {
-    const file = path.relative(context.cwd, context.filename).split(path.sep).join('/')
-    if (!file.startsWith('src/')) return {}
-    if (!layerOf(file)) return { Program: (node) => context.report({ node, messageId: 'unknown', data: { file } }) }
-    const check = (node) => {
-      const specifier = node.source?.value
-      const problem = typeof specifier === 'string' ? importProblem(file, specifier) : undefined
-      if (problem) context.report({ node, ...problem })
-    }
-    return {
-      ImportDeclaration: check,
-      ExportNamedDeclaration: check,
-      ExportAllDeclaration: check,
-      ImportExpression: check,
-    }
-  },
+  return `${island} may depend on ${row.pkg.join(', ') || 'no package'}`
 }
