@@ -68,7 +68,7 @@ export const LAYERS = [
     'valibot',
   ]),
   // One domain each, blind to each other: a domain declares the interface it needs, service.ts passes it in.
-  row('src/main/console/*', ['src/contract', 'src/core', 'src/wire'], true, ['valibot']),
+  row('src/main/console/*', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot']),
   row('src/main/console/system', ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory'], true, [
     'valibot',
   ]),
@@ -93,12 +93,7 @@ export const LAYERS = [
     ['shamir-secret-sharing', 'valibot'],
   ),
   // Faults and load for managed clusters.
-  row(
-    'src/main/console/lab',
-    ['src/contract', 'src/core', 'src/main/console/hosts', 'src/main/console/managed'],
-    true,
-    ['valibot'],
-  ),
+  row('src/main/console/lab', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   // What concerns every cluster: it joins the domains that observe, record and alert.
   row('src/main/console/clusters', ['src/contract', 'src/core', 'src/wire', 'src/main/console'], true, ['valibot']),
   // A client of the clusters that have no leader.
@@ -116,17 +111,38 @@ export const LAYERS = [
   // It runs scenarios on a scratch console, as a user and as a client of its cluster.
   row(
     'src/main/console/theory',
-    ['src/contract', 'src/core', 'src/wire', 'src/theory', 'src/runtime/client', 'src/runtime/trust'],
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/theory',
+      'src/runtime/client',
+      'src/runtime/trust',
+      'src/main/console/time',
+    ],
     true,
   ),
   // Other machines are reached over SSH.
   row(
     'src/main/console/hosts',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed', 'src/main/console/data-directory'],
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/ssh',
+      'src/main/installed',
+      'src/main/console/data-directory',
+      'src/main/console/time',
+    ],
     true,
     ['valibot'],
   ),
-  row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
+  row(
+    'src/main/console/operations',
+    ['src/contract', 'src/core', 'src/main/console/hosts', 'src/main/console/time'],
+    true,
+    ['valibot'],
+  ),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
   row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, [
     'valibot',

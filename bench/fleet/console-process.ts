@@ -39,7 +39,9 @@ const used = new UsedHosts({
   onMetrics: () => undefined,
 })
 const desk = { answer: () => false } as unknown as PromptBroker
-serveChannel(socketChannel(new Socket({ fd: 3 })), hostsContract, hostHandlers({ desk, ways, used }), { log: console })
+serveChannel(socketChannel(new Socket({ fd: 3 })), hostsContract, hostHandlers({ prompts: desk, traces: ways, used }), {
+  log: console,
+})
 
 process
   .on('disconnect', () => process.exit())

@@ -89,7 +89,7 @@ export function manyQueues(queues = 10_000) {
     worstFirst: listMs({}),
     lastByName: listMs({ order: 'name', offset: queues - PAGE.limit }),
     filtered: listMs({ text: '77' }),
-    oneGroup: answerMs(() => deriveView({ moment, thresholds: DEFAULT_THRESHOLDS, earlier }, `q${queues - 1}`)),
+    oneGroup: answerMs(() => deriveView({ moment, thresholds: DEFAULT_THRESHOLDS, prior: earlier }, `q${queues - 1}`)),
   }
   const pastMomentMs = medianOf(() =>
     cpuMs(() => {

@@ -1,12 +1,9 @@
-import { HOST_MESSAGES } from './host-messages'
-
 /**
  * The English templates of all event and notice messages of the console service, with parameters in braces. Catalogues
  * in other languages are checked against it. Messages of derivations and alerts are in core/observe. A parameter whose
  * name ends in `Ms` is formatted as a duration.
  */
 export const CONSOLE_MESSAGES = {
-  ...HOST_MESSAGES,
   'event.console-started': 'Quorate {version} was started.',
   'event.console-stopped': 'Quorate was stopped.',
   'event.console-gap-filled':
@@ -205,6 +202,8 @@ export const CONSOLE_MESSAGES = {
   'notice.silences-set-aside': 'The silences could not be read. They were kept as {file}, and nothing is silenced.',
   'notice.receivers-set-aside': 'The receivers of alerts could not be read. They were kept as {file}. Add them again.',
   'notice.receiver-fails': 'Alerts do not reach {name}. {reason}',
+  'notice.notification-failed':
+    'The system did not show a notification. {title}: {body} Allow notifications for Quorate in the system settings, or add a receiver of alerts. macOS shows none of an unsigned app.',
   'notice.engines-set-aside':
     'The list of attached clusters could not be read. It was kept as {file}. Attach them again.',
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left alone: {reason}',

@@ -20,21 +20,21 @@ export interface EngineRule extends EngineLimit {
   /** Who publishes the rule, or "Quorate" if the engine's project has none. */
   readonly source: string
   /**
-   * `says` describes the problem, and may contain {name}, {subject}, {detail}, {value} and {limit}; for a duration the
-   * last two are {valueMs} and {limitMs}. {reporters} lists the members that report it: {reporting} of the {answering}
-   * responding members. `cause` and `advice` take no parameters.
+   * `message` describes the problem, and may contain {name}, {subject}, {detail}, {value} and {limit}; for a duration
+   * the last two are {valueMs} and {limitMs}. {reporters} lists the members that report it: {reporting} of the
+   * {answering} responding members. `cause` and `advice` take no parameters.
    */
-  readonly words: Translations<Readonly<Record<'title' | 'says' | 'cause' | 'advice', string>>>
+  readonly translations: Translations<Readonly<Record<'title' | 'message' | 'cause' | 'advice', string>>>
 }
 
 /** Returns the messages of rules in one language, under the keys that their issues use. */
 export const messagesOfRules = (rules: readonly EngineRule[], language: keyof Translations): Record<string, string> =>
   Object.fromEntries(
-    rules.flatMap(({ code, words }) => {
-      const { title, says, cause, advice } = words[language]
+    rules.flatMap(({ code, translations }) => {
+      const { title, message, cause, advice } = translations[language]
       return [
         [`rule.${code}`, title],
-        [`issue.${code}`, says],
+        [`issue.${code}`, message],
         [`cause.${code}`, cause],
         [`advice.${code}`, advice],
       ]
@@ -51,7 +51,7 @@ export interface EngineMetric {
   /** The alert rule that applies to it. */
   readonly rule?: IssueCode
   /** `help` describes in one sentence what it measures, and names its source in the engine. */
-  readonly words: Translations<Readonly<Record<'title' | 'help', string>>>
+  readonly translations: Translations<Readonly<Record<'title' | 'help', string>>>
 }
 
 /** An engine-specific setting, such as a database name. In an address it is `?name=value`. */

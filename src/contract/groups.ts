@@ -45,7 +45,7 @@ export const groupsContract = {
 export interface DerivationInput {
   readonly moment: ClusterMoment
   readonly thresholds: Thresholds
-  readonly earlier: DerivationState
+  readonly prior: DerivationState
 }
 
 /**
@@ -53,16 +53,16 @@ export interface DerivationInput {
  * omitted, if that is unambiguous.
  */
 export function deriveView(
-  { moment, thresholds, earlier }: DerivationInput,
+  { moment, thresholds, prior }: DerivationInput,
   name: string | null,
   nowMs = moment.atMs,
 ): Result<ClusterView, 'not-found'> {
   if (name === null) {
-    const derivation = derive(moment, nowMs, thresholds, earlier)
+    const derivation = derive(moment, nowMs, thresholds, prior)
     return ok({ moment: withShownGroups(moment, derivation), derivation, thresholds })
   }
   const matchingIds = (text: string, limit: number): string[] =>
-    listGroups({ text, only: null, order: 'name', offset: 0, limit, held: [] }, moment, thresholds, earlier).rows.map(
+    listGroups({ text, only: null, order: 'name', offset: 0, limit, held: [] }, moment, thresholds, prior).rows.map(
       (row) => row.groupId,
     )
   const resolveBySuffix = (): string => {
@@ -72,8 +72,7 @@ export function deriveView(
     return others.length === 0 ? first : name
   }
   const one =
-    deriveGroupById(name, moment, thresholds, earlier) ??
-    deriveGroupById(resolveBySuffix(), moment, thresholds, earlier)
+    deriveGroupById(name, moment, thresholds, prior) ?? deriveGroupById(resolveBySuffix(), moment, thresholds, prior)
   if (one !== null) return ok({ ...one, thresholds })
   const [similar, any] = [matchingIds(name, NAMES_HINTED_MAX), matchingIds('', NAMES_HINTED_MAX)]
   const hint =

@@ -91,7 +91,7 @@ export type HostPrompt =
   /** A security key is waiting to be touched. The prompt closes by itself; an answer only hides it. */
   | { readonly kind: 'touch'; readonly id: string; readonly host: string; readonly text: string }
 
-const ANSWER_CHARACTERS_MAX = 4_096
+const RESPONSE_CHARACTERS_MAX = 4_096
 const hostText = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
 /** A path on the console's machine. */
 const sshConfig = v.exactOptional(hostText)
@@ -113,7 +113,7 @@ export const hostsContract = {
   'hosts.answer': call<null>()(
     v.object({
       questionId: v.string(),
-      answer: v.nullable(v.pipe(v.string(), v.maxLength(ANSWER_CHARACTERS_MAX))),
+      answer: v.nullable(v.pipe(v.string(), v.maxLength(RESPONSE_CHARACTERS_MAX))),
       keep: v.exactOptional(v.boolean()),
     }),
     [],

@@ -36,9 +36,11 @@ describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
 
   it('has rules of its own, each with a source and the same parameters in both languages', () => {
     expect(new Set(rules.map(({ code }) => code)).size).toBe(rules.length)
-    for (const { code, source, limit, words } of rules) {
+    for (const { code, source, limit, translations } of rules) {
       // An engine that manages databases also lists rules of their engine.
-      const lenders = takesDbAuth ? ENGINES.filter((each) => each.rules.some((rule) => rule.words === words)) : []
+      const lenders = takesDbAuth
+        ? ENGINES.filter((each) => each.rules.some((rule) => rule.translations === translations))
+        : []
       expect(code).toMatch(new RegExp(`^(${[id, ...lenders.map((each) => each.id)].join('|')})\\.[a-z-]+$`))
       expect(source, code).not.toBe('')
       const given = [
@@ -50,9 +52,9 @@ describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
         'answering',
         ...(limit?.unit === 'ms' ? ['valueMs', 'limitMs'] : limit === null ? ['value'] : ['value', 'limit']),
       ]
-      expect(given, code).toEqual(expect.arrayContaining(placeholders(words.en.says)))
-      expect(placeholders(words['zh-CN'].says), code).toEqual(placeholders(words.en.says))
-      for (const { title, cause, advice } of Object.values(words))
+      expect(given, code).toEqual(expect.arrayContaining(placeholders(translations.en.message)))
+      expect(placeholders(translations['zh-CN'].message), code).toEqual(placeholders(translations.en.message))
+      for (const { title, cause, advice } of Object.values(translations))
         expect(placeholders(title + cause + advice), code).toEqual([])
     }
   })

@@ -1,9 +1,7 @@
 import type { ConsoleMessageKey } from '../console-messages'
-import hostSentences from './host-messages'
 
 /** The event and notice messages of the console service. The English originals are in the contract. */
 export default {
-  ...hostSentences,
   'event.console-started': 'Quorate {version} 已启动。',
   'event.console-stopped': 'Quorate 已停止。',
   'event.console-gap-filled': '此控制台曾离线。主机记录了最近 {forMs} 的观测，现已补入历史。',
@@ -177,6 +175,8 @@ export default {
   'notice.silences-set-aside': '静默列表无法读取，已另存为 {file}，现在没有任何静默。',
   'notice.receivers-set-aside': '告警接收器列表无法读取，已另存为 {file}。请重新添加。',
   'notice.receiver-fails': '告警无法送达 {name}。{reason}',
+  'notice.notification-failed':
+    '系统未能显示一条通知。{title}：{body} 请在系统设置中允许 Quorate 发送通知，或添加告警接收方。macOS 不显示未签名应用的通知。',
   'notice.engines-set-aside': '已接入集群的列表无法读取，已另存为 {file}。请重新接入。',
   'notice.sandbox-unreadable': '位于 {directory} 的集群无法读取，未作改动：{reason}',
   'notice.sandbox-not-started': '无法启动 {cluster}：{reason}',

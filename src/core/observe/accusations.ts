@@ -20,7 +20,7 @@ export const MISBEHAVIOUR = 'misbehaviour'
 const SEARCHED_MAX = 16
 
 export function accusationsOf(groupState: GroupState): readonly Accusation[] {
-  return groupState.voices.flatMap((member) =>
+  return groupState.memberStates.flatMap((member) =>
     (member.answering ? (member.observation?.alarms ?? []) : []).flatMap(({ code, text, about, proof }) =>
       code === MISBEHAVIOUR && about !== undefined && about !== member.id
         ? [{ by: member.id, about, text, isProven: proof !== undefined }]

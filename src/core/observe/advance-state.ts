@@ -15,36 +15,36 @@ import type { Thresholds } from './types'
 
 /** Returns the state after one more moment. */
 export function advanceDerivationState(
-  earlier: DerivationState,
+  prior: DerivationState,
   moment: ClusterMoment,
   thresholds: Thresholds = DEFAULT_THRESHOLDS,
 ): DerivationState {
-  const ranking = groupRankingOf(moment, thresholds, earlier)
+  const ranking = groupRankingOf(moment, thresholds, prior)
   if (ranking === null) {
     const groupId = onlyGroupId(moment)
-    const { answeredAtMs, linked } = earlier
+    const { respondedAtMs, linked } = prior
     return {
-      ...advanceGroupState({ ...stateOfOnlyGroup(earlier, groupId), answeredAtMs, linked }, moment, thresholds),
+      ...advanceGroupState({ ...stateOfOnlyGroup(prior, groupId), respondedAtMs, linked }, moment, thresholds),
       groupId,
-      census: ranking,
+      ranking,
       groups: INITIAL_DERIVATION_STATE.groups,
     }
   }
-  const members = advanceGroupState(earlier, withoutGroups(moment), thresholds)
+  const members = advanceGroupState(prior, withoutGroups(moment), thresholds)
   const groups = new Map(
     ranking.ranked
       .slice(0, GROUPS_SHOWN_MAX)
       .map(({ row }) => [
         row.groupId,
-        advanceGroupState(stateOfRow(earlier, row, thresholds), groupMomentOf(moment, row), thresholds),
+        advanceGroupState(stateOfRow(prior, row, thresholds), groupMomentOf(moment, row), thresholds),
       ]),
   )
   const lags = ranking.ranked.some(({ row }) => row.overLimit > 0)
   return {
     ...members,
-    census: ranking,
+    ranking,
     groups,
-    strainedSinceMs: members.strainedSinceMs ?? (lags ? (earlier.strainedSinceMs ?? moment.atMs) : null),
+    strainedSinceMs: members.strainedSinceMs ?? (lags ? (prior.strainedSinceMs ?? moment.atMs) : null),
   }
 }
 
@@ -53,8 +53,5 @@ export function buildDerivationState(
   moments: readonly ClusterMoment[],
   thresholds: Thresholds = DEFAULT_THRESHOLDS,
 ): DerivationState {
-  return moments.reduce(
-    (earlier, moment) => advanceDerivationState(earlier, moment, thresholds),
-    INITIAL_DERIVATION_STATE,
-  )
+  return moments.reduce((prior, moment) => advanceDerivationState(prior, moment, thresholds), INITIAL_DERIVATION_STATE)
 }

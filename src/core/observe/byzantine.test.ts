@@ -174,9 +174,9 @@ describe('a group in which members may lie', () => {
 })
 
 test('ballots are written as the protocol writes them', () => {
-  const fence = { kind: 'ballot' as const, value: 7n * 1024n + 2n, label: '7.n2' }
+  const epoch = { kind: 'ballot' as const, value: 7n * 1024n + 2n, label: '7.n2' }
   const moment = momentOf(
-    ['n1', 'n2', 'n3'].map((id) => responding(id, { role: id === 'n2' ? 'leader' : 'follower', fence })),
+    ['n1', 'n2', 'n3'].map((id) => responding(id, { role: id === 'n2' ? 'leader' : 'follower', fence: epoch })),
   )
   expect(spoken(moment)).toBe('Writes go on. n2 leads (ballot 7.n2). 3 of 3 voters agree; can lose 1.')
   const cells = derive(moment, NOW).matrix.rows.flatMap(({ cells: each }) =>

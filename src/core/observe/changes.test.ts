@@ -76,8 +76,8 @@ describe('events', () => {
       leader('n3', { term: 8 }),
       responding('n1', { term: 8, leader: 'n3' }),
     ])
-    const elected = (earlier: DerivationState) =>
-      eventsBetween(untold, led, DEFAULT_THRESHOLDS, earlier)
+    const elected = (prior: DerivationState) =>
+      eventsBetween(untold, led, DEFAULT_THRESHOLDS, prior)
         .filter(({ kind }) => kind === 'leader-elected')
         .map(({ nodeId }) => nodeId)
     expect([elected(buildDerivationState([calm, untold])), elected(buildDerivationState([untold]))]).toEqual([
@@ -89,8 +89,8 @@ describe('events', () => {
   test('who answers for the first time is not told as being back, and neither is a link', () => {
     const unborn = momentOf([unreachable('n1', 'unknown'), responding('n2', { links: [link('n1', false)] })])
     const born = momentOf([responding('n1'), responding('n2', { links: [link('n1', true)] })])
-    const words = (earlier: DerivationState): string[] =>
-      eventsBetween(unborn, born, DEFAULT_THRESHOLDS, earlier)
+    const words = (prior: DerivationState): string[] =>
+      eventsBetween(unborn, born, DEFAULT_THRESHOLDS, prior)
         .slice(0, 2)
         .map((event) => renderMessage(event.sentence))
     expect(words(buildDerivationState([unborn]))).toEqual(['n1 answers.', 'The link from n2 to n1 is up.'])

@@ -16,18 +16,20 @@ const votesOf = ({ needed, voters }: GroupState): LocalizedMessage['parameters']
  * Returns the configuration group if its margin is no larger than that of the members. With one member left, that
  * member is the limit regardless of votes.
  */
-const limitingConfigurationGroup = ({ deciders, voters }: GroupState): GroupState | null =>
-  deciders !== null && voters.length > 1 && spareAmong(deciders.electorates, agreeingVoters(deciders)) < voters.length
-    ? deciders
+const limitingConfigurationGroup = ({ configurationGroup, voters }: GroupState): GroupState | null =>
+  configurationGroup !== null &&
+  voters.length > 1 &&
+  spareAmong(configurationGroup.voterSets, agreeingVoters(configurationGroup)) < voters.length
+    ? configurationGroup
     : null
 
-function groupOf(deciders: GroupState): ConfigurationDerivation['group'] {
-  const matrix = matrixOf(deciders)
+function groupOf(configurationGroup: GroupState): ConfigurationDerivation['group'] {
+  const matrix = matrixOf(configurationGroup)
   return {
-    leaderId: deciders.quorum ? (deciders.reign?.leaderId ?? null) : null,
-    margin: marginOf(deciders, quorumStateOf(deciders, { everLed: true })),
-    nodes: nodesOf(deciders).filter(({ voter }) => voter),
-    matrix: { ...matrix, rows: matrix.rows.filter(({ nodeId }) => deciders.byId.get(nodeId)?.voter) },
+    leaderId: configurationGroup.quorum ? (configurationGroup.leaderTerm?.leaderId ?? null) : null,
+    margin: marginOf(configurationGroup, quorumStateOf(configurationGroup, { everLed: true })),
+    nodes: nodesOf(configurationGroup).filter(({ voter }) => voter),
+    matrix: { ...matrix, rows: matrix.rows.filter(({ nodeId }) => configurationGroup.byId.get(nodeId)?.voter) },
   }
 }
 
@@ -35,7 +37,7 @@ export function configurationOf(
   groupState: GroupState,
   { route, members, outside, witnesses }: OrderedMembership,
 ): ConfigurationDerivation {
-  const { deciders } = groupState
+  const { configurationGroup } = groupState
   return {
     route,
     members: idsOf(members),
@@ -44,42 +46,42 @@ export function configurationOf(
     limitedBy: limitingConfigurationGroup(groupState) === null ? 'members' : 'configuration-group',
     canLoseAsBuilt: Math.min(
       members.length + outside.length - 1,
-      deciders === null ? Infinity : deciders.voters.length - deciders.needed,
+      configurationGroup === null ? Infinity : configurationGroup.voters.length - configurationGroup.needed,
     ),
-    group: deciders && groupOf(deciders),
+    group: configurationGroup && groupOf(configurationGroup),
   }
 }
 
-export const chainRolesMessage = ({ route, members, fence }: OrderedMembership): LocalizedMessage =>
+export const chainRolesMessage = ({ route, members, fence: epoch }: OrderedMembership): LocalizedMessage =>
   message(`leads.${members.length === 1 ? 'alone' : route}`, {
     leader: members[0]?.name ?? '',
     tail: members.at(-1)?.name ?? '',
-    ...epochParameters(fence),
+    ...epochParameters(epoch),
   })
 
 export function smallerMarginMessage(groupState: GroupState, canLose: number): LocalizedMessage {
-  const deciders = limitingConfigurationGroup(groupState)
+  const configurationGroup = limitingConfigurationGroup(groupState)
   const left = canLose > 0 ? 'more' : 'none'
-  return deciders === null
+  return configurationGroup === null
     ? message(`margin.members.${left}`, { canLose })
-    : message(`margin.votes.${left}`, { canLose, ...votesOf(deciders) })
+    : message(`margin.votes.${left}`, { canLose, ...votesOf(configurationGroup) })
 }
 
 /** Returns a clause on what is wrong although all members respond and are connected; null if nothing is. */
 export function membershipFailureClause(
-  { deciders }: GroupState,
+  { configurationGroup }: GroupState,
   { outside }: OrderedMembership,
 ): LocalizedMessage | null {
   if (outside.length > 0) return membersMessage('trouble.outside', outside)
-  if (deciders === null) return null
-  if (!deciders.quorum) return message('trouble.undecided')
-  const disagreeing = deciders.voters.filter(({ id }) => !agreeingVoters(deciders).has(id))
+  if (configurationGroup === null) return null
+  if (!configurationGroup.quorum) return message('trouble.undecided')
+  const disagreeing = configurationGroup.voters.filter(({ id }) => !agreeingVoters(configurationGroup).has(id))
   return disagreeing.length > 0 ? membersMessage('trouble.no-vote', disagreeing) : null
 }
 
 /** Explains which members block writes, and whether the others can continue without them. */
 export function blockedWritesDiagnosis(groupState: GroupState): Pick<HealthIssue, 'sentence' | 'cause' | 'advice'> {
-  const { deciders, voters } = groupState
+  const { configurationGroup, voters } = groupState
   const awaited = voters.filter(({ id }) => !agreeingVoters(groupState).has(id))
   if (!voters.some(({ answering }) => answering))
     return {
@@ -88,11 +90,11 @@ export function blockedWritesDiagnosis(groupState: GroupState): Pick<HealthIssue
       advice: 'advice.restore-members',
     }
   if (
-    deciders !== null &&
-    (lacksMajority(deciders) || (!deciders.quorum && groupState.partition?.isCertain === true))
+    configurationGroup !== null &&
+    (lacksMajority(configurationGroup) || (!configurationGroup.quorum && groupState.partition?.isCertain === true))
   ) {
     return {
-      sentence: membersMessage('waits.stuck', awaited, votesOf(deciders)),
+      sentence: membersMessage('waits.stuck', awaited, votesOf(configurationGroup)),
       cause: 'cause.majority-down',
       advice: 'advice.restore-votes',
     }

@@ -20,11 +20,11 @@ interface CommitHighWaterMark {
 }
 
 export interface DataLossState {
-  readonly words: ReadonlyMap<string, CommitHighWaterMark>
+  readonly highWaterMarks: ReadonlyMap<string, CommitHighWaterMark>
   readonly lost: ReadonlyMap<string, DataLoss>
 }
 
-export const INITIAL_DATA_LOSS_STATE: DataLossState = { words: new Map(), lost: new Map() }
+export const INITIAL_DATA_LOSS_STATE: DataLossState = { highWaterMarks: new Map(), lost: new Map() }
 
 const indexOf = (position: LogObservation['last']): bigint | null => (isUnknown(position) ? null : position.value)
 
@@ -53,31 +53,31 @@ function advanceMark(
  * received it from.
  */
 const mustHoldEntries = (
-  { leaderId, fence }: Pick<CountedDataLoss, 'leaderId' | 'fence'>,
+  { leaderId, fence: epoch }: Pick<CountedDataLoss, 'leaderId' | 'fence'>,
   { keptAfter, keptBy }: CommitHighWaterMark,
-): boolean => fence > keptAfter || (fence === keptAfter && keptBy !== null && leaderId !== keptBy)
+): boolean => epoch > keptAfter || (epoch === keptAfter && keptBy !== null && leaderId !== keptBy)
 
 /**
  * Returns the state after `moment`. A proof holds until its member is removed, or has caught up with the leader that
  * lacked entries.
  */
-export function advanceDataLossState(moment: ClusterMoment, earlier: DataLossState): DataLossState {
+export function advanceDataLossState(moment: ClusterMoment, prior: DataLossState): DataLossState {
   const groups = new Map<string, GroupObservation>()
   for (const observation of moment.observations) {
     const group = observation.reachability === 'ok' ? mainGroup(observation) : null
     if (group !== null) groups.set(observation.nodeId, group)
   }
-  const leaders = [...groups].flatMap(([leaderId, { role, fence, log }]) => {
+  const leaders = [...groups].flatMap(([leaderId, { role, fence: epoch, log }]) => {
     const has = indexOf(log.last)
-    return isLeaderRole({ role }) && !isUnknown(fence) && has !== null && log.keptAfter !== undefined
-      ? [{ leaderId, fence: fence.value, has }]
+    return isLeaderRole({ role }) && !isUnknown(epoch) && has !== null && log.keptAfter !== undefined
+      ? [{ leaderId, fence: epoch.value, has }]
       : []
   })
   const marks = new Map<string, CommitHighWaterMark>()
   const lost = new Map<string, DataLoss>()
   for (const nodeId of new Set([...moment.expected.map(({ id }) => id), ...groups.keys()])) {
     const group = groups.get(nodeId)
-    const before = earlier.words.get(nodeId)
+    const before = prior.highWaterMarks.get(nodeId)
     const mark = group === undefined ? before : advanceMark(before, group)
     if (mark !== undefined) marks.set(nodeId, mark)
     const counted =
@@ -87,7 +87,7 @@ export function advanceDataLossState(moment: ClusterMoment, earlier: DataLossSta
           .map((leader) => ({ nodeId, had: mark.committed, ...leader }))
           .find((leader) => leader.leaderId !== nodeId && mustHoldEntries(leader, mark) && leader.has < mark.committed))
     const found = counted ?? (group?.lackedBy === undefined ? undefined : { nodeId, leaderId: group.lackedBy })
-    const known = earlier.lost.get(nodeId)
+    const known = prior.lost.get(nodeId)
     const stillHolds =
       known !== undefined &&
       ('had' in known && known.leaderId !== null
@@ -96,7 +96,7 @@ export function advanceDataLossState(moment: ClusterMoment, earlier: DataLossSta
     if (found !== undefined) lost.set(nodeId, found)
     else if (stillHolds) lost.set(nodeId, known)
   }
-  return { words: marks, lost }
+  return { highWaterMarks: marks, lost }
 }
 
 function ownLoss(

@@ -9,15 +9,16 @@ import type { HealthIssue, LocalizedMessage } from './types'
 /** An upper bound on the margin from outside the group. `canLose` is null if unknown. */
 export interface MarginLimit {
   readonly canLose: number | null
-  readonly sentences: readonly LocalizedMessage[]
+  readonly messages: readonly LocalizedMessage[]
   /** True if the bound is lower than designed. */
   readonly isAtRisk?: boolean
 }
 
-const dependencyIn = ({ voices }: GroupState): DependencyStatus | undefined =>
-  voices.flatMap(({ observation }) => observation ?? []).toSorted((one, other) => other.atMs - one.atMs)[0]?.dependency
+const dependencyIn = ({ memberStates }: GroupState): DependencyStatus | undefined =>
+  memberStates.flatMap(({ observation }) => observation ?? []).toSorted((one, other) => other.atMs - one.atMs)[0]
+    ?.dependency
 
-const hasFailsafe = ({ voices }: GroupState): boolean => voices.some(({ group }) => group?.hasFailsafe)
+const hasFailsafe = ({ memberStates }: GroupState): boolean => memberStates.some(({ group }) => group?.hasFailsafe)
 
 /**
  * Returns the bound that the dependency sets. In failsafe mode, losing the DCS does not stop writes, but the next
@@ -27,14 +28,14 @@ export function dependencyLimit(groupState: GroupState): MarginLimit | null {
   const dependency = dependencyIn(groupState)
   if (dependency === undefined) return null
   const { name, writes } = dependency
-  if (writes === 'refused') return { canLose: 0, sentences: [] }
-  if (dependency.canLose === null) return { canLose: null, sentences: [message('margin.dependency.unknown', { name })] }
+  if (writes === 'refused') return { canLose: 0, messages: [] }
+  if (dependency.canLose === null) return { canLose: null, messages: [message('margin.dependency.unknown', { name })] }
   const isFailsafe = hasFailsafe(groupState)
   const canLose = Math.max(0, dependency.canLose) + Number(isFailsafe)
   return {
     canLose,
     isAtRisk: dependency.isAtRisk === true,
-    sentences: [
+    messages: [
       message(`margin.dependency.${isFailsafe ? 'failsafe' : canLose === 0 ? 'none' : 'more'}`, { name, canLose }),
     ],
   }
@@ -45,7 +46,7 @@ export function dependencyMessages(groupState: GroupState): LocalizedMessage[] {
   return dependency === undefined ? [] : [message('layout.dependency', { name: dependency.name })]
 }
 
-export function dependencyDownIssues({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] {
+export function dependencyDownIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
   const dependency = dependencyIn(groupState)
   if (dependency?.writes !== 'refused') return []
   const isFailsafe = hasFailsafe(groupState)

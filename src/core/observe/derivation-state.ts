@@ -22,7 +22,7 @@ export interface LagPoint {
 
 export interface DerivationState extends DataLossState, StartTimes {
   /** When each member last responded. */
-  readonly answeredAtMs: ReadonlyMap<string, number>
+  readonly respondedAtMs: ReadonlyMap<string, number>
   /** When a quorum was last seen; null if never. */
   readonly quorumAtMs: number | null
   /** The last state in which the write status was known; null if there was none. */
@@ -35,14 +35,14 @@ export interface DerivationState extends DataLossState, StartTimes {
   readonly everLed: boolean
   /** Lag readings per follower, oldest first. */
   readonly lag: ReadonlyMap<string, readonly LagPoint[]>
-  readonly vitals: MetricIssueState
+  readonly metricIssues: MetricIssueState
   /** The group that this state describes; '' while no group is known. */
   readonly groupId: string
   /**
    * The last group ranking of a multi-group cluster; null for a single group. With a ranking, the other fields describe
    * only members and links.
    */
-  readonly census: GroupRanking | null
+  readonly ranking: GroupRanking | null
   /** The state of each of the worst groups. For the others, the ranking provides one moment. */
   readonly groups: ReadonlyMap<string, DerivationState>
 }
@@ -50,22 +50,22 @@ export interface DerivationState extends DataLossState, StartTimes {
 export const linkKey = (fromId: string, toId: string): string => `${fromId}>${toId}`
 
 export const INITIAL_DERIVATION_STATE: DerivationState = {
-  answeredAtMs: new Map(),
+  respondedAtMs: new Map(),
   linked: new Set(),
   quorumAtMs: null,
   lastSeen: null,
   strainedSinceMs: null,
   everLed: false,
   lag: new Map(),
-  words: new Map(),
+  highWaterMarks: new Map(),
   lost: new Map(),
   watchedAtMs: null,
-  reigns: new Map(),
+  leaderTerms: new Map(),
   outage: null,
   groupId: '',
-  census: null,
+  ranking: null,
   groups: new Map(),
-  vitals: INITIAL_METRIC_ISSUE_STATE,
+  metricIssues: INITIAL_METRIC_ISSUE_STATE,
 }
 
 function extendLag(
@@ -93,53 +93,53 @@ function extendLinked(known: DerivationState['linked'], moment: ClusterMoment): 
 }
 
 function withResponseTimes(
-  known: DerivationState['answeredAtMs'],
+  known: DerivationState['respondedAtMs'],
   moment: ClusterMoment,
-): DerivationState['answeredAtMs'] {
-  const answeredAtMs = new Map(known)
+): DerivationState['respondedAtMs'] {
+  const respondedAtMs = new Map(known)
   for (const { nodeId, reachability, atMs } of moment.observations) {
-    if (reachability === 'ok') answeredAtMs.set(nodeId, Math.max(atMs, answeredAtMs.get(nodeId) ?? 0))
+    if (reachability === 'ok') respondedAtMs.set(nodeId, Math.max(atMs, respondedAtMs.get(nodeId) ?? 0))
   }
-  return answeredAtMs
+  return respondedAtMs
 }
 
 /** Returns the state for the only group of a cluster. */
-export function stateOfOnlyGroup(earlier: DerivationState, groupId: string): DerivationState {
-  const isSameGroup = earlier.census === null && [groupId, ''].includes(earlier.groupId)
-  return earlier.groups.get(groupId) ?? (isSameGroup || groupId === '' ? earlier : INITIAL_DERIVATION_STATE)
+export function stateOfOnlyGroup(prior: DerivationState, groupId: string): DerivationState {
+  const isSameGroup = prior.ranking === null && [groupId, ''].includes(prior.groupId)
+  return prior.groups.get(groupId) ?? (isSameGroup || groupId === '' ? prior : INITIAL_DERIVATION_STATE)
 }
 
 /** Returns the state for one group of a multi-group cluster. */
 export function stateOfRow(
-  earlier: DerivationState,
+  prior: DerivationState,
   { groupId, everLed, known }: GroupRow,
   thresholds: Thresholds,
 ): DerivationState {
-  const { census, answeredAtMs } = earlier
-  const was = earlier.groups.has(groupId) ? undefined : census?.table.rows.get(groupId)
+  const { ranking, respondedAtMs } = prior
+  const was = prior.groups.has(groupId) ? undefined : ranking?.table.rows.get(groupId)
   const own =
-    census && was
-      ? advanceGroupState(INITIAL_DERIVATION_STATE, groupMomentOf(census.moment, was), thresholds)
-      : stateOfOnlyGroup(earlier, groupId)
+    ranking && was
+      ? advanceGroupState(INITIAL_DERIVATION_STATE, groupMomentOf(ranking.moment, was), thresholds)
+      : stateOfOnlyGroup(prior, groupId)
   return {
     ...own,
     ...known,
     everLed: own.everLed || everLed,
-    answeredAtMs,
-    census: null,
+    respondedAtMs,
+    ranking: null,
     groups: INITIAL_DERIVATION_STATE.groups,
   }
 }
 
 /** Advances the state of one group by one moment. */
 export function advanceGroupState(
-  earlier: DerivationState,
+  prior: DerivationState,
   moment: ClusterMoment,
   thresholds: Thresholds,
 ): DerivationState {
-  const known = advanceDataLossState(moment, earlier)
+  const known = advanceDataLossState(moment, prior)
   const groupState = groupStateOf(moment, moment.atMs, thresholds, known.lost)
-  const state = quorumStateOf(groupState, earlier)
+  const state = quorumStateOf(groupState, prior)
   const readings = lagReadings(groupState)
   const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean =>
     !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
@@ -152,20 +152,20 @@ export function advanceGroupState(
         violatedRules(each, thresholds).some(([, { limit }]) => limit !== null),
     )
   return {
-    ...earlier,
+    ...prior,
     ...known,
-    answeredAtMs: withResponseTimes(earlier.answeredAtMs, moment),
-    linked: extendLinked(earlier.linked, moment),
-    quorumAtMs: groupState.quorum ? moment.atMs : earlier.quorumAtMs,
-    ...startTimesOf(groupState, state, earlier),
-    lastSeen: state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : earlier.lastSeen,
-    strainedSinceMs: isOverThreshold ? (earlier.strainedSinceMs ?? moment.atMs) : null,
-    everLed: earlier.everLed || hasHadLeader(moment),
-    vitals: advanceMetricIssueState(earlier.vitals, groupState),
+    respondedAtMs: withResponseTimes(prior.respondedAtMs, moment),
+    linked: extendLinked(prior.linked, moment),
+    quorumAtMs: groupState.quorum ? moment.atMs : prior.quorumAtMs,
+    ...startTimesOf(groupState, state, prior),
+    lastSeen: state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : prior.lastSeen,
+    strainedSinceMs: isOverThreshold ? (prior.strainedSinceMs ?? moment.atMs) : null,
+    everLed: prior.everLed || hasHadLeader(moment),
+    metricIssues: advanceMetricIssueState(prior.metricIssues, groupState),
     lag: extendLag(
-      earlier.lag,
+      prior.lag,
       moment,
-      readings.map(({ voice: member, atMs, distance }) => ({ nodeId: member.id, atMs, value: distance })),
+      readings.map(({ member, atMs, distance }) => ({ nodeId: member.id, atMs, value: distance })),
     ),
   }
 }

@@ -46,30 +46,31 @@ function reporterOf(
 }
 
 function reportedLeader(groupState: GroupState, state: ClusterState): ReportedValue<string | null> {
-  const { reign, nowMs } = groupState
-  if (hasLeader(groupState) && reign !== null) return { value: reign.leaderId, ...reporterOf(groupState, reign) }
+  const { leaderTerm, nowMs } = groupState
+  if (hasLeader(groupState) && leaderTerm !== null)
+    return { value: leaderTerm.leaderId, ...reporterOf(groupState, leaderTerm) }
   if (state === 'unknown' || state === 'stopped') return { unknown: 'unreachable', by: CONSOLE, atMs: nowMs }
   return { value: null, by: CONSOLE, atMs: nowMs }
 }
 
 function reportedEpoch(groupState: GroupState): ReportedValue<Epoch> {
-  const { reign, nowMs } = groupState
-  if (hasLeader(groupState) && reign !== null && !isUnknown(reign.fence))
-    return { value: reign.fence, ...reporterOf(groupState, reign) }
-  let best: { fence: Epoch; voice: MemberState } | null = null
+  const { leaderTerm, nowMs } = groupState
+  if (hasLeader(groupState) && leaderTerm !== null && !isUnknown(leaderTerm.fence))
+    return { value: leaderTerm.fence, ...reporterOf(groupState, leaderTerm) }
+  let best: { fence: Epoch; member: MemberState } | null = null
   // A standby may still be in the previous primary's epoch.
-  for (const member of hasLeader(groupState) && groupState.rule === 'primary' ? [] : groupState.voices) {
-    const fence = member.group?.fence
-    if (fence === undefined || isUnknown(fence)) continue
-    if (best === null || (compareEpochs(fence, best.fence) ?? 0) > 0) best = { fence, voice: member }
+  for (const member of hasLeader(groupState) && groupState.rule === 'primary' ? [] : groupState.memberStates) {
+    const epoch = member.group?.fence
+    if (epoch === undefined || isUnknown(epoch)) continue
+    if (best === null || (compareEpochs(epoch, best.fence) ?? 0) > 0) best = { fence: epoch, member }
   }
   if (best === null)
     return {
-      unknown: groupState.voices.some((member) => member.answering) ? 'not-reported' : 'unreachable',
+      unknown: groupState.memberStates.some((member) => member.answering) ? 'not-reported' : 'unreachable',
       by: CONSOLE,
       atMs: nowMs,
     }
-  return { value: best.fence, by: best.voice.id, atMs: best.voice.observation?.atMs ?? nowMs }
+  return { value: best.fence, by: best.member.id, atMs: best.member.observation?.atMs ?? nowMs }
 }
 
 function positionsOf(groupState: GroupState): LogPositions[] {
@@ -90,8 +91,8 @@ function positionsOf(groupState: GroupState): LogPositions[] {
 
 export interface DerivedGroup {
   readonly kind: GroupKind
-  readonly survey: GroupState
-  readonly earlier: DerivationState
+  readonly groupState: GroupState
+  readonly prior: DerivationState
   readonly group: Omit<GroupDerivation, 'groupId' | 'sentence' | 'matrix' | 'positions'>
   /** What lowers the margin from outside the group; null if nothing does. */
   readonly limit: MarginLimit | null
@@ -110,16 +111,16 @@ export function deriveGroup(
   moment: ClusterMoment,
   asOfMs: number,
   thresholds: Thresholds,
-  earlier: DerivationState,
+  prior: DerivationState,
 ): DerivedGroup {
-  const groupState = groupStateOf(moment, asOfMs, thresholds, advanceDataLossState(moment, earlier).lost)
-  const state = quorumStateOf(groupState, earlier)
+  const groupState = groupStateOf(moment, asOfMs, thresholds, advanceDataLossState(moment, prior).lost)
+  const state = quorumStateOf(groupState, prior)
   const margin = marginOf(groupState, state)
   return withMarginLimit(
     {
       kind,
-      survey: groupState,
-      earlier,
+      groupState,
+      prior,
       limit: null,
       group: {
         state,
@@ -129,10 +130,12 @@ export function deriveGroup(
         fence: reportedEpoch(groupState),
         margin,
         disagreements: disagreementsOf(groupState),
-        lag: lagOf(groupState, earlier),
-        ...(groupState.lineup !== null && { configuration: configurationOf(groupState, groupState.lineup) }),
+        lag: lagOf(groupState, prior),
+        ...(groupState.orderedMembership !== null && {
+          configuration: configurationOf(groupState, groupState.orderedMembership),
+        }),
         ...(typeof groupState.rule === 'object' && { store: deriveLeaderless(groupState, groupState.rule) }),
-        ...(groupState.lineup === null &&
+        ...(groupState.orderedMembership === null &&
           (groupState.rule === 'primary' || groupState.rule === 'last-view') && { rule: groupState.rule }),
       },
     },
@@ -141,7 +144,7 @@ export function deriveGroup(
 }
 
 export const withMatrixAndPositions = ({
-  survey: groupState,
+  groupState,
   group,
 }: DerivedGroup): Omit<GroupDerivation, 'groupId' | 'sentence'> => ({
   ...group,
@@ -150,9 +153,9 @@ export const withMatrixAndPositions = ({
 })
 
 export const summaryInputOf = (
-  { survey: groupState, earlier, limit, group: { state, writes, margin } }: DerivedGroup,
+  { groupState, prior, limit, group: { state, writes, margin } }: DerivedGroup,
   issues: SummaryInput['issues'],
-): SummaryInput => ({ survey: groupState, state, writes, margin, limit, earlier, issues })
+): SummaryInput => ({ groupState, state, writes, margin, limit, prior, issues })
 
 /** Returns the group with the cluster-wide `writes`, which a rule or an alarm among the issues may stop. */
 export function withWrites(
@@ -170,10 +173,10 @@ export const WRITE_ISSUE_CODES: readonly string[] = ['quorum-lost', 'no-leader',
 
 /** Returns the group's own issues. With `links`, also those of its members and links. */
 export function groupIssues(
-  { kind, survey: groupState, group }: DerivedGroup,
+  { kind, groupState, group }: DerivedGroup,
   links: readonly TopologyLink[] | null = null,
 ): HealthIssue[] {
-  const issues = issuesOf({ ...group, survey: groupState, links: links ?? [] }, links === null ? 'group' : 'both')
+  const issues = issuesOf({ ...group, groupState, links: links ?? [] }, links === null ? 'group' : 'both')
   return isWritableKind(kind)
     ? issues
     : issues.map((issue) =>
@@ -199,9 +202,9 @@ export function groupAttentionLevel(derived: DerivedGroup, issues: readonly Heal
 }
 
 export function groupOverviewOf(groupId: string, derived: DerivedGroup, need: AttentionLevel): GroupOverview {
-  const { kind, survey: groupState, group } = derived
+  const { kind, groupState, group } = derived
   const [issues, agreeing] = [groupIssues(derived), agreeingVoters(groupState)]
-  const members = groupState.voices.map(({ id, name, group: report, answering }) => ({
+  const members = groupState.memberStates.map(({ id, name, group: report, answering }) => ({
     nodeId: id,
     name,
     role: report?.role ?? unknown(answering ? 'not-reported' : 'unreachable'),

@@ -49,7 +49,8 @@ export function totalsOf({ cohorts, ranked }: GroupRanking): GroupTotals {
     for (const [at, nodeId] of rows[0]?.ids.entries() ?? []) {
       const member = members.get(nodeId) ?? { nodeId, groups: 0, leads: 0, neededBy: 0 }
       const isNeeded =
-        margin.critical.includes(nodeId) || (state !== 'quorate' && state !== 'at-risk' && rows[0]?.words[at] !== null)
+        margin.critical.includes(nodeId) ||
+        (state !== 'quorate' && state !== 'at-risk' && rows[0]?.reports[at] !== null)
       members.set(nodeId, {
         nodeId,
         groups: member.groups + rows.length,
@@ -133,7 +134,7 @@ function topologyOfAll(
     const row = firsts.find(
       (each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id),
     )?.row
-    const own = row && nodesOf(derivedOf(row).survey).find(({ id }) => id === node.id)
+    const own = row && nodesOf(derivedOf(row).groupState).find(({ id }) => id === node.id)
     if (own !== undefined && typeof own.role === 'string') return own
     return {
       ...node,
@@ -165,7 +166,9 @@ function stateOfAll({ cohorts }: GroupRanking, members: GroupState): QuorumState
   const writing = all.filter(({ writes }) => writes).map(({ state }) => state)
   if (writing.includes('no-quorum')) return 'no-quorum'
   const [worst] =
-    writing.length > 0 || members.voices.some(({ answering }) => answering) ? writing : all.map(({ state }) => state)
+    writing.length > 0 || members.memberStates.some(({ answering }) => answering)
+      ? writing
+      : all.map(({ state }) => state)
   if (worst !== undefined && !writing.includes('quorate') && !writing.includes('at-risk')) return worst
   return all.every(({ state }) => state === 'quorate') && members.voters.every(({ answering }) => answering)
     ? 'quorate'
@@ -187,7 +190,7 @@ function withShards(
   const own = shardIssuesOf(
     shards,
     general.clusterId,
-    groupState.voices.filter(({ answering }) => !answering).map(({ id }) => id),
+    groupState.memberStates.filter(({ answering }) => !answering).map(({ id }) => id),
   )
   const issues = [...general.issues.map((issue) => ({ ...issue, sentence: withShardTerms(issue.sentence) })), ...own]
   const isStarting = general.state !== 'no-quorum' && shards.groups.some(({ state }) => state === 'starting')
@@ -210,20 +213,20 @@ function watchersLimit({ cohorts }: GroupRanking): MarginLimit | null {
   const spare = [...cohorts].find(([, [row]]) => row?.kind === 'watchers')?.[0].margin.canLose ?? null
   if (spare === null) return null
   const canLose = Math.max(0, spare + 1)
-  return { canLose, sentences: canLose === 0 ? [] : [message('margin.plain', { canLose })] }
+  return { canLose, messages: canLose === 0 ? [] : [message('margin.plain', { canLose })] }
 }
 
 export function deriveMultiGroup(
   ranking: GroupRanking,
   asOfMs: number,
   thresholds: Thresholds,
-  earlier: DerivationState,
+  prior: DerivationState,
 ): ClusterDerivation {
   const { moment, ranked } = ranking
   const derived = new Map<GroupRow, DerivedGroup>()
   const derivedOf = (row: GroupRow): DerivedGroup =>
     present(
-      derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, earlier)).get(row),
+      derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, prior)).get(row),
       'it was just set',
     )
   const groups = ranked
@@ -240,8 +243,8 @@ export function deriveMultiGroup(
   const found = withoutSupersededIssues(
     [
       ...aggregatedIssues(ranking, derivedOf, writing.length),
-      ...issuesOf({ ...worst.group, survey: groupState, links: topology.links }, 'members'),
-      ...metricIssuesOf(groupState, earlier.vitals),
+      ...issuesOf({ ...worst.group, groupState, links: topology.links }, 'members'),
+      ...metricIssuesOf(groupState, prior.metricIssues),
     ],
     thresholds,
   )
@@ -251,7 +254,7 @@ export function deriveMultiGroup(
   const issues = withRefusals(found, verdicts)
   const state = stateOfAll(ranking, groupState)
   const whole = withWrites(
-    { ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } },
+    { ...worst, prior: { ...worst.prior, strainedSinceMs: prior.strainedSinceMs } },
     found,
     writesOfAll(verdicts.map(({ writes }) => writes)),
   )

@@ -7,8 +7,8 @@ import { derive, eventsBetween, buildDerivationState, renderMessage } from './in
 
 const quorate = (atMs = NOW): ClusterMoment =>
   momentOf([responding('n1', { atMs }), leader('n2', { atMs }), responding('n3', { atMs })], undefined, atMs)
-const spoken = (moment: ClusterMoment, nowMs = NOW, earlier: readonly ClusterMoment[] = []): string =>
-  renderMessage(derive(moment, nowMs, undefined, earlier).sentence)
+const spoken = (moment: ClusterMoment, nowMs = NOW, prior: readonly ClusterMoment[] = []): string =>
+  renderMessage(derive(moment, nowMs, undefined, prior).sentence)
 
 describe('a member whose data is damaged', () => {
   const found = derive(momentOf([responding('n1'), leader('n2'), unreachable('n3', 'damaged')]), NOW)
@@ -158,7 +158,7 @@ describe('the state in words', () => {
       'Writes go on. n2 leads (term 7). n4 does not answer: no answer in time. 3 of 3 voters agree; can lose 1.',
     ],
   ]
-  test.each(table)('%s', (_name, moment, words, earlier) => expect(spoken(moment, NOW, earlier)).toBe(words))
+  test.each(table)('%s', (_name, moment, words, prior) => expect(spoken(moment, NOW, prior)).toBe(words))
 
   test('a leader that was killed is not agreed on, although both followers still name it', () => {
     const moment = momentOf([responding('n1'), unreachable('n2', 'refused'), responding('n3')])

@@ -50,11 +50,11 @@ export function withStaleness(
 }
 
 function asCluster(group: DerivedGroup): ClusterDerivation {
-  const { survey: groupState, earlier } = group
+  const { groupState, prior } = group
   const topology = topologyOf(groupState)
   const found = downgradeIfOthersWrite(
     withoutSupersededIssues(
-      [...groupIssues(group, topology.links), ...metricIssuesOf(groupState, earlier.vitals)],
+      [...groupIssues(group, topology.links), ...metricIssuesOf(groupState, prior.metricIssues)],
       groupState.thresholds,
     ),
     groupState,
@@ -86,9 +86,9 @@ export function derive(
   moment: ClusterMoment,
   nowMs: number,
   thresholds: Thresholds = DEFAULT_THRESHOLDS,
-  earlier: DerivationState | readonly ClusterMoment[] = [],
+  prior: DerivationState | readonly ClusterMoment[] = [],
 ): ClusterDerivation {
-  const before: DerivationState = 'answeredAtMs' in earlier ? earlier : buildDerivationState(earlier, thresholds)
+  const before: DerivationState = 'respondedAtMs' in prior ? prior : buildDerivationState(prior, thresholds)
   const asOfMs = Math.min(nowMs, moment.atMs)
   const ranking = groupRankingOf(moment, thresholds, before)
   if (ranking !== null) return withStaleness(deriveMultiGroup(ranking, asOfMs, thresholds, before), nowMs, thresholds)
@@ -107,20 +107,20 @@ export function deriveGroupById(
   groupId: string,
   moment: ClusterMoment,
   thresholds: Thresholds,
-  earlier: DerivationState,
+  prior: DerivationState,
 ): { moment: ClusterMoment; derivation: ClusterDerivation } | null {
-  const ranking = groupRankingOf(moment, thresholds, earlier)
+  const ranking = groupRankingOf(moment, thresholds, prior)
   if (ranking === null)
     return onlyGroupId(moment) === groupId
-      ? { moment, derivation: { ...derive(moment, moment.atMs, thresholds, earlier), groupId } }
+      ? { moment, derivation: { ...derive(moment, moment.atMs, thresholds, prior), groupId } }
       : null
   const found = ranking.named.find(({ row }) => row.groupId === groupId)
   if (found === undefined) return null
-  const derived = deriveRow(found.row, moment, moment.atMs, thresholds, earlier)
+  const derived = deriveRow(found.row, moment, moment.atMs, thresholds, prior)
   const [own, overview] = [asCluster(derived), groupOverviewOf(groupId, derived, found.verdict.need)]
   const shardMessages = found.row.isOfShards && {
     sentence: withShardTerms(own.sentence),
     groups: [overviewWithShardTerms(overview)],
   }
-  return { moment: derived.survey.moment, derivation: { ...own, groupId, groups: [overview], ...shardMessages } }
+  return { moment: derived.groupState.moment, derivation: { ...own, groupId, groups: [overview], ...shardMessages } }
 }

@@ -18,7 +18,7 @@ const asDisagreement = (about: Disagreement['about'], views: ReportersByValue): 
 /** Finds two members that lead, or are named as leader, in the same epoch. Every consensus protocol rules that out. */
 function leadersInOneEpoch(groupState: GroupState): Disagreement[] {
   const byEpoch = new Map<string, ReportersByValue>()
-  for (const { id, group } of groupState.voices) {
+  for (const { id, group } of groupState.memberStates) {
     if (group === null || isUnknown(group.fence) || !isOrderedEpoch(group.fence) || typeof group.leaderId !== 'string')
       continue
     const epoch = epochKey(group.fence)
@@ -35,16 +35,17 @@ export function disagreementsOf(groupState: GroupState): Disagreement[] {
   const members: ReportersByValue = new Map<string, string[]>()
   const epochsByKind = new Map<string, ReportersByValue>()
   // An excluded member is the last to learn of it.
-  for (const { id, group } of groupState.lineup?.members ?? groupState.voices.filter((member) => !isJoining(member))) {
+  for (const { id, group } of groupState.orderedMembership?.members ??
+    groupState.memberStates.filter((member) => !isJoining(member))) {
     if (group === null) continue
     const reportedLeader = leaderText(groupState, group)
     // Co-primaries and their standbys name different sources, but still agree.
     const followsPrimary =
       groupState.rule === 'primary' &&
-      groupState.voices.some((member) => member.group?.sources !== undefined) &&
-      groupState.reign?.agreeing.has(id) === true
+      groupState.memberStates.some((member) => member.group?.sources !== undefined) &&
+      groupState.leaderTerm?.agreeing.has(id) === true
     if (!isUnknown(reportedLeader))
-      addReport(leader, followsPrimary ? nameOf(groupState, groupState.reign?.leaderId ?? id) : reportedLeader, id)
+      addReport(leader, followsPrimary ? nameOf(groupState, groupState.leaderTerm?.leaderId ?? id) : reportedLeader, id)
     const list = membersText(groupState, group)
     if (!isUnknown(list)) addReport(members, list, id)
     if (isUnknown(group.fence) || !isOrderedEpoch(group.fence) || group.followsUnnamed === true) continue

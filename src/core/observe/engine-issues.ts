@@ -45,8 +45,8 @@ function amountParameter(
 
 function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIssue[] {
   const found = new Map<string, HealthIssue>()
-  const answeringCount = groupState.voices.filter((member) => member.answering).length
-  for (const { id, name, answering, observation } of groupState.voices) {
+  const answeringCount = groupState.memberStates.filter((member) => member.answering).length
+  for (const { id, name, answering, observation } of groupState.memberStates) {
     for (const [reading, { severity, limit, isEffect, stopsWrites, stopsSomeWrites, isLayout = false }] of answering &&
     observation !== null
       ? violatedRules(observation, groupState.thresholds)
@@ -92,7 +92,7 @@ function readingsAsIssues(groupState: GroupState, areLayouts: boolean): HealthIs
   return [...found.values()]
 }
 
-export const engineIssues = ({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] =>
+export const engineIssues = ({ groupState }: { readonly groupState: GroupState }): HealthIssue[] =>
   readingsAsIssues(groupState, false)
 
 /** The most layouts that a summary lists. */

@@ -24,16 +24,16 @@ const WATCHER_EVENT_KINDS: readonly EventDraft['kind'][] = [
 ]
 
 /** Without an epoch, only the leader's name shows that it is new. */
-function leaderChangeWithoutEpoch({ before, after, earlier }: GroupTransition): EventDraft[] {
-  const { reign } = after
+function leaderChangeWithoutEpoch({ before, after, prior }: GroupTransition): EventDraft[] {
+  const { leaderTerm } = after
   if (
-    typeof reign?.leaderId !== 'string' ||
-    reign.denied ||
-    !isUnknown(reign.fence) ||
-    !before.voices.some(({ group }) => group !== null)
+    typeof leaderTerm?.leaderId !== 'string' ||
+    leaderTerm.denied ||
+    !isUnknown(leaderTerm.fence) ||
+    !before.memberStates.some(({ group }) => group !== null)
   )
     return []
-  const isKnown = [before.reign?.leaderId, earlier?.vitals.leaderId].includes(reign.leaderId)
+  const isKnown = [before.leaderTerm?.leaderId, prior?.metricIssues.leaderId].includes(leaderTerm.leaderId)
   return isKnown
     ? []
     : [
@@ -41,9 +41,9 @@ function leaderChangeWithoutEpoch({ before, after, earlier }: GroupTransition): 
           'leader-elected',
           'info',
           message(after.rule === 'primary' ? 'event.took-over' : 'event.leader-changed', {
-            leader: nameOf(after, reign.leaderId),
+            leader: nameOf(after, leaderTerm.leaderId),
           }),
-          reign.leaderId,
+          leaderTerm.leaderId,
         ),
       ]
 }
@@ -52,7 +52,8 @@ function leaderChangeWithoutEpoch({ before, after, earlier }: GroupTransition): 
 const isElectionWithoutEpoch = ({ before, after }: GroupTransition, { kind, nodeId }: EventDraft): boolean =>
   kind === 'leader-elected' &&
   [before, after].some(
-    ({ rule, reign }) => rule === 'primary' && reign !== null && reign.leaderId === nodeId && isUnknown(reign.fence),
+    ({ rule, leaderTerm }) =>
+      rule === 'primary' && leaderTerm !== null && leaderTerm.leaderId === nodeId && isUnknown(leaderTerm.fence),
   )
 
 function draftsOfRow({ kind }: GroupRow, pair: GroupTransition): EventDraft[] {
@@ -85,10 +86,10 @@ function changesBetween(before: GroupRanking, after: GroupRanking): GroupRow[][]
       was === undefined ||
       (isBeingCreatedOrDeleted(was, before.moment.atMs) && !before.verdicts.has(was.shape)) ||
       (row.isOfShards && !before.named.some((each) => each.row === was)) ||
-      (isSameContext && was.shape === row.shape && was.fences === row.fences)
+      (isSameContext && was.shape === row.shape && was.epochs === row.epochs)
     )
       continue
-    const key = `${numbers.get(was.shape)} ${numbers.get(row.shape)} ${was.fences === row.fences}`
+    const key = `${numbers.get(was.shape)} ${numbers.get(row.shape)} ${was.epochs === row.epochs}`
     if (changes.get(key)?.push(row) === undefined) changes.set(key, [row])
   }
   return [...changes.values()].flatMap((rows) =>
@@ -100,9 +101,9 @@ function draftsOfGroups(
   before: GroupRanking,
   after: GroupRanking,
   thresholds: Thresholds,
-  earlier: DerivationState | null,
+  prior: DerivationState | null,
 ): EventDraft[] {
-  const aggregates = new Map<string, { readonly told: EventDraft; readonly rows: readonly GroupRow[] }[]>()
+  const aggregates = new Map<string, { readonly draft: EventDraft; readonly rows: readonly GroupRow[] }[]>()
   for (const rows of changesBetween(before, after)) {
     const [row] = rows
     const was = row && before.table.rows.get(row.groupId)
@@ -111,11 +112,11 @@ function draftsOfGroups(
       groupMomentOf(before.moment, was),
       groupMomentOf(after.moment, row),
       thresholds,
-      earlier && stateOfRow(earlier, was, thresholds),
+      prior && stateOfRow(prior, was, thresholds),
     )
     for (const event of draftsOfRow(row, pair)) {
       const key = [row.kind, event.sentence.key, event.nodeId].join()
-      if (aggregates.get(key)?.push({ told: event, rows }) === undefined) aggregates.set(key, [{ told: event, rows }])
+      if (aggregates.get(key)?.push({ draft: event, rows }) === undefined) aggregates.set(key, [{ draft: event, rows }])
     }
   }
   const count = (similar: readonly { readonly rows: readonly GroupRow[] }[]): number =>
@@ -124,7 +125,7 @@ function draftsOfGroups(
     .flatMap((similar) => (count(similar) > SEPARATE_EVENTS_MAX ? [similar] : similar.map((each) => [each])))
     .flatMap((similar) => {
       const named = similar.flatMap(({ rows }) => rows.slice(0, GROUPS_NAMED_MAX + 1))
-      return similar.slice(0, 1).map(({ told: event }) => ({
+      return similar.slice(0, 1).map(({ draft: event }) => ({
         ...event,
         sentence: messageForGroups(
           named[0]?.kind ?? 'data',
@@ -145,25 +146,22 @@ export function eventsBetween(
   previous: ClusterMoment | null,
   next: ClusterMoment,
   thresholds: Thresholds = DEFAULT_THRESHOLDS,
-  earlier: DerivationState | null = null,
+  prior: DerivationState | null = null,
 ): ClusterEvent[] {
   if (previous === null) return []
-  const known = earlier ?? INITIAL_DERIVATION_STATE
+  const known = prior ?? INITIAL_DERIVATION_STATE
   const before =
-    known.census?.moment.observations === previous.observations
-      ? known.census
+    known.ranking?.moment.observations === previous.observations
+      ? known.ranking
       : groupRankingOf(previous, thresholds, known)
-  const after = groupRankingOf(next, thresholds, known.census === null ? { ...known, census: before } : known)
+  const after = groupRankingOf(next, thresholds, known.ranking === null ? { ...known, ranking: before } : known)
   const isSingleGroup = before === null && after === null
   const whole = isSingleGroup
-    ? transitionOf(previous, next, thresholds, earlier)
-    : transitionOf(withoutGroups(previous), withoutGroups(next), thresholds, earlier)
+    ? transitionOf(previous, next, thresholds, prior)
+    : transitionOf(withoutGroups(previous), withoutGroups(next), thresholds, prior)
   const drafts = isSingleGroup
     ? [...memberDrafts(whole, 'both'), ...groupDrafts(whole)]
-    : [
-        ...memberDrafts(whole, 'members'),
-        ...(before && after ? draftsOfGroups(before, after, thresholds, earlier) : []),
-      ]
+    : [...memberDrafts(whole, 'members'), ...(before && after ? draftsOfGroups(before, after, thresholds, prior) : [])]
   const event = after?.placement
     ? [
         ...drafts.map((each) => ({ ...each, sentence: withShardTerms(each.sentence) })),

@@ -29,7 +29,7 @@ import { viewOutageDiagnosis } from './membership-view-messages'
 export interface GroupTransition {
   readonly before: GroupState
   readonly after: GroupState
-  readonly earlier: DerivationState | null
+  readonly prior: DerivationState | null
 }
 
 export type EventDraft = Pick<ClusterEvent, 'kind' | 'severity' | 'sentence'> & { readonly nodeId?: string }
@@ -45,7 +45,7 @@ export const eventDraft = (
 /** Returns every (leader, epoch) pair that some member reports, by its key. */
 function reportedLeaderTerms(groupState: GroupState): Map<string, { leaderId: string; fence: Epoch }> {
   const named = new Map<string, { leaderId: string; fence: Epoch }>()
-  for (const { observation } of groupState.voices) {
+  for (const { observation } of groupState.memberStates) {
     const group = observation?.reachability === 'ok' ? mainGroup(observation) : null
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') continue
     // With unordered epochs, only a member's own report shows that it leads.
@@ -57,10 +57,10 @@ function reportedLeaderTerms(groupState: GroupState): Map<string, { leaderId: st
 
 function highestEpoch(groupState: GroupState): Epoch | null {
   let highest: Epoch | null = null
-  for (const { observation } of groupState.voices) {
-    const fence = observation?.reachability === 'ok' ? mainGroup(observation)?.fence : undefined
-    if (fence === undefined || isUnknown(fence)) continue
-    if (highest === null || (compareEpochs(fence, highest) ?? 0) > 0) highest = fence
+  for (const { observation } of groupState.memberStates) {
+    const epoch = observation?.reachability === 'ok' ? mainGroup(observation)?.fence : undefined
+    if (epoch === undefined || isUnknown(epoch)) continue
+    if (highest === null || (compareEpochs(epoch, highest) ?? 0) > 0) highest = epoch
   }
   return highest
 }
@@ -109,8 +109,8 @@ function conflictEvents({ before, after }: GroupTransition): EventDraft[] {
   ]
 }
 
-function leadershipEvents({ before, after, earlier }: GroupTransition): EventDraft[] {
-  if (after.lineup !== null) return configurationEvents(before.lineup, after.lineup)
+function leadershipEvents({ before, after, prior }: GroupTransition): EventDraft[] {
+  if (after.orderedMembership !== null) return configurationEvents(before.orderedMembership, after.orderedMembership)
   const drafts: EventDraft[] = []
   const known = highestEpoch(before)
   const now = highestEpoch(after)
@@ -126,20 +126,20 @@ function leadershipEvents({ before, after, earlier }: GroupTransition): EventDra
   const named = reportedLeaderTerms(before)
   // A leader term is new if no member reported it before. If no member has ever reported its epoch, a new term cannot
   // be distinguished from a newly observed one.
-  const least = known ?? ([...(earlier?.reigns.keys() ?? [])].some(keyHasEpoch) ? now : null)
-  for (const [text, { leaderId, fence }] of reportedLeaderTerms(after)) {
+  const least = known ?? ([...(prior?.leaderTerms.keys() ?? [])].some(keyHasEpoch) ? now : null)
+  for (const [text, { leaderId, fence: epoch }] of reportedLeaderTerms(after)) {
     if (
       least === null ||
       named.has(text) ||
-      earlier?.reigns.has(text) === true ||
-      (isOrderedEpoch(fence) && (compareEpochs(fence, least) ?? -1) < 0)
+      prior?.leaderTerms.has(text) === true ||
+      (isOrderedEpoch(epoch) && (compareEpochs(epoch, least) ?? -1) < 0)
     )
       continue
     // A leader that responds for the first time, and that no member reported missing, was already leading.
     if (
       named.size === 0 &&
       !before.byId.get(leaderId)?.observation &&
-      before.voices.every(({ group }) => group?.leaderId !== null)
+      before.memberStates.every(({ group }) => group?.leaderId !== null)
     )
       continue
     const key =
@@ -152,15 +152,15 @@ function leadershipEvents({ before, after, earlier }: GroupTransition): EventDra
       eventDraft(
         'leader-elected',
         'info',
-        message(isOrderedEpoch(fence) ? key : 'event.took-over', {
+        message(isOrderedEpoch(epoch) ? key : 'event.took-over', {
           leader: nameOf(after, leaderId),
-          ...epochParameters(fence),
+          ...epochParameters(epoch),
         }),
         leaderId,
       ),
     )
   }
-  const lost = hasLeader(before) && !hasLeader(after) ? before.reign : null
+  const lost = hasLeader(before) && !hasLeader(after) ? before.leaderTerm : null
   if (lost !== null && lost.leaderId !== null && quorumStateOf(after, INITIAL_DERIVATION_STATE) !== 'unknown') {
     drafts.unshift(
       eventDraft(
@@ -178,7 +178,7 @@ function leadershipEvents({ before, after, earlier }: GroupTransition): EventDra
 }
 
 function reachabilityEvents(
-  { earlier }: GroupTransition,
+  { prior }: GroupTransition,
   was: NodeObservation,
   is: NodeObservation,
   name: string,
@@ -194,24 +194,24 @@ function reachabilityEvents(
     ]
   }
   if (was.reachability !== 'ok' && is.reachability === 'ok') {
-    const again = earlier?.answeredAtMs.has(is.nodeId) ?? true
+    const again = prior?.respondedAtMs.has(is.nodeId) ?? true
     return [eventDraft('node-up', 'info', message(again ? 'event.node-up' : 'event.node-answers', { name }), is.nodeId)]
   }
   return []
 }
 
 function roleEvents(was: NodeObservation, is: NodeObservation, name: string): EventDraft[] {
-  const earlier = mainGroup(was)
+  const prior = mainGroup(was)
   const group = mainGroup(is)
   if (group === null || isUnknown(group.role) || group.route !== undefined) return []
   if (group.role === 'candidate') {
     // Without an epoch, consecutive candidacies cannot be distinguished.
     if (isUnknown(group.fence))
-      return earlier?.role === 'candidate'
+      return prior?.role === 'candidate'
         ? []
         : [eventDraft('election-started', 'info', message('event.seeks-leader', { name }), is.nodeId)]
     const isSameCandidacy =
-      earlier?.role === 'candidate' && !isUnknown(earlier.fence) && epochKey(earlier.fence) === epochKey(group.fence)
+      prior?.role === 'candidate' && !isUnknown(prior.fence) && epochKey(prior.fence) === epochKey(group.fence)
     return isSameCandidacy
       ? []
       : [
@@ -228,25 +228,25 @@ function roleEvents(was: NodeObservation, is: NodeObservation, name: string): Ev
   }
   // A won election is reported as leader-elected, and a lost one is not an event.
   if (
-    earlier === null ||
-    isUnknown(earlier.role) ||
-    earlier.role === group.role ||
+    prior === null ||
+    isUnknown(prior.role) ||
+    prior.role === group.role ||
     isLeaderRole(group) ||
-    earlier.role === 'candidate'
+    prior.role === 'candidate'
   )
     return []
   return [
     eventDraft(
       'role-changed',
       'info',
-      message('event.role-changed', { name, fromKey: `role.${earlier.role}`, toKey: `role.${group.role}` }),
+      message('event.role-changed', { name, fromKey: `role.${prior.role}`, toKey: `role.${group.role}` }),
       is.nodeId,
     ),
   ]
 }
 
 function linkEvents(
-  { after, earlier }: GroupTransition,
+  { after, prior }: GroupTransition,
   was: NodeObservation,
   is: NodeObservation,
   name: string,
@@ -259,7 +259,7 @@ function linkEvents(
     if (before === true && connected === false)
       return [eventDraft('link-down', 'warning', message('event.link-down', content), is.nodeId)]
     if (before === false && connected === true) {
-      const again = earlier?.linked.has(linkKey(is.nodeId, peerId)) ?? true
+      const again = prior?.linked.has(linkKey(is.nodeId, peerId)) ?? true
       return [eventDraft('link-up', 'info', message(again ? 'event.link-up' : 'event.link-made', content), is.nodeId)]
     }
     return []
@@ -275,7 +275,7 @@ function alarmEvents(
   if (was.reachability !== 'ok' || is.reachability !== 'ok') return []
   const plain = (alarms: readonly Alarm[]): string[] =>
     alarms.flatMap(({ code, about }) => (about === undefined ? [code] : []))
-  const earlier = new Set(plain(was.alarms))
+  const prior = new Set(plain(was.alarms))
   const now = new Set(plain(is.alarms))
   const content = (alarm: string): LocalizedMessage['parameters'] => ({ name, alarm })
   const accused = new Set(was.alarms.map(({ about }) => about))
@@ -293,9 +293,9 @@ function alarmEvents(
           ],
     ),
     ...[...now]
-      .filter((code) => !earlier.has(code))
+      .filter((code) => !prior.has(code))
       .map((code) => eventDraft('alarm-raised', 'warning', message('event.alarm-raised', content(code)), is.nodeId)),
-    ...[...earlier]
+    ...[...prior]
       .filter((code) => !now.has(code))
       .map((code) => eventDraft('alarm-cleared', 'info', message('event.alarm-cleared', content(code)), is.nodeId)),
   ]
@@ -316,13 +316,13 @@ function versionEvents(was: NodeObservation, is: NodeObservation, name: string):
 function membershipEvents({ before, after }: GroupTransition): EventDraft[] {
   const was = authoritativeMembers(before)
   // A member excluded from a configuration is still a member of the cluster.
-  const is = after.lineup === null ? authoritativeMembers(after) : null
-  const earlier = new Map(
+  const is = after.orderedMembership === null ? authoritativeMembers(after) : null
+  const prior = new Map(
     (was !== null && is !== null ? was : before.moment.expected).map((member) => [member.id, member]),
   )
   const now = new Map((was !== null && is !== null ? is : after.moment.expected).map((member) => [member.id, member]))
-  const added = [...now.values()].filter(({ id }) => !earlier.has(id))
-  const removed = [...earlier.values()].filter(({ id }) => !now.has(id))
+  const added = [...now.values()].filter(({ id }) => !prior.has(id))
+  const removed = [...prior.values()].filter(({ id }) => !now.has(id))
   return [
     ...added.map(({ id, name }) =>
       eventDraft('member-added', 'info', message('event.member-added', { name: name === '' ? id : name }), id),
@@ -334,7 +334,7 @@ function membershipEvents({ before, after }: GroupTransition): EventDraft[] {
 }
 
 function quorumLostMessage(groupState: GroupState, counts: LocalizedMessage['parameters']): LocalizedMessage {
-  if (groupState.lineup !== null) return blockedWritesDiagnosis(groupState).sentence
+  if (groupState.orderedMembership !== null) return blockedWritesDiagnosis(groupState).sentence
   if (groupState.rule === 'last-view') return viewOutageDiagnosis(groupState).sentence
   if (groupState.rule === 'primary') return primaryOutageDiagnosis(groupState).sentence
   return typeof groupState.rule === 'object'
@@ -342,22 +342,22 @@ function quorumLostMessage(groupState: GroupState, counts: LocalizedMessage['par
     : message('event.quorum-lost', counts)
 }
 
-function quorumEvents({ before, after, earlier }: GroupTransition): EventDraft[] {
+function quorumEvents({ before, after, prior }: GroupTransition): EventDraft[] {
   const was = quorumStateOf(before, INITIAL_DERIVATION_STATE)
   const is = quorumStateOf(after, INITIAL_DERIVATION_STATE)
   const margin = marginOf(after, is)
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters }
   const lacked =
-    !before.quorum && (earlier?.outage?.lackedMajority === true || (was === 'no-quorum' && lacksMajority(before)))
+    !before.quorum && (prior?.outage?.lackedMajority === true || (was === 'no-quorum' && lacksMajority(before)))
   if ((before.quorum || was === 'no-quorum') && !lacked && is === 'no-quorum' && lacksMajority(after))
     return [eventDraft('quorum-lost', 'critical', quorumLostMessage(after, counts))]
   if ((was !== 'no-quorum' && !lacked) || !after.quorum) return []
   if (lacked) return [eventDraft('quorum-regained', 'info', message('event.quorum-regained', counts))]
-  const sinceMs = earlier?.outage?.sinceMs ?? null
+  const sinceMs = prior?.outage?.sinceMs ?? null
   if (sinceMs === null) return []
   const forMs = Math.round(after.nowMs - sinceMs)
   return [
-    after.lineup === null
+    after.orderedMembership === null
       ? eventDraft('no-leader', 'info', message('event.no-leader', { forMs }))
       : eventDraft('quorum-regained', 'info', message('event.writes-waited', { forMs })),
   ]
@@ -370,7 +370,7 @@ function disagreementEvents({ before, after }: GroupTransition): EventDraft[] {
   if (twoLeaders(is) && !twoLeaders(was))
     return [eventDraft('disagreement', 'critical', message('event.two-leaders', {}))]
   // Members normally disagree during an election, and while a configuration propagates.
-  if (after.lineup !== null) return []
+  if (after.orderedMembership !== null) return []
   const differed = before.quorum && was.length > 0
   if (after.quorum && is.length > 0 && !differed)
     return [
@@ -393,7 +393,7 @@ function dataLossEvents({ before, after }: GroupTransition): EventDraft[] {
 
 /** Returns the events from each member's changed observation: about itself and its links, about one group, or both. */
 export function memberDrafts(transition: GroupTransition, about: 'members' | 'group' | 'both'): EventDraft[] {
-  return transition.after.voices.flatMap(({ id, name, observation: is }) => {
+  return transition.after.memberStates.flatMap(({ id, name, observation: is }) => {
     const was = transition.before.byId.get(id)?.observation ?? null
     if (was === null || is === null || was === is) return []
     const roles = about === 'members' ? [] : roleEvents(was, is, name)
@@ -421,12 +421,12 @@ export function transitionOf(
   was: ClusterMoment,
   is: ClusterMoment,
   thresholds: Thresholds,
-  earlier: DerivationState | null,
+  prior: DerivationState | null,
 ): GroupTransition {
-  const known = advanceDataLossState(was, earlier ?? INITIAL_DERIVATION_STATE)
+  const known = advanceDataLossState(was, prior ?? INITIAL_DERIVATION_STATE)
   return {
     before: groupStateOf(was, was.atMs, thresholds, known.lost),
     after: groupStateOf(is, is.atMs, thresholds, advanceDataLossState(is, known).lost),
-    earlier,
+    prior,
   }
 }

@@ -30,9 +30,9 @@ export function listGroups(
   { text, only, order, offset, limit, held }: GroupQuery,
   moment: ClusterMoment,
   thresholds: Thresholds,
-  earlier: DerivationState,
+  prior: DerivationState,
 ): GroupPage {
-  const ranking = groupRankingOf(moment, thresholds, earlier)
+  const ranking = groupRankingOf(moment, thresholds, prior)
   const all = (order === 'worst' ? ranking?.ranked : ranking?.named) ?? []
   const needle = text.toLowerCase()
   const matching = all.filter(
@@ -43,7 +43,7 @@ export function listGroups(
   const page = matching.slice(offset, offset + limit)
   const missing = new Set(held.filter((groupId) => !page.some(({ row }) => row.groupId === groupId)))
   const overviewOf = ({ row, verdict }: EvaluatedGroup): GroupOverview => {
-    const found = groupOverviewOf(row.groupId, deriveRow(row, moment, moment.atMs, thresholds, earlier), verdict.need)
+    const found = groupOverviewOf(row.groupId, deriveRow(row, moment, moment.atMs, thresholds, prior), verdict.need)
     return row.isOfShards ? overviewWithShardTerms(found) : found
   }
   return {
@@ -59,7 +59,7 @@ export function listGroups(
  */
 const shownReportsCache = new WeakMap<
   readonly GroupObservation[],
-  { readonly key: string; readonly words: readonly GroupObservation[] }
+  { readonly key: string; readonly reports: readonly GroupObservation[] }
 >()
 
 /**
@@ -76,9 +76,9 @@ export function withShownGroups(moment: ClusterMoment, { groups, groupId, totals
       const known = shownReportsCache.get(each.groups)
       const reports =
         known?.key === key
-          ? known.words
+          ? known.reports
           : each.groups.filter((report) => shown.has(report.groupId)).slice(0, groups.length)
-      shownReportsCache.set(each.groups, { key, words: reports })
+      shownReportsCache.set(each.groups, { key, reports })
       return reports.length === each.groups.length || each.groups.length === 1
         ? each
         : { ...each, groups: reports, hasMoreGroups: true }

@@ -42,9 +42,9 @@ export const deriveRow = (
   moment: ClusterMoment,
   asOfMs: number,
   thresholds: Thresholds,
-  earlier: DerivationState,
+  prior: DerivationState,
 ): DerivedGroup =>
-  deriveGroup(row.kind, groupMomentOf(moment, row), asOfMs, thresholds, stateOfRow(earlier, row, thresholds))
+  deriveGroup(row.kind, groupMomentOf(moment, row), asOfMs, thresholds, stateOfRow(prior, row, thresholds))
 
 function evaluateRow(row: GroupRow, moment: ClusterMoment, thresholds: Thresholds): GroupVerdict {
   // A list shows lag immediately, without a grace period.
@@ -67,7 +67,7 @@ function evaluateRow(row: GroupRow, moment: ClusterMoment, thresholds: Threshold
   return {
     state,
     writes,
-    refusal: refusingRule(derived.survey),
+    refusal: refusingRule(derived.groupState),
     need,
     margin,
     rank,
@@ -104,12 +104,14 @@ function rankableRows({ rows }: GroupTable, atMs: number): GroupRow[] {
   if (all.some(({ kind }) => kind !== 'watchers')) return 2 * stable.length < all.length ? all : stable
   const ids = [
     ...new Set(
-      all.flatMap(({ words }) =>
-        words.flatMap((report) => (typeof report?.leaderId === 'string' ? [report.leaderId] : [])),
+      all.flatMap(({ reports }) =>
+        reports.flatMap((report) => (typeof report?.leaderId === 'string' ? [report.leaderId] : [])),
       ),
     ),
   ]
-  return ids.length === 0 ? all : [{ ...blankRow('data'), ids, words: ids.map(() => null), shape: ids.join() }, ...all]
+  return ids.length === 0
+    ? all
+    : [{ ...blankRow('data'), ids, reports: ids.map(() => null), shape: ids.join() }, ...all]
 }
 
 function buildRanking(moment: ClusterMoment, thresholds: Thresholds, before: GroupRanking | null): GroupRanking | null {
@@ -150,7 +152,7 @@ const nextRankingCache = new WeakMap<GroupRanking, GroupRanking>()
 export function groupRankingOf(
   moment: ClusterMoment,
   thresholds: Thresholds,
-  { census: before }: DerivationState,
+  { ranking: before }: DerivationState,
 ): GroupRanking | null {
   if (before === null) return hasSeveralGroups(moment) ? buildRanking(moment, thresholds, null) : null
   const cached = [before, nextRankingCache.get(before)].find((each) => each?.moment === moment)

@@ -81,25 +81,25 @@ export interface GroupState {
   readonly nowMs: number
   readonly thresholds: Thresholds
   /** All members: the expected ones in their order, then the others by name. */
-  readonly voices: readonly MemberState[]
+  readonly memberStates: readonly MemberState[]
   readonly byId: ReadonlyMap<string, MemberState>
   readonly voters: readonly MemberState[]
   /** The members whose loss degrades the cluster: the voters and, with an ordered membership, also those outside it. */
   readonly counted: readonly MemberState[]
   readonly rule: QuorumRule
   /** The ordered membership; null if the group has no route. */
-  readonly lineup: OrderedMembership | null
+  readonly orderedMembership: OrderedMembership | null
   /** Null unless the rule is 'last-view' and some member is in a view. */
   readonly view: MembershipView | null
   /** The configuration group, which decides membership; null if no member reports one. */
-  readonly deciders: GroupState | null
+  readonly configurationGroup: GroupState | null
   /** Interns the reported member lists; `rosterTexts` caches their formatted text. */
   readonly rosterOf: (members: readonly ReportedMember[]) => MemberList
   readonly rosterTexts: Map<MemberList, string>
   /** The quorum size. */
   readonly needed: number
   /** The voter sets that must each agree: two during joint consensus, else one. */
-  readonly electorates: readonly VoterSet[]
+  readonly voterSets: readonly VoterSet[]
   /** Voters that send nothing to the others, as reported by enough of them. Only under the Byzantine rule. */
   readonly mute: ReadonlySet<string>
   /** Members that do not respond, and that responding members report as down. */
@@ -109,7 +109,7 @@ export interface GroupState {
   /** Members whose reports prove the loss of acknowledged data. */
   readonly lost: ReadonlyMap<string, DataLoss>
   readonly partition: Partition | null
-  readonly reign: LeaderTerm | null
+  readonly leaderTerm: LeaderTerm | null
   /**
    * True if a quorum of voters agrees (in both configurations during joint consensus), and the leader does not
    * contradict them.
@@ -117,10 +117,10 @@ export interface GroupState {
   readonly quorum: boolean
 }
 
-export const epochKey = (fence: Epoch): string => `${fence.kind}:${fence.value}`
+export const epochKey = (epoch: Epoch): string => `${epoch.kind}:${epoch.value}`
 
 /** Formats an epoch in the protocol's notation. */
-export const epochLabel = (fence: Epoch): string => fence.label ?? fence.value.toString()
+export const epochLabel = (epoch: Epoch): string => epoch.label ?? epoch.value.toString()
 
 export const isOrderedEpoch = ({ kind }: Epoch): boolean => kind !== 'writer'
 
@@ -155,8 +155,10 @@ export const isJoining = (member: MemberState | undefined): boolean =>
   member?.voter === false && member.group?.shard !== undefined
 
 /** Returns all members except those that only vote on membership. */
-export const dataMembers = ({ voices, lineup }: GroupState): readonly MemberState[] =>
-  lineup === null ? voices : voices.filter((member) => !lineup.witnesses.includes(member))
+export const dataMembers = ({ memberStates, orderedMembership }: GroupState): readonly MemberState[] =>
+  orderedMembership === null
+    ? memberStates
+    : memberStates.filter((member) => !orderedMembership.witnesses.includes(member))
 
 export const nameOf = (groupState: GroupState, id: string): string =>
   groupState.byId.get(id)?.name ?? groupState.moment.outsiders?.find((each) => each.id === id)?.name ?? id
@@ -188,7 +190,7 @@ function newestConfiguration({
 }
 
 function orderedMembershipOf(
-  { route, fence, members }: Configuration,
+  { route, fence: epoch, members }: Configuration,
   { expected }: ClusterMoment,
   byId: GroupState['byId'],
 ): OrderedMembership {
@@ -200,7 +202,7 @@ function orderedMembershipOf(
   )
   return {
     route,
-    fence,
+    fence: epoch,
     members: members.flatMap(({ id }) => byId.get(id) ?? []),
     witnesses,
     outside: others.filter((member) => !witnesses.includes(member)),
@@ -320,7 +322,7 @@ function memberStatesOf(
     const known = latest.get(observation.nodeId)
     if (known === undefined || known.atMs <= observation.atMs) latest.set(observation.nodeId, observation)
   }
-  const voices: MemberState[] = []
+  const memberStates: MemberState[] = []
   for (const [id, identity] of identities(moment, reportedMembers)) {
     const observation = latest.get(id) ?? null
     const ageMs = observation === null ? null : Math.max(0, nowMs - observation.atMs)
@@ -328,7 +330,7 @@ function memberStatesOf(
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
     const voter = identity.voter && (observation === null || !isWitnessOnly(observation))
-    voices.push({
+    memberStates.push({
       id,
       ...identity,
       voter,
@@ -340,13 +342,13 @@ function memberStatesOf(
       group: answering && observation !== null ? mainGroup(observation) : null,
     })
   }
-  return voices
+  return memberStates
 }
 
 function isLeaderContradicted(
   leader: MemberState | undefined,
   leaderId: string,
-  fence: Measured<Epoch>,
+  epoch: Measured<Epoch>,
   rule: QuorumRule,
 ): boolean {
   if (leader === undefined || leader.stale) return false
@@ -358,7 +360,7 @@ function isLeaderContradicted(
   if (leader.group === null) return false
   if (!isUnknown(leader.group.role) && !isLeaderRole(leader.group)) return true
   if (!isUnknown(leader.group.leaderId) && leader.group.leaderId !== leaderId) return true
-  return !isUnknown(leader.group.fence) && !isUnknown(fence) && epochKey(leader.group.fence) !== epochKey(fence)
+  return !isUnknown(leader.group.fence) && !isUnknown(epoch) && epochKey(leader.group.fence) !== epochKey(epoch)
 }
 
 /**
@@ -384,27 +386,27 @@ function leaderlessTerm(voters: readonly MemberState[], needed: number, partitio
  * sender reaches them.
  */
 function orderedMembershipTerm(
-  lineup: OrderedMembership,
+  orderedMembership: OrderedMembership,
   voters: readonly MemberState[],
   timeoutMs: number,
 ): LeaderTerm {
-  const leaderId = lineup.members[0]?.id ?? null
+  const leaderId = orderedMembership.members[0]?.id ?? null
   const isMissed = (member: MemberState): boolean =>
-    senderOf(lineup, member)?.group?.peers.some(
+    senderOf(orderedMembership, member)?.group?.peers.some(
       ({ id, lag }) => id === member.id && knownOr(lag.silentForMs, 0) > timeoutMs,
     ) === true
   // A restarted first member is a candidate until it gets a new configuration.
   const agreeing = voters.filter(
     (member) => member.group?.leaderId === leaderId && member.group.role !== 'candidate' && !isMissed(member),
   )
-  return { leaderId, fence: lineup.fence, agreeing: new Set(agreeing.map(({ id }) => id)), denied: false }
+  return { leaderId, fence: orderedMembership.fence, agreeing: new Set(agreeing.map(({ id }) => id)), denied: false }
 }
 
 /**
  * Returns the report of the member that leads in the highest epoch, unless the follower holds entries of a later epoch.
  */
-function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly MemberState[]): GroupObservation | null {
-  let best: { readonly group: GroupObservation | null; readonly fence: Measured<Epoch> } = { group: null, fence }
+function unnamedLeaderOf({ fence: epoch }: GroupObservation, voters: readonly MemberState[]): GroupObservation | null {
+  let best: { readonly group: GroupObservation | null; readonly fence: Measured<Epoch> } = { group: null, fence: epoch }
   for (const { group } of voters) {
     if (group === null || !isLeaderRole(group)) continue
     const isLatest =
@@ -417,10 +419,13 @@ function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly MemberSta
 }
 
 /** A voter that reports no epoch contradicts none: it counts with the others that name the same leader. */
-const effectiveEpoch = ({ fence, leaderId }: GroupObservation, voters: readonly MemberState[]): Measured<Epoch> =>
-  isUnknown(fence)
-    ? (voters.find(({ group }) => group?.leaderId === leaderId && !isUnknown(group.fence))?.group?.fence ?? fence)
-    : fence
+const effectiveEpoch = (
+  { fence: epoch, leaderId }: GroupObservation,
+  voters: readonly MemberState[],
+): Measured<Epoch> =>
+  isUnknown(epoch)
+    ? (voters.find(({ group }) => group?.leaderId === leaderId && !isUnknown(group.fence))?.group?.fence ?? epoch)
+    : epoch
 
 function electedTerm(
   voters: readonly MemberState[],
@@ -432,9 +437,9 @@ function electedTerm(
   for (const { id, group: own } of voters) {
     const group = own?.followsUnnamed === true ? unnamedLeaderOf(own, voters) : own
     if (group === null || isUnknown(group.leaderId) || group.leaderId === null) continue
-    const fence = effectiveEpoch(group, voters)
-    const key = `${isUnknown(fence) ? '' : epochKey(fence)} ${group.leaderId}`
-    const known = groups.get(key) ?? { leaderId: group.leaderId, fence, agreeing: new Set<string>() }
+    const epoch = effectiveEpoch(group, voters)
+    const key = `${isUnknown(epoch) ? '' : epochKey(epoch)} ${group.leaderId}`
+    const known = groups.get(key) ?? { leaderId: group.leaderId, fence: epoch, agreeing: new Set<string>() }
     known.agreeing.add(id)
     groups.set(key, known)
   }
@@ -513,12 +518,12 @@ function primaryTerm(voters: readonly MemberState[], byId: GroupState['byId']): 
   )
 }
 
-export const primaryOf = ({ reign, byId }: Pick<GroupState, 'reign' | 'byId'>): MemberState | undefined =>
-  byId.get(reign?.leaderId ?? '')
+export const primaryOf = ({ leaderTerm, byId }: Pick<GroupState, 'leaderTerm' | 'byId'>): MemberState | undefined =>
+  byId.get(leaderTerm?.leaderId ?? '')
 
 /** A leader needs its quorum. A primary remains the primary while its commits wait for standbys. */
-export const hasLeader = ({ quorum, rule, reign }: GroupState): boolean =>
-  quorum || (rule === 'primary' && reign !== null)
+export const hasLeader = ({ quorum, rule, leaderTerm }: GroupState): boolean =>
+  quorum || (rule === 'primary' && leaderTerm !== null)
 
 function voterSetsOf(voters: readonly MemberState[], rule: QuorumRule): readonly VoterSet[] {
   const votingGroups = voters.find(({ group }) => group?.votingGroups !== undefined)?.group?.votingGroups
@@ -551,9 +556,9 @@ function unresponsiveToPeers(voters: readonly MemberState[], timeoutMs: number):
 /**
  * Returns how many of `ids` exceed the quorum size, in the voter set with the fewest; negative if there is no quorum.
  */
-export function spareAmong(electorates: readonly VoterSet[], ids: ReadonlySet<string>): number {
+export function spareAmong(voterSets: readonly VoterSet[], ids: ReadonlySet<string>): number {
   return Math.min(
-    ...electorates.map((each) =>
+    ...voterSets.map((each) =>
       each.votingGroups
         ? hierarchicalSpare(each.votingGroups, ids)
         : each.ids.filter((id) => ids.has(id)).length - each.needed,
@@ -588,20 +593,20 @@ const isIdleWatcher = ({ id, group }: MemberState): boolean =>
   group?.kind === 'watchers' && group.ineligible?.some(({ memberId }) => memberId === id) === true
 
 function unobservedAmong(
-  { voices, rule, reign, quorum }: Pick<GroupState, 'voices' | 'rule' | 'reign' | 'quorum'>,
+  { memberStates, rule, leaderTerm, quorum }: Pick<GroupState, 'memberStates' | 'rule' | 'leaderTerm' | 'quorum'>,
   statuses: ReadonlyMap<string, PeerStatus | undefined>,
 ): Set<string> {
   if (statuses.size === 0) return new Set()
-  const othersRespond = voices.some(({ answering }) => answering)
+  const othersRespond = memberStates.some(({ answering }) => answering)
   // An elected leader steps down soon after it loses its majority. Until it does, the members that the console cannot
   // reach may complete that majority.
   const mayHaveQuorum =
     rule === 'majority' &&
     !quorum &&
-    (reign === null ? voices.some(({ group }) => group?.followsUnnamed) : !reign.denied)
-  const isFollowed = (id: string): boolean => !quorum && voices.some(({ group }) => group?.leaderId === id)
+    (leaderTerm === null ? memberStates.some(({ group }) => group?.followsUnnamed) : !leaderTerm.denied)
+  const isFollowed = (id: string): boolean => !quorum && memberStates.some(({ group }) => group?.leaderId === id)
   return new Set(
-    voices
+    memberStates
       .filter((member) =>
         isUnobserved(member, statuses.get(member.id), mayHaveQuorum || isFollowed(member.id), othersRespond),
       )
@@ -623,22 +628,22 @@ function computeGroupState(
     rosterTexts: new Map<MemberList, string>(),
   }
   const configuration = newestConfiguration(context)
-  const voices = memberStatesOf(
+  const memberStates = memberStatesOf(
     moment,
     nowMs,
     thresholds.staleAfterMs,
     configuration?.members ?? authoritativeMembers(context),
   )
-  const byId = new Map(voices.map((member) => [member.id, member]))
-  const voters = voices.filter((member) => member.voter)
-  const rule = voices.find(({ group }) => group?.rule !== undefined)?.group?.rule ?? 'majority'
+  const byId = new Map(memberStates.map((member) => [member.id, member]))
+  const voters = memberStates.filter((member) => member.voter)
+  const rule = memberStates.find(({ group }) => group?.rule !== undefined)?.group?.rule ?? 'majority'
   const view = rule === 'last-view' ? newestView(voters) : null
-  const electorates =
+  const voterSets =
     view === null ? voterSetsOf(voters, rule) : [{ ids: [...view.agreeing], needed: view.needed - view.unasked }]
-  const needed = view?.needed ?? Math.max(...electorates.map((each) => each.needed))
+  const needed = view?.needed ?? Math.max(...voterSets.map((each) => each.needed))
   const mute = rule === 'byzantine' ? unresponsiveToPeers(voters, thresholds.staleAfterMs) : new Set<string>()
   const partition = partitionOf(
-    voices.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])),
+    memberStates.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])),
     thresholds.staleAfterMs,
   )
   const isCutOff = ({ id, group }: MemberState): boolean =>
@@ -653,12 +658,12 @@ function computeGroupState(
       !mute.has(member.id) && !isCutOff(member) && !isAheadOfLeader(lost.get(member.id)) && !isIdleWatcher(member),
   )
   const statuses = new Map(
-    voices.flatMap(({ id, answering }) =>
-      answering ? [] : [[id, reportedStatus(moment, voices, id, thresholds.staleAfterMs)] as const],
+    memberStates.flatMap(({ id, answering }) =>
+      answering ? [] : [[id, reportedStatus(moment, memberStates, id, thresholds.staleAfterMs)] as const],
     ),
   )
   const reportedDown = new Set(
-    voices.flatMap(({ id, observation }) =>
+    memberStates.flatMap(({ id, observation }) =>
       statuses.get(id) === 'down' &&
       observation?.reachability !== 'auth-failed' &&
       (isRemote(observation) || observation?.reachability === 'tunnel-down')
@@ -666,42 +671,43 @@ function computeGroupState(
         : [],
     ),
   )
-  const lineup = configuration && orderedMembershipOf(configuration, moment, byId)
-  const reign =
+  const orderedMembership = configuration && orderedMembershipOf(configuration, moment, byId)
+  const leaderTerm =
     view !== null
       ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false }
-      : lineup !== null
-        ? orderedMembershipTerm(lineup, eligible, thresholds.staleAfterMs)
+      : orderedMembership !== null
+        ? orderedMembershipTerm(orderedMembership, eligible, thresholds.staleAfterMs)
         : typeof rule === 'object'
           ? leaderlessTerm(eligible, needed, partition)
           : rule === 'primary'
             ? primaryTerm(eligible, byId)
             : electedTerm(eligible, byId, rule, reportedDown)
-  const waitsFor = primaryOf({ reign, byId })?.group?.waitsFor
-  const commits = reign !== null && !reign.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
-  const quorum = commits && spareAmong(electorates, reign.agreeing) >= 0
+  const waitsFor = primaryOf({ leaderTerm, byId })?.group?.waitsFor
+  const commits =
+    leaderTerm !== null && !leaderTerm.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
+  const quorum = commits && spareAmong(voterSets, leaderTerm.agreeing) >= 0
   const configurationMoment = configurationGroupMoment(moment)
-  const deciders = configurationMoment && groupStateOf(configurationMoment, nowMs, thresholds)
-  const counted = lineup === null ? voters : voices.filter(({ voter, expected }) => voter || expected)
-  const unobserved = unobservedAmong({ voices, rule, reign, quorum }, statuses)
+  const configurationGroup = configurationMoment && groupStateOf(configurationMoment, nowMs, thresholds)
+  const counted = orderedMembership === null ? voters : memberStates.filter(({ voter, expected }) => voter || expected)
+  const unobserved = unobservedAmong({ memberStates, rule, leaderTerm, quorum }, statuses)
   return {
     ...context,
-    voices,
+    memberStates,
     byId,
     voters,
     counted,
-    lineup,
+    orderedMembership,
     view,
-    deciders,
+    configurationGroup,
     rule,
     needed,
-    electorates,
+    voterSets,
     mute,
     reportedDown,
     unobserved,
     lost,
     partition,
-    reign,
+    leaderTerm,
     quorum,
   }
 }

@@ -32,13 +32,13 @@ export interface GroupRow {
    */
   readonly ids: readonly string[]
   /** The members' reports, in the order of `ids`; null if that member does not report the group. */
-  readonly words: readonly (GroupObservation | null)[]
+  readonly reports: readonly (GroupObservation | null)[]
   /** The members with their report signatures, and the order of their epochs. */
-  readonly outlines: string
+  readonly signatures: string
   /** What the positions add to the shape: lagging members, and proof of data loss. */
   readonly marks: string
   readonly shape: string
-  readonly fences: string
+  readonly epochs: string
   /** How many entries the slowest member is behind; 0 within the threshold. */
   readonly overLimit: number
   readonly everLed: boolean
@@ -68,11 +68,11 @@ export const blankRow = (groupId: string): GroupRow => ({
   kind: 'data',
   order: groupId.replaceAll(/\d+/g, (digits) => digits.padStart(20, '0')),
   ids: [],
-  words: [],
-  outlines: '',
+  reports: [],
+  signatures: '',
   marks: '',
   shape: '',
-  fences: '',
+  epochs: '',
   overLimit: 0,
   everLed: true,
   known: INITIAL_DATA_LOSS_STATE,
@@ -87,8 +87,8 @@ const CLIENT_CREATED_KINDS: readonly GroupKind[] = ['queue', 'stream', 'consumer
 export const isBeingCreatedOrDeleted = ({ kind, unevenSinceMs }: GroupRow, atMs: number): boolean =>
   unevenSinceMs !== null && Math.abs(atMs - unevenSinceMs) < PROPAGATION_MS_MAX && CLIENT_CREATED_KINDS.includes(kind)
 
-function reportedMemberIn({ words }: GroupRow, id: string): ExpectedMember | undefined {
-  const reported = words.flatMap((report) => knownOr(report?.members ?? [], [])).find((each) => each.id === id)
+function reportedMemberIn({ reports }: GroupRow, id: string): ExpectedMember | undefined {
+  const reported = reports.flatMap((report) => knownOr(report?.members ?? [], [])).find((each) => each.id === id)
   return reported && { id, name: reported.name, endpoint: reported.address, voter: reported.voter }
 }
 
@@ -102,13 +102,13 @@ export function groupMomentOf(moment: ClusterMoment, row: GroupRow): ClusterMome
       ...each,
       voter:
         reportedMemberIn(row, each.id)?.voter ??
-        (each.voter && row.words[row.ids.indexOf(each.id)]?.role !== 'observer'),
+        (each.voter && row.reports[row.ids.indexOf(each.id)]?.role !== 'observer'),
     }))
   const named = row.ids.flatMap((id) => (known.some((each) => each.id === id) ? [] : (reportedMemberIn(row, id) ?? [])))
   const observations = moment.observations
     .filter(({ nodeId }) => row.ids.includes(nodeId))
     .map(({ readings: _ofMember, ...observation }) => {
-      const report = row.words[row.ids.indexOf(observation.nodeId)]
+      const report = row.reports[row.ids.indexOf(observation.nodeId)]
       return { ...observation, groups: report ? [report] : [] }
     })
   const isRunning = row.isOfShards === true && moment.observations.some(({ reachability }) => reachability === 'ok')
@@ -135,27 +135,27 @@ function withRefreshedMembers(
   unreachable: ReadonlySet<string>,
   signatureOf: (report: GroupObservation) => string,
 ): GroupRow | null {
-  const presentReports = row.words.filter((report) => report !== null)
+  const presentReports = row.reports.filter((report) => report !== null)
   const isListed = presentReports.some(({ role, members }) => role === 'leader' && !isUnknown(members))
-  const members = new Set(row.ids.filter((id, at) => row.words[at] !== null || (unreachable.has(id) && !isListed)))
+  const members = new Set(row.ids.filter((id, at) => row.reports[at] !== null || (unreachable.has(id) && !isListed)))
   for (const report of presentReports) for (const { id } of knownOr(report.members, [])) members.add(id)
   if (members.size === 0) return null
   const ids = [...members].sort()
-  const words = ids.map((id) => row.words[row.ids.indexOf(id)] ?? null)
+  const reports = ids.map((id) => row.reports[row.ids.indexOf(id)] ?? null)
   const kind = presentReports.length === 0 ? row.kind : (presentReports[0]?.kind ?? 'data')
-  const isUneven = ids.some((id, at) => words[at] === null && !unreachable.has(id))
-  return withSignatures({ ...row, kind, ids, words, unevenSinceMs: isUneven ? row.unevenSinceMs : null }, signatureOf)
+  const isUneven = ids.some((id, at) => reports[at] === null && !unreachable.has(id))
+  return withSignatures({ ...row, kind, ids, reports, unevenSinceMs: isUneven ? row.unevenSinceMs : null }, signatureOf)
 }
 
 function withSignatures(row: GroupRow, signatureOf: (report: GroupObservation) => string): GroupRow {
-  const { kind, ids, words } = row
-  const fences = words.map((report) => (report === null || isUnknown(report.fence) ? -1n : report.fence.value))
-  const texts = words.map((report, at) =>
+  const { kind, ids, reports } = row
+  const epochs = reports.map((report) => (report === null || isUnknown(report.fence) ? -1n : report.fence.value))
+  const texts = reports.map((report, at) =>
     report === null
       ? ''
-      : `${fences.filter((other) => other < (fences[at] ?? 0n)).length} ${hasPlainRule(report) ? signatureOf(report) : toJson(report)}`,
+      : `${epochs.filter((other) => other < (epochs[at] ?? 0n)).length} ${hasPlainRule(report) ? signatureOf(report) : toJson(report)}`,
   )
-  return { ...row, fences: fences.join(), outlines: [kind, ...ids, ...texts].join('\n'), shape: '' }
+  return { ...row, epochs: epochs.join(), signatures: [kind, ...ids, ...texts].join('\n'), shape: '' }
 }
 
 function entriesBehind(leader: GroupObservation, id: string, report: GroupObservation | null): number {
@@ -170,32 +170,39 @@ const isUnwritten = (report: GroupObservation | null): boolean =>
 
 /** Updates the parts of a row that depend on log positions. */
 function withPositionMarks(row: GroupRow, moment: ClusterMoment, lagEntries: number): GroupRow {
-  const { ids, words } = row
-  const everLed = !words.every(isUnwritten) || words.every((report) => report === null)
-  const known = words.some((report) => report?.log.keptAfter !== undefined)
+  const { ids, reports } = row
+  const everLed = !reports.every(isUnwritten) || reports.every((report) => report === null)
+  const known = reports.some((report) => report?.log.keptAfter !== undefined)
     ? advanceDataLossState(groupMomentOf(moment, row), row.known)
     : row.known
   let marks = `${everLed ? '' : 'new'}${known.lost.size === 0 ? '' : toJson([...known.lost])}`
   let overLimit = 0
-  for (const [from, leader] of words.entries()) {
+  for (const [from, leader] of reports.entries()) {
     for (const [to, id] of leader !== null && isLeaderRole(leader) ? ids.entries() : []) {
-      const behind = leader === null || from === to ? 0 : entriesBehind(leader, id, words[to] ?? null)
+      const behind = leader === null || from === to ? 0 : entriesBehind(leader, id, reports[to] ?? null)
       if (behind > lagEntries) [marks, overLimit] = [`${marks} ${from}>${to}`, Math.max(overLimit, behind)]
     }
   }
   if (row.shape !== '' && marks === row.marks && overLimit === row.overLimit && known === row.known) return row
-  return { ...row, everLed, known, overLimit, marks, shape: marks === '' ? row.outlines : `${marks}\n${row.outlines}` }
+  return {
+    ...row,
+    everLed,
+    known,
+    overLimit,
+    marks,
+    shape: marks === '' ? row.signatures : `${marks}\n${row.signatures}`,
+  }
 }
 
 /** Builds the row of a group whose members are known from another source. */
 export const rowOf = (
   before: GroupRow,
   ids: GroupRow['ids'],
-  words: GroupRow['words'],
+  reports: GroupRow['reports'],
   moment: ClusterMoment,
   lagEntries: number,
 ): GroupRow =>
-  withPositionMarks(withSignatures({ ...before, ids, words }, createSignatureEncoder(digestOf)), moment, lagEntries)
+  withPositionMarks(withSignatures({ ...before, ids, reports }, createSignatureEncoder(digestOf)), moment, lagEntries)
 
 /**
  * Calls `put` with each report that is not identical to the previous one, and with null for each group that is no
@@ -234,7 +241,7 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
     forEachChange(before.lists.get(nodeId) ?? [], lists.get(nodeId) ?? [], (groupId, report) => {
       const row = changed.get(groupId) ?? before.rows.get(groupId) ?? blankRow(groupId)
       const at = row.ids.indexOf(nodeId)
-      const was = row.words[at] ?? null
+      const was = row.reports[at] ?? null
       if (was === report) return
       const shape = was !== null && report !== null && differsOnlyInPositions(was, report) ? row.shape : ''
       const beginsOrEnds = report === null ? lists.has(nodeId) : row.ids.length === 0 && before.lists.has(nodeId)
@@ -242,8 +249,8 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
       changed.set(
         groupId,
         at < 0
-          ? { ...row, shape, unevenSinceMs, ids: [...row.ids, nodeId], words: [...row.words, report] }
-          : { ...row, shape, unevenSinceMs, words: row.words.with(at, report) },
+          ? { ...row, shape, unevenSinceMs, ids: [...row.ids, nodeId], reports: [...row.reports, report] }
+          : { ...row, shape, unevenSinceMs, reports: row.reports.with(at, report) },
       )
     })
   }

@@ -4,7 +4,7 @@ import { DEFAULT_THRESHOLDS, derive, hostIssuesOf, renderMessage, withHostIssues
 
 const WELL: HostStatus = {
   name: 'db1',
-  answers: true,
+  isReachable: true,
   diskShare: 0.5,
   memoryShare: 0.94,
   cpuShare: 0.94,
@@ -16,7 +16,7 @@ it.each<[string, Partial<HostStatus>, readonly string[]]>([
   ['has not said anything yet', { diskShare: null, clock: null }, []],
   [
     'fell silent with a full disk',
-    { answers: false, diskShare: 0.956 },
+    { isReachable: false, diskShare: 0.956 },
     ['db1 does not answer over SSH.', 'The disk of db1 is 95 % full; the limit is 90 %.'],
   ],
   [
@@ -55,7 +55,7 @@ it.each([
   ['no member shows it', [responding('n1'), unreachable('n2', 'stopped')], ['host-away:db2']],
 ])('two silent hosts, while %s', (_what, observations, keys) => {
   const expected = expectedMembers(['n1', 'n2']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
-  const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, answers: false }))
+  const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, isReachable: false }))
   expect(withHostIssues([], momentOf(observations, expected), hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(
     keys,
   )

@@ -6,7 +6,7 @@ import { CONSOLE, message } from './message-builders'
 /** A host's latest metrics, and whether it still responds. */
 export interface HostStatus {
   readonly name: string
-  readonly answers: boolean
+  readonly isReachable: boolean
   /** Null if unknown. */
   readonly diskShare: number | null
   readonly memoryShare: number | null
@@ -42,7 +42,7 @@ const RESOURCE_RULES = [
 /** Returns the issues of hosts. An unreachable host keeps its issues: missing data is not a recovery. */
 export function hostIssuesOf(clusterId: string, hosts: readonly HostStatus[], thresholds: Thresholds): HealthIssue[] {
   const { hostClockMs } = thresholds
-  return hosts.flatMap(({ name, answers, clock, ...shares }): HealthIssue[] => {
+  return hosts.flatMap(({ name, isReachable: answers, clock, ...shares }): HealthIssue[] => {
     const found: HealthIssue[] = []
     if (!answers) {
       found.push({
@@ -124,7 +124,7 @@ export function withHostIssues(
   const deduplicated = hosts.map((host) => ({
     ...host,
     clock: hostsWithClockIssue.has(host.name) ? null : host.clock,
-    answers: host.answers || isRouteKnown(host.name, moment),
+    isReachable: host.isReachable || isRouteKnown(host.name, moment),
   }))
   return [...issues, ...hostIssuesOf(clusterId, deduplicated, thresholds)]
 }

@@ -20,7 +20,7 @@ import { splitViewIssues, viewOutageDiagnosis } from './membership-view-messages
 import { canaryIssues } from './writes'
 
 export interface IssueInput {
-  readonly survey: GroupState
+  readonly groupState: GroupState
   readonly state: ClusterState
   readonly margin: QuorumMargin
   readonly links: readonly TopologyLink[]
@@ -35,13 +35,13 @@ const CAUSE_OF: Readonly<Partial<Record<Reachability | 'no-secret', string>>> = 
   unknown: 'cause.not-told',
 }
 
-function nodeFailed({ survey: groupState }: IssueInput): HealthIssue[] {
+function nodeFailed({ groupState }: IssueInput): HealthIssue[] {
   // Without automatic failover, nothing prevents an old primary from accepting writes again.
   const advice =
     groupState.rule === 'primary' && failoverModeOf(groupState) !== 'automatic'
       ? 'advice.check-old-primary'
       : 'advice.check-node'
-  return groupState.voices.flatMap((member) => {
+  return groupState.memberStates.flatMap((member) => {
     const why = member.observation && unreachableReasonOf(member.observation)
     if (member.stale || why === null || why === 'ok' || why === 'damaged' || groupState.unobserved.has(member.id))
       return []
@@ -65,8 +65,8 @@ function nodeFailed({ survey: groupState }: IssueInput): HealthIssue[] {
 }
 
 /** Critical although the others continue, because the member never recovers by itself. */
-function memberDamaged({ survey: groupState }: IssueInput): HealthIssue[] {
-  return groupState.voices
+function memberDamaged({ groupState }: IssueInput): HealthIssue[] {
+  return groupState.memberStates
     .filter((member) => !member.stale && member.observation?.reachability === 'damaged')
     .map((member) => ({
       key: `member-damaged:${member.id}`,
@@ -81,7 +81,7 @@ function memberDamaged({ survey: groupState }: IssueInput): HealthIssue[] {
     }))
 }
 
-function dataLost({ survey: groupState }: IssueInput): HealthIssue[] {
+function dataLost({ groupState }: IssueInput): HealthIssue[] {
   return [...groupState.lost.values()].map((found) => ({
     key: `data-lost:${found.nodeId}`,
     code: 'data-lost',
@@ -95,7 +95,7 @@ function dataLost({ survey: groupState }: IssueInput): HealthIssue[] {
   }))
 }
 
-function highLatency({ survey: groupState, links }: IssueInput): HealthIssue[] {
+function highLatency({ groupState, links }: IssueInput): HealthIssue[] {
   const { clusterId } = groupState.moment
   const limit = groupState.thresholds.highLatencyMs
   const slow = (member: MemberState): HealthIssue[] => {
@@ -143,12 +143,12 @@ function highLatency({ survey: groupState, links }: IssueInput): HealthIssue[] {
   })
   // Both ends measure the same RTT.
   return [
-    ...groupState.voices.flatMap(slow),
+    ...groupState.memberStates.flatMap(slow),
     ...slowLinks.filter(({ key }, at) => slowLinks.findIndex((each) => each.key === key) === at),
   ]
 }
 
-function lowAvailability({ survey: groupState, state, margin }: IssueInput): HealthIssue[] {
+function lowAvailability({ groupState, state, margin }: IssueInput): HealthIssue[] {
   // With a margin of zero or less, other issues are more informative.
   if (state !== 'at-risk' || (margin.canLose ?? 0) === 0 || groupState.rule === 'primary') return []
   const value =
@@ -187,10 +187,10 @@ function outageDiagnosis(
   groupState: GroupState,
   counts: HealthIssue['sentence']['parameters'],
 ): Diagnosis & { readonly code: 'quorum-lost' | 'no-leader' } {
-  const { lineup, rule } = groupState
-  if (lineup !== null)
+  const { orderedMembership, rule } = groupState
+  if (orderedMembership !== null)
     return {
-      code: lacksMajority(groupState) || lineup.members[0]?.answering === true ? 'quorum-lost' : 'no-leader',
+      code: lacksMajority(groupState) || orderedMembership.members[0]?.answering === true ? 'quorum-lost' : 'no-leader',
       ...blockedWritesDiagnosis(groupState),
     }
   if (rule === 'primary') return primaryOutageDiagnosis(groupState)
@@ -225,7 +225,7 @@ function outageDiagnosis(
       }
 }
 
-function quorumIssues({ survey: groupState, state, margin, disagreements }: IssueInput): HealthIssue[] {
+function quorumIssues({ groupState, state, margin, disagreements }: IssueInput): HealthIssue[] {
   const { clusterId } = groupState.moment
   const by = groupState.voters.filter((member) => member.answering).map((member) => member.id)
   const measure = { value: margin.agreeing, limit: margin.needed, unit: 'voters' } as const
@@ -260,7 +260,9 @@ function quorumIssues({ survey: groupState, state, margin, disagreements }: Issu
       clusterId,
       by,
       sentence:
-        groupState.lineup === null ? withNeeded('issue.quorum-at-risk', counts) : smallerMarginMessage(groupState, 0),
+        groupState.orderedMembership === null
+          ? withNeeded('issue.quorum-at-risk', counts)
+          : smallerMarginMessage(groupState, 0),
       cause:
         typeof groupState.rule === 'object' || groupState.view !== null
           ? 'cause.several-down'
@@ -275,10 +277,10 @@ const viewsText = (groupState: GroupState, { views }: Disagreement): string =>
   views.map(({ value, nodeIds }) => `${nodeIds.map((id) => nameOf(groupState, id)).join(', ')}: ${value}`).join('; ')
 
 /** True for a voter that responds but does not follow the leader. */
-const isNotFollowing = ({ reign }: GroupState, member: MemberState | undefined): boolean =>
-  member?.voter === true && member.answering && reign?.agreeing.has(member.id) === false
+const isNotFollowing = ({ leaderTerm }: GroupState, member: MemberState | undefined): boolean =>
+  member?.voter === true && member.answering && leaderTerm?.agreeing.has(member.id) === false
 
-function disagreementIssues({ survey: groupState, state, disagreements }: IssueInput): HealthIssue[] {
+function disagreementIssues({ groupState, state, disagreements }: IssueInput): HealthIssue[] {
   if (groupState.rule === 'primary') return []
   const issueOf = (
     about: Disagreement['about'],
@@ -321,7 +323,7 @@ function disagreementIssues({ survey: groupState, state, disagreements }: IssueI
   ]
 }
 
-function replicationLag({ survey: groupState, lag }: IssueInput): HealthIssue[] {
+function replicationLag({ groupState, lag }: IssueInput): HealthIssue[] {
   const limit = groupState.thresholds.lagEntries
   return lag.flatMap((each): HealthIssue[] => {
     if (
@@ -363,11 +365,11 @@ const CRITICAL_ALARM = /^(nospace|no-space|corrupt|disk-failed)$/i
 const stopsWrites = ({ code }: Alarm): boolean => code === 'NOSPACE' || code === 'CORRUPT'
 
 /** Every member repeats a cluster-wide alarm, so it becomes a single issue. */
-function clusterAlarms({ survey: groupState }: IssueInput): HealthIssue[] {
+function clusterAlarms({ groupState }: IssueInput): HealthIssue[] {
   const alarmsOf = (member: MemberState): Alarm[] =>
     (member.answering ? (member.observation?.alarms ?? []) : []).filter(stopsWrites)
-  return [...new Set(groupState.voices.flatMap(alarmsOf).map(({ code }) => code))].map((alarm) => {
-    const by = groupState.voices
+  return [...new Set(groupState.memberStates.flatMap(alarmsOf).map(({ code }) => code))].map((alarm) => {
+    const by = groupState.memberStates
       .filter((member) => alarmsOf(member).some(({ code }) => code === alarm))
       .map(({ id }) => id)
     const kind = alarm.toLowerCase()
@@ -393,8 +395,8 @@ const ALARM_DIAGNOSES = new Map<string, Omit<Diagnosis, 'sentence'>>([
   [ALARM_CODES.unknownMember, UNKNOWN_PEER_DIAGNOSIS],
 ])
 
-function engineAlarms({ survey: groupState }: IssueInput): HealthIssue[] {
-  return groupState.voices.flatMap((member) =>
+function engineAlarms({ groupState }: IssueInput): HealthIssue[] {
+  return groupState.memberStates.flatMap((member) =>
     (member.answering ? (member.observation?.alarms ?? []) : [])
       .filter((alarm) => !stopsWrites(alarm) && (alarm.code !== MISBEHAVIOUR || alarm.about === undefined))
       .map((alarm) => ({
@@ -413,7 +415,7 @@ function engineAlarms({ survey: groupState }: IssueInput): HealthIssue[] {
 }
 
 /** Returns one issue per accused member, regardless of the accusers. */
-function misbehaviour({ survey: groupState }: IssueInput): HealthIssue[] {
+function misbehaviour({ groupState }: IssueInput): HealthIssue[] {
   const accusations = accusationsOf(groupState)
   return [...new Set(accusations.map(({ about }) => about))].map((about) => {
     const found = accusations.filter((each) => each.about === about)

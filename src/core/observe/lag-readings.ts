@@ -16,7 +16,7 @@ import { compareEpochs, dataMembers, isLeaderRole, senderOf } from './group-stat
 import type { FollowerLag } from './types'
 
 export interface LagReading extends Pick<FollowerLag, 'behind' | 'sync' | 'isSubscriber'> {
-  readonly voice: Pick<MemberState, 'id' | 'name' | 'answering'>
+  readonly member: Pick<MemberState, 'id' | 'name' | 'answering'>
   readonly by: string
   readonly atMs: number
   readonly stage: FollowerLag['stage']
@@ -64,11 +64,11 @@ export function leadingMember(
   groupState: GroupState,
 ): (MemberState & { readonly group: GroupObservation; readonly observation: NodeObservation }) | null {
   let best: (MemberState & { readonly group: GroupObservation; readonly observation: NodeObservation }) | null = null
-  for (const member of groupState.voices) {
+  for (const member of groupState.memberStates) {
     const { group, observation } = member
     if (group === null || observation === null || !isLeaderRole(group)) continue
     const candidate = { ...member, group, observation }
-    if (groupState.quorum && groupState.reign?.leaderId === member.id) return candidate
+    if (groupState.quorum && groupState.leaderTerm?.leaderId === member.id) return candidate
     if (best === null || isUnknown(best.group.fence)) best = candidate
     else if (!isUnknown(group.fence) && (compareEpochs(group.fence, best.group.fence) ?? 0) > 0) best = candidate
   }
@@ -81,7 +81,7 @@ const distanceOf = (entries: Measured<bigint>, bytes: Measured<bigint>): number 
   !isUnknown(entries) ? Number(entries) : !isUnknown(bytes) ? Number(bytes) : null
 
 function readingFromPeer(
-  member: LagReading['voice'],
+  member: LagReading['member'],
   leaderId: string,
   atMs: number,
   peer: PeerObservation,
@@ -89,7 +89,7 @@ function readingFromPeer(
   const entries = clamp(peer.lag.entries)
   const bytes = clamp(peer.lag.bytes)
   return {
-    voice: member,
+    member,
     by: leaderId,
     atMs,
     stage: peer.stage,
@@ -115,7 +115,7 @@ function readingFromPositions(
   const count = (unit: Position['unit']): Measured<bigint> =>
     isUnknown(distance) ? distance : distance.unit === unit ? distance.value : unknown('not-supported')
   return {
-    voice: member,
+    member,
     by: leader.id,
     atMs: Math.min(leader.observation.atMs, member.observation?.atMs ?? leader.observation.atMs),
     stage: useApplied ? 'applied' : 'written',
@@ -136,7 +136,7 @@ const readingsReportedBy = (sender: MemberState | undefined, member: MemberState
     .slice(0, 1)
     .map((peer) => readingFromPeer(member, sender.id, sender.observation?.atMs ?? 0, peer)) ?? []
 
-function readingFromUpstream(sender: MemberState, member: LagReading['voice'], peer: PeerObservation): LagReading {
+function readingFromUpstream(sender: MemberState, member: LagReading['member'], peer: PeerObservation): LagReading {
   const end = sender.group?.log.last ?? unknown('not-reported')
   const behind = Object.entries(peer.stages ?? {}).map(([stage, position]) => {
     const distance = distanceBetween(end, position)
@@ -155,11 +155,11 @@ function readingFromUpstream(sender: MemberState, member: LagReading['voice'], p
  * be polled come last.
  */
 function standbyReadings(
-  { voices, byId, reign }: GroupState,
+  { memberStates, byId, leaderTerm }: GroupState,
   primary: NonNullable<ReturnType<typeof leadingMember>>,
 ): LagReading[] {
-  const others = voices.filter(({ id }) => id !== primary.id)
-  const feeds = [primary, ...others.filter(({ id }) => reign?.agreeing.has(id))].flatMap((sender) =>
+  const others = memberStates.filter(({ id }) => id !== primary.id)
+  const feeds = [primary, ...others.filter(({ id }) => leaderTerm?.agreeing.has(id))].flatMap((sender) =>
     (sender.group?.peers ?? []).map((peer) => ({ sender, peer })),
   )
   const members = others.map((member): LagReading => {
@@ -201,25 +201,25 @@ function standbyReadings(
 
 /** Returns at most one reading per member, and none while a leader is missing. */
 export function lagReadings(groupState: GroupState): LagReading[] {
-  const { lineup, rule, voices } = groupState
-  if (lineup !== null)
-    return dataMembers(groupState).flatMap((member) => readingsReportedBy(senderOf(lineup, member), member))
+  const { orderedMembership, rule, memberStates } = groupState
+  if (orderedMembership !== null)
+    return dataMembers(groupState).flatMap((member) => readingsReportedBy(senderOf(orderedMembership, member), member))
   if (typeof rule === 'object')
-    return voices.flatMap((member) =>
-      voices
+    return memberStates.flatMap((member) =>
+      memberStates
         .flatMap((sender) => readingsReportedBy(sender, member))
         .sort((one, other) => (other.distance ?? -1) - (one.distance ?? -1))
         .slice(0, 1),
     )
   if (rule === 'last-view')
-    return voices.flatMap((member) =>
+    return memberStates.flatMap((member) =>
       groupState.view?.agreeing.has(member.id) === true ? readingsReportedBy(member, member) : [],
     )
   const leader = leadingMember(groupState)
   if (leader === null) return []
   if (rule === 'primary') return standbyReadings(groupState, leader)
   const peers = new Map(leader.group.peers.map((peer) => [peer.id, peer]))
-  return groupState.voices
+  return groupState.memberStates
     .filter((member) => member.id !== leader.id)
     .map((member) => {
       const peer = peers.get(member.id)

@@ -30,17 +30,17 @@ export function slopePerSecond(points: readonly LagPoint[]): number | null {
  * Returns every follower's lag as the leader reports it or, failing that, from the difference of the members' own
  * positions.
  */
-export function lagOf(groupState: GroupState, earlier: DerivationState): FollowerLag[] {
-  return lagReadings(groupState).map(({ voice: member, distance, ...reading }) => {
-    const points = (earlier.lag.get(member.id) ?? []).filter(
+export function lagOf(groupState: GroupState, prior: DerivationState): FollowerLag[] {
+  return lagReadings(groupState).map(({ member, distance, ...reading }) => {
+    const points = (prior.lag.get(member.id) ?? []).filter(
       (point) => point.atMs < reading.atMs && reading.atMs - point.atMs <= TREND_LIMITS.windowMs,
     )
     const slope = distance === null ? null : slopePerSecond([...points, { atMs: reading.atMs, value: distance }])
-    const answeredAtMs = earlier.answeredAtMs.get(member.id)
+    const respondedAtMs = prior.respondedAtMs.get(member.id)
     const silentForMs =
-      typeof reading.silentForMs === 'number' || member.answering || answeredAtMs === undefined
+      typeof reading.silentForMs === 'number' || member.answering || respondedAtMs === undefined
         ? reading.silentForMs
-        : Math.max(0, groupState.nowMs - answeredAtMs)
+        : Math.max(0, groupState.nowMs - respondedAtMs)
     const etaSeconds =
       distance === 0
         ? 0

@@ -5,11 +5,11 @@ import type { GroupState } from './group-state'
 import type { LocalizedMessage } from './types'
 
 export function layoutMessages(groupState: GroupState): LocalizedMessage[] {
-  const peers = groupState.voices.flatMap(({ group }) => group?.peers ?? [])
+  const peers = groupState.memberStates.flatMap(({ group }) => group?.peers ?? [])
   const namesOf = (flag: 'isArchiver' | 'isSubscriber') =>
     [...new Set(peers.flatMap((peer) => (peer[flag] ? [peer.name ?? peer.id] : [])))].map((name) => ({ name }))
   const layouts = [
-    ['layout.archive-fed', groupState.voices.filter(({ group }) => group?.isFedFromArchive)],
+    ['layout.archive-fed', groupState.memberStates.filter(({ group }) => group?.isFedFromArchive)],
     ['layout.archivers', namesOf('isArchiver')],
     ['layout.subscribers', namesOf('isSubscriber')],
   ] as const

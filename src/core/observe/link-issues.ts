@@ -8,12 +8,12 @@ import type { HealthIssue, TopologyLink } from './types'
 export const PARTITION_ISSUE_KEY = 'link-failed:partition'
 
 /** Returns the sides of a partition, the one with the most voters first; empty if there is no partition. */
-export function partitionSides({ partition, voices }: GroupState): MemberState[][] {
+export function partitionSides({ partition, memberStates }: GroupState): MemberState[][] {
   if (partition?.isCertain !== true) return []
   const votes = (side: readonly MemberState[]): number => side.filter(({ voter }) => voter).length
-  const sides = new Set(voices.map(({ id }) => partition.sideOf.get(id)).filter((side) => side !== undefined))
+  const sides = new Set(memberStates.map(({ id }) => partition.sideOf.get(id)).filter((side) => side !== undefined))
   return [...sides]
-    .map((side) => voices.filter(({ id }) => side.has(id)))
+    .map((side) => memberStates.filter(({ id }) => side.has(id)))
     .sort((left, right) => votes(right) - votes(left))
 }
 
@@ -36,13 +36,13 @@ export const isCutBetween = (groupState: GroupState, one: string, other: string)
 
 /** True if the member is cut off from the leader, which explains why it disagrees or lags. */
 export const isCutFromLeader = (groupState: GroupState, id: string): boolean =>
-  isCutBetween(groupState, id, groupState.reign?.leaderId ?? id)
+  isCutBetween(groupState, id, groupState.leaderTerm?.leaderId ?? id)
 
 export function linkIssues({
-  survey: groupState,
+  groupState,
   links,
 }: {
-  readonly survey: GroupState
+  readonly groupState: GroupState
   readonly links: readonly TopologyLink[]
 }): HealthIssue[] {
   const common = {

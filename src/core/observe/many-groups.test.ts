@@ -16,8 +16,8 @@ import {
   type GroupQuery,
 } from './index'
 
-const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []) => {
-  const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, earlier)
+const told = (moment: ClusterMoment, prior: readonly ClusterMoment[] = []) => {
+  const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, prior)
   return [state, need, renderMessage(sentence), ...issues.map(({ key }) => key)]
 }
 const events = (before: ClusterMoment, after: ClusterMoment): string[] =>
@@ -132,11 +132,11 @@ describe('4,180 queues on three brokers', () => {
       at([mq1, mq2, more(mq3)]),
       calm,
     ]
-    let earlier = buildDerivationState([])
+    let prior = buildDerivationState([])
     const seen = story.map((moment, i) => {
-      const { state, totals } = derive(moment, NOW, undefined, earlier)
-      const news = eventsBetween(story[i - 1] ?? null, moment, undefined, earlier)
-      earlier = advanceDerivationState(earlier, moment)
+      const { state, totals } = derive(moment, NOW, undefined, prior)
+      const news = eventsBetween(story[i - 1] ?? null, moment, undefined, prior)
+      prior = advanceDerivationState(prior, moment)
       return `${state} ${totals?.total} ${news.length}`
     })
     expect(seen).toEqual([4_180, 4_180, 4_180, 4_181, 4_180, 4_180, 4_180].map((total) => `quorate ${total} 0`))
@@ -144,13 +144,13 @@ describe('4,180 queues on three brokers', () => {
 
   test('a lag is found by its figures alone, and lists are filtered and paged', () => {
     const busy = at([broker('mq1', mq1.groups.with(3_999, queueReport('mq1', 3_999, { committed: 9_100 }))), mq2, mq3])
-    const earlier = buildDerivationState([calm])
+    const prior = buildDerivationState([calm])
     const list = (query: Partial<GroupQuery>) =>
       listGroups(
         { text: '', only: null, order: 'worst', offset: 0, limit: 2, held: [], ...query },
         busy,
         DEFAULT_THRESHOLDS,
-        earlier,
+        prior,
       )
     const names = (query: Partial<GroupQuery>) => [
       list(query).matching,
@@ -163,9 +163,9 @@ describe('4,180 queues on three brokers', () => {
     ])
     expect(list({ held: ['q0', 'q77', 'gone'] }).held.map(({ groupId }) => groupId)).toEqual(['q77'])
     expect(
-      deriveGroupById('q3999', busy, DEFAULT_THRESHOLDS, earlier)?.derivation.lag.map(({ entries }) => entries),
+      deriveGroupById('q3999', busy, DEFAULT_THRESHOLDS, prior)?.derivation.lag.map(({ entries }) => entries),
     ).toEqual([9_000n, 9_000n])
-    expect(deriveGroupById('gone', busy, DEFAULT_THRESHOLDS, earlier)).toBeNull()
+    expect(deriveGroupById('gone', busy, DEFAULT_THRESHOLDS, prior)).toBeNull()
   })
 
   test('a lag is counted as the engine says, and any field of a word may change its verdict', () => {

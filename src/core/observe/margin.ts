@@ -42,8 +42,8 @@ function mayParticipateUnseen(groupState: GroupState, member: MemberState, other
 }
 
 /** Returns the voters that agree on a leader, unless that leader contradicts them. */
-export const agreeingVoters = ({ reign }: GroupState): ReadonlySet<string> =>
-  reign === null || reign.denied ? new Set() : reign.agreeing
+export const agreeingVoters = ({ leaderTerm }: GroupState): ReadonlySet<string> =>
+  leaderTerm === null || leaderTerm.denied ? new Set() : leaderTerm.agreeing
 
 export function hasHadLeader(moment: ClusterMoment): boolean {
   return moment.observations.some((observation) => {
@@ -56,12 +56,14 @@ export function hasHadLeader(moment: ClusterMoment): boolean {
 
 /** True if too few voters remain for the group to recover by itself, through an election or a new configuration. */
 export function lacksMajority(groupState: GroupState): boolean {
-  const { electorates, voters, lineup, deciders, rule } = groupState
-  if (lineup !== null)
-    return !voters.some(({ answering }) => answering) || (deciders !== null && lacksMajority(deciders))
+  const { voterSets, voters, orderedMembership, configurationGroup, rule } = groupState
+  if (orderedMembership !== null)
+    return (
+      !voters.some(({ answering }) => answering) || (configurationGroup !== null && lacksMajority(configurationGroup))
+    )
   return (
     spareAmong(
-      electorates,
+      voterSets,
       typeof rule === 'object' || rule === 'last-view'
         ? agreeingVoters(groupState)
         : new Set(voters.flatMap(({ id, answering }) => (answering ? [id] : []))),
@@ -71,15 +73,15 @@ export function lacksMajority(groupState: GroupState): boolean {
 
 /** True if every member participates as designed. */
 function isFullyHealthy(groupState: GroupState): boolean {
-  const { voters, counted, lineup, deciders, rule, partition } = groupState
+  const { voters, counted, orderedMembership, configurationGroup, rule, partition } = groupState
   if ([...ineligibleMembers(groupState).values()].some(isFault)) return false
   if (agreeingVoters(groupState).size < voters.length || (typeof rule === 'object' && partition?.isCertain === true))
     return false
   return (
-    lineup === null ||
-    (lineup.outside.length === 0 &&
+    orderedMembership === null ||
+    (orderedMembership.outside.length === 0 &&
       counted.every(({ answering }) => answering) &&
-      (deciders === null || isFullyHealthy(deciders)))
+      (configurationGroup === null || isFullyHealthy(configurationGroup)))
   )
 }
 
@@ -116,7 +118,7 @@ export function candidatesAmong(groupState: GroupState, ids: ReadonlySet<string>
  * one member, and the votes to exclude the others.
  */
 function spareWithout(groupState: GroupState, gone: readonly string[]): number {
-  const { lineup, deciders, electorates } = groupState
+  const { orderedMembership, configurationGroup, voterSets } = groupState
   // In a voting group, a member that a fault makes ineligible cannot be relied on to acknowledge either.
   const faulty =
     groupState.rule === 'majority'
@@ -134,16 +136,19 @@ function spareWithout(groupState: GroupState, gone: readonly string[]): number {
       ? Infinity
       : waitsFor.among.filter((id) => left.has(id) || !groupState.byId.has(id)).length - waitsFor.count
   const successors = candidatesAmong(groupState, left) < left.size ? candidatesAmong(groupState, left) - 1 : Infinity
-  if (lineup === null) return Math.min(confirming, successors, canLoseMax - gone.length, spareAmong(electorates, left))
-  const votes = deciders === null ? Infinity : spareWithout(deciders, gone)
-  return Math.min(left.size - 1, left.size === lineup.members.length ? Math.max(0, votes) : votes)
+  if (orderedMembership === null)
+    return Math.min(confirming, successors, canLoseMax - gone.length, spareAmong(voterSets, left))
+  const votes = configurationGroup === null ? Infinity : spareWithout(configurationGroup, gone)
+  return Math.min(left.size - 1, left.size === orderedMembership.members.length ? Math.max(0, votes) : votes)
 }
 
-export function quorumStateOf(groupState: GroupState, earlier: { readonly everLed: boolean }): QuorumState {
-  const { voters, rule, quorum, deciders } = groupState
+export function quorumStateOf(groupState: GroupState, prior: { readonly everLed: boolean }): QuorumState {
+  const { voters, rule, quorum, configurationGroup } = groupState
   if (voters.length === 0) return 'unknown'
   // The members of an ordered membership name their first member before any configuration is decided.
-  const isNew = groupState.lineup?.fence.value === 0n || (deciders !== null && !hasHadLeader(deciders.moment))
+  const isNew =
+    groupState.orderedMembership?.fence.value === 0n ||
+    (configurationGroup !== null && !hasHadLeader(configurationGroup.moment))
   if (isNew && !voters.some((member) => isKnownDown(groupState, member, true))) return 'starting'
   if (quorum)
     return isFullyHealthy(groupState) &&
@@ -161,7 +166,7 @@ export function quorumStateOf(groupState: GroupState, earlier: { readonly everLe
   // A member that has lost its majority reports that only after seconds. Until then, no other member confirms its view.
   if (groupState.view !== null || voters.every((member) => member.stale)) return 'unknown'
   const answering = voters.filter((member) => member.answering).length
-  if (rule === 'primary' && groupState.reign !== null) return 'no-quorum'
+  if (rule === 'primary' && groupState.leaderTerm !== null) return 'no-quorum'
   // Members that report no log positions may have had many leaders.
   const mayBeNew = voters.some(
     (member) =>
@@ -174,13 +179,13 @@ export function quorumStateOf(groupState: GroupState, earlier: { readonly everLe
     mayBeNew &&
     typeof rule !== 'object' &&
     rule !== 'primary' &&
-    deciders === null &&
-    !earlier.everLed &&
+    configurationGroup === null &&
+    !prior.everLed &&
     !hasHadLeader(groupState.moment)
   )
     return 'starting'
   const blind = voters.filter((member) => mayParticipateUnseen(groupState, member, answering > 0)).map(({ id }) => id)
-  return blind.length > 0 && spareAmong(groupState.electorates, new Set([...agreeingVoters(groupState), ...blind])) >= 0
+  return blind.length > 0 && spareAmong(groupState.voterSets, new Set([...agreeingVoters(groupState), ...blind])) >= 0
     ? 'unknown'
     : 'no-quorum'
 }
@@ -193,7 +198,7 @@ function criticalFailureDomains(groupState: GroupState, faulty: number): string[
   const reliable = new Set(
     [
       ...agreeingVoters(groupState),
-      ...(groupState.deciders === null ? [] : agreeingVoters(groupState.deciders)),
+      ...(groupState.configurationGroup === null ? [] : agreeingVoters(groupState.configurationGroup)),
     ].filter((id) => !groupState.lost.has(id)),
   )
   const stopping = (kind: 'host' | 'domain'): readonly (readonly [string, readonly MemberState[]])[] => {
@@ -221,9 +226,9 @@ function criticalFailureDomains(groupState: GroupState, faulty: number): string[
 
 function singlePointsOfFailure(groupState: GroupState, faulty: number): string[] {
   const agreeing = agreeingVoters(groupState)
-  const spare = spareAmong(groupState.electorates, agreeing)
+  const spare = spareAmong(groupState.voterSets, agreeing)
   const decisive = new Set(
-    groupState.electorates.filter((each) => spareAmong([each], agreeing) === spare).flatMap(({ ids }) => ids),
+    groupState.voterSets.filter((each) => spareAmong([each], agreeing) === spare).flatMap(({ ids }) => ids),
   )
   const canLose = spareWithout(groupState, []) - faulty
   const members = canLose <= 0 ? [...agreeing].filter((id) => decisive.has(id)) : []

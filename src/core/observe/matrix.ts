@@ -87,17 +87,19 @@ interface Reference {
 
 function referenceOf(groupState: GroupState): Reference {
   const reports = groupState.voters.flatMap(({ group }) => (group === null ? [] : [group]))
-  const epochs = reports.flatMap(({ fence }) => (isUnknown(fence) ? [] : [fence]))
+  const epochs = reports.flatMap(({ fence: epoch }) => (isUnknown(epoch) ? [] : [epoch]))
   const agreed =
-    groupState.quorum && groupState.reign !== null && !isUnknown(groupState.reign.fence) ? groupState.reign.fence : null
+    groupState.quorum && groupState.leaderTerm !== null && !isUnknown(groupState.leaderTerm.fence)
+      ? groupState.leaderTerm.fence
+      : null
   const highest = epochs.reduce<Epoch | null>(
-    (best, fence) => (best === null || (compareEpochs(fence, best) ?? 0) > 0 ? fence : best),
+    (best, epoch) => (best === null || (compareEpochs(epoch, best) ?? 0) > 0 ? epoch : best),
     null,
   )
   return {
     leader:
-      groupState.quorum && groupState.reign !== null
-        ? knownOr(leaderText(groupState, groupState.reign), null)
+      groupState.quorum && groupState.leaderTerm !== null
+        ? knownOr(leaderText(groupState, groupState.leaderTerm), null)
         : majorityValue(reports.map((group) => leaderText(groupState, group))),
     members: majorityValue(reports.map((group) => membersText(groupState, group))),
     fence: agreed ?? highest,
@@ -107,9 +109,9 @@ function referenceOf(groupState: GroupState): Reference {
   }
 }
 
-function epochVerdict(fence: Measured<Epoch>, reference: Reference): MatrixCell['verdict'] {
-  if (isUnknown(fence) || reference.fence === null || reference.reporters < 2) return 'none'
-  const order = compareEpochs(fence, reference.fence)
+function epochVerdict(epoch: Measured<Epoch>, reference: Reference): MatrixCell['verdict'] {
+  if (isUnknown(epoch) || reference.fence === null || reference.reporters < 2) return 'none'
+  const order = compareEpochs(epoch, reference.fence)
   return order === null ? 'none' : order === 0 ? 'agrees' : order < 0 ? 'behind' : 'differs'
 }
 
@@ -160,7 +162,7 @@ function cellsOf(groupState: GroupState, member: MemberState, reference: Referen
   }
   const leader = leaderText(groupState, group)
   const members = membersText(groupState, group)
-  const fence = isUnknown(group.fence) ? group.fence : epochLabel(group.fence)
+  const epoch = isUnknown(group.fence) ? group.fence : epochLabel(group.fence)
   const order = epochVerdict(group.fence, reference)
   const leaderVerdict = valueVerdict(leader, reference.leader, reference.reporters)
   const { last, committed, applied } = group.log
@@ -170,7 +172,7 @@ function cellsOf(groupState: GroupState, member: MemberState, reference: Referen
       claim: reportedValueOf(member, leader),
       verdict: leaderVerdict === 'differs' && order === 'behind' ? 'behind' : leaderVerdict,
     },
-    { column: 'fence', claim: reportedValueOf(member, fence), verdict: order },
+    { column: 'fence', claim: reportedValueOf(member, epoch), verdict: order },
     {
       column: 'members',
       claim: reportedValueOf(member, members),

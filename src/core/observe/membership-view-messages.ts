@@ -26,7 +26,7 @@ export const viewOutageDiagnosis = ({ voters }: GroupState) =>
  * Detects two views that are each confirmed by all of their members. If their numbers are equal, more members report
  * the view than it has.
  */
-export function splitViewIssues({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] {
+export function splitViewIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
   const complete =
     groupState.view === null ? [] : viewsOf(groupState.voters).filter(({ agreeing, size }) => agreeing.size >= size)
   if (complete.length < 2 && !complete.some(({ agreeing, size }) => agreeing.size > size)) return []

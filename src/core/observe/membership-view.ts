@@ -48,13 +48,13 @@ export function viewsOf(reporters: readonly Reporter[]): MembershipView[] {
   )
   const unreachable = reporters.filter(({ group }) => group === null).length
   return [...new Map(reports.map((report) => [`${report.fence.value} ${report.size}`, report])).values()]
-    .map(({ fence, size, arbiters }) => {
-      const members = reports.filter((each) => each.fence.value === fence.value && each.size === size)
+    .map(({ fence: epoch, size, arbiters }) => {
+      const members = reports.filter((each) => each.fence.value === epoch.value && each.size === size)
       const agreeing = new Set(members.map(({ id }) => id))
       const others = Math.max(0, size - agreeing.size)
       const doubtful = Math.min(unreachable, Math.max(0, others - arbiters))
       return {
-        fence,
+        fence: epoch,
         size,
         needed: quorumSizeOfView(
           size,

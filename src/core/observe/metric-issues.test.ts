@@ -6,8 +6,8 @@ import { DEFAULT_THRESHOLDS, derive, samplesOf, renderMessage } from './index'
 const DAY_MS = 86_400_000
 const whereN1 = (says: Partial<NodeObservation>): ClusterMoment =>
   momentOf([{ ...responding('n1'), ...says }, leader('n2'), responding('n3')])
-const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []): string[] =>
-  derive(moment, moment.atMs, DEFAULT_THRESHOLDS, earlier).issues.map(
+const told = (moment: ClusterMoment, prior: readonly ClusterMoment[] = []): string[] =>
+  derive(moment, moment.atMs, DEFAULT_THRESHOLDS, prior).issues.map(
     ({ key, sentence }) => `${key} ${renderMessage(sentence)}`,
   )
 

@@ -11,7 +11,7 @@ const LIMITS = { leaderChangesWithinMs: 15 * 60_000, leaderChangesKeptMax: 1_000
 
 export interface MetricIssueState {
   /** Each member's last response. Becoming unreachable renews no certificate and frees no space. */
-  readonly answers: ReadonlyMap<string, NodeObservation>
+  readonly responses: ReadonlyMap<string, NodeObservation>
   /** The last leader; null if there has been none, or if it was stopped on purpose. */
   readonly leaderId: string | null
   readonly leaderChangesAtMs: readonly number[]
@@ -20,7 +20,7 @@ export interface MetricIssueState {
 }
 
 export const INITIAL_METRIC_ISSUE_STATE: MetricIssueState = {
-  answers: new Map(),
+  responses: new Map(),
   leaderId: null,
   leaderChangesAtMs: [],
   plannedAtMs: null,
@@ -29,28 +29,28 @@ export const INITIAL_METRIC_ISSUE_STATE: MetricIssueState = {
 /**
  * Excludes a leader change that the user requested. It may be observed just before or just after the command completes.
  */
-export const withPlannedChange = (earlier: MetricIssueState, nowMs: number): MetricIssueState => ({
-  ...earlier,
+export const withPlannedChange = (prior: MetricIssueState, nowMs: number): MetricIssueState => ({
+  ...prior,
   plannedAtMs: nowMs,
-  leaderChangesAtMs: earlier.leaderChangesAtMs.filter((atMs) => nowMs - atMs > LIMITS.plannedBeforeMs),
+  leaderChangesAtMs: prior.leaderChangesAtMs.filter((atMs) => nowMs - atMs > LIMITS.plannedBeforeMs),
 })
 
 export function advanceMetricIssueState(
-  earlier: MetricIssueState,
-  { voices, byId, quorum, reign, nowMs, thresholds }: GroupState,
+  prior: MetricIssueState,
+  { memberStates, byId, quorum, leaderTerm, nowMs, thresholds }: GroupState,
 ): MetricIssueState {
   const lastResponses = new Map<string, NodeObservation>()
-  for (const { id, observation } of voices) {
-    const response = observation?.reachability === 'ok' ? observation : earlier.answers.get(id)
+  for (const { id, observation } of memberStates) {
+    const response = observation?.reachability === 'ok' ? observation : prior.responses.get(id)
     if (response !== undefined && observation?.reachability !== 'stopped') lastResponses.set(id, response)
   }
-  const before = byId.get(earlier.leaderId ?? '')?.observation?.reachability === 'stopped' ? null : earlier.leaderId
-  const leaderId = (quorum ? reign?.leaderId : null) ?? before
-  const recent = earlier.leaderChangesAtMs.filter((atMs) => nowMs - atMs < LIMITS.leaderChangesWithinMs)
-  const isPlanned = Math.abs(nowMs - (earlier.plannedAtMs ?? Infinity)) <= thresholds.staleAfterMs
+  const before = byId.get(prior.leaderId ?? '')?.observation?.reachability === 'stopped' ? null : prior.leaderId
+  const leaderId = (quorum ? leaderTerm?.leaderId : null) ?? before
+  const recent = prior.leaderChangesAtMs.filter((atMs) => nowMs - atMs < LIMITS.leaderChangesWithinMs)
+  const isPlanned = Math.abs(nowMs - (prior.plannedAtMs ?? Infinity)) <= thresholds.staleAfterMs
   return {
-    ...earlier,
-    answers: lastResponses,
+    ...prior,
+    responses: lastResponses,
     leaderId,
     leaderChangesAtMs:
       before === null || before === leaderId || isPlanned
@@ -162,15 +162,15 @@ function leaderChanges(
       ]
 }
 
-export function metricIssuesOf(groupState: GroupState, earlier: MetricIssueState): HealthIssue[] {
+export function metricIssuesOf(groupState: GroupState, prior: MetricIssueState): HealthIssue[] {
   const {
     thresholds,
     nowMs,
     moment: { clusterId },
   } = groupState
-  const known = advanceMetricIssueState(earlier, groupState)
-  const ofMembers = groupState.voices.flatMap(({ id, name, answering, observation }) => {
-    const lastResponse = known.answers.get(id)
+  const known = advanceMetricIssueState(prior, groupState)
+  const ofMembers = groupState.memberStates.flatMap(({ id, name, answering, observation }) => {
+    const lastResponse = known.responses.get(id)
     const isFull = observation?.reachability === 'ended' && observation.alarms.some(({ code }) => code === NO_SPACE)
     const findings = [
       isFull ? DISK_FULL : lastResponse && quota(lastResponse, thresholds),

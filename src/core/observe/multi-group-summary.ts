@@ -115,16 +115,16 @@ export function multiGroupSummary(
     .filter(({ noun }) => noun.total > 0)
   const writers = tallies.reduce((sum, { noun }) => sum + noun.total, 0)
   const input = { ...worst, issues: worst.issues.filter(({ code }) => !COVERED_ISSUE_CODES.includes(code)) }
-  const unreachable = members.voices.filter(({ answering, voter }) => voter && !answering)
+  const unreachable = members.memberStates.filter(({ answering, voter }) => voter && !answering)
   const describeUnreachable = (subset: typeof unreachable): LocalizedMessage[] =>
-    unreachableMessages({ survey: members, earlier: worst.earlier }, subset)
-  if (!members.voices.some(({ answering }) => answering)) return summaryOf(input)
+    unreachableMessages({ groupState: members, prior: worst.prior }, subset)
+  if (!members.memberStates.some(({ answering }) => answering)) return summaryOf(input)
   const controlGroups = controlGroupMessages(ranking, writers > 0)
   if (writers === 1)
     return joinMessages(
       summaryOf(input),
       ...controlGroups,
-      ...describeUnreachable(unreachable.filter(({ id }) => !worst.survey.byId.has(id))),
+      ...describeUnreachable(unreachable.filter(({ id }) => !worst.groupState.byId.has(id))),
     )
   const split = splitBrainMessage(input)
   if (split !== null) return joinMessages(split, ...describeUnreachable(unreachable))
@@ -152,7 +152,7 @@ export function multiGroupSummary(
   const ineligible =
     hasSymptom || worst.margin.canLose !== 0
       ? []
-      : ineligibleMessages(worst.survey).map((each) => messageForGroups(overview.kind, [overview.groupId], 1, each))
+      : ineligibleMessages(worst.groupState).map((each) => messageForGroups(overview.kind, [overview.groupId], 1, each))
   return joinMessages(
     headline(tallies, input),
     ...tallies.flatMap(conditionMessages),

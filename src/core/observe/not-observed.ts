@@ -30,19 +30,19 @@ function kindOf({ observation }: MemberState): (typeof CAUSES)[number]['kind'] {
 }
 
 export function notObservedIssues({
-  survey: groupState,
+  groupState,
   state,
 }: {
-  readonly survey: GroupState
+  readonly groupState: GroupState
   readonly state?: ClusterState
 }): HealthIssue[] {
-  const unseen = groupState.voices.filter(({ id }) => groupState.unobserved.has(id))
+  const unseen = groupState.memberStates.filter(({ id }) => groupState.unobserved.has(id))
   const found = CAUSES.find(({ kind }) => unseen.some((member) => kindOf(member) === kind))
   if (found === undefined) return []
   const { kind, cause, advice } = found
   const named = unseen.filter((member) => kindOf(member) === kind)
   const hosts = [...new Set(named.flatMap(({ observation }) => observation?.unreachedHost ?? []))].join(', ')
-  const isWholeCluster = state !== 'no-quorum' && !groupState.voices.some(({ answering }) => answering)
+  const isWholeCluster = state !== 'no-quorum' && !groupState.memberStates.some(({ answering }) => answering)
   return [
     {
       key: 'not-observed',

@@ -16,12 +16,12 @@ import {
 } from './group-state'
 import type { HealthIssue, LocalizedMessage } from './types'
 
-const primariesIn = ({ voices }: GroupState): MemberState[] =>
-  voices.filter(({ group }) => group !== null && isLeaderRole(group))
+const primariesIn = ({ memberStates }: GroupState): MemberState[] =>
+  memberStates.filter(({ group }) => group !== null && isLeaderRole(group))
 
 /** Describes several primaries that accept writes by design; null if there is only one. */
 export function coPrimariesMessage(groupState: GroupState): LocalizedMessage | null {
-  const primaries = primariesIn(groupState).filter(({ id }) => groupState.reign?.agreeing.has(id))
+  const primaries = primariesIn(groupState).filter(({ id }) => groupState.leaderTerm?.agreeing.has(id))
   const [first, ...others] = primaries
   if (groupState.rule !== 'primary' || first === undefined || others.length === 0) return null
   return membersMessage(
@@ -36,7 +36,7 @@ const standbyCount = (groupState: GroupState): number =>
 
 /** Returns the failover mode that the primary reports, or any standby if the primary is gone. */
 export const failoverModeOf = (groupState: GroupState): NonNullable<GroupObservation['failover']> =>
-  (primaryOf(groupState) ?? groupState.voices.find(({ group }) => group !== null))?.group?.failover ?? 'automatic'
+  (primaryOf(groupState) ?? groupState.memberStates.find(({ group }) => group !== null))?.group?.failover ?? 'automatic'
 
 function unpolledStandbyMessages(groupState: GroupState): LocalizedMessage[] {
   const unpolled = unpolledStandbys(groupState)
@@ -54,7 +54,7 @@ function standbyMarginMessage(groupState: GroupState, canLose: number): Localize
   const count = standbyCount(groupState)
   if (count === 0) return message('margin.plain', { canLose })
   if (canLose > 0) return message('margin.standbys.whole', { count, canLose })
-  if (candidatesAmong(groupState, groupState.reign?.agreeing ?? new Set()) <= 1)
+  if (candidatesAmong(groupState, groupState.leaderTerm?.agreeing ?? new Set()) <= 1)
     return message('margin.standbys.ineligible', { count })
   const awaited = groupState.voters.filter(({ id }) => primaryOf(groupState)?.group?.waitsFor?.among.includes(id))
   return awaited.length > 0
@@ -128,9 +128,9 @@ export function primaryOutageDiagnosis(
 function twoPrimaries(groupState: GroupState): HealthIssue[] {
   // A former primary that rejects writes cannot diverge.
   const primaries = primariesIn(groupState).filter(
-    ({ id, group }) => groupState.reign?.agreeing.has(id) === true || group?.writesRefused === undefined,
+    ({ id, group }) => groupState.leaderTerm?.agreeing.has(id) === true || group?.writesRefused === undefined,
   )
-  if (primaries.length < 2 || primaries.every(({ id }) => groupState.reign?.agreeing.has(id))) return []
+  if (primaries.length < 2 || primaries.every(({ id }) => groupState.leaderTerm?.agreeing.has(id))) return []
   const ids = primaries.map(({ id }) => id)
   const later = primaryOf(groupState)?.group?.fence
   const old = primaries.find(
@@ -174,7 +174,7 @@ function detachedStandbys(groupState: GroupState): HealthIssue[] {
       group === null ||
       (isLeaderRole(group) && group.writesRefused === undefined) ||
       hasUnreachableSource(group) ||
-      groupState.reign?.agreeing.has(id) === true
+      groupState.leaderTerm?.agreeing.has(id) === true
     )
       return []
     const isLeftBehind = !isUnknown(later) && !isUnknown(group.fence) && compareEpochs(group.fence, later) === -1
@@ -199,5 +199,5 @@ function detachedStandbys(groupState: GroupState): HealthIssue[] {
   })
 }
 
-export const primaryIssues = ({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] =>
+export const primaryIssues = ({ groupState }: { readonly groupState: GroupState }): HealthIssue[] =>
   groupState.rule === 'primary' ? [...twoPrimaries(groupState), ...detachedStandbys(groupState)] : []

@@ -11,14 +11,18 @@ export const isFault = ({ reason }: Ineligibility): boolean => FAULT_REASONS.som
 /**
  * Returns the reason per member. An intended reason takes precedence over a fault: a delayed standby is meant to lag.
  */
-export function ineligibleMembers({ voices, reign, moment }: GroupState): ReadonlyMap<string, Ineligibility> {
+export function ineligibleMembers({
+  memberStates,
+  leaderTerm,
+  moment,
+}: GroupState): ReadonlyMap<string, Ineligibility> {
   if (
-    reign === null ||
-    (moment.ineligible === undefined && voices.every(({ group }) => group?.ineligible === undefined))
+    leaderTerm === null ||
+    (moment.ineligible === undefined && memberStates.every(({ group }) => group?.ineligible === undefined))
   )
     return NONE
-  const reports = [...voices.flatMap(({ group }) => group?.ineligible ?? []), ...(moment.ineligible ?? [])]
-    .filter(({ memberId }) => memberId !== reign.leaderId && reign.agreeing.has(memberId))
+  const reports = [...memberStates.flatMap(({ group }) => group?.ineligible ?? []), ...(moment.ineligible ?? [])]
+    .filter(({ memberId }) => memberId !== leaderTerm.leaderId && leaderTerm.agreeing.has(memberId))
     .toReversed()
   return new Map([...reports, ...reports.filter((each) => !isFault(each))].map((each) => [each.memberId, each]))
 }
@@ -32,7 +36,7 @@ const parametersOf = ({ reason, setting }: Ineligibility): LocalizedMessage['par
 export function ineligibleMessages(groupState: GroupState): LocalizedMessage[] {
   const ineligible = ineligibleMembers(groupState)
   const byReason = new Map<string, { readonly why: Ineligibility; readonly members: MemberState[] }>()
-  for (const member of groupState.voices) {
+  for (const member of groupState.memberStates) {
     const why = ineligible.get(member.id)
     // The failover message already covers this.
     if (why === undefined || (why.reason === 'paused' && member.group?.failover === 'paused')) continue
@@ -44,9 +48,9 @@ export function ineligibleMessages(groupState: GroupState): LocalizedMessage[] {
   )
 }
 
-export function ineligibilityIssues({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] {
+export function ineligibilityIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
   const reporters = (why: Ineligibility): string[] =>
-    groupState.voices.flatMap(({ id, group }) => (group?.ineligible?.includes(why) ? [id] : []))
+    groupState.memberStates.flatMap(({ id, group }) => (group?.ineligible?.includes(why) ? [id] : []))
   return [...ineligibleMembers(groupState).values()]
     .filter(isFault)
     .map((why) => ({

@@ -62,13 +62,21 @@ export const differsOnlyInPositions = (one: GroupObservation, other: GroupObserv
  * to each text.
  */
 export function createSignatureEncoder(shorten = (text: string): string => text): (report: GroupObservation) => string {
-  const recent: { readonly word: GroupObservation; readonly text: string }[] = []
+  const recent: { readonly report: GroupObservation; readonly text: string }[] = []
   return (report) => {
-    const known = recent.find((each) => hasSameSignature(each.word, report))
+    const known = recent.find((each) => hasSameSignature(each.report, report))
     if (known !== undefined) return known.text
-    const { groupId: _id, log: _log, peers: _peers, shard: _shard, placement: _placement, fence, ...rest } = report
-    const text = shorten(toJson({ ...rest, fence: isUnknown(fence) ? fence : { kind: fence.kind } }))
-    if (recent.unshift({ word: report, text }) > COMPARED_MAX) recent.pop()
+    const {
+      groupId: _id,
+      log: _log,
+      peers: _peers,
+      shard: _shard,
+      placement: _placement,
+      fence: epoch,
+      ...rest
+    } = report
+    const text = shorten(toJson({ ...rest, fence: isUnknown(epoch) ? epoch : { kind: epoch.kind } }))
+    if (recent.unshift({ report, text }) > COMPARED_MAX) recent.pop()
     return text
   }
 }
@@ -90,7 +98,7 @@ const NO_POSITIONS = {
 }
 
 /** Returns a function that builds reports with the given signature. Their positions are unknown. */
-export function reportFactoryOfSignature(text: string): (groupId: string, fence: bigint) => GroupObservation {
+export function reportFactoryOfSignature(text: string): (groupId: string, epoch: bigint) => GroupObservation {
   const report = { ...(fromJson(text) as GroupObservation), ...NO_POSITIONS }
   return (groupId, value) => ({
     ...report,

@@ -14,7 +14,7 @@ export interface StartTimes {
   /** The last time that enough voters responded to reveal any leader; null if never. */
   readonly watchedAtMs: number | null
   /** When each leader term was first reported, by `leaderTermKey`; null if its start was not observed. */
-  readonly reigns: ReadonlyMap<string, number | null>
+  readonly leaderTerms: ReadonlyMap<string, number | null>
   /** The current period without a quorum; null if there is a quorum, or if nothing is known. */
   readonly outage: { readonly sinceMs: number | null; readonly lackedMajority: boolean } | null
 }
@@ -29,7 +29,7 @@ export const keyHasEpoch = (key: string): boolean => !key.startsWith(' ')
  * Returns the previous key of the same leader term. A leader whose epoch is reported late, or not for a while, has not
  * started a new term.
  */
-const previousTermKey = (terms: StartTimes['reigns'], leaderId: string, epoch: Measured<Epoch>): string =>
+const previousTermKey = (terms: StartTimes['leaderTerms'], leaderId: string, epoch: Measured<Epoch>): string =>
   isUnknown(epoch)
     ? ([...terms.keys()].findLast((key) => key.endsWith(` ${leaderId}`)) ?? '')
     : leaderTermKey(leaderId, unknown('not-reported'))
@@ -37,7 +37,7 @@ const previousTermKey = (terms: StartTimes['reigns'], leaderId: string, epoch: M
 export function startTimesOf(
   groupState: GroupState,
   state: QuorumState,
-  earlier: StartTimes & { readonly quorumAtMs: number | null; readonly answeredAtMs: ReadonlyMap<string, number> },
+  prior: StartTimes & { readonly quorumAtMs: number | null; readonly respondedAtMs: ReadonlyMap<string, number> },
 ): StartTimes {
   const { nowMs, voters, needed, thresholds } = groupState
   const nowIfSeen = (beforeMs: number | null): number | null =>
@@ -50,26 +50,23 @@ export function startTimesOf(
   // A standby whose primary is not yet known reveals no leader.
   const isWatched =
     (groupState.rule !== 'primary' || state !== 'unknown') && seen.length > 0 && seen.length > voters.length - needed
-  const terms = new Map(groupState.quorum || state === 'stopped' ? [] : [...earlier.reigns].slice(-LEADER_TERMS_MAX))
+  const terms = new Map(groupState.quorum || state === 'stopped' ? [] : [...prior.leaderTerms].slice(-LEADER_TERMS_MAX))
   for (const { group } of voters) {
     if (typeof group?.leaderId !== 'string') continue
     const key = leaderTermKey(group.leaderId, group.fence)
-    const known = earlier.reigns.get(
-      earlier.reigns.has(key) ? key : previousTermKey(earlier.reigns, group.leaderId, group.fence),
+    const known = prior.leaderTerms.get(
+      prior.leaderTerms.has(key) ? key : previousTermKey(prior.leaderTerms, group.leaderId, group.fence),
     )
     // A member that responded throughout the outage would have reported that it leads.
-    const lastSeenAtMs = earlier.outage && (earlier.answeredAtMs.get(group.leaderId) ?? null)
-    terms.set(key, known === undefined ? (nowIfSeen(earlier.watchedAtMs) ?? nowIfSeen(lastSeenAtMs)) : known)
+    const lastSeenAtMs = prior.outage && (prior.respondedAtMs.get(group.leaderId) ?? null)
+    terms.set(key, known === undefined ? (nowIfSeen(prior.watchedAtMs) ?? nowIfSeen(lastSeenAtMs)) : known)
   }
-  const { sinceMs, lackedMajority } = earlier.outage ?? {
-    sinceMs: nowIfSeen(earlier.quorumAtMs),
-    lackedMajority: false,
-  }
+  const { sinceMs, lackedMajority } = prior.outage ?? { sinceMs: nowIfSeen(prior.quorumAtMs), lackedMajority: false }
   // The state is unknown while members restart. A lost majority stays lost until a quorum is seen.
   const unseen = state === 'unknown' && lackedMajority ? { sinceMs: null, lackedMajority } : null
   return {
-    reigns: terms,
-    watchedAtMs: isWatched ? nowMs : earlier.watchedAtMs,
+    leaderTerms: terms,
+    watchedAtMs: isWatched ? nowMs : prior.watchedAtMs,
     outage: state === 'no-quorum' ? { sinceMs, lackedMajority: lackedMajority || lacksMajority(groupState) } : unseen,
   }
 }

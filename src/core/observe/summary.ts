@@ -43,12 +43,12 @@ const COVERED_BY_FAILURE_CLAUSE: readonly IssueCode[] = ['data-lost', 'member-da
 const COVERED_BY_MARGIN_MESSAGES: readonly IssueCode[] = ['not-observed', 'cannot-take-over']
 
 export interface SummaryInput {
-  readonly survey: GroupState
+  readonly groupState: GroupState
   readonly state: QuorumState
   readonly writes: Writes
   readonly margin: QuorumMargin
   readonly limit: MarginLimit | null
-  readonly earlier: DerivationState
+  readonly prior: DerivationState
   readonly issues: readonly HealthIssue[]
 }
 
@@ -58,12 +58,12 @@ export const joinMessages = (first: LocalizedMessage, ...rest: readonly Localize
 })
 const unreachableMembers = ({ counted }: GroupState): MemberState[] => counted.filter((member) => !member.answering)
 
-const relevantIssues = ({ survey: groupState, issues }: SummaryInput): HealthIssue[] =>
+const relevantIssues = ({ groupState, issues }: SummaryInput): HealthIssue[] =>
   issues.filter(({ code, severity }) => severity !== 'info' && groupState.thresholds.rulesOff?.includes(code) !== true)
 
 export function worstIssue(input: SummaryInput): HealthIssue | undefined {
-  const { survey: groupState, earlier, issues } = input
-  const hasPersisted = groupState.nowMs - (earlier.strainedSinceMs ?? groupState.nowMs) >= TRANSIENT_GRACE_MS
+  const { groupState, prior, issues } = input
+  const hasPersisted = groupState.nowMs - (prior.strainedSinceMs ?? groupState.nowMs) >= TRANSIENT_GRACE_MS
   const relevant = relevantIssues(input)
   // The first RTT of a one-off check includes the handshake.
   const measured = hasPersisted
@@ -84,7 +84,7 @@ function isUnrecorded(groupState: GroupState): boolean {
 }
 
 export function attentionLevelOf(input: SummaryInput): AttentionLevel {
-  const { survey: groupState, writes, margin, limit } = input
+  const { groupState, writes, margin, limit } = input
   const state =
     input.state === 'quorate' && (limit?.isAtRisk === true || limit?.canLose === null) ? 'at-risk' : input.state
   const issue =
@@ -105,19 +105,19 @@ export function attentionLevelOf(input: SummaryInput): AttentionLevel {
     : 'watch'
 }
 
-function leadershipMessage(groupState: GroupState, { reigns }: StartTimes): LocalizedMessage {
-  const { reign, nowMs, lineup, rule } = groupState
-  if (lineup !== null) return chainRolesMessage(lineup)
+function leadershipMessage(groupState: GroupState, { leaderTerms }: StartTimes): LocalizedMessage {
+  const { leaderTerm, nowMs, orderedMembership, rule } = groupState
+  if (orderedMembership !== null) return chainRolesMessage(orderedMembership)
   if (typeof rule === 'object') return writersMessage(groupState, rule)
   if (groupState.view !== null) return message('leads.view', epochParameters(groupState.view.fence))
-  if (reign === null || reign.leaderId === null) return message('leads.nobody')
+  if (leaderTerm === null || leaderTerm.leaderId === null) return message('leads.nobody')
   const several = coPrimariesMessage(groupState)
   if (several !== null) return several
-  const params = { leader: nameOf(groupState, reign.leaderId), ...epochParameters(reign.fence) }
-  if (isUnknown(reign.fence)) return message('leads.unfenced', params)
-  if (groupState.byId.get(reign.leaderId)?.voter === true && !reign.agreeing.has(reign.leaderId))
+  const params = { leader: nameOf(groupState, leaderTerm.leaderId), ...epochParameters(leaderTerm.fence) }
+  if (isUnknown(leaderTerm.fence)) return message('leads.unfenced', params)
+  if (groupState.byId.get(leaderTerm.leaderId)?.voter === true && !leaderTerm.agreeing.has(leaderTerm.leaderId))
     return message('leads.named', params)
-  const sinceAtMs = reigns.get(leaderTermKey(reign.leaderId, reign.fence)) ?? null
+  const sinceAtMs = leaderTerms.get(leaderTermKey(leaderTerm.leaderId, leaderTerm.fence)) ?? null
   if (sinceAtMs === null) return message('leads.now', params)
   return nowMs - sinceAtMs <= TIME_OF_DAY_MS_MAX
     ? message('leads.since', { ...params, sinceAtMs })
@@ -145,13 +145,12 @@ function unreachableClause(groupState: GroupState, unreachable: readonly MemberS
 }
 
 function unreachableClauseWithDuration(
-  { survey: groupState, earlier }: Pick<SummaryInput, 'survey' | 'earlier'>,
+  { groupState, prior }: Pick<SummaryInput, 'groupState' | 'prior'>,
   unreachable: readonly MemberState[],
 ): LocalizedMessage {
   const who = unreachableClause(groupState, unreachable)
   const forMs =
-    groupState.nowMs -
-    Math.max(...unreachable.map(({ id }) => earlier.answeredAtMs.get(id) ?? Number.POSITIVE_INFINITY))
+    groupState.nowMs - Math.max(...unreachable.map(({ id }) => prior.respondedAtMs.get(id) ?? Number.POSITIVE_INFINITY))
   return forMs < 0 || who.key === 'trouble.damaged'
     ? who
     : message('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
@@ -162,8 +161,8 @@ const accusedMembers = (groupState: GroupState): Pick<MemberState, 'name'>[] =>
 
 /** Returns a clause on why some voters cannot be relied on; null if none stands out. */
 function failureClause(input: SummaryInput): LocalizedMessage | null {
-  const { survey: groupState, margin } = input
-  const proofs = groupState.voices.filter(({ id }) => groupState.lost.has(id))
+  const { groupState, margin } = input
+  const proofs = groupState.memberStates.filter(({ id }) => groupState.lost.has(id))
   if (proofs.length > 0)
     return membersMessage(
       `trouble.data-lost.${proofs.some(({ id }) => typeof groupState.lost.get(id)?.leaderId === 'string') ? 'leader' : 'own'}`,
@@ -174,10 +173,12 @@ function failureClause(input: SummaryInput): LocalizedMessage | null {
   const partitioned = cutOffMembers(groupState)
   if (partitioned.length > 0) return membersMessage('trouble.cut-off', partitioned)
   if (!groupState.quorum) return null
-  if (groupState.lineup !== null)
-    return unreachableMembers(groupState).length > 0 ? null : membershipFailureClause(groupState, groupState.lineup)
+  if (groupState.orderedMembership !== null)
+    return unreachableMembers(groupState).length > 0
+      ? null
+      : membershipFailureClause(groupState, groupState.orderedMembership)
   const disagreeing = groupState.voters.filter(
-    ({ id }) => groupState.reign?.agreeing.has(id) !== true && !groupState.unobserved.has(id),
+    ({ id }) => groupState.leaderTerm?.agreeing.has(id) !== true && !groupState.unobserved.has(id),
   )
   if (disagreeing.length === 0)
     return margin.faulty > 0 ? membersMessage('trouble.misbehaves', accusedMembers(groupState)) : null
@@ -199,10 +200,10 @@ const clauseAsMessages = (failure: LocalizedMessage | null): LocalizedMessage[] 
   failure === null ? [] : [message('margin.lost', { ...failure.parameters, troubleKey: failure.key })]
 
 const unobservedMessages = (groupState: GroupState): LocalizedMessage[] =>
-  notObservedIssues({ survey: groupState }).map((issue) => issue.sentence)
+  notObservedIssues({ groupState }).map((issue) => issue.sentence)
 
 function marginMessages(
-  { survey: groupState, margin, limit }: SummaryInput,
+  { groupState, margin, limit }: SummaryInput,
   failure: LocalizedMessage | null,
 ): LocalizedMessage[] {
   const { voters, agreeing } = margin
@@ -211,21 +212,22 @@ function marginMessages(
     return [
       ...clauseAsMessages(failure),
       ...unobservedMessages(groupState),
-      ...(limit?.sentences ?? [canLose > 0 ? message('margin.at-least', { canLose }) : message('margin.not-known')]),
+      ...(limit?.messages ?? [canLose > 0 ? message('margin.at-least', { canLose }) : message('margin.not-known')]),
     ]
   }
   if (limit !== null && (failure !== null || groupState.rule !== 'primary'))
     return [
       ...(failure === null ? [message('margin.agree', { agreeing, voters })] : clauseAsMessages(failure)),
-      ...limit.sentences,
+      ...limit.messages,
     ]
-  if (groupState.lineup !== null) return [...clauseAsMessages(failure), smallerMarginMessage(groupState, canLose)]
+  if (groupState.orderedMembership !== null)
+    return [...clauseAsMessages(failure), smallerMarginMessage(groupState, canLose)]
   if (failure !== null)
     return [
       message(canLose > 0 ? 'margin.more' : 'margin.none', { ...failure.parameters, troubleKey: failure.key, canLose }),
     ]
   if (groupState.view !== null) return viewMarginMessages(groupState.view, canLose)
-  if (groupState.rule === 'primary') return standbyMessages(groupState, canLose, limit?.sentences ?? null)
+  if (groupState.rule === 'primary') return standbyMessages(groupState, canLose, limit?.messages ?? null)
   if (typeof groupState.rule === 'object')
     return [message(canLose > 0 ? 'margin.store.whole' : 'margin.store.small', { voters, canLose })]
   return [
@@ -239,7 +241,7 @@ function marginMessages(
 
 function problemMessages(input: SummaryInput): LocalizedMessage[] {
   const {
-    survey: groupState,
+    groupState,
     margin: { critical },
   } = input
   const canLose = input.margin.canLose ?? 0
@@ -257,7 +259,7 @@ function problemMessages(input: SummaryInput): LocalizedMessage[] {
     ...partitionMessages(input, failure),
     ...marginMessages(input, failure),
     ...ineligibleMessages(groupState),
-    ...strandedUpdateMessages(groupState, input.earlier.vitals.answers),
+    ...strandedUpdateMessages(groupState, input.prior.metricIssues.responses),
     ...leaderlessMessages(groupState, failure === null),
     // Voters that share a host or a zone fail together, which the count alone does not show.
     ...(canLose > 0 && critical.length > 0
@@ -284,12 +286,12 @@ const ruleMessages = ({ issues }: SummaryInput, rule: string | undefined): Local
 /** Returns why the engine rejects writes, apart from a missing leader; empty if it gives no reason. */
 export function refusalMessages(input: SummaryInput): LocalizedMessage[] {
   const { key, parameters } = input.issues.find(({ stopsWrites }) => stopsWrites)?.sentence ?? {}
-  if (key === undefined || parameters === undefined) return ruleMessages(input, refusingRule(input.survey))
+  if (key === undefined || parameters === undefined) return ruleMessages(input, refusingRule(input.groupState))
   return [message(key.replace(/^issue\.alarm\./, 'writes.alarm.'), parameters)]
 }
 
 function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): LocalizedMessage {
-  const { survey: groupState, margin } = input
+  const { groupState, margin } = input
   const most = margin.voters - margin.needed
   if (margin.faulty > most) return membersMessage('state.overrun', accusedMembers(groupState), { most })
   const split = splitBrainMessage(input)
@@ -312,8 +314,8 @@ function summaryWithQuorum(input: SummaryInput, startTimes: StartTimes): Localiz
   return joinMessages(headline, leads, ...ruleMessages(input, doubt), ...problemMessages({ ...input, issues }))
 }
 
-function outageMessage({ survey: groupState, margin: { answering, voters } }: SummaryInput): LocalizedMessage {
-  if (groupState.lineup !== null) return blockedWritesDiagnosis(groupState).sentence
+function outageMessage({ groupState, margin: { answering, voters } }: SummaryInput): LocalizedMessage {
+  if (groupState.orderedMembership !== null) return blockedWritesDiagnosis(groupState).sentence
   if (groupState.rule === 'last-view') return viewOutageDiagnosis(groupState).sentence
   if (groupState.rule === 'primary') return primaryOutageDiagnosis(groupState).sentence
   return typeof groupState.rule === 'object'
@@ -322,7 +324,7 @@ function outageMessage({ survey: groupState, margin: { answering, voters } }: Su
 }
 
 function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): LocalizedMessage {
-  const { survey: groupState, margin } = input
+  const { groupState, margin } = input
   const lacksReaders = typeof groupState.rule === 'object' && margin.agreeing >= groupState.rule.write
   const forMs = groupState.nowMs - (outage?.sinceMs ?? groupState.nowMs)
   const [failure, refusal] = [failureClause(input), refusalMessages(input)]
@@ -343,36 +345,37 @@ function summaryWithoutQuorum(input: SummaryInput, { outage }: StartTimes): Loca
   )
 }
 
-function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, earlier: DerivationState): LocalizedMessage {
+function unknownStateMessage(groupState: GroupState, margin: QuorumMargin, prior: DerivationState): LocalizedMessage {
   const alone = groupState.voters.filter(({ answering, observation }) => answering && observation?.isUnidentified)
   if (alone.length > 0) return membersMessage('state.unknown.alone', alone)
   if (margin.answering > 0 && groupState.rule === 'primary')
     return message('state.unknown.primary', { answering: margin.answering })
   if (margin.answering > 0)
     return message('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
-  if (groupState.voices.some(({ observation }) => observation?.lacksSecret)) return message('state.unknown.no-secret')
+  if (groupState.memberStates.some(({ observation }) => observation?.lacksSecret))
+    return message('state.unknown.no-secret')
   const rejecting = groupState.voters.filter(
     ({ stale, observation }) => !stale && observation?.reachability === 'auth-failed',
   )
   if (rejecting.length > 0) return membersMessage('state.unknown.rejected', rejecting)
-  const unidentified = groupState.voices.filter(
+  const unidentified = groupState.memberStates.filter(
     ({ observation }) => observation?.isUnidentified && observation.reachability !== 'tunnel-down',
   )
   const unread = unidentified.find(({ observation }) => observation?.reachability === 'unknown')?.observation?.reason
   if (unread !== undefined) return message('state.unknown.unread', { reason: unread })
   if (unidentified.length > 0) return membersMessage('state.unknown.unidentified', unidentified)
-  const responseTimes = [...earlier.answeredAtMs.values()]
-  for (const { observation } of groupState.voices)
+  const responseTimes = [...prior.respondedAtMs.values()]
+  for (const { observation } of groupState.memberStates)
     if (observation?.reachability === 'ok') responseTimes.push(observation.atMs)
   if (responseTimes.length === 0) {
     return message(
-      groupState.voices.some((member) => !member.stale) ? 'state.unknown.no-answer' : 'state.unknown.never',
+      groupState.memberStates.some((member) => !member.stale) ? 'state.unknown.no-answer' : 'state.unknown.never',
       {},
     )
   }
   const forMs = Math.max(0, groupState.nowMs - Math.max(...responseTimes))
-  if (earlier.lastSeen === null) return message('state.unknown.silent', { forMs })
-  return message('state.unknown.last-seen', { forMs, lastKey: `last.${earlier.lastSeen}` })
+  if (prior.lastSeen === null) return message('state.unknown.silent', { forMs })
+  return message('state.unknown.last-seen', { forMs, lastKey: `last.${prior.lastSeen}` })
 }
 
 const KEYS_NAMING_THE_CAUSE = [
@@ -383,20 +386,20 @@ const KEYS_NAMING_THE_CAUSE = [
 ]
 
 export function summaryOf(input: SummaryInput): LocalizedMessage {
-  const { survey: groupState, state, margin, earlier } = input
+  const { groupState, state, margin, prior } = input
   if ((state === 'starting' || state === 'unknown') && input.writes === 'refused')
     return joinMessages(message('writes.stopped'), ...refusalMessages(input))
   if (state === 'starting') return message('state.starting', { answering: margin.answering, voters: margin.voters })
   if (state === 'stopped') return message('state.stopped', { voters: margin.voters })
   if (state === 'unknown') {
-    const why = unknownStateMessage(groupState, margin, earlier)
+    const why = unknownStateMessage(groupState, margin, prior)
     return KEYS_NAMING_THE_CAUSE.includes(why.key) || groupState.unobserved.size === 0
       ? why
       : joinMessages(why, ...unobservedMessages(groupState))
   }
   return (state === 'no-quorum' ? summaryWithoutQuorum : summaryWithQuorum)(
     input,
-    startTimesOf(groupState, state, earlier),
+    startTimesOf(groupState, state, prior),
   )
 }
 
@@ -418,13 +421,13 @@ export function withNotes(
 
 /** Describes which of the `unreachable` members have failed, and which only the console cannot reach. */
 export function unreachableMessages(
-  input: Pick<SummaryInput, 'survey' | 'earlier'>,
+  input: Pick<SummaryInput, 'groupState' | 'prior'>,
   unreachable: readonly MemberState[],
 ): LocalizedMessage[] {
-  const failed = unreachable.filter(({ id }) => !input.survey.unobserved.has(id))
+  const failed = unreachable.filter(({ id }) => !input.groupState.unobserved.has(id))
   return [
     ...clauseAsMessages(failed.length > 0 ? unreachableClauseWithDuration(input, failed) : null),
-    ...(failed.length < unreachable.length ? unobservedMessages(input.survey) : []),
+    ...(failed.length < unreachable.length ? unobservedMessages(input.groupState) : []),
   ]
 }
 
@@ -434,7 +437,7 @@ export function symptomOf(input: SummaryInput): LocalizedMessage | null {
   if (state === 'no-quorum') return outageMessage(input)
   if (state !== 'quorate' && state !== 'at-risk') return summaryOf(input)
   return (
-    ruleMessages(input, refusingRule(input.survey) ?? writesInDoubtRule(input.survey))[0] ??
+    ruleMessages(input, refusingRule(input.groupState) ?? writesInDoubtRule(input.groupState))[0] ??
     issues.find(({ severity }) => severity === 'critical')?.sentence ??
     clauseAsMessages(state === 'at-risk' ? failureClause(input) : null)[0] ??
     issues[0]?.sentence ??

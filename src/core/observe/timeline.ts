@@ -61,7 +61,7 @@ class Timeline implements TimelineBuilder {
     const { nodeId, reachability, atMs } = observation
     const group = reachability === 'ok' ? mainGroup(observation) : null
     const role = group?.role ?? (isWitnessOnly(observation) ? 'witness' : unknown('unreachable'))
-    const fence = group?.fence ?? unknown('unreachable')
+    const epoch = group?.fence ?? unknown('unreachable')
     const open = this.open.get(nodeId)
     if (open !== undefined && atMs < open.lastSeenMs) return
     if (group !== null && !isUnknown(group.role) && !isLeaderRole(group)) this.followers.add(nodeId)
@@ -71,14 +71,14 @@ class Timeline implements TimelineBuilder {
       !broken &&
       open.reachability === reachability &&
       sameRole(open.role, role) &&
-      sameEpoch(open.fence, fence)
+      sameEpoch(open.fence, epoch)
     if (same) {
       open.lastSeenMs = atMs
     } else {
       if (open !== undefined)
         this.spans.push(...this.close(nodeId, open, broken ? open.lastSeenMs + this.staleAfterMs : atMs))
-      this.open.set(nodeId, { fromMs: atMs, role, fence, reachability, lastSeenMs: atMs })
-      if (group?.route === undefined) this.markCandidate(nodeId, atMs, role, fence, open)
+      this.open.set(nodeId, { fromMs: atMs, role, fence: epoch, reachability, lastSeenMs: atMs })
+      if (group?.route === undefined) this.markCandidate(nodeId, atMs, role, epoch, open)
     }
     this.markLeaderTerm(observation, group, open?.role === 'primary' || this.leaderTerm?.leaderId === nodeId)
   }
@@ -94,20 +94,20 @@ class Timeline implements TimelineBuilder {
     }
   }
 
-  private close(nodeId: string, { fromMs, role, fence, reachability }: OpenSpan, toMs: number): TimelineSpan[] {
+  private close(nodeId: string, { fromMs, role, fence: epoch, reachability }: OpenSpan, toMs: number): TimelineSpan[] {
     const start = Math.max(fromMs, this.fromMs)
-    return toMs <= start ? [] : [{ nodeId, fromMs: start, toMs, role, fence, reachability }]
+    return toMs <= start ? [] : [{ nodeId, fromMs: start, toMs, role, fence: epoch, reachability }]
   }
 
   private markCandidate(
     nodeId: string,
     atMs: number,
     role: Measured<Role>,
-    fence: Measured<Epoch>,
+    epoch: Measured<Epoch>,
     before: OpenSpan | undefined,
   ): void {
-    if (role !== 'candidate' || (before?.role === 'candidate' && sameEpoch(before.fence, fence))) return
-    this.marks.push({ atMs, kind: 'election-started', nodeId, fence })
+    if (role !== 'candidate' || (before?.role === 'candidate' && sameEpoch(before.fence, epoch))) return
+    this.marks.push({ atMs, kind: 'election-started', nodeId, fence: epoch })
   }
 
   /**
@@ -150,11 +150,11 @@ class Timeline implements TimelineBuilder {
     this.startTerm(group.leaderId, group.fence, atMs)
   }
 
-  private startTerm(leaderId: string, fence: Epoch, atMs: number): void {
+  private startTerm(leaderId: string, epoch: Epoch, atMs: number): void {
     // A term already in progress when the recording starts gets no election mark.
     if (this.leaderTerm !== null || this.followers.has(leaderId))
-      this.marks.push({ atMs, kind: 'leader-elected', nodeId: leaderId, fence })
-    this.leaderTerm = { leaderId, fence }
+      this.marks.push({ atMs, kind: 'leader-elected', nodeId: leaderId, fence: epoch })
+    this.leaderTerm = { leaderId, fence: epoch }
     this.leading = true
   }
 }

@@ -37,9 +37,12 @@ function nodeOf(member: MemberState): TopologyNode {
   }
 }
 
-function chainPositionOf(lineup: OrderedMembership, member: MemberState): Pick<TopologyNode, 'place' | 'fedBy'> {
-  const { route, members, outside } = lineup
-  const sender = senderOf(lineup, member)
+function chainPositionOf(
+  orderedMembership: OrderedMembership,
+  member: MemberState,
+): Pick<TopologyNode, 'place' | 'fedBy'> {
+  const { route, members, outside } = orderedMembership
+  const sender = senderOf(orderedMembership, member)
   if (sender === undefined) return { place: members.length === 1 ? 'alone' : route === 'line' ? 'head' : 'primary' }
   if (member.voter)
     return { place: route === 'star' ? 'backup' : member === members.at(-1) ? 'tail' : 'middle', fedBy: sender.id }
@@ -49,19 +52,24 @@ function chainPositionOf(lineup: OrderedMembership, member: MemberState): Pick<T
     : { place: 'left-out' }
 }
 
-export function nodesOf({ voices, lineup, deciders, unobserved }: GroupState): TopologyNode[] {
+export function nodesOf({
+  memberStates,
+  orderedMembership,
+  configurationGroup,
+  unobserved,
+}: GroupState): TopologyNode[] {
   const leaderEpochOf = ({ group }: MemberState) =>
     group !== null && isLeaderRole(group) && !isUnknown(group.fence) ? group.fence : null
-  const leaderEpochs = voices.flatMap((member) => leaderEpochOf(member) ?? [])
-  return voices.map((member) => {
+  const leaderEpochs = memberStates.flatMap((member) => leaderEpochOf(member) ?? [])
+  return memberStates.map((member) => {
     const own = leaderEpochOf(member)
     const node =
-      lineup === null
+      orderedMembership === null
         ? nodeOf(member)
         : {
             ...nodeOf(member),
-            ...chainPositionOf(lineup, member),
-            voter: member.voter || deciders?.byId.get(member.id)?.voter === true,
+            ...chainPositionOf(orderedMembership, member),
+            voter: member.voter || configurationGroup?.byId.get(member.id)?.voter === true,
           }
     if (unobserved.has(member.id)) return { ...node, isUnobserved: true }
     return own !== null && leaderEpochs.some((other) => compareEpochs(own, other) === -1)
@@ -104,16 +112,16 @@ function linkBetween(
 
 /** Returns the links in member order. The cost depends on the number of links, not of member pairs. */
 function measuredLinks(groupState: GroupState): TopologyLink[] {
-  const { voices } = groupState
-  const order = new Map(voices.map(({ id }, i) => [id, i]))
+  const { memberStates } = groupState
+  const order = new Map(memberStates.map(({ id }, i) => [id, i]))
   /** Keyed by the indexes of sender and receiver, combined into one number. */
   const ends = new Map<number, LinkEnds>()
   const endsOf = (from: number, to: number): LinkEnds => {
-    const known = ends.get(from * voices.length + to) ?? {}
-    ends.set(from * voices.length + to, known)
+    const known = ends.get(from * memberStates.length + to) ?? {}
+    ends.set(from * memberStates.length + to, known)
     return known
   }
-  voices.forEach(({ answering, observation }, at) => {
+  memberStates.forEach(({ answering, observation }, at) => {
     for (const link of answering ? (observation?.links ?? []) : []) {
       const peer = order.get(link.peerId)
       if (peer === undefined || peer === at) continue
@@ -124,8 +132,8 @@ function measuredLinks(groupState: GroupState): TopologyLink[] {
   return Array.from(Float64Array.from(ends.keys()).sort(), (place) =>
     linkBetween(
       groupState,
-      voices[Math.floor(place / voices.length)] as MemberState,
-      voices[place % voices.length] as MemberState,
+      memberStates[Math.floor(place / memberStates.length)] as MemberState,
+      memberStates[place % memberStates.length] as MemberState,
       ends.get(place),
     ),
   )
@@ -147,7 +155,7 @@ export const assumedLink = (from: string, to: string): TopologyLink => ({
 function assumedLinks(groupState: GroupState): TopologyLink[] {
   const leader = leadingMember(groupState)
   if (leader === null) return []
-  return groupState.voices
+  return groupState.memberStates
     .filter((member) => member.id !== leader.id)
     .map((member) => assumedLink(leader.id, member.id))
 }

@@ -15,8 +15,8 @@ const CONFIRMED_FOR_MS = 15_000
  * Returns the members that accept writes for the group. If its leader does not respond, its followers' reports are
  * used.
  */
-function writersIn({ voters, reign }: GroupState): readonly MemberState[] {
-  const agreeing = voters.filter(({ id }) => reign?.agreeing.has(id))
+function writersIn({ voters, leaderTerm }: GroupState): readonly MemberState[] {
+  const agreeing = voters.filter(({ id }) => leaderTerm?.agreeing.has(id))
   const leading = agreeing.filter(({ group }) => group !== null && isLeaderRole(group))
   return leading.length > 0 ? leading : agreeing
 }
@@ -24,7 +24,7 @@ function writersIn({ voters, reign }: GroupState): readonly MemberState[] {
 /** Returns the rule that makes every writer reject writes. Without a leader, any member's reason counts. */
 export function refusingRule(groupState: GroupState): EngineRuleCode | undefined {
   if (!groupState.quorum)
-    return groupState.voices.find(({ group }) => group?.writesRefused !== undefined)?.group?.writesRefused
+    return groupState.memberStates.find(({ group }) => group?.writesRefused !== undefined)?.group?.writesRefused
   const rules = writersIn(groupState).map(({ group }) => group?.writesRefused)
   return rules.includes(undefined) ? undefined : rules[0]
 }
@@ -46,8 +46,8 @@ export const possiblyHungMembers = ({ view, voters, unobserved }: GroupState): r
     ? []
     : voters.filter(({ id, observation }) => observation?.reachability === 'timeout' && !unobserved.has(id))
 
-function canaryIn({ voices }: GroupState): (CanaryResult & { readonly member: MemberState }) | null {
-  const member = voices.find(({ answering, observation }) => answering && observation?.canary !== undefined)
+function canaryIn({ memberStates }: GroupState): (CanaryResult & { readonly member: MemberState }) | null {
+  const member = memberStates.find(({ answering, observation }) => answering && observation?.canary !== undefined)
   return member?.observation?.canary === undefined ? null : { ...member.observation.canary, member }
 }
 
@@ -73,7 +73,7 @@ export function writesOfAll(groups: readonly Writes[]): Writes {
   return groups.includes('unknown') ? 'unknown' : (groups[0] ?? 'unknown')
 }
 
-export function canaryIssues({ survey: groupState }: { readonly survey: GroupState }): HealthIssue[] {
+export function canaryIssues({ groupState }: { readonly groupState: GroupState }): HealthIssue[] {
   const canary = canaryIn(groupState)
   if (canary === null || canary.outcome === 'confirmed' || isReadOnly(groupState)) return []
   const { id, name } = canary.member

@@ -48,6 +48,7 @@ export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Prom
   const { createConsole } = await import('../console/service')
   const opened = await createConsole({
     ...options,
+    mode: options.onlyRecords ? 'history' : options.onlyLooks ? 'read-only' : options.onlyHosts ? 'command' : 'full',
     version: readVersion(programs),
     transport: 'loopback',
     forkAgent: childProcesses({ agentEntry, log: options.log }),

@@ -20,7 +20,7 @@ function printed(group: string | null) {
     {
       moment: momentOf(said, expectedMembers(BROKERS)),
       thresholds: DEFAULT_THRESHOLDS,
-      earlier: INITIAL_DERIVATION_STATE,
+      prior: INITIAL_DERIVATION_STATE,
     },
     group,
   )
@@ -69,7 +69,7 @@ test('the name of a queue adds no line to the table, and no control character to
     {
       moment: momentOf(named, expectedMembers(BROKERS)),
       thresholds: DEFAULT_THRESHOLDS,
-      earlier: INITIAL_DERIVATION_STATE,
+      prior: INITIAL_DERIVATION_STATE,
     },
     null,
   )

@@ -105,11 +105,11 @@ async function observeMembers(
       const moment = cluster.moment()
       const isUnreachable = !moment.observations.some((each) => each.reachability === 'ok')
       const needsReason = earlier === INITIAL_DERIVATION_STATE && isUnreachable
-      const requestedView = deriveView({ moment, thresholds, earlier }, group, Date.now())
+      const requestedView = deriveView({ moment, thresholds, prior: earlier }, group, Date.now())
       // If no member responds, the groups are unknown.
       const view =
         !requestedView.ok && isUnreachable
-          ? deriveView({ moment, thresholds, earlier }, null, Date.now())
+          ? deriveView({ moment, thresholds, prior: earlier }, null, Date.now())
           : requestedView
       if (!view.ok) return view
       earlier = advanceDerivationState(earlier, moment, thresholds)

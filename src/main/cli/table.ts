@@ -280,7 +280,7 @@ function metricLines(observations: readonly NodeObservation[]): string[] {
   const members = observations.filter(({ metrics }) => metrics !== undefined)
   const rows = [...METRICS.values()]
     .filter(({ name }) => members.some(({ metrics }) => metrics?.[name] !== undefined))
-    .map(({ name, unit, words }) => [
+    .map(({ name, unit, translations: words }) => [
       '',
       words.en.title,
       ...members.map(({ metrics }) => (metrics?.[name] === undefined ? UNKNOWN : UNIT_FORMATTERS[unit](metrics[name]))),

@@ -2,6 +2,18 @@
 import type { Log, SecretStore } from '../../contract/ports'
 import type { ForkAgent } from './hosts'
 
+/**
+ * How much a console does. Each mode does less than the one before it.
+ * - `full`: everything, until it is stopped.
+ * - `command`: runs for one command. It resumes only clusters on remote hosts, and opens no metrics port.
+ * - `read-only`: also starts no member and records nothing: no history, events, alerts or incidents.
+ * - `history`: opens only the history and settings. No cluster is polled, and no alert fires, resolves or is sent.
+ */
+export type ConsoleMode = 'full' | 'command' | 'read-only' | 'history'
+
+export const runsForCommand = (mode: ConsoleMode = 'full'): boolean => mode !== 'full'
+export const isReadOnly = (mode: ConsoleMode = 'full'): boolean => mode === 'read-only' || mode === 'history'
+
 export interface Notification {
   readonly title: string
   readonly body: string
@@ -33,14 +45,10 @@ export interface ConsoleOptions {
   readonly nativeBinding: string | null
   /** Whether to create and start a local three-node cluster in a new data directory. */
   readonly firstCluster: boolean
-  /** Resumes only clusters on remote hosts. Local clusters that were running are not restarted. */
-  readonly onlyHosts?: boolean
+  /** Default: `full`. */
+  readonly mode?: ConsoleMode
   /** Observes clusters on remote hosts without starting members that are down. */
   readonly startsNoMember?: boolean
-  /** Like `startsNoMember`, and observations are not recorded: they produce no history, events, alerts or incidents. */
-  readonly onlyLooks?: boolean
-  /** Opens only the history and settings: no cluster is started or polled, and no alert fires, resolves or is sent. */
-  readonly onlyRecords?: boolean
   /**
    * Prompts the user, outside any page, to allow a command as an alert receiver. Without it, only the CLI can add one.
    */

@@ -18,7 +18,6 @@ import type { Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './hosts/allowed-commands'
 import { runInBackground } from './background'
-import { BadgePublisher, badgeOf } from './clusters/badge'
 import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './clusters/handlers'
 import { conflictHandlers } from './conflicts'
@@ -35,19 +34,17 @@ import {
 } from './data-directory'
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
-import { consoleEvent, nodeExitEvent, GAP_EVENT_MIN_MS, operationEvents } from './clusters/events'
 import { groupHandlers } from './clusters/group-handlers'
 import { hostHandlers } from './hosts/handlers'
 import { restoreDeferredNotices } from './system/deferred-notices'
 import { registerManagedClusters } from './managed/registry-sync'
 import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
 import { MetricsEndpoint } from './metrics'
-import type { ConsoleOptions } from './options'
+import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
 import { migrateLegacyRecords } from './registry/legacy-migration'
 import type { ConsistencyTests } from './consistency-test'
 import { openConsistencyTests } from './consistency-test/handlers'
 import { Prometheus, sourcesSchema } from './prometheus'
-import { Recorder } from './clusters/recorder'
 import { watchNetworkChanges, Hosts, localHost, portOwner, type Roaming } from './hosts'
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
 import { openSavedSecrets } from './hosts/saved-secrets'
@@ -75,6 +72,15 @@ import { openTheory, type TheoryRuns } from './theory/handlers'
 import { createTopic } from '../../wire/topic'
 import { withHostZones, UsedHosts } from './hosts/used-hosts'
 import { createConnectionTraces } from './hosts/connection-traces'
+import {
+  BadgePublisher,
+  badgeOf,
+  consoleEvent,
+  nodeExitEvent,
+  GAP_EVENT_MIN_MS,
+  operationEvents,
+  Recorder,
+} from './clusters'
 
 export type { Badge, ConsoleOptions, Notification } from './options'
 
@@ -84,11 +90,11 @@ const STOP_TIMEOUT_MS = 4_500
 /** Creates the service. It is usable immediately; nodes start and endpoints are polled in the background. */
 export async function createConsole(options: ConsoleOptions): Promise<Result<ConsoleService, DataDirectoryCode>> {
   const holder =
-    options.onlyRecords === true
+    options.mode === 'history'
       ? READ_ONLY_HOLDER
       : options.transport === 'desktop'
         ? 'the Quorate window'
-        : options.onlyHosts === true
+        : runsForCommand(options.mode)
           ? COMMAND_HOLDER
           : 'quorate serve'
   const directory = await openDataDirectory(options.dataDirectory, holder, options.nowMs, undefined, (text) =>
@@ -129,7 +135,7 @@ export class ConsoleService {
   private readonly hosts: Hosts
   private readonly prompts: PromptBroker
   private readonly connectionTraces = createConnectionTraces()
-  private readonly sandbox: ManagedClusters
+  private readonly managed: ManagedClusters
   private readonly consistencyTests: ConsistencyTests
   private readonly theory: TheoryRuns
   private readonly engines: Engines
@@ -165,13 +171,13 @@ export class ConsoleService {
     this.dataDirectory = directory.path
     this.startedAtMs = nowMs()
     this.notices = createNotices(nowMs, () => this.publishStatus())
-    this.saveDeferredNotices = restoreDeferredNotices(directory, this.notices, options.onlyHosts === true, nowMs)
-    this.updates = options.onlyHosts === true ? null : new UpdateChecker(options.version, this.notices)
+    this.saveDeferredNotices = restoreDeferredNotices(directory, this.notices, runsForCommand(options.mode), nowMs)
+    this.updates = runsForCommand(options.mode) ? null : new UpdateChecker(options.version, this.notices)
     this.settings = createSettings(
       this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS, 'notice.settings-set-aside'),
       (settings) => {
         this.pollMembers()
-        for (const { id } of this.registry.list()) if (this.sandbox.has(id)) this.expectMembers(id)
+        for (const { id } of this.registry.list()) if (this.managed.has(id)) this.expectMembers(id)
         this.recorder.setRetentionDays(settings.retentionDays)
         options.onTheme?.(settings.theme)
         void this.updates?.applySettings(settings)
@@ -206,11 +212,11 @@ export class ConsoleService {
       settings: () => this.settings.get(),
       thresholds: (clusterId) => this.thresholds(clusterId),
       members: (clusterId) =>
-        this.sandbox
+        this.managed
           .cluster(clusterId)
           ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
       openStoredList: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
-      lab: (clusterId) => this.sandbox.cluster(clusterId)?.state() ?? null,
+      lab: (clusterId) => this.managed.cluster(clusterId)?.state() ?? null,
       onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
       hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
       cluster: (clusterId) => this.registry.get(clusterId),
@@ -243,7 +249,7 @@ export class ConsoleService {
       log,
       onStep: this.connectionTraces.recordStep,
     })
-    this.sandbox = this.openManagedClusters()
+    this.managed = this.openManagedClusters()
     this.consistencyTests = openConsistencyTests(this.managedOptions(), this.live, this.recorder.health)
     this.theory = openTheory(options, directory.file('theory-scratch'), createConsole)
     this.engines = this.openEngines()
@@ -262,6 +268,7 @@ export class ConsoleService {
     })
     this.metrics = new MetricsEndpoint({
       ...options,
+      isDisabled: runsForCommand(options.mode),
       directory,
       notices: this.notices,
       portOwner,
@@ -271,7 +278,7 @@ export class ConsoleService {
     })
     this.prometheus = new Prometheus({
       ...options,
-      kept: this.document('prometheus.json', sourcesSchema, [], 'notice.prometheus-set-aside'),
+      stored: this.document('prometheus.json', sourcesSchema, [], 'notice.prometheus-set-aside'),
       tunnels: this.tunnels,
       targetOf: (clusterId) => this.engines.targetOf(clusterId),
       viewOf: this.live.lastPublishedView,
@@ -293,8 +300,8 @@ export class ConsoleService {
   }
 
   async start(): Promise<void> {
-    if (this.options.onlyRecords === true) return this.usedHosts.close()
-    const found = await this.sandbox.load()
+    if (this.options.mode === 'history') return this.usedHosts.close()
+    const found = await this.managed.load()
     registerManagedClusters(found, {
       ...this.managedOptions(),
       onUnreadable: (clusterId) => this.live.expected(clusterId, []),
@@ -313,7 +320,7 @@ export class ConsoleService {
     removeStaleTunnels()
     void runInBackground(this.options.log, 'the attached clusters', () => this.resumeAttachedClusters())
     // Clusters on remote hosts are always resumed, because they never stopped running.
-    const resumesLocal = this.settings.get().resumeSandboxes && this.options.onlyHosts !== true
+    const resumesLocal = this.settings.get().resumeSandboxes && !runsForCommand(this.options.mode)
     void runInBackground(this.options.log, 'the clusters that ran', () =>
       this.resumeManagedClusters(
         found.files
@@ -329,12 +336,12 @@ export class ConsoleService {
 
   /** The recorder, for events that this console only observes. Null in the console of a read-only command. */
   private get activeRecorder(): Recorder | null {
-    return this.options.onlyLooks === true || this.options.onlyRecords === true ? null : this.recorder
+    return isReadOnly(this.options.mode) ? null : this.recorder
   }
 
   /** Sets the expected members of a cluster, with their failure domains. */
   private expectMembers(clusterId: string): void {
-    this.live.expected(clusterId, withHostZones(this.sandbox.expected(clusterId), this.settings.get().zones))
+    this.live.expected(clusterId, withHostZones(this.managed.expected(clusterId), this.settings.get().zones))
   }
 
   /** Serves one window or command on this channel until it closes. */
@@ -376,7 +383,7 @@ export class ConsoleService {
     )
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([
-      Promise.all([this.theory.close(), this.consistencyTests.close().then(() => this.sandbox.close())]),
+      Promise.all([this.theory.close(), this.consistencyTests.close().then(() => this.managed.close())]),
       timer,
     ])
     this.hosts.close()
@@ -393,7 +400,7 @@ export class ConsoleService {
     if (this.stopping) return
     this.pollTimer = setTimeout(() => this.pollMembers(), this.settings.get().pollIntervalMs)
     this.engines.pollAll(this.settings.get().pollIntervalMs)
-    this.sandbox.poll()
+    this.managed.poll()
   }
 
   /** Opens the socket for the CLI. A failure does not affect the window. */
@@ -475,7 +482,7 @@ export class ConsoleService {
   private openUsedHosts(): UsedHosts {
     const {
       registry,
-      sandbox,
+      managed,
       engines,
       hosts,
       options: { nowMs },
@@ -488,7 +495,7 @@ export class ConsoleService {
       clusters: () => registry.list(),
       targetOf: (clusterId) => engines.targetOf(clusterId),
       stateOf: (clusterId) => {
-        const state = sandbox.state(clusterId)
+        const state = managed.state(clusterId)
         return state.ok ? state.value : null
       },
     })
@@ -503,8 +510,8 @@ export class ConsoleService {
   private async resumeManagedClusters(runningIds: readonly string[]): Promise<void> {
     const options = this.managedOptions()
     const start = (clusterId: string): Promise<unknown> =>
-      this.options.onlyLooks === true || this.options.startsNoMember === true
-        ? this.sandbox.attachReadOnly(clusterId)
+      isReadOnly(this.options.mode) || this.options.startsNoMember === true
+        ? this.managed.attachReadOnly(clusterId)
         : startAndReport(clusterId, options)
     if (this.isFirstStart && this.options.firstCluster && this.registry.list().length === 0) {
       const created = await createManagedCluster(FIRST_CLUSTER, options)
@@ -534,7 +541,7 @@ export class ConsoleService {
     if (!this.registry.get(update.moment.clusterId)) return
     this.activeRecorder?.onClusterUpdate(update)
     // A console opened for a single command sends no canary writes.
-    if (this.options.onlyHosts !== true) this.canaries.observe(update)
+    if (!runsForCommand(this.options.mode)) this.canaries.observe(update)
     if (update.changed) this.badge.onDerivation(update.derivation)
   }
 
@@ -591,9 +598,9 @@ export class ConsoleService {
   }
 
   private managedOptions(): ManagedHandlersOptions {
-    const { sandbox, hosts, registry, notices, states, loads, recorder } = this
+    const { managed, hosts, registry, notices, states, loads, recorder } = this
     return {
-      sandbox,
+      managed,
       hosts,
       registry,
       notices,
@@ -619,7 +626,7 @@ export class ConsoleService {
       ...loadHandlers(this.managedOptions()),
       ...this.consistencyTests.handlers,
       ...this.theory.handlers,
-      ...hostHandlers({ desk: this.prompts, ways: this.connectionTraces, used: this.usedHosts }),
+      ...hostHandlers({ prompts: this.prompts, traces: this.connectionTraces, used: this.usedHosts }),
       ...engines.handlers,
       ...this.canaries.handlers,
       ...this.dependencies.handlers,

@@ -39,7 +39,7 @@ const bearing = (token: string) => ({ authorization: `Bearer ${token}` })
  * takes 4 to 8 ms.
  */
 function pastOf(page: string, instance: string, untilMs: number): string[] {
-  const names = [PROMETHEUS_SERIES.identity, ...Object.values(PROMETHEUS_SERIES.figures)].flatMap(
+  const names = [PROMETHEUS_SERIES.identity, ...Object.values(PROMETHEUS_SERIES.metrics)].flatMap(
     (each) => each?.metric ?? [],
   )
   return [...page.matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)].flatMap(([, name = '', labels = '', now]) => {
@@ -171,7 +171,7 @@ describe.skipIf(!etcdInstalled() || !prometheusInstalled())('with a real Prometh
     expect(await client.call('prometheus.check', { clusterId, source, secret: 'wrong' })).toMatchObject({
       error: { code: 'prometheus-refused' },
     })
-    const metrics = Object.keys(PROMETHEUS_SERIES.figures) as Metric[]
+    const metrics = Object.keys(PROMETHEUS_SERIES.metrics) as Metric[]
     expect(
       value(await client.call('prometheus.check', { clusterId, source, secret: LOGIN.password })).toSorted(
         (one, other) => one.name.localeCompare(other.name),

@@ -5,8 +5,8 @@ import type { ActiveFault } from '../../../src/contract/managed'
 import { NO_SPACE, type NodeObservation, type Reachability } from '../../../src/core/observation'
 import { renderMessage } from '../../../src/core/observe'
 import { responding, expectedMembers, link, NOW, unreachable } from '../../../src/core/observe/cluster.fixture'
-import { badgeOf } from '../../../src/main/console/clusters/badge'
 import { Watching } from './watching'
+import { badgeOf } from '../../../src/main/console/clusters'
 
 const POLL_MS = 500
 const RUNNING = { phase: 'running', nodes: [], faults: [], operation: null, options: {} } as const

@@ -15,8 +15,8 @@ import { DEFAULT_THRESHOLDS } from '../../../src/core/observe'
 import type { IncidentSnapshot } from '../../../src/main/console/incidents'
 import { createLive, type Live } from '../../../src/main/console/live'
 import type { Notification } from '../../../src/main/console/options'
-import { Recorder } from '../../../src/main/console/clusters/recorder'
 import { createNotices } from '../../../src/main/console/system'
+import { Recorder } from '../../../src/main/console/clusters'
 
 const quiet = (): void => undefined
 const nowMs = (): number => Date.now()

@@ -64,7 +64,7 @@ const appliedBy = ({ log }: GroupObservation): bigint => (isUnknown(log.applied)
 function reportOf({ table, moment }: GroupRanking, group: number, staleAfterMs: number): Report[] {
   const row = table.rows.get(String(group))
   const reported = moment.observations.flatMap(({ nodeId, atMs }) => {
-    const report = row?.words[row.ids.indexOf(nodeId)]
+    const report = row?.reports[row.ids.indexOf(nodeId)]
     return report?.shard === undefined || moment.atMs - atMs > staleAfterMs
       ? []
       : [{ word: report, group, shard: report.shard, atMs }]

@@ -11,7 +11,7 @@ import { blankRow, rowOf, type GroupRow, type GroupTable, type Placement } from 
 
 export const CONFIGURATION_GROUP_ID = 'configuration'
 
-const termOf = ({ fence }: GroupObservation): bigint => (isUnknown(fence) ? -1n : fence.value)
+const termOf = ({ fence: epoch }: GroupObservation): bigint => (isUnknown(epoch) ? -1n : epoch.value)
 
 const latestLeaderIn = (reports: readonly GroupObservation[]): GroupObservation | undefined =>
   reports.filter(({ role }) => role === 'leader').sort((one, other) => Number(termOf(other) - termOf(one)))[0]

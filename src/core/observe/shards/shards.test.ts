@@ -4,8 +4,8 @@ import { responding, NOW } from '../cluster.fixture'
 import { derive, eventsBetween, buildDerivationState, renderMessage } from '../index'
 import { entry, SHOP, shop } from './shards.fixture'
 
-const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []) => {
-  const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, earlier)
+const told = (moment: ClusterMoment, prior: readonly ClusterMoment[] = []) => {
+  const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, prior)
   return [
     state,
     need,

@@ -34,13 +34,13 @@ export function groupHandlers({ registry, live, past }: GroupHandlersOptions): H
       : null
     const priorState = {
       ...INITIAL_DERIVATION_STATE,
-      census: before?.ok ? advanceDerivationState(INITIAL_DERIVATION_STATE, before.value, thresholds).census : null,
+      ranking: before?.ok ? advanceDerivationState(INITIAL_DERIVATION_STATE, before.value, thresholds).ranking : null,
     }
     return ok(
       (cached = {
         moment: moment.value,
         thresholds,
-        earlier: advanceDerivationState(priorState, moment.value, thresholds),
+        prior: advanceDerivationState(priorState, moment.value, thresholds),
       }),
     )
   }
@@ -48,7 +48,7 @@ export function groupHandlers({ registry, live, past }: GroupHandlersOptions): H
   return {
     'groups.list': ({ clusterId, atMs, ...query }) => {
       const whole = fullMomentAt(clusterId, atMs)
-      return whole.ok ? ok(listGroups(query, whole.value.moment, whole.value.thresholds, whole.value.earlier)) : whole
+      return whole.ok ? ok(listGroups(query, whole.value.moment, whole.value.thresholds, whole.value.prior)) : whole
     },
     'groups.view': ({ clusterId, atMs, groupId }) => {
       const whole = fullMomentAt(clusterId, atMs)

@@ -34,7 +34,7 @@ import { groupsWithMetrics, historyHandlers, openHistory, type History } from '.
 import { Incidents, startingMemberIds, SwitchoverTracker, type IncidentSnapshot } from '../incidents'
 import type { ClusterUpdate } from '../live'
 import { formatInEnglish, notificationText } from '../messages'
-import type { ConsoleOptions } from '../options'
+import { type ConsoleOptions, isReadOnly } from '../options'
 import { ENGINES } from '../engines/driver-table'
 import { renderIncidentReport, type RecordedCluster } from '../report'
 import type { Notices } from '../system'
@@ -274,7 +274,7 @@ export class Recorder {
         language,
         version,
         nowMs: nowMs(),
-        say: (messages) => notificationText(messages, language),
+        formatMessages: (messages) => notificationText(messages, language),
       }),
     })
   }
@@ -305,10 +305,10 @@ export class Recorder {
       openStoredList,
       notices,
       cluster,
-      options: { secrets, nowMs, onlyRecords, onlyLooks, mayRun = () => Promise.resolve(false) },
+      options: { secrets, nowMs, mode, mayRun = () => Promise.resolve(false) },
     } = this.dependencies
     const receivers = new Receivers({
-      kept: openStoredList('receivers'),
+      stored: openStoredList('receivers'),
       secrets,
       nowMs,
       mayRun,
@@ -319,7 +319,7 @@ export class Recorder {
           ? notices.withdraw(`receiver-${id}`)
           : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason }),
     })
-    if (onlyRecords === true || onlyLooks === true) return receivers
+    if (isReadOnly(mode)) return receivers
     this.health.onChange(() => receivers.sync(this.health.open()))
     receivers.sync(this.health.open())
     return receivers
@@ -333,7 +333,7 @@ export class Recorder {
       nativeBinding,
       now: nowMs,
       log,
-      inWords: formatInEnglish,
+      formatMessage: formatInEnglish,
     })
     if (opened.ok) return opened.value
     log.error(`${opened.error.message} ${opened.error.hint ?? ''}`)

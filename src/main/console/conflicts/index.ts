@@ -15,7 +15,7 @@ import { mergeConflictLists, versionView } from './views'
 const TIMEOUTS_MS = { look: 4_000, write: 10_000 } as const
 
 export interface ConflictsOptions {
-  readonly sandbox: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }
+  readonly managed: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }
   readonly hosts: {
     network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> }
   }
@@ -24,8 +24,8 @@ export interface ConflictsOptions {
 const noResponse = (who: string) =>
   fail('not-running', `${who} did not answer.`, 'See on the page Topology which members run.')
 
-function clusterOf({ sandbox }: ConflictsOptions, clusterId: string) {
-  const state = sandbox.state(clusterId)
+function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
+  const state = managed.state(clusterId)
   return state.ok && PROTOCOLS[state.value.protocol].leaderless === true
     ? state
     : fail(

@@ -4,13 +4,13 @@ import { isOperationInProgress } from '../../../contract/operations'
 import type {
   consistencyTestContract,
   ConsistencyTestErrorCode,
-  ConsistencyTestRun as ProbeRun,
+  ConsistencyTestRun,
   ConsistencyTestInput,
 } from '../../../contract/consistency-test'
 import { fail, ok, type Result } from '../../../core/base'
 import { offersLevel, PROTOCOLS } from '../../../core/protocols'
 import type { Handlers } from '../../../wire/handlers'
-import { ConsistencyTestRun } from './run'
+import { ConsistencyTestRunner } from './run'
 import type { ConsistencyTestTarget } from './target'
 
 /** How long shutdown waits for running tests to remove their faults. */
@@ -20,13 +20,16 @@ export interface ConsistencyTestsOptions {
   readonly target: (clusterId: string) => ConsistencyTestTarget | null
   readonly nowMs: () => number
   /** Called when a test starts. The returned function is called when it finishes. */
-  readonly onStart: (run: ProbeRun) => (run: ProbeRun) => void
+  readonly onStart: (run: ConsistencyTestRun) => (run: ConsistencyTestRun) => void
 }
 
 export class ConsistencyTests {
   private readonly options: ConsistencyTestsOptions
-  private readonly runs = new Map<string, ConsistencyTestRun>()
-  private readonly watchers = new Set<{ readonly clusterId: string; readonly push: (run: ProbeRun) => void }>()
+  private readonly runs = new Map<string, ConsistencyTestRunner>()
+  private readonly watchers = new Set<{
+    readonly clusterId: string
+    readonly push: (run: ConsistencyTestRun) => void
+  }>()
 
   constructor(options: ConsistencyTestsOptions) {
     this.options = options
@@ -67,7 +70,7 @@ export class ConsistencyTests {
     clusterId,
     settings,
     isConfirmed,
-  }: ConsistencyTestInput): Result<ConsistencyTestRun, ConsistencyTestErrorCode> {
+  }: ConsistencyTestInput): Result<ConsistencyTestRunner, ConsistencyTestErrorCode> {
     const { nowMs, onStart } = this.options
     const target = this.options.target(clusterId)
     if (target === null)
@@ -101,14 +104,14 @@ export class ConsistencyTests {
       )
     }
     for (const known of this.runs.keys()) if (this.options.target(known) === null) this.runs.delete(known)
-    const run = new ConsistencyTestRun(target, settings, nowMs, (state) => this.publish(state))
+    const run = new ConsistencyTestRunner(target, settings, nowMs, (state) => this.publish(state))
     this.runs.set(clusterId, run)
     this.publish(run.state)
     void run.ended.then(onStart(run.state))
     return ok(run)
   }
 
-  private publish(run: ProbeRun): void {
+  private publish(run: ConsistencyTestRun): void {
     for (const { clusterId, push } of this.watchers) if (clusterId === run.clusterId) push(run)
   }
 }

@@ -1,12 +1,13 @@
 /** Connects consistency tests to clusters, events and alerts. */
 import { verdictOf, type ConsistencyTestRun } from '../../../contract/consistency-test'
 import { ok } from '../../../core/base'
-import { consoleEvent } from '../clusters/events'
 import type { Health } from '../health'
 import type { Live } from '../live'
 import { ConsistencyTests, type ConsistencyTestTarget } from '.'
-import { NODE_FAULT_PREFIX, startConsistencyTestClients } from '../managed'
+import { startConsistencyTestClients } from '../managed'
 import { managedClusterHandlers, type ManagedHandlersOptions } from '../managed/handlers'
+import { consoleEvent } from '../clusters'
+import { NODE_FAULT_PREFIX } from '../lab'
 
 /** How long alerts caused by a test's faults stay silenced after its load stops. */
 const SILENCE_GRACE_MS = 10_000
@@ -16,7 +17,7 @@ const SILENCE_GRACE_MS = 10_000
  * incidents.
  */
 function targetOf(clusterId: string, options: ManagedHandlersOptions, live: Live): ConsistencyTestTarget | null {
-  const cluster = options.sandbox.cluster(clusterId)
+  const cluster = options.managed.cluster(clusterId)
   if (!cluster) return null
   const [lab, context] = [managedClusterHandlers(options), { signal: new AbortController().signal }]
   const { home } = cluster.options
@@ -43,7 +44,7 @@ function targetOf(clusterId: string, options: ManagedHandlersOptions, live: Live
     },
     saveFile: async (file, text) => {
       // Writing would recreate the folder of a deleted cluster.
-      const known = options.sandbox.state(clusterId)
+      const known = options.managed.state(clusterId)
       const written = known.ok ? await home.write(file, text) : known
       return written.ok ? ok(home.path(file)) : written
     },
@@ -51,7 +52,7 @@ function targetOf(clusterId: string, options: ManagedHandlersOptions, live: Live
 }
 
 export function openConsistencyTests(options: ManagedHandlersOptions, live: Live, health: Health): ConsistencyTests {
-  const { nowMs, onEvent, sandbox } = options
+  const { nowMs, onEvent, managed } = options
   const onStart = ({ clusterId, settings: { consistency, model, seconds, faults } }: ConsistencyTestRun) => {
     const level = model === 'kv' ? consistency : model
     onEvent(consoleEvent('operation-probe', 'event.probe-started', { atMs: nowMs(), clusterId }, { level, seconds }))
@@ -61,7 +62,7 @@ export function openConsistencyTests(options: ManagedHandlersOptions, live: Live
         ? null
         : health.handlers['silences.add']({ ...silenceFields, untilMs: nowMs() + seconds * 1_000 + SILENCE_GRACE_MS })
     return (run: ConsistencyTestRun): void => {
-      if (!sandbox.has(clusterId)) return
+      if (!managed.has(clusterId)) return
       const [verdict, untilMs] = [verdictOf(run), nowMs() + SILENCE_GRACE_MS]
       onEvent(
         consoleEvent(

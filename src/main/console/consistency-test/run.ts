@@ -4,7 +4,7 @@ import {
   CONSISTENCY_TEST_LIMITS,
   type ConsistencyTestEvent,
   type ConsistencyTestPlan,
-  type ConsistencyTestRun as ProbeRun,
+  type ConsistencyTestRun,
   type ConsistencyTestSettings,
 } from '../../../contract/consistency-test'
 import { seededRandom } from '../../../core/base'
@@ -22,13 +22,13 @@ const LIMITS = {
   fileCharactersMax: 128 * 1024 * 1024,
 } as const
 
-export class ConsistencyTestRun {
-  state: ProbeRun
+export class ConsistencyTestRunner {
+  state: ConsistencyTestRun
   /** Never rejects. */
-  readonly ended: Promise<ProbeRun>
+  readonly ended: Promise<ConsistencyTestRun>
   private readonly target: ConsistencyTestTarget
   private readonly nowMs: () => number
-  private readonly onChange: (state: ProbeRun) => void
+  private readonly onChange: (state: ConsistencyTestRun) => void
   private readonly interrupted = new AbortController()
   private readonly texts = { history: '', smallest: '' }
   private clients: ClientProcess | null = null
@@ -40,7 +40,7 @@ export class ConsistencyTestRun {
     target: ConsistencyTestTarget,
     settings: ConsistencyTestSettings,
     nowMs: () => number,
-    onChange: (state: ProbeRun) => void,
+    onChange: (state: ConsistencyTestRun) => void,
   ) {
     this.target = target
     this.nowMs = nowMs
@@ -71,11 +71,11 @@ export class ConsistencyTestRun {
     if (this.state.phase !== 'done' && this.state.finding === null) this.interrupt({ isCancelled: true })
   }
 
-  private abort(trouble: string): void {
-    this.interrupt({ trouble: this.state.trouble ?? trouble })
+  private abort(reason: string): void {
+    this.interrupt({ trouble: this.state.trouble ?? reason })
   }
 
-  private interrupt(reason: Partial<ProbeRun>): void {
+  private interrupt(reason: Partial<ConsistencyTestRun>): void {
     const { phase } = this.state
     this.interrupted.abort()
     if (phase === 'settling') this.clients?.post({ kind: 'end-probe', cluster: 'given-up' })
@@ -179,7 +179,7 @@ export class ConsistencyTestRun {
     if (isDue) this.okCountAtLastRate = counts.ok
   }
 
-  private async finish(): Promise<ProbeRun> {
+  private async finish(): Promise<ConsistencyTestRun> {
     const { clients } = this
     this.clients = null
     await clients?.signal('SIGKILL')
@@ -190,7 +190,7 @@ export class ConsistencyTestRun {
     return this.state
   }
 
-  private async saveFile(file: keyof ProbeRun['files']): Promise<string | null> {
+  private async saveFile(file: keyof ConsistencyTestRun['files']): Promise<string | null> {
     const text = this.texts[file].slice(0, this.texts[file].lastIndexOf('\n') + 1)
     this.texts[file] = ''
     if (text === '') return null
@@ -199,7 +199,7 @@ export class ConsistencyTestRun {
     return saved.ok ? saved.value : null
   }
 
-  private update(change: Partial<ProbeRun>): void {
+  private update(change: Partial<ConsistencyTestRun>): void {
     this.state = { ...this.state, ...change }
     this.onChange(this.state)
     this.wake()

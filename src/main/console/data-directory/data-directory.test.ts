@@ -14,7 +14,7 @@ beforeEach(() => void (directory = mkdtempSync(path.join(tmpdir(), 'quorate-data
 afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
 /** Quick enough for a test; the order is that of the real limits. */
-const QUICK = { touchEveryMs: 20, silentForMs: 500, lookEveryMs: 5 }
+const QUICK = { touchEveryMs: 20, silentForMs: 500, pollIntervalMs: 5 }
 const open = (nowMs: () => number = Date.now) =>
   openDataDirectory(path.join(directory, 'data'), 'the test', nowMs, QUICK)
 const lockFile = () => path.join(directory, 'data', 'console.lock')

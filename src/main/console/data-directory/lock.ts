@@ -7,11 +7,11 @@ import { randomBytes } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import path from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { bootId, isAlive, processStartTime } from './process-identity'
+import { waitUntil } from '../time/wait'
 
 const FILE = 'console.lock'
 const ATTEMPTS_MAX = 5
@@ -31,9 +31,9 @@ export interface LockTiming {
   /** A holder known only by its heartbeat is considered dead after this long without one. */
   readonly silentForMs: number
   /** Poll interval while waiting for a heartbeat. */
-  readonly lookEveryMs: number
+  readonly pollIntervalMs: number
 }
-const TIMING: LockTiming = { touchEveryMs: 10_000, silentForMs: 45_000, lookEveryMs: 250 }
+const TIMING: LockTiming = { touchEveryMs: 10_000, silentForMs: 45_000, pollIntervalMs: 250 }
 
 const schema = v.object({
   pid: v.number(),
@@ -87,7 +87,7 @@ export async function acquireLock(
       () => onLongWait?.(`A quorate command uses the data folder ${directory}. Waiting for it to end.`),
       LONG_WAIT_MS,
     )
-    while (mustWait(read(file)?.holder)) await sleep(WAIT_POLL_MS)
+    await waitUntil(() => !mustWait(read(file)?.holder), { timeoutMs: Infinity, intervalMs: WAIT_POLL_MS })
     clearTimeout(longWaitTimer)
     if (tryCreateLock(file, self)) return ok(startHeartbeat(file, self, timing.touchEveryMs))
     const found = read(file)
@@ -158,12 +158,13 @@ function isRunningHere({ pid, mark, boot, host }: Holder): boolean | null {
 }
 
 /** Returns whether the file's mtime changes. Compares mtimes only with each other, never with this host's clock. */
-async function hasHeartbeat(file: string, { silentForMs, lookEveryMs }: LockTiming): Promise<boolean> {
+async function hasHeartbeat(file: string, { silentForMs, pollIntervalMs }: LockTiming): Promise<boolean> {
   const touchedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs
   const before = touchedAt()
-  const endMs = performance.now() + silentForMs
-  while (touchedAt() === before && before !== undefined && performance.now() < endMs)
-    await new Promise((resolve) => setTimeout(resolve, lookEveryMs))
+  await waitUntil(() => before === undefined || touchedAt() !== before, {
+    timeoutMs: silentForMs,
+    intervalMs: pollIntervalMs,
+  })
   const now = touchedAt()
   return now !== undefined && now !== before
 }

@@ -38,12 +38,12 @@ export interface MemberResponse {
    * For engines with untrusted addresses (`hasHearsay`): the endpoints among `members` and `hints` that an ordinary
    * client cannot have forged.
    */
-  readonly vouchesFor?: readonly string[]
+  readonly allowedEndpoints?: readonly string[]
   /**
    * Resolves within seconds, once the member may know further members or a large response has arrived. Initial
    * discovery waits for it and polls again.
    */
-  readonly moreToTell?: Promise<void>
+  readonly pendingUpdate?: Promise<void>
   /** What runs at the member, if the engine's name and version are not specific enough, as in one of its modes. */
   readonly label?: string
   /**
@@ -68,12 +68,12 @@ export interface MemberResponse {
    */
   readonly membersVersion?: string
   /** The member's data position, for engines without a cluster id. Omitted while the member cannot report it. */
-  readonly trail?: DataPosition
-  readonly said: Omit<NodeObservation, keyof ObservationIdentity>
+  readonly dataPosition?: DataPosition
+  readonly report: Omit<NodeObservation, keyof ObservationIdentity>
 }
 export type PollResult =
-  | { readonly ok: true; readonly answer: MemberResponse }
-  | { readonly ok: false; readonly trouble: ConnectionError }
+  | { readonly ok: true; readonly response: MemberResponse }
+  | { readonly ok: false; readonly connectionError: ConnectionError }
 
 /** The TLS settings, credentials and tunnel for connecting to a member. */
 export interface ConnectionConfig {
@@ -123,7 +123,7 @@ export interface EngineSpec extends EngineDescription {
    * Reported addresses are untrusted, because any client can make the members announce one. Passwords go only to
    * allowed hosts (`polling/password-allowlist.ts`).
    */
-  readonly hasHearsay?: true
+  readonly hasUntrustedMembers?: true
   /** Connections start in plaintext, and the driver upgrades them to TLS. */
   readonly startsPlain?: true
   /** The minimum poll interval, which overrides the settings. */

@@ -18,7 +18,7 @@ export interface PrometheusMapping {
    * name or endpoint.
    */
   readonly identity: { readonly metric: string; readonly labels: readonly string[] }
-  readonly figures: Readonly<Partial<Record<MetricName, PrometheusMetric>>>
+  readonly metrics: Readonly<Partial<Record<MetricName, PrometheusMetric>>>
   /**
    * Lag is the leader's `ahead` gauge minus another member's `behind` gauge. A gauge at 0 counts as unknown, so only
    * the leader has `ahead`.

@@ -48,7 +48,7 @@ function run(ticks: readonly Tick[]): { phases: string[]; fired: number; book: A
   let fired = 0
   const phases = ticks.map((tick) => {
     const outcome = stepAlerts(book, stepAt(tick))
-    book = outcome.book
+    book = outcome.tracker
     fired += outcome.fired.length
     return [...book.open.values()][0]?.alert.phase ?? 'none'
   })
@@ -84,8 +84,8 @@ describe('one alert', () => {
   test('a pause and a disabled rule end it, and raise none', () => {
     const firing = run(every(1_000, '####')).book
     for (const change of [{ paused: true }, { rules: new Map([[RULE.code, { ...RULE, enabled: false }]]) }]) {
-      const { book, changed } = stepAlerts(firing, stepAt({ atMs: 4_000, seen: true, tells: true }, change))
-      expect([book.open.size, changed[0]?.phase]).toEqual([0, 'resolved'])
+      const { tracker, changed } = stepAlerts(firing, stepAt({ atMs: 4_000, seen: true, tells: true }, change))
+      expect([tracker.open.size, changed[0]?.phase]).toEqual([0, 'resolved'])
     }
   })
 

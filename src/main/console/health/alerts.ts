@@ -23,7 +23,7 @@ export interface TrackedAlert {
   /** Whether the issue was present at the last step that could evaluate it. */
   readonly present: boolean
   /** Whether the last step could evaluate the alert. Time after a step that could not does not count. */
-  readonly told: boolean
+  readonly wasEvaluated: boolean
   /**
    * The observed time for which the issue has been continuously present (`heldMs`) or, while firing, absent (`goneMs`).
    */
@@ -55,7 +55,7 @@ export interface AlertStep {
 }
 
 export interface AlertOutcome {
-  readonly book: AlertTracker
+  readonly tracker: AlertTracker
   /** Alerts that were created, fired or resolved, or whose content changed. */
   readonly changed: readonly AlertState[]
   readonly fired: readonly AlertState[]
@@ -94,7 +94,7 @@ function stepPresent(
   { atMs, about }: AlertStep,
   countedMs: number,
 ): TrackedAlert {
-  const heldMs = tracked.present && tracked.told ? tracked.heldMs + countedMs : tracked.heldMs
+  const heldMs = tracked.present && tracked.wasEvaluated ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
   // The texts of an alert are frozen once it fires.
   const texts = tracked.alert.phase === 'pending' && { by, sentence, cause, advice }
@@ -103,16 +103,22 @@ function stepPresent(
   return {
     alert: fires ? { ...updated, phase: 'firing', firedAtMs: atMs } : updated,
     present: true,
-    told: true,
+    wasEvaluated: true,
     heldMs,
     goneMs: 0,
   }
 }
 
 function stepAbsent(tracked: TrackedAlert, rule: AlertRule, atMs: number, countedMs: number): TrackedAlert {
-  const goneMs = tracked.present ? 0 : tracked.told ? tracked.goneMs + countedMs : tracked.goneMs
+  const goneMs = tracked.present ? 0 : tracked.wasEvaluated ? tracked.goneMs + countedMs : tracked.goneMs
   const ends = tracked.alert.phase === 'pending' || goneMs >= rule.resolveAfterMs
-  return { ...tracked, alert: ends ? resolve(tracked.alert, atMs) : tracked.alert, present: false, told: true, goneMs }
+  return {
+    ...tracked,
+    alert: ends ? resolve(tracked.alert, atMs) : tracked.alert,
+    present: false,
+    wasEvaluated: true,
+    goneMs,
+  }
 }
 
 const resolve = (alert: AlertState, atMs: number): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs })
@@ -138,7 +144,9 @@ function stepAlert(
   if (step.paused || rule?.enabled !== true) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
   if (issue !== undefined)
     return stepPresent(tracked, issue, rule, step, step.isExpected?.(issue) === true ? 0 : countedMs)
-  return step.canEvaluate(tracked.alert) ? stepAbsent(tracked, rule, step.atMs, countedMs) : { ...tracked, told: false }
+  return step.canEvaluate(tracked.alert)
+    ? stepAbsent(tracked, rule, step.atMs, countedMs)
+    : { ...tracked, wasEvaluated: false }
 }
 
 /** Advances the alerts of one cluster by one step. */
@@ -161,9 +169,12 @@ export function stepAlerts(tracker: AlertTracker, step: AlertStep): AlertOutcome
     if (step.paused || rule?.enabled !== true || tracker.open.has(issue.key) || open.size >= ALERT_LIMITS.openMax)
       continue
     const alert = createPendingAlert(issue, step.atMs)
-    collect(null, stepPresent({ alert, present: false, told: false, heldMs: 0, goneMs: 0 }, issue, rule, step, 0))
+    collect(
+      null,
+      stepPresent({ alert, present: false, wasEvaluated: false, heldMs: 0, goneMs: 0 }, issue, rule, step, 0),
+    )
   }
-  return { book: { open, lastStepMs: step.atMs, settledAtMs }, changed, fired }
+  return { tracker: { open, lastStepMs: step.atMs, settledAtMs }, changed, fired }
 }
 
 /**
@@ -173,7 +184,7 @@ export function restoreTracker(alerts: readonly AlertState[]): AlertTracker {
   const open = new Map(
     alerts
       .filter((alert) => alert.phase !== 'resolved')
-      .map((alert) => [alert.issueKey, { alert, present: false, told: false, heldMs: 0, goneMs: 0 }]),
+      .map((alert) => [alert.issueKey, { alert, present: false, wasEvaluated: false, heldMs: 0, goneMs: 0 }]),
   )
   return { ...EMPTY_TRACKER, open }
 }

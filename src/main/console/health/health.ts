@@ -59,7 +59,7 @@ const EXPECTED_WHILE_STARTING = ['quorum-at-risk', 'low-availability', 'no-leade
  * Each listener iterates over all open alerts, and a window receives all of them. From this many alerts on, publishing
  * is throttled.
  */
-const STORM = { alerts: 50, tellEveryMs: 1_000 } as const
+const STORM = { alerts: 50, publishIntervalMs: 1_000 } as const
 const SEVERITIES = ['critical', 'warning', 'info']
 
 const memberIdsKey = (alert: AlertState): string =>
@@ -170,11 +170,7 @@ export class Health {
     this.tick()
     const before = this.trackers.get(clusterId) ?? EMPTY_TRACKER
     const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
-    const {
-      book: tracker,
-      changed,
-      fired,
-    } = stepAlerts(before, {
+    const { tracker, changed, fired } = stepAlerts(before, {
       clusterId,
       atMs,
       issues,
@@ -367,7 +363,7 @@ export class Health {
 
   private isThrottled(): boolean {
     return (
-      Math.abs(this.ports.nowMs() - this.lastPublishedAtMs) < STORM.tellEveryMs &&
+      Math.abs(this.ports.nowMs() - this.lastPublishedAtMs) < STORM.publishIntervalMs &&
       [...this.trackers.values()].reduce((sum, { open }) => sum + open.size, 0) >= STORM.alerts
     )
   }

@@ -80,12 +80,14 @@ export function engineLimits(
   own: readonly EngineRule[],
   rules: readonly AlertRule[] = [],
 ): Pick<Thresholds, 'engineRules'> {
-  const limits = own.flatMap(({ code, limit, pendingForMs: _pending, source: _source, words: _words, ...flags }) => {
-    const set = rules.find((each) => each.code === code)
-    // Disabling a rule resolves its alert, but must not make the summary claim that writes are accepted.
-    if (set?.enabled === false && flags.stopsWrites !== true) return []
-    return [[code, { ...flags, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value } }] as const]
-  })
+  const limits = own.flatMap(
+    ({ code, limit, pendingForMs: _pending, source: _source, translations: _words, ...flags }) => {
+      const set = rules.find((each) => each.code === code)
+      // Disabling a rule resolves its alert, but must not make the summary claim that writes are accepted.
+      if (set?.enabled === false && flags.stopsWrites !== true) return []
+      return [[code, { ...flags, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value } }] as const]
+    },
+  )
   return own.length === 0 ? {} : { engineRules: Object.fromEntries(limits) }
 }
 

@@ -33,9 +33,9 @@ const keyOf = (groupId: string): string => `:${groupId}`
 
 function compactGroups(reports: readonly GroupObservation[]): CompactGroups {
   const crowd: Record<string, Record<string, Record<string, string>>> = {}
-  const outlineOf = createSignatureEncoder()
+  const signatureOf = createSignatureEncoder()
   for (const report of reports)
-    ((crowd[outlineOf(report)] ??= {})[bucketOf(report.groupId)] ??= {})[keyOf(report.groupId)] = isUnknown(
+    ((crowd[signatureOf(report)] ??= {})[bucketOf(report.groupId)] ??= {})[keyOf(report.groupId)] = isUnknown(
       report.fence,
     )
       ? '0'
@@ -53,7 +53,7 @@ export const groupsWithMetrics = ({ groups }: ClusterDerivation): ReadonlySet<st
 export class GroupCompactor {
   private readonly last = new Map<
     string,
-    { readonly words: readonly GroupObservation[]; readonly crowd: CompactGroups }
+    { readonly reports: readonly GroupObservation[]; readonly crowd: CompactGroups }
   >()
 
   compact(observation: NodeObservation, withMetrics: ReadonlySet<string>): RecordedObservation {
@@ -64,10 +64,11 @@ export class GroupCompactor {
     const isUnchanged = (report: GroupObservation, previous: GroupObservation | undefined): boolean =>
       report.groupId === previous?.groupId && differsOnlyInPositions(previous, report)
     const crowd =
-      before?.words.length === reports.length && reports.every((report, at) => isUnchanged(report, before.words[at]))
+      before?.reports.length === reports.length &&
+      reports.every((report, at) => isUnchanged(report, before.reports[at]))
         ? before.crowd
         : compactGroups(reports)
-    this.last.set(nodeId, { words: reports, crowd })
+    this.last.set(nodeId, { reports, crowd })
     return {
       ...observation,
       groups: reports.filter(

@@ -28,7 +28,7 @@ export interface HistoryOptions {
   readonly now: () => number
   readonly log: HistoryLog
   /** Renders a message as text. The default has no messages for engine rules. */
-  readonly inWords?: MessageFormatter
+  readonly formatMessage?: MessageFormatter
   /** Flush interval. If null, the caller must call `tick`. */
   readonly flushEveryMs?: number | null
 }
@@ -55,7 +55,7 @@ const EVENT_IDS_PER_MS = 8
 
 export class History {
   private readonly options: HistoryOptions
-  private readonly inWords: MessageFormatter
+  private readonly formatMessage: MessageFormatter
   private readonly writer: HistoryWriter
   private readonly statusListeners = new Set<() => void>()
   private readonly eventListeners = new Set<(event: RecordedEvent) => void>()
@@ -67,7 +67,7 @@ export class History {
   private nextRetentionAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: HistoryOptions) {
-    this.inWords = options.inWords ?? ((sentence) => renderMessage(sentence, CONSOLE_MESSAGES))
+    this.formatMessage = options.formatMessage ?? ((sentence) => renderMessage(sentence, CONSOLE_MESSAGES))
     this.options = options
     const { file, now, log } = options
     this.writer = new HistoryWriter({
@@ -164,7 +164,7 @@ export class History {
     if (events.length === 0) return []
     if (this.lastEventId === 0) this.lastEventId = this.firstEventId()
     const recorded = events.map((event) => ({ id: ++this.lastEventId, ...event }))
-    this.writer.writeDurably((stores) => recorded.forEach((event) => stores.events.insert(event, this.inWords)))
+    this.writer.writeDurably((stores) => recorded.forEach((event) => stores.events.insert(event, this.formatMessage)))
     for (const event of recorded) this.eventListeners.forEach((listener) => listener(event))
     return recorded
   }
@@ -212,14 +212,14 @@ export class History {
   ): Result<{ text: string; rows: number; truncated: boolean }, 'unavailable'> {
     return this.writer.read((stores) => {
       const { events, more } = stores.events.list(filter, null, HISTORY_LIMITS.exportRowsMax)
-      return exportEvents(events, more, format, this.inWords)
+      return exportEvents(events, more, format, this.formatMessage)
     })
   }
 
   /** Subscribes to events as they are recorded. Returns the unsubscribe function. */
   tail(filter: EventFilter, listener: (event: RecordedEvent) => void): () => void {
     const filtered = (event: RecordedEvent): void => {
-      if (matches(event, filter, this.inWords)) listener(event)
+      if (matches(event, filter, this.formatMessage)) listener(event)
     }
     this.eventListeners.add(filtered)
     return () => this.eventListeners.delete(filtered)

@@ -8,12 +8,12 @@ import { findHost, type UsedHosts } from './used-hosts'
 import type { ConnectionTraces } from './connection-traces'
 
 export function hostHandlers({
-  desk,
-  ways,
+  prompts,
+  traces,
   used,
 }: {
-  readonly desk: PromptBroker
-  readonly ways: ConnectionTraces
+  readonly prompts: PromptBroker
+  readonly traces: ConnectionTraces
   readonly used: UsedHosts
 }): Handlers<typeof hostsContract> {
   return {
@@ -21,15 +21,15 @@ export function hostHandlers({
       const names = await listHosts({ configFile })
       return names.ok ? ok(await Promise.all(names.value.map((name) => findHost(name, configFile)))) : names
     },
-    'hosts.watch': (_input, sink) => ok(ways.watch((each) => sink.push(each))),
+    'hosts.watch': (_input, sink) => ok(traces.watch((each) => sink.push(each))),
     'hosts.used': (_input, sink) => ok(used.watch((each) => sink.push(each))),
     'hosts.retry': (host) => {
-      desk.clearRefusals()
+      prompts.clearRefusals()
       return used.retry(host) ? ok(null) : fail('not-found', `No cluster of this console uses ${host.name}.`)
     },
-    'hosts.questions': (_input, sink) => ok(desk.watch((questions) => sink.push(questions))),
+    'hosts.questions': (_input, sink) => ok(prompts.watch((questions) => sink.push(questions))),
     'hosts.answer': ({ questionId, answer, keep }) =>
-      desk.answer(questionId, answer, keep)
+      prompts.answer(questionId, answer, keep)
         ? ok(null)
         : fail('not-found', 'This question has been answered already, or it waited too long.'),
   }

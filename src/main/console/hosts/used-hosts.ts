@@ -116,7 +116,7 @@ export class UsedHosts {
     )
     return used.map(({ usage: { name }, reader: { metrics: figures, unresponsiveForMs: silentForMs } }) => ({
       name,
-      answers: silentForMs <= HOST_UNREACHABLE_AFTER_MS,
+      isReachable: silentForMs <= HOST_UNREACHABLE_AFTER_MS,
       clock: figures && knownOr(figures.clock, null),
       diskShare: figures && knownOr(shareOf(figures.disk), null),
       memoryShare: figures && knownOr(shareOf(figures.memory), null),

@@ -5,8 +5,8 @@ import { isCause, isWarning, NOT_OBSERVED, type Symptom } from './symptoms'
 
 /** An incident record (`kept`) with its current symptoms (`signs`). */
 export interface TrackedIncident {
-  readonly kept: IncidentRecord
-  readonly signs: Symptom[]
+  readonly record: IncidentRecord
+  readonly symptoms: Symptom[]
 }
 
 /** Families that cost the group votes, so that elections and blocked writes may follow. */
@@ -27,17 +27,15 @@ export const isUnobserved = ({ cause }: Pick<IncidentDiagnosis, 'cause'>): boole
 const isDisruptive = ({ family, cause, stopsWrites }: IncidentDiagnosis | Symptom): boolean =>
   DISRUPTIVE_FAMILIES.includes(family) || stopsWrites === true || cause === DEPENDENCY_DOWN
 /** An unobserved member may have failed. If the whole cluster is unobserved, nothing is known. */
-export const disruptsQuorum = ({ kept: record, signs: symptoms }: TrackedIncident): boolean =>
+export const disruptsQuorum = ({ record, symptoms }: TrackedIncident): boolean =>
   isUnobserved(record.head) ? record.blindness?.isWhole !== true : [record.head, ...symptoms].some(isDisruptive)
-export const hasActiveCause = ({ signs: symptoms }: TrackedIncident): boolean =>
+export const hasActiveCause = ({ symptoms }: TrackedIncident): boolean =>
   symptoms.some((symptom) => symptom.isPresent && isCause(symptom))
-export const involvesMembers = (
-  { kept: record, signs: symptoms }: TrackedIncident,
-  nodeIds: readonly string[],
-): boolean => [record.head, ...symptoms.filter(isCause)].some((each) => each.nodeIds.some((id) => nodeIds.includes(id)))
+export const involvesMembers = ({ record, symptoms }: TrackedIncident, nodeIds: readonly string[]): boolean =>
+  [record.head, ...symptoms.filter(isCause)].some((each) => each.nodeIds.some((id) => nodeIds.includes(id)))
 
 /** True if the incident has only warnings left, so that a more severe symptom is a separate incident. */
-const hasOnlyWarningsLeft = ({ kept: record }: TrackedIncident, symptom: Symptom): boolean =>
+const hasOnlyWarningsLeft = ({ record }: TrackedIncident, symptom: Symptom): boolean =>
   record.wellSinceMs === null &&
   !isWarning(symptom) &&
   symptom.sinceMs - (record.graveAtMs ?? record.sinceMs) > INCIDENT_LIMITS.aftermathMs
@@ -48,20 +46,20 @@ function coincidesWithUnobserved(incident: TrackedIncident, symptom: Symptom): b
   return (
     !isWhole &&
     involvesMembers(incident, symptom.nodeIds) &&
-    Math.abs(symptom.sinceMs - incident.kept.sinceMs) <= INCIDENT_LIMITS.aftermathMs
+    Math.abs(symptom.sinceMs - incident.record.sinceMs) <= INCIDENT_LIMITS.aftermathMs
   )
 }
 
 /** A frozen member is only unobserved until its peers declare it failed. */
 const confirmsFailure = (incident: TrackedIncident, symptom: Symptom): boolean =>
   symptom.family === 'member' &&
-  UNEXPLAINED_UNOBSERVED_KEYS.includes(incident.kept.head.sentence.key) &&
+  UNEXPLAINED_UNOBSERVED_KEYS.includes(incident.record.head.sentence.key) &&
   disruptsQuorum(incident) &&
   involvesMembers(incident, symptom.nodeIds)
 
 /** True if the failed member has recovered, so that a new failure on it is a separate incident. */
 function isAfterRecovery(
-  { kept: { head, wellSinceMs, faultIds }, signs: symptoms }: TrackedIncident,
+  { record: { head, wellSinceMs, faultIds }, symptoms }: TrackedIncident,
   symptom: Symptom,
 ): boolean {
   if (
@@ -72,12 +70,12 @@ function isAfterRecovery(
     return false
   return symptom.family === 'member'
     ? wellSinceMs !== null && (symptom.cause !== head.cause || faultIds.length > 0)
-    : symptom.isSure
+    : symptom.isConfirmed
 }
 
 /** True if a causal symptom is part of the same failure as the incident. */
 function sharesCause(incident: TrackedIncident, symptom: Symptom): boolean {
-  const { head, struckAtMs, faultIds, isDraft } = incident.kept
+  const { head, struckAtMs, faultIds, isDraft } = incident.record
   const isSimultaneous = Math.abs(symptom.sinceMs - struckAtMs) <= INCIDENT_LIMITS.togetherMs
   const isSameMember = involvesMembers(incident, symptom.nodeIds)
   if (symptom.faultId !== undefined)
@@ -108,7 +106,7 @@ function sharesCause(incident: TrackedIncident, symptom: Symptom): boolean {
   if (
     symptom.stopsWrites &&
     disruptsQuorum(incident) &&
-    (isOutage(incident.kept) || (isSoonAfter && isCause(head) && hasActiveCause(incident)))
+    (isOutage(incident.record) || (isSoonAfter && isCause(head) && hasActiveCause(incident)))
   )
     return true
   if (head.stopsWrites && isCause(head) && isSimultaneous && isDisruptive(symptom)) return true
@@ -117,7 +115,7 @@ function sharesCause(incident: TrackedIncident, symptom: Symptom): boolean {
     return (
       isDisruptive(symptom) &&
       isSoonAfter &&
-      (isSameMember || isOutage(incident.kept) || (isDraft && head.nodeIds.length === 0))
+      (isSameMember || isOutage(incident.record) || (isDraft && head.nodeIds.length === 0))
     )
   // Peers detect a hung member before the console does.
   if (head.family === 'network' && symptom.family === 'member')
@@ -139,26 +137,26 @@ function sharesCause(incident: TrackedIncident, symptom: Symptom): boolean {
  */
 function explains(incident: TrackedIncident, symptom: Symptom): boolean {
   const { nodeIds, sinceMs, cause } = symptom
-  const { head, struckAtMs } = incident.kept
-  if (sinceMs < incident.kept.sinceMs - INCIDENT_LIMITS.togetherMs) return false
-  if (isUnobserved(head)) return isOutage(incident.kept) || coincidesWithUnobserved(incident, symptom)
+  const { head, struckAtMs } = incident.record
+  if (sinceMs < incident.record.sinceMs - INCIDENT_LIMITS.togetherMs) return false
+  if (isUnobserved(head)) return isOutage(incident.record) || coincidesWithUnobserved(incident, symptom)
   if (!disruptsQuorum(incident)) return head.family === 'disk' && involvesMembers(incident, nodeIds)
   // An unavailable coordination store explains every effect. A write refusal that the engine marks as an effect follows
   // from a member that has been missing for a long time.
   if (
     head.cause === DEPENDENCY_DOWN ||
-    (symptom.stopsWrites && (cause !== 'canary-refused' || isOutage(incident.kept)))
+    (symptom.stopsWrites && (cause !== 'canary-refused' || isOutage(incident.record)))
   )
     return true
   if (nodeIds.length === 0 || involvesMembers(incident, nodeIds) || head.cause === cause) return true
   return (
     head.family !== 'planned' &&
-    (!incident.kept.isDraft || head.cause === 'partition') &&
+    (!incident.record.isDraft || head.cause === 'partition') &&
     (sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs || !hasActiveCause(incident))
   )
 }
 
-const hasSeenSymptom = ({ kept: record }: TrackedIncident, { key }: Symptom): boolean => record.keys.includes(key)
+const hasSeenSymptom = ({ record }: TrackedIncident, { key }: Symptom): boolean => record.keys.includes(key)
 
 /**
  * Returns the ended incident to reopen. A link failure reopens its last incident. Other failures do so from the third
@@ -167,16 +165,14 @@ const hasSeenSymptom = ({ kept: record }: TrackedIncident, { key }: Symptom): bo
 function findRecurringIncident(incidents: readonly TrackedIncident[], symptom: Symptom): TrackedIncident | undefined {
   const ended = incidents.filter(
     (each) =>
-      each.kept.untilMs !== null &&
+      each.record.untilMs !== null &&
       hasSeenSymptom(each, symptom) &&
-      each.kept.head.family === symptom.family &&
-      each.kept.faultIds.length > 0 === (symptom.faultId !== undefined),
+      each.record.head.family === symptom.family &&
+      each.record.faultIds.length > 0 === (symptom.faultId !== undefined),
   )
   if (symptom.family === 'network') return ended.findLast((each) => involvesMembers(each, symptom.nodeIds))
-  const sameCause = ended.filter(
-    ({ kept: record }) => symptom.faultId === undefined && record.head.cause === symptom.cause,
-  )
-  return sameCause.reduce((sum, { kept: record }) => sum + record.times, 1) >= INCIDENT_LIMITS.flapsSure
+  const sameCause = ended.filter(({ record }) => symptom.faultId === undefined && record.head.cause === symptom.cause)
+  return sameCause.reduce((sum, { record }) => sum + record.times, 1) >= INCIDENT_LIMITS.flapsSure
     ? sameCause.at(-1)
     : undefined
 }
@@ -184,30 +180,30 @@ function findRecurringIncident(incidents: readonly TrackedIncident[], symptom: S
 /** Assigns an effect to the newest active cause. A write outage stays with the cause that started it. */
 function findIncidentForEffect(open: readonly TrackedIncident[], symptom: Symptom): TrackedIncident | undefined {
   const candidates = open.filter((each) => hasSeenSymptom(each, symptom) || explains(each, symptom))
-  const isCredible = ({ kept: record }: TrackedIncident): boolean =>
+  const isCredible = ({ record }: TrackedIncident): boolean =>
     !record.isDraft ||
     record.head.family === 'planned' ||
     Math.abs(record.sinceMs - symptom.sinceMs) <= INCIDENT_LIMITS.togetherMs
   // A recurring link failure explains the election that was detected before it.
   const recurring = candidates.findLast(
-    (each) => each.kept.times > 1 && hasActiveCause(each) && involvesMembers(each, symptom.nodeIds),
+    (each) => each.record.times > 1 && hasActiveCause(each) && involvesMembers(each, symptom.nodeIds),
   )
   return (
     recurring ??
     candidates.findLast(
       (each) =>
-        isOutage(each.kept) ||
+        isOutage(each.record) ||
         (hasActiveCause(each) && isCredible(each)) ||
         (!symptom.alert && hasSeenSymptom(each, symptom)),
     ) ??
-    candidates.findLast(({ kept: record }) => !record.isDraft) ??
+    candidates.findLast(({ record }) => !record.isDraft) ??
     candidates.at(-1)
   )
 }
 
 /** `incidents` are ordered oldest first. Returns undefined if the symptom starts a new incident. */
 export function findIncidentFor(incidents: readonly TrackedIncident[], symptom: Symptom): TrackedIncident | undefined {
-  const open = incidents.filter((each) => each.kept.untilMs === null && !hasOnlyWarningsLeft(each, symptom))
+  const open = incidents.filter((each) => each.record.untilMs === null && !hasOnlyWarningsLeft(each, symptom))
   if (!symptom.isPresent) return open.findLast((each) => hasSeenSymptom(each, symptom))
   if (!isCause(symptom)) return findIncidentForEffect(open, symptom)
   const candidates = open.filter(
@@ -218,16 +214,16 @@ export function findIncidentFor(incidents: readonly TrackedIncident[], symptom: 
     (each) =>
       hasActiveCause(each) ||
       (hasSeenSymptom(each, symptom) &&
-        each.kept.head.cause === symptom.cause &&
-        each.kept.wellSinceMs === null &&
-        !each.kept.isDraft),
+        each.record.head.cause === symptom.cause &&
+        each.record.wellSinceMs === null &&
+        !each.record.isDraft),
   )
   const best = own.length > 0 ? own : candidates
   return (
     best.findLast((each) => hasSeenSymptom(each, symptom)) ??
-    best.findLast(({ kept: record }) => !record.isDraft) ??
+    best.findLast(({ record }) => !record.isDraft) ??
     findRecurringIncident(
-      incidents.filter(({ kept: record }) => !record.isDraft || best.length === 0),
+      incidents.filter(({ record }) => !record.isDraft || best.length === 0),
       symptom,
     ) ??
     best.at(-1)

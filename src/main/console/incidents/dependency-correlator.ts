@@ -29,7 +29,7 @@ export class DependencyCorrelator {
   /** The coordination stores, by the id of the dependent cluster. */
   private readonly stores = new Map<
     string,
-    { readonly clusterId: string; readonly name: string; readonly isWell: boolean }
+    { readonly clusterId: string; readonly name: string; readonly isHealthy: boolean }
   >()
   private readonly outages = new Map<string, Outage>()
 
@@ -41,11 +41,15 @@ export class DependencyCorrelator {
     const store = latest?.dependency
     if (store === undefined) this.stores.delete(clusterId)
     else
-      this.stores.set(clusterId, { clusterId: store.clusterId, name: store.name, isWell: store.writes === 'accepted' })
+      this.stores.set(clusterId, {
+        clusterId: store.clusterId,
+        name: store.name,
+        isHealthy: store.writes === 'accepted',
+      })
     // An election that ends before its alert fires affects no other cluster.
     const record =
       writes === 'refused'
-        ? incidents.findLast((each) => !each.kept.isDraft && each.signs.some(stopsWrites))?.kept
+        ? incidents.findLast((each) => !each.record.isDraft && each.symptoms.some(stopsWrites))?.record
         : undefined
     if (record === undefined) return
     const known = this.outages.get(clusterId)
@@ -61,17 +65,17 @@ export class DependencyCorrelator {
   }
 
   /** Returns the store's incident that caused this one, if there is one. */
-  causeOf(record: IncidentRecord): { readonly kept: IncidentRecord; readonly storeName: string } | null {
+  causeOf(record: IncidentRecord): { readonly record: IncidentRecord; readonly storeName: string } | null {
     const store = this.stores.get(record.clusterId)
     const outage = this.outages.get(store?.clusterId ?? '')
     return store !== undefined && outage !== undefined && followsFrom(record, outage)
-      ? { kept: outage.record, storeName: store.name }
+      ? { record: outage.record, storeName: store.name }
       : null
   }
 
   /** True if the store is unhealthy and its own incident may be about to open. */
   awaitsCause({ clusterId, sinceMs }: IncidentRecord, atMs: number): boolean {
-    return this.stores.get(clusterId)?.isWell === false && atMs - sinceMs < LIMITS.storeWaitMs
+    return this.stores.get(clusterId)?.isHealthy === false && atMs - sinceMs < LIMITS.storeWaitMs
   }
 
   /** True if the store recovered long ago and writes are accepted, so that the remaining problem has another cause. */

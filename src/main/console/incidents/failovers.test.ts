@@ -49,7 +49,7 @@ test('each shard has its own failover', () => {
     }))
     book.step({ moment, derivation, events: [], alerts: alerts as never, lab: null })
   }
-  expect(book.incidents.map(({ kept }) => toIncidentCard(kept).lostWrites)).toMatchObject([
+  expect(book.incidents.map(({ record }) => toIncidentCard(record).lostWrites)).toMatchObject([
     [{ groupId: 'a', formerPrimaryId: 'a1', newPrimaryId: 'a2', verdict: 'lost', atLeast: 3 }],
   ])
 })

@@ -70,8 +70,11 @@ export class IncidentTracker {
   private readonly leaderTerms = new LeaderTermTracker()
   private readonly failovers = new FailoverTracker()
   /** The incident of the last leader change. */
-  private takeover: { readonly kept: IncidentRecord; readonly leaderId: string | null; readonly atMs: number } | null =
-    null
+  private takeover: {
+    readonly record: IncidentRecord
+    readonly leaderId: string | null
+    readonly atMs: number
+  } | null = null
   private lastStepMs: number | null
   private isResumed: boolean
   private settledAtMs = 0
@@ -85,7 +88,7 @@ export class IncidentTracker {
    */
   constructor(clusterId: string, open: readonly IncidentRecord[] = [], seenUntilMs: number | null = null) {
     this.clusterId = clusterId
-    this.incidents = open.map((record) => ({ kept: record, signs: [] }))
+    this.incidents = open.map((record) => ({ record, symptoms: [] }))
     this.isResumed = open.length > 0
     this.lastStepMs = this.isResumed ? Math.max(seenUntilMs ?? 0, ...open.map(({ causeAtMs }) => causeAtMs)) : null
   }
@@ -100,11 +103,11 @@ export class IncidentTracker {
    * may turn out to be the cause.
    */
   recordLoadSample({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
-    const open = this.open().filter((each) => disruptsQuorum(each) || each.kept.head.family === 'disk')
-    const newest = open.findLast(({ kept: record }) => !record.isDraft)
+    const open = this.open().filter((each) => disruptsQuorum(each) || each.record.head.family === 'disk')
+    const newest = open.findLast(({ record }) => !record.isDraft)
     for (const {
-      kept: { cost },
-    } of open.filter((each) => each === newest || each.kept.isDraft)) {
+      record: { cost },
+    } of open.filter((each) => each === newest || each.record.isDraft)) {
       const sum = (cost.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
       sum.waited += waited
       sum.failed += errors + unknownOutcomes
@@ -117,10 +120,10 @@ export class IncidentTracker {
     const { atMs } = snapshot.derivation
     const previousMs = this.handleObservationGap(atMs)
     const isPlanned = this.isPlanned(snapshot)
-    this.incidents = this.incidents.flatMap(({ kept: record }) =>
+    this.incidents = this.incidents.flatMap(({ record }) =>
       record.untilMs === null ||
       (atMs - record.untilMs < LIMITS.flapMs && (!record.isDraft || (record.head.family === 'network' && !isPlanned)))
-        ? [{ kept: record, signs: [] }]
+        ? [{ record, symptoms: [] }]
         : [],
     )
     if (isStopped(snapshot)) this.leaderTerms.reset()
@@ -129,7 +132,7 @@ export class IncidentTracker {
       for (const symptom of collectSymptoms(snapshot))
         this.assignSymptom(
           isPlanned && symptom.alert && ['effect', 'network'].includes(symptom.family)
-            ? { ...symptom, isSure: false }
+            ? { ...symptom, isConfirmed: false }
             : symptom,
           snapshot,
         )
@@ -144,7 +147,7 @@ export class IncidentTracker {
 
   /** Ends the open incidents, and returns them. */
   detach(atMs: number): IncidentRecord[] {
-    const open = this.open().flatMap(({ kept: record }) => (record.isDraft ? [] : [record]))
+    const open = this.open().flatMap(({ record }) => (record.isDraft ? [] : [record]))
     for (const record of open) {
       endOutage(record, atMs)
       if (record.wellSinceMs === null) record.isDetached = true
@@ -154,7 +157,7 @@ export class IncidentTracker {
   }
 
   private open(): TrackedIncident[] {
-    return this.incidents.filter(({ kept: record }) => record.untilMs === null)
+    return this.incidents.filter(({ record }) => record.untilMs === null)
   }
 
   /**
@@ -170,7 +173,7 @@ export class IncidentTracker {
     this.leaderTerms.reset()
     this.attentionState = null
     this.settledAtMs = atMs + LIMITS.settleMs
-    for (const { kept: record } of this.open()) {
+    for (const { record } of this.open()) {
       endOutage(record, lastStepMs)
       if (record.graveAtMs !== undefined) record.graveAtMs += forMs
       else record.graveAtMs = atMs
@@ -194,7 +197,7 @@ export class IncidentTracker {
   private assignSymptom(symptom: Symptom, snapshot: IncidentSnapshot): TrackedIncident | undefined {
     const incident = findIncidentFor(this.incidents, symptom) ?? this.openDraft(symptom, snapshot.derivation.atMs)
     if (incident === undefined) return undefined
-    const { kept: record, signs: symptoms } = incident
+    const { record, symptoms } = incident
     const { alert, faultId, sinceMs, sentence } = symptom
     symptoms.push(symptom)
     record.untilMs = null
@@ -222,13 +225,13 @@ export class IncidentTracker {
     // An alert may come from an earlier incident and predate this one, so its start time is not used.
     const sinceMs = Math.round(symptom.alert ? atMs : symptom.sinceMs)
     const incident = {
-      kept: createDraftRecord(
+      record: createDraftRecord(
         `${this.clusterId}-${sinceMs.toString(36)}-${++this.draftCount}`,
         this.clusterId,
         sinceMs,
         toDiagnosis(symptom),
       ),
-      signs: [],
+      symptoms: [],
     }
     this.incidents.push(incident)
     return incident
@@ -238,13 +241,12 @@ export class IncidentTracker {
     const { atMs } = snapshot.derivation
     const symptom = this.leaderTerms.step(snapshot, isPlanned)
     const { leaderlessPeriod: leaderless } = this.leaderTerms
-    if (snapshot.derivation.state === 'unknown')
-      for (const { kept: record } of this.open()) endLeaderlessPeriod(record, atMs)
+    if (snapshot.derivation.state === 'unknown') for (const { record } of this.open()) endLeaderlessPeriod(record, atMs)
     if (symptom === null || leaderless === null) return
     const incident = this.assignSymptom(symptom, snapshot)
     if (incident === undefined) return this.leaderTerms.reset()
-    const { kept: record } = incident
-    for (const other of this.incidents) other.kept.cost.leaderlessSinceMs = null
+    const { record } = incident
+    for (const other of this.incidents) other.record.cost.leaderlessSinceMs = null
     // The exact time of a lab fault is known. Use it, unless the next leader was seen before that time.
     const hasDirectCause =
       record.outcome === null &&
@@ -269,13 +271,13 @@ export class IncidentTracker {
       // A returning member may force an election that changes nothing.
       if (record.outcome === null || by.leaderId !== leaderless.from?.leaderId || afterMs >= LIMITS.needMs)
         addOutcome(record, describeOutcome(snapshot, leaderless, by, afterMs))
-      if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { kept: record, leaderId: by.leaderId, atMs }
+      if (by.leaderId !== leaderless.from?.leaderId) this.takeover = { record, leaderId: by.leaderId, atMs }
     }
     // The leaderless period is over. Its symptom remains only to wait for the cause.
-    incident.signs.splice(-1, 1, {
+    incident.symptoms.splice(-1, 1, {
       ...symptom,
       isPresent: false,
-      isSure: symptom.isSure || (!leaderless.isPlanned && record.counts.election > 1),
+      isConfirmed: symptom.isConfirmed || (!leaderless.isPlanned && record.counts.election > 1),
     })
     if (!record.isDraft || leaderless.isPlanned || atMs - leaderless.sinceMs >= LIMITS.causeWaitMs)
       this.leaderTerms.leaderlessPeriod = null
@@ -290,25 +292,25 @@ export class IncidentTracker {
     const isSameFailover = (loss: NonNullable<IncidentRecord['losses']>[number]): boolean =>
       loss.atMs === atMs && loss.finding.groupId === groupId
     const incidents = this.incidents.filter(
-      ({ kept: record }) => !record.isDraft && (record.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
+      ({ record }) => !record.isDraft && (record.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
     )
     const takeover =
-      this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.kept : null
+      this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.record : null
     // With several groups, leaderless periods are not tracked, so the failover belongs to the failure of the former
     // primary.
     const involvesFormerPrimary = (each: TrackedIncident): boolean =>
       countWritableGroups(snapshot.derivation) > 1 &&
-      each.kept.sinceMs <= atMs + LIMITS.causeWaitMs &&
-      ['member', 'network'].includes(each.kept.head.family) &&
+      each.record.sinceMs <= atMs + LIMITS.causeWaitMs &&
+      ['member', 'network'].includes(each.record.head.family) &&
       involvesMembers(each, [from?.nodeId ?? ''])
     const isSplit = (each: TrackedIncident): boolean =>
-      each.kept.head.cause === 'two-primaries' && involvesMembers(each, [from?.nodeId ?? ''])
+      each.record.head.cause === 'two-primaries' && involvesMembers(each, [from?.nodeId ?? ''])
     const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
-    const { kept: record } =
+    const { record } =
       incidents.findLast(
         (each) =>
-          each.kept.losses?.some(isSameFailover) === true ||
-          (isLatest && (each.kept === takeover || involvesFormerPrimary(each) || isSplit(each))),
+          each.record.losses?.some(isSameFailover) === true ||
+          (isLatest && (each.record === takeover || involvesFormerPrimary(each) || isSplit(each))),
       ) ?? {}
     const loss = record && assessLostWrites(snapshot, failover)
     if (!record || !loss) return
@@ -325,17 +327,15 @@ export class IncidentTracker {
     const incident =
       part === 'member'
         ? open.findLast((each) => involvesMembers(each, [nodeId ?? '']))
-        : (open.find(
-            ({ signs: symptoms }) => part === 'election' && symptoms.some(({ cause }) => cause === 'stepped-down'),
-          ) ??
-          open.findLast(({ kept: record }) => !record.isDraft) ??
+        : (open.find(({ symptoms }) => part === 'election' && symptoms.some(({ cause }) => cause === 'stepped-down')) ??
+          open.findLast(({ record }) => !record.isDraft) ??
           open.at(-1))
-    if (incident !== undefined) addPart(incident.kept, { atMs, kind: part, sentence })
+    if (incident !== undefined) addPart(incident.record, { atMs, kind: part, sentence })
   }
 
   /** Promotes a draft to an incident, or ends either. */
   private updateLifecycle(incident: TrackedIncident, snapshot: IncidentSnapshot, previousMs: number | null): void {
-    const { kept: record, signs: symptoms } = incident
+    const { record, symptoms } = incident
     const { atMs } = snapshot.derivation
     const isSettled = atMs >= this.settledAtMs
     const hasDirectCause = symptoms.some(
@@ -360,7 +360,7 @@ export class IncidentTracker {
     if (record.isDraft && record.head.family !== 'planned')
       record.isDraft =
         record.times < LIMITS.flapsSure &&
-        !symptoms.some((symptom) => symptom.isSure && (symptom.isPresent || !symptom.alert))
+        !symptoms.some((symptom) => symptom.isConfirmed && (symptom.isPresent || !symptom.alert))
     if (stallsWithoutElection(snapshot)) record.cost.hasNoElections = true
     if (snapshot.derivation.rule === 'primary') record.cost.hasPrimary = true
     refreshDiagnosis(incident)
@@ -389,24 +389,23 @@ export class IncidentTracker {
    * quorum.
    */
   private updateAttention({ derivation: { atMs, need, margin, state } }: IncidentSnapshot): void {
-    const open = this.open().filter(({ kept: record }) => !record.isDraft)
-    for (const { kept: record, signs: symptoms } of open)
+    const open = this.open().filter(({ record }) => !record.isDraft)
+    for (const { record, symptoms } of open)
       record.needsYou ||= symptoms.some(
         (symptom) =>
           stopsWrites(symptom) ||
           (symptom.isPresent && symptom.alert?.phase === 'firing' && symptom.alert.severity === 'critical'),
       )
     const hasNoMargin = margin.canLose === 0
-    const isClusterUnobserved =
-      state === 'unknown' && this.open().some(({ signs: symptoms }) => symptoms.some(isUnobserved))
+    const isClusterUnobserved = state === 'unknown' && this.open().some(({ symptoms }) => symptoms.some(isUnobserved))
     if (need !== 'needs-you' || isClusterUnobserved || (margin.canLose ?? 0) > 0) this.attentionState = null
     else if (this.attentionState?.isAtEdge !== hasNoMargin)
       this.attentionState = { isAtEdge: hasNoMargin, sinceMs: atMs }
     if (this.attentionState === null || atMs - this.attentionState.sinceMs < LIMITS.needMs) return
-    const ongoing = open.filter((each) => disruptsQuorum(each) && each.kept.wellSinceMs === null)
+    const ongoing = open.filter((each) => disruptsQuorum(each) && each.record.wellSinceMs === null)
     const newest = ongoing.findLast(hasActiveCause) ?? ongoing.at(-1)
-    if (newest !== undefined && (!hasNoMargin || !ongoing.some(({ kept: record }) => record.needsYou)))
-      newest.kept.needsYou = true
+    if (newest !== undefined && (!hasNoMargin || !ongoing.some(({ record }) => record.needsYou)))
+      newest.record.needsYou = true
   }
 }
 
@@ -435,12 +434,11 @@ const findOutageSymptom = (symptoms: readonly Symptom[]): Symptom | undefined =>
  * `LeaderTermTracker` tracks a single group. With several, the alert identifies the groups in which writes have
  * stopped.
  */
-function recordStoppedGroups(
-  { kept: record, signs: symptoms }: TrackedIncident,
-  { derivation }: IncidentSnapshot,
-): void {
+function recordStoppedGroups({ record, symptoms }: TrackedIncident, { derivation }: IncidentSnapshot): void {
   if (countWritableGroups(derivation) < 2 || !isCause(record.head)) return
-  const outage = findOutageSymptom(symptoms.filter(({ key, isSure }) => isSure && key.endsWith(WRITABLE_GROUPS_SUFFIX)))
+  const outage = findOutageSymptom(
+    symptoms.filter(({ key, isConfirmed }) => isConfirmed && key.endsWith(WRITABLE_GROUPS_SUFFIX)),
+  )
   const groups = derivation.issues.find(({ key }) => key === outage?.key)?.groups
   if (groups === undefined || groups.count <= (record.stoppedGroups ?? 0)) return
   record.stoppedGroups = groups.count
@@ -465,9 +463,11 @@ function isRecoveryUnknown({ head, faultIds }: IncidentRecord, snapshot: Inciden
  * Updates a long-running incident to describe what is wrong now, such as the remaining certificate, or the evidence
  * left after misbehaviour.
  */
-function refreshDiagnosis({ kept: record, signs: symptoms }: TrackedIncident): void {
+function refreshDiagnosis({ record, symptoms }: TrackedIncident): void {
   const { head } = record
-  const present = symptoms.filter(({ isPresent, isSure, family }) => isPresent && isSure && family === head.family)
+  const present = symptoms.filter(
+    ({ isPresent, isConfirmed, family }) => isPresent && isConfirmed && family === head.family,
+  )
   const worst =
     present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
   if (worst === undefined) return

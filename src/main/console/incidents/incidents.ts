@@ -144,9 +144,9 @@ export class Incidents {
     tracker.step(snapshot)
     this.dependencies.step(snapshot, tracker.incidents)
     for (const id of [clusterId, ...this.dependencies.dependentsOf(clusterId)])
-      for (const { kept: record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
+      for (const { record } of this.trackers.get(id)?.incidents ?? []) this.link(record, atMs)
     for (const tracked of tracker.incidents) {
-      const { kept: record } = tracked
+      const { record } = tracked
       if (
         !record.isDraft &&
         (this.lastPublished.has(record) || this.parents.has(record) || !this.dependencies.awaitsCause(record, atMs))
@@ -194,7 +194,7 @@ export class Incidents {
 
   private open(): IncidentRecord[] {
     return [...this.trackers.values()].flatMap(({ incidents: trackedIncidents }) =>
-      trackedIncidents.flatMap(({ kept: record }) =>
+      trackedIncidents.flatMap(({ record }) =>
         record.untilMs === null && this.lastPublished.has(record) ? [record] : [],
       ),
     )
@@ -217,7 +217,7 @@ export class Incidents {
       return this.dependencies.outlasts(record, linked, atMs) ? this.unlink(record, atMs) : undefined
     const cause = this.dependencies.causeOf(record)
     if (cause === null) return
-    const parent = this.parents.get(cause.kept) ?? cause.kept
+    const parent = this.parents.get(cause.record) ?? cause.record
     const { dependents = [] } = parent
     if (
       parent.clusterId === record.clusterId ||
@@ -247,7 +247,7 @@ export class Incidents {
   }
 
   private publish(tracked: TrackedIncident, { derivation }: IncidentSnapshot): void {
-    const { kept: record, signs: symptoms } = tracked
+    const { record, symptoms } = tracked
     const parent = this.parents.get(record) ?? record
     if (symptoms.length > 0) record.isSilenced = this.isSilenced(tracked, derivation.atMs)
     // A user who was notified that writes continue must be notified when they stop.
@@ -294,7 +294,7 @@ export class Incidents {
   }
 
   /** Pending effects are ignored, because they would interrupt the silence during each election. */
-  private isSilenced({ kept: { clusterId, head }, signs: symptoms }: TrackedIncident, atMs: number): boolean {
+  private isSilenced({ record: { clusterId, head }, symptoms }: TrackedIncident, atMs: number): boolean {
     const alerts = symptoms.flatMap((symptom) =>
       symptom.alert && (symptom.alert.phase === 'firing' || (isCause(symptom) && symptom.family === head.family))
         ? [symptom.alert]

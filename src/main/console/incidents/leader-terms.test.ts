@@ -34,7 +34,7 @@ function outcomesOf(...steps: NodeObservation[][]): (string | null)[] {
   const book = new IncidentTracker('c')
   for (const moment of steps.map((step) => momentOf(step)))
     book.step({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null })
-  return book.incidents.map(({ kept }) => kept.outcome && renderMessage(kept.outcome, CONSOLE_MESSAGES))
+  return book.incidents.map(({ record }) => record.outcome && renderMessage(record.outcome, CONSOLE_MESSAGES))
 }
 
 const allIn = (fence: Measured<Epoch>) => ['n1', 'n2', 'n3'].map((id) => member(id, 'n1', fence))
@@ -80,7 +80,7 @@ function cardsOf(...steps: NodeObservation[][]) {
       const derivation = derive(moment, NOW)
       book.step({ moment, derivation, events: [], alerts: derivation.issues.map(firing), lab: null })
       return book.incidents
-        .map(({ kept }) => toIncidentCard(kept))
+        .map(({ record }) => toIncidentCard(record))
         .map(({ what, advice }) => [what.map((each) => renderMessage(each, CONSOLE_MESSAGES)).join(' '), advice])[0]
     })
     .slice(1)

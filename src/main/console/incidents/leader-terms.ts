@@ -57,11 +57,11 @@ function leaderLastSeenMs(
   const links = moment.observations.flatMap((observation) =>
     observation.links.flatMap(({ peerId, connected, silentForMs }) =>
       peerId === nodeId && typeof silentForMs === 'number'
-        ? [{ connected, silentForMs, heardAtMs: observation.atMs - silentForMs }]
+        ? [{ connected, silentForMs, lastSeenAtMs: observation.atMs - silentForMs }]
         : [],
     ),
   )
-  const agoMs = atMs - Math.max(...links.map(({ heardAtMs }) => heardAtMs))
+  const agoMs = atMs - Math.max(...links.map(({ lastSeenAtMs: heardAtMs }) => heardAtMs))
   if (agoMs > INCIDENT_LIMITS.missedAfterMs) return agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
   // A killed leader may be replaced between two polls. On a closed link, even a short time without contact counts.
   const closedMs = Math.min(
@@ -138,7 +138,7 @@ export class LeaderTermTracker {
       ...common,
       cause: 'quorum-lost',
       nodeIds: [],
-      isSure: false,
+      isConfirmed: false,
       sentence: incidentMessage('incident.outage'),
       likelyCause: 'cause.several-down',
       advice: 'advice.restore-members',
@@ -149,7 +149,7 @@ export class LeaderTermTracker {
         ...common,
         cause: 'no-leader',
         nodeIds: [],
-        isSure: false,
+        isConfirmed: false,
         sentence: incidentMessage(hasPrimary ? 'incident.found-leaderless.primary' : 'incident.found-leaderless'),
         ...causeAndAdvice,
       }
@@ -163,7 +163,7 @@ export class LeaderTermTracker {
       ...common,
       cause: 'stepped-down',
       nodeIds: isShortOfVoters(snapshot) ? [] : [from.leaderId],
-      isSure:
+      isConfirmed:
         !period.isPlanned &&
         atMs - sinceMs >= INCIDENT_LIMITS.causeWaitMs &&
         (filled === null || !isSameTerm(from, filled.by)),

@@ -24,7 +24,7 @@ export function endOutage(record: IncidentRecord, atMs: number): void {
 
 /** While `isLeaderless`, the time counts as leaderless rather than as refusal. */
 export function recordWriteRefusal(
-  { kept: record, signs: symptoms }: TrackedIncident,
+  { record, symptoms }: TrackedIncident,
   { derivation: { atMs, writes } }: IncidentSnapshot,
   isLeaderless: boolean,
 ): void {
@@ -38,7 +38,7 @@ export function recordWriteRefusal(
 
 /** `previousMs` is null after a gap in observation. */
 export function recordUnobservedTime(
-  { kept: record, signs: symptoms }: TrackedIncident,
+  { record, symptoms }: TrackedIncident,
   snapshot: IncidentSnapshot,
   previousMs: number | null,
 ): void {

@@ -24,7 +24,7 @@ export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
   readonly key: string
   readonly sinceMs: number
   /** The symptom is confirmed, which is enough to open an incident. */
-  readonly isSure: boolean
+  readonly isConfirmed: boolean
   /** False if the issue is gone and its alert has not resolved yet. */
   readonly isPresent: boolean
   readonly alert?: AlertState
@@ -150,7 +150,7 @@ function faultSymptoms(snapshot: IncidentSnapshot): Symptom[] {
             key: `lab:${described.cause}:${described.nodeIds.join()}`,
             faultId: each.id,
             sinceMs: each.sinceMs,
-            isSure: true,
+            isConfirmed: true,
             isPresent: true,
             likelyCause: 'cause.lab',
             advice: 'advice.undo',
@@ -166,7 +166,7 @@ function memberSymptom(snapshot: IncidentSnapshot, symptom: Symptom, nodeId: str
   const withCause = (cause: 'killed' | 'ended' | 'refused' | 'silent', isConfirmed: boolean): Symptom => ({
     ...symptom,
     cause,
-    isSure: isConfirmed,
+    isConfirmed,
     sentence: incidentMessage(`incident.${cause}`, {
       ...memberNameParameters(snapshot, [nodeId]),
       ...(cause === 'ended' && { reason: observation?.reason ?? '' }),
@@ -175,10 +175,10 @@ function memberSymptom(snapshot: IncidentSnapshot, symptom: Symptom, nodeId: str
   if (!symptom.isPresent) return symptom
   const isAwaited = observation?.reachability === 'unknown' && process !== undefined && process.reason === undefined
   if (observation?.reachability === 'stopped' || isAwaited)
-    return { ...symptom, key: `planned:${nodeId}`, family: 'planned', isSure: false }
+    return { ...symptom, key: `planned:${nodeId}`, family: 'planned', isConfirmed: false }
   if (observation?.reachability === 'ended') return withCause(process?.state === 'killed' ? 'killed' : 'ended', true)
   if (observation?.reachability === 'refused') return withCause('refused', true)
-  return observation?.reachability === 'timeout' ? withCause('silent', symptom.isSure) : symptom
+  return observation?.reachability === 'timeout' ? withCause('silent', symptom.isConfirmed) : symptom
 }
 
 /** If members report no links, a partition shows only as members that respond but do not follow the leader. */
@@ -213,7 +213,7 @@ function alertSymptom(snapshot: IncidentSnapshot, alert: AlertState): Symptom {
     family: isFull ? 'space' : issue?.isEffect ? 'effect' : (FAMILY_OF[code] ?? 'other'),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION_KEY_PREFIX) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))],
-    isSure: alert.phase === 'firing',
+    isConfirmed: alert.phase === 'firing',
     isPresent: issue !== undefined,
     ...((issue?.stopsWrites ?? (issue?.stopsSomeWrites && issue.severity === 'critical')) && { stopsWrites: true }),
   }
@@ -247,7 +247,7 @@ export function collectSymptoms(snapshot: IncidentSnapshot): Symptom[] {
 /** Causes that are more specific than the others of their family. */
 const SPECIFIC_CAUSES = ['disk-full', 'member-damaged', 'host-away', 'partition', 'stepped-down', 'dependency-down']
 
-export function rankOf({ faultId, family, cause, isSure: isConfirmed }: Symptom): number {
+export function rankOf({ faultId, family, cause, isConfirmed }: Symptom): number {
   if (faultId !== undefined) return 0
   const isWeak = !isConfirmed || family === 'effect'
   return 2 * (1 + FAMILIES.indexOf(family) + (isWeak ? FAMILIES.length : 0)) - Number(SPECIFIC_CAUSES.includes(cause))

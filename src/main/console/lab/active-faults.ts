@@ -1,7 +1,6 @@
 /** Active link, process and Byzantine faults, each with the id that removes it. Pure. */
-import type { Fault, ActiveFault, ByzantineBehaviour } from '../../../contract/managed'
+import type { Fault, ActiveFault, ByzantineBehaviour, ManagedClusterState } from '../../../contract/managed'
 import { faultWithoutNode } from './link-rules'
-import type { Node } from '../managed/node'
 
 /** Fault id prefixes, followed by the node id. */
 export const NODE_FAULT_PREFIX = 'node:'
@@ -32,7 +31,9 @@ export function byzantineFaults(lies: ReadonlyMap<string, ActiveByzantineFault>)
   }))
 }
 
-export function nodeFaults(nodes: readonly Pick<Node, 'nodeId' | 'state' | 'sinceMs'>[]): readonly ActiveFault[] {
+type NodeStatus = Pick<ManagedClusterState['nodes'][number], 'nodeId' | 'state'> & { readonly sinceMs: number }
+
+export function nodeFaults(nodes: readonly NodeStatus[]): readonly ActiveFault[] {
   return nodes.flatMap(({ nodeId, state, sinceMs }): ActiveFault[] =>
     state === 'paused' || state === 'killed' || state === 'stopped'
       ? [{ id: `${NODE_FAULT_PREFIX}${nodeId}`, fault: { kind: state, nodeId }, sinceMs }]

@@ -7,7 +7,8 @@ import { AGENT_LIMITS, type PeerAddress } from '../../../contract/agent'
 import { LOAD_DEFAULTS, type LoadSample, type LoadSettings, type LoadState } from '../../../contract/load'
 import type { Log } from '../../../contract/ports'
 import type { Agent, AgentExit, Host } from '../hosts'
-import { MANAGED_LIMITS } from '../managed/limits'
+
+const SAMPLES_MAX = 600
 
 export interface LoadGeneratorOptions {
   readonly clusterId: string
@@ -132,7 +133,7 @@ export class LoadGenerator {
   private handleSample(sample: LoadSample): void {
     const { totals, samples } = this.current
     this.update({
-      samples: [...samples, sample].slice(-MANAGED_LIMITS.loadSamplesMax),
+      samples: [...samples, sample].slice(-SAMPLES_MAX),
       totals: {
         completed: totals.completed + sample.completed,
         errors: totals.errors + sample.errors,

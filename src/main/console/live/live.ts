@@ -64,7 +64,7 @@ interface Entry {
   hadObservations?: boolean
   /** When the cluster was last passed to `onUpdate`. */
   publishedAtMs: number
-  earlier: DerivationState
+  prior: DerivationState
   /** The view last published to subscribers, or null if there is none yet. */
   view: ClusterView | null
 }
@@ -75,43 +75,43 @@ const emptyEntry = (clusterId: string, atMs: number): Entry => ({
   pending: [],
   changed: false,
   publishedAtMs: atMs,
-  earlier: INITIAL_DERIVATION_STATE,
+  prior: INITIAL_DERIVATION_STATE,
   view: null,
 })
 
 /** Returns the moment as of the last processed responses. Newer ones may still be queued. */
 const fullMomentOf = (
-  { moment, earlier }: Entry,
+  { moment, prior }: Entry,
   { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onUpdate'>,
 ): DerivationInput => ({
   moment: { ...moment, atMs: nowMs() - delayMs() },
   thresholds: thresholds(moment.clusterId),
-  earlier,
+  prior,
 })
 
 const withLastRankedMoment = (whole: DerivationInput): DerivationInput => ({
   ...whole,
-  moment: whole.earlier.census?.moment ?? whole.moment,
+  moment: whole.prior.ranking?.moment ?? whole.moment,
 })
 
-function viewOf({ moment, thresholds, earlier }: DerivationInput, nowMs: number): ClusterView {
-  const derivation = derive(moment, nowMs, thresholds, earlier)
+function viewOf({ moment, thresholds, prior }: DerivationInput, nowMs: number): ClusterView {
+  const derivation = derive(moment, nowMs, thresholds, prior)
   return { moment: withShownGroups(moment, derivation), derivation, thresholds }
 }
 
 /** Derives an update from everything received so far, and starts the next moment. */
 function deriveUpdate(entry: Entry, options: Omit<LiveOptions, 'onUpdate'>): ClusterUpdate {
-  const { lastPublished, pending: observations, changed, earlier } = entry
+  const { lastPublished, pending: observations, changed, prior } = entry
   const whole = fullMomentOf(entry, options)
   const { moment, thresholds } = whole
   const view = viewOf(whole, options.nowMs())
-  const events = observations.length > 0 ? eventsBetween(lastPublished, moment, thresholds, earlier) : []
+  const events = observations.length > 0 ? eventsBetween(lastPublished, moment, thresholds, prior) : []
   Object.assign(entry, {
     pending: [],
     changed: false,
     hadObservations: observations.length > 0,
     publishedAtMs: moment.atMs,
-    earlier: advanceDerivationState(earlier, moment, thresholds),
+    prior: advanceDerivationState(prior, moment, thresholds),
     view,
     lastPublished: observations.length > 0 ? moment : lastPublished,
   } satisfies Partial<Entry>)
@@ -199,7 +199,7 @@ function isUrgentChange({ observations }: ClusterMoment, { nodeId, reachability,
 function handleClockRollback(entry: Entry, nowMs: number): void {
   const {
     moment,
-    earlier: { words, lost, everLed, linked, groupId, census, vitals },
+    prior: { highWaterMarks, lost, everLed, linked, groupId, ranking, metricIssues },
   } = entry
   const backMs = moment.atMs - nowMs
   if (backMs <= CLOCK_ROLLBACK_TOLERANCE_MS) return
@@ -209,15 +209,15 @@ function handleClockRollback(entry: Entry, nowMs: number): void {
   })
   entry.moment = { ...movedBack(moment), observations: moment.observations.map(movedBack) }
   entry.pending = entry.pending.map(movedBack)
-  entry.earlier = {
+  entry.prior = {
     ...INITIAL_DERIVATION_STATE,
-    words,
+    highWaterMarks,
     lost,
     everLed,
     linked,
     groupId,
-    census,
-    vitals: { ...INITIAL_DERIVATION_STATE.vitals, answers: vitals.answers },
+    ranking,
+    metricIssues: { ...INITIAL_DERIVATION_STATE.metricIssues, responses: metricIssues.responses },
   }
 }
 
@@ -301,7 +301,8 @@ export function createLive(options: LiveOptions) {
     /** Notes that the user is changing the cluster through Quorate, or has just done so. */
     markPlannedChange: (clusterId: string): void => {
       const entry = entries.get(clusterId)
-      if (entry) entry.earlier = { ...entry.earlier, vitals: withPlannedChange(entry.earlier.vitals, options.nowMs()) }
+      if (entry)
+        entry.prior = { ...entry.prior, metricIssues: withPlannedChange(entry.prior.metricIssues, options.nowMs()) }
     },
     /** Sends the listener the current view of every cluster, then each change. Returns the unsubscribe function. */
     watch: (listener: (change: ViewChange) => void): (() => void) => {

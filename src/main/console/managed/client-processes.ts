@@ -4,8 +4,8 @@ import { ok, type Result } from '../../../core/base'
 import type { Agent } from '../hosts'
 import type { Cluster } from './cluster'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE, ensureLoadCredentials } from './credentials'
-import { LoadGenerator } from '../lab/load-generator'
 import type { ManagedClustersOptions } from './dependencies'
+import { LoadGenerator } from '../lab'
 
 function clientConfigOf(cluster: Cluster) {
   const {

@@ -6,18 +6,26 @@ import { hasConfigurationGroup, optionChanges, PROTOCOLS, type ProtocolOptions }
 import { AGENT_LIMITS, type Behaviour, type GroupControl, type PeerAddress } from '../../../contract/agent'
 import type { Fault, ManagedClusterState } from '../../../contract/managed'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
-import type { HostCode } from '../hosts'
+import { type HostCode, isHostAccessError, type Host } from '../hosts'
 import { OperationRunner } from '../operations'
 import { withTimeoutOr } from '../time/with-timeout'
 import { changeBothGroups } from './two-group-membership'
 import { setOperationLock } from './locks'
-import { memberFolder, withLost, withOptions, type ClusterFile, type PlacedMember } from './cluster-file'
+import { memberFolder, withLost, withOptions, type ClusterFile, type PlacedMember, hostsOf } from './cluster-file'
 import { awaitMajority } from './manifests'
-import type { MemberFolder } from './credentials'
+import { type MemberFolder, protectSigningKeys, findAuthority, ensureCredentials } from './credentials'
 import { cleanUpMember, formerHostsOf, stopOnHosts } from './cleanup'
 import { describeCluster, isUnresponsive, unconfirmedStop } from './cluster-state'
 import { ControlRequests, type ControlCode } from './control-requests'
 import { DivergenceTracker } from './divergence'
+import { reconcileNodes, leadershipOrder } from './leadership'
+import { MANAGED_LIMITS } from './limits'
+import { Node, type LifecycleCode, type NodeActionCode } from './node'
+import { addressOf, buildNodeStart } from './node-config'
+import type { ClusterOptions, ClusterContext } from './dependencies'
+import { pollRound, NodePoller } from './node-poller'
+import { MisbehaviourProofs } from './misbehaviour-proofs'
+import { groupIn } from './shards/groups'
 import {
   faultsWithout,
   BYZANTINE_FAULT_PREFIX,
@@ -26,17 +34,10 @@ import {
   nodeFaults,
   type ActiveByzantineFault,
   type ActiveLinkFault,
-} from '../lab/active-faults'
-import { reconcileNodes, leadershipOrder } from './leadership'
-import { MANAGED_LIMITS } from './limits'
-import { nodesInFault, linkRulesFor } from '../lab/link-rules'
-import { Node, type LifecycleCode, type NodeActionCode } from './node'
-import { addressOf, buildNodeStart } from './node-config'
-import type { ClusterOptions } from './dependencies'
-import { pollRound, NodePoller } from './node-poller'
-import { MisbehaviourProofs } from './misbehaviour-proofs'
-import { groupIn } from './shards/groups'
-import { failedOnHostAccess, startMembers } from './start-members'
+  nodesInFault,
+  linkRulesFor,
+} from '../lab'
+import { waitUntil } from '../time/wait'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
 
@@ -361,7 +362,7 @@ export class Cluster {
 
   sendToLeader(request: GroupControl): Promise<Result<null, ControlCode>> {
     const inGroup = (all: readonly NodeObservation[]) =>
-      typeof request.group === 'number' ? groupIn(all, request.group).words : all
+      typeof request.group === 'number' ? groupIn(all, request.group).observations : all
     return this.controls.sendToLeader(request, () =>
       leadershipOrder(inGroup([...this.latest.values()]))
         .flatMap((nodeId) => this.node(nodeId) ?? [])
@@ -377,10 +378,11 @@ export class Cluster {
   async refresh(): Promise<ClusterMoment> {
     const sinceMs = this.options.nowMs()
     for (const { poll } of this.nodes.values()) poll.pollSoon()
-    const endMs = performance.now() + AGENT_LIMITS.observeTimeoutMs + MANAGED_LIMITS.ownDelayMs
     const isFresh = (nodeId: string): boolean => (this.latest.get(nodeId)?.atMs ?? 0) > sinceMs
-    while (performance.now() < endMs && ![...this.nodes.keys()].every(isFresh))
-      await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.changedObserveEveryMs))
+    await waitUntil(() => [...this.nodes.keys()].every(isFresh), {
+      timeoutMs: AGENT_LIMITS.observeTimeoutMs + MANAGED_LIMITS.ownDelayMs,
+      intervalMs: MANAGED_LIMITS.changedObserveEveryMs,
+    })
     return this.moment()
   }
 
@@ -537,4 +539,49 @@ export class Cluster {
     if (node.state === 'paused' && (await node.resume()).ok) return ok(null)
     return node.start()
   }
+}
+
+const failedOnHostAccess = (result: Result<null>): boolean => !result.ok && isHostAccessError(result.error.code)
+
+async function startMembers(
+  cluster: ClusterContext & Pick<ManagedClusterState, 'phase'>,
+  nodes: readonly Node[],
+): Promise<readonly Result<null, LifecycleCode>[]> {
+  const {
+    file,
+    options: { home, hostOf, log },
+  } = cluster
+  // Running members would not trust a new CA.
+  const keepsKeys =
+    nodes.some(({ isStateUnknown: isUnseen, state }) => isUnseen || state === 'running') &&
+    (await findAuthority(home)) === null
+  const certify: typeof ensureCredentials = keepsKeys ? () => Promise.resolve(ok(null)) : ensureCredentials
+  const own = await certify(home, file.clusterId, [])
+  if (!own.ok) return [own]
+  const startOn = async (host: Host): Promise<readonly Result<null, LifecycleCode>[]> => {
+    const folders = file.nodes.filter((each) => hostOf(each) === host).map((each) => memberFolder(file, each, hostOf))
+    const credentials = await certify(home, file.clusterId, folders)
+    for (const exposed of await protectSigningKeys(home, folders))
+      log.warn(`Others could read the key file ${exposed}. If somebody may have copied it, create the cluster again.`)
+    // Nodes on an unreachable host retry on their own, and those that may already be running are adopted.
+    const hostNodes = nodes.filter((node) => folders.some(({ nodeId }) => nodeId === node.nodeId))
+    const mayStart =
+      credentials.ok || failedOnHostAccess(credentials) || hostNodes.some(({ isStateUnknown: isUnseen }) => isUnseen)
+    return mayStart && ['starting', 'running'].includes(cluster.phase)
+      ? Promise.all(hostNodes.map((node) => node.start()))
+      : [credentials]
+  }
+  const wasRunning = nodes.every(({ isStateUnknown: isUnseen }) => isUnseen)
+  const started = await Promise.all(
+    hostsOf(file, hostOf).map(async (host) => {
+      const starting = startOn(host)
+      // A host that drops all packets must not block changes to a running cluster.
+      const isUnresponsive =
+        wasRunning &&
+        (await withTimeoutOr(starting, MANAGED_LIMITS.takeUpTimeoutMs, null)) === null &&
+        host.route?.connectedAtMs === -Infinity
+      return isUnresponsive ? [fail('unreachable', `${host.name} has not answered yet.`)] : starting
+    }),
+  )
+  return started.flat()
 }

@@ -4,25 +4,25 @@ import { fail, ok } from '../../../core/base'
 import type { ControlOutcome } from '../../../core/machine'
 import { AGENT_LIMITS, type GroupControl } from '../../../contract/agent'
 import { MANAGED_LIMITS } from './limits'
+import { retry, sleep } from '../time/wait'
 
 export type ControlCode = 'group-refused' | 'no-such-member' | 'unknown-outcome' | 'no-leader'
 
-const TRY_AGAIN = 'Try again in a moment.'
+/** Refusals that pass by themselves. Their public code, `group-refused`, does not distinguish them from final ones. */
+const transientRefusals = new WeakSet<Failure>()
+
 /** Returns true if the same request may succeed on retry. */
-export const isRetryable = ({ code, hint: leaderHint }: Failure): boolean =>
-  code === 'unknown-outcome' || code === 'no-leader' || leaderHint === TRY_AGAIN
+export const isRetryable = (failure: Failure): boolean =>
+  failure.code === 'unknown-outcome' || failure.code === 'no-leader' || transientRefusals.has(failure)
 
 /** Retries while the error is retryable, up to a timeout. */
-export async function withRetries<Value, Code extends string>(
+export const withRetries = <Value, Code extends string>(
   attempt: () => Promise<Result<Value, Code>>,
-): Promise<Result<Value, Code>> {
-  const endMs = performance.now() + MANAGED_LIMITS.replaceChangeTimeoutMs
-  for (;;) {
-    const result = await attempt()
-    if (result.ok || !isRetryable(result.error) || performance.now() >= endMs) return result
-    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
-  }
-}
+): Promise<Result<Value, Code>> =>
+  retry(attempt, (result) => !result.ok && isRetryable(result.error), {
+    timeoutMs: MANAGED_LIMITS.replaceChangeTimeoutMs,
+    intervalMs: MANAGED_LIMITS.leaderSearchEveryMs,
+  })
 
 /** The part of a node that receives control requests. */
 export interface ControlTarget {
@@ -84,7 +84,7 @@ export class ControlRequests {
           'Wait until a leader is elected, or bring members back.',
         )
       }
-      await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
+      await sleep(MANAGED_LIMITS.leaderSearchEveryMs)
     }
   }
 
@@ -114,11 +114,12 @@ function toResult(outcome: ControlOutcome, { kind }: GroupControl['control']): R
       if (outcome.code === 'nothing-to-do' && kind === 'change-members') return ok(null)
       if (outcome.code === 'no-such-member')
         return fail('no-such-member', outcome.message, 'Look at who the members are.')
-      return fail(
-        'group-refused',
-        outcome.message,
-        outcome.code === 'change-in-flight' || outcome.code === 'not-ready' ? TRY_AGAIN : 'Nothing was changed.',
-      )
+      if (outcome.code === 'change-in-flight' || outcome.code === 'not-ready') {
+        const refusal = fail('group-refused', outcome.message, 'Try again in a moment.')
+        transientRefusals.add(refusal.error)
+        return refusal
+      }
+      return fail('group-refused', outcome.message, 'Nothing was changed.')
     case 'unknown':
       return fail(
         'unknown-outcome',

@@ -33,15 +33,15 @@ export class DivergenceTracker {
   annotate(observation: NodeObservation): NodeObservation {
     if (this.#host.file.shards !== undefined || observation.reachability !== 'ok') return observation
     const moment = this.#host.moment()
-    const { words, lost } = advanceDataLossState(
+    const { highWaterMarks, lost } = advanceDataLossState(
       { ...moment, observations: [...moment.observations, observation] },
       this.#known,
     )
     // A member whose own disk lost data no longer holds what it reported earlier.
     const hasLostOwnData = lost.get(observation.nodeId)?.leaderId === null
     this.#known = hasLostOwnData
-      ? { words: without(words, observation.nodeId), lost: without(lost, observation.nodeId) }
-      : { words, lost }
+      ? { highWaterMarks: without(highWaterMarks, observation.nodeId), lost: without(lost, observation.nodeId) }
+      : { highWaterMarks, lost }
     this.#mark(({ nodeId, lackedBy }) => {
       const proved = lost.get(nodeId)
       return proved !== undefined && 'had' in proved

@@ -1,24 +1,29 @@
-/** Handlers of contract/sandbox.ts and contract/load.ts. */
+/** Handlers of contract/managed.ts and contract/load.ts. */
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { InputOf } from '../../../contract/define'
 import type { ConsoleMessageKey } from '../../../contract/console-messages'
 import type { loadContract, LoadState } from '../../../contract/load'
-import type { NewCluster, managedContract, ManagedMemberChange, ManagedClusterState } from '../../../contract/managed'
+import type {
+  NewCluster,
+  managedContract,
+  ManagedMemberChange,
+  ManagedClusterState,
+  OptionsPlan,
+} from '../../../contract/managed'
 import { checkShards } from '../../../contract/shards'
-import { checkShape, PROTOCOLS } from '../../../core/protocols'
+import { checkShape, PROTOCOLS, OPTIONS, type OptionChange } from '../../../core/protocols'
 import type { Handlers } from '../../../wire/handlers'
-import { consoleEvent, faultEvent, lossEvents, type NewEvent } from '../clusters/events'
-import { optionsHandlers } from './options-handlers'
 import { isHostAccessError, type Hosts } from '../hosts'
 import type { Registry } from '../registry'
 import { remoteHostsOf, risksWrites, waitForLeaders, type ClusterFile, type ManagedClusters } from '.'
 import type { Notices } from '../system'
 import type { Topic } from '../../../wire/topic'
+import { consoleEvent, faultEvent, lossEvents, type NewEvent } from '../clusters'
 
 export interface ManagedHandlersOptions {
-  readonly sandbox: ManagedClusters
+  readonly managed: ManagedClusters
   readonly hosts: Hosts
   readonly registry: Registry
   readonly notices: Notices
@@ -52,13 +57,13 @@ const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${na
 /** Starts a cluster and reports a failure as a notice, because no caller waits for the result. */
 export async function startAndReport(
   clusterId: string,
-  options: Pick<ManagedHandlersOptions, 'sandbox' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>,
+  options: Pick<ManagedHandlersOptions, 'managed' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>,
 ): ReturnType<ManagedClusters['start']> {
-  const { sandbox, registry, notices, onEvent, nowMs } = options
+  const { managed, registry, notices, onEvent, nowMs } = options
   const cluster = registry.get(clusterId)?.name ?? clusterId
-  const found = sandbox.cluster(clusterId)
+  const found = managed.cluster(clusterId)
   const wasRunning = found?.members.every(({ nodeId }) => found.node(nodeId)?.isStateUnknown)
-  const started = await sandbox.start(clusterId)
+  const started = await managed.start(clusterId)
   const id = `sandbox-not-started-${clusterId}`
   if (started.ok) {
     notices.withdraw(id)
@@ -89,7 +94,7 @@ export async function createManagedCluster(
   }: NewCluster,
   options: ManagedHandlersOptions,
 ) {
-  const { sandbox, registry, onEvent, nowMs } = options
+  const { managed, registry, onEvent, nowMs } = options
   if (registry.nameTaken(name)) return nameTaken(name)
   const sharded = checkShards({ protocol, nodes, shards, commit, options: runWith, isOnHosts: hosts !== undefined })
   const validated = sharded.ok ? checkShape({ protocol, nodes, witnesses, options: runWith }) : sharded
@@ -106,7 +111,7 @@ export async function createManagedCluster(
   )
   const lost = found.find((each) => !each.ok)
   if (lost?.ok === false) return lost
-  const created = await sandbox.create(name, nodes, protocol, runWith, {
+  const created = await managed.create(name, nodes, protocol, runWith, {
     places: found.flatMap((each) => (each.ok ? [each.value] : [])),
     port,
     witnesses,
@@ -119,7 +124,7 @@ export async function createManagedCluster(
   // Another cluster may have taken the name while ports were being allocated.
   const listed = registry.nameTaken(name) ? nameTaken(name) : registry.add(info)
   if (!listed.ok) {
-    await sandbox.remove(clusterId)
+    await managed.remove(clusterId)
     return listed
   }
   options.onCreated(clusterId)
@@ -145,12 +150,12 @@ async function adoptCluster(
   }: InputOf<(typeof managedContract)['sandbox.attach']>,
   options: ManagedHandlersOptions,
 ) {
-  const { sandbox, registry, onEvent, nowMs } = options
+  const { managed, registry, onEvent, nowMs } = options
   const find = (each: string) =>
     options.hosts.resolve(each, { address: null, config: sshConfig ?? null, acceptNew, allowCommands })
   const place = await find(host)
   if (!place.ok) return place
-  const attached = await sandbox.adoptFromHost(place.value, name ?? null, async (other, read) => {
+  const attached = await managed.adoptFromHost(place.value, name ?? null, async (other, read) => {
     // `acceptNew` and `allowCommands` apply to every host of the cluster.
     if (acceptNew || allowCommands) await find(other.name)
     return read()
@@ -181,10 +186,10 @@ async function connectToHosts(
     acceptNew = false,
     allowCommands = false,
   }: InputOf<(typeof managedContract)['sandbox.reach']>,
-  { sandbox, hosts }: ManagedHandlersOptions,
+  { managed, hosts }: ManagedHandlersOptions,
 ) {
-  const cluster = sandbox.cluster(clusterId)
-  if (!cluster) return sandbox.notManaged(clusterId)
+  const cluster = managed.cluster(clusterId)
+  if (!cluster) return managed.notManaged(clusterId)
   const found = await Promise.all(
     remoteHostsOf(cluster.file).map(({ name, address, config = null }) =>
       hosts.resolve(name, { address, config: sshConfig ?? config, acceptNew, allowCommands }),
@@ -192,7 +197,7 @@ async function connectToHosts(
   )
   const [first] = found
   if (first?.ok === false && found.every((each) => !each.ok)) return first
-  return sshConfig === undefined || first === undefined ? ok(null) : sandbox.setSshConfig(clusterId, sshConfig)
+  return sshConfig === undefined || first === undefined ? ok(null) : managed.setSshConfig(clusterId, sshConfig)
 }
 
 type LifecycleHandlers = Pick<
@@ -207,7 +212,7 @@ type LifecycleHandlers = Pick<
 >
 
 function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
-  const { sandbox, registry, onEvent, nowMs, onDeleted, onConnectRequested } = options
+  const { managed, registry, onEvent, nowMs, onDeleted, onConnectRequested } = options
   const eventContext = (clusterId: string) => ({ atMs: nowMs(), clusterId })
   return {
     'sandbox.create': async (input) => {
@@ -217,7 +222,7 @@ function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
       // Not awaited: the window shows the nodes while they start.
       const starting = startAndReport(created.value.id, options)
       if (input.shards === undefined) return created
-      const [started, cluster] = [await starting, sandbox.cluster(created.value.id)]
+      const [started, cluster] = [await starting, managed.cluster(created.value.id)]
       if (!started.ok && cluster?.phase === 'stopped') return started
       await waitForLeaders(cluster, true)
       return created
@@ -234,19 +239,19 @@ function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
     },
     'sandbox.start': async ({ clusterId }) => {
       onConnectRequested()
-      const started = await sandbox.start(clusterId)
+      const started = await managed.start(clusterId)
       if (started.ok)
         onEvent(
           consoleEvent('operation-cluster-started', 'event.cluster-started', eventContext(clusterId), {
             cluster: registry.get(clusterId)?.name ?? clusterId,
           }),
         )
-      if (started.ok) await waitForLeaders(sandbox.cluster(clusterId))
+      if (started.ok) await waitForLeaders(managed.cluster(clusterId))
       return started
     },
-    'sandbox.look': ({ clusterId }) => sandbox.attachReadOnly(clusterId),
+    'sandbox.look': ({ clusterId }) => managed.attachReadOnly(clusterId),
     'sandbox.stop': async ({ clusterId }) => {
-      const stopped = await sandbox.stop(clusterId)
+      const stopped = await managed.stop(clusterId)
       if (stopped.ok)
         onEvent(
           consoleEvent('operation-cluster-stopped', 'event.cluster-stopped', eventContext(clusterId), {
@@ -257,10 +262,10 @@ function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
     },
     'sandbox.delete': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
-      if (!known || !sandbox.has(clusterId)) return sandbox.notManaged(clusterId)
+      if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
       if (known.name !== name)
         return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
-      const removed = await sandbox.remove(clusterId)
+      const removed = await managed.remove(clusterId)
       if (!removed.ok) return removed
       onDeleted(clusterId)
       return registry.remove(clusterId)
@@ -269,15 +274,15 @@ function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
 }
 
 export function managedClusterHandlers(options: ManagedHandlersOptions): Handlers<typeof managedContract> {
-  const { sandbox, states, onEvent, nowMs } = options
+  const { managed, states, onEvent, nowMs } = options
   const eventContext = (clusterId: string, nodeId?: string) =>
     nodeId === undefined ? { atMs: nowMs(), clusterId } : { atMs: nowMs(), clusterId, nodeId }
   return {
     ...lifecycleHandlers(options),
-    'sandbox.state': ({ clusterId }) => sandbox.state(clusterId),
+    'sandbox.state': ({ clusterId }) => managed.state(clusterId),
     'sandbox.node': async ({ clusterId, nodeId, action }) => {
-      const cluster = await sandbox.untilNodeVisible(clusterId, nodeId)
-      const done = await (cluster?.act(nodeId, action) ?? sandbox.notManaged(clusterId))
+      const cluster = await managed.untilNodeVisible(clusterId, nodeId)
+      const done = await (cluster?.act(nodeId, action) ?? managed.notManaged(clusterId))
       if (done.ok)
         onEvent(
           consoleEvent(
@@ -290,7 +295,7 @@ export function managedClusterHandlers(options: ManagedHandlersOptions): Handler
       return done
     },
     'sandbox.lie': ({ clusterId, nodeId, behaviour }) => {
-      const done = sandbox.cluster(clusterId)?.setBehaviour(nodeId, behaviour) ?? sandbox.notManaged(clusterId)
+      const done = managed.cluster(clusterId)?.setBehaviour(nodeId, behaviour) ?? managed.notManaged(clusterId)
       if (done.ok)
         onEvent(
           consoleEvent(
@@ -303,7 +308,7 @@ export function managedClusterHandlers(options: ManagedHandlersOptions): Handler
       return done
     },
     'sandbox.trust': ({ clusterId, nodeId }) => {
-      const done = sandbox.cluster(clusterId)?.trust(nodeId) ?? sandbox.notManaged(clusterId)
+      const done = managed.cluster(clusterId)?.trust(nodeId) ?? managed.notManaged(clusterId)
       if (done.ok)
         onEvent(
           consoleEvent('operation-member-trusted', 'event.member-trusted', eventContext(clusterId, nodeId), {
@@ -315,22 +320,22 @@ export function managedClusterHandlers(options: ManagedHandlersOptions): Handler
     ...memberHandlers(options),
     ...optionsHandlers(options),
     'sandbox.addFault': ({ clusterId, fault }) => {
-      const added = sandbox.cluster(clusterId)?.addFault(fault) ?? sandbox.notManaged(clusterId)
+      const added = managed.cluster(clusterId)?.addFault(fault) ?? managed.notManaged(clusterId)
       if (added.ok) onEvent(faultEvent(fault, eventContext(clusterId)))
       return added
     },
     'sandbox.removeFault': async ({ clusterId, faultId }) => {
-      const removed = await (sandbox.cluster(clusterId)?.removeFault(faultId) ?? sandbox.notManaged(clusterId))
+      const removed = await (managed.cluster(clusterId)?.removeFault(faultId) ?? managed.notManaged(clusterId))
       if (removed.ok) onEvent(consoleEvent('fault-removed', 'event.fault-removed', eventContext(clusterId)))
       return removed
     },
     'sandbox.healAll': async ({ clusterId }) => {
-      const healed = await (sandbox.cluster(clusterId)?.healAll() ?? sandbox.notManaged(clusterId))
+      const healed = await (managed.cluster(clusterId)?.healAll() ?? managed.notManaged(clusterId))
       if (healed.ok) onEvent(consoleEvent('fault-healed', 'event.fault-healed', eventContext(clusterId)))
       return healed
     },
     'sandbox.watch': ({ clusterId }, sink) =>
-      watch(sandbox.state(clusterId), states, clusterId, (state) => sink.push(state)),
+      watch(managed.state(clusterId), states, clusterId, (state) => sink.push(state)),
   }
 }
 
@@ -348,7 +353,7 @@ type MemberHandlers = Pick<
 
 /** Returns the membership handlers. Every change is recorded as an event, including one whose outcome is unknown. */
 function memberHandlers({
-  sandbox,
+  managed,
   hosts,
   registry,
   onEvent,
@@ -379,7 +384,7 @@ function memberHandlers({
     'sandbox.member': async ({
       clusterId,
       change,
-      sshConfig = sandbox.cluster(clusterId)?.state().sshConfig,
+      sshConfig = managed.cluster(clusterId)?.state().sshConfig,
       acceptNew = false,
       allowCommands = false,
     }) => {
@@ -394,12 +399,12 @@ function memberHandlers({
             })
           : null
       if (host?.ok === false) return host
-      const cluster = sandbox.cluster(clusterId)
+      const cluster = managed.cluster(clusterId)
       const abandonedNodeId =
         cluster && 'acceptLoss' in change && change.acceptLoss && risksWrites(cluster, change.nodeId)
           ? change.nodeId
           : null
-      const changed = await sandbox.changeMembers(clusterId, change, host?.value)
+      const changed = await managed.changeMembers(clusterId, change, host?.value)
       if (changed.ok && abandonedNodeId !== null)
         onEvent(
           consoleEvent(
@@ -423,7 +428,7 @@ function memberHandlers({
       return changed
     },
     'sandbox.transfer': async ({ clusterId, to, group }) => {
-      const done = await sandbox.transferLeadership(clusterId, to, group)
+      const done = await managed.transferLeadership(clusterId, to, group)
       recordOutcome(
         clusterId,
         to,
@@ -436,16 +441,16 @@ function memberHandlers({
     'sandbox.restartTerms': async ({ clusterId, name }) => {
       if (registry.get(clusterId)?.name !== name)
         return fail('name-mismatch', 'The name given is not the name of this cluster.')
-      const done = await sandbox.restartTerms(clusterId)
+      const done = await managed.restartTerms(clusterId)
       recordOutcome(clusterId, null, 'event.terms-restarted', done)
       return done
     },
     'sandbox.recover': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
-      if (!known || !sandbox.has(clusterId)) return sandbox.notManaged(clusterId)
+      if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
       if (known.name !== name)
         return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
-      const done = await sandbox.recover(clusterId)
+      const done = await managed.recover(clusterId)
       if (!done.ok) {
         recordOutcome(clusterId, null, 'event.members-recovered', done)
         return done
@@ -472,10 +477,10 @@ const isFaultAction = (action: string): boolean =>
   action === 'kill' || action === 'stop' || action === 'pause' || action === 'restart'
 
 export function loadHandlers(options: ManagedHandlersOptions): Handlers<typeof loadContract> {
-  const { sandbox, loads, onEvent, nowMs } = options
+  const { managed, loads, onEvent, nowMs } = options
   return {
     'load.start': async ({ clusterId, settings }) => {
-      const started = await sandbox.startLoad(clusterId, settings)
+      const started = await managed.startLoad(clusterId, settings)
       if (started.ok)
         onEvent(
           consoleEvent(
@@ -488,15 +493,15 @@ export function loadHandlers(options: ManagedHandlersOptions): Handlers<typeof l
       return started
     },
     'load.adjust': ({ clusterId, settings }) =>
-      sandbox.loadGenerator(clusterId)?.adjust(settings) ?? fail('not-running', 'No load is running on this cluster.'),
+      managed.loadGenerator(clusterId)?.adjust(settings) ?? fail('not-running', 'No load is running on this cluster.'),
     'load.stop': async ({ clusterId }) => {
-      if (!sandbox.loadGenerator(clusterId)?.state().running) return ok(null)
-      await sandbox.loadGenerator(clusterId)?.stop()
+      if (!managed.loadGenerator(clusterId)?.state().running) return ok(null)
+      await managed.loadGenerator(clusterId)?.stop()
       onEvent(consoleEvent('operation-load-stopped', 'event.load-stopped', { atMs: nowMs(), clusterId }))
       return ok(null)
     },
     'load.watch': ({ clusterId }, sink) => {
-      const state = sandbox.loadGenerator(clusterId)?.state()
+      const state = managed.loadGenerator(clusterId)?.state()
       return watch(state ? ok(state) : fail('not-found', 'This is not a local cluster.'), loads, clusterId, (each) =>
         sink.push(each),
       )
@@ -518,4 +523,50 @@ function watch<State extends { readonly clusterId: string }>(
       if (state.clusterId === clusterId) push(state)
     }),
   )
+}
+
+function formatValue(value: OptionChange['from']): string {
+  if (typeof value === 'boolean') return value ? 'on' : 'off'
+  return typeof value === 'object' && value.length === 0 ? '–' : String(value)
+}
+const describeChanges = (changes: readonly OptionChange[]): string =>
+  changes
+    .map(({ option, from, to }) => `${OPTIONS[option].notation} ${formatValue(from)} → ${formatValue(to)}`)
+    .join(', ')
+
+/** Returns the event for the start of a change. `operationEvents` reports the progress of the restarts. */
+function changeEvent({ changes, restarts }: OptionsPlan, context: Parameters<typeof consoleEvent>[2]): NewEvent {
+  const key =
+    restarts.length === 0
+      ? 'event.options-set'
+      : changes.length === 0
+        ? 'event.options-continued'
+        : 'event.options-begun'
+  return consoleEvent('operation-options-changed', key, context, {
+    what: describeChanges(changes),
+    names: restarts.map(({ nodeId }) => nodeId).join(', '),
+  })
+}
+
+type OptionsHandlers = Pick<
+  Handlers<typeof managedContract>,
+  'sandbox.planOptions' | 'sandbox.setOptions' | 'sandbox.upgrade' | 'sandbox.cancel'
+>
+
+function optionsHandlers({ managed, nowMs, onEvent }: ManagedHandlersOptions): OptionsHandlers {
+  return {
+    'sandbox.planOptions': ({ clusterId, options }) => managed.planOptions(clusterId, options),
+    'sandbox.setOptions': async ({ clusterId, options }) => {
+      const set = await managed.setOptions(clusterId, options)
+      if (set.ok) onEvent(changeEvent(set.value, { atMs: nowMs(), clusterId }))
+      return set
+    },
+    'sandbox.upgrade': async ({ clusterId }) => {
+      const started = await managed.upgrade(clusterId)
+      if (started.ok)
+        onEvent(consoleEvent('operation-members-changed', 'event.upgrade-begun', { atMs: nowMs(), clusterId }))
+      return started
+    },
+    'sandbox.cancel': ({ clusterId, kind }) => managed.cancel(clusterId, kind),
+  }
 }

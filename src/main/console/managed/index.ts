@@ -1,7 +1,6 @@
 export type { ClusterFile } from './cluster-file'
 export { startConsistencyTestClients } from './client-processes'
 export { remoteHostsOf } from './manifests'
-export { NODE_FAULT_PREFIX } from '../lab/active-faults'
 export { ManagedClusters } from './managed-clusters'
 export { risksWrites } from './add-remove-member'
 export { changeShards, planShards, waitForLeaders } from './shards/change'

@@ -66,7 +66,5 @@ export const MANAGED_LIMITS = {
   copyTimeoutMs: 15_000,
   copyGraceMs: 500,
   copyRetryMs: 5_000,
-  loadSamplesMax: 600,
-  loadStartTimeoutMs: 10_000,
   clusterFileBytesMax: 64 * 1024,
 } as const

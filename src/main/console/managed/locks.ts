@@ -3,6 +3,7 @@ import { withTimeoutOr } from '../time/with-timeout'
 import { hostsOf } from './cluster-file'
 import { MANAGED_LIMITS } from './limits'
 import type { ClusterContext } from './dependencies'
+import { sleep } from '../time/wait'
 
 /**
  * Acquires or releases a lock on all hosts. Returns false if at least half refuse. A host that times out does not count
@@ -40,7 +41,7 @@ export async function withLifecycleLock<Value>(cluster: ClusterContext, work: ()
   while (!(await setLock(cluster, name, true)) && performance.now() < endMs) {
     // Each console may have locked half of the hosts.
     await setLock(cluster, name, false)
-    await new Promise((resolve) => setTimeout(resolve, Math.random() * MANAGED_LIMITS.turnRetryMaxMs))
+    await sleep(Math.random() * MANAGED_LIMITS.turnRetryMaxMs)
   }
   try {
     return await work()

@@ -1,5 +1,5 @@
 /** All managed clusters of a data directory. */
-import { setTimeout as sleep } from 'node:timers/promises'
+import path from 'node:path'
 import { fail, ok, type Result } from '../../../core/base'
 import type { LoadSettings } from '../../../contract/load'
 import type { Operation } from '../../../contract/operations'
@@ -31,26 +31,58 @@ import {
   type HostVisitor,
 } from './manifests'
 import { createLoadGenerator } from './client-processes'
-import {
-  shuttingDownError,
-  notManagedError,
-  awaitPublished,
-  type ClusterEntry,
-  type NotManagedCode,
-} from './cluster-entry'
 import { resumeInterrupted } from './resume'
 import { MANAGED_LIMITS } from './limits'
-import type { LoadGenerator } from '../lab/load-generator'
 import type { MemberCode } from './add-remove-member'
 import { changeMembers, transferLeadership, type TransferCode } from './membership'
 import type { LifecycleCode } from './node'
-import type { Host, HostSpec } from '../hosts'
+import type { Host, HostSpec, HostCode } from '../hosts'
 import { withTimeoutOr } from '../time/with-timeout'
 import type { ManagedClustersOptions } from './dependencies'
 import { recoverCluster, type RecoverCode, type Recovered } from './recovery'
 import { restartTerms, type RestartTermsCode } from './restart-terms'
 import { beginRollout, beginUpgrade } from './rollout'
 import { trackRunningPlan } from './shards/change'
+import type { LoadGenerator } from '../lab'
+import { waitUntil } from '../time/wait'
+
+interface ClusterEntry {
+  readonly cluster: Cluster
+  readonly load: LoadGenerator
+  /** Its manifests, stored on its hosts for other consoles. */
+  readonly copies: ManifestStore
+  /** Latest revision known to this console. */
+  revision: number
+  /** True if another console has removed it from its hosts. */
+  isGone: boolean
+  /** When the manifests were last checked for changes by other consoles. */
+  checkedAtMs: number
+  following: Promise<boolean> | null
+  /** True if this console has just created or adopted it, so no other console has changed it before its start. */
+  isNew: boolean
+  /** The latest write of its cluster file. */
+  writing: Promise<Result<null, HostCode>>
+}
+
+/** Resolves once the changes are visible to other consoles, or after a timeout. */
+const awaitPublished = ({ writing, copies }: ClusterEntry): Promise<void> =>
+  withTimeoutOr(
+    writing.then(() => copies.flushed()),
+    MANAGED_LIMITS.claimTimeoutMs,
+    undefined,
+  )
+
+const shuttingDownError = () => fail('start-failed', 'The console is being stopped.')
+
+export type NotManagedCode = 'not-a-sandbox'
+
+/** Returns the error that explains why a cluster has no entry. */
+function notManagedError(clusterId: string, unreadable: FoundClusters['unreadable']): Result<never, NotManagedCode> {
+  const found = unreadable.find(({ directory }) => path.basename(directory) === clusterId)
+  return found
+    ? fail('not-a-sandbox', found.reason, `Use a console that can read ${found.directory}. Nothing there was changed.`)
+    : fail('not-a-sandbox', 'This is not a local cluster.')
+}
 
 export class ManagedClusters {
   private readonly options: ManagedClustersOptions
@@ -305,9 +337,10 @@ export class ManagedClusters {
    * console's change briefly makes it unknown.
    */
   async untilNodeVisible(clusterId: string, nodeId: string): Promise<Cluster | undefined> {
-    const endMs = performance.now() + MANAGED_LIMITS.connectGraceMs
-    while (this.cluster(clusterId)?.unknownStateError([nodeId]) && performance.now() < endMs)
-      await sleep(MANAGED_LIMITS.changedObserveEveryMs)
+    await waitUntil(() => !this.cluster(clusterId)?.unknownStateError([nodeId]), {
+      timeoutMs: MANAGED_LIMITS.connectGraceMs,
+      intervalMs: MANAGED_LIMITS.changedObserveEveryMs,
+    })
     return this.cluster(clusterId)
   }
 
@@ -421,8 +454,8 @@ export class ManagedClusters {
     for (const entry of this.closed ? [] : this.entries.values()) {
       entry.cluster.poll()
       void trackRunningPlan(entry.cluster)
-      if (entry.isGone || performance.now() - entry.lookedAtMs < MANAGED_LIMITS.copyLookEveryMs) continue
-      entry.lookedAtMs = performance.now()
+      if (entry.isGone || performance.now() - entry.checkedAtMs < MANAGED_LIMITS.copyLookEveryMs) continue
+      entry.checkedAtMs = performance.now()
       if (entry.cluster.operations.busyError === null)
         void this.syncAndReattach(entry).then(() =>
           entry.isGone ? this.uninstallUnusedHosts(entry.cluster.file) : undefined,
@@ -490,7 +523,7 @@ export class ManagedClusters {
       copies: new ManifestStore({ home, hostOf, log }),
       revision: file.revision ?? 0,
       isGone: false,
-      lookedAtMs: performance.now(),
+      checkedAtMs: performance.now(),
       isNew,
       following: null,
       writing: Promise.resolve(ok(null)),

@@ -22,6 +22,7 @@ import {
 } from './cluster-file'
 import { AUTHORITY_FILE, CLIENT_KEY_FILE } from './credentials'
 import { MANAGED_LIMITS } from './limits'
+import { retry } from '../time/wait'
 
 const MANIFEST_FILE = 'takeover.json'
 const HOSTS_MAX = 64
@@ -143,13 +144,12 @@ export class ManifestStore {
     const specs = remoteHostsOf(file)
     const responses = await awaitMajority(
       specs.map(async (place) => {
-        const endMs = performance.now() + MANAGED_LIMITS.copyRetryMs
-        let copies = await readManifests(hostForSpec(hostOf, place), file.clusterId)
         // A connection that has just closed, for example after a removal, is re-established shortly.
-        while (!copies.ok && performance.now() < endMs) {
-          await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.changedObserveEveryMs))
-          copies = await readManifests(hostForSpec(hostOf, place), file.clusterId)
-        }
+        const copies = await retry(
+          () => readManifests(hostForSpec(hostOf, place), file.clusterId),
+          (result) => !result.ok,
+          { timeoutMs: MANAGED_LIMITS.copyRetryMs, intervalMs: MANAGED_LIMITS.changedObserveEveryMs },
+        )
         return copies.ok ? { place, ...copies.value } : null
       }),
     )

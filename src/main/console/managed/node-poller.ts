@@ -55,7 +55,7 @@ export function pollRound(pollers: readonly NodePoller[]): void {
 export class NodePoller {
   skippedLastRound = false
   /** The last response without its metrics, and since when it has been unchanged (`performance.now()`). */
-  private unchanged: { readonly gist: unknown; readonly sinceMs: number } | null = null
+  private unchanged: { readonly signature: unknown; readonly sinceMs: number } | null = null
   private readonly options: NodePollerOptions
   private isActive = false
   private scheduledPoll: NodeJS.Timeout | null = null
@@ -181,8 +181,8 @@ export class NodePoller {
       reported.groups.map(({ role, fence, log }) => [role, fence, log]),
       reported.links.map(({ connected }) => connected),
     ]
-    if (reported.vitals?.['requests-per-second'] !== 0 || diff(this.unchanged?.gist, fingerprint) !== undefined)
-      this.unchanged = { gist: fingerprint, sinceMs: performance.now() }
+    if (reported.vitals?.['requests-per-second'] !== 0 || diff(this.unchanged?.signature, fingerprint) !== undefined)
+      this.unchanged = { signature: fingerprint, sinceMs: performance.now() }
     const rttMs = Math.round(waitedMs * 1000) / 1000
     const about = this.identity()
     // The node read its clock at some point during the wait, which includes the console's own delay.

@@ -2,14 +2,42 @@
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
-import type { AgentFailureCode, FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
+import type { AgentFailureCode, FromAgent, NodeStart, ToAgent, Behaviour, LinkRule } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
 import type { NodeProcessState, ManagedNode } from '../../../contract/managed'
 import type { NodeObservation } from '../../../core/observation'
 import { isHostAccessError, type Agent, type AgentExit, type Host, type HostCode } from '../hosts'
 import { withTimeoutOr } from '../time/with-timeout'
 import { MANAGED_LIMITS } from './limits'
-import type { NodeOptions } from './dependencies'
+import type { Log } from '../../../contract/ports'
+import type { MemberKind } from '../../../core/machine'
+
+export interface NodeOptions {
+  /** Returns the start message. Called on every start; the node's id and address never change. */
+  readonly start: () => NodeStart
+  /** The host that it runs on. */
+  readonly host: Host
+  readonly log: Log
+  readonly nowMs: () => number
+  /** True if its cluster was running when this console loaded it. */
+  readonly wasRunning: boolean
+  /** Called when the state, PID or reason changes. */
+  readonly onState: () => void
+  /** Receives every message from its process. */
+  readonly onMessage: (message: FromAgent) => void
+  /** Returns its stored member kind. */
+  readonly member: () => MemberKind
+  /** Returns its current link rules. Called on every start. */
+  readonly linkRules: () => readonly LinkRule[]
+  /** Returns its Byzantine behaviour, in protocols that support it. Called on every start. */
+  readonly behaviour: () => Behaviour
+  /** Returns true if it was declared lost and must not start again. */
+  readonly isLost: () => boolean
+  /** Returns true if the node should still run after its host has come back from an outage. */
+  readonly mayRestart: () => Promise<boolean>
+  /** Returns the current member addresses. Called on every start. */
+  readonly addresses: () => Omit<Extract<ToAgent, { kind: 'members' }>, 'kind'>
+}
 
 export type LifecycleCode = HostCode | 'log-corrupt' | 'wrong-folder'
 export type NodeActionCode = LifecycleCode | 'wrong-state' | 'unsupported'

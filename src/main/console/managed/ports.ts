@@ -45,6 +45,7 @@ export async function choosePort(
   const other = clusters.find(({ nodes }) => nodes.some(hasPort))
   if (other !== undefined) return inUse(`the cluster ${other.name}`)
   const held = await host.holdPort(port, true)
+  // Running host daemons report every listen error as `port-in-use`; only the system's error name tells them apart.
   if (!held.ok)
     return held.error.message.includes('EADDRINUSE')
       ? inUse((await host.portOwner(port)) ?? 'a process that the host does not name')

@@ -7,6 +7,7 @@ import { derive, leaderOf } from '../../../core/observe'
 import type { Cluster } from './cluster'
 import { MANAGED_LIMITS } from './limits'
 import { electable, preferredLeader } from './rollout-rules'
+import { sleep } from '../time/wait'
 
 /** Returns the preferred leaders from the stored options. The current leader may still run with different options. */
 export const preferredLeadersOf = ({ file }: Cluster): readonly string[] => file.options?.prefer ?? []
@@ -22,7 +23,7 @@ export async function transferToPreferredLeader(cluster: Cluster, isWanted = () 
     if (cluster.phase !== 'running' || !isWanted()) return
     const isLast = performance.now() >= endMs
     if ((await tryTransfer(cluster, moment, isLast)) || isLast) return
-    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
+    await sleep(MANAGED_LIMITS.leaderSearchEveryMs)
   }
 }
 

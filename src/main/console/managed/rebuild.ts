@@ -10,6 +10,7 @@ import type { ClusterFile } from './cluster-file'
 import { CREDENTIALS_FILE, ensureMemberCredentials, SIGNING_KEY_FILE } from './credentials'
 import type { MemberChangeResult } from './add-remove-member'
 import { MANAGED_LIMITS } from './limits'
+import { sleep } from '../time/wait'
 
 type FileNode = ClusterFile['nodes'][number]
 
@@ -54,6 +55,6 @@ export async function forceViewChangesForRebuild(cluster: Cluster, nodeId: strin
     // The next poll shows whether it worked.
     if (cluster.observation(nodeId)?.groups[0]?.refill === 'view')
       await cluster.control({ kind: 'transfer-leadership', to: null })
-    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.refillLookEveryMs))
+    await sleep(MANAGED_LIMITS.refillLookEveryMs)
   }
 }

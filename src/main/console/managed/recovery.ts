@@ -16,6 +16,7 @@ import type { MemberCode } from './add-remove-member'
 import type { LifecycleCode } from './node'
 import { planRecovery, recoverGroups } from './shards/recovery'
 import { stableMoment } from './stable-moment'
+import { waitUntil } from '../time/wait'
 
 export type RecoverCode = Exclude<MemberCode, 'too-many' | 'not-caught-up' | 'may-lose-writes'> | 'still-quorate'
 
@@ -147,13 +148,15 @@ async function awaitLeaderWithout(cluster: Cluster, lost: readonly string[]): Pr
         changes: lost.map((id) => ({ kind: 'remove', id })),
       })
     ).ok
-  const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
-  while (performance.now() < endMs && mayElect(cluster, lost)) {
+  const isLed = (): boolean => {
     const members = membersByLeader(cluster.moment().observations)
-    if (members.size > 0 && !lost.some((nodeId) => members.has(nodeId))) return true
-    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
+    return members.size > 0 && !lost.some((nodeId) => members.has(nodeId))
   }
-  return false
+  await waitUntil(() => !mayElect(cluster, lost) || isLed(), {
+    timeoutMs: AGENT_LIMITS.controlTimeoutMs,
+    intervalMs: MANAGED_LIMITS.leaderSearchEveryMs,
+  })
+  return mayElect(cluster, lost) && isLed()
 }
 
 /** Returns false if no remaining member is running, or at least half of them are killed voters. */

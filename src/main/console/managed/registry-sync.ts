@@ -3,19 +3,19 @@ import path from 'node:path'
 import type { ManagedClusters } from '.'
 import { managedClusterInfo, type ManagedHandlersOptions } from './handlers'
 
-interface Options extends Pick<ManagedHandlersOptions, 'registry' | 'sandbox' | 'notices' | 'onCreated'> {
+interface Options extends Pick<ManagedHandlersOptions, 'registry' | 'managed' | 'notices' | 'onCreated'> {
   /** Called for a cluster whose folder is unreadable. It stays listed, as stopped and without members. */
   readonly onUnreadable: (clusterId: string) => void
 }
 
 export function registerManagedClusters(
   found: Awaited<ReturnType<ManagedClusters['load']>>,
-  { registry, sandbox, notices, onCreated, onUnreadable }: Options,
+  { registry, managed, notices, onCreated, onUnreadable }: Options,
 ): void {
   for (const file of found.files) {
     registry.add(managedClusterInfo(file))
     onCreated(file.clusterId)
-    registry.pause(file.clusterId, sandbox.cluster(file.clusterId)?.phase !== 'starting')
+    registry.pause(file.clusterId, managed.cluster(file.clusterId)?.phase !== 'starting')
   }
   for (const { directory, reason } of found.unreadable)
     notices.raise(`sandbox-unreadable-${path.basename(directory)}`, 'warning', 'notice.sandbox-unreadable', {
@@ -23,7 +23,7 @@ export function registerManagedClusters(
       reason,
     })
   for (const { id } of registry.list()) {
-    if (sandbox.has(id) || registry.recordOf(id) !== null) continue
+    if (managed.has(id) || registry.recordOf(id) !== null) continue
     // A cluster whose folder is missing is removed. An unreadable one retains its name and position.
     if (found.unreadable.some(({ directory }) => [id, 'sandboxes'].includes(path.basename(directory)))) {
       registry.pause(id, true)

@@ -7,18 +7,20 @@ import { derive } from '../../../core/observe'
 import type { Cluster } from './cluster'
 import { isUnresponsive } from './cluster-state'
 import { MANAGED_LIMITS } from './limits'
+import { retry } from '../time/wait'
 
 /** Polls the members, and repeats for a while if the problem may be transient. */
-export async function stableMoment(cluster: Cluster): Promise<ClusterMoment> {
-  const endMs = performance.now() + MANAGED_LIMITS.steadyTimeoutMs
-  for (;;) {
-    const moment = await cluster.refresh()
+export function stableMoment(cluster: Cluster): Promise<ClusterMoment> {
+  const isUnstable = (moment: ClusterMoment): boolean => {
     const { state, margin } = derive(moment, moment.atMs)
     const isElecting = state === 'no-quorum' && margin.answering >= margin.needed
     const isLate = moment.observations.some(
       (each) => isUnresponsive(each) && cluster.node(each.nodeId)?.state === 'running',
     )
-    if (!(isElecting || isLate) || performance.now() >= endMs) return moment
-    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
+    return isElecting || isLate
   }
+  return retry(() => cluster.refresh(), isUnstable, {
+    timeoutMs: MANAGED_LIMITS.steadyTimeoutMs,
+    intervalMs: MANAGED_LIMITS.leaderSearchEveryMs,
+  })
 }

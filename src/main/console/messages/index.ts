@@ -10,16 +10,16 @@ const ENGLISH_CATALOG = { ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, 'en') }
 const CHINESE_CATALOG = { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN') }
 
 /** Formats a message in English, for the CLI, receivers, search and exports. */
-export const formatInEnglish = (sentence: LocalizedMessage): string => renderMessage(sentence, ENGLISH_CATALOG)
+export const formatInEnglish = (message: LocalizedMessage): string => renderMessage(message, ENGLISH_CATALOG)
 
 /** Returns the text of a notification in the user's language. `locale` is the system locale. */
 export function notificationText(
-  sentences: readonly LocalizedMessage[],
+  messages: readonly LocalizedMessage[],
   language: Settings['language'],
   locale = 'en',
 ): string {
   const isChinese = /^zh\b/i.test(language === 'system' ? locale : language)
-  return sentences
+  return messages
     .map((each) => (isChinese ? renderMessage(each, CHINESE_CATALOG, CHINESE.units) : formatInEnglish(each)))
     .join(' ')
     .replaceAll('。 ', '。')

@@ -15,8 +15,7 @@ import { CONTENT_TYPES, exposition, negotiateFormat } from './exposition'
 export interface MetricsEndpointOptions {
   readonly version: string
   /** True for a console that runs for a single command, which opens no port. */
-  readonly onlyHosts?: boolean
-  readonly onlyRecords?: boolean
+  readonly isDisabled?: boolean
   readonly directory: Pick<DataDirectory, 'file'>
   readonly nowMs: () => number
   readonly clusters: () => readonly ClusterInfo[]
@@ -110,7 +109,7 @@ export class MetricsEndpoint {
   /** Opens, moves or closes the port. A port that failed to open is retried. */
   applySettings(desired: Settings['metrics']): void {
     const isSame = desired?.host === this.#wanted?.host && desired?.port === this.#wanted?.port
-    if (this.#ports.onlyHosts === true || this.#ports.onlyRecords === true || (isSame && this.#failure === null)) return
+    if (this.#ports.isDisabled === true || (isSame && this.#failure === null)) return
     this.#wanted = desired
     this.#changing = this.#changing.then(async () => {
       this.#open?.listening.server.close().closeAllConnections()

@@ -11,6 +11,7 @@ import {
 } from '../../../contract/operations'
 import type { Folder, HostCode } from '../hosts'
 import { readJournal, writeJournal } from './journal'
+import { sleep } from '../time/wait'
 
 /** The part of an operation that applies to one member. */
 export interface OperationStep {
@@ -230,7 +231,7 @@ export class OperationRunner {
       }
       const result = await step.run(before, performance.now() - sinceMs)
       if (!result.ok) return this.finish('failed', result.error, step, 'failed')
-      if (result.value === before) await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
+      if (result.value === before) await sleep(POLL_INTERVAL_MS)
       else await this.transition(this.withStep(step, result.value))
       const next: OperationStep | undefined = isFinished(result.value)
         ? pending()[0]
@@ -258,7 +259,7 @@ export class OperationRunner {
         this.current = { ...this.current, shards: progress.value }
         this.options.onChange()
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
+      await sleep(POLL_INTERVAL_MS)
     }
   }
 

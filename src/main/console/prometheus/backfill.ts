@@ -62,7 +62,7 @@ export async function backfillSeries(
   gaps: readonly TimeInterval[],
 ): Promise<PrometheusBackfill> {
   const {
-    exported: { figures, lag },
+    exported: { metrics: figures, lag },
     members,
   } = scope
   const available = [...new Set(metrics)].filter((metric) => figures[metric] !== undefined || metric === lag?.figure)

@@ -19,7 +19,7 @@ export async function checkMemberCoverage(
 ): Promise<Result<readonly PrometheusMemberMatch[], PrometheusCode>> {
   const { checkBackMs, checkStepMs: dayMs } = LIMITS
   const {
-    exported: { figures, lag },
+    exported: { metrics, lag },
     members,
   } = scope
   const days = await server.queryRange(identityQuery(scope, dayMs), nowMs - checkBackMs, nowMs, dayMs)
@@ -27,7 +27,7 @@ export async function checkMemberCoverage(
   const timesOf = (rows: readonly Row[]): number[] => [...valuesByTime(rows).keys()]
   // The last day with any data: Prometheus may have stopped scraping long ago.
   const lastMs = timesOf(days.value).reduce((last, atMs) => Math.max(last, atMs), nowMs - checkBackMs)
-  const all = [...Object.entries(figures), ...(lag ? [[lag.figure, { metric: lag.behind }]] : [])] as (readonly [
+  const all = [...Object.entries(metrics), ...(lag ? [[lag.figure, { metric: lag.behind }]] : [])] as (readonly [
     Metric,
     PrometheusMetric,
   ])[]

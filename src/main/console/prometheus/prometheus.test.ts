@@ -47,11 +47,11 @@ async function named(answer: typeof always, recorded: readonly (readonly [from: 
   const atMs = recorded.flatMap(([from, to]) =>
     Array.from({ length: (from - to) * 60 }, (_, second) => NOW - from * MINUTE_MS + second * 1_000),
   )
-  let kept: ReturnType<PrometheusPorts['kept']['get']> = []
+  let kept: ReturnType<PrometheusPorts['stored']['get']> = []
   const ports: PrometheusPorts = {
     nowMs: () => NOW,
     tunnels: () => expect.unreachable(),
-    kept: { get: () => kept, set: (all) => ok(((kept = all), null)) },
+    stored: { get: () => kept, set: (all) => ok(((kept = all), null)) },
     secrets: { seal: async (text) => btoa(text), unseal: async (sealed) => atob(sealed) },
     targetOf: () => ({ endpoints: [], tls: null, auth: null }),
     viewOf: () => ({ moment, derivation: derive(moment, NOW), thresholds: DEFAULT_THRESHOLDS }),
@@ -134,7 +134,7 @@ it.each<[string, typeof always, RegExp]>([
 it('takes lag from the member that led at each time', async () => {
   const exported = {
     identity: { metric: 'who', labels: ['instance'] },
-    figures: {},
+    metrics: {},
     lag: { figure: 'lag-bytes', ahead: 'written', behind: 'replayed' },
   } as const
   const rows = (byMember: Record<string, number[]>) =>
@@ -177,7 +177,7 @@ it('lets neither a selector nor the name of a member write PromQL', () => {
   const members = [{ id: 'a', name: '".*', endpoint: '', voter: true }]
   expect(
     identityQuery({
-      exported: { identity: { metric: 'who', labels: ['name'] }, figures: {} },
+      exported: { identity: { metric: 'who', labels: ['name'] }, metrics: {} },
       members,
       selector: '{job="x"}',
     }),

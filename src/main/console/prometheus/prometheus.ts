@@ -29,7 +29,7 @@ type StoredSource = v.InferOutput<typeof sourcesSchema>[number]
 
 export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'nowMs'> {
   readonly secrets: SecretStore
-  readonly kept: { get(): readonly StoredSource[]; set(all: StoredSource[]): Result<null> }
+  readonly stored: { get(): readonly StoredSource[]; set(all: StoredSource[]): Result<null> }
   /** Null if the cluster is not attached. */
   readonly targetOf: (clusterId: string) => Target | null
   readonly viewOf: (clusterId: string) => ClusterView | null
@@ -64,7 +64,7 @@ export class Prometheus {
     'prometheus.watch': (_input, sink) => {
       const publish = (): void =>
         sink.push({
-          sources: this.#ports.kept.get().map((each) => this.#toNamedSource(each)),
+          sources: this.#ports.stored.get().map((each) => this.#toNamedSource(each)),
           engines: ENGINES.flatMap(({ id, exported }) => (exported ? [id] : [])),
         })
       publish()
@@ -122,7 +122,7 @@ export class Prometheus {
   }
 
   #findStored(clusterId: string): StoredSource | undefined {
-    return this.#ports.kept.get().find((each) => each.clusterId === clusterId)
+    return this.#ports.stored.get().find((each) => each.clusterId === clusterId)
   }
 
   #toNamedSource({ clusterId, source, sealed }: StoredSource): ConfiguredPrometheusSource {
@@ -171,7 +171,7 @@ export class Prometheus {
     clusterId: string,
     next: (Omit<StoredSource, 'clusterId'> & { readonly secret: string }) | null,
   ): Result<null, 'internal'> {
-    const { kept: stored } = this.#ports
+    const { stored } = this.#ports
     const written = stored.set([
       ...stored.get().filter((each) => each.clusterId !== clusterId),
       ...(next === null ? [] : [{ clusterId, source: next.source, sealed: next.sealed }]),

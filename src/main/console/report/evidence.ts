@@ -47,7 +47,7 @@ export interface Sample {
 }
 
 export interface Chart {
-  readonly title: keyof typeof COMMON_METRICS | EngineMetric['words']
+  readonly title: keyof typeof COMMON_METRICS | EngineMetric['translations']
   readonly unit: EngineMetric['unit']
   readonly series: readonly SeriesPoints[]
 }
@@ -109,6 +109,10 @@ export function chartsOf(cluster: RecordedCluster, samples: readonly Sample[], s
       ? { title, unit: isInBytes ? 'bytes' : 'count', series: subtractMinimum(of(title)) }
       : { title, unit: COMMON_METRICS[title], series: of(title) },
   )
-  const own = cluster.metrics.map(({ name, unit, words }): Chart => ({ title: words, unit, series: of(name) }))
+  const own = cluster.metrics.map(({ name, unit, translations }): Chart => ({
+    title: translations,
+    unit,
+    series: of(name),
+  }))
   return [...shared, ...own].filter(({ series }) => series.length > 0).slice(0, CHARTS_MAX)
 }

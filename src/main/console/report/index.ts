@@ -15,7 +15,7 @@ export interface ReportInput {
   /** The incident's own cluster first, then those that depend on it. */
   readonly clusters: readonly RecordedCluster[]
   readonly language: ReportLanguage
-  readonly say: (sentences: readonly LocalizedMessage[]) => string
+  readonly formatMessages: (sentences: readonly LocalizedMessage[]) => string
   readonly version: string
   readonly nowMs: number
 }
@@ -39,7 +39,7 @@ const zoneAt = (atMs: number): string =>
 const formatSpan = (ms: number, language: ReportLanguage): string =>
   formatDuration(ms, language === 'en' ? undefined : CHINESE.units)
 
-function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }: ReportInput): Section {
+function sectionOf(cluster: RecordedCluster, { incident, language, formatMessages, nowMs }: ReportInput): Section {
   const span = spanOf(incident, nowMs)
   const samples = samplesOf(cluster, incident, span)
   const all = [
@@ -50,8 +50,8 @@ function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }:
   const weight = (id: string): number => 2 * Number(incident.nodeIds.includes(id)) + Number(leaders.has(id))
   const drawn = new Set(all.toSorted((one, other) => weight(other.id) - weight(one.id)).slice(0, MEMBERS_DRAWN_MAX))
   const canvas = {
-    words: REPORT_MESSAGES[language],
-    say: (sentence: LocalizedMessage) => say([sentence]),
+    messages: REPORT_MESSAGES[language],
+    formatMessages: (sentence: LocalizedMessage) => formatMessages([sentence]),
     span,
     members: all.filter((node) => drawn.has(node)),
     incident: { fromMs: incident.sinceMs, toMs: incident.untilMs ?? span.toMs },
@@ -59,7 +59,7 @@ function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }:
   return { cluster, samples, canvas }
 }
 
-function renderFacts({ incident, clusters, language, say }: ReportInput): Markup {
+function renderFacts({ incident, clusters, language, formatMessages }: ReportInput): Markup {
   const { sinceMs, untilMs, cost, likelyCause, advice, dependents = [] } = incident
   const words = REPORT_MESSAGES[language]
   const outages = [{ clusterId: incident.clusterId, ...cost }, ...dependents].filter(
@@ -78,8 +78,8 @@ function renderFacts({ incident, clusters, language, say }: ReportInput): Markup
       words.withoutWrites,
       outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + formatSpan(leaderlessMs, language)).join(', '),
     ],
-    [words.cause, say([{ key: likelyCause, parameters: {} }])],
-    [words.advice, say([{ key: advice, parameters: {} }])],
+    [words.cause, formatMessages([{ key: likelyCause, parameters: {} }])],
+    [words.advice, formatMessages([{ key: advice, parameters: {} }])],
   ]
   return html`<dl>${rows.map(([name, text]) => text !== '' && html`<dt>${name}</dt><dd>${text}</dd>`)}</dl>`
 }
@@ -88,14 +88,14 @@ function renderEventTable({
   incident: { parts, counts, clusterId },
   clusters,
   language,
-  say,
+  formatMessages,
 }: ReportInput): Markup | null {
   const words = REPORT_MESSAGES[language]
   const omitted = Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
   const hasDependents = clusters.length > 1
   const rows = parts.map(
     (part) => html`<tr><td>${formatTimeOfDay(part.atMs)}.${Math.floor((part.atMs % 1_000) / 100)}</td>
-    ${hasDependents && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${say([part.sentence])}</td></tr>`,
+    ${hasDependents && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${formatMessages([part.sentence])}</td></tr>`,
   )
   return parts.length === 0
     ? null
@@ -106,41 +106,41 @@ function renderEventTable({
 function renderTimeline({ samples, canvas }: Section, language: ReportLanguage): Markup {
   const stepMs = Math.max(0, ...samples.slice(1).map(({ moment }, at) => moment.atMs - (samples[at]?.moment.atMs ?? 0)))
   const hidden = Math.max(...samples.map(({ derivation }) => derivation.topology.nodes.length)) - canvas.members.length
-  return html`${drawLanes(samples, canvas)}<p class="note">${canvas.words.resolution}${formatSpan(stepMs, language)}${hidden > 0 && html` · ${canvas.words.moreMembers}${hidden}`}</p>`
+  return html`${drawLanes(samples, canvas)}<p class="note">${canvas.messages.resolution}${formatSpan(stepMs, language)}${hidden > 0 && html` · ${canvas.messages.moreMembers}${hidden}`}</p>`
 }
 
 const severityOf = ({ derivation: { writes, issues } }: Sample): number =>
   ['accepted', 'unknown', 'partial', 'refused'].indexOf(writes) * 2 + Math.min(1, issues.length)
 
 function renderTopologies({ samples, canvas }: Section, isOver: boolean): Markup {
-  const { words, incident, say } = canvas
+  const { messages, incident, formatMessages } = canvas
   const within = samples.filter(({ moment: { atMs } }) => atMs >= incident.fromMs && atMs <= incident.toMs)
   const maxSeverity = Math.max(...within.map(severityOf))
   const worst = within.filter((each) => severityOf(each) === maxSeverity)
   // Members stop responding some time before this is detected.
   const before = samples.filter(({ moment }) => moment.atMs < incident.fromMs)
   const shown = [
-    [words.before, before[Math.floor(before.length / 2)]],
-    [words.during, worst[Math.floor(worst.length / 2)]],
-    [isOver ? words.after : words.latest, samples.at(-1)],
+    [messages.before, before[Math.floor(before.length / 2)]],
+    [messages.during, worst[Math.floor(worst.length / 2)]],
+    [isOver ? messages.after : messages.latest, samples.at(-1)],
   ] as const
   return html`<div class="figures topologies">${shown.map(
     ([label, sample]) =>
       sample !== undefined &&
-      html`<figure><figcaption>${label} · ${formatTimeOfDay(sample.moment.atMs)}</figcaption>${drawTopology(sample, canvas, label)}<p>${say(sample.derivation.sentence)}</p></figure>`,
+      html`<figure><figcaption>${label} · ${formatTimeOfDay(sample.moment.atMs)}</figcaption>${drawTopology(sample, canvas, label)}<p>${formatMessages(sample.derivation.sentence)}</p></figure>`,
   )}</div>`
 }
 
 function renderCharts({ cluster, samples, canvas }: Section, language: ReportLanguage): Markup {
   const figures = chartsOf(cluster, samples, canvas.span).map((each) => {
-    const title = typeof each.title === 'string' ? canvas.words[each.title] : each.title[language].title
+    const title = typeof each.title === 'string' ? canvas.messages[each.title] : each.title[language].title
     return html`<figure><figcaption>${title}</figcaption>${drawChart(each, canvas, title)}</figure>`
   })
   return html`${drawLegend(canvas)}<div class="figures charts">${figures}</div>`
 }
 
 export function renderIncidentReport(input: ReportInput): string {
-  const { incident, clusters, language, say, version } = input
+  const { incident, clusters, language, formatMessages, version } = input
   const words = REPORT_MESSAGES[language]
   const sections = clusters.slice(0, CLUSTERS_DRAWN_MAX).map((cluster) => sectionOf(cluster, input))
   const forEach = (draw: (section: Section) => Markup): Markup[] =>
@@ -148,12 +148,12 @@ export function renderIncidentReport(input: ReportInput): string {
       (section) =>
         html`${sections.length > 1 && html`<h3>${section.cluster.name}</h3>`}${section.samples.length === 0 ? html`<p class="note">${words.notRecorded}</p>` : draw(section)}`,
     )
-  const headline = say(incident.what.slice(0, 1))
+  const headline = formatMessages(incident.what.slice(0, 1))
   return html`<!doctype html>
 <html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <title>${clusters[0]?.name ?? ''}: ${headline}</title><style>${STYLE}</style></head>
-<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${say(incident.what.slice(1))}</p>${renderFacts(input)}
+<body><main><p class="note">${words.title} · ${incident.id}</p><h1>${headline}</h1><p class="summary">${formatMessages(incident.what.slice(1))}</p>${renderFacts(input)}
 <h2>${words.timeline}</h2>${forEach((section) => renderTimeline(section, language))}${renderEventTable(input)}
 <h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => renderTopologies(section, incident.untilMs !== null))}
 <h2>${words.charts}</h2><p class="note">${words.shaded}</p>${forEach((section) => renderCharts(section, language))}</main>

@@ -18,8 +18,8 @@ const TOPOLOGY = { width: 300, height: 230, radiusX: 96, radiusY: 72, node: 15 }
 const CHART = { width: 450, height: 150, left: 62, top: 8, bottom: 128 } as const
 
 export interface Canvas {
-  readonly words: ReportMessages
-  readonly say: (sentence: LocalizedMessage) => string
+  readonly messages: ReportMessages
+  readonly formatMessages: (sentence: LocalizedMessage) => string
   readonly span: Span
   readonly incident: Span
   /** The members that are drawn, in a fixed order. */
@@ -41,16 +41,16 @@ const scale =
 function stateOf(
   { derivation: { topology: drawTopology, issues } }: Sample,
   id: string,
-  { words, say }: Canvas,
+  { messages, formatMessages }: Canvas,
 ): State {
   const node = drawTopology.nodes.find((each) => each.id === id)
   const isUnobserved = issues.some(({ code, nodeIds }) => code === 'not-observed' && nodeIds?.includes(id))
-  if (node === undefined || node.stale || isUnobserved) return { kind: 'unseen', text: words.unseen }
-  if (node.reachability !== 'ok') return { kind: 'down', text: words.down }
-  if (isUnknown(node.role)) return { kind: 'unknown', text: words.unknown }
+  if (node === undefined || node.stale || isUnobserved) return { kind: 'unseen', text: messages.unseen }
+  if (node.reachability !== 'ok') return { kind: 'down', text: messages.down }
+  if (isUnknown(node.role)) return { kind: 'unknown', text: messages.unknown }
   return {
     kind: node.role === 'leader' || node.role === 'primary' ? 'leads' : 'follows',
-    text: say({ key: `role.${node.role}`, parameters: {} }),
+    text: formatMessages({ key: `role.${node.role}`, parameters: {} }),
   }
 }
 
@@ -65,7 +65,7 @@ const band = ({ incident }: Canvas, x: (atMs: number) => number, top: number, bo
   html`<rect class="band" x="${x(incident.fromMs)}" y="${top}" width="${Math.max(1, x(incident.toMs) - x(incident.fromMs))}" height="${bottom - top}"/>`
 
 export function drawLanes(samples: readonly Sample[], canvas: Canvas): Markup {
-  const { words, members, span } = canvas
+  const { messages, members, span } = canvas
   const x = scale(span, LANES.left, LANES.width)
   const lane = (name: string, stateIn: (sample: Sample) => State, row: number): Markup => {
     const states = samples
@@ -79,8 +79,8 @@ export function drawLanes(samples: readonly Sample[], canvas: Canvas): Markup {
     })}`
   }
   const bottom = (members.length + 1) * LANES.height + 6
-  return html`<svg viewBox="0 0 ${LANES.width} ${bottom + 18}" role="img" aria-label="${words.timeline}">${band(canvas, x, 0, bottom)}
-    ${lane(words.writes, ({ derivation: { writes } }) => ({ kind: writes, text: words[writes] }), 0)}
+  return html`<svg viewBox="0 0 ${LANES.width} ${bottom + 18}" role="img" aria-label="${messages.timeline}">${band(canvas, x, 0, bottom)}
+    ${lane(messages.writes, ({ derivation: { writes } }) => ({ kind: writes, text: messages[writes] }), 0)}
     ${members.map(({ id, name }, at) => lane(name, (sample) => stateOf(sample, id, canvas), at + 1))}${timeAxis(canvas, x, bottom + 14, 5)}</svg>`
 }
 

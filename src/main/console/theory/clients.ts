@@ -8,6 +8,7 @@ import { atLevel, connectCluster, operateOnce, query, type OperationClient } fro
 import { readCredentials } from '../../../runtime/trust'
 import { SHORT_PATIENCE_MS, type Ask, type RealOperation } from '../../../theory'
 import { TEST_CLUSTER_LIMITS, RunAbortedError, type TestCluster } from './test-cluster'
+import { sleep } from '../time/wait'
 
 /** Delay between repeated requests of a client. */
 const RETRY_DELAY_MS = 50
@@ -74,7 +75,7 @@ export class ScenarioClients {
   async writeWhile(shouldContinue: () => boolean): Promise<void> {
     while (shouldContinue()) {
       await this.request({ do: 'ask', client: 'Ann', f: 'write', keys: [] }, 'x')
-      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS))
+      await sleep(RETRY_DELAY_MS)
     }
   }
 

@@ -32,7 +32,7 @@ export function openTheory(
       nowMs,
       secrets: MEMORY_ONLY_SECRET_STORE,
       firstCluster: false,
-      onlyHosts: true,
+      mode: 'command',
       notify: () => undefined,
     })
     if (!opened.ok) return opened

@@ -14,6 +14,7 @@ import type { ClusterMoment } from '../../../core/observation'
 import { localSocketOf } from '../../../runtime/trust'
 import { isIn, type Awaited, type ClusterShape, type RunRecord, type Sight } from '../../../theory'
 import type { ConsoleClient } from '../../../wire/client'
+import { waitUntil } from '../time/wait'
 
 export const TEST_CLUSTER_LIMITS = {
   /** The shortest interval that a console accepts. */
@@ -126,11 +127,11 @@ export class TestCluster {
 
   /** Waits for a condition. Returns false on timeout. */
   async waitUntil(condition: () => boolean): Promise<boolean> {
-    for (const endMs = performance.now() + TEST_CLUSTER_LIMITS.patienceMs; performance.now() < endMs;) {
-      await this.pause(TEST_CLUSTER_LIMITS.lookEveryMs)
-      if (condition()) return true
-    }
-    return false
+    const { patienceMs: timeoutMs, lookEveryMs: intervalMs } = TEST_CLUSTER_LIMITS
+    await this.pause(intervalMs)
+    const holds = await waitUntil(condition, { timeoutMs, intervalMs, signal: this.signal })
+    if (this.signal.aborted) throw new RunAbortedError('It was cancelled.')
+    return holds
   }
 
   /**

@@ -16,18 +16,18 @@ import { readCredentials } from '../../../runtime/trust'
 import type { Handlers } from '../../../wire/handlers'
 
 export interface TransactionsOptions {
-  readonly sandbox: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }
+  readonly managed: { state(clusterId: string): Result<ManagedClusterState, 'not-found' | 'not-a-sandbox'> }
   readonly hosts: {
     network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> }
   }
 }
 
 async function withClient<Done>(
-  { sandbox, hosts }: TransactionsOptions,
+  { managed, hosts }: TransactionsOptions,
   clusterId: string,
   work: (client: OperationClient, deadlineMs: number) => Promise<Done>,
 ) {
-  const state = sandbox.state(clusterId)
+  const state = managed.state(clusterId)
   if (!state.ok) return state
   const { phase, nodes, protocol, shards, credentialsFile, clientKeyFile, sshConfig = null } = state.value
   if (PROTOCOLS[protocol].leaderless === true)

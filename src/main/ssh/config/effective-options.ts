@@ -18,7 +18,7 @@ const DEFAULTS: Options = new Map([
   ['globalknownhostsfile', ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']],
 ])
 
-export function effectiveOptions({ options: found, asked, here, address }: ParsedConfig): Options {
+export function effectiveOptions({ options: found, originalHost, here, address }: ParsedConfig): Options {
   const options = new Map<string, readonly string[]>([
     ...DEFAULTS,
     ['user', [here.user]],
@@ -31,17 +31,17 @@ export function effectiveOptions({ options: found, asked, here, address }: Parse
   const alias = found.get('hostkeyalias')
   if (alias) options.set('hostkeyalias', alias.map(lowerCase))
   const user = found.get('user')
-  if (asked.user === null && user)
+  if (originalHost.user === null && user)
     options.set(
       'user',
-      user.map((text) => expand(text, tokensOf(asked.host, options, here), here.environment)),
+      user.map((text) => expand(text, tokensOf(originalHost.host, options, here), here.environment)),
     )
   for (const name of ['userknownhostsfile', 'identityagent']) {
     const paths = options.get(name)
     if (paths)
       options.set(
         name,
-        paths.map((path) => expandPath(path, tokensOf(asked.host, options, here), here)),
+        paths.map((path) => expandPath(path, tokensOf(originalHost.host, options, here), here)),
       )
   }
   const jump = optionValue(options, 'proxyjump')

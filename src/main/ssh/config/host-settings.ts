@@ -17,7 +17,7 @@ const STRICT: Readonly<Record<string, HostSettings['strictHostKeyChecking']>> = 
 export async function hostSettings(
   name: string,
   options: Options,
-  { asked: { host: asked }, here, options: explicitOptions }: ParsedConfig,
+  { originalHost: { host: asked }, here, options: explicitOptions }: ParsedConfig,
 ): Promise<HostSettings> {
   const tokens = tokensOf(asked, options, here)
   const filesOf = (option: string): readonly string[] => (options.get(option) ?? []).filter((file) => !isNone(file))

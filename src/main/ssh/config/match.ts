@@ -13,7 +13,7 @@ export type Applies = typeof NO | typeof MAYBE | typeof YES
 export interface MatchContext {
   /** The host's address as resolved so far, and the host name as the user entered it. */
   readonly address: string
-  readonly asked: string
+  readonly originalHost: string
   readonly user: string
   readonly localUser: string
   readonly tag: string
@@ -59,13 +59,13 @@ function conditionsOf(
 function evaluateCondition(
   name: string,
   value: string,
-  { address, asked, user, localUser, tag, isFinal }: MatchContext,
+  { address, originalHost, user, localUser, tag, isFinal }: MatchContext,
 ): boolean | null {
   const isIn = (text: string, list = value): boolean => matchesList(text, list.split(','))
   if (name === 'all') return true
   if (name === 'canonical' || name === 'final') return isFinal
   if (name === 'host') return isIn(lowerCase(address), lowerCase(value))
-  if (name === 'originalhost') return isIn(lowerCase(asked), lowerCase(value))
+  if (name === 'originalhost') return isIn(lowerCase(originalHost), lowerCase(value))
   if (name === 'user') return isIn(user)
   if (name === 'localuser') return isIn(localUser)
   if (name === 'tagged') return tag === '' ? value === '' : isIn(tag)

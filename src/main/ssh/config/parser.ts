@@ -22,7 +22,7 @@ export interface TrackedLine {
 }
 
 export interface ParsedConfig {
-  readonly asked: HostName
+  readonly originalHost: HostName
   readonly here: LocalContext
   readonly files: ConfigFiles
   /**
@@ -73,22 +73,22 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
 
 export async function readConfig(
   sources: readonly ConfigSource[],
-  asked: HostName,
+  originalHost: HostName,
   here: LocalContext,
   files: ConfigFiles,
   run: ParsedConfig['run'],
 ): Promise<ParsedConfig> {
   const options = new Map<string, readonly string[]>()
-  if (asked.user !== null) options.set('user', [asked.user])
-  if (asked.port !== null) options.set('port', [String(asked.port)])
+  if (originalHost.user !== null) options.set('user', [originalHost.user])
+  if (originalHost.port !== null) options.set('port', [String(originalHost.port)])
   const config: ParsedConfig = {
-    asked,
+    originalHost,
     here,
     files,
     run,
     options,
     mentions: [],
-    address: asked.host,
+    address: originalHost.host,
     isFinal: false,
     wantsFinal: false,
     isGuess: false,
@@ -161,9 +161,17 @@ function evaluateHostLine({ address, isFinal, isGuess }: ParsedConfig, line: Con
 
 /** Evaluates a `Match` line. OpenSSH runs its commands even if an outer `Host` excludes the whole file. */
 async function evaluateMatchLine(config: ParsedConfig, line: ConfigLine): Promise<Applies> {
-  const { here, asked, options, run, isFinal, isGuess } = config
+  const { here, originalHost, options, run, isFinal, isGuess } = config
   const [[user = here.user] = [], [tag = ''] = []] = [options.get('user'), options.get('tag')]
-  const context = { address: hostName(config), asked: asked.host, user, localUser: here.user, tag, isFinal, isGuess }
+  const context = {
+    address: hostName(config),
+    originalHost: originalHost.host,
+    user,
+    localUser: here.user,
+    tag,
+    isFinal,
+    isGuess,
+  }
   let wasRun = true
   const applies = await evaluateMatch(line.words, context, async (command, before) => {
     config.mentions.push({ line, text: command, applies: before })
@@ -180,7 +188,7 @@ async function evaluateMatchLine(config: ParsedConfig, line: ConfigLine): Promis
 function currentTokens(config: ParsedConfig): Tokens {
   const address = hostName(config)
   return tokensOf(
-    config.asked.host,
+    config.originalHost.host,
     new Map([['hostkeyalias', [address]], ...config.options, ['hostname', [address]]]),
     config.here,
   )

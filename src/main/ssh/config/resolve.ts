@@ -89,7 +89,10 @@ export function configUnreadable(problem: string): Result<never, 'config-unreada
  * `ssh -G` prints several files on one line without quotes. The originating configuration line shows where each path
  * ends.
  */
-function splitKnownHostsFiles(sshOptions: Options, { mentions, asked: parsedName, here }: ParsedConfig): Options {
+function splitKnownHostsFiles(
+  sshOptions: Options,
+  { mentions, originalHost: parsedName, here }: ParsedConfig,
+): Options {
   const tokens = tokensOf(parsedName.host, sshOptions, here)
   const split = ['userknownhostsfile', 'globalknownhostsfile'].map((name) => {
     const [printed = ''] = sshOptions.get(name) ?? []

@@ -32,7 +32,7 @@ export function hostMatcher(name: string): (names: HostPatterns) => boolean {
   const isHashOfName = hashedNameMatcher(name)
   return (names) => {
     if (names === null) return false
-    if ('hash' in names) return isHashOfName(names)
+    if ('digest' in names) return isHashOfName(names)
     return (
       names.some((pattern) => matchesWildcard(name, pattern)) &&
       !names.some((pattern) => pattern.startsWith('!') && matchesWildcard(name, pattern.slice(1)))

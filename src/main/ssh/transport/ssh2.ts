@@ -33,8 +33,8 @@ import {
   timeoutFailure,
 } from './failures'
 import { loginHandler } from './login'
-import { isUnresponsive } from './liveness'
 import { onAuthFailure, onRequest, onSent, ping, rekeyClient } from './ssh2-internals'
+import { isUnresponsive } from '../timeout'
 
 export interface Ssh2Options {
   readonly settings: HostSettings

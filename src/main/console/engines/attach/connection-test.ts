@@ -38,14 +38,14 @@ async function otherEngineReport(
 ): Promise<EndpointReport | null> {
   const { engine: other, isSecure } = await detectEngine(endpoint, access, ENGINES)
   if (other === null || other.id === engine.id) return null
-  const trouble = otherEngineError(endpoint, engine, other, isSecure)
+  const connectionError = otherEngineError(endpoint, engine, other, isSecure)
   return {
     endpoint,
     steps: [
       ...before.filter((step) => step.ok),
-      { ...failedStep(endpoint, trouble), instead: { engine: other.id, isSecure } },
+      { ...failedStep(endpoint, connectionError), instead: { engine: other.id, isSecure } },
     ],
-    outcome: { ok: false, trouble },
+    outcome: { ok: false, connectionError },
   }
 }
 
@@ -54,13 +54,13 @@ async function testEndpoint(engine: Engine, endpoint: string, access: Connection
   // fault.
   const driver = await engine.driver()
   const deadlineMs = Date.now() + CONNECTION_TEST_TIMEOUT_MS
-  const { steps, trouble, greeting } = await testTransport(engine, endpoint, access, CONNECTION_TEST_TIMEOUT_MS)
+  const { steps, connectionError, greeting } = await testTransport(engine, endpoint, access, CONNECTION_TEST_TIMEOUT_MS)
   // Check before the driver runs, which would send the password to an unknown server or wait for it until the timeout.
-  const mismatch = (trouble === null ? greeting.kind !== 'expected' : trouble.step === 'tls')
+  const mismatch = (connectionError === null ? greeting.kind !== 'expected' : connectionError.step === 'tls')
     ? await otherEngineReport(engine, endpoint, access, steps)
     : null
   if (mismatch !== null) return mismatch
-  if (trouble !== null) return { endpoint, steps, outcome: { ok: false, trouble } }
+  if (connectionError !== null) return { endpoint, steps, outcome: { ok: false, connectionError } }
   const driverResult = await driver.testConnection(endpoint, access, greeting, deadlineMs)
   return { endpoint, steps: [...steps, ...driverResult.steps], outcome: driverResult.outcome }
 }
@@ -93,10 +93,10 @@ interface EndpointResponse {
   readonly answer: MemberResponse
 }
 const successfulResponses = (reports: readonly EndpointReport[]): readonly EndpointResponse[] =>
-  reports.flatMap(({ endpoint, outcome }) => (outcome.ok ? [{ endpoint, answer: outcome.answer }] : []))
+  reports.flatMap(({ endpoint, outcome }) => (outcome.ok ? [{ endpoint, answer: outcome.response }] : []))
 
 function failureOf(reports: readonly EndpointReport[]): Failure<ConnectionErrorCode> | null {
-  const errors = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.trouble]))
+  const errors = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.connectionError]))
   const clusters = new Map(
     successfulResponses(reports).flatMap(({ endpoint, answer }) =>
       answer.clusterId === null ? [] : [[answer.clusterId, endpoint] as const],
@@ -135,7 +135,7 @@ function observationsOf(
     const [
       {
         endpoint,
-        answer: { members, said: observation },
+        answer: { members, report: observation },
       },
       memberId,
     ] = [each, idOf(each)]

@@ -27,7 +27,7 @@ export interface EngineDetection {
   readonly engine: EngineSpec | null
   readonly isSecure: boolean
   /** The connection error, or the error for a known but unsupported server; otherwise null. */
-  readonly trouble: ConnectionError | null
+  readonly connectionError: ConnectionError | null
 }
 
 /** The result of one connection. */
@@ -148,17 +148,18 @@ export async function detectEngine(
     all.push(...result)
     const engine = result.find((each) => each.engine !== null)?.engine ?? null
     if (engine !== null || result.some(({ speaksTls }) => speaksTls))
-      return { engine, isSecure: tlsAttempt !== null, trouble: null }
+      return { engine, isSecure: tlsAttempt !== null, connectionError: null }
     const mysql = result.find((each) => each.mysql !== null)?.mysql ?? null
-    if (mysql !== null) return { engine: null, isSecure: false, trouble: unsupportedServerError(endpoint, mysql) }
+    if (mysql !== null)
+      return { engine: null, isSecure: false, connectionError: unsupportedServerError(endpoint, mysql) }
     if (tunnel?.failure)
-      return { engine: null, isSecure: false, trouble: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
+      return { engine: null, isSecure: false, connectionError: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
   }
   const error = all.find((each) => each.error !== null)?.error
-  const trouble = all.some(({ isConnected }) => isConnected)
+  const connectionError = all.some(({ isConnected }) => isConnected)
     ? null
     : error
       ? fromSocketError(endpoint, error)
       : timeoutError(endpoint, 'tcp', RESPONSE_TIMEOUT_MS)
-  return { engine: null, isSecure: false, trouble }
+  return { engine: null, isSecure: false, connectionError }
 }

@@ -37,12 +37,14 @@ async function detectEngineAtHost(
       ...(await withTunnel(tunnels, endpoint, (tunnel) => detectEngine(endpoint, { tls: tls.value, tunnel }, engines))),
     })),
   )
-  const found = results.find(({ engine }) => engine !== null) ?? results.find(({ trouble }) => trouble === null)
+  const found =
+    results.find(({ engine }) => engine !== null) ?? results.find(({ connectionError }) => connectionError === null)
   if (found !== undefined)
     return ok({ engine: found.engine?.id ?? null, endpoint: found.endpoint, isSecure: found.isSecure })
-  const trouble = (results.find((each) => each.trouble?.code === 'wrong-engine') ?? results[0])?.trouble
-  return trouble && (hasPort || trouble.step !== 'tcp')
-    ? fail(trouble.code, trouble.message, trouble.hint)
+  const connectionError = (results.find((each) => each.connectionError?.code === 'wrong-engine') ?? results[0])
+    ?.connectionError
+  return connectionError && (hasPort || connectionError.step !== 'tcp')
+    ? fail(connectionError.code, connectionError.message, connectionError.hint)
     : fail(
         'unreachable',
         `No engine answers at its usual port of ${host}.`,

@@ -19,6 +19,8 @@ export interface ConnectionError {
   readonly message: string
   readonly hint: string
   readonly lacksSecret?: true
+  /** The login failed because a password is missing, was rejected or could not be sent safely. */
+  readonly needsPassword?: true
   /** For 'tunnel-down': the first hop of the route that does not respond. */
   readonly unreachedHost?: string
 }
@@ -33,11 +35,11 @@ export const connectionError = (
 
 /** An exception that carries a `ConnectionError` out of a driver, through any library in between. */
 export class DriverError extends Error {
-  readonly trouble: ConnectionError
+  readonly connectionError: ConnectionError
 
   constructor(details: ConnectionError) {
     super(details.message)
-    this.trouble = details
+    this.connectionError = details
   }
 }
 
@@ -259,8 +261,8 @@ export const otherEngineError = (
     `Give the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`,
   )
 
-export const authFailedError = (endpoint: string, auth: Target['auth']): ConnectionError =>
-  auth === null
+export const authFailedError = (endpoint: string, auth: Target['auth']): ConnectionError => ({
+  ...(auth === null
     ? connectionError(
         'auth-failed',
         'auth-failed',
@@ -274,7 +276,9 @@ export const authFailedError = (endpoint: string, auth: Target['auth']): Connect
         'auth',
         `${endpoint} does not accept the user name or the password.`,
         'Check both, then authenticate again.',
-      )
+      )),
+  needsPassword: true,
+})
 
 export const untrustedHostError = (endpoint: string): ConnectionError =>
   connectionError(

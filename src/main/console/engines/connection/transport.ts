@@ -20,14 +20,14 @@ import {
   tlsRequiredError,
   timeoutError,
   tlsNotSupportedError,
-  connectionError as troubleOf,
+  connectionError,
   wrongEngineError,
   type ConnectionError,
 } from './errors'
 
 export interface TransportReport {
   readonly steps: readonly ConnectionTestStep[]
-  readonly trouble: ConnectionError | null
+  readonly connectionError: ConnectionError | null
   readonly greeting: Greeting
 }
 
@@ -57,7 +57,7 @@ export function parseMysqlGreeting(bytes: Buffer): string | null {
 }
 
 export const unsupportedServerError = (endpoint: string, server: string): ConnectionError =>
-  troubleOf(
+  connectionError(
     'wrong-engine',
     'unknown',
     'status',
@@ -91,7 +91,7 @@ export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greet
 
 type Outcome<Value> =
   | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly trouble: ConnectionError }
+  | { readonly ok: false; readonly connectionError: ConnectionError }
 
 async function resolveName(endpoint: string, host: string, timeoutMs: number): Promise<Outcome<string>> {
   if (isIP(host) !== 0) return { ok: true, value: host }
@@ -99,10 +99,10 @@ async function resolveName(endpoint: string, host: string, timeoutMs: number): P
     ({ address }): Outcome<string> => ({ ok: true, value: address }),
     (error: unknown): Outcome<string> => ({
       ok: false,
-      trouble: fromSocketError(endpoint, error as NodeJS.ErrnoException),
+      connectionError: fromSocketError(endpoint, error as NodeJS.ErrnoException),
     }),
   )
-  return withTimeoutOr(found, timeoutMs, { ok: false, trouble: timeoutError(endpoint, 'dns', timeoutMs) })
+  return withTimeoutOr(found, timeoutMs, { ok: false, connectionError: timeoutError(endpoint, 'dns', timeoutMs) })
 }
 
 /** Opens one connection to an endpoint. */
@@ -117,7 +117,11 @@ const dialThrough =
       ? dialled
       : {
           ok: false,
-          trouble: fromTunnelFailure(endpoint, via, tunnel.failure ?? { ...dialled.error, isBehindHost: false }),
+          connectionError: fromTunnelFailure(
+            endpoint,
+            via,
+            tunnel.failure ?? { ...dialled.error, isBehindHost: false },
+          ),
         }
   }
 
@@ -126,7 +130,7 @@ function dial(endpoint: string, address: string, port: number, timeoutMs: number
     const socket = connect({ host: address, port })
     const timer = setTimeout(() => {
       socket.destroy()
-      resolve({ ok: false, trouble: timeoutError(endpoint, 'tcp', timeoutMs) })
+      resolve({ ok: false, connectionError: timeoutError(endpoint, 'tcp', timeoutMs) })
     }, timeoutMs)
     socket.once('connect', () => {
       clearTimeout(timer)
@@ -134,7 +138,7 @@ function dial(endpoint: string, address: string, port: number, timeoutMs: number
     })
     socket.on('error', (error) => {
       clearTimeout(timer)
-      resolve({ ok: false, trouble: fromSocketError(endpoint, error) })
+      resolve({ ok: false, connectionError: fromSocketError(endpoint, error) })
     })
   })
 }
@@ -155,11 +159,11 @@ function handshake(
     })
     const timer = setTimeout(() => {
       secure.destroy()
-      resolve({ ok: false, trouble: timeoutError(endpoint, 'tls', timeoutMs) })
+      resolve({ ok: false, connectionError: timeoutError(endpoint, 'tls', timeoutMs) })
     }, timeoutMs)
     const failed = (error: NodeJS.ErrnoException): void => {
       clearTimeout(timer)
-      resolve({ ok: false, trouble: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
+      resolve({ ok: false, connectionError: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
     }
     secure.once('secureConnect', () => {
       clearTimeout(timer)
@@ -205,7 +209,7 @@ function greet(
     socket.on('close', done)
     socket.on('error', (error: NodeJS.ErrnoException) => {
       if (tls === null || bytes > 0 || error.code === 'ECONNRESET') done()
-      else finish({ ok: false, trouble: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
+      else finish({ ok: false, connectionError: fromTlsError(endpoint, error, tls.certificate !== null, spec) })
     })
     socket.write(greetingRequest(spec, host), 'latin1')
   })
@@ -283,14 +287,14 @@ export async function testTransport(
   const tls = spec.startsPlain === true ? null : access.tls
   const { host, port } = splitEndpoint(endpoint)
   const steps: ConnectionTestStep[] = []
-  const end = (trouble: ConnectionError, greeting: Greeting = { kind: 'silent' }): TransportReport => ({
-    steps: [...steps, failedStep(endpoint, trouble)],
-    trouble,
+  const end = (connectionError: ConnectionError, greeting: Greeting = { kind: 'silent' }): TransportReport => ({
+    steps: [...steps, failedStep(endpoint, connectionError)],
+    connectionError,
     greeting,
   })
   // With a tunnel, the SSH host resolves the name.
   const address = tunnel === null ? await resolveName(endpoint, host, timeoutMs) : { ok: true as const, value: host }
-  if (!address.ok) return end(address.trouble)
+  if (!address.ok) return end(address.connectionError)
   if (tunnel === null)
     steps.push(
       passedStep(endpoint, 'dns', address.value === host ? 'passed.address' : 'passed.resolved', {
@@ -300,22 +304,22 @@ export async function testTransport(
     )
   const dialled = tunnel === null ? () => dial(endpoint, address.value, port, timeoutMs) : dialThrough(endpoint, tunnel)
   const socket = await dialled()
-  if (tunnel !== null && (socket.ok || socket.trouble.step !== 'ssh'))
+  if (tunnel !== null && (socket.ok || socket.connectionError.step !== 'ssh'))
     steps.push(passedStep(endpoint, 'ssh', 'passed.ssh', { host: tunnel.via }))
-  if (!socket.ok) return end(socket.trouble)
+  if (!socket.ok) return end(socket.connectionError)
   steps.push(passedStep(endpoint, 'tcp', 'passed.tcp', { port: String(port) }))
   const stream = tls === null ? socket : await handshake(spec, endpoint, socket.value, host, tls, timeoutMs)
   if (!stream.ok) {
     socket.value.destroy()
     // A plaintext port may treat the handshake as the start of a line and wait for the rest.
     const plain =
-      (stream.trouble.code === 'tls-failed' || stream.trouble.reachability === 'timeout') &&
+      (stream.connectionError.code === 'tls-failed' || stream.connectionError.reachability === 'timeout') &&
       (await speaksPlain(spec, endpoint, host, dialled))
-    return end(plain ? tlsNotSupportedError(endpoint, spec) : stream.trouble)
+    return end(plain ? tlsNotSupportedError(endpoint, spec) : stream.connectionError)
   }
   const greeting = await greet(spec, endpoint, stream.value, host, tls)
   socket.value.destroy()
-  if (!greeting.ok) return end(greeting.trouble)
+  if (!greeting.ok) return end(greeting.connectionError)
   // A proxy may greet as MySQL, so a driver of that protocol still runs.
   if (isMysql(greeting.value) && spec.otherSchemes?.includes('mysql') !== true)
     return end(unsupportedServerError(endpoint, greeting.value.what), greeting.value)
@@ -323,20 +327,20 @@ export async function testTransport(
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
   // An engine that normally upgrades from plaintext may also have a TLS-only port.
   if (expectsTls && spec.startsPlain === true && access.tls !== null)
-    return { steps, trouble: null, greeting: { kind: 'expects-tls' } }
+    return { steps, connectionError: null, greeting: { kind: 'expects-tls' } }
   if (expectsTls) return end(tlsRequiredError(endpoint, spec), { kind: 'expects-tls' })
   if (tls !== null) steps.push(passedStep(endpoint, 'tls', 'passed.tls'))
-  return { steps, trouble: null, greeting: greeting.value }
+  return { steps, connectionError: null, greeting: greeting.value }
 }
 
 /** Refines the error of a failed request by what responded to the greeting. */
 export function diagnoseFailure(
   spec: EngineSpec,
   endpoint: string,
-  { trouble, greeting }: Pick<TransportReport, 'trouble' | 'greeting'>,
+  { connectionError, greeting }: Pick<TransportReport, 'connectionError' | 'greeting'>,
   failed: ConnectionError,
 ): ConnectionError {
-  if (trouble !== null) return trouble
+  if (connectionError !== null) return connectionError
   if (isMysql(greeting)) return unsupportedServerError(endpoint, greeting.what)
   if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngineError(endpoint, spec, greeting.what)
   if (greeting.kind === 'silent' && failed.code === 'unreachable' && failed.reachability === 'unknown') {

@@ -15,7 +15,7 @@ it('a member behind a tunnel has timed out only if the route worked throughout i
   const poll: MemberClient['poll'] = (timeoutMs) =>
     new Promise(
       (resolve) =>
-        void setTimeout(resolve, timeoutMs, { ok: false, trouble: timeoutError('a:1', 'status', timeoutMs) }),
+        void setTimeout(resolve, timeoutMs, { ok: false, connectionError: timeoutError('a:1', 'status', timeoutMs) }),
     )
   const engine = { driver: async () => ({ connect: () => ({ poll }) }) } as unknown as Engine
   const member = connectMember(engine, 'a:1', {} as ConnectionConfig, { open: () => tunnel } as unknown as Tunnels)
@@ -24,7 +24,7 @@ it('a member behind a tunnel has timed out only if the route worked throughout i
     const asked = member.poll(1_500, [])
     await vi.advanceTimersByTimeAsync(1_500)
     const outcome = await asked
-    seen.push(outcome.ok || [outcome.trouble.reachability, outcome.trouble.unreachedHost])
+    seen.push(outcome.ok || [outcome.connectionError.reachability, outcome.connectionError.unreachedHost])
   }
   expect(seen).toEqual([
     ['timeout', undefined],

@@ -24,10 +24,10 @@ function withRouteCheck(tunnel: Tunnel, endpoint: string, pollMember: MemberClie
     // After a failure the tunnel backs off before it reconnects.
     lastBreak = !outcome.ok && tunnel.failure?.isBehindHost === false ? cause : found
     if (outcome.ok) return outcome
-    if (cause !== null) return { ok: false, trouble: fromRouteBreak(cause) }
+    if (cause !== null) return { ok: false, connectionError: fromRouteBreak(cause) }
     return tunnel.failure === null
       ? outcome
-      : { ok: false, trouble: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
+      : { ok: false, connectionError: fromTunnelFailure(endpoint, tunnel.via, tunnel.failure) }
   }
 }
 

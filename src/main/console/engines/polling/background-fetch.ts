@@ -25,16 +25,16 @@ export function createRefreshSchedule(
   interval: keyof typeof REFRESH_INTERVALS = 'figures',
 ): (...triggers: readonly unknown[]) => boolean {
   const { rounds, msMax } = REFRESH_INTERVALS[interval]
-  let last = { rounds: Infinity, atMs: 0, signs: [] as readonly unknown[] }
+  let last = { rounds: Infinity, atMs: 0, triggers: [] as readonly unknown[] }
   return (...triggers) => {
     last.rounds += 1
     if (
       last.rounds < rounds &&
       performance.now() - last.atMs < msMax &&
-      triggers.every((trigger, i) => trigger === last.signs[i])
+      triggers.every((trigger, i) => trigger === last.triggers[i])
     )
       return false
-    last = { rounds: 0, atMs: performance.now(), signs: triggers }
+    last = { rounds: 0, atMs: performance.now(), triggers }
     return true
   }
 }
@@ -42,7 +42,7 @@ export function createRefreshSchedule(
 export interface Fetched<Value> {
   readonly value: Value
   /** When the fetch started, by `performance.now()`. */
-  readonly askedAtMs: number
+  readonly requestedAtMs: number
 }
 
 export class BackgroundFetch<Value> {
@@ -80,7 +80,7 @@ export class BackgroundFetch<Value> {
 
   /** Returns the last successful fetch, unless it started more than `ageMsMax` ago. */
   latestWithin(ageMsMax: number): Fetched<Value> | null {
-    return this.latest !== null && performance.now() - this.latest.askedAtMs <= ageMsMax ? this.latest : null
+    return this.latest !== null && performance.now() - this.latest.requestedAtMs <= ageMsMax ? this.latest : null
   }
 
   /** Makes the next fetch due immediately. */
@@ -97,7 +97,7 @@ export class BackgroundFetch<Value> {
     this.inFlight = this.#read()
       .then(
         (value) => {
-          ;[this.latest, this.failure] = [{ value, askedAtMs: startedAtMs }, null]
+          ;[this.latest, this.failure] = [{ value, requestedAtMs: startedAtMs }, null]
         },
         (error: unknown) => {
           this.failure = error instanceof Error ? error : new Error(String(error))

@@ -24,7 +24,7 @@ export const defineBrokerMetrics = (rows: readonly MetricRow[]): EngineMetric[] 
     unit,
     whole,
     ...(rule && { rule }),
-    words: { en: { title: english[0], help: english[1] }, 'zh-CN': { title: chinese[0], help: chinese[1] } },
+    translations: { en: { title: english[0], help: english[1] }, 'zh-CN': { title: chinese[0], help: chinese[1] } },
   }))
 
 /**

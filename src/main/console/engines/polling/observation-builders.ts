@@ -9,8 +9,8 @@ import type { MemberResponse } from '../engine'
 export const NOT_REPORTED = unknown('not-reported')
 
 export const buildObservation = (
-  fields: Pick<MemberResponse['said'], 'rttMs' | 'groups' | 'version'> & Partial<MemberResponse['said']>,
-): MemberResponse['said'] => ({
+  fields: Pick<MemberResponse['report'], 'rttMs' | 'groups' | 'version'> & Partial<MemberResponse['report']>,
+): MemberResponse['report'] => ({
   reachability: 'ok',
   links: [],
   alarms: [],
@@ -20,7 +20,7 @@ export const buildObservation = (
 })
 
 /** Returns the display name of what runs at a member. */
-export const engineLabel = (name: string, { label, said: { version } }: MemberResponse): string =>
+export const engineLabel = (name: string, { label, report: { version } }: MemberResponse): string =>
   label ?? (typeof version === 'string' ? `${name} ${version}` : name)
 
 export const buildLogObservation = (fields: Partial<LogObservation>): LogObservation => ({
@@ -43,15 +43,15 @@ export const buildLag = (fields: Pick<Lag, 'basis'> & Partial<Lag>): Lag => ({
 export interface Timed<Value> {
   readonly value: Value
   /** When the request was sent, by the console's clock. */
-  readonly askedAtMs: number
+  readonly requestedAtMs: number
   readonly rttMs: number
 }
 
 /** Measures the RTT of one cheap request on an open connection. */
 export async function timed<Value>(request: () => Promise<Value>): Promise<Timed<Value>> {
-  const [askedAtMs, startedMs] = [Date.now(), performance.now()]
+  const [requestedAtMs, startedMs] = [Date.now(), performance.now()]
   const value = await request()
-  return { value, askedAtMs, rttMs: Math.round((performance.now() - startedMs) * 1_000) / 1_000 }
+  return { value, requestedAtMs, rttMs: Math.round((performance.now() - startedMs) * 1_000) / 1_000 }
 }
 
 /**
@@ -59,11 +59,11 @@ export async function timed<Value>(request: () => Promise<Value>): Promise<Timed
  * is the resolution of that clock.
  */
 export function clockOffsetMs(
-  { askedAtMs, rttMs }: Omit<Timed<unknown>, 'value'>,
+  { requestedAtMs, rttMs }: Omit<Timed<unknown>, 'value'>,
   clockMs: number,
   stepMs = 1,
 ): Measured<number> {
   return Number.isFinite(clockMs)
-    ? provenOffsetMs(clockMs - askedAtMs - rttMs - 1, clockMs + stepMs - askedAtMs)
+    ? provenOffsetMs(clockMs - requestedAtMs - rttMs - 1, clockMs + stepMs - requestedAtMs)
     : NOT_REPORTED
 }

@@ -13,7 +13,7 @@ const says = (memberId: string, more: Partial<MemberResponse> = {}): MemberRespo
   clusterId: 'one',
   memberId,
   members: [member(memberId)],
-  said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
+  report: buildObservation({ rttMs: 1, groups: [], version: '1' }),
   ...more,
 })
 
@@ -189,7 +189,7 @@ test('a first look waits for a member that has more to tell, and keeps its notes
     }, 100),
   )
   const answers: Record<string, MemberResponse> = {
-    'a:1': says('a', { moreToTell }),
+    'a:1': says('a', { pendingUpdate: moreToTell }),
     'b:1': says('b', { members: [{ ...member('a'), notes: { group: 'east' } }] }),
   }
   const { cluster, seen } = clusterOf(['a:1'], answers)

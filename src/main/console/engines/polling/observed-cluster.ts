@@ -67,7 +67,7 @@ export class ObservedCluster {
     string,
     Pick<
       MemberResponse,
-      'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'
+      'members' | 'hints' | 'pendingUpdate' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'
     >
   >()
   /** By member: its last membership report, if that changed nothing. An identical report can be skipped. */
@@ -168,7 +168,7 @@ export class ObservedCluster {
       const before = this.#membership
       await this.observeAll()
       const awaited = [...this.#responseMetadata.values()]
-        .flatMap(({ moreToTell }) => moreToTell ?? [])
+        .flatMap(({ pendingUpdate }) => pendingUpdate ?? [])
         .filter((each) => !this.#awaited.has(each))
       for (const each of awaited) this.#awaited.add(each)
       await Promise.all(awaited)
@@ -252,7 +252,7 @@ export class ObservedCluster {
     const { withheld, timeoutMs = POLL_TIMEOUT_MS } = this.#options
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
     const outcome: PollResult =
-      withheld === null ? await this.#pollEndpoint(target, timeoutMs) : { ok: false, trouble: withheld }
+      withheld === null ? await this.#pollEndpoint(target, timeoutMs) : { ok: false, connectionError: withheld }
     const observation = this.#observationOf(outcome.ok ? target : this.#resolveTarget(target), outcome)
     // An unidentified endpoint that does not respond counts as a member only while no member is known.
     const counts = this.expected.some((member) => member.id === observation.nodeId)
@@ -274,7 +274,7 @@ export class ObservedCluster {
       const unclaimed = this.#roster.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
       return {
         ok: false,
-        trouble: connectionError(
+        connectionError: connectionError(
           'unreachable',
           'unknown',
           'dns',
@@ -287,9 +287,9 @@ export class ObservedCluster {
     }
     const member = this.#clientFor(target.endpoint)
     const outcome = await member.poll(timeoutMs, this.#roster.known)
-    return member.isTrusted || outcome.ok || outcome.trouble.step !== 'auth'
+    return member.isTrusted || outcome.ok || outcome.connectionError.step !== 'auth'
       ? outcome
-      : { ok: false, trouble: untrustedHostError(target.endpoint) }
+      : { ok: false, connectionError: untrustedHostError(target.endpoint) }
   }
 
   #observationOf(target: PollTarget, outcome: PollResult): NodeObservation {
@@ -301,11 +301,11 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) {
-      const { message, hint, lacksSecret, unreachedHost } = outcome.trouble
+      const { message, hint, lacksSecret, unreachedHost } = outcome.connectionError
       const reachability =
-        outcome.trouble.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
+        outcome.connectionError.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
           ? 'unknown'
-          : outcome.trouble.reachability
+          : outcome.connectionError.reachability
       const clientAddress = this.#latest.get(target.nodeId)?.clientAddress
       return {
         ...unreachableObservation(about, reachability, `${message} ${hint}`),
@@ -315,7 +315,7 @@ export class ObservedCluster {
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }
     }
-    const { clusterId, memberId, said, vouchesFor, trail, replaces = [], ...reported } = outcome.answer
+    const { clusterId, memberId, report, allowedEndpoints, dataPosition, replaces = [], ...reported } = outcome.response
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {
       return unreachableObservation(
@@ -328,10 +328,10 @@ export class ObservedCluster {
       this.#setMembership(
         applyBootstrapResponse(this.#membership, { endpoint: target.endpoint, clusterId, members: reported.members }),
       )
-      if (reported.moreToTell !== undefined)
-        this.#responseMetadata.set(target.nodeId, { members: null, moreToTell: reported.moreToTell })
+      if (reported.pendingUpdate !== undefined)
+        this.#responseMetadata.set(target.nodeId, { members: null, pendingUpdate: reported.pendingUpdate })
       const { members, given } = this.#membership
-      return { ...said, ...about, ...(members.length === 0 && given.length === 1 && { isUnidentified: true }) }
+      return { ...report, ...about, ...(members.length === 0 && given.length === 1 && { isUnidentified: true }) }
     }
     if (this.#membership.removed.includes(memberId)) {
       return unreachableObservation(
@@ -341,7 +341,8 @@ export class ObservedCluster {
       )
     }
     this.#responseMetadata.set(memberId, reported)
-    if (vouchesFor !== undefined) this.#setMembership(extendAllowlist(this.#membership, target.endpoint, vouchesFor))
+    if (allowedEndpoints !== undefined)
+      this.#setMembership(extendAllowlist(this.#membership, target.endpoint, allowedEndpoints))
     this.#applyReport({
       endpoint: target.endpoint,
       clusterId,
@@ -359,14 +360,14 @@ export class ObservedCluster {
       )
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
-    if (trail !== undefined) this.#regressions.record(memberId, trail, about.atMs)
+    if (dataPosition !== undefined) this.#regressions.record(memberId, dataPosition, about.atMs)
     const regression = this.#regressions.readingAt(about.atMs)
     return {
-      ...said,
+      ...report,
       ...about,
       nodeId: memberId,
       name: name === '' ? memberId : name,
-      ...(regression && { readings: [...(said.readings ?? []), regression] }),
+      ...(regression && { readings: [...(report.readings ?? []), regression] }),
     }
   }
 
@@ -400,7 +401,7 @@ export class ObservedCluster {
 
   #mayReceivePassword(auth: Target['auth'], endpoint: string): boolean {
     return (
-      this.#options.engine.hasHearsay !== true ||
+      this.#options.engine.hasUntrustedMembers !== true ||
       auth === null ||
       tlsAuthenticatesMembers(this.#options.tls) ||
       isHostAllowed(this.#membership, endpoint)

@@ -14,8 +14,8 @@ const member = (id: string) => ({ id, name: id, addresses: [`${id}:1`], voter: t
 async function looked(tls: TlsMaterial | null) {
   const gotPassword = new Set<string>()
   const answers: Record<string, Partial<MemberResponse>> = {
-    given: { members: ['given', 'copy', 'open', 'locked'].map(member), vouchesFor: ['copy:1'] },
-    open: { members: ['open', 'friend'].map(member), vouchesFor: ['open:1', 'friend:1'] },
+    given: { members: ['given', 'copy', 'open', 'locked'].map(member), allowedEndpoints: ['copy:1'] },
+    open: { members: ['open', 'friend'].map(member), allowedEndpoints: ['open:1', 'friend:1'] },
   }
   const engine: Engine = {
     id: 'toy',
@@ -26,7 +26,7 @@ async function looked(tls: TlsMaterial | null) {
     rules: [],
     greeting: { send: '', pattern: /toy/ },
     forgetsMembers: true,
-    hasHearsay: true,
+    hasUntrustedMembers: true,
     driver: async () =>
       createSessionDriver(engine, ({ endpoint, host, access: { auth } }) => ({
         read: async () => {
@@ -36,7 +36,7 @@ async function looked(tls: TlsMaterial | null) {
             clusterId: 'one',
             memberId: host,
             members: [member(host)],
-            said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
+            report: buildObservation({ rttMs: 1, groups: [], version: '1' }),
             ...answers[host],
           }
         },

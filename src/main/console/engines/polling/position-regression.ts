@@ -27,8 +27,8 @@ interface Regression {
 const RETENTION_MS = 3_600_000
 const LABEL_CHARACTERS_MAX = 120
 
-function continues({ counts }: DataPosition, earlier: DataPosition): boolean {
-  const marks = Object.entries(earlier.continuedBy ?? earlier.counts)
+function continues({ counts }: DataPosition, previous: DataPosition): boolean {
+  const marks = Object.entries(previous.continuedBy ?? previous.counts)
   return marks.length === 0 || marks.some(([name, count]) => (counts[name] ?? -1n) >= count)
 }
 
@@ -85,17 +85,19 @@ export const positionRegressionRule = (engineId: string): EngineRule => ({
   limit: null,
   pendingForMs: 0,
   source: 'Quorate',
-  words: {
+  translations: {
     en: {
       title: 'The data went back',
-      says: 'The cluster was wiped or restored, or another cluster answers at its addresses: {subject} went back ({detail}), and no member that answered had the earlier data.',
+      message:
+        'The cluster was wiped or restored, or another cluster answers at its addresses: {subject} went back ({detail}), and no member that answered had the earlier data.',
       cause: 'The members started without their data or from a backup, or the addresses now lead to other servers.',
       advice:
         'If you did not mean this, stop the writes, check where the addresses lead, and keep the data of members that are down. The alert ends after one hour.',
     },
     'zh-CN': {
       title: '数据发生倒退',
-      says: '集群已被清空或从备份恢复，或者这些地址上是另一个集群：{subject} 发生倒退（{detail}），且应答的成员都没有此前的数据。',
+      message:
+        '集群已被清空或从备份恢复，或者这些地址上是另一个集群：{subject} 发生倒退（{detail}），且应答的成员都没有此前的数据。',
       cause: '成员在没有数据的情况下启动或从备份启动，或者这些地址现在指向别的服务器。',
       advice: '如果这不是有意为之，请停止写入，检查地址指向何处，并保留已停机成员的数据。此告警一小时后结束。',
     },

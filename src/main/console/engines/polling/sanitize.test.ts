@@ -34,7 +34,7 @@ async function after(...answers: Partial<MemberResponse>[]) {
           clusterId: 'one',
           memberId: 'a',
           members: [member('a')],
-          said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
+          report: buildObservation({ rttMs: 1, groups: [], version: '1' }),
           ...told,
         }),
       })),

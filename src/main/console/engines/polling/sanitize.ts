@@ -28,16 +28,17 @@ const sanitizeMember = ({ id, name, addresses, voter, notes }: KnownMember): Kno
 
 export function sanitizePollResult(endpoint: string, engine: EngineDescription, outcome: PollResult): PollResult {
   if (!outcome.ok) return outcome
-  const { clusterId, memberId, members } = outcome.answer
+  const { clusterId, memberId, members } = outcome.response
   if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !v.is(nodeId, memberId)))
-    return { ok: false, trouble: badResponseError(endpoint, engine, 'its id is empty or too long') }
-  const { clientAddress, ...withoutAddress } = outcome.answer.said
-  const observation = clientAddress === undefined || isDialable(clientAddress) ? outcome.answer.said : withoutAddress
+    return { ok: false, connectionError: badResponseError(endpoint, engine, 'its id is empty or too long') }
+  const { clientAddress, ...withoutAddress } = outcome.response.report
+  const observation =
+    clientAddress === undefined || isDialable(clientAddress) ? outcome.response.report : withoutAddress
   return {
     ok: true,
-    answer: {
-      ...outcome.answer,
-      said: observation,
+    response: {
+      ...outcome.response,
+      report: observation,
       members: members?.filter(({ id }) => v.is(nodeId, id)).map(sanitizeMember) ?? null,
     },
   }

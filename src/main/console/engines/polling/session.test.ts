@@ -26,7 +26,7 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
       clusterId: null,
       memberId: `session ${number}`,
       members: null,
-      said: buildObservation({ rttMs: 1, groups: [], version: '1' }),
+      report: buildObservation({ rttMs: 1, groups: [], version: '1' }),
     }
     return {
       read: () => (isExpired ? Promise.reject(new Error('certificate has expired')) : Promise.resolve(answer)),
@@ -36,7 +36,7 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
   const answererAfter = async (ms: number) => {
     vi.advanceTimersByTime(ms)
     const outcome = await member.poll(60_000, [])
-    return outcome.ok && outcome.answer.memberId
+    return outcome.ok && outcome.response.memberId
   }
   expect([await answererAfter(0), await answererAfter(5_000)]).toEqual(['session 1', 'session 1'])
   server.isExpired = true

@@ -52,7 +52,7 @@ function toConnectionError(
   thrown: unknown,
 ): ConnectionError {
   const error: NodeJS.ErrnoException = cut ?? (thrown instanceof Error ? thrown : new Error(String(thrown)))
-  if (error instanceof DriverError) return error.trouble
+  if (error instanceof DriverError) return error.connectionError
   if (error.name === 'AbortError') return timeoutError(endpoint, 'status', POLL_TIMEOUT_MS)
   if (SOCKET_ERROR_CODES.test(String(error.code))) return fromSocketError(endpoint, error)
   if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
@@ -119,7 +119,7 @@ class SessionClient implements MemberClient {
    * that request is stale and is discarded.
    */
   async poll(timeoutMs: number, known: readonly KnownMember[]): Promise<PollResult> {
-    const timeoutResult: PollResult = { ok: false, trouble: timeoutError(this.#endpoint, 'status', timeoutMs) }
+    const timeoutResult: PollResult = { ok: false, connectionError: timeoutError(this.#endpoint, 'status', timeoutMs) }
     const deadlineMs = performance.now() + timeoutMs
     if (this.#inFlight !== null && (await withTimeoutOr(this.#inFlight, timeoutMs, null)) === null) return timeoutResult
     this.#inFlight ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => {
@@ -134,7 +134,7 @@ class SessionClient implements MemberClient {
   }
 
   async #read(known: readonly KnownMember[], abortAfterMs: number): Promise<PollResult> {
-    const abandoned: PollResult = { ok: false, trouble: timeoutError(this.#endpoint, 'status', abortAfterMs) }
+    const abandoned: PollResult = { ok: false, connectionError: timeoutError(this.#endpoint, 'status', abortAfterMs) }
     if (this.#isClosed) return abandoned
     if (this.#current !== null && needsHandshake(this.#current.connection))
       return this.#readWithNewSession(this.#current, known, abortAfterMs)
@@ -149,11 +149,11 @@ class SessionClient implements MemberClient {
         Promise.resolve()
           .then(() => session.read(known))
           .then(
-            (answer) => {
-              resolve({ ok: true, answer })
+            (response) => {
+              resolve({ ok: true, response })
             },
             (error: unknown) => {
-              resolve({ ok: false, trouble: toConnectionError(this.#spec, connection, error) })
+              resolve({ ok: false, connectionError: toConnectionError(this.#spec, connection, error) })
             },
           )
       }),
@@ -202,10 +202,15 @@ async function testMemberConnection(
   const outcome = await member.poll(Math.max(POLL_TIMEOUT_MS, deadlineMs - Date.now()), [])
   member.close()
   if (!outcome.ok) {
-    const trouble = diagnoseFailure(spec, endpoint, { trouble: null, greeting }, outcome.trouble)
-    return { steps: [failedStep(endpoint, trouble)], outcome: { ok: false, trouble } }
+    const connectionError = diagnoseFailure(
+      spec,
+      endpoint,
+      { connectionError: null, greeting },
+      outcome.connectionError,
+    )
+    return { steps: [failedStep(endpoint, connectionError)], outcome: { ok: false, connectionError } }
   }
-  const { memberId, members } = outcome.answer
+  const { memberId, members } = outcome.response
   const names = (members ?? []).map(({ id, name }) => name || id)
   return {
     outcome,
@@ -215,7 +220,7 @@ async function testMemberConnection(
         ? []
         : [passedStep(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
       passedStep(endpoint, 'status', 'passed.status', {
-        engine: engineLabel(spec.name, outcome.answer),
+        engine: engineLabel(spec.name, outcome.response),
         name: members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint,
       }),
       ...(names.length === 0 ? [] : [membersStep(endpoint, names)]),

@@ -100,7 +100,7 @@ describe('an outbox', () => {
 function receiversOf(change: Partial<ReceiversPorts> = {}) {
   const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
   const receivers = new Receivers({
-    kept: inMemoryLists(files)('receivers'),
+    stored: inMemoryLists(files)('receivers'),
     nowMs: () => 9_000,
     nameOf: () => 'orders',
     mayRun: () => Promise.resolve(false),

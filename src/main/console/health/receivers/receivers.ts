@@ -34,7 +34,7 @@ type StoredReceiver = v.InferOutput<typeof storedReceiverSchema>
 type ActiveReceiver = Omit<StoredReceiver, 'alerts'> & { readonly outbox: Outbox }
 
 export interface ReceiversPorts {
-  readonly kept: StoredList
+  readonly stored: StoredList
   readonly secrets: SecretStore
   readonly nowMs: () => number
   /** Null if there is no such cluster. */
@@ -66,7 +66,7 @@ export class Receivers {
 
   constructor(ports: ReceiversPorts) {
     this.ports = ports
-    this.all = readList(ports.kept, storedReceiverSchema).map((each) => this.open(each))
+    this.all = readList(ports.stored, storedReceiverSchema).map((each) => this.open(each))
   }
 
   readonly handlers = {
@@ -194,7 +194,7 @@ export class Receivers {
 
   private save(all: readonly ActiveReceiver[]): Result<null, 'internal'> {
     const written = writeList(
-      this.ports.kept,
+      this.ports.stored,
       all.map(({ outbox, ...receiver }) => ({ ...receiver, alerts: outbox.toStored() })),
     )
     if (written.ok) this.all = all

@@ -23,7 +23,7 @@ const ERROR_CHARACTERS_MAX = 1_000
 /** The built programs that remote hosts need. */
 export interface Programs {
   /** Source of the bootstrap script, passed to the host's Node as text. */
-  readonly entrance: string
+  readonly bootstrap: string
   readonly contents: readonly Buffer[]
   /** Manifest sent to the host. The version is a content hash, so a different build is a different version. */
   readonly wanted: Omit<BootstrapRequest, 'mark'>
@@ -44,7 +44,7 @@ export async function readPrograms(folder: string, release: string): Promise<Pro
   // Files inside app.asar have no modification time.
   const { mtime } = await stat(isPackaged ? process.execPath : path.join(folder, REMOTE_PATHS.agent))
   return {
-    entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'),
+    bootstrap: await readFile(path.join(folder, 'entrance.js'), 'utf8'),
     contents,
     wanted: { version, files },
     build: `${release}, built ${mtime.toISOString()}`,
@@ -73,14 +73,14 @@ const HINTS: Readonly<Record<Exclude<BootstrapErrorCode, 'start-failed'>, string
  * any other was too old, and runs only if its hash matches its folder name. Otherwise the login shell's PATH and the
  * usual install locations are searched.
  */
-const bootstrapScript = (entrance: string, mark: string): string => `
+const bootstrapScript = (bootstrap: string, mark: string): string => `
 node=$(ls "$HOME"/${REMOTE_PATHS.root}/${REMOTE_PATHS.node}/*/node 2>/dev/null | tail -n 1)
 if [ -n "$node" ] && [ "$(sha256sum < "$node" | cut -c 1-${VERSION_CHARACTERS})" != "$(basename "$(dirname "$node")")" ]; then
   echo ${mark}; echo '{"kind":"failed","code":"agent-changed","text":"The Node in ~/${REMOTE_PATHS.root}/${REMOTE_PATHS.node} is not what Quorate put there. It was not started."}'; exit
 fi
 [ -n "$node" ] || node=$(command -v node || for each in /usr/local/bin/node /opt/homebrew/bin/node "$HOME"/.nvm/versions/node/*/bin/node; do [ -x "$each" ] && echo "$each"; done | tail -n 1)
 if [ -z "$node" ]; then echo ${mark}; echo '{"kind":"failed","code":"no-node","text":"There is no Node."}'; exit; fi
-exec "$node" --input-type=module -e ${shellQuote(entrance)}`
+exec "$node" --input-type=module -e ${shellQuote(bootstrap)}`
 
 /** Connects to the host daemon, installing Node first if the host has no suitable one. */
 export async function connectDaemon(
@@ -97,10 +97,10 @@ export async function connectDaemon(
 
 async function runBootstrap(
   connection: Connection,
-  { entrance, contents, wanted }: Programs,
+  { bootstrap, contents, wanted }: Programs,
 ): Promise<Result<DaemonConnection, BootstrapErrorCode | SshErrorCode>> {
   const mark = randomBytes(16).toString('hex')
-  const process = await connection.run(bootstrapScript(entrance, mark))
+  const process = await connection.run(bootstrapScript(bootstrap, mark))
   if (!process.ok) return process
   const { stream, stderrTail } = process.value
   const lines = new LineReader(stream)

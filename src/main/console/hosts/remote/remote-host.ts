@@ -1,5 +1,4 @@
 /** A remote machine as a `Host`, accessed through its host daemon. Responses are untrusted and are validated. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
 import {
@@ -37,6 +36,7 @@ import {
   rebootReason,
   type StartRecord,
 } from './start-record'
+import { waitUntil } from '../../time/wait'
 
 export interface RemoteHostOptions {
   readonly name: string
@@ -223,11 +223,10 @@ export class RemoteHost implements Host {
           this.call('agent.signal', { name, pid, signal }, v.null()),
           this.send(name, pid, { kind: 'stop' }),
         ])
-      for (
-        const endMs = performance.now() + AGENT_LIMITS.stopTimeoutMs;
-        remaining().length > 0 && performance.now() < endMs;
-      )
-        await sleep(STOP_CHECK_INTERVAL_MS)
+      await waitUntil(() => remaining().length === 0, {
+        timeoutMs: AGENT_LIMITS.stopTimeoutMs,
+        intervalMs: STOP_CHECK_INTERVAL_MS,
+      })
     }
     return remaining().length === 0
       ? ok(null)

@@ -14,7 +14,7 @@ import { leadersFirst } from '../leadership'
 export interface ShardGroupState {
   readonly id: number
   /** Each member's observation, reduced to this group. The leader comes first. */
-  readonly words: readonly NodeObservation[]
+  readonly observations: readonly NodeObservation[]
   /** Null unless a majority of the voters follows the leader. */
   readonly leaderId: string | null
   readonly members: readonly string[]
@@ -57,7 +57,7 @@ export function groupIn(
   )
   return {
     id,
-    words,
+    observations: words,
     leaderId: 2 * agreeing.length > voters.length ? (claimant ?? null) : null,
     members: members.map((each) => each.id),
     voters,
@@ -82,8 +82,9 @@ export const groupKeepsQuorumWithout = ({ voters, agreeing }: ShardGroupState, n
 export const hasMembers = ({ members, voters }: ShardGroupState, wanted: readonly string[]): boolean =>
   members.length === wanted.length && wanted.every((each) => voters.includes(each))
 
-export const sizeOf = ({ words }: ShardGroupState): { readonly keys: number; readonly bytes: number } | undefined =>
-  words[0]?.groups[0]?.shard
+export const sizeOf = ({
+  observations,
+}: ShardGroupState): { readonly keys: number; readonly bytes: number } | undefined => observations[0]?.groups[0]?.shard
 
 export function stateOf(
   observations: readonly NodeObservation[],
@@ -111,7 +112,7 @@ export function stateOf(
  * its log.
  */
 export function currentTable(observations: readonly NodeObservation[]): ShardTable | null {
-  const { leaderId, words } = groupIn(observations, CONFIGURATION_GROUP)
+  const { leaderId, observations: words } = groupIn(observations, CONFIGURATION_GROUP)
   const leaderGroup = leaderId === null ? undefined : words[0]?.groups[0]
   if (leaderGroup === undefined || isUnknown(leaderGroup.log.applied) || isUnknown(leaderGroup.log.last)) return null
   return leaderGroup.log.applied.value === leaderGroup.log.last.value ? (leaderGroup.placement?.table ?? null) : null

@@ -2,20 +2,20 @@
 import type { ShardChange, ShardsPlan, shardsContract } from '../../../../contract/shards'
 import type { Result } from '../../../../core/base'
 import type { Handlers } from '../../../../wire/handlers'
-import { consoleEvent } from '../../clusters/events'
 import { changeShards, planRecovery, planShards, shardsState, type ManagedClusters } from '..'
 import type { ManagedHandlersOptions } from '../handlers'
+import { consoleEvent } from '../../clusters'
 
 const affectedGroup = (change: ShardChange, { added }: ShardsPlan): number =>
   change.kind === 'remove' ? change.group : change.kind === 'move' ? change.to : (added[0]?.group ?? 0)
 
-export function shardHandlers({ sandbox, nowMs, onEvent }: ManagedHandlersOptions): Handlers<typeof shardsContract> {
+export function shardHandlers({ managed, nowMs, onEvent }: ManagedHandlersOptions): Handlers<typeof shardsContract> {
   const withCluster = <Value, Code extends string>(
     clusterId: string,
     work: (cluster: NonNullable<ReturnType<ManagedClusters['cluster']>>) => Promise<Result<Value, Code>>,
   ) => {
-    const cluster = sandbox.cluster(clusterId)
-    return cluster === undefined ? sandbox.notManaged(clusterId) : work(cluster)
+    const cluster = managed.cluster(clusterId)
+    return cluster === undefined ? managed.notManaged(clusterId) : work(cluster)
   }
   return {
     'shards.state': ({ clusterId }) => withCluster(clusterId, shardsState),

@@ -62,10 +62,10 @@ export function restartInGroups(
       isCaughtUp: () =>
         groups
           .filter(({ id, members }) => id === CONFIGURATION_GROUP || members.includes(nodeId))
-          .map(({ id, words, leaderId }) => {
-            targets.set(id, targets.get(id) ?? highestCommitted(words))
+          .map(({ id, observations, leaderId }) => {
+            targets.set(id, targets.get(id) ?? highestCommitted(observations))
             return hasCaughtUp(
-              words.find((each) => each.nodeId === nodeId),
+              observations.find((each) => each.nodeId === nodeId),
               leaderId,
               targets.get(id) ?? null,
             )

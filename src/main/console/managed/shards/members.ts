@@ -128,16 +128,16 @@ export function nodeChangeOperation(
 function catchUpStep(cluster: Cluster, nodeId: string): OperationStep['run'] {
   let target: bigint | null = null
   return async (_at, forMs) => {
-    const { words, leaderId } = groupIn((await cluster.refresh()).observations, CONFIGURATION_GROUP)
+    const { observations, leaderId } = groupIn((await cluster.refresh()).observations, CONFIGURATION_GROUP)
     if (
       hasCaughtUp(
-        words.find((each) => each.nodeId === nodeId),
+        observations.find((each) => each.nodeId === nodeId),
         leaderId,
         target,
       )
     )
       return ok('changing')
-    target = highestCommitted(words)
+    target = highestCommitted(observations)
     if (cluster.phase === 'running' && forMs < MANAGED_LIMITS.replaceCatchUpTimeoutMs) return ok('catching-up')
     return fail(
       'not-caught-up',

@@ -92,7 +92,8 @@ async function moveReplicas(
     if (options.isForced !== true && options.by === undefined && nodes.length < REPLICAS)
       return { text: `Fewer than ${REPLICAS} of the other nodes answer.`, isStuck: true }
     const isGone = (entry: ShardEntry): boolean =>
-      groupOfEntry(observations, entry).words.length === 0 && entry.members.some((id) => options.leaving.includes(id))
+      groupOfEntry(observations, entry).observations.length === 0 &&
+      entry.members.some((id) => options.leaving.includes(id))
     const gone = options.isForced === true ? groups.find(isGone) : undefined
     const sent = await sendChange(
       cluster,

@@ -27,7 +27,7 @@ const groupsWithoutQuorum = (observations: readonly NodeObservation[]): readonly
 /** Returns what a recovery would lose now. Pure. */
 export function lossesIn(observations: readonly NodeObservation[]): RecoveryLosses {
   const [table, withoutQuorum] = [placementIn(observations)?.table, groupsWithoutQuorum(observations)]
-  const groups = withoutQuorum.map(({ id, words, members }) => ({
+  const groups = withoutQuorum.map(({ id, observations: words, members }) => ({
     group: id,
     survivor: mostUpToDateFirst(words)[0]?.nodeId ?? null,
     lost: members.filter((each) => !respondingNodes(observations).includes(each)),
@@ -35,7 +35,8 @@ export function lossesIn(observations: readonly NodeObservation[]): RecoveryLoss
   }))
   // The most up-to-date member represents each group.
   const shards = groupsIn(observations).flatMap(
-    ({ words }) => words.find(({ nodeId }) => nodeId === mostUpToDateFirst(words)[0]?.nodeId)?.groups[0]?.shard ?? [],
+    ({ observations }) =>
+      observations.find(({ nodeId }) => nodeId === mostUpToDateFirst(observations)[0]?.nodeId)?.groups[0]?.shard ?? [],
   )
   const halfDone = new Map<string, PartialTransaction>()
   for (const { id, coordinator, groups: involved, keys, keyCount } of shards.flatMap(({ prepared }) => prepared)) {
@@ -68,7 +69,7 @@ export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLo
     return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
   const [losses, withoutQuorum] = [
     lossesIn(observations),
-    groupsWithoutQuorum(observations).filter(({ words }) => words.length > 0),
+    groupsWithoutQuorum(observations).filter(({ observations }) => observations.length > 0),
   ]
   if (losses.groups.length === 0 && cluster.lost.length === 0) {
     return fail(
@@ -127,15 +128,17 @@ async function forceGroups(
   const written = await cluster.markLost(lost)
   // Send the new lineages before any log index is reused.
   for (const { nodeId } of written.ok ? file.nodes : []) cluster.node(nodeId)?.applyAddresses()
-  const starts = withoutQuorum.flatMap(({ id, words }) =>
-    mostUpToDateFirst(words)
+  const starts = withoutQuorum.flatMap(({ id, observations }) =>
+    mostUpToDateFirst(observations)
       .slice(0, 1)
       .map(({ nodeId, lastIndex }) => ({
         nodeId,
         start: {
           group: id,
           lastIndex: Number(lastIndex),
-          members: cluster.members.filter((each) => words.some((observation) => observation.nodeId === each.nodeId)),
+          members: cluster.members.filter((each) =>
+            observations.some((observation) => observation.nodeId === each.nodeId),
+          ),
         },
       })),
   )

@@ -8,6 +8,7 @@ import type { Cluster } from '../cluster'
 import type { ControlCode } from '../control-requests'
 import { MANAGED_LIMITS } from '../limits'
 import { groupsIn, stateOf } from './groups'
+import { retry } from '../../time/wait'
 
 export type TableCode = 'not-sharded' | 'no-table'
 
@@ -25,12 +26,12 @@ export async function observeUntil(
   withinMs: number,
   condition: (observations: readonly NodeObservation[]) => boolean,
 ): Promise<readonly NodeObservation[]> {
-  const endMs = performance.now() + withinMs
-  for (;;) {
-    const { observations } = await cluster.refresh()
-    if (condition(observations) || cluster.phase !== 'running' || performance.now() >= endMs) return observations
-    await new Promise((resolve) => setTimeout(resolve, MANAGED_LIMITS.leaderSearchEveryMs))
-  }
+  const moment = await retry(
+    () => cluster.refresh(),
+    ({ observations }) => !condition(observations) && cluster.phase === 'running',
+    { timeoutMs: withinMs, intervalMs: MANAGED_LIMITS.leaderSearchEveryMs },
+  )
+  return moment.observations
 }
 
 export const allGroupsHaveLeaders = (observations: readonly NodeObservation[]): boolean =>

@@ -33,10 +33,10 @@ import {
   connectionUnresponsive,
   timeoutFailure,
 } from '../failures'
-import { isUnresponsive } from '../liveness'
 import { respondToPrompt, ASKPASS_SCRIPT, AskpassParser, type AskpassPrompt } from './askpass'
 import { forwardSocket, openChannel } from './channel'
 import { SshLogParser } from './log-parser'
+import { isUnresponsive } from '../../timeout'
 
 export interface SystemSshOptions {
   readonly settings: HostSettings

@@ -36,11 +36,11 @@ export function fullMomentOf(cluster: FakeCluster, atMs: number): DerivationInpu
   const derivationState = cachedDerivationState(cluster, sampleTimes.join(), () =>
     buildDerivationState(sampleTimes.map((each) => momentOf(cluster, each))),
   )
-  return { moment, thresholds: DEFAULT_THRESHOLDS, earlier: derivationState }
+  return { moment, thresholds: DEFAULT_THRESHOLDS, prior: derivationState }
 }
 
 export function viewOf(cluster: FakeCluster, atMs: number): ClusterView {
-  const { moment, thresholds, earlier: derivationState } = fullMomentOf(cluster, atMs)
+  const { moment, thresholds, prior: derivationState } = fullMomentOf(cluster, atMs)
   const derivation = derive(moment, atMs, thresholds, derivationState)
   return { moment: withShownGroups(moment, derivation), derivation, thresholds }
 }

@@ -213,7 +213,7 @@ function clusterHandlers(fakeState: FakeState): PartialHandlers {
     'clusters.view': ({ clusterId }) => fakeState.withCluster(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
     'groups.list': ({ clusterId, atMs, ...query }) =>
       fakeState.withCluster(clusterId, ({ cluster }) => {
-        const { moment, thresholds, earlier } = fullMomentOf(cluster, atMs ?? Date.now())
+        const { moment, thresholds, prior: earlier } = fullMomentOf(cluster, atMs ?? Date.now())
         return listGroups(query, moment, thresholds, earlier)
       }),
     'groups.view': ({ clusterId, atMs, groupId }) => {

@@ -245,7 +245,7 @@ export function useMemberMetrics(
 export function useMetricFormatter(clusterId: string) {
   const derivation = useDerivation(clusterId)
   const { t, locale } = useI18n()
-  const labelsOf = ({ own }: MetricRow) => own?.words[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
+  const labelsOf = ({ own }: MetricRow) => own?.translations[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
   const format = useFormat()
   return {
     titleOf: (row: MetricRow): string =>

@@ -102,8 +102,8 @@ etcd_network_peer_received_bytes_total{From="c"} 500
 
 test('a member that never started is down and named, and a removed peer is left out', () => {
   const members = [memberOf('a'), { ...memberOf('b'), name: '', clientURLs: [] }]
-  const { said } = buildMemberResponse(answer({}, { members, health: healthOf('', { gone: 'down' }) }))
-  expect([said.peerStatus, said.readings]).toEqual([
+  const { report } = buildMemberResponse(answer({}, { members, health: healthOf('', { gone: 'down' }) }))
+  expect([report.peerStatus, report.readings]).toEqual([
     { b: 'down' },
     [{ rule: 'etcd.member-unstarted', about: null, subject: 'b' }],
   ])
@@ -111,6 +111,6 @@ test('a member that never started is down and named, and a removed peer is left 
 
 test('a leader that hands over marks the switchover as planned', () => {
   const handingTo = (leadtransferee: string) =>
-    buildMemberResponse(answer({}, { raft: { ...raftWith(12n, 12n), leadtransferee } })).said.isSwitchingOver
+    buildMemberResponse(answer({}, { raft: { ...raftWith(12n, 12n), leadtransferee } })).report.isSwitchingOver
   expect([handingTo('0'), handingTo('b')]).toEqual([undefined, true])
 })

@@ -14,7 +14,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
     unit: 'count',
     whole: 'highest',
     rule: 'etcd.too-many-requests',
-    words: {
+    translations: {
       en: {
         title: 'Entries to apply',
         help: 'Committed minus applied proposals; above 5,000 a member refuses writes.',
@@ -27,7 +27,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
     name: 'etcd.keys',
     unit: 'count',
     whole: 'highest',
-    words: {
+    translations: {
       en: { title: 'Keys', help: 'Keys in the store, from etcd_debugging_mvcc_keys_total.' },
       'zh-CN': { title: '键数量', help: '存储中的键数，来自 etcd_debugging_mvcc_keys_total。' },
     },
@@ -36,7 +36,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
     name: 'etcd.watchers',
     unit: 'count',
     whole: 'sum',
-    words: {
+    translations: {
       en: { title: 'Watchers', help: 'Watches that clients hold open, from etcd_debugging_mvcc_watcher_total.' },
       'zh-CN': { title: '监听数', help: '客户端保持的监听数，来自 etcd_debugging_mvcc_watcher_total。' },
     },

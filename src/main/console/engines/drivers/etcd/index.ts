@@ -13,7 +13,7 @@ export { openCanary, readKey } from './keys'
 
 interface AuthReport {
   readonly step: ConnectionTestStep | null
-  readonly trouble: ConnectionError | null
+  readonly connectionError: ConnectionError | null
 }
 
 async function testAuthentication(
@@ -24,15 +24,15 @@ async function testAuthentication(
   const state = await member.token.get(deadlineMs)
   switch (state.kind) {
     case 'not-needed':
-      return { step: null, trouble: null }
+      return { step: null, connectionError: null }
     case 'held':
-      return { step: step(endpoint, 'auth', 'passed.password'), trouble: null }
+      return { step: step(endpoint, 'auth', 'passed.password'), connectionError: null }
     case 'rejected':
-      return { step: failedStep(endpoint, state.trouble), trouble: state.trouble }
+      return { step: failedStep(endpoint, state.connectionError), connectionError: state.connectionError }
     case 'none': {
       const text = `${endpoint} gives no token, so the password was not checked.`
       const hint = 'A login needs a quorum, and a learner takes none. Observing goes on without a token.'
-      return { step: { endpoint, step: 'auth', ok: false, code: 'unreachable', text, hint }, trouble: null }
+      return { step: { endpoint, step: 'auth', ok: false, code: 'unreachable', text, hint }, connectionError: null }
     }
   }
 }
@@ -45,7 +45,7 @@ function statusStep(endpoint: string, response: EtcdResponse): ConnectionTestSte
   return step(endpoint, 'status', key, { ...identity, leader, term: raftTerm.toString() })
 }
 
-function describeMembers(endpoint: string, response: EtcdResponse): ConnectionTestStep {
+function memberListStep(endpoint: string, response: EtcdResponse): ConnectionTestStep {
   const failed = (text: string, hint: string): ConnectionTestStep => ({
     endpoint,
     step: 'members',
@@ -83,7 +83,7 @@ export async function testConnection(
   const steps: ConnectionTestStep[] = []
   const failWith = (failure: ConnectionError): DriverTestResult => ({
     steps: [...steps, failedStep(endpoint, failure)],
-    outcome: { ok: false, trouble: failure },
+    outcome: { ok: false, connectionError: failure },
   })
   if ((greeting.kind === 'http' || greeting.kind === 'other') && (await isOtherServer(endpoint, access, deadlineMs)))
     return failWith(wrongEngineError(endpoint, ETCD, greeting.what))
@@ -91,16 +91,18 @@ export async function testConnection(
   try {
     const auth = await testAuthentication(endpoint, member, deadlineMs)
     if (auth.step !== null) steps.push(auth.step)
-    if (auth.trouble !== null) return { steps, outcome: { ok: false, trouble: auth.trouble } }
+    if (auth.connectionError !== null) return { steps, outcome: { ok: false, connectionError: auth.connectionError } }
     const read = await member.read(Math.max(1_000, deadlineMs - Date.now()))
     // A port that has responded over gRPC is etcd, regardless of its response to the greeting.
-    const isEtcd = greeting.kind !== 'silent' || (!read.ok && read.trouble.step === 'auth')
+    const isEtcd = greeting.kind !== 'silent' || (!read.ok && read.connectionError.step === 'auth')
     if (!read.ok)
       return failWith(
-        isEtcd ? read.trouble : diagnoseFailure(ETCD, endpoint, { trouble: null, greeting }, read.trouble),
+        isEtcd
+          ? read.connectionError
+          : diagnoseFailure(ETCD, endpoint, { connectionError: null, greeting }, read.connectionError),
       )
-    steps.push(statusStep(endpoint, read.answer), describeMembers(endpoint, read.answer))
-    return { steps, outcome: { ok: true, answer: buildMemberResponse(read.answer) } }
+    steps.push(statusStep(endpoint, read.response), memberListStep(endpoint, read.response))
+    return { steps, outcome: { ok: true, response: buildMemberResponse(read.response) } }
   } finally {
     member.close()
   }

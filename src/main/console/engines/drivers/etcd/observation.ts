@@ -167,7 +167,7 @@ function buildAnonymousResponse(response: EtcdResponse): MemberResponse {
     clusterId: response.status.header.cluster_id,
     memberId: null,
     members: null,
-    said: { ...observation, groups: [group], readings: reasons },
+    report: { ...observation, groups: [group], readings: reasons },
   }
 }
 
@@ -182,7 +182,7 @@ export function buildMemberResponse(response: EtcdResponse, known: readonly Know
     clusterId: header.cluster_id,
     memberId: header.member_id,
     members: members?.map(toKnownMember) ?? null,
-    said: buildObservation(response, known),
+    report: buildObservation(response, known),
   }
 }
 
@@ -207,7 +207,7 @@ function noticeReadings({ status, members, refusal, portWithoutMetrics }: EtcdRe
   ]
 }
 
-export function buildObservation(response: EtcdResponse, known: readonly KnownMember[] = []): MemberResponse['said'] {
+export function buildObservation(response: EtcdResponse, known: readonly KnownMember[] = []): MemberResponse['report'] {
   const { status, raft, health } = response
   const { cluster_id: clusterId, member_id: memberId } = status.header
   const position = (value: bigint): Position => ({ unit: 'entries', lineage: clusterId ?? GROUP_ID, value })

@@ -23,8 +23,8 @@ import { TokenHolder } from './token'
 import { MetricsScraper } from './member-metrics'
 
 export type ReadOutcome =
-  | { readonly ok: true; readonly answer: EtcdResponse }
-  | { readonly ok: false; readonly trouble: ConnectionError }
+  | { readonly ok: true; readonly response: EtcdResponse }
+  | { readonly ok: false; readonly connectionError: ConnectionError }
 
 type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
 
@@ -48,7 +48,7 @@ export class EtcdMemberConnection implements MemberClient {
   /** Alarms from /health; null if it has not reported them. */
   #alarms: readonly string[] | null = null
   #hasResponded = false
-  #diagnosis: { readonly about: string; readonly trouble: ConnectionError; readonly atMs: number } | null = null
+  #diagnosis: { readonly about: string; readonly connectionError: ConnectionError; readonly atMs: number } | null = null
   #diagnosing: Promise<ConnectionError> | null = null
   #consecutiveTimeouts = 0
 
@@ -72,7 +72,7 @@ export class EtcdMemberConnection implements MemberClient {
   async poll(timeoutMs: number, known: readonly KnownMember[] = []): Promise<PollResult> {
     const [previousMembers, deadlineMs] = [this.#members, Date.now() + timeoutMs]
     const read = await this.read(timeoutMs, known)
-    this.#members = read.ok ? read.answer.members : null
+    this.#members = read.ok ? read.response.members : null
     if (!read.ok) {
       this.#scraper.reset('not-measured')
       this.#stalls.reset()
@@ -81,19 +81,19 @@ export class EtcdMemberConnection implements MemberClient {
     if (this.#isScrapeDue()) void this.#scraper.refresh()
     // A one-shot check needs the quota from the first scrape and peer liveness from the second.
     if (this.#scraper.scrapeCount < 2) await withTimeoutOr(this.#scraper.refresh(), waitBudgetMs(deadlineMs), undefined)
-    const measured = { ...read.answer, health: this.#scraper.latest }
+    const measured = { ...read.response, health: this.#scraper.latest }
     const { ids: stalled, recheckInMs } = this.#stalls.update(laggingIndexes(measured), performance.now())
     const repollInMs = this.#hasResponded ? recheckInMs : 0
     this.#hasResponded = true
     return {
       ok: true,
-      answer: {
+      response: {
         ...buildMemberResponse(
           { ...measured, stalled, ...(this.#scraper.hasFailed && { portWithoutMetrics: this.#http.port }) },
           known,
         ),
         ...(previousMembers !== null && previousMembers === this.#members && { repeatsMembers: true }),
-        ...(repollInMs !== null && { moreToTell: delay(repollInMs) }),
+        ...(repollInMs !== null && { pendingUpdate: delay(repollInMs) }),
       },
     }
   }
@@ -103,14 +103,14 @@ export class EtcdMemberConnection implements MemberClient {
     const deadlineMs = Date.now() + timeoutMs
     this.#token.known = known
     const tokenState = await this.#token.get(Date.now() + waitBudgetMs(deadlineMs))
-    if (tokenState.kind === 'rejected') return { ok: false, trouble: tokenState.trouble }
+    if (tokenState.kind === 'rejected') return { ok: false, connectionError: tokenState.connectionError }
     const { status, rttMs } = await this.#timedStatus(deadlineMs)
     if (!status.ok) {
       const refusal = statusAuthFailureOf(status.error, this.#access.auth !== null)
       if (refusal !== null) return this.#readWithoutStatus(refusal, rttMs, deadlineMs, known)
       const failure = await this.#classifyFailure(status, timeoutMs, deadlineMs)
       this.#countTimeout(failure)
-      return { ok: false, trouble: failure }
+      return { ok: false, connectionError: failure }
     }
     this.#consecutiveTimeouts = 0
     const { leader, header, raftTerm } = status.value
@@ -124,7 +124,7 @@ export class EtcdMemberConnection implements MemberClient {
       isFollower ? null : this.#readRaft(deadlineMs),
     ])
     this.#diagnosis = null
-    return { ok: true, answer: { status: status.value, members, raft, rttMs } }
+    return { ok: true, response: { status: status.value, members, raft, rttMs } }
   }
 
   /**
@@ -146,10 +146,17 @@ export class EtcdMemberConnection implements MemberClient {
     const [raft] = await Promise.all([this.#readRaft(deadlineMs), this.#readAlarms(deadlineMs)])
     const { metrics } = this.#scraper.latest
     const status = metrics && statusFromHttpEndpoints(metrics, raft, this.#clusterId, this.#alarms ?? [])
-    if (status === null) return { ok: false, trouble: statusUnavailableError(endpoint, refusal) }
+    if (status === null) return { ok: false, connectionError: statusUnavailableError(endpoint, refusal) }
     return {
       ok: true,
-      answer: { status, members: list?.members ?? null, raft, rttMs, refusal, areAlarmsUnknown: this.#alarms === null },
+      response: {
+        status,
+        members: list?.members ?? null,
+        raft,
+        rttMs,
+        refusal,
+        areAlarmsUnknown: this.#alarms === null,
+      },
     }
   }
 
@@ -222,7 +229,7 @@ export class EtcdMemberConnection implements MemberClient {
     const now = Date.now()
     const known = this.#diagnosis
     if (known !== null && known.about === errorDetails && Math.abs(now - known.atMs) < DIAGNOSIS_INTERVAL_MS)
-      return known.trouble
+      return known.connectionError
     this.#diagnosing ??= this.#diagnose(errorDetails, failure, timeoutMs).finally(() => {
       this.#diagnosing = null
     })
@@ -232,7 +239,7 @@ export class EtcdMemberConnection implements MemberClient {
   async #diagnose(errorDetails: string, grpc: ConnectionError, timeoutMs: number): Promise<ConnectionError> {
     const { endpoint } = this.channel
     const failure = diagnoseFailure(ETCD, endpoint, await testTransport(ETCD, endpoint, this.#access, timeoutMs), grpc)
-    this.#diagnosis = { about: errorDetails, trouble: failure, atMs: Date.now() }
+    this.#diagnosis = { about: errorDetails, connectionError: failure, atMs: Date.now() }
     return failure
   }
 }

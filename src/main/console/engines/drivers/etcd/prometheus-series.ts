@@ -6,7 +6,7 @@ const BACKEND_COMMIT = 'etcd_disk_backend_commit_duration_seconds_bucket'
 /** Lag is omitted: members are scraped seconds apart, which would hide a follower lag of milliseconds. */
 export const PROMETHEUS_SERIES: PrometheusMapping = {
   identity: { metric: 'etcd_server_id', labels: ['server_id'] },
-  figures: {
+  metrics: {
     'flush-p50-ms': { metric: WAL_FSYNC, as: { percentile: 0.5 } },
     'flush-p99-ms': { metric: WAL_FSYNC, as: { percentile: 0.99 } },
     'commit-p50-ms': { metric: BACKEND_COMMIT, as: { percentile: 0.5 } },

@@ -14,16 +14,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 250, unit: 'ms' },
     pendingForMs: 10 * 60_000,
     source: SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Slow database commits',
-        says: 'The slowest database commits of {name} take {valueMs}; the limit is {limitMs}.',
+        message: 'The slowest database commits of {name} take {valueMs}; the limit is {limitMs}.',
         cause: 'The disk is slow or shared, or the database is being defragmented.',
         advice: 'Look at the flush times of the member, and at other work on its disk.',
       },
       'zh-CN': {
         title: '数据库提交缓慢',
-        says: '{name} 最慢的数据库提交耗时 {valueMs}；上限为 {limitMs}。',
+        message: '{name} 最慢的数据库提交耗时 {valueMs}；上限为 {limitMs}。',
         cause: '磁盘较慢或被共用，或数据库正在整理碎片。',
         advice: '查看该成员的刷盘耗时，以及其磁盘上的其他负载。',
       },
@@ -36,16 +36,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 15 * 60_000,
     isEffect: true,
     source: SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Proposals fail',
-        says: '{value} proposals of {name} fail each second; the limit is {limit}.',
+        message: '{value} proposals of {name} fail each second; the limit is {limit}.',
         cause: 'Leaders change often, or the member is cut off from the majority.',
         advice: 'Look at the leader changes, and at the links of the member.',
       },
       'zh-CN': {
         title: '提案失败',
-        says: '{name} 每秒有 {value} 个提案失败；上限为 {limit}。',
+        message: '{name} 每秒有 {value} 个提案失败；上限为 {limit}。',
         cause: '领导者频繁更换，或该成员与多数派隔离。',
         advice: '查看领导者的更换情况，以及该成员的链路。',
       },
@@ -57,17 +57,17 @@ export const RULES: readonly EngineRule[] = [
     stopsWrites: true,
     pendingForMs: 0,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Database at its quota',
-        says: 'The database of {reporters} has reached its quota. The next write raises the alarm NOSPACE.',
+        message: 'The database of {reporters} has reached its quota. The next write raises the alarm NOSPACE.',
         cause:
           'The data has grown, old revisions are not compacted, or the alarm was disarmed before a defragmentation.',
         advice: 'Compact, then defragment each member, or raise --quota-backend-bytes.',
       },
       'zh-CN': {
         title: '数据库达到配额',
-        says: '{reporters} 的数据库已达到配额。下一次写入将触发 NOSPACE 告警。',
+        message: '{reporters} 的数据库已达到配额。下一次写入将触发 NOSPACE 告警。',
         cause: '数据增长、旧版本未压缩，或在碎片整理之前就解除了告警。',
         advice: '先压缩，再对每个成员做碎片整理；或调高 --quota-backend-bytes。',
       },
@@ -78,16 +78,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     pendingForMs: 1_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Leader refuses requests',
-        says: '{name} has more than 5,000 committed entries to apply, and answers writes with "too many requests".',
+        message: '{name} has more than 5,000 committed entries to apply, and answers writes with "too many requests".',
         cause: 'Clients write faster than the member applies, or a slow disk or an expensive request holds it up.',
         advice: 'Reduce the load. Look for "apply request took too long" in its log, and at its backend commit times.',
       },
       'zh-CN': {
         title: '领导者拒绝请求',
-        says: '{name} 有超过 5,000 条已提交的条目尚未应用，对写入返回“too many requests”。',
+        message: '{name} 有超过 5,000 条已提交的条目尚未应用，对写入返回“too many requests”。',
         cause: '客户端写入快于该成员的应用速度，或慢磁盘、高开销请求拖住了它。',
         advice: '降低负载。在其日志中查找“apply request took too long”，并查看后端提交耗时。',
       },
@@ -98,16 +98,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     pendingForMs: 2_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Leader makes no progress',
-        says: 'Writes wait at {name}, which has applied none for seconds.',
+        message: 'Writes wait at {name}, which has applied none for seconds.',
         cause: 'Its disk hangs, or no majority acknowledges its entries.',
         advice: 'Look at the disk of the leader, then at the disks and links of the followers.',
       },
       'zh-CN': {
         title: '领导者没有进展',
-        says: '写入在 {name} 上等待，它已有数秒未应用任何写入。',
+        message: '写入在 {name} 上等待，它已有数秒未应用任何写入。',
         cause: '它的磁盘卡住，或没有多数派确认它的条目。',
         advice: '先查看领导者的磁盘，再查看跟随者的磁盘和链路。',
       },
@@ -118,17 +118,17 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     pendingForMs: 5_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Follower acknowledges nothing',
-        says: '{name} has acknowledged no new entries for seconds, so it adds nothing to the quorum.',
+        message: '{name} has acknowledged no new entries for seconds, so it adds nothing to the quorum.',
         cause: 'Its disk hangs, or the entries of the leader do not reach it.',
         advice:
           'Look at the disk of its WAL, and at its link to the leader. Stop no other member until it has caught up.',
       },
       'zh-CN': {
         title: '跟随者不再确认',
-        says: '{name} 已有数秒未确认新条目，因此对法定人数没有贡献。',
+        message: '{name} 已有数秒未确认新条目，因此对法定人数没有贡献。',
         cause: '它的磁盘卡住，或领导者的条目到不了它。',
         advice: '查看其 WAL 所在的磁盘，以及它到领导者的链路。在它追上之前，不要停止其他成员。',
       },
@@ -139,16 +139,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     pendingForMs: 5_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Member applies too slowly',
-        says: '{name} does not keep up with applying committed entries. Writes that are sent to it fail.',
+        message: '{name} does not keep up with applying committed entries. Writes that are sent to it fail.',
         cause: 'Its disk is slow, it restores a snapshot, or an expensive request holds it up.',
         advice: 'Send clients to the other members. Look at its backend commit times, and at its log.',
       },
       'zh-CN': {
         title: '成员应用过慢',
-        says: '{name} 来不及应用已提交的条目。发往它的写入会失败。',
+        message: '{name} 来不及应用已提交的条目。发往它的写入会失败。',
         cause: '它的磁盘较慢、正在恢复快照，或被高开销请求拖住。',
         advice: '让客户端改连其他成员。查看它的后端提交耗时和日志。',
       },
@@ -159,10 +159,10 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     pendingForMs: 0,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Member was never started',
-        says: 'The member {subject} was added and has never started.',
+        message: 'The member {subject} was added and has never started.',
         cause:
           'Its process was not started after member add, or its peer URL is wrong. A voter counts toward the quorum from the moment it is added.',
         advice:
@@ -170,7 +170,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: '成员从未启动',
-        says: '成员 {subject} 已被添加，但从未启动。',
+        message: '成员 {subject} 已被添加，但从未启动。',
         cause: '执行 member add 后没有启动它的进程，或它的 peer URL 有误。投票成员从添加那一刻起就计入法定人数。',
         advice:
           '用 --initial-cluster-state existing 启动它，或用 etcdctl member remove 移除它（需要法定人数）。新成员请先以学习者身份添加。',
@@ -182,16 +182,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     pendingForMs: 10_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Alarms are not known',
-        says: '{name} shows no status, and /health does not confirm that it is free of alarms.',
+        message: '{name} shows no status, and /health does not confirm that it is free of alarms.',
         cause: 'An alarm may be raised, which /health does not name in etcd 3.4, or that page cannot be read.',
         advice: 'Run etcdctl alarm list.',
       },
       'zh-CN': {
         title: '告警状态未知',
-        says: '{name} 不提供状态，/health 也未确认它没有告警。',
+        message: '{name} 不提供状态，/health 也未确认它没有告警。',
         cause: '可能已触发告警（etcd 3.4 的 /health 不给出告警名称），或该页面无法读取。',
         advice: '运行 etcdctl alarm list。',
       },
@@ -200,16 +200,17 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'etcd.status-denied',
     ...NOTICE,
-    words: {
+    translations: {
       en: {
         title: 'Status needs the role root',
-        says: 'The login is accepted, but this version of etcd shows its status only to the role root. Quorate reads /metrics instead.',
+        message:
+          'The login is accepted, but this version of etcd shows its status only to the role root. Quorate reads /metrics instead.',
         cause: 'Status takes root in 3.4.42 to 3.4.45, 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11.',
         advice: 'Upgrade to 3.5.32 or 3.6.12, grant the role root, or switch this rule off.',
       },
       'zh-CN': {
         title: '读取状态需要 root 角色',
-        says: '登录已被接受，但此版本的 etcd 只向 root 角色提供状态。Quorate 改为读取 /metrics。',
+        message: '登录已被接受，但此版本的 etcd 只向 root 角色提供状态。Quorate 改为读取 /metrics。',
         cause: '在 3.4.42 至 3.4.45、3.5.28 至 3.5.31 和 3.6.0 至 3.6.11 中，Status 需要 root。',
         advice: '升级到 3.5.32 或 3.6.12，授予 root 角色，或关闭此规则。',
       },
@@ -219,16 +220,16 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.no-token',
     isEffect: true,
     ...NOTICE,
-    words: {
+    translations: {
       en: {
         title: 'No token is to be had',
-        says: 'Quorate gets no token from {reporters}, because a login needs a quorum. It reads /metrics instead.',
+        message: 'Quorate gets no token from {reporters}, because a login needs a quorum. It reads /metrics instead.',
         cause: 'etcd commits each login through Raft. This says nothing against the password.',
         advice: 'Bring the quorum back. Quorate then logs in by itself.',
       },
       'zh-CN': {
         title: '无法获得令牌',
-        says: '登录需要法定人数，因此 Quorate 无法从 {reporters} 获得令牌，改为读取 /metrics。',
+        message: '登录需要法定人数，因此 Quorate 无法从 {reporters} 获得令牌，改为读取 /metrics。',
         cause: 'etcd 通过 Raft 提交每次登录。这并不说明密码有误。',
         advice: '恢复法定人数，之后 Quorate 会自行登录。',
       },
@@ -237,10 +238,11 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'etcd.no-metrics',
     ...NOTICE,
-    words: {
+    translations: {
       en: {
         title: 'No metrics',
-        says: '{name} does not serve its /metrics at port {detail}, so lag, quota and charts are missing. Name the port with the option http-port.',
+        message:
+          '{name} does not serve its /metrics at port {detail}, so lag, quota and charts are missing. Name the port with the option http-port.',
         cause:
           'With --listen-client-http-urls the client port speaks only gRPC. A proxy or a firewall may also be in the way.',
         advice:
@@ -248,7 +250,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: '没有指标',
-        says: '{name} 未在端口 {detail} 提供它的 /metrics，因此缺少延迟、配额和图表。请用 http-port 选项指定端口。',
+        message: '{name} 未在端口 {detail} 提供它的 /metrics，因此缺少延迟、配额和图表。请用 http-port 选项指定端口。',
         cause: '使用 --listen-client-http-urls 时，客户端端口只提供 gRPC。也可能是代理或防火墙挡住了。',
         advice: '接入集群时，把 http-port 设为 --listen-client-http-urls 或 --listen-metrics-urls 的端口。',
       },
@@ -258,16 +260,16 @@ export const RULES: readonly EngineRule[] = [
     code: 'etcd.members-unknown',
     isEffect: true,
     ...NOTICE,
-    words: {
+    translations: {
       en: {
         title: 'Members are not known',
-        says: '{name} does not name the other members. Give their addresses too.',
+        message: '{name} does not name the other members. Give their addresses too.',
         cause: 'A learner never lists the members, and a voter may do so only with a token.',
         advice: 'Give the addresses of all members.',
       },
       'zh-CN': {
         title: '成员未知',
-        says: '{name} 没有给出其他成员。请同时给出它们的地址。',
+        message: '{name} 没有给出其他成员。请同时给出它们的地址。',
         cause: '学习者从不列出成员，投票成员则可能需要令牌才会列出。',
         advice: '请给出所有成员的地址。',
       },
@@ -276,16 +278,16 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'etcd.proxy',
     ...NOTICE,
-    words: {
+    translations: {
       en: {
         title: 'gRPC proxy in front',
-        says: '{name} is a gRPC proxy, which hides the members. Give the address of a member.',
+        message: '{name} is a gRPC proxy, which hides the members. Give the address of a member.',
         cause: 'The proxy lists itself in place of the members, and passes each call on to any of them.',
         advice: 'Give the address of a member.',
       },
       'zh-CN': {
         title: '前置 gRPC 代理',
-        says: '{name} 是 gRPC 代理，它隐藏了各成员。请给出某个成员的地址。',
+        message: '{name} 是 gRPC 代理，它隐藏了各成员。请给出某个成员的地址。',
         cause: '代理把自己列为成员，并把每次调用转给任意一个成员。',
         advice: '请给出某个成员的地址。',
       },
@@ -294,16 +296,16 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'etcd.learner',
     ...LAYOUT,
-    words: {
+    translations: {
       en: {
         title: 'Learner',
-        says: '{name} is a learner, and does not vote.',
+        message: '{name} is a learner, and does not vote.',
         cause: 'It was added with --learner.',
         advice: 'To make it a voter, run etcdctl member promote once it has caught up.',
       },
       'zh-CN': {
         title: '学习者',
-        says: '{name} 是学习者，不参与投票。',
+        message: '{name} 是学习者，不参与投票。',
         cause: '它是用 --learner 添加的。',
         advice: '如需让它投票，请在它追上后运行 etcdctl member promote。',
       },

@@ -79,7 +79,7 @@ describe('a member that wants a token', () => {
   test('gets one, once', async () => {
     const fake = await fakeEtcd('right')
     const member = memberOf(fake, 'right')
-    expect(await member.poll(30_000)).toMatchObject({ ok: true, answer: { memberId: 'ffffffffffffffff' } })
+    expect(await member.poll(30_000)).toMatchObject({ ok: true, response: { memberId: 'ffffffffffffffff' } })
     await member.poll(30_000)
     expect(fake.authenticated()).toBe(1)
   })
@@ -100,7 +100,7 @@ describe('a member that wants a token', () => {
       const outcome = await member.poll(30_000)
       expect(outcome).toMatchObject({
         ok: false,
-        trouble: {
+        connectionError: {
           code: 'auth-failed',
           reachability: 'auth-failed',
           message: expect.stringContaining('user name or the password') as unknown,

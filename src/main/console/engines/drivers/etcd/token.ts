@@ -12,7 +12,7 @@ export type TokenState =
   | { readonly kind: 'not-needed' }
   | { readonly kind: 'held'; readonly token: string }
   /** The password is wrong: retrying would not help. */
-  | { readonly kind: 'rejected'; readonly trouble: ConnectionError }
+  | { readonly kind: 'rejected'; readonly connectionError: ConnectionError }
   /** No token is available yet (no quorum, or the member is unreachable). Calls that need none are still made. */
   | { readonly kind: 'none' }
 
@@ -73,7 +73,7 @@ export class TokenHolder {
     if (response.ok) this.#state = { kind: 'held', token: response.value }
     else {
       const failure = classifyGrpcError(this.#endpoint.endpoint, response.error, 'auth', AUTHENTICATE_TIMEOUT_MS)
-      if (failure.code === 'auth-failed') this.#state = { kind: 'rejected', trouble: failure }
+      if (failure.code === 'auth-failed') this.#state = { kind: 'rejected', connectionError: failure }
     }
     return this.#state
   }

@@ -74,9 +74,14 @@ describe('why it failed', () => {
   test('a port that speaks HTTP explains a failed question', () => {
     const failure = classifyGrpcError('a:1', grpc(Code.UNAVAILABLE, 'Connection dropped'), 'status', 1_000)
     expect(
-      diagnoseFailure(ETCD, 'a:1', { trouble: null, greeting: { kind: 'http', what: 'an HTTP server' } }, failure).code,
+      diagnoseFailure(
+        ETCD,
+        'a:1',
+        { connectionError: null, greeting: { kind: 'http', what: 'an HTTP server' } },
+        failure,
+      ).code,
     ).toBe('wrong-engine')
-    expect(diagnoseFailure(ETCD, 'a:1', { trouble: null, greeting: { kind: 'expected' } }, failure).code).toBe(
+    expect(diagnoseFailure(ETCD, 'a:1', { connectionError: null, greeting: { kind: 'expected' } }, failure).code).toBe(
       'unreachable',
     )
   })

@@ -16,7 +16,7 @@ function clocked(): (atMs: number) => ActivityTracker {
 
 test('a wait is a stall only if nothing moves, and only a first poll asks for another', () => {
   const at = clocked()
-  expect(at(0).checkStall(true, 7)).toEqual({ isStalled: false, moreToTell: expect.any(Promise) as unknown })
+  expect(at(0).checkStall(true, 7)).toEqual({ isStalled: false, pendingUpdate: expect.any(Promise) as unknown })
   const polls = [
     [2_000, true, 8],
     [3_000, true, 8],

@@ -55,7 +55,7 @@ export class ActivityTracker {
   checkStall(
     isWaiting: boolean,
     progress: unknown,
-  ): { readonly isStalled: boolean; readonly moreToTell?: Promise<void> } {
+  ): { readonly isStalled: boolean; readonly pendingUpdate?: Promise<void> } {
     const [nowMs, isFirst] = [this.#now(), this.#isFirstPoll]
     this.#isFirstPoll = false
     if (!isWaiting) this.#wait = null
@@ -63,7 +63,7 @@ export class ActivityTracker {
     if (this.#wait === null) return { isStalled: false }
     return {
       isStalled: nowMs - this.#wait.sinceMs >= STALL_MS,
-      ...(isFirst && { moreToTell: sleep(STALL_MS + 50, undefined, { ref: false }) }),
+      ...(isFirst && { pendingUpdate: sleep(STALL_MS + 50, undefined, { ref: false }) }),
     }
   }
 

@@ -49,7 +49,7 @@ test('a blocked host is told what unblocks it, and does not knock with every rou
   const { heard, ask } = await memberSaying(BLOCKED)
   for (let round = 0; round < 50; round += 1) {
     expect(await ask()).toMatchObject({
-      trouble: {
+      connectionError: {
         message: expect.stringContaining('has blocked this host') as string,
         hint: expect.stringContaining('FLUSH HOSTS') as string,
       },
@@ -63,7 +63,7 @@ test.for(['mysql_clear_password', 'sha256_password', 'dialog', 'client_ed25519']
   async (plugin) => {
     const { heard, ask } = await memberSaying(HELLO, packet(2, `\xfe${plugin}\0saltsaltsaltsaltsalt\0`))
     expect(await ask()).toMatchObject({
-      trouble: { code: 'auth-failed', hint: expect.stringContaining('mysql_native_password') as string },
+      connectionError: { code: 'auth-failed', hint: expect.stringContaining('mysql_native_password') as string },
     })
     expect(heard.text).not.toContain(PASSWORD)
   },
@@ -76,13 +76,13 @@ test('a server that asks for a local file gets none', async () => {
     packet(1, `\xfb${import.meta.filename}`),
     packet(3, '\0\0\0\x02\0\0\0'),
   )
-  expect(await ask()).toMatchObject({ trouble: { code: 'bad-answer' } })
+  expect(await ask()).toMatchObject({ connectionError: { code: 'bad-answer' } })
   expect(heard.text).not.toContain('vitest')
 })
 
 test('a malformed packet that nobody asked for ends only the connection', async () => {
   const { ask } = await memberSaying(HELLO, Buffer.concat([packet(2, '\0\0\0\x02\0\0\0'), packet(0, '\xff')]))
-  expect(await ask()).toMatchObject({ trouble: { code: 'bad-answer' } })
+  expect(await ask()).toMatchObject({ connectionError: { code: 'bad-answer' } })
 })
 
 test('an answer of many columns and many empty rows is cut short', async () => {
@@ -98,5 +98,7 @@ test('an answer of many columns and many empty rows is cut short', async () => {
     packet(2, '\0\0\0\x02\0\0\0'),
     Buffer.concat(parts.map((each, at) => packet((at + 1) % 256, each))),
   )
-  expect(await ask()).toMatchObject({ trouble: { message: expect.stringContaining('too many packets') as string } })
+  expect(await ask()).toMatchObject({
+    connectionError: { message: expect.stringContaining('too many packets') as string },
+  })
 })

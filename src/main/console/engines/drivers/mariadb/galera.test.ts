@@ -43,7 +43,7 @@ test('announced addresses name the members, an arbitrator is none, and a member 
   expect(announcing).toMatchObject({
     memberId: '10.0.0.2:3306',
     members: [{ name: 'db2' }, { id: '10.0.0.1:3306' }],
-    said: { readings: [], groups: [{ view: { size: 3, arbiters: 1 } }] },
+    report: { readings: [], groups: [{ view: { size: 3, arbiters: 1 } }] },
   })
   expect(
     member(
@@ -144,7 +144,7 @@ test('a node with half of the weight cannot be lost', () => {
 })
 
 test('nodes in the view are up, and those outside it down; without addresses only a whole view tells', () => {
-  const statusOf = (told: Readonly<Record<string, string>>) => member(1, told).said.peerStatus
+  const statusOf = (told: Readonly<Record<string, string>>) => member(1, told).report.peerStatus
   expect(statusOf({ ...OF_TWO, wsrep_incoming_addresses: 'db1:3306,db2:3306' })).toEqual({
     'db2:3306': 'up',
     'db3:3306': 'down',
@@ -160,7 +160,7 @@ test('nodes in the view are up, and those outside it down; without addresses onl
 test('the name of the cluster, the address for clients, and asynchronous replicas', () => {
   expect(member(1).clusterName).toBeUndefined()
   const named = member(1, { wsrep_cluster_name: 'shop', wsrep_incoming_addresses: '10.0.0.1:3306,AUTO,AUTO' })
-  expect(named).toMatchObject({ clusterName: 'shop', said: { clientAddress: '10.0.0.1:3306' } })
+  expect(named).toMatchObject({ clusterName: 'shop', report: { clientAddress: '10.0.0.1:3306' } })
   expect(deriveFrom(member(1, { slaves_connected: '2' }), member(2), member(3))).toMatchObject({
     codes: [],
     text: expect.stringContaining('db1 also feeds asynchronous replicas (2).') as string,

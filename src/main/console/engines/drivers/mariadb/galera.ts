@@ -7,7 +7,7 @@ import { buildLag, buildLogObservation, NOT_REPORTED } from '../../polling/obser
 import { splitEndpoint } from '../../connection/transport'
 import { resolveReportedEndpoint, serverDisplayName, type GaleraStatus, type ReplicationSource } from './responses'
 import { channelReadings, lagMetric } from './channels'
-import { buildObservation, versionOf, type PollContext } from './server'
+import { buildServerObservation, versionOf, type PollContext } from './server'
 import { galeraWriteRejection, innodbReadOnlyOption, writeEvidenceOf } from './write-availability'
 
 const DEFAULT_CLUSTER_NAME = 'my_wsrep_cluster'
@@ -195,7 +195,7 @@ export function buildGaleraResponse(
     memberId: own.id,
     members: [own, ...others],
     hints: undiscoveredCount > 0 || view === undefined ? candidateEndpoints(galera, context) : [],
-    said: buildObservation(galera, context, {
+    report: buildServerObservation(galera, context, {
       groups: [
         view === undefined
           ? group

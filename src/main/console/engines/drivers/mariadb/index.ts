@@ -124,7 +124,7 @@ class MariadbSession implements Session {
     // Galera has no XA.
     const isCommitLocked = await this.#isCommitLocked(client, isIdle && galera === null)
     const waitState = await this.#readWaitState(client, server, isIdle)
-    const { isStalled, moreToTell } = this.#activity.checkStall(
+    const { isStalled, pendingUpdate } = this.#activity.checkStall(
       server.rpl_semi_sync_master_wait_sessions > 0,
       server.rpl_semi_sync_master_yes_tx,
     )
@@ -142,8 +142,8 @@ class MariadbSession implements Session {
       this.#reports,
     )
     const repoll =
-      moreToTell ?? (this.#needsAnotherPoll(server.server_id, before, baseContext.known) && Promise.resolve())
-    return { ...result, ...(repoll && { moreToTell: repoll }) }
+      pendingUpdate ?? (this.#needsAnotherPoll(server.server_id, before, baseContext.known) && Promise.resolve())
+    return { ...result, ...(repoll && { pendingUpdate: repoll }) }
   }
 
   async #readGalera(client: Client, galera: GaleraStatus, baseContext: BasePollContext): Promise<MemberResponse> {
@@ -158,14 +158,14 @@ class MariadbSession implements Session {
       galera,
       this.#isIdle(galera, String(galera.wsrep_last_committed)),
     )
-    const { isStalled, moreToTell } = this.#activity.checkStall(
+    const { isStalled, pendingUpdate } = this.#activity.checkStall(
       galera.wsrep_flow_control_active === 'true',
       galera.wsrep_last_committed,
     )
     const context = { ...baseContext, isStalled, isCommitLocked: false, waitState, sourceStatus: new Map() }
     return {
       ...buildGaleraResponse(galera, { sources: sources ?? [], weight: this.#weight }, context),
-      ...(moreToTell && { moreToTell }),
+      ...(pendingUpdate && { pendingUpdate }),
     }
   }
 
@@ -224,7 +224,7 @@ class MariadbSession implements Session {
     await client.logIn().catch((error: unknown) => {
       const isRefused =
         error instanceof DriverError &&
-        (error.trouble.reachability === 'auth-failed' || error.trouble.code === 'wrong-engine')
+        (error.connectionError.reachability === 'auth-failed' || error.connectionError.code === 'wrong-engine')
       if (isRefused)
         loginRejections.set(access, {
           error,

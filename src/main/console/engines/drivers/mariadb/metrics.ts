@@ -3,7 +3,7 @@ import type { EngineMetric } from '../../../../../contract/engines'
 
 type ChartText = readonly [title: string, help: string]
 
-const localized = ([title, help]: ChartText, zh: ChartText): EngineMetric['words'] => ({
+const localized = ([title, help]: ChartText, zh: ChartText): EngineMetric['translations'] => ({
   en: { title, help },
   'zh-CN': { title: zh[0], help: zh[1] },
 })
@@ -13,7 +13,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.queries',
     unit: 'rate',
     whole: 'sum',
-    words: localized(
+    translations: localized(
       ['Queries', 'Statements that clients send, without those of this console (Questions).'],
       ['查询', '客户端发送的语句，不含本控制台的语句（Questions）。'],
     ),
@@ -22,7 +22,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.rows-changed',
     unit: 'rate',
     whole: 'highest',
-    words: localized(
+    translations: localized(
       [
         'Rows changed',
         'Rows inserted, updated or deleted, also by replication (Handler_write, Handler_update, Handler_delete).',
@@ -35,7 +35,7 @@ export const METRICS: readonly EngineMetric[] = [
     unit: 'share',
     whole: 'highest',
     rule: 'mariadb.connections',
-    words: localized(
+    translations: localized(
       ['Connections', 'Open connections as a share of the limit (Threads_connected, max_connections).'],
       ['连接', '已打开的连接占上限的比例（Threads_connected、max_connections）。'],
     ),
@@ -44,7 +44,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.threads-running',
     unit: 'count',
     whole: 'sum',
-    words: localized(
+    translations: localized(
       ['Running threads', 'Threads that are not idle (Threads_running).'],
       ['运行中的线程', '未处于空闲状态的线程（Threads_running）。'],
     ),
@@ -53,7 +53,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.slow-queries',
     unit: 'rate',
     whole: 'sum',
-    words: localized(
+    translations: localized(
       ['Slow queries', 'Statements that take longer than long_query_time (Slow_queries).'],
       ['慢查询', '耗时超过 long_query_time 的语句（Slow_queries）。'],
     ),
@@ -62,7 +62,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.row-lock-waits',
     unit: 'count',
     whole: 'sum',
-    words: localized(
+    translations: localized(
       ['Row lock waits', 'Transactions that wait for a row lock now (Innodb_row_lock_current_waits).'],
       ['行锁等待', '当前正在等待行锁的事务（Innodb_row_lock_current_waits）。'],
     ),
@@ -71,7 +71,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.binlog-rate',
     unit: 'bytes-per-second',
     whole: 'highest',
-    words: localized(
+    translations: localized(
       ['Binary log rate', 'Bytes written to the binary log (Binlog_bytes_written).'],
       ['二进制日志速率', '写入二进制日志的字节数（Binlog_bytes_written）。'],
     ),
@@ -81,7 +81,7 @@ export const METRICS: readonly EngineMetric[] = [
     unit: 'ms',
     whole: 'highest',
     rule: 'mariadb.time-lag',
-    words: localized(
+    translations: localized(
       ['Replica lag', 'The age of the write that a replica applies, beyond its MASTER_DELAY (Seconds_Behind_Master).'],
       ['副本延迟', '副本正在应用的写入距今的时间，不含 MASTER_DELAY（Seconds_Behind_Master）。'],
     ),
@@ -91,7 +91,7 @@ export const METRICS: readonly EngineMetric[] = [
     unit: 'share',
     whole: 'highest',
     rule: 'mariadb.flow-control',
-    words: localized(
+    translations: localized(
       ['Flow control', 'The share of time in which Galera pauses writes (wsrep_flow_control_paused_ns).'],
       ['流量控制', 'Galera 暂停写入的时间占比（wsrep_flow_control_paused_ns）。'],
     ),
@@ -100,7 +100,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.receive-queue',
     unit: 'count',
     whole: 'highest',
-    words: localized(
+    translations: localized(
       ['Receive queue', 'Write sets that a Galera node has yet to apply (wsrep_local_recv_queue).'],
       ['接收队列', 'Galera 节点尚未应用的写集（wsrep_local_recv_queue）。'],
     ),
@@ -109,7 +109,7 @@ export const METRICS: readonly EngineMetric[] = [
     name: 'mariadb.conflicts',
     unit: 'rate',
     whole: 'sum',
-    words: localized(
+    translations: localized(
       [
         'Write conflicts',
         'Transactions that Galera aborts for a write at another node (wsrep_local_cert_failures, wsrep_local_bf_aborts).',

@@ -51,8 +51,11 @@ test('a poll, a probe and the question who answers all give the same sentence', 
   })
   const trouble = { code: 'wrong-engine', message: `${endpoint} runs MySQL 9.6.0, which is not supported.` }
 
-  expect(await member.poll(60_000, [])).toMatchObject({ trouble })
-  expect(await detectEngine(endpoint, { tls: null, tunnel: null }, ENGINES)).toMatchObject({ engine: null, trouble })
+  expect(await member.poll(60_000, [])).toMatchObject({ connectionError: trouble })
+  expect(await detectEngine(endpoint, { tls: null, tunnel: null }, ENGINES)).toMatchObject({
+    engine: null,
+    connectionError: trouble,
+  })
   for (const engine of ['mariadb', 'postgres']) {
     const probed = await runConnectionTest(
       present(

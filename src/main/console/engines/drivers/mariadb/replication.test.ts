@@ -144,7 +144,7 @@ test('a stopped SQL thread tells its error without the data, and what it has rec
     lag: [{ seconds: UNKNOWN }, { name: 'db3' }],
     told: ["The SQL thread of db2 has stopped: Error 'Duplicate entry '…' for key 'PRIMARY'' on query."],
   })
-  expect(stopped.said.groups[0]?.log).toMatchObject({
+  expect(stopped.report.groups[0]?.log).toMatchObject({
     last: { value: 9_007_199_254_741_001n, streams: { label: '0-1-8,7-1-9007199254740993' } },
     applied: { value: 7n },
   })
@@ -207,7 +207,7 @@ test('a clock that is an hour off, and a position that is none', () => {
     deriveFrom(answer(PRIMARY, [], [], { ...round, clock: { ...round.clock, value: round.clock.value + 3_600 } }))
       .codes,
   ).toEqual(['clock-offset'])
-  expect(primary({ gtid_binlog_pos: '0-1-7,1-1' }).said.groups[0]).toMatchObject({
+  expect(primary({ gtid_binlog_pos: '0-1-7,1-1' }).report.groups[0]).toMatchObject({
     fence: UNKNOWN,
     log: { committed: UNKNOWN },
   })
@@ -439,11 +439,11 @@ test('a promoted replica forked where replication ended, and holds what it once 
     const reports: ServerReports = new Map()
     polled([[{ ...WRITABLE, gtid_binlog_pos: former }], [{}, from(1)]], reports)
     const [, second] = polled([null, [{ ...WRITABLE, ...promoted }]], reports)
-    return typeof second === 'object' ? second.said.groups[0]?.forkedAt?.streams?.label : null
+    return typeof second === 'object' ? second.report.groups[0]?.forkedAt?.streams?.label : null
   }
   expect(forkOf('0-1-9', { gtid_binlog_pos: '0-2-20', gtid_binlog_state: '0-1-7,0-2-20' })).toBe('0-1-7')
   expect(forkOf('0-1-7,4-2-50', { gtid_binlog_state: '0-1-7,4-2-60' })).toBe('0-1-7,4-2-50')
-  expect(primary().said.groups[0]?.forkedAt).toBeUndefined()
+  expect(primary().report.groups[0]?.forkedAt).toBeUndefined()
 })
 
 test('reports are shared within a cluster, outlast a change of its members, and leave with a member', () => {

@@ -20,7 +20,7 @@ import {
   type Gtids,
 } from './gtid'
 import { forkPointOf, dataGapOf, ineligibilityOf } from './promotion'
-import { buildObservation, versionOf, type PollContext } from './server'
+import { buildServerObservation, versionOf, type PollContext } from './server'
 import { multiSourceReplicaOf, upstreamOf, type ServerReport, type ServerReports } from './topology'
 import { galeraWriteRejection, writeEvidenceOf } from './write-availability'
 
@@ -54,7 +54,7 @@ function isPrimary(
   const others = [...reports.values()].filter((each) => each.server.server_id !== id)
   if (
     server.read_only &&
-    others.some((each) => each.isPrimary && !each.server.read_only && clock.askedAtMs - each.atMs < REPORT_TTL_MS)
+    others.some((each) => each.isPrimary && !each.server.read_only && clock.requestedAtMs - each.atMs < REPORT_TTL_MS)
   )
     return false
   if (sources.length === 0) {
@@ -145,11 +145,11 @@ function latestGtids({ gtid_binlog_pos, gtid_slave_pos }: ReplicationStatus['ser
   return isUnknown(logged) || isUnknown(applied) ? NOT_REPORTED : latestPerDomain([...logged, ...applied])
 }
 
-function positionCheckpointOf(server: ReplicationStatus['server']): { readonly trail?: DataPosition } {
+function positionCheckpointOf(server: ReplicationStatus['server']): { readonly dataPosition?: DataPosition } {
   const held = latestGtids(server)
   return isUnknown(held)
     ? {}
-    : { trail: { counts: sequencesByDomain(held), label: `GTID ${formatGtids(held) || "''"}` } }
+    : { dataPosition: { counts: sequencesByDomain(held), label: `GTID ${formatGtids(held) || "''"}` } }
 }
 
 type RoleFields = Pick<GroupObservation, 'role' | 'fence' | 'leaderId' | 'log'> & Partial<GroupObservation>
@@ -249,7 +249,7 @@ export function buildReplicationResponse(
   const leads = isPrimary(replicationStatus, sourceIds, context, reports)
   const report: ServerReport = {
     name,
-    atMs: context.clock.askedAtMs,
+    atMs: context.clock.requestedAtMs,
     server,
     sourceIds,
     isPrimary: leads,
@@ -290,7 +290,7 @@ export function buildReplicationResponse(
     memberId: server.server_id,
     ...positionCheckpointOf(server),
     ...membersOf(replicationStatus, own, context),
-    said: buildObservation(server, context, {
+    report: buildServerObservation(server, context, {
       groups: [
         {
           groupId: 'main',

@@ -147,7 +147,7 @@ export const DISCONNECTED = {
 
 export const pollContextAt = (n: number, idOf: (n: number) => string, knownCount = 3): PollContext => ({
   endpoint: `db${n}:3306`,
-  clock: { value: NOW / 1_000, askedAtMs: NOW, rttMs: 1 },
+  clock: { value: NOW / 1_000, requestedAtMs: NOW, rttMs: 1 },
   certificateEndsAtMs: Infinity,
   rates: {},
   isStalled: false,
@@ -174,7 +174,7 @@ export function deriveFrom(...responses: readonly (MemberResponse | string)[]) {
     } as const
     return typeof answer === 'string'
       ? unreachableObservation({ ...about, nodeId: answer }, 'refused', '')
-      : { ...answer.said, ...about, nodeId: v.parse(v.string(), answer.memberId) }
+      : { ...answer.report, ...about, nodeId: v.parse(v.string(), answer.memberId) }
   })
   const expected = observations.map(({ nodeId, name, source }) => ({
     id: nodeId,

@@ -2,7 +2,7 @@
 import type { EngineMetricName, Reading, MemberMetrics } from '../../../../../core/observation'
 import type { MemberResponse } from '../../engine'
 import type { KnownMember } from '../../polling/membership'
-import { clockOffsetMs, buildObservation as saidWith, type Timed } from '../../polling/observation-builders'
+import { clockOffsetMs, buildObservation, type Timed } from '../../polling/observation-builders'
 import type { ServerStatus } from './responses'
 
 export type Metrics = Readonly<Record<EngineMetricName, number>>
@@ -33,7 +33,7 @@ export interface PollContext {
 export const versionOf = (version: string): string => /^\d+\.\d+\.\d+/.exec(version)?.[0] ?? version
 
 type ModeSpecificFields = Pick<
-  MemberResponse['said'],
+  MemberResponse['report'],
   'groups' | 'version' | 'extras' | 'clientAddress' | 'metrics'
 > & {
   readonly readings: readonly Reading[]
@@ -44,16 +44,16 @@ type ModeSpecificFields = Pick<
 /** Connection usage below this fraction is not reported: it changes with every poll. */
 const CONNECTION_USAGE_MIN = 0.25
 
-export function buildObservation(
+export function buildServerObservation(
   server: ServerStatus,
   { endpoint, clock, certificateEndsAtMs, rates }: PollContext,
   { peerStatus, ...fields }: ModeSpecificFields,
-): MemberResponse['said'] {
+): MemberResponse['report'] {
   const connectionUsage = Math.round((100 * server.threads_connected) / Math.max(1, server.max_connections)) / 100
   const lockWaits = server.innodb_row_lock_current_waits
   const reportsUsage =
     connectionUsage >= CONNECTION_USAGE_MIN && !fields.readings.some(({ rule }) => rule === 'mariadb.no-connections')
-  return saidWith({
+  return buildObservation({
     clientAddress: endpoint,
     ...fields,
     rttMs: clock.rttMs,

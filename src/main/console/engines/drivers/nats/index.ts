@@ -80,7 +80,7 @@ class ServerSession implements Session {
   readonly #rates = createRates<`nats.${string}`>()
   readonly #groupCache = new GroupCache()
   readonly #startedAtMs = performance.now()
-  readonly #jsz = new BackgroundFetch(async () => parseWithSchema(jszSchema, await this.#source?.ask('JSZ')))
+  readonly #jsz = new BackgroundFetch(async () => parseWithSchema(jszSchema, await this.#source?.request('JSZ')))
   #source: MonitoringSource | null = null
   #derived: { readonly jsz: Jsz; readonly names: string; readonly streaming: JetStreamState } | null = null
   /** The slow consumer count before and after its latest increases. */
@@ -94,7 +94,7 @@ class ServerSession implements Session {
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const [connection, endMs] = [this.#connection, performance.now() + POLL_WAIT_MS]
     const source = (this.#source ??= await openMonitoringSource(connection))
-    const response = await timed(() => source.ask('VARZ'))
+    const response = await timed(() => source.request('VARZ'))
     const varz = this.#checkVersion(parseWithSchema(varzSchema, response.value))
     const [self, isLameDuck] = [varz.server_name ?? varz.server_id, source.isLameDuck === true]
     const hasJetStream = varz.jetstream?.config !== undefined
@@ -131,8 +131,8 @@ class ServerSession implements Session {
         })),
       ...(varz.cluster?.name !== undefined && { clusterName: varz.cluster.name }),
       ...(remainingMs > 0 &&
-        this.#jsz.inFlight !== null && { moreToTell: withTimeoutOr(this.#jsz.inFlight, remainingMs, undefined) }),
-      said: buildObservation({
+        this.#jsz.inFlight !== null && { pendingUpdate: withTimeoutOr(this.#jsz.inFlight, remainingMs, undefined) }),
+      report: buildObservation({
         rttMs: response.rttMs,
         version: varz.version,
         clientAddress: joinHostPort(connection.host, varz.port),

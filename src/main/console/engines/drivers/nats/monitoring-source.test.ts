@@ -59,11 +59,11 @@ test('the client port tells the groups, the other client ports, and a clock that
   await vi.waitFor(
     async () =>
       expect(await ask()).toMatchObject({
-        answer: {
+        response: {
           clusterId: 'east',
           memberId: 'n1',
           hints: ['10.0.0.2:4222', '10.0.0.3:4223'],
-          said: {
+          report: {
             groups: GROUPS,
             storage: { usedBytes: 38n, quotaBytes: 61822715904n },
             vitals: { 'clock-offset-ms': expect.toSatisfy((ms: number) => ms < -3_500_000) as unknown },
@@ -88,12 +88,14 @@ test('the monitoring port tells the same, and those of the others are guessed', 
   await vi.waitFor(
     async () =>
       expect(await ask()).toMatchObject({
-        answer: { hints, said: { groups: GROUPS, readings: [{ rule: 'nats.servers-unseen' }] } },
+        response: { hints, report: { groups: GROUPS, readings: [{ rule: 'nats.servers-unseen' }] } },
       }),
     PATIENCE_MS,
   )
   slow += 2
-  expect(await ask()).toMatchObject({ answer: { said: { readings: [{}, { rule: 'nats.slow-consumers', value: 2 }] } } })
+  expect(await ask()).toMatchObject({
+    response: { report: { readings: [{}, { rule: 'nats.slow-consumers', value: 2 }] } },
+  })
 })
 
 test.each<[string, Server, ConnectionConfig['auth'], string, RegExp]>([
@@ -124,7 +126,7 @@ test.each<[string, Server, ConnectionConfig['auth'], string, RegExp]>([
   ],
 ])('%s is told with what to do', async (_what, server, auth, code, hint) => {
   expect(await (await askerOf(server, auth)).ask()).toMatchObject({
-    trouble: { code, hint: expect.stringMatching(hint) as unknown },
+    connectionError: { code, hint: expect.stringMatching(hint) as unknown },
   })
 })
 
@@ -135,14 +137,14 @@ test('a member whose JetStream is switched off keeps its groups, and serves none
   await vi.waitFor(
     async () =>
       expect(await ask()).toMatchObject({
-        answer: { clusterName: 'east', said: { groups: GROUPS, clientAddress: '127.0.0.1:4222' } },
+        response: { clusterName: 'east', report: { groups: GROUPS, clientAddress: '127.0.0.1:4222' } },
       }),
     PATIENCE_MS,
   )
   jetstream = {}
   expect(await ask()).toMatchObject({
-    answer: {
-      said: {
+    response: {
+      report: {
         groups: GROUPS.map(() => ({ writesRefused: 'nats.jetstream-off' })),
         readings: [{ rule: 'nats.jetstream-off' }],
       },
@@ -158,8 +160,8 @@ test('a server that announces lame duck mode cannot take over', async () => {
   await vi.waitFor(
     async () =>
       expect(await ask()).toMatchObject({
-        answer: {
-          said: {
+        response: {
+          report: {
             isSwitchingOver: true,
             groups: GROUPS.map(() => ({ ineligible: [{ memberId: 'n1', setting: 'lame duck mode' }] })),
           },
@@ -172,7 +174,7 @@ test('a server that announces lame duck mode cannot take over', async () => {
 test('a port that asks for TLS gets no password in plain text', async () => {
   const heard: string[] = []
   expect(await (await askerOf(clientPort(telling(), { tls_required: true }, heard), USER)).ask()).toMatchObject({
-    trouble: { code: 'tls-failed' },
+    connectionError: { code: 'tls-failed' },
   })
   expect(heard.join()).not.toContain(USER.password)
 })
@@ -193,14 +195,17 @@ test('a server whose JetStream hangs does not go on telling its last groups', as
     clientPort((page, inbox) => (page === 'JSZ' && state.hangs ? '' : telling()(page, inbox))),
     USER,
   )
-  await vi.waitFor(async () => expect(await ask()).toMatchObject({ answer: { said: { groups: GROUPS } } }), PATIENCE_MS)
+  await vi.waitFor(
+    async () => expect(await ask()).toMatchObject({ response: { report: { groups: GROUPS } } }),
+    PATIENCE_MS,
+  )
   state.hangs = true
   await ask()
   state.aheadMs = 30_000
   await vi.waitFor(
     async () =>
       expect(await ask()).toMatchObject({
-        answer: { said: { groups: [], readings: [{ rule: 'nats.streams-unread' }] } },
+        response: { report: { groups: [], readings: [{ rule: 'nats.streams-unread' }] } },
       }),
     PATIENCE_MS / 2,
   )

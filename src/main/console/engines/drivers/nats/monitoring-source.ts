@@ -25,7 +25,7 @@ export interface MonitoringSource {
   readonly certificateEndsAtMs: number
   /** Reported only at the client port. */
   readonly isLameDuck?: boolean
-  ask(name: keyof typeof ENDPOINTS): Promise<unknown>
+  request(name: keyof typeof ENDPOINTS): Promise<unknown>
 }
 
 const ENDPOINTS = {
@@ -56,7 +56,7 @@ function httpSource(connection: MemberConnection, port: number): MonitoringSourc
   const source = {
     monitoringPort: port,
     certificateEndsAtMs: Infinity,
-    async ask(name: keyof typeof ENDPOINTS) {
+    async request(name: keyof typeof ENDPOINTS) {
       const { status, text, certificateEndsAtMs } = await httpClients[name].get(
         ENDPOINTS[name].path,
         4 * ABANDON_AFTER_MS,
@@ -107,7 +107,7 @@ async function guessMonitoringPort(connection: MemberConnection, info: ServerInf
     Promise.any(
       ports.map(async (port) => {
         const source = httpSource(connection, port)
-        if (v.parse(infoSchema, await source.ask('VARZ')).server_id !== info.server_id)
+        if (v.parse(infoSchema, await source.request('VARZ')).server_id !== info.server_id)
           throw new Error('another server answers')
         return source
       }),
@@ -147,7 +147,7 @@ async function systemAccountSource(
     get isLameDuck() {
       return client.isLameDuck
     },
-    async ask(name) {
+    async request(name) {
       const text = await request(name)
       if (text === null) throw new DriverError(systemAccountError(connection, info))
       const { data, error } = v.parse(replySchema, parseBoundedJson(text))
@@ -162,7 +162,7 @@ export async function openMonitoringSource(connection: MemberConnection): Promis
   const tryMonitoringPort = async (): Promise<ServerInfo | MonitoringSource> => {
     const source = httpSource(connection, connection.port)
     // A client port that was merely slow has sent its INFO by the time it rejects the HTTP request.
-    return source.ask('VARZ').then(
+    return source.request('VARZ').then(
       () => source,
       async (error: unknown) =>
         (await withTimeoutOr(client.info, INFO_TIMEOUT_MS, null)) ?? Promise.reject(error as Error),
@@ -171,7 +171,7 @@ export async function openMonitoringSource(connection: MemberConnection): Promis
   const first =
     (await withTimeoutOr(client.info, INFO_TIMEOUT_MS, null)) ??
     (await Promise.race([client.info, tryMonitoringPort()]))
-  const source = 'ask' in first ? first : await systemAccountSource(connection, client, first)
+  const source = 'request' in first ? first : await systemAccountSource(connection, client, first)
   if (source?.monitoringPort !== null) client.close()
   return source ?? guessMonitoringPort(connection, await client.info)
 }

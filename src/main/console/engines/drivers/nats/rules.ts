@@ -10,16 +10,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'File store full',
-        says: 'The file store of {name} is full, so it refuses messages for streams on disk.',
+        message: 'The file store of {name} is full, so it refuses messages for streams on disk.',
         cause: 'Streams hold more than max_file_store. A leader in that state refuses each message and steps down.',
         advice: 'Purge streams, give them limits (max_bytes, max_age), or raise max_file_store and restart the server.',
       },
       'zh-CN': {
         title: '文件存储已满',
-        says: '{name} 的文件存储已满，因此拒绝磁盘流的消息。',
+        message: '{name} 的文件存储已满，因此拒绝磁盘流的消息。',
         cause: '流的数据量超过了 max_file_store。处于此状态的领导者会拒绝每条消息并退位。',
         advice: '清空（purge）流、为其设置限额（max_bytes、max_age），或调高 max_file_store 并重启服务器。',
       },
@@ -31,17 +31,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Memory store full',
-        says: 'The memory store of {name} is full, so it refuses messages for streams in memory.',
+        message: 'The memory store of {name} is full, so it refuses messages for streams in memory.',
         cause: 'Streams hold more than max_memory_store. A leader in that state refuses each message and steps down.',
         advice:
           'Purge streams, give them limits (max_bytes, max_age), or raise max_memory_store and restart the server.',
       },
       'zh-CN': {
         title: '内存存储已满',
-        says: '{name} 的内存存储已满，因此拒绝内存流的消息。',
+        message: '{name} 的内存存储已满，因此拒绝内存流的消息。',
         cause: '流的数据量超过了 max_memory_store。处于此状态的领导者会拒绝每条消息并退位。',
         advice: '清空（purge）流、为其设置限额（max_bytes、max_age），或调高 max_memory_store 并重启服务器。',
       },
@@ -53,16 +53,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Account at its limit',
-        says: 'Streams refuse messages because their account is at its JetStream limit: {detail}.',
+        message: 'Streams refuse messages because their account is at its JetStream limit: {detail}.',
         cause: 'The streams of the account use all of its max_file or max_mem. Each replica counts.',
         advice: 'Purge streams of the account, give them limits, or raise the limit of the account.',
       },
       'zh-CN': {
         title: '账户已达限额',
-        says: '以下账户已达 JetStream 限额，其流拒绝消息：{detail}。',
+        message: '以下账户已达 JetStream 限额，其流拒绝消息：{detail}。',
         cause: '该账户的流已用尽其 max_file 或 max_mem，每个副本都计入其中。',
         advice: '清空该账户的流、为其设置限额，或调高账户限额。',
       },
@@ -74,16 +74,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 2_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Stream at its limit',
-        says: 'Streams that {name} leads are at their limit and refuse new messages: {detail}.',
+        message: 'Streams that {name} leads are at their limit and refuse new messages: {detail}.',
         cause: 'The stream has reached max_msgs or max_bytes, and its discard policy is new.',
         advice: 'Let its consumers catch up, purge the stream, raise the limit, or set discard to old.',
       },
       'zh-CN': {
         title: '流已达限额',
-        says: '{name} 领导的以下流已达限额，拒绝新消息：{detail}。',
+        message: '{name} 领导的以下流已达限额，拒绝新消息：{detail}。',
         cause: '流已达到 max_msgs 或 max_bytes，且其 discard 策略为 new。',
         advice: '让消费者赶上进度、清空该流、调高限额，或将 discard 设为 old。',
       },
@@ -95,10 +95,10 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'JetStream is off',
-        says: '{name} runs without JetStream, and serves none of its streams.',
+        message: '{name} runs without JetStream, and serves none of its streams.',
         cause:
           'A server switches JetStream off when its disk is full or fails, when it is removed from the meta group, or by its configuration.',
         advice:
@@ -106,7 +106,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: 'JetStream 已关闭',
-        says: '{name} 在运行，但 JetStream 已关闭，不再为其任何流提供服务。',
+        message: '{name} 在运行，但 JetStream 已关闭，不再为其任何流提供服务。',
         cause: '磁盘已满或故障、被移出元数据组，或配置变更时，服务器会关闭 JetStream。',
         advice: '查看服务器日志，排除原因后重启。若是有意移除，请停止它并在此处将其从成员中删除。',
       },
@@ -118,16 +118,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Lame duck mode',
-        says: '{name} is in lame duck mode and about to shut down.',
+        message: '{name} is in lame duck mode and about to shut down.',
         cause: 'It was sent the signal ldm. It hands over its leaderships and closes its clients one by one.',
         advice: 'Start it again before another server is stopped.',
       },
       'zh-CN': {
         title: '跛脚鸭模式',
-        says: '{name} 处于跛脚鸭（lame duck）模式，即将关闭。',
+        message: '{name} 处于跛脚鸭（lame duck）模式，即将关闭。',
         cause: '它收到了 ldm 信号，正在移交领导权并逐个关闭客户端连接。',
         advice: '请先重新启动它，再停止其他服务器。',
       },
@@ -140,16 +140,16 @@ export const RULES: readonly EngineRule[] = [
     isLayout: true,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Sealed streams and mirrors',
-        says: 'Sealed streams and mirrors take no publishes by design, such as {detail}.',
+        message: 'Sealed streams and mirrors take no publishes by design, such as {detail}.',
         cause: 'A sealed stream never changes again, and a mirror only copies its origin.',
         advice: 'Publish to another stream, or to the origin of the mirror.',
       },
       'zh-CN': {
         title: '已封存的流和镜像',
-        says: '已封存的流和镜像按设计不接受发布，例如 {detail}。',
+        message: '已封存的流和镜像按设计不接受发布，例如 {detail}。',
         cause: '已封存的流不再变化，镜像只复制其源流。',
         advice: '请发布到其他流，或发布到镜像的源流。',
       },
@@ -162,16 +162,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 5 * 60_000,
     source: COMMUNITY,
-    words: {
+    translations: {
       en: {
         title: 'File store nearly full',
-        says: 'Streams use {value} of the file store of {name}; the limit is {limit}.',
+        message: 'Streams use {value} of the file store of {name}; the limit is {limit}.',
         cause: 'Streams on disk have no limits, or keep messages for too long.',
         advice: 'Purge the largest streams, give them limits, or raise max_file_store.',
       },
       'zh-CN': {
         title: '文件存储将满',
-        says: '流已占用 {name} 文件存储的 {value}；上限为 {limit}。',
+        message: '流已占用 {name} 文件存储的 {value}；上限为 {limit}。',
         cause: '磁盘上的流没有限额，或消息保留时间过长。',
         advice: '清空最大的流、为其设置限额，或调高 max_file_store。',
       },
@@ -184,16 +184,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 10_000,
     isEffect: true,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'A replica is not heard',
-        says: 'A leader has not heard {name} for {valueMs}; the limit is {limitMs}.',
+        message: 'A leader has not heard {name} for {valueMs}; the limit is {limitMs}.',
         cause: 'The route between the servers is cut, or the replica is stuck.',
         advice: 'Look at /routez of both servers, and at the log of the replica.',
       },
       'zh-CN': {
         title: '副本失联',
-        says: '领导者已有 {valueMs} 未收到 {name} 的消息；上限为 {limitMs}。',
+        message: '领导者已有 {valueMs} 未收到 {name} 的消息；上限为 {limitMs}。',
         cause: '服务器之间的路由中断，或该副本卡住。',
         advice: '查看两台服务器的 /routez，以及该副本的日志。',
       },
@@ -205,16 +205,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 0.8, unit: 'share' },
     pendingForMs: 5 * 60_000,
     source: COMMUNITY,
-    words: {
+    translations: {
       en: {
         title: 'Memory store nearly full',
-        says: 'Streams use {value} of the memory store of {name}; the limit is {limit}.',
+        message: 'Streams use {value} of the memory store of {name}; the limit is {limit}.',
         cause: 'Streams in memory have no limits, or keep messages for too long.',
         advice: 'Set limits on the largest streams, or raise max_memory_store.',
       },
       'zh-CN': {
         title: '内存存储将满',
-        says: '流已占用 {name} 内存存储的 {value}；上限为 {limit}。',
+        message: '流已占用 {name} 内存存储的 {value}；上限为 {limit}。',
         cause: '内存中的流没有限额，或消息保留时间过长。',
         advice: '为最大的流设置限额，或调高 max_memory_store。',
       },
@@ -226,16 +226,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 0, unit: 'count' },
     pendingForMs: 3 * 60_000,
     source: COMMUNITY,
-    words: {
+    translations: {
       en: {
         title: 'Slow consumers',
-        says: '{name} has lately cut off connections that read too slowly: {value}.',
+        message: '{name} has lately cut off connections that read too slowly: {value}.',
         cause: 'A client or a route takes messages more slowly than they come.',
         advice: 'Look for "Slow Consumer" in the log of the server, and at /connz?sort=pending.',
       },
       'zh-CN': {
         title: '慢消费者',
-        says: '{name} 最近断开了 {value} 个读取过慢的连接。',
+        message: '{name} 最近断开了 {value} 个读取过慢的连接。',
         cause: '某个客户端或路由接收消息的速度跟不上。',
         advice: '在服务器日志中查找“Slow Consumer”，并查看 /connz?sort=pending。',
       },
@@ -247,17 +247,18 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 30_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Servers were not found',
-        says: 'Quorate has not found {value} of the servers. Give their addresses too, or a client port with a user of the system account.',
+        message:
+          'Quorate has not found {value} of the servers. Give their addresses too, or a client port with a user of the system account.',
         cause:
           'They are down, or their monitoring ports differ. A server does not tell the monitoring ports of the others.',
         advice: 'Attach the cluster with the addresses of all servers.',
       },
       'zh-CN': {
         title: '未找到部分服务器',
-        says: 'Quorate 未找到其中 {value} 台服务器。请同时给出它们的地址，或给出客户端端口和系统账户的用户。',
+        message: 'Quorate 未找到其中 {value} 台服务器。请同时给出它们的地址，或给出客户端端口和系统账户的用户。',
         cause: '它们已停止，或监控端口各不相同。服务器不会告知其他服务器的监控端口。',
         advice: '用所有服务器的地址接入该集群。',
       },
@@ -270,16 +271,17 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 30_000,
     isEffect: true,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Streams may be missing',
-        says: '{subject} was away before Quorate could ask it. Streams that only it holds take no writes, and are not listed here.',
+        message:
+          '{subject} was away before Quorate could ask it. Streams that only it holds take no writes, and are not listed here.',
         cause: 'No other server lists a stream that has its only replica there.',
         advice: 'Start the server again. Until then, take the list of streams as incomplete.',
       },
       'zh-CN': {
         title: '可能遗漏了流',
-        says: '{subject} 在 Quorate 询问之前就已离线。仅存于其上的流无法写入，也未在此列出。',
+        message: '{subject} 在 Quorate 询问之前就已离线。仅存于其上的流无法写入，也未在此列出。',
         cause: '唯一副本在该服务器上的流，不会被其他服务器列出。',
         advice: '重新启动该服务器。在此之前，请将流的列表视为不完整。',
       },
@@ -291,16 +293,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 30_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Streams cannot be read',
-        says: '{name} answers, but has not listed its streams lately.',
+        message: '{name} answers, but has not listed its streams lately.',
         cause: 'JetStream is stuck on a lock or a slow disk, or the server is overloaded.',
         advice: 'Ask the server for /jsz and /healthz, and read its log.',
       },
       'zh-CN': {
         title: '无法读取流',
-        says: '{name} 有应答，但最近未列出其流。',
+        message: '{name} 有应答，但最近未列出其流。',
         cause: 'JetStream 卡在锁或慢磁盘上，或服务器过载。',
         advice: '请求该服务器的 /jsz 和 /healthz，并查看其日志。',
       },
@@ -312,16 +314,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Too many groups',
-        says: 'Quorate watches the first {detail} streams and consumers of {name}, and leaves out {value}.',
+        message: 'Quorate watches the first {detail} streams and consumers of {name}, and leaves out {value}.',
         cause: 'The server has more of them than Quorate holds.',
         advice: 'Delete consumers that are no longer used.',
       },
       'zh-CN': {
         title: '组过多',
-        says: 'Quorate 只监视 {name} 的前 {detail} 个流和消费者，略去了 {value} 个。',
+        message: 'Quorate 只监视 {name} 的前 {detail} 个流和消费者，略去了 {value} 个。',
         cause: '该服务器上的数量超过了 Quorate 的容量。',
         advice: '删除不再使用的消费者。',
       },

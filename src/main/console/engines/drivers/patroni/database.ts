@@ -52,11 +52,11 @@ const toPostgresMembers = (known: readonly KnownMember[]): KnownMember[] =>
 /** Rewrites the postgres:// addresses in the PostgreSQL driver's hints to patroni://. */
 function withPatroniHints(outcome: PollResult): PollResult {
   if (outcome.ok) return outcome
-  const hint = outcome.trouble.hint.replace(
+  const hint = outcome.connectionError.hint.replace(
     /postgres:\/\/[^\s/?)]+\/?/g,
     (written) => `patroni://…${written.endsWith('/') ? '?database=' : ''}`,
   )
-  return { ok: false, trouble: { ...outcome.trouble, hint } }
+  return { ok: false, connectionError: { ...outcome.connectionError, hint } }
 }
 
 export class DatabaseConnection {
@@ -79,10 +79,12 @@ export class DatabaseConnection {
     )
     const outcome = await this.#member.then(
       async (member) => withPatroniHints(await member.poll(timeoutMs, toPostgresMembers(known))),
-      (error: unknown): PollResult => ({ ok: false, trouble: (error as DriverError).trouble }),
+      (error: unknown): PollResult => ({ ok: false, connectionError: (error as DriverError).connectionError }),
     )
     this.#loginRejection =
-      !outcome.ok && outcome.trouble.reachability === 'auth-failed' ? { outcome, atMs: performance.now() } : null
+      !outcome.ok && outcome.connectionError.reachability === 'auth-failed'
+        ? { outcome, atMs: performance.now() }
+        : null
     // The next attempt reads the CA file again.
     if (this.#loginRejection !== null) this.close()
     return outcome

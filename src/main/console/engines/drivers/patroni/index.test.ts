@@ -15,7 +15,7 @@ async function answerTo(own: string, status = 200) {
 
 test('a member answers although its store hangs', async () => {
   expect(await answerTo(standby({ cluster_unlocked: true }))).toMatchObject({
-    answer: { memberId: null, said: { groups: [{ role: 'standby' }] } },
+    response: { memberId: null, report: { groups: [{ role: 'standby' }] } },
   })
 })
 
@@ -57,7 +57,7 @@ test('a standby is not said to miss its store because loop_wait was raised', asy
   await member.poll(60_000, known)
   vi.advanceTimersByTime(5_000)
   loopWait = 15
-  await expect.poll(() => member.poll(60_000, known)).toMatchObject({ answer: { said: { readings: [] } } })
+  await expect.poll(() => member.poll(60_000, known)).toMatchObject({ response: { report: { readings: [] } } })
 })
 
 test.each([
@@ -67,7 +67,7 @@ test.each([
   [`{"a": 12345678901234567890, "${'\\"'.repeat(500_000)}`, 200, 'bad-answer'],
   ['', 403, 'no-rights'],
 ])('what cannot be used is told: %#', async (own, status, code) => {
-  expect(await answerTo(own, status)).toMatchObject({ trouble: { code } })
+  expect(await answerTo(own, status)).toMatchObject({ connectionError: { code } })
 })
 
 test('the key in the store follows from the id of the cluster', () => {

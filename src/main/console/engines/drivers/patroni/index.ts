@@ -12,14 +12,14 @@ export const connect: Driver['connect'] = (endpoint, access) => new PatroniMembe
 /** A failed database login is reported as a failed step. The cluster can still be attached. */
 export const testConnection: Driver['testConnection'] = async (endpoint, access, greeting, deadlineMs) => {
   const { steps, outcome } = await apiDriver().testConnection(endpoint, access, greeting, deadlineMs)
-  const address = outcome.ok ? outcome.answer.said.clientAddress : undefined
+  const address = outcome.ok ? outcome.response.report.clientAddress : undefined
   if (address === undefined || access.dbAuth === undefined) return { steps, outcome }
   const database = new DatabaseConnection(address, access)
   const login = await database.poll(Math.max(POLL_TIMEOUT_MS, deadlineMs - Date.now()), [])
   database.close()
   const step = login.ok
     ? passedStep(address, 'auth', access.dbAuth.password === '' ? 'passed.user' : 'passed.password')
-    : failedStep(address, { ...login.trouble, step: 'auth' })
+    : failedStep(address, { ...login.connectionError, step: 'auth' })
   return { steps: [...steps, step], outcome }
 }
 

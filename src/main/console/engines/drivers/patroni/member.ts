@@ -82,7 +82,8 @@ export class PatroniMember implements MemberClient {
     const address = storedDatabaseAddress(self)
     const [apiPoll, databasePoll] = [this.#api.poll(timeoutMs, known), this.#pollDatabase(address, timeoutMs, known)]
     const early = await withTimeoutOr(apiPoll, timeoutMs / 2, null)
-    const isUnresponsive = early === null || (!early.ok && ['unreachable', 'bad-answer'].includes(early.trouble.code))
+    const isUnresponsive =
+      early === null || (!early.ok && ['unreachable', 'bad-answer'].includes(early.connectionError.code))
     const indirectCheck =
       isUnresponsive && address !== undefined
         ? this.#checkIndirectly(address, remainingMs, known, early === null)
@@ -92,11 +93,11 @@ export class PatroniMember implements MemberClient {
       this.#lastKnownRole = this.#lastResult && roleFromApi(this.#lastResult)
       this.#lastSeenAtMs = performance.now()
       this.#closePeers()
-      return { ok: true, answer: this.#mergeDatabase(outcome.answer, await databasePoll) }
+      return { ok: true, response: this.#mergeDatabase(outcome.response, await databasePoll) }
     }
     return self === undefined || indirectCheck === null
       ? outcome
-      : this.#outcomeWithoutApi(outcome.trouble, self, known, await indirectCheck, await databasePoll)
+      : this.#outcomeWithoutApi(outcome.connectionError, self, known, await indirectCheck, await databasePoll)
   }
 
   close(): void {
@@ -117,17 +118,17 @@ export class PatroniMember implements MemberClient {
     const unresponsiveMs = performance.now() - this.#lastSeenAtMs
     const isPaused = (other ?? last)?.own.pause === true
     // A server that is shutting down still responds to the port check.
-    const isShuttingDown = database?.ok === false && database.trouble.reachability === 'refused'
+    const isShuttingDown = database?.ok === false && database.connectionError.reachability === 'refused'
     if (database?.ok || (port === 'answers' && !isShuttingDown)) {
       const isOutdated =
         cluster === null && !isPaused && failure.reachability !== 'refused' && unresponsiveMs > ROLE_TTL_MS
       const inferred = roleFromDcs(cluster, self.name) ?? (isOutdated ? null : this.#lastKnownRole)
       this.#lastKnownRole =
-        database?.ok && inferred?.role !== 'standby-leader' ? roleFromDatabase(database.answer) : inferred
+        database?.ok && inferred?.role !== 'standby-leader' ? roleFromDatabase(database.response) : inferred
       return {
         ok: true,
-        answer: this.#mergeDatabase(
-          buildUnmanagedResponse({ self, known, standing: this.#lastKnownRole, last, other }),
+        response: this.#mergeDatabase(
+          buildUnmanagedResponse({ self, known, knownRole: this.#lastKnownRole, last, other }),
           database,
         ),
       }
@@ -135,7 +136,7 @@ export class PatroniMember implements MemberClient {
     if (port === 'refused') this.#lastKnownRole = null
     const unreachableOutcome = (reachability: 'unknown' | 'timeout', detail: string): PollResult => ({
       ok: false,
-      trouble: connectionError(
+      connectionError: connectionError(
         'unreachable',
         reachability,
         failure.step,
@@ -155,7 +156,7 @@ export class PatroniMember implements MemberClient {
       cluster?.members.some(({ name }) => name === self.name)
     return renewsKey
       ? unreachableOutcome('unknown', 'The member still renews its key in the store.')
-      : { ok: false, trouble: failure }
+      : { ok: false, connectionError: failure }
   }
 
   /**
@@ -210,10 +211,10 @@ export class PatroniMember implements MemberClient {
     }
     const outcome = await this.#database.poll(timeoutMs, known)
     const system = this.#lastResult?.own.database_system_identifier
-    return outcome.ok && system && outcome.answer.clusterId !== system
+    return outcome.ok && system && outcome.response.clusterId !== system
       ? {
           ok: false,
-          trouble: connectionError(
+          connectionError: connectionError(
             'different-clusters',
             'unknown',
             'status',

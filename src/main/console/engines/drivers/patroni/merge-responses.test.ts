@@ -13,7 +13,7 @@ const patroni = (own: string, settings: object = {}): MemberResponse =>
   buildMemberResponse({
     endpoint: 'p2:8008',
     known: [],
-    askedAtMs: NOW_MS,
+    requestedAtMs: NOW_MS,
     rttMs: 1,
     dateMs: NOW_MS,
     certificateEndsAtMs: Infinity,
@@ -22,7 +22,7 @@ const patroni = (own: string, settings: object = {}): MemberResponse =>
     settings: parseSettings(config(settings)),
   })
 
-function postgres(group: Partial<GroupObservation>, more: Partial<MemberResponse['said']> = {}): PollResult {
+function postgres(group: Partial<GroupObservation>, more: Partial<MemberResponse['report']> = {}): PollResult {
   const usual = {
     groupId: 'wal',
     failover: 'manual',
@@ -35,17 +35,17 @@ function postgres(group: Partial<GroupObservation>, more: Partial<MemberResponse
   } as const
   return {
     ok: true,
-    answer: {
+    response: {
       clusterId: '1',
       memberId: 'p2',
       members: null,
-      said: buildObservation({ rttMs: 1, version: '18.6', groups: [{ ...usual, ...group }], ...more }),
+      report: buildObservation({ rttMs: 1, version: '18.6', groups: [{ ...usual, ...group }], ...more }),
     },
   }
 }
 
 test('PostgreSQL adds its refusals, listed rules and charted metrics; failover stays Patroni’s', () => {
-  const { said } = mergeResponses(
+  const { report } = mergeResponses(
     patroni(primary(), { failsafe_mode: true }),
     postgres(
       { writesRefused: 'postgres.read-only' },
@@ -56,22 +56,22 @@ test('PostgreSQL adds its refusals, listed rules and charted metrics; failover s
     ),
     true,
   )
-  expect(said).toMatchObject({
+  expect(report).toMatchObject({
     version: '3.0.2',
     readings: [{ rule: 'postgres.read-only' }],
     metrics: { 'postgres.xid-age': 7, 'patroni.timeline': 1 },
     groups: [{ groupId: 'streaming', failover: 'automatic', hasFailsafe: true, writesRefused: 'postgres.read-only' }],
   })
-  expect(said.metrics).not.toHaveProperty(['postgres.block-reads'])
+  expect(report.metrics).not.toHaveProperty(['postgres.block-reads'])
 })
 
 test('PostgreSQL overrules a read-only configuration that is not in force', () => {
-  const { said } = mergeResponses(
+  const { report } = mergeResponses(
     patroni(primary(), { postgresql: { parameters: { default_transaction_read_only: true } } }),
     postgres({}),
     true,
   )
-  expect([said.groups[0]?.writesRefused, said.readings]).toEqual([undefined, []])
+  expect([report.groups[0]?.writesRefused, report.readings]).toEqual([undefined, []])
 })
 
 test.each([
@@ -82,7 +82,7 @@ test.each([
 ])('with %j and %j confirming, commits depend on %j', (settings, among, expected) => {
   const own = primary({ replication: [sender('p1', 'sync'), sender('p3')] })
   expect(
-    mergeResponses(patroni(own, settings), postgres({ waitsFor: { count: 1, among } }), true).said.groups[0]?.waitsFor
+    mergeResponses(patroni(own, settings), postgres({ waitsFor: { count: 1, among } }), true).report.groups[0]?.waitsFor
       ?.among,
   ).toEqual(expected)
 })
@@ -92,7 +92,7 @@ test('the leader of a standby cluster leads, although its PostgreSQL follows a s
     { role: 'standby', leaderId: NOT_REPORTED },
     { readings: [{ rule: 'postgres.upstream-unknown' }] },
   )
-  expect(mergeResponses(patroni(standby({ role: 'standby_leader' })), server, true).said).toMatchObject({
+  expect(mergeResponses(patroni(standby({ role: 'standby_leader' })), server, true).report).toMatchObject({
     groups: [{ role: 'primary', leaderId: 'p2' }],
     readings: [{ rule: 'patroni.standby-cluster' }],
   })
@@ -100,9 +100,11 @@ test('the leader of a standby cluster leads, although its PostgreSQL follows a s
 
 test('a PostgreSQL that Patroni reports as stopped is no failure of the login', () => {
   const rulesOf = (own: string) =>
-    mergeResponses(patroni(own), { ok: false, trouble: connectionRefusedError('p2:5432') }, true).said.readings?.map(
-      ({ rule }) => rule,
-    )
+    mergeResponses(
+      patroni(own),
+      { ok: false, connectionError: connectionRefusedError('p2:5432') },
+      true,
+    ).report.readings?.map(({ rule }) => rule)
   expect([rulesOf(primary()), rulesOf(primary({ state: 'stopped', xlog: undefined }))]).toEqual([
     ['patroni.db-login'],
     ['patroni.not-running'],
@@ -117,7 +119,7 @@ test('a primary that has no connection left is reported, although Patroni still 
     'p2:5432 has no connection to spare: sorry, too many clients already.',
     '',
   )
-  expect(mergeResponses(patroni(primary()), { ok: false, trouble: full }, true).said.readings).toMatchObject([
+  expect(mergeResponses(patroni(primary()), { ok: false, connectionError: full }, true).report.readings).toMatchObject([
     { rule: 'postgres.connections-exhausted' },
   ])
 })

@@ -49,29 +49,28 @@ function mergeGroups(patroni: GroupObservation, postgres: GroupObservation, mana
 
 /** The members remain visible through Patroni, so all login failures form one cluster-wide issue. */
 function loginFailureReading(
-  { said: observation }: MemberResponse,
-  { code, reachability, message, hint }: ConnectionError,
+  { report: observation }: MemberResponse,
+  { reachability, message, hint, needsPassword }: ConnectionError,
   hasPassword: boolean,
 ): Reading | null {
   // Patroni holds its own connection, and as a superuser it may use the reserved slots.
   if (observation.groups[0]?.role === 'primary' && /too many clients|connection slots/.test(message)) {
     return { rule: 'postgres.connections-exhausted', detail: 'max_connections' }
   }
-  if (code === 'auth-failed' && !hasPassword && message.includes('password'))
-    return { rule: 'patroni.db-password', about: null }
+  if (needsPassword && !hasPassword) return { rule: 'patroni.db-password', about: null }
   const shouldRespond = reachability === 'auth-failed' || observation.extras['databaseState'] === 'running'
   return shouldRespond ? { rule: 'patroni.db-login', about: null, detail: `${message} ${hint}` } : null
 }
 
 export function mergeResponses(response: MemberResponse, database: PollResult, hasPassword: boolean): MemberResponse {
-  const { said: observation } = response
+  const { report: observation } = response
   if (!database.ok) {
-    const reading = loginFailureReading(response, database.trouble, hasPassword)
+    const reading = loginFailureReading(response, database.connectionError, hasPassword)
     return reading === null
       ? response
-      : { ...response, said: { ...observation, readings: [...(observation.readings ?? []), reading] } }
+      : { ...response, report: { ...observation, readings: [...(observation.readings ?? []), reading] } }
   }
-  const server = database.answer.said
+  const server = database.response.report
   const [patroni, postgres] = [observation.groups[0], server.groups[0]]
   if (patroni === undefined || postgres === undefined) return response
   const isExpected = ({ rule }: Reading): boolean =>
@@ -81,7 +80,7 @@ export function mergeResponses(response: MemberResponse, database: PollResult, h
     .filter((each) => typeof each === 'number')
   return {
     ...response,
-    said: {
+    report: {
       ...observation,
       rttMs: isUnknown(observation.rttMs) ? server.rttMs : observation.rttMs,
       storage: server.storage,

@@ -9,7 +9,7 @@ export const METRICS = [
     name: 'patroni.wal-rate',
     unit: 'bytes-per-second',
     whole: 'highest',
-    words: {
+    translations: {
       en: {
         title: 'WAL rate',
         help: 'WAL that the primary writes, or a standby receives, per second (xlog in /patroni).',
@@ -22,7 +22,7 @@ export const METRICS = [
     unit: 'bytes',
     whole: 'highest',
     rule: 'patroni.too-far-behind',
-    words: {
+    translations: {
       en: {
         title: 'Lag on failover',
         help: 'WAL of the leader that a standby has not received; Patroni compares it with maximum_lag_on_failover.',
@@ -37,7 +37,7 @@ export const METRICS = [
     name: 'patroni.replay-backlog',
     unit: 'bytes',
     whole: 'highest',
-    words: {
+    translations: {
       en: {
         title: 'WAL to replay',
         help: 'WAL that a standby has received and must replay before it is promoted (xlog in /patroni).',
@@ -49,7 +49,7 @@ export const METRICS = [
     name: 'patroni.streaming',
     unit: 'count',
     whole: 'sum',
-    words: {
+    translations: {
       en: {
         title: 'Streaming replicas',
         help: 'Replication connections in the state streaming that a member serves (replication in /patroni).',
@@ -65,7 +65,7 @@ export const METRICS = [
     unit: 'ms',
     whole: 'highest',
     rule: 'patroni.store-unseen',
-    words: {
+    translations: {
       en: {
         title: 'Time since the store was seen',
         help: 'Stays below loop_wait while the member reaches the store (dcs_last_seen in /patroni).',
@@ -80,7 +80,7 @@ export const METRICS = [
     name: 'patroni.timeline',
     unit: 'count',
     whole: 'highest',
-    words: {
+    translations: {
       en: { title: 'Timeline', help: 'Rises by one with each promotion (timeline in /patroni).' },
       'zh-CN': { title: '时间线', help: '每次提升后加一（/patroni 中的 timeline）。' },
     },

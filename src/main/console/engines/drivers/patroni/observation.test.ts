@@ -23,7 +23,7 @@ const member =
     buildMemberResponse({
       endpoint,
       known,
-      askedAtMs: NOW_MS,
+      requestedAtMs: NOW_MS,
       rttMs: 1,
       dateMs,
       certificateEndsAtMs: Infinity,
@@ -181,7 +181,7 @@ test('a member whose PostgreSQL has stopped is no primary, although Patroni stil
 
 /** Patroni 4 was not recorded: these pages follow patroni/api.py of 4.1.4. */
 const V4 = { patroni: { version: '4.1.4', scope: 'shop' } }
-const groupOf = (own: string, beside?: Beside) => member(own, beside)('p3:8008', []).said.groups[0]
+const groupOf = (own: string, beside?: Beside) => member(own, beside)('p3:8008', []).report.groups[0]
 
 test.each([[{ nofailover: true }], [{ failover_priority: 0 }]])(
   'standbys with the tags %j make failover manual',
@@ -319,7 +319,7 @@ test('the primary tells its fork point and failsafe mode, and each member its na
   const store = cluster({ members: [clusterMember('p3', 'leader', { host: '127.0.0.1' })] })
   expect(member(primary(), { store })('p3:8008', [])).toMatchObject({
     clusterName: 'shop',
-    said: { clientAddress: 'p3:5432' },
+    report: { clientAddress: 'p3:5432' },
   })
 })
 

@@ -258,7 +258,7 @@ export function buildMemberResponse(result: ApiPollResult): MemberResponse {
     clusterName: own.patroni.scope,
     memberId: self?.id ?? null,
     members,
-    said: buildObservation({
+    report: buildObservation({
       rttMs,
       version: own.patroni.version,
       groups: [group],

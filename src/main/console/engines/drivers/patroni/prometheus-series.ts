@@ -6,6 +6,6 @@ import type { PrometheusMapping } from '../../prometheus-series'
  */
 export const PROMETHEUS_SERIES: PrometheusMapping = {
   identity: { metric: 'patroni_postgres_running', labels: ['name', 'instance'] },
-  figures: {},
+  metrics: {},
   lag: { figure: 'lag-bytes', ahead: 'patroni_xlog_location', behind: 'patroni_xlog_replayed_location' },
 }

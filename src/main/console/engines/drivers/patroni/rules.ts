@@ -11,17 +11,17 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 5_000, unit: 'ms' },
     pendingForMs: 3_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Store not seen',
-        says: '{name} has not reached the store for {valueMs}.',
+        message: '{name} has not reached the store for {valueMs}.',
         cause: 'The store is down, has no quorum, or is cut off from this member.',
         advice:
           'Look at the store at once. A primary that cannot renew its lock stops taking writes, unless failsafe_mode is on.',
       },
       'zh-CN': {
         title: '联系不上配置存储',
-        says: '{name} 已有 {valueMs} 联系不上配置存储。',
+        message: '{name} 已有 {valueMs} 联系不上配置存储。',
         cause: '配置存储已停止、失去法定人数，或与该成员隔离。',
         advice: '立即查看配置存储。除非开启 failsafe_mode，无法续锁的主节点会停止写入。',
       },
@@ -33,17 +33,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Old primary runs without Patroni',
-        says: '{subject} has lost the lock, and its PostgreSQL runs on without Patroni. It may still take writes.',
+        message: '{subject} has lost the lock, and its PostgreSQL runs on without Patroni. It may still take writes.',
         cause: 'Patroni was killed or hangs, so nothing has demoted its PostgreSQL.',
         advice:
           'Start its Patroni again. If another member has been promoted, stop that PostgreSQL at once. A watchdog prevents this.',
       },
       'zh-CN': {
         title: '旧主节点脱离 Patroni 运行',
-        says: '{subject} 已失去锁，但它的 PostgreSQL 仍在脱离 Patroni 运行，可能还在接受写入。',
+        message: '{subject} 已失去锁，但它的 PostgreSQL 仍在脱离 Patroni 运行，可能还在接受写入。',
         cause: 'Patroni 被杀死或已挂起，因此它的 PostgreSQL 没有被降级。',
         advice: '重新启动它的 Patroni。如果已有其他成员被提升，请立即停止该 PostgreSQL。看门狗可以防止这种情况。',
       },
@@ -55,17 +55,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Patroni does not answer',
-        says: 'Patroni on {name} does not answer, but its PostgreSQL runs.',
+        message: 'Patroni on {name} does not answer, but its PostgreSQL runs.',
         cause: 'Patroni was stopped, hangs, or its REST API cannot be reached from here.',
         advice:
           'Start Patroni there, or check the route to its REST API. Leave PostgreSQL running, and resume a paused cluster only when Patroni is back.',
       },
       'zh-CN': {
         title: 'Patroni 没有响应',
-        says: '{name} 上的 Patroni 没有响应，但它的 PostgreSQL 仍在运行。',
+        message: '{name} 上的 Patroni 没有响应，但它的 PostgreSQL 仍在运行。',
         cause: 'Patroni 已停止、已挂起，或从本机无法访问其 REST API。',
         advice:
           '启动该成员的 Patroni，或检查到其 REST API 的网络。请让 PostgreSQL 继续运行；若集群已暂停，等 Patroni 恢复后再执行 resume。',
@@ -78,16 +78,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 2_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Primary is configured read-only',
-        says: 'The dynamic configuration makes transactions on {name} read-only.',
+        message: 'The dynamic configuration makes transactions on {name} read-only.',
         cause: 'postgresql.parameters has default_transaction_read_only on.',
         advice: 'Find out why it was set, then remove it with patronictl edit-config.',
       },
       'zh-CN': {
         title: '主节点被配置为只读',
-        says: '动态配置使 {name} 上的事务成为只读。',
+        message: '动态配置使 {name} 上的事务成为只读。',
         cause: 'postgresql.parameters 中开启了 default_transaction_read_only。',
         advice: '先查明设置的原因，再用 patronictl edit-config 将其移除。',
       },
@@ -100,17 +100,17 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 10_000,
     isEffect: true,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Commits may be blocked',
-        says: 'Commits of {name} wait for a standby, and Patroni cannot tell whether one confirms them.',
+        message: 'Commits of {name} wait for a standby, and Patroni cannot tell whether one confirms them.',
         cause: 'Patroni does not answer on the primary or on its synchronous standby.',
         advice:
           'Look for the wait event SyncRep in pg_stat_activity. With a database login, Quorate reads that itself.',
       },
       'zh-CN': {
         title: '提交可能被阻塞',
-        says: '{name} 的提交要等待备库，而 Patroni 无法说明是否有备库在确认。',
+        message: '{name} 的提交要等待备库，而 Patroni 无法说明是否有备库在确认。',
         cause: '主节点或其同步备库上的 Patroni 没有响应。',
         advice: '在 pg_stat_activity 中查看等待事件 SyncRep。提供数据库登录后，Quorate 会自行读取。',
       },
@@ -122,17 +122,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'PostgreSQL cannot be queried',
-        says: 'Only Patroni is read on {reporters}, not PostgreSQL: {detail}',
+        message: 'Only Patroni is read on {reporters}, not PostgreSQL: {detail}',
         cause: 'The database login is refused, or postgresql.connect_address cannot be reached from here.',
         advice:
           'Check the user, its role pg_monitor, pg_hba.conf and sslmode. Until then slots and the write refusals of PostgreSQL are not seen.',
       },
       'zh-CN': {
         title: '无法查询 PostgreSQL',
-        says: '在 {reporters} 上只读取了 Patroni，未能读取 PostgreSQL：{detail}',
+        message: '在 {reporters} 上只读取了 Patroni，未能读取 PostgreSQL：{detail}',
         cause: '数据库登录被拒绝，或从本机无法访问 postgresql.connect_address。',
         advice:
           '检查用户、其 pg_monitor 角色、pg_hba.conf 和 sslmode。在此之前看不到复制槽，也看不到 PostgreSQL 拒绝写入。',
@@ -145,16 +145,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Database password is missing',
-        says: 'The database password is missing, so only Patroni is read, not PostgreSQL.',
+        message: 'The database password is missing, so only Patroni is read, not PostgreSQL.',
         cause: 'None was given, or this machine has no secret store and the console has restarted.',
         advice: 'Enter it again under the credentials of the cluster, or give it with --db-password-file.',
       },
       'zh-CN': {
         title: '缺少数据库密码',
-        says: '缺少数据库密码，因此只读取了 Patroni，未读取 PostgreSQL。',
+        message: '缺少数据库密码，因此只读取了 Patroni，未读取 PostgreSQL。',
         cause: '未提供密码，或本机没有密钥存储且控制台已重启。',
         advice: '在集群的凭据中重新输入，或通过 --db-password-file 提供。',
       },
@@ -166,16 +166,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Primary without the lock',
-        says: '{name} is primary, but nobody holds the lock.',
+        message: '{name} is primary, but nobody holds the lock.',
         cause: 'The lock has expired or was removed, and Patroni has not taken it again.',
         advice: 'Read the log of Patroni on this member. Another member may be promoted beside it.',
       },
       'zh-CN': {
         title: '主节点未持有锁',
-        says: '{name} 是主节点，但没有成员持有锁。',
+        message: '{name} 是主节点，但没有成员持有锁。',
         cause: '锁已过期或被删除，而 Patroni 还没有重新取得。',
         advice: '查看该成员上 Patroni 的日志。其他成员可能同时被提升。',
       },
@@ -187,17 +187,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 15_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Replication became asynchronous',
-        says: 'Synchronous mode is on, but no standby confirms the commits of {name}.',
+        message: 'Synchronous mode is on, but no standby confirms the commits of {name}.',
         cause: 'No standby is fit to confirm, and Patroni then lets commits go on without one.',
         advice:
           'Bring a standby back: until then Patroni promotes none. With synchronous_mode_strict, commits wait instead.',
       },
       'zh-CN': {
         title: '复制已变为异步',
-        says: '同步模式已开启，但没有备库确认 {name} 的提交。',
+        message: '同步模式已开启，但没有备库确认 {name} 的提交。',
         cause: '没有可以确认的备库，此时 Patroni 会让提交不经确认继续进行。',
         advice: '恢复一个备库：在此之前 Patroni 不会提升任何备库。若开启 synchronous_mode_strict，提交会改为等待。',
       },
@@ -209,16 +209,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 15_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'PostgreSQL does not run',
-        says: 'PostgreSQL does not answer on {name}. Patroni says: {detail}.',
+        message: 'PostgreSQL does not answer on {name}. Patroni says: {detail}.',
         cause: 'PostgreSQL has crashed, cannot start, or is being copied from the primary.',
         advice: 'Read the logs of Patroni and of PostgreSQL on this member.',
       },
       'zh-CN': {
         title: 'PostgreSQL 未运行',
-        says: '{name} 上的 PostgreSQL 没有响应。Patroni 报告：{detail}。',
+        message: '{name} 上的 PostgreSQL 没有响应。Patroni 报告：{detail}。',
         cause: 'PostgreSQL 已崩溃、无法启动，或正在从主节点复制。',
         advice: '查看该成员上 Patroni 和 PostgreSQL 的日志。',
       },
@@ -230,17 +230,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     source: 'Patroni, maximum_lag_on_failover',
-    words: {
+    translations: {
       en: {
         title: 'Too far behind to take over',
-        says: '{name} is too far behind for Patroni to promote it ({detail}).',
+        message: '{name} is too far behind for Patroni to promote it ({detail}).',
         cause: 'The standby is slow, or gets no WAL.',
         advice:
           'Look at its link, its disk and its WAL receiver. Patroni promotes it again once it is within maximum_lag_on_failover.',
       },
       'zh-CN': {
         title: '落后太多，无法接管',
-        says: '{name} 落后太多，Patroni 不会提升它（{detail}）。',
+        message: '{name} 落后太多，Patroni 不会提升它（{detail}）。',
         cause: '备库较慢，或收不到 WAL。',
         advice: '查看它的链路、磁盘和 WAL 接收进程。落后量回到 maximum_lag_on_failover 以内后，Patroni 才会再提升它。',
       },
@@ -252,16 +252,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 15_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Watchdog fails',
-        says: 'The watchdog of {name} cannot be used, so it cannot become primary.',
+        message: 'The watchdog of {name} cannot be used, so it cannot become primary.',
         cause: 'The watchdog is required, and its device is missing or not writable.',
         advice: 'Check the device of the watchdog, and who may write to it.',
       },
       'zh-CN': {
         title: '看门狗失效',
-        says: '{name} 的看门狗不可用，因此它不能成为主节点。',
+        message: '{name} 的看门狗不可用，因此它不能成为主节点。',
         cause: '配置要求使用看门狗，但其设备不存在或不可写。',
         advice: '检查看门狗设备及其写权限。',
       },
@@ -273,16 +273,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 3_600_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Patroni is paused',
-        says: 'Patroni is paused: it promotes no standby and restarts nothing.',
+        message: 'Patroni is paused: it promotes no standby and restarts nothing.',
         cause: 'Somebody ran patronictl pause.',
         advice: 'Run patronictl resume when the maintenance is over.',
       },
       'zh-CN': {
         title: 'Patroni 已暂停',
-        says: 'Patroni 已暂停：不会提升备库，也不会重启任何进程。',
+        message: 'Patroni 已暂停：不会提升备库，也不会重启任何进程。',
         cause: '有人执行了 patronictl pause。',
         advice: '维护结束后执行 patronictl resume。',
       },
@@ -294,17 +294,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Switchover is scheduled',
-        says: 'A switchover is scheduled: {detail}.',
+        message: 'A switchover is scheduled: {detail}.',
         cause: 'Somebody has scheduled it with patronictl switchover.',
         advice:
           'Clients lose their connections then. To cancel it, run patronictl flush with the name of the cluster and switchover.',
       },
       'zh-CN': {
         title: '已计划主备切换',
-        says: '已计划主备切换：{detail}。',
+        message: '已计划主备切换：{detail}。',
         cause: '有人用 patronictl switchover 做了计划。',
         advice: '届时客户端连接会断开。如需取消，执行 patronictl flush，并给出集群名称和 switchover。',
       },
@@ -316,16 +316,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 60_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Restart is pending',
-        says: '{name} needs a restart for changed settings.',
+        message: '{name} needs a restart for changed settings.',
         cause: 'A setting was changed that PostgreSQL reads only when it starts.',
         advice: 'Run patronictl restart with --pending, the standbys first.',
       },
       'zh-CN': {
         title: '等待重启',
-        says: '{name} 需要重启才能应用更改的设置。',
+        message: '{name} 需要重启才能应用更改的设置。',
         cause: '更改了 PostgreSQL 只在启动时读取的设置。',
         advice: '执行 patronictl restart 并加上 --pending，先重启备库。',
       },
@@ -338,16 +338,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 3_600_000,
     isLayout: true,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Standby cluster',
-        says: '{name} leads a standby cluster: it replays another cluster, and takes no writes of clients.',
+        message: '{name} leads a standby cluster: it replays another cluster, and takes no writes of clients.',
         cause: 'The configuration has a standby_cluster section.',
         advice: 'Attach the other cluster too, to see its primary.',
       },
       'zh-CN': {
         title: '备用集群',
-        says: '{name} 领导的是备用集群：它回放另一个集群，不接受客户端写入。',
+        message: '{name} 领导的是备用集群：它回放另一个集群，不接受客户端写入。',
         cause: '配置中含有 standby_cluster 部分。',
         advice: '同时接入另一个集群，以查看其主节点。',
       },

@@ -16,7 +16,7 @@ function after(pages: readonly string[], store = cluster(), settings = config())
         cluster: parseCluster(store),
         settings: parseSettings(settings),
         dateMs: NOW_MS,
-        askedAtMs: 1_000 * at,
+        requestedAtMs: 1_000 * at,
       }),
     )
     .at(-1)

@@ -11,7 +11,7 @@ import { CLOCK_RESOLUTION_MS, dcsAgeMs, type ApiPollResult } from './poll-result
  */
 const MARGIN_MS = 10_000
 
-type SwitchoverInput = Pick<ApiPollResult, 'own' | 'cluster' | 'settings' | 'dateMs' | 'askedAtMs'>
+type SwitchoverInput = Pick<ApiPollResult, 'own' | 'cluster' | 'settings' | 'dateMs' | 'requestedAtMs'>
 
 function isScheduledSwitchoverDue({ cluster, dateMs }: SwitchoverInput): boolean {
   return Math.abs(Date.parse(cluster?.scheduled_switchover?.at ?? '') - dateMs) <= MARGIN_MS
@@ -34,12 +34,12 @@ function stepsDownOnRequest(poll: SwitchoverInput): boolean {
 export function createSwitchoverDetector(): (poll: SwitchoverInput) => boolean {
   let [lastLeaderAtMs, lastEvidenceAtMs] = [-Infinity, -Infinity]
   return (poll) => {
-    const { own, askedAtMs } = poll
-    const stepsDown = askedAtMs - lastLeaderAtMs <= MARGIN_MS && stepsDownOnRequest(poll)
-    if (stepsDown || isScheduledSwitchoverDue(poll)) lastEvidenceAtMs = askedAtMs
+    const { own, requestedAtMs } = poll
+    const stepsDown = requestedAtMs - lastLeaderAtMs <= MARGIN_MS && stepsDownOnRequest(poll)
+    if (stepsDown || isScheduledSwitchoverDue(poll)) lastEvidenceAtMs = requestedAtMs
     const isLeader =
       (acceptsWrites(own) || own.role === 'standby_leader') && own.state === 'running' && !own.cluster_unlocked
-    lastLeaderAtMs = isLeader || (stepsDown && own.state === 'stopping') ? askedAtMs : -Infinity
-    return askedAtMs - lastEvidenceAtMs <= MARGIN_MS
+    lastLeaderAtMs = isLeader || (stepsDown && own.state === 'stopping') ? requestedAtMs : -Infinity
+    return requestedAtMs - lastEvidenceAtMs <= MARGIN_MS
   }
 }

@@ -27,7 +27,7 @@ export function roleFromApi({ own }: ApiPollResult): KnownRole | null {
 
 /** Returns the role that PostgreSQL itself reports. */
 export function roleFromDatabase({
-  said: {
+  report: {
     groups: [group],
   },
 }: MemberResponse): KnownRole {
@@ -50,7 +50,7 @@ export function roleFromDcs(cluster: Cluster | null, name: string): KnownRole | 
 export interface UnmanagedMember {
   readonly self: KnownMember
   readonly known: readonly KnownMember[]
-  readonly standing: KnownRole | null
+  readonly knownRole: KnownRole | null
   /** The last result from its own REST API, and the current one from another member. */
   readonly last: ApiPollResult | null
   readonly other: ApiPollResult | null
@@ -68,7 +68,7 @@ const assumedPeer = ({ id }: KnownMember): PeerObservation => ({
   flow: NOT_REPORTED,
 })
 
-function groupOf({ self, known, standing: knownRole, last, other }: UnmanagedMember): GroupObservation {
+function groupOf({ self, known, knownRole, last, other }: UnmanagedMember): GroupObservation {
   const latest = other ?? last
   const group: GroupObservation = {
     groupId: GROUP_ID,
@@ -102,7 +102,7 @@ function groupOf({ self, known, standing: knownRole, last, other }: UnmanagedMem
 }
 
 export function buildUnmanagedResponse(member: UnmanagedMember): MemberResponse {
-  const { self, standing: knownRole, last, other } = member
+  const { self, knownRole, last, other } = member
   const [group, cluster, clientAddress] = [groupOf(member), other && currentCluster(other), storedDatabaseAddress(self)]
   const lockHolder = cluster && lockHolderOf(cluster)
   // A paused Patroni promotes nobody when the lock expires.
@@ -123,7 +123,7 @@ export function buildUnmanagedResponse(member: UnmanagedMember): MemberResponse 
     clusterId: own ? clusterIdOf(own) : null,
     memberId: self.id,
     members: null,
-    said: buildObservation({
+    report: buildObservation({
       rttMs: NOT_REPORTED,
       version: last?.own.patroni.version ?? NOT_REPORTED,
       groups: [group],

@@ -98,14 +98,16 @@ const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name
 export const missingPgMonitorError = (transport: MemberConnection): ConnectionError =>
   missingPrivilegeError(transport.endpoint, 'the role pg_monitor', `GRANT pg_monitor TO ${quoted(userOf(transport))};`)
 
-const cleartextPasswordError = ({ endpoint }: MemberConnection): ConnectionError =>
-  connectionError(
+const cleartextPasswordError = ({ endpoint }: MemberConnection): ConnectionError => ({
+  ...connectionError(
     'auth-failed',
     'auth-failed',
     'auth',
     `${endpoint} asks for the password in clear text, and has not proved who it is.`,
     `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`,
-  )
+  ),
+  needsPassword: true,
+})
 
 export interface PgConnection {
   /** The backend process ID announced at login. A pooler sends a fake one. */

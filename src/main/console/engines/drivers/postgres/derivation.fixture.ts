@@ -41,7 +41,7 @@ export function deriveFrom(...steps: readonly Servers[]) {
   const expected = expectedMembersOf(membership, true)
   const observations = expected.map(({ id, name, endpoint }): NodeObservation => {
     const about = { clusterId: 'c', nodeId: id, name, atMs: NOW, source: { endpoint, path: 'direct' } } as const
-    const said = responses.find(({ memberId }) => memberId === id)?.said
+    const said = responses.find(({ memberId }) => memberId === id)?.report
     return said === undefined ? unreachableObservation(about, 'timeout', '') : { ...said, ...about }
   })
   const derivation = derive({ clusterId: 'c', atMs: NOW, expected, observations }, NOW, {

@@ -60,7 +60,7 @@ test('the password is not sent in clear text, also not if the server asks for it
   for (const requests of [[message('R', int(3))], [message('R', int(10), 'SCRAM-SHA-256\0\0'), message('R', int(3))]]) {
     const { outcome, heard } = await asked((_text, count) => requests.slice(count, count + 1))
     expect(outcome).toMatchObject({
-      trouble: { code: 'auth-failed', message: expect.stringContaining('clear text') as string },
+      connectionError: { code: 'auth-failed', message: expect.stringContaining('clear text') as string },
     })
     expect(heard).not.toContain(PASSWORD)
   }
@@ -68,19 +68,19 @@ test('the password is not sent in clear text, also not if the server asks for it
 
 test('a message that the library cannot parse ends the connection, and not the process', async () => {
   for (const nonsense of [message('R', int(99)), message('D', int(9, 2))]) {
-    expect((await asked(() => [nonsense])).outcome).toMatchObject({ trouble: { code: 'bad-answer' } })
+    expect((await asked(() => [nonsense])).outcome).toMatchObject({ connectionError: { code: 'bad-answer' } })
   }
 })
 
 test('a version before 12 is too old', async () => {
   expect((await asked(answering(110_022))).outcome).toMatchObject({
-    trouble: { code: 'too-old', message: expect.stringContaining('PostgreSQL 11.22') as string },
+    connectionError: { code: 'too-old', message: expect.stringContaining('PostgreSQL 11.22') as string },
   })
 })
 
 test('a clock that is an hour ahead is measured', async () => {
   expect((await asked(answering(150_020, 3_600_000))).outcome).toMatchObject({
-    answer: { said: { vitals: { 'clock-offset-ms': expect.closeTo(3_600_000, -6) as number } } },
+    response: { report: { vitals: { 'clock-offset-ms': expect.closeTo(3_600_000, -6) as number } } },
   })
 })
 
@@ -91,14 +91,16 @@ test('rows that each claim all bytes behind them, and challenges without end, ar
     ...row('').slice(2),
   ]
   expect((await asked((_text, count) => (count === 0 ? ADMITTED : rows))).outcome).toMatchObject({
-    trouble: { message: expect.stringContaining('too many messages') as string },
+    connectionError: { message: expect.stringContaining('too many messages') as string },
   })
   const challenge = (text: string): Buffer =>
     message('R', int(11), `r=${text.split('r=').at(-1) ?? ''}x,s=c2FsdA==,i=4096`)
   const { outcome } = await asked((text, count) =>
     count === 0 ? [message('R', int(10), 'SCRAM-SHA-256\0\0')] : [challenge(text), challenge(text)],
   )
-  expect(outcome).toMatchObject({ trouble: { message: expect.stringContaining('repeats its challenge') as string } })
+  expect(outcome).toMatchObject({
+    connectionError: { message: expect.stringContaining('repeats its challenge') as string },
+  })
 })
 
 test('the login has only parameters that poolers take, and a made-up process ID shows the pooler', async () => {
@@ -116,7 +118,7 @@ test('the login has only parameters that poolers take, and a made-up process ID 
       'client_encoding',
       'UTF8',
     ])
-    return outcome.ok ? outcome.answer.said.readings?.map(({ rule }) => rule) : []
+    return outcome.ok ? outcome.response.report.readings?.map(({ rule }) => rule) : []
   }
   expect(await readingsOf(1)).not.toContain('postgres.pooler')
   expect(await readingsOf(77)).toContain('postgres.pooler')
@@ -129,6 +131,6 @@ test.each([
   ['08P01', 'pgbouncer cannot connect to server', 'timeout'],
 ])('a login that fails with %s, %s, is %s', async (code, text, reachability) => {
   expect((await asked(() => [message('E', `SFATAL\0C${code}\0M${text}\0\0`)])).outcome).toMatchObject({
-    trouble: { reachability },
+    connectionError: { reachability },
   })
 })

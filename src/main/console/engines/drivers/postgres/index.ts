@@ -55,7 +55,7 @@ export function openSession(transport: MemberConnection): Session {
     const {
       hasNeighbour: mayHaveLocalPeer,
       strangers: unknownSenders,
-      said: observation,
+      report: observation,
       ...response
     } = buildMemberResponse(poll, progress, {
       rttMs: clock.rttMs,
@@ -70,7 +70,7 @@ export function openSession(transport: MemberConnection): Session {
         : []
     return {
       ...response,
-      said: {
+      report: {
         ...observation,
         readings: [...(observation.readings ?? []), ...candidateReadings(poll, unknownSenders, ports)],
       },

@@ -6,7 +6,7 @@ export const METRICS = [
     name: 'postgres.transactions',
     unit: 'rate',
     whole: 'sum',
-    words: {
+    translations: {
       en: {
         title: 'Transactions',
         help: 'Commits and rollbacks per second in all databases, including the queries of monitoring (pg_stat_database).',
@@ -19,7 +19,7 @@ export const METRICS = [
     unit: 'share',
     whole: 'highest',
     rule: 'postgres.connections',
-    words: {
+    translations: {
       en: {
         title: 'Connections in use',
         help: 'Client connections as a share of max_connections, less the reserved ones (pg_stat_activity).',
@@ -34,7 +34,7 @@ export const METRICS = [
     name: 'postgres.wal-rate',
     unit: 'bytes-per-second',
     whole: 'highest',
-    words: {
+    translations: {
       en: {
         title: 'WAL rate',
         help: 'WAL that a primary writes, or a standby receives, per second (pg_current_wal_lsn, pg_last_wal_receive_lsn).',
@@ -49,7 +49,7 @@ export const METRICS = [
     name: 'postgres.replay-backlog',
     unit: 'bytes',
     whole: 'highest',
-    words: {
+    translations: {
       en: {
         title: 'WAL to replay',
         help: 'WAL that a standby has received and not yet replayed (pg_last_wal_replay_lsn).',
@@ -62,7 +62,7 @@ export const METRICS = [
     unit: 'bytes',
     whole: 'highest',
     rule: 'postgres.slot-size',
-    words: {
+    translations: {
       en: {
         title: 'Retained WAL',
         help: 'WAL that the replication slot furthest behind keeps on disk (pg_replication_slots.restart_lsn).',
@@ -75,7 +75,7 @@ export const METRICS = [
     unit: 'count',
     whole: 'highest',
     rule: 'postgres.wraparound',
-    words: {
+    translations: {
       en: {
         title: 'Transaction ID age',
         help: 'Age of the oldest unfrozen transaction or multixact ID; writes stop near 2.1 billion (pg_database).',
@@ -90,7 +90,7 @@ export const METRICS = [
     name: 'postgres.longest-transaction',
     unit: 'ms',
     whole: 'highest',
-    words: {
+    translations: {
       en: {
         title: 'Longest transaction',
         help: 'How long the oldest open transaction of a client has run (pg_stat_activity.xact_start).',
@@ -105,7 +105,7 @@ export const METRICS = [
     name: 'postgres.lock-waits',
     unit: 'count',
     whole: 'sum',
-    words: {
+    translations: {
       en: {
         title: 'Sessions waiting for a lock',
         help: 'Sessions that wait for a lock that another one holds (pg_stat_activity.wait_event_type).',
@@ -120,7 +120,7 @@ export const METRICS = [
     name: 'postgres.commit-waits',
     unit: 'count',
     whole: 'sum',
-    words: {
+    translations: {
       en: {
         title: 'Commits waiting for a standby',
         help: 'Sessions whose commit waits for a synchronous standby (the wait event SyncRep).',
@@ -132,7 +132,7 @@ export const METRICS = [
     name: 'postgres.block-reads',
     unit: 'rate',
     whole: 'sum',
-    words: {
+    translations: {
       en: {
         title: 'Blocks read',
         help: 'Blocks per second that were not found in shared buffers (pg_stat_database.blks_read).',

@@ -61,7 +61,7 @@ test.each([
   ['first 3 (a, b, c)', 3],
   ['2', 1],
 ])('%s waits for %i', (syncNames, count) => {
-  expect(deriveFrom(onLoopback({ ...P1, syncNames })).answers[0]?.said.groups[0]?.waitsFor?.count).toBe(count)
+  expect(deriveFrom(onLoopback({ ...P1, syncNames })).answers[0]?.report.groups[0]?.waitsFor?.count).toBe(count)
 })
 
 test('replication that became asynchronous is said, whoever had the setting, until a day after the last one dropped it', () => {
@@ -185,7 +185,7 @@ test('numbers beyond 2^53 stay whole', () => {
   } = deriveFrom(
     onLoopback({ ...P1, systemId: '-1', slots: null, primary: { ...P1.primary, written: 'FFFFFFFF/FFFFFFFF' } }),
   )
-  expect([answer?.clusterId, positionLabel(answer?.said.groups[0]?.log.last as Position), lag[0]?.bytes]).toEqual([
+  expect([answer?.clusterId, positionLabel(answer?.report.groups[0]?.log.last as Position), lag[0]?.bytes]).toEqual([
     '18446744073709551615',
     'FFFFFFFF/FFFFFFFF',
     0xffffffffff6fffffn,
@@ -218,7 +218,7 @@ test('an archiver is named, has no address to find, and lags by what it has flus
     [],
     [],
   ])
-  expect(answer?.said.groups[0]?.peers[2]).toMatchObject({
+  expect(answer?.report.groups[0]?.peers[2]).toMatchObject({
     isArchiver: true,
     stage: 'flushed',
     lag: { bytes: 0n, seconds: 0.001503 },
@@ -244,7 +244,7 @@ test.each([
 })
 
 test('a promoted standby reports the fork point in the timeline that it followed', () => {
-  const forkOf = (...steps: Servers[]) => deriveFrom(...steps).answers[0]?.said.groups[0]?.forkedAt
+  const forkOf = (...steps: Servers[]) => deriveFrom(...steps).answers[0]?.report.groups[0]?.forkedAt
   const third = { ...P2_PROMOTED, primary: { ...P2_PROMOTED.primary, timeline: '00000003' } }
   const fork = { unit: 'bytes', lineage: `${P1.systemId}/1`, value: 0x900860n, notation: 'lsn' }
   expect([forkOf(onLoopback(P2_PROMOTED)), forkOf(HEALTHY, onLoopback(third)), forkOf(HEALTHY)]).toEqual([

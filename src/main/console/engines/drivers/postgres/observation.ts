@@ -140,7 +140,7 @@ export interface PostgresMemberResponse extends MemberResponse {
   readonly hasNeighbour: boolean
 }
 
-type Measurements = Pick<MemberResponse['said'], 'rttMs' | 'version' | 'vitals' | 'metrics'> & {
+type Measurements = Pick<MemberResponse['report'], 'rttMs' | 'version' | 'vitals' | 'metrics'> & {
   readonly usedBytes: Measured<bigint>
 }
 
@@ -182,7 +182,7 @@ export function buildMemberResponse(
     hasNeighbour:
       unknownSenders.some((sender) => isOnSameHost(poll, sender)) ||
       awaited.some((each) => isLocalHost(splitEndpoint(each).host)),
-    said: buildObservation({
+    report: buildObservation({
       ...measured,
       groups: [{ ...groupOf(status, self, leaderId, downstreams), ...writes.verdict }],
       storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },

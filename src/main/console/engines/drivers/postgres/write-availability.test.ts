@@ -221,8 +221,8 @@ test('a silent primary is down once its standbys miss it, and not because one of
   expect(deriveFrom(HEALTHY, onLoopback(...silentFor(34_000))).writes).toBe('refused')
   expect(deriveFrom(HEALTHY, onLoopback(P2, { ...P3, receiver: null })).writes).toBe('unknown')
   const { ids, answers } = deriveFrom(HEALTHY, onLoopback(...[P2, P3].map((each) => ({ ...each, receiver: null }))))
-  expect(answers[0]?.said.peerStatus).toEqual({ [ids[0] ?? '']: 'down' })
-  expect(deriveFrom(HEALTHY, onLoopback(P1_WAITING, P3)).answers[0]?.said.peerStatus).toEqual({
+  expect(answers[0]?.report.peerStatus).toEqual({ [ids[0] ?? '']: 'down' })
+  expect(deriveFrom(HEALTHY, onLoopback(P1_WAITING, P3)).answers[0]?.report.peerStatus).toEqual({
     [ids[1] ?? '']: 'down',
     [ids[2] ?? '']: 'up',
   })

@@ -46,9 +46,9 @@ function seen(
             nodeCount: NAMES.length,
             list: {
               value: buildQueueList(v.parse(SCHEMAS.queues, JSON.parse(JSON.stringify(list)))),
-              askedAtMs: nowMs,
+              requestedAtMs: nowMs,
             },
-            gauges: { value: parseGauges(gauges(self)), askedAtMs: nowMs },
+            gauges: { value: parseGauges(gauges(self)), requestedAtMs: nowMs },
             statistics: new Map(v.parse(SCHEMAS.statistics, statistics).map((each) => [queueKey(each), each])),
           }),
         )

@@ -28,8 +28,8 @@ async function fetchQuorumStatus(api: ManagementApi, { vhost, name }: Queue): Pr
   return response === null
     ? {}
     : {
-        stopped: response.told.flatMap((row) => (row['Raft State'] === 'noproc' ? [row['Node Name']] : [])),
-        nonVoters: response.told.flatMap(({ 'Node Name': node, Membership: membership = '' }) =>
+        stopped: response.reported.flatMap((row) => (row['Raft State'] === 'noproc' ? [row['Node Name']] : [])),
+        nonVoters: response.reported.flatMap(({ 'Node Name': node, Membership: membership = '' }) =>
           ['promotable', 'non_voter'].includes(membership) ? [[node, membership] as const] : [],
         ),
       }
@@ -41,7 +41,7 @@ async function fetchQuorumStatus(api: ManagementApi, { vhost, name }: Queue): Pr
  */
 export async function checkMembers(api: ManagementApi, queues: readonly Queue[]): Promise<MemberChecks> {
   const critical = new Set(
-    (await api.get('critical')).told.queues.map(({ name, virtual_host: vhost }) => queueKey({ vhost, name })),
+    (await api.get('critical')).reported.queues.map(({ name, virtual_host: vhost }) => queueKey({ vhost, name })),
   )
   const checks = new Map<string, MemberCheck>()
   let statusesLeft = STATUSES_MAX
@@ -64,8 +64,8 @@ export interface StoppedVhosts {
 }
 
 export async function fetchStoppedVhosts(api: ManagementApi): Promise<StoppedVhosts> {
-  const here = (await api.get('stoppedVhosts')).told['virtual-hosts']
-  const all = here.length === 0 ? [] : ((await api.get('vhosts').catch(() => null))?.told ?? [])
+  const here = (await api.get('stoppedVhosts')).reported['virtual-hosts']
+  const all = here.length === 0 ? [] : ((await api.get('vhosts').catch(() => null))?.reported ?? [])
   return {
     here,
     everywhere: all.flatMap(({ name, cluster_state }) =>

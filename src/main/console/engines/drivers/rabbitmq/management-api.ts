@@ -41,7 +41,7 @@ export class ManagementApi {
   async get<Name extends keyof typeof SCHEMAS>(
     name: Name,
     pathSuffix = '',
-  ): Promise<HttpResponse & { readonly told: ApiResponse<Name> }> {
+  ): Promise<HttpResponse & { readonly reported: ApiResponse<Name> }> {
     const client =
       this.#clients.get(name) ??
       this.#connection.httpClient({
@@ -59,7 +59,7 @@ export class ManagementApi {
     })
     // A failed health check returns 503.
     if (response.status === 200 || (PATHS[name].startsWith('/api/health/') && response.status === 503))
-      return { ...response, told: parseWithSchema(SCHEMAS[name], parseBoundedJson(response.text)) }
+      return { ...response, reported: parseWithSchema(SCHEMAS[name], parseBoundedJson(response.text)) }
     throw response.status >= 500
       ? new Error(`status ${response.status} for the ${name}`)
       : new DriverError(this.#classifyResponse(response))
@@ -67,7 +67,7 @@ export class ManagementApi {
 
   /** Throws if the version is too old. */
   async overview(): Promise<ApiResponse<'overview'>> {
-    const { told: body } = await this.get('overview')
+    const { reported: body } = await this.get('overview')
     if (!isVersionAtLeast(body.rabbitmq_version, MIN_VERSION))
       throw new DriverError(versionTooOldError(this.#connection.endpoint, RABBITMQ, body.rabbitmq_version, MIN_VERSION))
     return body
@@ -81,7 +81,7 @@ export class ManagementApi {
     if (!tags.some((tag) => tag === 'monitoring' || tag === 'administrator'))
       throw new DriverError(this.#missingTagError())
     // Every virtual host has exchanges.
-    if ((await this.get('exchanges')).told.total_count > 0 || !(await this.overview()).object_totals.queues) return
+    if ((await this.get('exchanges')).reported.total_count > 0 || !(await this.overview()).object_totals.queues) return
     throw new DriverError(
       missingPrivilegeError(
         this.#connection.endpoint,

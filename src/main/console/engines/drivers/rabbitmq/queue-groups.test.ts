@@ -47,8 +47,8 @@ function nodeCalled(self: string) {
         self,
         nowMs,
         isListOld: pages.isListOld ?? false,
-        list: { value: buildQueueList(v.parse(SCHEMAS.queues, pages.list)), askedAtMs: pages.listedAtMs ?? nowMs },
-        gauges: pages.gauges === undefined ? null : { value: parseGauges(pages.gauges), askedAtMs: nowMs },
+        list: { value: buildQueueList(v.parse(SCHEMAS.queues, pages.list)), requestedAtMs: pages.listedAtMs ?? nowMs },
+        gauges: pages.gauges === undefined ? null : { value: parseGauges(pages.gauges), requestedAtMs: nowMs },
         nodes: v.parse(
           SCHEMAS.nodes,
           [RB1, RB2, RB3].map((name) => node(name, name !== pages.down)),

@@ -98,9 +98,10 @@ function nextLeaderTerm(
   if ((leader === previous.leader) === (term === previous.term)) return now
   const { mismatchSinceMs: apartSinceMs = nowMs, reconfirmedAtMs: namedAgainAtMs } = previous
   const mismatched = { ...previous, mismatchSinceMs: apartSinceMs, counts }
-  if (leader !== previous.leader) return (gauges?.askedAtMs ?? 0) > apartSinceMs + GAUGE_AGE_MS_MAX ? now : mismatched
-  if (namedAgainAtMs !== undefined) return list.askedAtMs > namedAgainAtMs ? now : mismatched
-  return list.askedAtMs > apartSinceMs ? { ...mismatched, reconfirmedAtMs: nowMs } : mismatched
+  if (leader !== previous.leader)
+    return (gauges?.requestedAtMs ?? 0) > apartSinceMs + GAUGE_AGE_MS_MAX ? now : mismatched
+  if (namedAgainAtMs !== undefined) return list.requestedAtMs > namedAgainAtMs ? now : mismatched
+  return list.requestedAtMs > apartSinceMs ? { ...mismatched, reconfirmedAtMs: nowMs } : mismatched
 }
 
 function raftMemberStatus(
@@ -187,7 +188,7 @@ function classicMemberStatus(queue: Queue, { self }: QueueInputs): MemberStatus 
 function publishRejectionOf(
   queue: Queue,
   own: Gauges,
-  earlier: Gauges | undefined,
+  previous: Gauges | undefined,
   inputs: QueueInputs,
 ): Partial<MemberStatus> {
   if (isDown(queue)) return { writesRefused: 'rabbitmq.queue-down' }
@@ -198,10 +199,10 @@ function publishRejectionOf(
   // Missing nodes and stopped members are reported as separate causes.
   if (queue.online.length <= queue.members.length / 2 || (check?.stopped?.length ?? 0) > 0) return {}
   const isStuck =
-    earlier?.committed !== undefined &&
-    earlier.term === own.term &&
-    earlier.committed === own.committed &&
-    (earlier.written ?? 0n) > earlier.committed
+    previous?.committed !== undefined &&
+    previous.term === own.term &&
+    previous.committed === own.committed &&
+    (previous.written ?? 0n) > previous.committed
   if (isStuck) return { writesRefused: 'rabbitmq.commits-stuck' }
   return check !== undefined && check.stopped === undefined ? { writesInDoubt: 'rabbitmq.members-missing' } : {}
 }
@@ -248,7 +249,7 @@ export class QueueGroups {
   #derive(inputs: QueueInputs): QueueState {
     const { self, list, gauges, khepri, nodeCount = 1 } = inputs
     const earlier = this.#baselineScrape(gauges)
-    const isOldEnough = (gauges?.askedAtMs ?? 0) - (earlier?.askedAtMs ?? Infinity) >= GAUGE_AGE_MS_MAX
+    const isOldEnough = (gauges?.requestedAtMs ?? 0) - (earlier?.requestedAtMs ?? Infinity) >= GAUGE_AGE_MS_MAX
     const [leaderTerms, queuesByRule] = [new Map<string, LeaderTerm>(), new Map<Reading['rule'], string[]>()]
     const record = (rule: Reading['rule'], { groupId }: Queue): void => {
       if (queuesByRule.get(rule)?.push(groupId) === undefined) queuesByRule.set(rule, [groupId])
@@ -338,9 +339,9 @@ export class QueueGroups {
   #baselineScrape(scrape: Fetched<GaugeScrape> | null): Fetched<GaugeScrape> | undefined {
     if (scrape === null) this.#scrapeHistory = []
     else {
-      if (scrape.askedAtMs - (this.#scrapeHistory.at(-1)?.askedAtMs ?? -Infinity) >= GAUGE_AGE_MS_MAX / 2)
+      if (scrape.requestedAtMs - (this.#scrapeHistory.at(-1)?.requestedAtMs ?? -Infinity) >= GAUGE_AGE_MS_MAX / 2)
         this.#scrapeHistory.push(scrape)
-      while (scrape.askedAtMs - (this.#scrapeHistory[1]?.askedAtMs ?? Infinity) >= GAUGE_AGE_MS_MAX)
+      while (scrape.requestedAtMs - (this.#scrapeHistory[1]?.requestedAtMs ?? Infinity) >= GAUGE_AGE_MS_MAX)
         this.#scrapeHistory.shift()
     }
     return this.#scrapeHistory[0]
@@ -360,7 +361,7 @@ export class QueueGroups {
     queue: Pick<Queue, 'groupId' | 'type'> & { readonly members: readonly string[] },
     { term, ineligible = [], ...status }: MemberStatus,
     gauges: Gauges,
-    earlier?: bigint,
+    previous?: bigint,
   ): GroupDraft {
     const [{ groupId, members, type }, { committed, applied, written }] = [queue, gauges]
     const kind = type === 'stream' || type === 'meta' ? type : 'queue'
@@ -369,7 +370,7 @@ export class QueueGroups {
     const position = (value: bigint | undefined): Measured<Position> => (value === undefined ? missing : at(value))
     return {
       groupId,
-      key: [type, JSON.stringify([status, ineligible]), term, committed, applied, written, earlier, members].join(' '),
+      key: [type, JSON.stringify([status, ineligible]), term, committed, applied, written, previous, members].join(' '),
       make: () => ({
         groupId,
         kind,
@@ -383,7 +384,7 @@ export class QueueGroups {
           last: position(written),
           committed: position(committed),
           applied: position(applied),
-          ...(earlier !== undefined && earlier < (committed ?? 0n) && { committedEarlier: at(earlier) }),
+          ...(previous !== undefined && previous < (committed ?? 0n) && { committedEarlier: at(previous) }),
         }),
       }),
     }

@@ -78,9 +78,9 @@ async function second(changed: Pages = {}, clockAheadMs = 0) {
   const untilTold = (told: object): Promise<MemberResponse> =>
     vi.waitFor(async () => {
       const outcome = await ask()
-      if (!outcome.ok) throw new Error(outcome.trouble.message)
-      expect(outcome.answer).toMatchObject(told)
-      return outcome.answer
+      if (!outcome.ok) throw new Error(outcome.connectionError.message)
+      expect(outcome.response).toMatchObject(told)
+      return outcome.response
     }, PATIENCE_MS)
   return { pages, port, ask, untilTold, close }
 }
@@ -93,7 +93,7 @@ test('a node tells where the others listen, and goes on answering while a hung n
     clusterId: 'rabbitmq-cluster-id-vL_A_V_e34u5BtOUGkU_9w',
     memberId: RB2,
     members: [2, port, 3].map((each) => ({ addresses: [`127.0.0.1:${each}`] })),
-    said: {
+    report: {
       groups: FOLLOWS,
       clientAddress: '127.0.0.1:5672',
       peerStatus: { [RB1]: 'up', [RB3]: 'up' },
@@ -103,7 +103,7 @@ test('a node tells where the others listen, and goes on answering while a hung n
   })
   Object.assign(pages, { overview: HANGS, nodes: HANGS, listeners: HANGS, queues: HANGS })
   for (let round = 0; round < 3; round += 1)
-    expect(await ask()).toMatchObject({ ok: true, answer: { said: { groups: FOLLOWS } } })
+    expect(await ask()).toMatchObject({ ok: true, response: { report: { groups: FOLLOWS } } })
 })
 
 test('at a first look while a node hangs, the queues name the nodes, and nobody is dropped on that word', async () => {
@@ -115,7 +115,7 @@ test('at a first look while a node hangs, the queues name the nodes, and nobody 
 test('while the overview hangs at a first look, the node answers without a name', async () => {
   expect(await (await second({ overview: HANGS })).ask()).toMatchObject({
     ok: true,
-    answer: { memberId: null, moreToTell: expect.any(Promise) as unknown },
+    response: { memberId: null, pendingUpdate: expect.any(Promise) as unknown },
   })
 })
 
@@ -144,14 +144,14 @@ test.each<[string, Pages, object]>([
     { writesInDoubt: 'rabbitmq.members-missing' },
   ],
 ])('on 4.2 the status of a critical queue shows %s', async (_what, pages, word) => {
-  await (await second({ ...CURRENT, ...pages })).untilTold({ said: { groups: [{ groupId: 'Khepri' }, word] } })
+  await (await second({ ...CURRENT, ...pages })).untilTold({ report: { groups: [{ groupId: 'Khepri' }, word] } })
 })
 
 test('on 4.2 without the check of members, the summary says that it counts nodes', async () => {
   await (
     await second({ ...CURRENT, critical: [404, ''] })
   ).untilTold({
-    said: { readings: expect.arrayContaining([{ rule: 'rabbitmq.counts-nodes', about: null }]) as unknown },
+    report: { readings: expect.arrayContaining([{ rule: 'rabbitmq.counts-nodes', about: null }]) as unknown },
   })
 })
 
@@ -159,19 +159,19 @@ test.each([
   ['running', undefined],
   ['stopped', 'rabbitmq.vhost-down'],
 ])('a stopped virtual host that is %s on another node', async (state, rule) => {
-  const { said } = await (
+  const { report } = await (
     await second({
       queues: [200, queues(RB2)],
       stoppedVhosts: [503, { status: 'failed', 'virtual-hosts': ['shop'] }],
       vhosts: [200, [{ name: 'shop', cluster_state: { [RB1]: state, [RB2]: 'stopped', [RB3]: 'nodedown' } }]],
     })
   ).untilTold({
-    said: {
+    report: {
       groups: [{}, {}],
       readings: expect.arrayContaining([{ rule: 'rabbitmq.vhost-down', detail: 'shop' }]) as unknown,
     },
   })
-  expect(said.groups.map(({ writesRefused }) => writesRefused)).toEqual([undefined, rule])
+  expect(report.groups.map(({ writesRefused }) => writesRefused)).toEqual([undefined, rule])
 })
 
 test('alarms, a partition, hidden queues and a clock that is an hour ahead are told', async () => {
@@ -183,8 +183,8 @@ test('alarms, a partition, hidden queues and a clock that is an hour ahead are t
     },
     3_600_000,
   )
-  const { said } = await untilTold({
-    said: {
+  const { report } = await untilTold({
+    report: {
       links: [{ peerId: RB1, connected: false }],
       readings: [
         { rule: 'rabbitmq.files-alarm' },
@@ -195,14 +195,14 @@ test('alarms, a partition, hidden queues and a clock that is an hour ahead are t
       ],
     },
   })
-  expect(said.vitals?.['clock-offset-ms']).toBeGreaterThan(3_500_000)
+  expect(report.vitals?.['clock-offset-ms']).toBeGreaterThan(3_500_000)
 })
 
 test('a list that cannot be read is told, and the node still answers', async () => {
   await (
     await second({ queues: [200, '[{"name":'] })
   ).untilTold({
-    said: {
+    report: {
       groups: [],
       readings: expect.arrayContaining([expect.objectContaining({ rule: 'rabbitmq.queues-unread' })]) as unknown,
     },
@@ -221,7 +221,7 @@ test.each<[Pages, string, string]>([
   [{ overview: [200, overview(RB2, '3.7.28')] }, 'too-old', '3.8.10 and later'],
 ])('%j is refused with what to do', async (pages, code, hint) => {
   expect(await (await second(pages)).ask()).toMatchObject({
-    trouble: { code, hint: expect.stringContaining(hint) as unknown },
+    connectionError: { code, hint: expect.stringContaining(hint) as unknown },
   })
 })
 
@@ -229,7 +229,7 @@ test('a closed port may be a drained node, or before 4.3 a paused minority', asy
   const { ask, close } = await second()
   close()
   expect(await ask()).toMatchObject({
-    trouble: {
+    connectionError: {
       reachability: 'refused',
       hint: expect.stringMatching(/maintenance mode.*before 4\.3.*pause_minority/) as unknown,
     },

@@ -59,12 +59,12 @@ export class NodeSession implements Session {
   readonly #api: ManagementApi
   readonly #groups: QueueGroups
   readonly #startedAtMs = performance.now()
-  readonly #alarms = new BackgroundFetch(async () => (await this.#api.get('alarms')).told)
+  readonly #alarms = new BackgroundFetch(async () => (await this.#api.get('alarms')).reported)
   readonly #overview = new BackgroundFetch(() => this.#api.overview())
   readonly #vhosts = new BackgroundFetch(() => fetchStoppedVhosts(this.#api))
   readonly #hasKhepri = new BackgroundFetch(
     async () =>
-      (await this.#api.get('flags')).told.some(({ name, state }) => name === 'khepri_db' && state === 'enabled'),
+      (await this.#api.get('flags')).reported.some(({ name, state }) => name === 'khepri_db' && state === 'enabled'),
     () => COOLDOWN_MS_MIN.flags,
   )
   readonly #nodes = new BackgroundFetch(() => this.#readNodes())
@@ -103,7 +103,7 @@ export class NodeSession implements Session {
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     const endMs = performance.now() + POLL_WAIT_MS
     const response = await timed(() => this.#api.get('user'))
-    const { told: user, dateMs, certificateEndsAtMs } = response.value
+    const { reported: user, dateMs, certificateEndsAtMs } = response.value
     if (!this.#hasCheckedPermissions) await this.#api.checkPermissions(user)
     this.#hasCheckedPermissions = true
     await withTimeoutOr(this.#refresh(known), endMs - performance.now(), null)
@@ -118,8 +118,8 @@ export class NodeSession implements Session {
         clusterId: null,
         memberId: null,
         members: null,
-        moreToTell: withTimeoutOr(this.#overview.inFlight ?? Promise.resolve(), STARTUP_TIMEOUT_MS.hung, undefined),
-        said: buildObservation({ ...basics, groups: [] }),
+        pendingUpdate: withTimeoutOr(this.#overview.inFlight ?? Promise.resolve(), STARTUP_TIMEOUT_MS.hung, undefined),
+        report: buildObservation({ ...basics, groups: [] }),
       }
     const nodes = this.#nodes.latestWithin(MAX_AGE_MS.small)?.value ?? null
     const own = nodes?.find(({ name }) => name === self)
@@ -138,9 +138,9 @@ export class NodeSession implements Session {
       memberId: memberIdFromName(self),
       members,
       ...(nodes === null && { namesSome: true }),
-      ...(pendingData && { moreToTell: pendingData }),
+      ...(pendingData && { pendingUpdate: pendingData }),
       ...(overview?.cluster_name !== undefined && { clusterName: overview.cluster_name }),
-      said: buildObservation({
+      report: buildObservation({
         ...basics,
         groups,
         links: linksOf(nodes ?? [], self),
@@ -305,7 +305,7 @@ export class NodeSession implements Session {
 
   async #readNodes(): Promise<readonly Node[]> {
     const {
-      value: { told: nodes },
+      value: { reported: nodes },
       rttMs,
     } = await timed(() => this.#api.get('nodes'))
     const [running, atMs] = [
@@ -326,7 +326,7 @@ export class NodeSession implements Session {
         previous?.all.some((each) => each.node === node.name && /^https?$/.test(each.protocol)) === false,
     )
     if (previous?.running !== running || lacksListener || atMs - previous.atMs > LISTENERS_INTERVAL_MS)
-      this.#listeners = { all: (await this.#api.get('listeners')).told.listeners, running, atMs }
+      this.#listeners = { all: (await this.#api.get('listeners')).reported.listeners, running, atMs }
     // A failure at the default port is no evidence about the real one.
     if (previous === null) this.#gauges.failure = null
     return nodes
@@ -334,7 +334,7 @@ export class NodeSession implements Session {
 
   async #readList(): Promise<QueueList & { readonly hidden: number; readonly needsStatistics: boolean }> {
     const countBefore = this.#queueCount ?? 0
-    const list = buildQueueList((await this.#api.get('queues')).told)
+    const list = buildQueueList((await this.#api.get('queues')).reported)
     return {
       ...list,
       needsStatistics: list.watched.some(needsStatistics),
@@ -348,7 +348,7 @@ export class NodeSession implements Session {
    */
   async #readStatistics(): Promise<ReadonlyMap<string, QueueStatistics>> {
     const wanted = new Set(this.#list.latest?.value.watched.filter(needsStatistics).map(queueKey))
-    const reported = (await this.#api.get('statistics')).told.filter((each) => wanted.has(queueKey(each)))
+    const reported = (await this.#api.get('statistics')).reported.filter((each) => wanted.has(queueKey(each)))
     const members = (each: QueueStatistics): string[] =>
       each.members.length > 0 ? each.members : (this.#statistics.latest?.value.get(queueKey(each))?.members ?? [])
     return new Map(

@@ -46,7 +46,7 @@ export function buildBusyResponse(
     memberId: self.id,
     members: [{ ...self, addresses: [] }],
     label: `${hello.get('server') === 'valkey' ? 'Valkey' : 'Redis'} ${requiredField(hello, 'version', VERSION)}`,
-    said: buildObservation({
+    report: buildObservation({
       rttMs,
       version: requiredField(hello, 'version', VERSION),
       clientAddress: self.name,

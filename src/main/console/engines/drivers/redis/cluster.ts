@@ -8,7 +8,7 @@ import { CANARY } from './description'
 import { addressOf, parseAmount, ID, numericField, pickFields, requiredField, type Fields } from './fields'
 import { productOf, versionOf, type PollContext } from './info'
 import { OVERDUE_MS, peerStatusOf, type PeerLiveness } from './liveness'
-import { toMemberClaim, epochOf, replicationOf, buildObservation } from './server'
+import { toMemberClaim, epochOf, replicationOf, buildServerObservation } from './server'
 
 const SLOTS = 16_384
 /** The Redis Cluster specification suggests about 1,000 nodes at most. */
@@ -273,11 +273,11 @@ export function buildClusterNodeResponse(
     clusterId: isForeignCluster ? `cluster of ${myself.id}` : 'cluster',
     memberId: myself.id,
     members,
-    vouchesFor: nodes.flatMap(({ addresses }) => addresses),
+    allowedEndpoints: nodes.flatMap(({ addresses }) => addresses),
     label: `${productOf(info)} Cluster ${versionOf(info)}`,
     ...(canaryGroupId !== undefined && { canaryGroupId }),
     ...(replaces.length > 0 && { replaces }),
-    said: buildObservation(context, {
+    report: buildServerObservation(context, {
       groups:
         groupId === undefined
           ? []

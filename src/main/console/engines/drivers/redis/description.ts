@@ -26,7 +26,7 @@ export const REDIS: EngineSpec = {
     pattern: /^(\+PONG|-(NOAUTH|NOPERM|DENIED|LOADING|BUSY|MASTERDOWN|MISCONF|ERR max number of clients))/,
   },
   forgetsMembers: true,
-  hasHearsay: true,
+  hasUntrustedMembers: true,
   rules: RULES,
   metrics: METRICS,
   canaryTarget: CANARY.key,

@@ -36,9 +36,9 @@ export class HelloListener {
   }
 
   /** Returns all hellos and those received since the last call. */
-  drain(): Pick<SentinelHellos, 'hellos' | 'news'> {
+  drain(): Pick<SentinelHellos, 'hellos' | 'unreported'> {
     const hellos = [...this.#hellos.values()]
-    return { hellos, news: hellos.filter(({ address }) => this.#unreported.delete(address)) }
+    return { hellos, unreported: hellos.filter(({ address }) => this.#unreported.delete(address)) }
   }
 
   /** Resolves at the first hello, or when that is overdue. Null if either has happened. */

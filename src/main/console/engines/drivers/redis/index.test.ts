@@ -45,8 +45,8 @@ async function ask(replies: Readonly<Record<string, string>>, auth: ConnectionCo
     commands,
     outcome,
     member,
-    said: outcome.ok ? outcome.answer.said : null,
-    text: outcome.ok ? 'ok' : `${outcome.trouble.message} ${outcome.trouble.hint}`,
+    said: outcome.ok ? outcome.response.report : null,
+    text: outcome.ok ? 'ok' : `${outcome.connectionError.message} ${outcome.connectionError.hint}`,
   }
 }
 
@@ -114,7 +114,7 @@ test.each([
   const { member, said } = await ask(replies)
   Object.assign(replies, repliesOf(REPLICA, calls))
   const later = await member.poll(PATIENCE_MS, [])
-  expect([said?.isSwitchingOver, later.ok && later.answer.said.isSwitchingOver]).toEqual([undefined, isPlanned])
+  expect([said?.isSwitchingOver, later.ok && later.response.report.isSwitchingOver]).toEqual([undefined, isPlanned])
 })
 
 test.each([

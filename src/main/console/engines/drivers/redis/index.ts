@@ -69,14 +69,14 @@ class RedisSession implements Session {
       const response = await this.#poll(connection, known).catch((error: unknown) =>
         this.#pollIfBusy(connection, known, error),
       )
-      if (response.said.isSwitchingOver) this.#switchovers.mark()
+      if (response.report.isSwitchingOver) this.#switchovers.mark()
       const detail = aclGrantCommand(this.#transport.access, [...this.#missingPermissions].join(' '))
       const permissionReadings: Reading[] =
         this.#missingPermissions.size === 0 ? [] : [{ rule: 'redis.right-missing', about: null, detail }]
-      const readings = [...(response.said.readings ?? []), ...permissionReadings]
+      const readings = [...(response.report.readings ?? []), ...permissionReadings]
       return {
         ...response,
-        said: { ...response.said, readings, ...(this.#switchovers.isRecent && { isSwitchingOver: true }) },
+        report: { ...response.report, readings, ...(this.#switchovers.isRecent && { isSwitchingOver: true }) },
       }
     } catch (error) {
       throw error instanceof ErrorReply ? new DriverError(classifyErrorReply(this.#transport, error)) : error
@@ -108,13 +108,13 @@ class RedisSession implements Session {
       : this.#pollServer(connection, context))
     if (
       this.#hasResampled ||
-      !(hasPostponedClients(info) || response.said.groups.some(({ writesInDoubt }) => writesInDoubt))
+      !(hasPostponedClients(info) || response.report.groups.some(({ writesInDoubt }) => writesInDoubt))
     )
       return response
     this.#hasResampled = true
     return {
       ...response,
-      moreToTell: delay(SECOND_SAMPLE_MS, undefined, { ref: false }).then(() => response.moreToTell),
+      pendingUpdate: delay(SECOND_SAMPLE_MS, undefined, { ref: false }).then(() => response.pendingUpdate),
     }
   }
 
@@ -175,7 +175,7 @@ class RedisSession implements Session {
     this.#isSubscribed = subscribed !== null && !(subscribed instanceof ErrorReply)
     return {
       ...buildServerResponse(context, { master: this.#master, hasSentinels, ...received }),
-      ...(this.#isSubscribed && firstHello !== null && { moreToTell: firstHello }),
+      ...(this.#isSubscribed && firstHello !== null && { pendingUpdate: firstHello }),
     }
   }
 

@@ -3,9 +3,9 @@ import type { EngineDescription, EngineMetric } from '../../../../../contract/en
 
 type ChartText = readonly [title: string, help: string]
 
-const metric = (definition: Omit<EngineMetric, 'words'>, en: ChartText, zh: ChartText): EngineMetric => ({
+const metric = (definition: Omit<EngineMetric, 'translations'>, en: ChartText, zh: ChartText): EngineMetric => ({
   ...definition,
-  words: { en: { title: en[0], help: en[1] }, 'zh-CN': { title: zh[0], help: zh[1] } },
+  translations: { en: { title: en[0], help: en[1] }, 'zh-CN': { title: zh[0], help: zh[1] } },
 })
 
 export const METRICS: NonNullable<EngineDescription['metrics']> = [

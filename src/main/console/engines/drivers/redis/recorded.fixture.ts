@@ -97,7 +97,7 @@ export const server =
       master: undefined,
       hasSentinels: hellos.length > 0,
       hellos,
-      news: hellos,
+      unreported: hellos,
     })
 export const sentinel =
   (index: number, overrides: Partial<SentinelReplies> = {}): MockMember =>
@@ -132,7 +132,7 @@ export function attached(endpoint: string, mocks: ReadonlyMap<string, MockMember
         const play = mocks.get(context)
         if (play === undefined) throw new DriverError(connectionRefusedError(context))
         return play((value, overrides) => ({
-          info: { value, askedAtMs: NOW_MS, rttMs: 1 },
+          info: { value, requestedAtMs: NOW_MS, rttMs: 1 },
           activity: activityOf(value, elapsedMs),
           endpoint: context,
           known,

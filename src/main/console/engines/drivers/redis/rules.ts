@@ -16,16 +16,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 1_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Redis is full',
-        says: '{name} has reached maxmemory, and has no key that it may evict (maxmemory-policy {detail}).',
+        message: '{name} has reached maxmemory, and has no key that it may evict (maxmemory-policy {detail}).',
         cause: 'The data has filled maxmemory. Commands that need memory get OOM; reads and deletions still work.',
         advice: 'Raise maxmemory, delete keys, or choose a maxmemory-policy that may evict them.',
       },
       'zh-CN': {
         title: 'Redis 内存已满',
-        says: '{name} 已达到 maxmemory，且没有可淘汰的键（maxmemory-policy {detail}）。',
+        message: '{name} 已达到 maxmemory，且没有可淘汰的键（maxmemory-policy {detail}）。',
         cause: '数据已占满 maxmemory。需要内存的命令会收到 OOM；读取和删除仍可执行。',
         advice: '调大 maxmemory、删除键，或改用允许淘汰这些键的 maxmemory-policy。',
       },
@@ -37,16 +37,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 2_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Writes are paused',
-        says: '{name} has paused writes ({detail}).',
+        message: '{name} has paused writes ({detail}).',
         cause: 'CLIENT PAUSE was run, or a failover or a shutdown waits for a replica to catch up.',
         advice: 'Wait for it to end. CLIENT UNPAUSE, FAILOVER ABORT or SHUTDOWN ABORT ends it sooner.',
       },
       'zh-CN': {
         title: '写入已暂停',
-        says: '{name} 已暂停写入（{detail}）。',
+        message: '{name} 已暂停写入（{detail}）。',
         cause: '有人执行了 CLIENT PAUSE，或故障转移、关机正在等待副本追上。',
         advice: '等待其结束，或用 CLIENT UNPAUSE、FAILOVER ABORT 或 SHUTDOWN ABORT 提前结束。',
       },
@@ -58,17 +58,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 5_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Writes may be paused',
-        says: 'Clients of {name} wait, and no key changes.',
+        message: 'Clients of {name} wait, and no key changes.',
         cause:
           'CLIENT PAUSE holds writes back, which Redis does not report. Or the clients wait in WAIT, or for a module.',
         advice: 'Look for the flag b in CLIENT LIST. CLIENT UNPAUSE ends a pause.',
       },
       'zh-CN': {
         title: '写入可能已暂停',
-        says: '{name} 的客户端在等待，且没有键发生变化。',
+        message: '{name} 的客户端在等待，且没有键发生变化。',
         cause: 'CLIENT PAUSE 挡住了写入，而 Redis 不报告这一点；也可能是客户端在 WAIT 中或在等待某个模块。',
         advice: '在 CLIENT LIST 中查找标志 b。CLIENT UNPAUSE 可结束暂停。',
       },
@@ -80,17 +80,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 1_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'A script blocks the primary',
-        says: '{name} runs a long script, and answers other commands with BUSY.',
+        message: '{name} runs a long script, and answers other commands with BUSY.',
         cause: 'A script, a function or a module command has run for longer than busy-reply-threshold.',
         advice:
           'Run SCRIPT KILL or FUNCTION KILL. If the script has written already, wait, or run SHUTDOWN NOSAVE, which loses what is not saved.',
       },
       'zh-CN': {
         title: '脚本阻塞了主节点',
-        says: '{name} 正在运行耗时脚本，对其他命令返回 BUSY。',
+        message: '{name} 正在运行耗时脚本，对其他命令返回 BUSY。',
         cause: '某个脚本、函数或模块命令的运行时间超过了 busy-reply-threshold。',
         advice:
           '运行 SCRIPT KILL 或 FUNCTION KILL。若脚本已写入数据，只能等待，或运行 SHUTDOWN NOSAVE（会丢失未保存的数据）。',
@@ -103,16 +103,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 2_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'The primary is loading its data',
-        says: '{name} is loading its data, and answers commands with LOADING.',
+        message: '{name} is loading its data, and answers commands with LOADING.',
         cause: 'The primary has restarted, and reads its snapshot or its AOF.',
         advice: 'Wait. INFO persistence tells how far it is.',
       },
       'zh-CN': {
         title: '主节点正在加载数据',
-        says: '{name} 正在加载数据，对命令返回 LOADING。',
+        message: '{name} 正在加载数据，对命令返回 LOADING。',
         cause: '主节点刚刚重启，正在读取快照或 AOF。',
         advice: '请等待。INFO persistence 会显示进度。',
       },
@@ -124,16 +124,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 2_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'The primary takes no new connection',
-        says: '{name} has reached maxclients: only clients that are connected can write.',
+        message: '{name} has reached maxclients: only clients that are connected can write.',
         cause: 'Clients leave connections open, or maxclients is low.',
         advice: 'Close idle connections, or raise maxclients from a connection that is open.',
       },
       'zh-CN': {
         title: '主节点不再接受新连接',
-        says: '{name} 已达到 maxclients：只有已连接的客户端才能写入。',
+        message: '{name} 已达到 maxclients：只有已连接的客户端才能写入。',
         cause: '客户端未关闭连接，或 maxclients 太小。',
         advice: '关闭空闲连接，或通过已有连接调大 maxclients。',
       },
@@ -146,16 +146,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 10_000,
     isEffect: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'The primary may lack replicas',
-        says: '{name} may need more good replicas than its {value}: min-replicas-to-write cannot be read.',
+        message: '{name} may need more good replicas than its {value}: min-replicas-to-write cannot be read.',
         cause: 'A replica is missing, or writes were refused with NOREPLICAS before, and none has been tried since.',
         advice: 'Bring missing replicas back. Switch the canary on, or grant the monitoring user +config|get.',
       },
       'zh-CN': {
         title: '主节点的副本可能不足',
-        says: '{name} 有 {value} 个正常副本，可能不够：无法读取 min-replicas-to-write。',
+        message: '{name} 有 {value} 个正常副本，可能不够：无法读取 min-replicas-to-write。',
         cause: '有副本缺失，或此前有写入因 NOREPLICAS 被拒绝，而之后还没有人尝试写入。',
         advice: '恢复缺失的副本。开启金丝雀写入，或为监控用户授予 +config|get。',
       },
@@ -168,17 +168,17 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 0,
     isLayout: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'A replica takes writes',
-        says: '{name} is a writable replica.',
+        message: '{name} is a writable replica.',
         cause:
           'replica-read-only is off. What is written there stays there, and becomes the data of all if the replica is promoted.',
         advice: 'If that is not meant, set replica-read-only yes.',
       },
       'zh-CN': {
         title: '副本接受写入',
-        says: '{name} 是可写副本。',
+        message: '{name} 是可写副本。',
         cause: 'replica-read-only 已关闭。写入该副本的数据只留在那里；若它被提升，这些数据就会成为主节点的数据。',
         advice: '若非有意如此，请设置 replica-read-only yes。',
       },
@@ -190,10 +190,10 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 2_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'The cluster is down',
-        says: 'The cluster is down, by the word of {reporting} of the {answering} members that answer: {reporters}.',
+        message: 'The cluster is down, by the word of {reporting} of the {answering} members that answer: {reporters}.',
         cause:
           'Slots have no working primary, or these members do not reach a majority of the primaries. One lost shard stops all slots, unless cluster-require-full-coverage is off.',
         advice:
@@ -201,7 +201,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: '集群已下线',
-        says: '在 {answering} 个有响应的成员中，有 {reporting} 个称集群已下线：{reporters}。',
+        message: '在 {answering} 个有响应的成员中，有 {reporting} 个称集群已下线：{reporters}。',
         cause:
           '部分槽位没有可用的主节点，或这些成员联系不上多数主节点。除非关闭 cluster-require-full-coverage，一个分片丢失就会使所有槽位停止服务。',
         advice: '启动故障的主节点，或用 CLUSTER FAILOVER FORCE 提升其副本。运行 redis-cli --cluster check。',
@@ -216,16 +216,16 @@ export const RULES: readonly EngineRule[] = [
     isEffect: true,
     stopsSomeWrites: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Slots without a primary',
-        says: 'No primary serves {value} of the 16,384 slots.',
+        message: 'No primary serves {value} of the 16,384 slots.',
         cause: 'A primary was removed with its slots, or the cluster is not set up yet.',
         advice: 'Run redis-cli --cluster check, then redis-cli --cluster fix.',
       },
       'zh-CN': {
         title: '槽位没有主节点',
-        says: '16,384 个槽位中有 {value} 个没有主节点。',
+        message: '16,384 个槽位中有 {value} 个没有主节点。',
         cause: '某个主节点连同其槽位被移除，或集群尚未建好。',
         advice: '先运行 redis-cli --cluster check，再运行 redis-cli --cluster fix。',
       },
@@ -239,16 +239,16 @@ export const RULES: readonly EngineRule[] = [
     isEffect: true,
     stopsSomeWrites: true,
     source: MIXIN,
-    words: {
+    translations: {
       en: {
         title: 'Slots have failed',
-        says: 'The primary of {value} slots has failed, by the word of {reporters}.',
+        message: 'The primary of {value} slots has failed, by the word of {reporters}.',
         cause: 'A primary is down, and no replica has taken its place.',
         advice: 'Start the primary, and read in the log of its replicas why none was promoted.',
       },
       'zh-CN': {
         title: '槽位已失效',
-        says: '据 {reporters} 所说，{value} 个槽位的主节点已失效。',
+        message: '据 {reporters} 所说，{value} 个槽位的主节点已失效。',
         cause: '某个主节点已停机，且没有副本接替。',
         advice: '启动该主节点，并在其副本的日志中查看为何没有副本被提升。',
       },
@@ -261,16 +261,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 5 * MINUTE_MS,
     isEffect: true,
     source: MIXIN,
-    words: {
+    translations: {
       en: {
         title: 'Slots may have failed',
-        says: 'The primary of {value} slots does not answer {reporters}. No majority has confirmed that yet.',
+        message: 'The primary of {value} slots does not answer {reporters}. No majority has confirmed that yet.',
         cause: 'A primary has just failed, or the network between the members is cut.',
         advice: 'Look at the links, and at the port of the cluster bus.',
       },
       'zh-CN': {
         title: '槽位疑似失效',
-        says: '{value} 个槽位的主节点不响应 {reporters}，但尚未得到多数派确认。',
+        message: '{value} 个槽位的主节点不响应 {reporters}，但尚未得到多数派确认。',
         cause: '某个主节点刚刚失效，或成员之间的网络中断。',
         advice: '查看各链路以及集群总线端口。',
       },
@@ -282,16 +282,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10 * MINUTE_MS,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Slots are migrating',
-        says: '{name} has slots that are migrating: {value}.',
+        message: '{name} has slots that are migrating: {value}.',
         cause: 'Slots are being moved to another shard, or such a move was broken off.',
         advice: 'If nobody is resharding, run redis-cli --cluster fix.',
       },
       'zh-CN': {
         title: '槽位正在迁移',
-        says: '{name} 有 {value} 个槽位正在迁移。',
+        message: '{name} 有 {value} 个槽位正在迁移。',
         cause: '槽位正被迁往另一个分片，或迁移被中断。',
         advice: '如果无人在重新分片，请运行 redis-cli --cluster fix。',
       },
@@ -304,16 +304,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 10_000,
     isEffect: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'No majority of primaries',
-        says: '{name} reaches too few primaries for a failover: {detail}.',
+        message: '{name} reaches too few primaries for a failover: {detail}.',
         cause: 'A failover takes the votes of a majority of the primaries. Several are down, or the network is cut.',
         advice: 'Bring primaries back. CLUSTER FAILOVER TAKEOVER needs no votes, and can lose writes.',
       },
       'zh-CN': {
         title: '主节点不足多数',
-        says: '{name} 能联系上的主节点太少，无法故障转移：{detail}。',
+        message: '{name} 能联系上的主节点太少，无法故障转移：{detail}。',
         cause: '故障转移需要多数主节点投票。多个主节点已停机，或网络中断。',
         advice: '恢复主节点。CLUSTER FAILOVER TAKEOVER 无需投票，但可能丢失写入。',
       },
@@ -325,16 +325,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 5_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'The cluster remembers a replaced node',
-        says: 'The entry {subject} is left over from a node that was replaced (noaddr).',
+        message: 'The entry {subject} is left over from a node that was replaced (noaddr).',
         cause: 'A node came back without its nodes.conf, and joined under a new id.',
         advice: 'Run CLUSTER FORGET with that id on each node, all within 60 s.',
       },
       'zh-CN': {
         title: '集群仍记得已被替换的节点',
-        says: '条目 {subject} 是已被替换的节点遗留的（noaddr）。',
+        message: '条目 {subject} 是已被替换的节点遗留的（noaddr）。',
         cause: '某个节点丢失 nodes.conf 后重新启动，并以新的 ID 加入。',
         advice: '在 60 秒内，在每个节点上对该 ID 运行 CLUSTER FORGET。',
       },
@@ -347,17 +347,17 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 0,
     isLayout: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Votes limit failovers across shards',
-        says: 'Failovers need a majority of the {detail} primaries, so {value} of them may fail at once.',
+        message: 'Failovers need a majority of the {detail} primaries, so {value} of them may fail at once.',
         cause: 'Only primaries with slots vote, and one that has failed does not.',
         advice:
           'Put the primaries on different hosts. With fewer than three, only CLUSTER FAILOVER TAKEOVER replaces a failed one.',
       },
       'zh-CN': {
         title: '投票限制了跨分片的故障转移',
-        says: '故障转移需要 {detail} 个主节点中的多数，因此可同时失效的主节点为 {value} 个。',
+        message: '故障转移需要 {detail} 个主节点中的多数，因此可同时失效的主节点为 {value} 个。',
         cause: '只有持有槽位的主节点才能投票，已失效的不能。',
         advice: '把主节点放在不同的主机上。少于三个时，只有 CLUSTER FAILOVER TAKEOVER 能替换失效的主节点。',
       },
@@ -369,16 +369,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 10_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'A member has left the cluster',
-        says: '{name} knows no other member, and has no slots.',
+        message: '{name} knows no other member, and has no slots.',
         cause: 'The member was removed from the cluster, or reset.',
         advice: 'Add it again with redis-cli --cluster add-node, or stop it and remove it here.',
       },
       'zh-CN': {
         title: '成员已离开集群',
-        says: '{name} 不认识任何其他成员，也没有槽位。',
+        message: '{name} 不认识任何其他成员，也没有槽位。',
         cause: '该成员已被移出集群，或已被重置。',
         advice: '用 redis-cli --cluster add-node 重新加入，或将其停止并在此移除。',
       },
@@ -391,16 +391,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 10_000,
     isEffect: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'A sentinel cannot start a failover',
-        says: 'SENTINEL CKQUORUM fails at {reporters}: {detail}.',
+        message: 'SENTINEL CKQUORUM fails at {reporters}: {detail}.',
         cause: 'Sentinels are down or cut off, or SENTINEL RESET was run a moment ago.',
         advice: 'Bring the sentinels back. After a reset, wait until CKQUORUM says OK before the next one.',
       },
       'zh-CN': {
         title: '哨兵无法发起故障转移',
-        says: 'SENTINEL CKQUORUM 在 {reporters} 上失败：{detail}。',
+        message: 'SENTINEL CKQUORUM 在 {reporters} 上失败：{detail}。',
         cause: '哨兵已停机或被隔离，或刚刚执行过 SENTINEL RESET。',
         advice: '恢复这些哨兵。重置之后，等 CKQUORUM 返回 OK 再重置下一个。',
       },
@@ -412,16 +412,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 5_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'A sentinel is in tilt mode',
-        says: '{name} is in tilt mode, and starts no failover.',
+        message: '{name} is in tilt mode, and starts no failover.',
         cause: 'Its process was held up for over 2 s, or its clock jumped. The mode ends after 30 quiet seconds.',
         advice: 'Look at the load and the clock of its host.',
       },
       'zh-CN': {
         title: '哨兵处于 TILT 模式',
-        says: '{name} 处于 TILT 模式，不会发起故障转移。',
+        message: '{name} 处于 TILT 模式，不会发起故障转移。',
         cause: '其进程停顿超过 2 秒，或其时钟发生跳变。平稳 30 秒后该模式结束。',
         advice: '查看其主机的负载和时钟。',
       },
@@ -433,17 +433,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 5_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Sentinels name a replica as the primary',
-        says: 'Sentinels send clients to {name}, which is a replica.',
+        message: 'Sentinels send clients to {name}, which is a replica.',
         cause: 'The roles were changed without the sentinels, by FAILOVER or REPLICAOF.',
         advice:
           'Run SENTINEL FAILOVER; replicas may then need a full copy. Under Sentinel, change roles only by that command.',
       },
       'zh-CN': {
         title: '哨兵把副本当作主节点',
-        says: '哨兵把客户端引向 {name}，而它是副本。',
+        message: '哨兵把客户端引向 {name}，而它是副本。',
         cause: '有人绕过哨兵，用 FAILOVER 或 REPLICAOF 更改了角色。',
         advice: '运行 SENTINEL FAILOVER；副本随后可能需要全量复制。使用哨兵时，只用该命令更改角色。',
       },
@@ -456,17 +456,17 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 10_000,
     isEffect: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Sentinels do not reach a member',
-        says: '{name} answers Quorate, but is down by the word of {reporters}.',
+        message: '{name} answers Quorate, but is down by the word of {reporters}.',
         cause:
           'The network between them is cut, the sentinels have a wrong password, or the member answers PING with MISCONF or BUSY.',
         advice: 'Check the route from the sentinels to the member, and their auth-pass.',
       },
       'zh-CN': {
         title: '哨兵联系不上成员',
-        says: '{name} 能响应 Quorate，但据 {reporters} 所说它已下线。',
+        message: '{name} 能响应 Quorate，但据 {reporters} 所说它已下线。',
         cause: '它们之间的网络中断、哨兵的密码有误，或该成员对 PING 返回 MISCONF 或 BUSY。',
         advice: '检查从哨兵到该成员的路由，以及哨兵的 auth-pass。',
       },
@@ -478,16 +478,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 10_000, unit: 'ms' },
     pendingForMs: 5_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'A replica confirms nothing',
-        says: '{name} has confirmed nothing to its primary for {valueMs}; the limit is {limitMs}.',
+        message: '{name} has confirmed nothing to its primary for {valueMs}; the limit is {limitMs}.',
         cause: 'The network between them is cut. The primary lists the replica as online until repl-timeout.',
         advice: 'Check the route between the replica and its primary.',
       },
       'zh-CN': {
         title: '副本没有确认',
-        says: '{name} 已有 {valueMs} 未向其主节点确认；上限为 {limitMs}。',
+        message: '{name} 已有 {valueMs} 未向其主节点确认；上限为 {limitMs}。',
         cause: '两者之间的网络中断。在 repl-timeout 之前，主节点仍把该副本列为 online。',
         advice: '检查副本与其主节点之间的路由。',
       },
@@ -499,17 +499,17 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 1, unit: 'share' },
     pendingForMs: MINUTE_MS,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'A replica lags beyond the backlog',
-        says: 'The lag of {name} is {value} of the backlog; the limit is {limit}.',
+        message: 'The lag of {name} is {value} of the backlog; the limit is {limit}.',
         cause:
           'The replica is slow, or the backlog is small for so many writes. After a break the replica needs a full copy.',
         advice: 'Raise repl-backlog-size, and look at the load of the replica.',
       },
       'zh-CN': {
         title: '副本延迟超出积压缓冲区',
-        says: '{name} 的延迟为积压缓冲区的 {value}；上限为 {limit}。',
+        message: '{name} 的延迟为积压缓冲区的 {value}；上限为 {limit}。',
         cause: '副本较慢，或积压缓冲区相对写入量太小。一旦断开，副本需要全量复制。',
         advice: '调大 repl-backlog-size，并查看副本的负载。',
       },
@@ -521,16 +521,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 0.9, unit: 'share' },
     pendingForMs: 5 * MINUTE_MS,
     source: MIXIN,
-    words: {
+    translations: {
       en: {
         title: 'Redis fills the memory of its host',
-        says: '{name} uses {value} of the memory of its host; the limit is {limit}.',
+        message: '{name} uses {value} of the memory of its host; the limit is {limit}.',
         cause: 'The data grows, and maxmemory is not set or too high.',
         advice: 'Set maxmemory, delete keys, or add memory.',
       },
       'zh-CN': {
         title: 'Redis 即将占满主机内存',
-        says: '{name} 使用了其主机内存的 {value}；上限为 {limit}。',
+        message: '{name} 使用了其主机内存的 {value}；上限为 {limit}。',
         cause: '数据在增长，而 maxmemory 未设置或过高。',
         advice: '设置 maxmemory、删除键或增加内存。',
       },
@@ -542,16 +542,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 0.9, unit: 'share' },
     pendingForMs: 5 * MINUTE_MS,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Redis is near maxmemory',
-        says: '{name} uses {value} of maxmemory; the limit is {limit}.',
+        message: '{name} uses {value} of maxmemory; the limit is {limit}.',
         cause: 'The data grows. At maxmemory Redis refuses writes, unless it finds keys that it may evict.',
         advice: 'Raise maxmemory, delete keys, or choose another maxmemory-policy.',
       },
       'zh-CN': {
         title: 'Redis 接近 maxmemory',
-        says: '{name} 使用了 maxmemory 的 {value}；上限为 {limit}。',
+        message: '{name} 使用了 maxmemory 的 {value}；上限为 {limit}。',
         cause: '数据在增长。达到 maxmemory 后，若没有可淘汰的键，Redis 会拒绝写入。',
         advice: '调大 maxmemory、删除键或改用其他 maxmemory-policy。',
       },
@@ -563,16 +563,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 0.9, unit: 'share' },
     pendingForMs: 2 * MINUTE_MS,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Too many connections',
-        says: '{name} has {value} of the connections that it allows; the limit is {limit}.',
+        message: '{name} has {value} of the connections that it allows; the limit is {limit}.',
         cause: 'Clients leave connections open, or maxclients is low.',
         advice: 'Look at CLIENT LIST, or raise maxclients.',
       },
       'zh-CN': {
         title: '连接过多',
-        says: '{name} 的连接数已达允许值的 {value}；上限为 {limit}。',
+        message: '{name} 的连接数已达允许值的 {value}；上限为 {limit}。',
         cause: '客户端未关闭连接，或 maxclients 太小。',
         advice: '查看 CLIENT LIST，或调大 maxclients。',
       },
@@ -584,10 +584,10 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 1_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Redis cannot save',
-        says: '{name} cannot save its data ({subject} is err).',
+        message: '{name} cannot save its data ({subject} is err).',
         cause:
           'The disk is full, the folder cannot be written, or there is no memory to fork. Writes get MISCONF after a failed AOF write, and by default after a failed snapshot.',
         advice:
@@ -595,7 +595,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: 'Redis 无法保存',
-        says: '{name} 无法保存数据（{subject} 为 err）。',
+        message: '{name} 无法保存数据（{subject} 为 err）。',
         cause:
           '磁盘已满、目录不可写，或没有足够内存来 fork。AOF 写入失败后，写入会收到 MISCONF；默认情况下快照失败后也是如此。',
         advice: '阅读该成员的日志，并查看其磁盘。修复后，BGSAVE 可清除快照的错误。',
@@ -609,16 +609,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: MINUTE_MS,
     isEffect: true,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'Redis is loading its data',
-        says: '{name} is loading its data, and serves no clients.',
+        message: '{name} is loading its data, and serves no clients.',
         cause: 'The member has restarted, or has received a full copy.',
         advice: 'Wait. INFO persistence tells how far it is.',
       },
       'zh-CN': {
         title: 'Redis 正在加载数据',
-        says: '{name} 正在加载数据，不为客户端服务。',
+        message: '{name} 正在加载数据，不为客户端服务。',
         cause: '该成员刚刚重启，或刚收到全量复制。',
         advice: '请等待。INFO persistence 会显示进度。',
       },
@@ -630,17 +630,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 5_000,
     source: QUORATE_SOURCE,
-    words: {
+    translations: {
       en: {
         title: 'The monitoring user lacks a right',
-        says: 'Quorate may not read everything at {reporters}. Grant it: {detail}',
+        message: 'Quorate may not read everything at {reporters}. Grant it: {detail}',
         cause:
           'Without these rights Quorate may miss sentinels and their epoch, min-replicas-to-write, or whether a failed snapshot stops writes.',
         advice: 'Run the command on each of these members.',
       },
       'zh-CN': {
         title: '监控用户缺少权限',
-        says: 'Quorate 无权读取 {reporters} 上的全部信息。授权命令：{detail}',
+        message: 'Quorate 无权读取 {reporters} 上的全部信息。授权命令：{detail}',
         cause: '缺少这些权限时，Quorate 可能无法得知哨兵及其纪元、min-replicas-to-write，或快照失败是否会阻止写入。',
         advice: '在这些成员上分别运行该命令。',
       },

@@ -24,7 +24,14 @@ import {
 } from './fields'
 import { isMasterLinkUp, isPrimary, productOf, versionOf, type PollContext } from './info'
 import { HEARTBEAT_MS, peerStatusOf, livenessAfter, type PeerLiveness } from './liveness'
-import { toMemberClaim, epochOf, replicasOf, replicationOf, buildObservation, positionCheckpointOf } from './server'
+import {
+  toMemberClaim,
+  epochOf,
+  replicasOf,
+  replicationOf,
+  buildServerObservation,
+  positionCheckpointOf,
+} from './server'
 
 export const DATA_GROUP_ID = 'data'
 const SENTINEL_GROUP_ID = 'sentinels'
@@ -108,12 +115,12 @@ export interface SentinelHellos {
   /** The last hello of each sentinel. */
   readonly hellos: readonly Hello[]
   /** The hellos received since the last report. */
-  readonly news: readonly Hello[]
+  readonly unreported: readonly Hello[]
 }
 
 export function buildServerResponse(
   context: PollContext,
-  { master, hasSentinels, hellos, news: newHellos }: SentinelHellos,
+  { master, hasSentinels, hellos, unreported: newHellos }: SentinelHellos,
 ): MemberResponse {
   const {
     known,
@@ -153,9 +160,9 @@ export function buildServerResponse(
     label: labelOf(info, isMonitored),
     ...(clusterName !== undefined && { clusterName }),
     ...positionCheckpointOf(info),
-    vouchesFor: allowedAddresses,
+    allowedEndpoints: allowedAddresses,
     hints: [...allowedAddresses, ...hellos.map(({ primary }) => primary)],
-    said: buildObservation(context, {
+    report: buildServerObservation(context, {
       ...replication,
       clientAddress: self.name,
       groups: [
@@ -302,10 +309,10 @@ export function buildSentinelResponse(
     clusterId: clusterIdOf(master),
     memberId: self.id,
     members,
-    vouchesFor: allowedAddresses,
+    allowedEndpoints: allowedAddresses,
     label: labelOf(info, true),
     clusterName: name,
-    said: buildObservation(context, {
+    report: buildServerObservation(context, {
       groups: [group],
       readings,
       extras,

@@ -19,7 +19,7 @@ import {
   buildLag,
   buildLogObservation,
   NOT_REPORTED,
-  buildObservation as saidWith,
+  buildObservation,
 } from '../../polling/observation-builders'
 import type { DataPosition } from '../../polling/position-regression'
 import {
@@ -122,7 +122,7 @@ function readingsOf(info: Fields, others: readonly Reading[]): Reading[] {
 function metricsOf({
   info: { value: info },
   activity: { rates },
-}: PollContext): NonNullable<MemberResponse['said']['metrics']> {
+}: PollContext): NonNullable<MemberResponse['report']['metrics']> {
   const { errors, evictions, hits = 0, misses = 0, offset } = rates
   const isMaster = info.get('role') === 'master'
   const rounded = {
@@ -145,16 +145,20 @@ function metricsOf({
   }
 }
 
-export function buildObservation(
+export function buildServerObservation(
   context: PollContext,
-  { readings = [], extras, ...observation }: Pick<MemberResponse['said'], 'groups'> & Partial<MemberResponse['said']>,
-): MemberResponse['said'] {
+  {
+    readings = [],
+    extras,
+    ...observation
+  }: Pick<MemberResponse['report'], 'groups'> & Partial<MemberResponse['report']>,
+): MemberResponse['report'] {
   const {
     info: timing,
     info: { value: info },
     certificateEndsAtMs,
   } = context
-  return saidWith({
+  return buildObservation({
     ...observation,
     ...(isFailingOver(info) && { isSwitchingOver: true }),
     rttMs: timing.rttMs,
@@ -246,13 +250,13 @@ function requiredAcksOf(
  * A failover retains the previous replication ID as the secondary one. A restart may lose both and still load the data,
  * so a new ID counts as a regression only if more than half of the non-expiring keys are gone too.
  */
-export function positionCheckpointOf(info: Fields): { readonly trail?: DataPosition } {
+export function positionCheckpointOf(info: Fields): { readonly dataPosition?: DataPosition } {
   if (['loading', 'async_loading', 'master_sync_in_progress'].some((name) => info.get(name) === '1')) return {}
   const { all, expiring } = keyCounts(info)
   const keys = all - expiring
   const id = requiredField(info, 'master_replid', ID)
   return {
-    trail: {
+    dataPosition: {
       counts: { [info.get('master_replid2') ?? id]: 0n, [id]: 0n, keys },
       continuedBy: { [id]: 0n, keys: (keys + 1n) / 2n },
       label: `replid=${id.slice(0, 8)} keys=${keys}`,

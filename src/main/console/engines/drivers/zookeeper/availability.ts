@@ -9,7 +9,7 @@ const NAMESPACES_MAX = 10
  * Returns quota readings by top-level znode. `mntr` does not distinguish hard quotas from soft ones, but only a hard
  * one counts errors, and usage stops at a hard quota while it exceeds a soft one.
  */
-function quotaReadings({ figures: metrics, roseAtMs: increasedAtMs }: MetricsSample): Reading[] {
+function quotaReadings({ metrics, roseAtMs: increasedAtMs }: MetricsSample): Reading[] {
   const namespaces = new Set(
     [...metrics.keys()].flatMap((name) => /^(.+)_quota_(?:count|bytes)_limit_per_namespace$/.exec(name)?.[1] ?? []),
   )
@@ -55,7 +55,7 @@ type PeerStatus = NonNullable<NodeObservation['peerStatus']>
  */
 export function peerStatusOf(
   { serverId, ensemble }: Configuration,
-  { figures: metrics, roseAtMs: increasedAtMs, atMs }: MetricsSample,
+  { metrics, roseAtMs: increasedAtMs, atMs }: MetricsSample,
 ): PeerStatus {
   const statusOf = (isObserver: boolean, synced: number): (readonly [string, 'up' | 'down'])[] => {
     const ids = ensemble.servers.flatMap((server) =>

@@ -7,7 +7,7 @@ type Chart = EngineMetric & { readonly of: (sample: MetricsSample) => number | u
 
 const metricValue =
   (name: string): Chart['of'] =>
-  ({ figures: metrics }) =>
+  ({ metrics }) =>
     metrics.get(name)
 
 const ENGINE_CHARTS: readonly Chart[] = [
@@ -17,7 +17,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'highest',
     rule: 'zookeeper.latency',
     of: metricValue('Latency'),
-    words: {
+    translations: {
       en: { title: 'Average latency', help: 'The time of a request since the server began to serve, from srvr.' },
       'zh-CN': { title: '平均延迟', help: '服务器开始服务以来每个请求的平均耗时，来自 srvr。' },
     },
@@ -28,7 +28,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'sum',
     rule: 'zookeeper.backlog',
     of: metricValue('Outstanding'),
-    words: {
+    translations: {
       en: { title: 'Outstanding requests', help: 'Requests that are received and not yet answered, from srvr.' },
       'zh-CN': { title: '未完成的请求', help: '已收到但尚未应答的请求数，来自 srvr。' },
     },
@@ -38,7 +38,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     unit: 'ms',
     whole: 'highest',
     of: ({ rates }) => (rates.get('sum_fsynctime') ?? NaN) / (rates.get('cnt_fsynctime') ?? NaN),
-    words: {
+    translations: {
       en: {
         title: 'Fsync time',
         help: 'The average flush of the transaction log since the last reading, from zk_sum_fsynctime of mntr.',
@@ -51,7 +51,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     unit: 'count',
     whole: 'highest',
     of: metricValue('synced_followers'),
-    words: {
+    translations: {
       en: {
         title: 'Synced followers',
         help: 'Followers that are in sync with the leader, from zk_synced_followers of mntr.',
@@ -65,7 +65,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'sum',
     rule: 'zookeeper.connections',
     of: metricValue('Connections'),
-    words: {
+    translations: {
       en: { title: 'Connections', help: 'Open client connections, those of Quorate included, from srvr.' },
       'zh-CN': { title: '连接数', help: '打开的客户端连接数（含 Quorate 的连接），来自 srvr。' },
     },
@@ -75,7 +75,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     unit: 'count',
     whole: 'highest',
     of: metricValue('global_sessions'),
-    words: {
+    translations: {
       en: { title: 'Sessions', help: 'Sessions of the whole ensemble, from zk_global_sessions of mntr.' },
       'zh-CN': { title: '会话数', help: '整个集群的会话数，来自 mntr 的 zk_global_sessions。' },
     },
@@ -86,7 +86,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'highest',
     rule: 'zookeeper.znodes',
     of: metricValue('Node count'),
-    words: {
+    translations: {
       en: { title: 'Znodes', help: 'Znodes in the data tree, from srvr.' },
       'zh-CN': { title: 'znode 数', help: '数据树中的 znode 数，来自 srvr。' },
     },
@@ -97,7 +97,7 @@ const ENGINE_CHARTS: readonly Chart[] = [
     whole: 'sum',
     rule: 'zookeeper.watches',
     of: metricValue('watch_count'),
-    words: {
+    translations: {
       en: { title: 'Watches', help: 'Watches that clients have set, from zk_watch_count of mntr.' },
       'zh-CN': { title: '监听数', help: '客户端设置的监听数，来自 mntr 的 zk_watch_count。' },
     },

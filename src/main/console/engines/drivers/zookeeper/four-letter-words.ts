@@ -16,7 +16,7 @@ export interface SrvrStatus {
   /** The lower half of that zxid, which starts at 0 in each epoch. */
   readonly counter: bigint
   /** Metrics, by the names of their lines, such as `Received`. */
-  readonly figures: ReadonlyMap<string, number>
+  readonly metrics: ReadonlyMap<string, number>
 }
 
 export interface Server {
@@ -69,7 +69,7 @@ export function parseSrvr(response: string): SrvrStatus {
     response.replace(/^Latency min\/avg\/max: [^/]*\/([^/]*)\/.*/m, 'Latency: $1'),
     /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/gm,
   )
-  return { version, mode, epoch: BigInt(zxid) >> 32n, counter: BigInt.asUintN(32, BigInt(zxid)), figures: metrics }
+  return { version, mode, epoch: BigInt(zxid) >> 32n, counter: BigInt.asUintN(32, BigInt(zxid)), metrics }
 }
 
 /** Returns the metrics among the 500 of `mntr` that match one of `patterns`, by their names without `zk_`. */

@@ -31,9 +31,9 @@ test('with srvr alone, one session tells the id and the members, and refused wor
   for (let round = 0; round < 3; round += 1) {
     const outcome = await ask()
     expect(outcome).toMatchObject({
-      answer: { memberId: '1', members: [{ id: '1' }, { id: '2' }, { id: '3' }], said: { version: '3.8.0' } },
+      response: { memberId: '1', members: [{ id: '1' }, { id: '2' }, { id: '3' }], report: { version: '3.8.0' } },
     })
-    expect(outcome.ok && outcome.answer.said.readings).toContainEqual({
+    expect(outcome.ok && outcome.response.report.readings).toContainEqual({
       rule: 'zookeeper.words-refused',
       about: null,
       detail: 'conf, mntr',
@@ -48,9 +48,9 @@ test('a session that an election ends does not make the server seem to fail', as
   await ask()
   told.data = null
   told.srvr = srvr('follower', '0x200000000')
-  expect(await ask()).toMatchObject({ answer: { memberId: '1' } })
+  expect(await ask()).toMatchObject({ response: { memberId: '1' } })
   told.srvr = NOT_SERVING
-  expect(await ask()).toMatchObject({ answer: { said: { groups: [{ leaderId: null }] } } })
+  expect(await ask()).toMatchObject({ response: { report: { groups: [{ leaderId: null }] } } })
 })
 
 test('a follower repeats its members until another member names others, or its epoch changes', async () => {
@@ -59,12 +59,12 @@ test('a follower repeats its members until another member names others, or its e
   const known: KnownMember[] = []
   await ask(known)
   told.data = dataReply(STATIC.replace(/server\.3=.*\n/, ''))
-  expect(await ask(known)).toMatchObject({ answer: { members: { length: 3 }, repeatsMembers: true } })
+  expect(await ask(known)).toMatchObject({ response: { members: { length: 3 }, repeatsMembers: true } })
   const news = [...known]
-  expect(await ask(news)).toMatchObject({ answer: { members: { length: 2 } } })
+  expect(await ask(news)).toMatchObject({ response: { members: { length: 2 } } })
   told.data = dataReply(STATIC)
   told.srvr = srvr('follower', '0x200000000')
-  expect(await ask(news)).toMatchObject({ answer: { members: { length: 3 } } })
+  expect(await ask(news)).toMatchObject({ response: { members: { length: 3 } } })
 })
 
 test.each([
@@ -80,7 +80,7 @@ test.each([
   [{ srvr: FOLLOWER, data: Buffer.alloc(4) }, { code: 'bad-answer' }],
   [{ srvr: FOLLOWER.slice(0, 150), data: null }, { code: 'bad-answer' }],
 ])('what cannot be used is told: %#', async (told, trouble) => {
-  expect(await (await serverWith(told)).ask()).toMatchObject({ trouble })
+  expect(await (await serverWith(told)).ask()).toMatchObject({ connectionError: trouble })
 })
 
 test('a follower whose leader hangs gives no session, and answers all the same', async () => {
@@ -88,6 +88,6 @@ test('a follower whose leader hangs gives no session, and answers all the same',
     if (part.length === 4) socket.end(String(part) === 'srvr' ? FOLLOWER : notAllowed(String(part)))
   })
   expect(await member.poll(PATIENCE_MS, [])).toMatchObject({
-    answer: { said: { groups: [{ role: 'follower', followsUnnamed: true }] } },
+    response: { report: { groups: [{ role: 'follower', followsUnnamed: true }] } },
   })
 })

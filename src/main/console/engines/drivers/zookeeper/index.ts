@@ -34,7 +34,7 @@ const SESSION_WAIT_MS = { first: 1_000, later: 500 } as const
 const SLOW_SESSION_MS = 3_000
 const TOO_OLD = /^([0-2]\.|3\.[0-4]\.)/
 
-const hasOutstandingRequests = ({ mode, figures: metrics }: SrvrStatus): boolean =>
+const hasOutstandingRequests = ({ mode, metrics }: SrvrStatus): boolean =>
   (mode === 'leader' || mode === 'standalone') && (metrics.get('Outstanding') ?? 0) > 0
 
 class ServerSession implements Session {
@@ -89,12 +89,12 @@ class ServerSession implements Session {
           )
       return {
         ...buildResponseWithoutConfiguration(context, status),
-        ...(slow && { moreToTell: withTimeoutOr(slow, SLOW_SESSION_MS, undefined) }),
+        ...(slow && { pendingUpdate: withTimeoutOr(slow, SLOW_SESSION_MS, undefined) }),
       }
     }
     // If the read was too slow, the previous configuration is used for this poll only.
     this.#lastConfiguration = cached === null && configuration === lastRead ? null : configuration
-    const sample = { ...this.#sample, figures: new Map([...this.#sample.figures, ...status.figures]) }
+    const sample = { ...this.#sample, metrics: new Map([...this.#sample.metrics, ...status.metrics]) }
     const completedCount = hasOutstandingRequests(status) ? completedRequestCount(sample) : null
     const { ids, recheckInMs } = this.#stalls.update(
       new Map(completedCount === null ? [] : [[endpoint, status.counter + completedCount]]),
@@ -105,14 +105,14 @@ class ServerSession implements Session {
       configuration,
       monitored: sample,
       isStalled: ids.size > 0,
-      refusedWords: [...this.#deniedAtMs.keys()].sort(),
+      deniedCommands: [...this.#deniedAtMs.keys()].sort(),
       certificateEndsAtMs: this.#connection.certificateExpiresAtMs,
     })
     return {
       ...response,
       ...(configuration && { membersVersion: configuration.ensemble.version }),
       ...(cached && { repeatsMembers: true }),
-      ...(recheckInMs !== null && { moreToTell: delay(recheckInMs) }),
+      ...(recheckInMs !== null && { pendingUpdate: delay(recheckInMs) }),
     }
   }
 
@@ -155,7 +155,7 @@ class ServerSession implements Session {
     // Only a fresh count of completed requests distinguishes a stall from a stream of reads.
     const isDue = this.#isMonitorDue() || (hasOutstandingRequests(status) && status.counter === previous?.counter)
     if ((!isDue || atMs - this.#sample.atMs < MONITOR_INTERVAL_MS) && status.mode === previous?.mode) return
-    this.#sample = nextSample(this.#sample, await this.#sendIfAllowed('mntr'), status.figures, atMs)
+    this.#sample = nextSample(this.#sample, await this.#sendIfAllowed('mntr'), status.metrics, atMs)
   }
 
   async #readConfiguration({ mode }: SrvrStatus): Promise<Configuration | 'not-serving' | 'no-session'> {

@@ -29,7 +29,7 @@ const METRIC_PATTERNS = [
 
 export interface MetricsSample {
   /** Metrics, by their names in `mntr` without `zk_`, or in `srvr`. */
-  readonly figures: ReadonlyMap<string, number>
+  readonly metrics: ReadonlyMap<string, number>
   /** Rates per second. */
   readonly rates: ReadonlyMap<string, number>
   /** When each metric last increased, if that was recently. */
@@ -39,7 +39,7 @@ export interface MetricsSample {
 }
 
 export const EMPTY_SAMPLE: MetricsSample = {
-  figures: new Map(),
+  metrics: new Map(),
   rates: new Map(),
   roseAtMs: new Map(),
   atMs: -Infinity,
@@ -48,20 +48,20 @@ export const EMPTY_SAMPLE: MetricsSample = {
 export function nextSample(
   previous: MetricsSample,
   mntr: string,
-  srvrMetrics: MetricsSample['figures'],
+  srvrMetrics: MetricsSample['metrics'],
   atMs: number,
 ): MetricsSample {
   const metrics = new Map([...parseMntr(mntr, METRIC_PATTERNS), ...srvrMetrics])
   // A namespace's counter appears with its first error.
   const increaseOf = (name: string): number =>
     (metrics.get(name) ?? NaN) -
-    (previous.figures.get(name) ?? (name.endsWith(QUOTA_ERRORS) && previous.figures.has('watch_count') ? 0 : NaN))
+    (previous.metrics.get(name) ?? (name.endsWith(QUOTA_ERRORS) && previous.metrics.has('watch_count') ? 0 : NaN))
   const rates = RATE_METRICS.map(
     (name) => [name, Number(((increaseOf(name) * 1_000) / (atMs - previous.atMs)).toPrecision(3))] as const,
   )
   return {
     // Counters reset after each election.
-    figures: metrics,
+    metrics: metrics,
     atMs,
     rates: new Map(rates.filter(([, rate]) => rate >= 0)),
     roseAtMs: new Map([
@@ -72,7 +72,7 @@ export function nextSample(
 }
 
 /** Returns how many requests the server has completed; null without `mntr`. */
-export function completedRequestCount({ figures: metrics }: MetricsSample): bigint | null {
+export function completedRequestCount({ metrics }: MetricsSample): bigint | null {
   const count = (metrics.get('cnt_readlatency') ?? NaN) + (metrics.get('cnt_updatelatency') ?? NaN)
   return Number.isInteger(count) ? BigInt(count) : null
 }

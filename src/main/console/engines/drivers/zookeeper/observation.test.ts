@@ -13,7 +13,7 @@ function server(
   { membership = DYNAMIC, monitor = '', earlier = '', isSecure = false, isStalled = false } = {},
 ): ResponsesByEndpoint[string] {
   const status = parseSrvr(srvr(mode, zxid))
-  const monitored = nextSample(nextSample(EMPTY_SAMPLE, earlier, status.figures, 0), monitor, status.figures, 2_000)
+  const monitored = nextSample(nextSample(EMPTY_SAMPLE, earlier, status.metrics, 0), monitor, status.metrics, 2_000)
   return (endpoint, known) =>
     buildMemberResponse(
       { endpoint, known, isSecure, rttMs: 1 },
@@ -22,7 +22,7 @@ function server(
         configuration: mode === 'standalone' ? null : parseConf(conf(id, membership)),
         monitored,
         isStalled,
-        refusedWords: [],
+        deniedCommands: [],
         certificateEndsAtMs: Infinity,
       },
     )

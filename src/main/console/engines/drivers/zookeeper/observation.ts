@@ -24,7 +24,7 @@ export interface PollResult {
   readonly monitored: MetricsSample
   /** True if requests have waited for seconds and none has completed. */
   readonly isStalled: boolean
-  readonly refusedWords: readonly string[]
+  readonly deniedCommands: readonly string[]
   /** Certificate expiry; Infinity without TLS. */
   readonly certificateEndsAtMs: number
 }
@@ -98,7 +98,7 @@ export function buildResponseWithoutConfiguration(
     readings,
     extras: { serving: group.leaderId !== null },
   })
-  return { clusterId: null, memberId: member?.id ?? null, members: null, said: observation }
+  return { clusterId: null, memberId: member?.id ?? null, members: null, report: observation }
 }
 
 function groupOf(
@@ -170,13 +170,8 @@ function layoutReadings(configuration: Configuration | null): Reading[] {
   ]
 }
 
-function readingsOf({
-  status,
-  monitored: { figures: metrics, rates },
-  refusedWords: deniedCommands,
-  configuration,
-}: PollResult): Reading[] {
-  const toReadings = (values: MetricsSample['figures'], rules: Readonly<Record<string, string>>): Reading[] =>
+function readingsOf({ status, monitored: { metrics, rates }, deniedCommands, configuration }: PollResult): Reading[] {
+  const toReadings = (values: MetricsSample['metrics'], rules: Readonly<Record<string, string>>): Reading[] =>
     Object.entries(rules).flatMap(([name, rule]) => {
       const value = values.get(name) ?? 0
       return value > 0 ? [{ rule: `zookeeper.${rule}`, value }] : []
@@ -192,10 +187,7 @@ function readingsOf({
   ]
 }
 
-const memberMetricsOf = ({
-  monitored: { figures: metrics, rates },
-  certificateEndsAtMs,
-}: PollResult): MemberMetrics => ({
+const memberMetricsOf = ({ monitored: { metrics, rates }, certificateEndsAtMs }: PollResult): MemberMetrics => ({
   'requests-per-second': rates.get('Received') ?? NOT_REPORTED,
   'open-files': metrics.get('open_file_descriptor_count') ?? NOT_REPORTED,
   ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
@@ -203,7 +195,7 @@ const memberMetricsOf = ({
 
 export function buildMemberResponse(context: PollContext, result: PollResult): MemberResponse {
   const { status, configuration, monitored: sample } = result
-  const { figures: metrics } = sample
+  const { metrics } = sample
   const memberId = configuration?.serverId ?? STANDALONE_ID
   const [dataBytes, followers] = [metrics.get('approximate_data_size'), metrics.get('synced_followers')]
   const { readings, ...writes } = writeAvailabilityOf(ROLES[status.mode] === 'leader', sample, result.isStalled)
@@ -238,15 +230,21 @@ export function buildMemberResponse(context: PollContext, result: PollResult): M
     },
   })
   const zxid = (status.epoch << 32n) + status.counter
-  const trail = { counts: { zxid }, label: `zxid 0x${zxid.toString(16)}` }
+  const dataPosition = { counts: { zxid }, label: `zxid 0x${zxid.toString(16)}` }
   // A server that was started without its ensemble is a separate cluster.
   if (configuration === null)
     return {
       clusterId: `standalone at ${context.endpoint}`,
       memberId,
       members: [{ id: memberId, name: memberId, voter: true, addresses: [context.endpoint] }],
-      trail,
-      said: observation,
+      dataPosition,
+      report: observation,
     }
-  return { clusterId: CLUSTER_ID, memberId, ...membersAndHints(context, configuration), trail, said: observation }
+  return {
+    clusterId: CLUSTER_ID,
+    memberId,
+    ...membersAndHints(context, configuration),
+    dataPosition,
+    report: observation,
+  }
 }

@@ -15,16 +15,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 1_000_000, unit: 'count' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Many znodes',
-        says: '{name} holds {value} znodes; the limit is {limit}.',
+        message: '{name} holds {value} znodes; the limit is {limit}.',
         cause: 'A client creates znodes and does not delete them.',
         advice: 'Find the largest subtree with getAllChildrenNumber. Every server holds all znodes in memory.',
       },
       'zh-CN': {
         title: 'znode 过多',
-        says: '{name} 持有 {value} 个 znode；上限为 {limit}。',
+        message: '{name} 持有 {value} 个 znode；上限为 {limit}。',
         cause: '有客户端不断创建 znode 却不删除。',
         advice: '用 getAllChildrenNumber 找出最大的子树。每台服务器都把全部 znode 放在内存中。',
       },
@@ -35,16 +35,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 1_024 ** 3, unit: 'bytes' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Much data in znodes',
-        says: 'The znodes of {name} hold {value}; the limit is {limit}.',
+        message: 'The znodes of {name} hold {value}; the limit is {limit}.',
         cause: 'Clients keep large values in ZooKeeper.',
         advice: 'Move large values elsewhere, and compare the size with the heap of the servers.',
       },
       'zh-CN': {
         title: 'znode 数据过多',
-        says: '{name} 的 znode 共有 {value}；上限为 {limit}。',
+        message: '{name} 的 znode 共有 {value}；上限为 {limit}。',
         cause: '客户端在 ZooKeeper 中存放了较大的值。',
         advice: '把较大的值移到别处，并将数据量与服务器的堆大小比较。',
       },
@@ -55,16 +55,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 100, unit: 'ms' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Much time in disk flushes',
-        says: '{name} spends {valueMs} of each second flushing its log; the limit is {limitMs}.',
+        message: '{name} spends {valueMs} of each second flushing its log; the limit is {limitMs}.',
         cause: 'The disk is slow or shared, or clients write a lot.',
         advice: 'Give the transaction log a disk of its own (dataLogDir).',
       },
       'zh-CN': {
         title: '刷盘耗时过多',
-        says: '{name} 每秒有 {valueMs} 用于日志刷盘；上限为 {limitMs}。',
+        message: '{name} 每秒有 {valueMs} 用于日志刷盘；上限为 {limitMs}。',
         cause: '磁盘较慢或被共用，或客户端写入很多。',
         advice: '为事务日志单独配一块磁盘（dataLogDir）。',
       },
@@ -75,16 +75,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     limit: { value: 100, unit: 'ms' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Much time in snapshots',
-        says: '{name} spends {valueMs} of each second on snapshots; the limit is {limitMs}.',
+        message: '{name} spends {valueMs} of each second on snapshots; the limit is {limitMs}.',
         cause: 'The data is large, or snapshots are taken too often.',
         advice: 'Look at snapCount, and at the disk of dataDir.',
       },
       'zh-CN': {
         title: '快照耗时过多',
-        says: '{name} 每秒有 {valueMs} 用于快照；上限为 {limitMs}。',
+        message: '{name} 每秒有 {valueMs} 用于快照；上限为 {limitMs}。',
         cause: '数据量较大，或快照过于频繁。',
         advice: '查看 snapCount，以及 dataDir 所在的磁盘。',
       },
@@ -95,16 +95,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: { value: 100, unit: 'ms' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Slow requests',
-        says: 'Requests to {name} have taken {valueMs} on average since it began to serve; the limit is {limitMs}.',
+        message: 'Requests to {name} have taken {valueMs} on average since it began to serve; the limit is {limitMs}.',
         cause: 'The disk is slow, or garbage collection stops the server.',
         advice: 'Look at the flush times, and at the pauses in the log of the server.',
       },
       'zh-CN': {
         title: '请求缓慢',
-        says: '{name} 开始服务以来，请求平均耗时 {valueMs}；上限为 {limitMs}。',
+        message: '{name} 开始服务以来，请求平均耗时 {valueMs}；上限为 {limitMs}。',
         cause: '磁盘较慢，或垃圾回收使服务器停顿。',
         advice: '查看刷盘耗时，以及服务器日志中的停顿。',
       },
@@ -115,16 +115,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: { value: 50, unit: 'count' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Many connections',
-        says: '{name} has {value} connections; the limit is {limit}.',
+        message: '{name} has {value} connections; the limit is {limit}.',
         cause: 'There are many clients, or a client does not close its connections.',
         advice: 'List them with the word cons. One address may open only maxClientCnxns.',
       },
       'zh-CN': {
         title: '连接过多',
-        says: '{name} 有 {value} 个连接；上限为 {limit}。',
+        message: '{name} 有 {value} 个连接；上限为 {limit}。',
         cause: '客户端很多，或有客户端不关闭连接。',
         advice: '用 cons 命令列出连接。同一地址最多只能打开 maxClientCnxns 个。',
       },
@@ -135,16 +135,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: { value: 10_000, unit: 'count' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Many watches',
-        says: '{name} holds {value} watches; the limit is {limit}.',
+        message: '{name} holds {value} watches; the limit is {limit}.',
         cause: 'Clients watch many znodes, or do not remove their watches.',
         advice: 'Count them with the word wchs.',
       },
       'zh-CN': {
         title: '监听过多',
-        says: '{name} 持有 {value} 个监听；上限为 {limit}。',
+        message: '{name} 持有 {value} 个监听；上限为 {limit}。',
         cause: '客户端监听了很多 znode，或没有移除监听。',
         advice: '用 wchs 命令统计监听。',
       },
@@ -155,16 +155,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'info',
     limit: { value: 300, unit: 'count' },
     ...PUBLISHED,
-    words: {
+    translations: {
       en: {
         title: 'Many open files',
-        says: '{name} has {value} open files; the limit is {limit}.',
+        message: '{name} has {value} open files; the limit is {limit}.',
         cause: 'Each connection of a client is an open file.',
         advice: 'Compare the number with zk_max_file_descriptor_count.',
       },
       'zh-CN': {
         title: '打开的文件过多',
-        says: '{name} 打开了 {value} 个文件；上限为 {limit}。',
+        message: '{name} 打开了 {value} 个文件；上限为 {limit}。',
         cause: '每个客户端连接都是一个打开的文件。',
         advice: '将该数值与 zk_max_file_descriptor_count 比较。',
       },
@@ -176,16 +176,16 @@ export const RULES: readonly EngineRule[] = [
     limit: { value: 10, unit: 'count' },
     pendingForMs: 60_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Requests wait',
-        says: '{value} requests wait at {name}; the limit is {limit}.',
+        message: '{value} requests wait at {name}; the limit is {limit}.',
         cause: 'The server gets more requests than it can answer.',
         advice: 'Look at its disk, and at the clients that send most.',
       },
       'zh-CN': {
         title: '请求积压',
-        says: '{name} 有 {value} 个请求在等待；上限为 {limit}。',
+        message: '{name} 有 {value} 个请求在等待；上限为 {limit}。',
         cause: '服务器收到的请求超出了它的处理能力。',
         advice: '查看它的磁盘，以及发送请求最多的客户端。',
       },
@@ -197,16 +197,16 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 0,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Data differs from the leader',
-        says: 'The data of {name} has not matched the digest of its leader.',
+        message: 'The data of {name} has not matched the digest of its leader.',
         cause: 'A disk or a defect has changed its data.',
         advice: 'Keep a copy of its data folder, then let it fetch a snapshot from the leader.',
       },
       'zh-CN': {
         title: '数据与领导者不一致',
-        says: '{name} 的数据曾与领导者的摘要不符。',
+        message: '{name} 的数据曾与领导者的摘要不符。',
         cause: '磁盘故障或程序缺陷改变了它的数据。',
         advice: '先备份它的数据目录，再让它从领导者获取快照。',
       },
@@ -218,16 +218,17 @@ export const RULES: readonly EngineRule[] = [
     limit: null,
     pendingForMs: 60_000,
     source: 'Quorate',
-    words: {
+    translations: {
       en: {
         title: 'Four-letter words are not allowed',
-        says: '{name} does not allow {detail}. For more figures, set 4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg.',
+        message:
+          '{name} does not allow {detail}. For more figures, set 4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg.',
         cause: 'ZooKeeper allows only srvr by default.',
         advice: 'Allow the words and restart the servers one at a time, or switch this rule off.',
       },
       'zh-CN': {
         title: '四字命令未被允许',
-        says: '{name} 不允许 {detail}。如需更多指标，请在 zoo.cfg 中设置 4lw.commands.whitelist=srvr,mntr,conf。',
+        message: '{name} 不允许 {detail}。如需更多指标，请在 zoo.cfg 中设置 4lw.commands.whitelist=srvr,mntr,conf。',
         cause: 'ZooKeeper 默认只允许 srvr。',
         advice: '允许这些命令并逐台重启服务器，或关闭此规则。',
       },
@@ -240,16 +241,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 60_000,
     source: 'Quorate',
     isEffect: true,
-    words: {
+    translations: {
       en: {
         title: 'Members are not known',
-        says: '{name} serves no requests, and does not name the other servers. They may have a quorum without it.',
+        message: '{name} serves no requests, and does not name the other servers. They may have a quorum without it.',
         cause: 'A server without a quorum tells nothing of its configuration.',
         advice: 'Give the addresses of all servers.',
       },
       'zh-CN': {
         title: '成员未知',
-        says: '{name} 不处理请求，也不给出其他服务器。其他服务器可能仍有法定人数。',
+        message: '{name} 不处理请求，也不给出其他服务器。其他服务器可能仍有法定人数。',
         cause: '没有法定人数的服务器不会给出它的配置。',
         advice: '请给出所有服务器的地址。',
       },
@@ -260,17 +261,17 @@ export const RULES: readonly EngineRule[] = [
     severity: 'critical',
     pendingForMs: 2_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Leader makes no progress',
-        says: 'Requests wait at {name}, which has answered none for seconds.',
+        message: 'Requests wait at {name}, which has answered none for seconds.',
         cause: 'The disk of its transaction log hangs, or no quorum acknowledges its proposals.',
         advice:
           'Look at the disk of dataLogDir, then at the followers. Take a thread dump before you restart the server.',
       },
       'zh-CN': {
         title: '领导者没有进展',
-        says: '请求在 {name} 上等待，它已有数秒未应答任何请求。',
+        message: '请求在 {name} 上等待，它已有数秒未应答任何请求。',
         cause: '其事务日志所在的磁盘卡住，或没有法定人数确认它的提案。',
         advice: '先查看 dataLogDir 所在的磁盘，再查看跟随者。重启服务器之前请先保存线程转储。',
       },
@@ -282,16 +283,16 @@ export const RULES: readonly EngineRule[] = [
     stopsSomeWrites: true,
     pendingForMs: 0,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Quota refuses writes',
-        says: 'A hard quota under {subject} refuses writes there.',
+        message: 'A hard quota under {subject} refuses writes there.',
         cause: 'The znodes or bytes under that path have reached their limit, and enforceQuota is set.',
         advice: 'Show the quota with listquota. Delete znodes there, or raise it with setquota.',
       },
       'zh-CN': {
         title: '配额拒绝写入',
-        says: '{subject} 下的硬配额正在拒绝该路径下的写入。',
+        message: '{subject} 下的硬配额正在拒绝该路径下的写入。',
         cause: '该路径下的 znode 数或字节数已达上限，且启用了 enforceQuota。',
         advice: '用 listquota 查看配额。删除该路径下的 znode，或用 setquota 调高配额。',
       },
@@ -302,17 +303,17 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     pendingForMs: 1_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Quota reached',
-        says: 'A quota under {subject} is used up. If it is a hard one, writes there are refused.',
+        message: 'A quota under {subject} is used up. If it is a hard one, writes there are refused.',
         cause:
           'With enforceQuota, ZooKeeper refuses a write that would exceed a hard quota of znodes or bytes. Other paths take writes.',
         advice: 'Show the quota with listquota. Delete znodes there, or raise it with setquota.',
       },
       'zh-CN': {
         title: '配额已用尽',
-        says: '{subject} 下的配额已用尽。如果是硬配额，该路径下的写入会被拒绝。',
+        message: '{subject} 下的配额已用尽。如果是硬配额，该路径下的写入会被拒绝。',
         cause: '启用 enforceQuota 后，ZooKeeper 会拒绝超出 znode 数或字节数硬配额的写入。其他路径仍可写入。',
         advice: '用 listquota 查看配额。删除该路径下的 znode，或用 setquota 调高配额。',
       },
@@ -323,16 +324,16 @@ export const RULES: readonly EngineRule[] = [
     severity: 'warning',
     pendingForMs: 1_000,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Requests are throttled',
-        says: '{name} has just refused requests that had waited too long.',
+        message: '{name} has just refused requests that had waited too long.',
         cause: 'It is overloaded, and refuses what waits longer than zookeeper.throttled_op_wait_time.',
         advice: 'Look at its disk, and at the clients that send most.',
       },
       'zh-CN': {
         title: '请求被限流',
-        says: '{name} 刚刚拒绝了等待过久的请求。',
+        message: '{name} 刚刚拒绝了等待过久的请求。',
         cause: '它已过载，会拒绝等待时间超过 zookeeper.throttled_op_wait_time 的请求。',
         advice: '查看它的磁盘，以及发送请求最多的客户端。',
       },
@@ -344,16 +345,16 @@ export const RULES: readonly EngineRule[] = [
     pendingForMs: 5_000,
     isEffect: true,
     ...QUORATE_RULE,
-    words: {
+    translations: {
       en: {
         title: 'Read-only mode',
-        says: '{name} is in read-only mode: it refuses writes, and its reads may be stale.',
+        message: '{name} is in read-only mode: it refuses writes, and its reads may be stale.',
         cause: 'It has lost the quorum, and readonlymode.enabled is set.',
         advice: 'Bring the other servers back, or repair its links to them.',
       },
       'zh-CN': {
         title: '只读模式',
-        says: '{name} 处于只读模式：它拒绝写入，读到的数据可能已过时。',
+        message: '{name} 处于只读模式：它拒绝写入，读到的数据可能已过时。',
         cause: '它已失去法定人数，且设置了 readonlymode.enabled。',
         advice: '恢复其他服务器，或修复它到这些服务器的链路。',
       },
@@ -362,16 +363,16 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'zookeeper.weighted',
     ...LAYOUT,
-    words: {
+    translations: {
       en: {
         title: 'Quorums by groups and weights',
-        says: 'The ensemble decides by groups and weights.',
+        message: 'The ensemble decides by groups and weights.',
         cause: 'The configuration has group and weight lines.',
         advice: 'The margin holds for the worst choice of servers. More of the light ones may fail.',
       },
       'zh-CN': {
         title: '按分组和权重决定法定人数',
-        says: '该集群按分组和权重决策。',
+        message: '该集群按分组和权重决策。',
         cause: '配置中含有 group 和 weight 行。',
         advice: '余量按最坏的服务器组合计算；权重较小的服务器可以多失去几台。',
       },
@@ -380,16 +381,16 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'zookeeper.no-weight',
     ...LAYOUT,
-    words: {
+    translations: {
       en: {
         title: 'Server without weight',
-        says: '{name} has weight 0, so it neither votes nor leads.',
+        message: '{name} has weight 0, so it neither votes nor leads.',
         cause: 'The configuration gives it weight 0.',
         advice: 'To make it count, give it a weight.',
       },
       'zh-CN': {
         title: '权重为 0 的服务器',
-        says: '{name} 的权重为 0，因此既不投票也不会成为领导者。',
+        message: '{name} 的权重为 0，因此既不投票也不会成为领导者。',
         cause: '配置中它的权重为 0。',
         advice: '如需让它计入法定人数，请为它设置权重。',
       },
@@ -398,16 +399,16 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'zookeeper.observer',
     ...LAYOUT,
-    words: {
+    translations: {
       en: {
         title: 'Observer',
-        says: '{name} is an observer, and does not vote.',
+        message: '{name} is an observer, and does not vote.',
         cause: 'The configuration lists it as an observer.',
         advice: 'To make it a voter, reconfigure it as a participant.',
       },
       'zh-CN': {
         title: '观察者',
-        says: '{name} 是观察者，不参与投票。',
+        message: '{name} 是观察者，不参与投票。',
         cause: '配置把它列为 observer。',
         advice: '如需让它投票，请把它重新配置为 participant。',
       },
@@ -416,16 +417,16 @@ export const RULES: readonly EngineRule[] = [
   {
     code: 'zookeeper.standalone',
     ...LAYOUT,
-    words: {
+    translations: {
       en: {
         title: 'Standalone mode',
-        says: 'The server runs in standalone mode.',
+        message: 'The server runs in standalone mode.',
         cause: 'Its configuration lists no other server.',
         advice: 'To survive a failure, run an ensemble of three.',
       },
       'zh-CN': {
         title: '单机模式',
-        says: '该服务器以单机模式运行。',
+        message: '该服务器以单机模式运行。',
         cause: '它的配置中没有其他服务器。',
         advice: '如需容忍故障，请运行三台服务器的集群。',
       },
