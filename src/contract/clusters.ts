@@ -31,6 +31,30 @@ export interface ClusterView {
   readonly thresholds: Thresholds
 }
 
+/** The sections in which clusters are listed, worst first. */
+export const SECTIONS = ['needs-you', 'watch', 'silenced', 'well', 'stopped'] as const
+export type Section = (typeof SECTIONS)[number]
+
+/** One row of `quorate status`. */
+export interface ClusterStatus {
+  readonly cluster: ClusterInfo
+  readonly section: Section
+  readonly hasOpenIncident: boolean
+  readonly summary: Pick<ClusterDerivation, 'state' | 'writes' | 'need'> & {
+    /** In English. */
+    readonly sentence: string
+    readonly canLose: number | null
+  }
+}
+
+export interface StatusReport {
+  readonly atMs: number
+  /** False if the console runs for one command only, so the clusters are not being monitored. */
+  readonly isLive: boolean
+  /** Worst first. */
+  readonly clusters: readonly ClusterStatus[]
+}
+
 /** An incremental update of a cluster's view. The first one holds the whole view. */
 export interface ViewChange {
   readonly clusterId: string
@@ -68,6 +92,8 @@ export const clustersContract = {
   'clusters.order': call<null>()(v.object({ clusterIds: v.array(clusterId) }), []),
   /** Returns the current view once. */
   'clusters.view': call<ClusterView>()(v.object({ clusterId }), []),
+  /** A console that has just started responds once it has polled every cluster. */
+  'clusters.status': call<StatusReport>()(v.object({}), []),
   'clusters.watch': stream<readonly ClusterInfo[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /**
    * Streams the views of all clusters: a snapshot, then changes. A subscriber that misses a change must reopen the

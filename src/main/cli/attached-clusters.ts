@@ -1,6 +1,6 @@
 /**
- * `quorate cluster attach ADDRESS` and `forget`: commands for externally managed clusters, sent to the console of the
- * data directory.
+ * `quorate cluster attach ADDRESS`, `detach` and `forget`: commands for externally managed clusters, sent to the
+ * console of the data directory.
  */
 import path from 'node:path'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
@@ -14,11 +14,17 @@ import { withConsole } from './managed-clusters'
 import { sshOptions, type SshFlags } from './ssh-options'
 import type { AddressTarget } from './target'
 import { withSshTunnels } from './ssh-tunnels'
+import { findCluster } from './find-cluster'
 
 const TUNNEL_CALL_OPTIONS = { timeoutMs: VIA_SSH_TIMEOUT_MS }
 
-const clusterOutcome = (text: string, { id, name, engine }: ClusterInfo): Outcome =>
-  printed(stripControlCharacters(text), EXIT.ok, { cluster: { id, name, engine } })
+/** A detached cluster has no `kind`. */
+export type AttachedCluster = Pick<ClusterInfo, 'id' | 'name' | 'engine'> & Partial<Pick<ClusterInfo, 'kind'>>
+
+export const publicIdentity = ({ id, name, engine }: AttachedCluster): object => ({ id, name, engine })
+
+export const clusterOutcome = (text: string, cluster: AttachedCluster, fields: object = {}): Outcome =>
+  printed(stripControlCharacters(text), EXIT.ok, { cluster: publicIdentity(cluster), ...fields })
 
 /** Resolves the TLS file paths, because the console has a different working directory. */
 function withAbsolutePaths({ tls, ...target }: Target): Target {
@@ -45,7 +51,7 @@ async function dbLoginWarning(client: ConsoleClient, target: Target): Promise<st
 }
 
 /** Formats a detected dependency, with the command that records it. */
-export const formatDependencySuggestion = (cluster: ClusterInfo, store: ClusterInfo): string =>
+export const formatDependencySuggestion = (cluster: AttachedCluster, store: AttachedCluster): string =>
   `${cluster.name} keeps its lock in ${store.name}. To count that in its margin: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
 
 /** Lists the detected dependencies that involve the new cluster, in either direction. */
@@ -123,22 +129,21 @@ export function attachAddress(
 export function withAttachedCluster(
   dataDirectory: string,
   name: string,
-  work: (client: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>,
+  work: (client: ConsoleClient, cluster: AttachedCluster) => Promise<Outcome>,
+  { includesDetached = false } = {},
 ): Promise<Outcome> {
   return withConsole(
     dataDirectory,
     async (client) => {
       const listed = await client.call('clusters.list', {})
       if (!listed.ok) return failed(listed.error)
-      const attached = listed.value.filter(({ isManaged }) => !isManaged)
-      const found = attached.find((each) => each.id === name) ?? attached.find((each) => each.name === name)
-      const hint =
-        attached.length === 0
-          ? 'No cluster is attached by its address.'
-          : `These are attached: ${attached.map((each) => each.name).join(', ')}.`
-      return found === undefined
-        ? failed({ code: 'not-found', message: `No attached cluster is called ${name}.`, hint })
-        : work(client, found)
+      const detached = includesDetached ? await client.call('engines.detached', {}) : null
+      const found = findCluster(
+        [...listed.value, ...(detached?.ok ? detached.value.toReversed() : [])],
+        name,
+        'attached',
+      )
+      return found.ok ? work(client, found.value) : failed(found.error)
     },
     { onlyLooks: true },
   )
@@ -158,4 +163,34 @@ export const forgetMember = (dataDirectory: string, name: string, member: string
     return forgotten.ok
       ? clusterOutcome(`${found.name} is no longer on the list of ${cluster.name}.`, cluster)
       : failed(forgotten.error)
+  })
+
+const HISTORY_RETAINED =
+  'Its history, incidents and alert rules are retained, and restored if it is attached again. To delete them, repeat this with --delete-history.'
+const HISTORY_DELETED = 'Its history, incidents and alert rules are deleted.'
+
+async function detachCluster(
+  client: ConsoleClient,
+  cluster: AttachedCluster,
+  deleteHistory: boolean,
+): Promise<Outcome> {
+  const listed = await client.call('clusters.list', {})
+  const lines = [
+    `${cluster.name} is detached. Its members were not touched.`,
+    deleteHistory ? HISTORY_DELETED : HISTORY_RETAINED,
+  ]
+  for (const { id, name } of listed.ok ? listed.value.filter(({ isManaged }) => !isManaged) : []) {
+    const dependency = await client.call('dependencies.get', { clusterId: id })
+    if (dependency.ok && dependency.value.on === cluster.id)
+      lines.push(`${name} no longer depends on it, so its margin leaves it out.`)
+  }
+  const done = await client.call('engines.detach', { clusterId: cluster.id, deleteHistory })
+  return done.ok
+    ? clusterOutcome(lines.join('\n'), cluster, { history: deleteHistory ? 'deleted' : 'kept' })
+    : failed(done.error)
+}
+
+export const detach = (dataDirectory: string, name: string, deleteHistory: boolean): Promise<Outcome> =>
+  withAttachedCluster(dataDirectory, name, (client, cluster) => detachCluster(client, cluster, deleteHistory), {
+    includesDetached: deleteHistory,
   })

@@ -3,20 +3,24 @@ import { Command } from 'commander'
 import * as v from 'valibot'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { CanaryStatus } from '../../contract/canary'
-import type { ClusterInfo } from '../../contract/clusters'
 import { endpointSchema } from '../../contract/engines'
 import type { ConsoleClient } from '../../wire/client'
 import { engineOf, ENGINES } from '../console/engines'
-import { withAttachedCluster, formatDependencySuggestion } from './attached-clusters'
-import { EXIT } from './exit-codes'
-import { dataOption, type Finish } from './fault-command'
-import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
+import {
+  clusterOutcome,
+  formatDependencySuggestion,
+  publicIdentity,
+  withAttachedCluster,
+  type AttachedCluster,
+} from './attached-clusters'
+import { findCluster, lookUpCluster } from './find-cluster'
+import { dataOption, jsonOption } from './flags'
+import { failed, type Outcome, type Finish } from './outcome'
 import { readPassword } from './password-file'
-import { formatColumns } from './table'
+import { formatColumns } from './columns'
 
 interface Flags {
   readonly data: string
-  readonly json?: boolean
   readonly user?: string
   readonly passwordFile?: string
   readonly on?: string
@@ -24,7 +28,6 @@ interface Flags {
 }
 
 const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
-const identity = ({ id, name, engine }: ClusterInfo) => ({ id, name, engine })
 
 function formatCanaryStatus(name: string, { isOn, target, isInMemory, result }: CanaryStatus): string {
   if (!isOn) return `The canary of ${name} is off.`
@@ -60,7 +63,7 @@ async function runCanary(
   return withAttachedCluster(flags.data, name, async (client, cluster) => {
     const [clusterId, user] = [
       cluster.id,
-      flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser),
+      flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind ?? '' })?.defaultUser),
     ]
     if (user === undefined && password !== undefined)
       return usageError('A password is given, and no user.', 'Name the user with --user NAME.')
@@ -69,28 +72,20 @@ async function runCanary(
       ? client.call('canary.start', { clusterId, auth })
       : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
     return status.ok
-      ? printed(stripControlCharacters(formatCanaryStatus(cluster.name, status.value)), EXIT.ok, {
-          cluster: identity(cluster),
-          canary: status.value,
-        })
+      ? clusterOutcome(formatCanaryStatus(cluster.name, status.value), cluster, { canary: status.value })
       : failed(status.error)
   })
 }
 
-async function runDepends(client: ConsoleClient, cluster: ClusterInfo, { on, none }: Flags): Promise<Outcome> {
+async function runDepends(client: ConsoleClient, cluster: AttachedCluster, { on, none }: Flags): Promise<Outcome> {
   const listed = await client.call('clusters.list', {})
   if (!listed.ok) return failed(listed.error)
-  const find = (text: string | null | undefined) =>
-    listed.value.find(({ id }) => id === text) ?? listed.value.find(({ name }) => name === text)
-  if (on !== undefined && find(on) === undefined)
-    return failed({
-      code: 'not-found',
-      message: `No cluster is called ${on}.`,
-      hint: `Name one of: ${listed.value.map(({ name }) => name).join(', ')}.`,
-    })
+  const find = (text: string | null | undefined) => lookUpCluster(listed.value, text)
+  const named = on === undefined ? null : findCluster(listed.value, on)
+  if (named?.ok === false) return failed(named.error)
   const set =
     on !== undefined || none === true
-      ? await client.call('dependencies.set', { clusterId: cluster.id, on: find(on)?.id ?? null })
+      ? await client.call('dependencies.set', { clusterId: cluster.id, on: named?.value.id ?? null })
       : null
   const now = set?.ok === false ? set : await client.call('dependencies.get', { clusterId: cluster.id })
   if (!now.ok) return failed(now.error)
@@ -99,14 +94,13 @@ async function runDepends(client: ConsoleClient, cluster: ClusterInfo, { on, non
     `${cluster.name} depends on ${other?.name ?? 'no other cluster'}.`,
     ...(suggested ? [formatDependencySuggestion(cluster, suggested)] : []),
   ]
-  return printed(stripControlCharacters(lines.join('\n')), EXIT.ok, {
-    cluster: identity(cluster),
-    dependsOn: other ? identity(other) : null,
-    suggested: suggested ? identity(suggested) : null,
+  return clusterOutcome(lines.join('\n'), cluster, {
+    dependsOn: other ? publicIdentity(other) : null,
+    suggested: suggested ? publicIdentity(suggested) : null,
   })
 }
 
-async function addAddress(client: ConsoleClient, cluster: ClusterInfo, endpoint: string): Promise<Outcome> {
+async function addAddress(client: ConsoleClient, cluster: AttachedCluster, endpoint: string): Promise<Outcome> {
   if (!v.is(endpointSchema, endpoint))
     return usageError('The address is not host:port.', 'For example: db2.example.com:5432')
   const added = await client.call(
@@ -115,9 +109,7 @@ async function addAddress(client: ConsoleClient, cluster: ClusterInfo, endpoint:
     { timeoutMs: VIA_SSH_TIMEOUT_MS },
   )
   return added.ok
-    ? printed(stripControlCharacters(`${endpoint} is observed as a member of ${cluster.name}.`), EXIT.ok, {
-        cluster: identity(cluster),
-      })
+    ? clusterOutcome(`${endpoint} is observed as a member of ${cluster.name}.`, cluster)
     : failed(added.error)
 }
 
@@ -129,12 +121,9 @@ export function attachedSettingCommands(
   const command = (name: string, description: string): Command =>
     new Command(name)
       .description(description)
-      .argument('<name>', 'an attached cluster')
-      .option('--json', 'print JSON as described in docs/json.md')
+      .argument('<cluster>', 'name or id of an attached cluster')
+      .addOption(jsonOption())
       .addOption(dataOption(dataDirectory))
-  const finishWith = async (outcome: Outcome | Promise<Outcome>, { json }: Flags): Promise<void> => {
-    finish(applyOutputFormat(await outcome, json))
-  }
   return [
     command('canary', 'confirm writes with a test write to the leader every 5 s; off by default')
       .argument('[on|off]', 'left out: show its state')
@@ -144,8 +133,8 @@ export function attachedSettingCommands(
         'after',
         `\nWhat it writes:\n${formatColumns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
       )
-      .action((name: string, requestedState: string | undefined, flags: Flags) =>
-        finishWith(runCanary(name, requestedState, flags, environment), flags),
+      .action(async (name: string, requestedState: string | undefined, flags: Flags) =>
+        finish(await runCanary(name, requestedState, flags, environment)),
       ),
     command(
       'depends',
@@ -153,21 +142,17 @@ export function attachedSettingCommands(
     )
       .option('--on <other>', 'the name of that cluster')
       .option('--none', 'remove the dependency')
-      .action((name: string, flags: Flags) =>
-        finishWith(
+      .action(async (name: string, flags: Flags) =>
+        finish(
           flags.on !== undefined && flags.none === true
             ? usageError('--on and --none contradict each other.', 'Give one of them.')
-            : withAttachedCluster(flags.data, name, (client, cluster) => runDepends(client, cluster, flags)),
-          flags,
+            : await withAttachedCluster(flags.data, name, (client, cluster) => runDepends(client, cluster, flags)),
         ),
       ),
     command('add-address', 'observe a member whose address the others do not report')
       .argument('<address>', 'host:port; it gets the credentials of the cluster')
-      .action((name: string, endpoint: string, flags: Flags) =>
-        finishWith(
-          withAttachedCluster(flags.data, name, (client, cluster) => addAddress(client, cluster, endpoint)),
-          flags,
-        ),
+      .action(async (name: string, endpoint: string, flags: Flags) =>
+        finish(await withAttachedCluster(flags.data, name, (client, cluster) => addAddress(client, cluster, endpoint))),
       ),
   ]
 }

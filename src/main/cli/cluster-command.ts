@@ -9,16 +9,18 @@ import {
   SHARDS_MAX,
   THREE_PHASE_WARNING,
 } from '../../contract/shards'
+import { present } from '../../core/base'
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
-import { attachAddress, forgetMember } from './attached-clusters'
+import { attachAddress, detach, forgetMember } from './attached-clusters'
 import { attachedSettingCommands } from './attached-settings-commands'
-import { detach } from './detach'
 import { EXIT_CODES_HELP } from './exit-codes'
-import { dataOption, faultCommand, type Finish } from './fault-command'
+import { faultCommand } from './fault-command'
+import { dataOption } from './flags'
+import type { HelpGroup } from './help'
 import { memberCommands } from './member-command'
 import { optionsCommand } from './options-command'
-import { failed, applyOutputFormat, type Outcome } from './outcome'
+import { failed, type Outcome, type Finish } from './outcome'
 import { flagOf, parseProtocolOptions, type ProtocolFlags } from './protocol-options'
 import { parseInteger } from './parse-values'
 import {
@@ -33,11 +35,32 @@ import {
 import { shardsCommand } from './shards/command'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
+import { listCommand } from './status-command'
 
 const NODE_COUNTS = [...new Set(PROTOCOL_NAMES.flatMap((name) => PROTOCOLS[name].sizes))].sort(
   (left, right) => left - right,
 )
 const LOCAL_CLUSTER = 'Local cluster'
+
+/** In the order of the help. Hidden subcommands are old spellings. */
+const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
+  'Observe:': ['list', 'status', 'attach', 'detach', 'add-address', 'forget', 'canary', 'depends'],
+  'Operate:': [
+    'up',
+    'start',
+    'stop',
+    'upgrade',
+    'remove',
+    'adopt',
+    'member',
+    'transfer',
+    'options',
+    'shards',
+    'recover',
+  ],
+  'Learn:': ['fault', 'lie', 'trust'],
+  hidden: ['replace'],
+}
 
 export interface ClusterCommandOptions {
   readonly dataDirectory: string
@@ -77,7 +100,7 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
     .description(
       'make a cluster, or start the one of that name; for a local cluster a console runs here until Ctrl-C, unless one runs already',
     )
-    .argument('[name]', `name of the cluster (default: "${LOCAL_CLUSTER}")`)
+    .argument('[cluster]', `name of the cluster (default: "${LOCAL_CLUSTER}")`)
     .addOption(new Option('--protocol <protocol>', 'how the nodes replicate').choices(PROTOCOL_NAMES).default('raft'))
     .option(
       '--hosts <list>',
@@ -103,12 +126,12 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
       ).choices(COMMIT_PROTOCOLS),
     )
     .option('--witnesses <count>', 'primary-backup, chain: further members that only vote on who belongs (default: 0)')
-    .option('--name <name>', 'the same, by an option')
+    .addOption(new Option('--name <name>').hideHelp())
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
   return withCommonOptions(command)
     .addOption(dataOption(options.dataDirectory))
     .action(async (nameArgument: string | undefined, flags: CreateFlags) => {
-      const outcome = applyOutputFormat(await createFromFlags(nameArgument, flags, options), flags.json)
+      const outcome = await createFromFlags(nameArgument, flags, options)
       finish(
         flags.json === true && flags.commit === 'three-phase' && outcome.stderr === undefined
           ? { ...outcome, stderr: `Warning: ${THREE_PHASE_WARNING}\n` }
@@ -179,9 +202,10 @@ async function createFromFlags(
 }
 
 export function clusterCommand(options: ClusterCommandOptions, finish: Finish): Command {
+  const subcommands: Command[] = []
   const cluster = new Command('cluster')
     .alias('sandbox')
-    .description('clusters of real processes, on this machine or on hosts over SSH')
+    .description('attach clusters, or create and manage them, locally or over SSH')
   /** Adds a subcommand. All of them take the same options and print the same JSON. */
   const addSubcommand = <ParsedFlags extends Flags>(
     usage: string,
@@ -191,16 +215,19 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
       name: string | undefined,
       ...others: readonly (string | undefined)[]
     ) => Promise<Outcome>,
-  ): Command =>
-    withCommonOptions(cluster.command(usage).description(description))
+  ): Command => {
+    const [name = '', ...args] = usage.split(' ')
+    const command = new Command(name).arguments(args.join(' ')).description(description)
+    subcommands.push(command)
+    return withCommonOptions(command)
       .addOption(dataOption(options.dataDirectory))
       .action(async (...flags: readonly unknown[]) => {
         const [parsedFlags, names] = [flags.at(-2) as ParsedFlags, flags.slice(0, -2) as (string | undefined)[]]
-        finish(applyOutputFormat(await run(parsedFlags, names[0], ...names.slice(1)), parsedFlags.json))
+        finish(await run(parsedFlags, names[0], ...names.slice(1)))
       })
-  cluster.addCommand(upCommand(options, finish))
+  }
   addSubcommand(
-    'stop [name]',
+    'stop [cluster]',
     'stop all members of a cluster',
     ({ delete: isRemoved, ...flags }: Flags & { delete?: boolean }, name) =>
       (isRemoved === true ? removeCluster : stopCluster)(flags.data, name, flags),
@@ -208,17 +235,17 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
     .alias('down')
     .option('--delete', 'remove its folders and its history too')
   addSubcommand(
-    'start [name]',
+    'start [cluster]',
     'start a cluster that was stopped; the console has to run, unless the cluster is on other hosts',
     (flags, name) => startCluster(flags.data, name, flags),
   )
   addSubcommand(
-    'upgrade [name]',
+    'upgrade [cluster]',
     'bring members on other hosts to the version of this console: one at a time, the leader last',
     (flags, name) => upgradeCluster(flags.data, name, flags),
   )
   addSubcommand(
-    'remove <name>',
+    'remove <cluster>',
     'stop a cluster and remove everything of it, on every host',
     (flags: Flags & { yes?: boolean }, name) =>
       flags.yes === true
@@ -231,26 +258,30 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
             }),
           ),
   ).option('--yes', 'its data is lost: say that this is meant')
+  const adopt = (flags: Flags, host = '', name?: string): Promise<Outcome> =>
+    adoptCluster(flags.data, { host, ...(name !== undefined && { name }), ...sshOptions(flags) }, flags.nodeFile)
+  addSubcommand(
+    'adopt <host> [cluster]',
+    'manage a cluster that another console created, through one of its hosts',
+    adopt,
+  )
   withTargetOptions(
     addSubcommand(
-      'attach <target> [name]',
-      'with an address: let the running console observe a cluster that others run; with a host: take up a cluster that another console made and that has a member there, also if that console is lost',
+      'attach <address> [cluster]',
+      'let the running console observe an existing cluster',
       async (flags: Flags & TargetFlags, text = '', name) => {
         const { sshConfig: _ofHost, ...ofAddress } = flags
         const read = await readTarget(text, text.includes('://') ? flags : ofAddress, options.environment)
         if (!read.ok) return failed(read.error)
+        // `attach HOST` is the old spelling of `adopt`.
         return read.value.kind === 'address'
           ? attachAddress(flags.data, read.value, name, flags)
-          : adoptCluster(
-              flags.data,
-              { host: text, ...(name !== undefined && { name }), ...sshOptions(flags) },
-              flags.nodeFile,
-            )
+          : adopt(flags, text, name)
       },
     ),
   ).addHelpText('after', `\n${ADDRESSES_HELP}`)
   addSubcommand(
-    'detach <name>',
+    'detach <cluster>',
     'no longer observe a cluster that was attached by its address; its history is kept',
     (flags: Flags & { deleteHistory?: boolean }, name = '') => detach(flags.data, name, flags.deleteHistory === true),
   ).option(
@@ -258,39 +289,49 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
     'delete its history, incidents and alert rules too; also of a cluster that is detached already',
   )
   addSubcommand(
-    'forget <name> <member>',
+    'forget <cluster> <member>',
     'take a member off the list that its engine has forgotten',
     (flags, name = '', member = '') => forgetMember(flags.data, name, member),
   )
-  addSubcommand('status [name]', 'nodes, processes and faults in force', (flags, name) =>
+  addSubcommand('status [cluster]', 'nodes, processes and faults in force', (flags, name) =>
     showStatus(flags.data, name, flags),
   )
-  for (const command of attachedSettingCommands(options.dataDirectory, options.environment, finish))
-    cluster.addCommand(command)
-  cluster.addCommand(faultCommand(options.dataDirectory, finish))
-  cluster.addCommand(optionsCommand(options.dataDirectory, finish))
-  cluster.addCommand(shardsCommand(options.dataDirectory, finish))
-  for (const command of memberCommands(options.dataDirectory, finish)) cluster.addCommand(command)
+  const { dataDirectory, environment } = options
+  subcommands.push(
+    upCommand(options, finish),
+    ...[listCommand, faultCommand, optionsCommand, shardsCommand].map((create) => create(dataDirectory, finish)),
+    ...attachedSettingCommands(dataDirectory, environment, finish),
+    ...memberCommands(dataDirectory, finish),
+  )
+  for (const [group, names] of Object.entries(SUBCOMMANDS))
+    for (const name of names)
+      cluster.addCommand(
+        present(
+          subcommands.find((each) => each.name() === name),
+          'every listed subcommand exists',
+        ).helpGroup(group),
+        { hidden: group === 'hidden' },
+      )
   return cluster.addHelpText(
     'after',
     `
 Examples:
   $ quorate cluster up demo --nodes 5
-  $ quorate cluster create generals --protocol pbft
-  $ quorate cluster create hasty --protocol pbft --tentative
-  $ quorate cluster create line --protocol chain --witnesses 2
-  $ quorate cluster create carts --protocol quorum --read 2 --write 2 --conflicts siblings
-  $ quorate cluster create shop --nodes 5 --shards 4
+  $ quorate cluster up generals --protocol pbft
+  $ quorate cluster up hasty --protocol pbft --tentative
+  $ quorate cluster up line --protocol chain --witnesses 2
+  $ quorate cluster up carts --protocol quorum --read 2 --write 2 --conflicts siblings
+  $ quorate cluster up shop --nodes 5 --shards 4
   $ quorate cluster shards shop add
   $ quorate cluster lie generals n1 equivocate
-  $ quorate cluster create fast --reads lease --forwarding --snapshot-after 5000
+  $ quorate cluster up fast --reads lease --forwarding --snapshot-after 5000
   $ quorate cluster options fast --set snapshot-after=20000
   $ quorate cluster options fast --set prefer=n2,n1
-  $ quorate cluster member add --witness --cluster demo
-  $ quorate cluster status
-  $ quorate cluster fault kill n1
-  $ quorate cluster create west --hosts db1,db2,db3 --port 7400
-  $ quorate cluster attach db1
+  $ quorate cluster member add demo --witness
+  $ quorate cluster list
+  $ quorate cluster fault kill demo n1
+  $ quorate cluster up west --hosts db1,db2,db3 --port 7400
+  $ quorate cluster adopt db1
   $ quorate cluster attach ${EXAMPLE_ADDRESS} orders
   $ quorate cluster canary orders on --user canary --password-file canary.txt
   $ quorate cluster depends shop --on orders
@@ -299,7 +340,7 @@ Examples:
   $ quorate cluster stop demo
   $ quorate cluster remove demo --yes
 
-Where a command takes [name], it is the name or id of a cluster, and is needed where there are several.
+Give a cluster's name or id as the first argument, or with --cluster NAME. [cluster] is optional if only one is managed.
 ${EXIT_CODES_HELP}`,
   )
 }

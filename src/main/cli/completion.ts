@@ -3,8 +3,7 @@
  * what may follow it.
  */
 import { Argument, Command } from 'commander'
-import type { Finish } from './fault-command'
-import { printed } from './outcome'
+import { printed, type Finish } from './outcome'
 
 interface CompletionContext {
   /** For example quorate/alerts/silence. An option that takes a value is a context too: quorate/alerts/--since. */

@@ -3,7 +3,7 @@ import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isOperationInProgress } from '../../contract/operations'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, ok, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
 import type { ClusterState } from '../../core/observe'
 import { channelPair } from '../../wire/channel'
@@ -85,6 +85,12 @@ const SLOW_MEMBER_GRACE_MS = 2_000
 const STOPPED_TIMEOUT_MS = 4_000
 const POLL_INTERVAL_MS = 100
 const NO_LOG: Log = { info: () => undefined, warn: () => undefined, error: () => undefined }
+
+export const noConsoleFailure = (dataDirectory: string): Failure => ({
+  code: 'no-console',
+  message: `No console runs on ${dataDirectory}.`,
+  hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or name another data directory with --data DIR.',
+})
 
 export interface AcquireConsoleOptions {
   /** Starts an embedded console even if no cluster on remote hosts exists yet. */

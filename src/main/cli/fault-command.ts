@@ -1,18 +1,12 @@
 /** `quorate cluster fault …` */
-import { Command, Option } from 'commander'
+import { Command } from 'commander'
 import type { LinkFault } from '../../contract/managed'
 import type { Result } from '../../core/base'
 import { EXIT_CODES_HELP } from './exit-codes'
-import { failed, type Outcome } from './outcome'
+import { failed, type Finish } from './outcome'
 import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './parse-values'
 import { addFault, healFaults, runNodeAction, type NodeAction } from './managed-clusters'
-
-export interface ManagedClusterFlags {
-  readonly data: string
-  readonly cluster?: string
-}
-
-export type Finish = (outcome: Outcome) => void
+import { clusterOption, dataOption, type ClusterFlags } from './flags'
 
 const NODE_ACTIONS: readonly (readonly [NodeAction, string])[] = [
   ['kill', 'end its process with SIGKILL, as a power cut would'],
@@ -33,7 +27,7 @@ const HEALTHY_LINK: Omit<LinkFault, 'from' | 'to'> = {
   bytesPerSecondMax: null,
 }
 
-interface SlowOptions extends ManagedClusterFlags {
+interface SlowOptions extends ClusterFlags {
   readonly latency?: string
   readonly jitter?: string
   readonly loss?: string
@@ -77,11 +71,6 @@ export function parseSlowLinkFault(
   return { ok: true, value: { ...fault, ...change } }
 }
 
-export const dataOption = (defaultDirectory: string): Option =>
-  new Option('--data <dir>', 'data directory of the console').default(defaultDirectory)
-export const clusterOption = (): Option =>
-  new Option('--cluster <name>', 'which cluster, by name or id (needed where there are several)')
-
 export function faultCommand(defaultDirectory: string, finish: Finish): Command {
   const fault = new Command('fault').description('put a fault in force, or undo it')
   const subcommand = (name: string, description: string): Command =>
@@ -89,7 +78,7 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
   for (const [action, description] of NODE_ACTIONS) {
     subcommand(action, description)
       .argument('<node>', 'for example n1')
-      .action(async (node: string, options: ManagedClusterFlags) => {
+      .action(async (node: string, options: ClusterFlags) => {
         finish(await runNodeAction(options.data, options.cluster, node, action))
       })
   }
@@ -97,7 +86,7 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
     .argument('<a>')
     .argument('<b>')
     .option('--one-way', 'only from a to b')
-    .action(async (from: string, to: string, options: ManagedClusterFlags & { oneWay?: boolean }) => {
+    .action(async (from: string, to: string, options: ClusterFlags & { oneWay?: boolean }) => {
       finish(
         await addFault(options.data, options.cluster, {
           ...HEALTHY_LINK,
@@ -110,7 +99,7 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
     })
   subcommand('partition', 'part the nodes into groups that do not hear each other')
     .argument('<groups>', 'for example n1,n2/n3; a node named in no group is alone')
-    .action(async (text: string, options: ManagedClusterFlags) => {
+    .action(async (text: string, options: ClusterFlags) => {
       const groups = parsePartitionGroups(text)
       finish(
         groups.ok
@@ -132,8 +121,9 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
       finish(link.ok ? await addFault(options.data, options.cluster, link.value) : failed(link.error))
     })
   subcommand('heal', 'undo one fault, or all of them')
+    .usage('[options] [cluster] [fault]')
     .argument('[fault]', 'id of a fault, as `quorate cluster status` shows it')
-    .action(async (id: string | undefined, options: ManagedClusterFlags) => {
+    .action(async (id: string | undefined, options: ClusterFlags) => {
       finish(await healFaults(options.data, options.cluster, id))
     })
   return fault.addHelpText(

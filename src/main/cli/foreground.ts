@@ -5,7 +5,7 @@ import { nativeBinding } from '../installed'
 import { withSshPrompts, openEmbeddedConsole } from './console-connection'
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
-import type { ServeRequest } from './program'
+import type { ServeRequest } from './serve-command'
 import { bringClusterUp, type UpRequest } from './managed-clusters'
 
 export interface Terminal {

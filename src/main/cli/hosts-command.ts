@@ -15,19 +15,11 @@ import {
 } from '../ssh'
 import { createTerminalPrompts } from './ssh-prompts'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
-import type { Finish } from './fault-command'
-import { exitCodeOf, failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
-import { JSON_VERSION } from './public-json'
-import {
-  acceptNewOption,
-  allowCommandsOption,
-  jsonOption,
-  sshConfigOption,
-  sshOptions,
-  type SshFlags,
-} from './ssh-options'
-import { formatColumns } from './table'
+import { exitCodeOf, failed, stripControlCharacters, printed, JSON_VERSION, type Outcome, type Finish } from './outcome'
+import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
+import { formatColumns } from './columns'
 import { withSshTunnels } from './ssh-tunnels'
+import { jsonOption } from './flags'
 
 const configOf = (flags: SshFlags): string | null => sshOptions(flags).sshConfig ?? null
 
@@ -126,11 +118,7 @@ export function hostsCommand(finish: Finish): Command {
     .addOption(acceptNewOption())
     .addOption(allowCommandsOption())
     .action(async (name: string | undefined, flags: SshFlags & { json?: boolean; whatRuns?: boolean }) => {
-      finish(
-        flags.whatRuns === true
-          ? applyOutputFormat(await runEngineDiscovery(name, flags), flags.json)
-          : await runListHosts(name, flags),
-      )
+      finish(flags.whatRuns === true ? await runEngineDiscovery(name, flags) : await runListHosts(name, flags))
     })
     .addHelpText(
       'after',

@@ -3,8 +3,8 @@ import path from 'node:path'
 import { defaultDataDirectory } from '../console/data-directory/default-data-directory'
 import { readVersion } from '../serve/version'
 import { EXIT } from './exit-codes'
-import { serveInForeground, upInForeground, type Terminal } from './foreground'
-import { runProgram } from './program'
+import type { Terminal } from './foreground'
+import type { ProgramOptions } from './program'
 
 // grpc-js passes an IP address as the TLS server name. Node warns about that, and the user cannot fix it.
 process.noDeprecation = true
@@ -14,16 +14,23 @@ const write = {
   err: (text: string): void => void process.stderr.write(text),
 }
 
+/** One Ctrl-C may arrive twice, from the terminal and from a launcher. A signal after this time ends the process. */
+const REPEATED_SIGNAL_MS = 500
+
+function onSignals(signals: readonly NodeJS.Signals[], stop: () => void): void {
+  for (const signal of signals) {
+    const listener = (): void => {
+      stop()
+      setTimeout(() => process.off(signal, listener), REPEATED_SIGNAL_MS).unref()
+    }
+    process.on(signal, listener)
+  }
+}
+
 const terminal: Terminal = {
   version: readVersion(import.meta.dirname),
   ...write,
-  untilStopped: () =>
-    new Promise((resolve) => {
-      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-        process.once(signal, () => {
-          resolve()
-        })
-    }),
+  untilStopped: () => new Promise((resolve) => onSignals(['SIGINT', 'SIGTERM', 'SIGHUP'], resolve)),
 }
 
 let isExiting = false
@@ -59,23 +66,29 @@ function onFatalError(error: unknown): void {
 process.on('unhandledRejection', onFatalError)
 process.on('uncaughtException', onFatalError)
 
-runProgram(process.argv.slice(2), {
+const options: ProgramOptions = {
   version: terminal.version,
   dataDirectory: defaultDataDirectory(process.platform, process.env),
   environment: process.env,
   write,
-  serve: (request) => serveInForeground(request, terminal),
-  up: (request) => upInForeground(request, terminal),
+  serve: async (request) => (await import('./foreground')).serveInForeground(request, terminal),
+  up: async (request) => (await import('./foreground')).upInForeground(request, terminal),
   simulator: {
     workerFile: path.join(import.meta.dirname, 'sim-worker.js'),
     isTerminal: process.stderr.isTTY,
     stop: () => {
       const interrupted = new AbortController()
-      for (const signal of ['SIGINT', 'SIGTERM'] as const)
-        process.once(signal, () => {
-          interrupted.abort()
-        })
+      onSignals(['SIGINT', 'SIGTERM'], () => interrupted.abort())
       return interrupted.signal
     },
   },
-}).then(flushAndExit, onFatalError)
+}
+
+/** `--version` loads no parser. */
+async function run(argv: readonly string[]): Promise<number> {
+  if (argv[0] !== '--version' && argv[0] !== '-V') return (await import('./program')).runProgram(argv, options)
+  write.out(`${options.version}\n`)
+  return EXIT.ok
+}
+
+run(process.argv.slice(2)).then(flushAndExit, onFatalError)

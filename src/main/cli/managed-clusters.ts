@@ -15,14 +15,17 @@ import {
 import { THREE_PHASE_WARNING } from '../../contract/shards'
 import type { ProtocolName } from '../../core/machine'
 import { fail, ok, type Result } from '../../core/base'
+import { withStaleness } from '../../core/observe'
 import { PROTOCOLS, toleratedBy, type ProtocolOptions } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
-import { acquireConsole, type AcquireConsoleOptions } from './console-connection'
+import { acquireConsole, noConsoleFailure, type AcquireConsoleOptions } from './console-connection'
 import { EXIT } from './exit-codes'
-import { noConsoleFailure } from './observe'
+import { findCluster, lookUpCluster } from './find-cluster'
 import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
 import { sshOptions, type SshFlags } from './ssh-options'
-import { formatColumns } from './table'
+import { formatColumns } from './columns'
+import { publicClusterStatus, requestStatus } from './status-command'
+import { observationTable } from './table'
 
 type Calls = Pick<ConsoleClient, 'call'>
 
@@ -48,48 +51,31 @@ async function listManagedClusters(connection: Calls): Promise<Result<readonly C
   return listed.ok ? ok(listed.value.filter((each) => each.isManaged)) : listed
 }
 
-/** Finds the managed cluster with that name or id. Without a name, returns the only one. */
-async function selectCluster(connection: ConsoleClient, name: string | undefined): Promise<Result<ClusterInfo>> {
-  const listed = await listManagedClusters(connection)
-  if (!listed.ok) return listed
-  const names = listed.value.map((each) => each.name).join(', ')
-  if (name === undefined) {
-    const [only, another] = listed.value
-    if (only === undefined)
-      return fail('not-found', 'There is no local cluster.', 'Make one with `quorate cluster up`.')
-    return another === undefined
-      ? ok(only)
-      : fail(
-          'usage',
-          `There are several local clusters: ${names}.`,
-          'Say which: with --cluster NAME, or with its name where --help shows [name].',
-        )
-  }
-  const found = listed.value.find((each) => each.id === name) ?? listed.value.find((each) => each.name === name)
-  return found === undefined
-    ? fail(
-        'not-found',
-        `There is no local cluster called ${name}.`,
-        names === '' ? 'There is none at all.' : `There are: ${names}.`,
-      )
-    : ok(found)
+async function selectCluster(
+  connection: Calls,
+  name: string | undefined,
+  orNamed?: string,
+): Promise<Result<ClusterInfo>> {
+  const listed = await connection.call('clusters.list', {})
+  return listed.ok ? findCluster(listed.value, name ?? lookUpCluster(listed.value, orNamed)?.id, 'managed') : listed
 }
 
-/** Runs `work` on the selected cluster. The last argument holds optional SSH and console options. */
+interface ManagedClusterOptions extends SshFlags, Pick<AcquireConsoleOptions, 'onlyLooks' | 'startsNoMember'> {
+  /** A lone optional argument. It selects the cluster if it names one and no other is given. */
+  readonly orNamed?: string | undefined
+}
+
+/** Runs `work` on the managed cluster with that name or id, or on the only one. */
 export async function withManagedCluster(
   dataDirectory: string,
   name: string | undefined,
   work: (connection: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>,
-  {
-    onlyLooks = false,
-    startsNoMember = false,
-    ...ssh
-  }: SshFlags & Pick<AcquireConsoleOptions, 'onlyLooks' | 'startsNoMember'> = {},
+  { onlyLooks = false, startsNoMember = false, orNamed, ...ssh }: ManagedClusterOptions = {},
 ): Promise<Outcome> {
   return withConsole(
     dataDirectory,
     async (connection) => {
-      const chosen = await selectCluster(connection, name)
+      const chosen = await selectCluster(connection, name, orNamed)
       return chosen.ok ? work(connection, chosen.value) : failed(chosen.error)
     },
     { ...sshSetup(name, ssh), onlyLooks, startsNoMember },
@@ -193,12 +179,13 @@ export async function showStatus(dataDirectory: string, name: string | undefined
   return withConsole(
     dataDirectory,
     async (connection) => {
-      const listed = await listManagedClusters(connection)
+      const listed = await connection.call('clusters.list', {})
       if (!listed.ok) return failed(listed.error)
-      const chosen = name === undefined ? null : await selectCluster(connection, name)
-      if (chosen !== null && !chosen.ok) return failed(chosen.error)
+      const chosen = name === undefined ? null : findCluster(listed.value, name)
+      if (chosen?.ok === false) return failed(chosen.error)
+      if (chosen?.value.isManaged === false) return showAttachedStatus(connection, chosen.value)
       const statuses: ClusterStatusEntry[] = []
-      for (const info of chosen === null ? listed.value : [chosen.value]) {
+      for (const info of chosen === null ? listed.value.filter(({ isManaged }) => isManaged) : [chosen.value]) {
         const state = await connection.call('sandbox.state', { clusterId: info.id })
         if (state.ok) statuses.push({ info, state: state.value })
         else if (chosen !== null || state.error.code !== 'not-a-sandbox') return failed(state.error)
@@ -207,6 +194,20 @@ export async function showStatus(dataDirectory: string, name: string | undefined
       return { ...statusOutcome(statuses), ...(unread !== '' && { stderr: unread }) }
     },
     { ...sshSetup(name, ssh), onlyLooks: true },
+  )
+}
+
+/** An attached cluster has no processes or faults, so its members are shown as `observe` shows them. */
+async function showAttachedStatus(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
+  const report = await requestStatus(connection)
+  if (!report.ok) return failed(report.error)
+  const view = await connection.call('clusters.view', { clusterId: info.id })
+  if (!view.ok) return failed(view.error)
+  const { moment, derivation, thresholds } = view.value
+  return printed(
+    observationTable({ ...info, target: info.name }, moment, withStaleness(derivation, Date.now(), thresholds)),
+    EXIT.ok,
+    { clusters: report.value.clusters.filter(({ cluster }) => cluster.id === info.id).map(publicClusterStatus) },
   )
 }
 
@@ -232,7 +233,7 @@ interface ClusterStatusEntry {
 const statusOutcome = (statuses: readonly ClusterStatusEntry[], exitCode: Outcome['exitCode'] = EXIT.ok): Outcome =>
   printed(
     statuses.map(({ info, state }) => stripControlCharacters(describeState(info, state))).join('\n\n') ||
-      'There is no local cluster. Make one with: quorate cluster up',
+      'There is no managed cluster. Create one with `quorate cluster up`. `quorate status` lists attached clusters too.',
     exitCode,
     statusDocument(statuses),
   )
@@ -508,11 +509,16 @@ export async function healFaults(
   cluster: string | undefined,
   faultId: string | undefined,
 ): Promise<Outcome> {
-  return withManagedCluster(dataDirectory, cluster, async (connection, info) => {
-    const done =
-      faultId === undefined
-        ? await connection.call('sandbox.healAll', { clusterId: info.id })
-        : await connection.call('sandbox.removeFault', { clusterId: info.id, faultId })
-    return done.ok ? showClusterStatus(connection, info) : failed(done.error)
-  })
+  return withManagedCluster(
+    dataDirectory,
+    cluster,
+    async (connection, info) => {
+      const done =
+        faultId === undefined || (cluster === undefined && lookUpCluster([info], faultId))
+          ? await connection.call('sandbox.healAll', { clusterId: info.id })
+          : await connection.call('sandbox.removeFault', { clusterId: info.id, faultId })
+      return done.ok ? showClusterStatus(connection, info) : failed(done.error)
+    },
+    { orNamed: faultId },
+  )
 }

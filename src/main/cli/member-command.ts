@@ -6,12 +6,13 @@ import type { ClusterInfo } from '../../contract/clusters'
 import { supported } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT_CODES_HELP } from './exit-codes'
-import { clusterOption, dataOption, type Finish, type ManagedClusterFlags } from './fault-command'
-import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from './outcome'
+import { clusterOption, dataOption, type ClusterFlags } from './flags'
+import { failed, stripControlCharacters, printed, type Outcome, type Finish } from './outcome'
 import { showClusterStatus, withManagedCluster, checkNodesExist, waitForOperation } from './managed-clusters'
 import { parseGroup } from './shards/command'
 import { describeLosses } from './shards/format'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
+import { lookUpCluster } from './find-cluster'
 
 export function memberCommands(defaultDirectory: string, finish: Finish): readonly Command[] {
   return [
@@ -31,7 +32,7 @@ function lieCommand(defaultDirectory: string, finish: Finish): Command {
     .argument('<node>', 'for example n1')
     .addArgument(new Argument('<behaviour>', 'what it does').choices(BEHAVIOURS))
     .addOption(dataOption(defaultDirectory))
-    .action(async (cluster: string, node: string, behaviour: Behaviour, options: ManagedClusterFlags) => {
+    .action(async (cluster: string, node: string, behaviour: Behaviour, options: ClusterFlags) => {
       finish(await setByzantineBehaviour(options.data, cluster, node, behaviour))
     })
     .addHelpText(
@@ -66,7 +67,7 @@ function trustCommand(defaultDirectory: string, finish: Finish): Command {
     .argument('<cluster>', 'name or id')
     .argument('<node>', 'for example n3')
     .addOption(dataOption(defaultDirectory))
-    .action(async (cluster: string, node: string, options: ManagedClusterFlags) => {
+    .action(async (cluster: string, node: string, options: ClusterFlags) => {
       finish(await trustMember(options.data, cluster, node))
     })
     .addHelpText(
@@ -128,9 +129,10 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
       change(options, { kind: 'replace', nodeId, ...acceptLossField(options), ...hostField(options) }),
     )
   subcommand(
-    'refill',
+    'rebuild',
     'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node',
   )
+    .alias('refill')
     .argument('<node>')
     .addOption(lossOption())
     .action((nodeId: string, options: MemberOptions) =>
@@ -147,15 +149,15 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
     `
 Examples:
   $ quorate cluster member add
-  $ quorate cluster member add --witness --cluster demo
-  $ quorate cluster member remove n2 --cluster demo
-  $ quorate cluster member replace n2 --cluster demo
-  $ quorate cluster member refill n2 --cluster demo
+  $ quorate cluster member add demo --witness
+  $ quorate cluster member remove demo n2
+  $ quorate cluster member replace demo n2
+  $ quorate cluster member rebuild demo n2
 ${EXIT_CODES_HELP}`,
   )
 }
 
-interface MemberOptions extends ManagedClusterFlags, CommonOptions {
+interface MemberOptions extends ClusterFlags, CommonOptions {
   readonly acceptLoss?: boolean
 }
 const lossOption = (): Option =>
@@ -205,92 +207,97 @@ ${EXIT_CODES_HELP}`,
 type Change = ManagedMemberChange | { readonly kind: 'cancel' }
 
 async function changeMember(options: MemberOptions, change: Change): Promise<Outcome> {
-  return applyOutputFormat(
-    await withManagedCluster(
-      options.data,
-      options.cluster,
-      async (connection, info) => {
-        const nodeError = 'nodeId' in change ? await checkNodesExist(connection, info, [change.nodeId]) : null
-        if (nodeError !== null) return nodeError
-        const done =
-          change.kind === 'cancel'
-            ? await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'replace' })
-            : await connection.call(
-                'sandbox.member',
-                { clusterId: info.id, change, ...sshOptions(options) },
-                { timeoutMs: CREATE_TIMEOUT_MS },
-              )
-        const completed = done.ok ? await waitForOperation(connection, info, change.kind === 'cancel') : done
-        if (!completed.ok) return failed(completed.error)
-        const after = await showClusterStatus(connection, info)
-        return completed.value?.kind === 'replace' && completed.value.phase === 'done'
-          ? {
-              ...after,
-              stdout: `${completed.value.steps.map(({ nodeId }) => nodeId).join(' took the place of ')}.\n${after.stdout ?? ''}`,
-            }
-          : after
-      },
-      options,
-    ),
-    options.json,
+  return withManagedCluster(
+    options.data,
+    options.cluster,
+    async (connection, info) => {
+      const nodeError = 'nodeId' in change ? await checkNodesExist(connection, info, [change.nodeId]) : null
+      if (nodeError !== null) return nodeError
+      const done =
+        change.kind === 'cancel'
+          ? await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'replace' })
+          : await connection.call(
+              'sandbox.member',
+              { clusterId: info.id, change, ...sshOptions(options) },
+              { timeoutMs: CREATE_TIMEOUT_MS },
+            )
+      const completed = done.ok ? await waitForOperation(connection, info, change.kind === 'cancel') : done
+      if (!completed.ok) return failed(completed.error)
+      const after = await showClusterStatus(connection, info)
+      return completed.value?.kind === 'replace' && completed.value.phase === 'done'
+        ? {
+            ...after,
+            stdout: `${completed.value.steps.map(({ nodeId }) => nodeId).join(' took the place of ')}.\n${after.stdout ?? ''}`,
+          }
+        : after
+    },
+    options,
   )
 }
 
-interface TransferOptions extends ManagedClusterFlags {
+interface TransferOptions extends ClusterFlags {
   readonly group?: string
 }
 
 function transferCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('transfer')
     .description('hand leadership to a voter; to the most up-to-date one where none is named')
+    .usage('[options] [cluster] [node]')
     .argument('[node]')
     .option('--group <group>', 'in this group of a sharded cluster (default: 0, the configuration group)')
     .addOption(clusterOption())
     .addOption(dataOption(defaultDirectory))
     .action(async (node: string | undefined, options: TransferOptions) => {
-      finish(await transfer(options, node ?? null))
+      finish(await transfer(options, node))
     })
     .addHelpText(
       'after',
       `
 Examples:
   $ quorate cluster transfer
-  $ quorate cluster transfer n3 --cluster demo
-  $ quorate cluster transfer n3 --group 2 --cluster shop
+  $ quorate cluster transfer demo n3
+  $ quorate cluster transfer shop n3 --group 2
 ${EXIT_CODES_HELP}`,
     )
 }
 
-async function transfer(options: TransferOptions, to: string | null): Promise<Outcome> {
+async function transfer(options: TransferOptions, argument: string | undefined): Promise<Outcome> {
   const group = options.group === undefined ? null : parseGroup(options.group)
   if (group?.ok === false) return failed(group.error)
-  return withManagedCluster(options.data, options.cluster, async (connection, info) => {
-    const done = await connection.call('sandbox.transfer', {
-      clusterId: info.id,
-      to,
-      ...(group && { group: group.value }),
-    })
-    const state = await connection.call('sandbox.state', { clusterId: info.id })
-    const of = group?.value
-      ? ` of group ${group.value}`
-      : state.ok && state.value.shards
-        ? ' of the configuration group'
-        : ''
-    return done.ok ? printed(`Leadership${of} was handed ${to === null ? 'on' : `to ${to}`}.`) : failed(done.error)
-  })
+  const orNamed = options.cluster === undefined && !/^n\d+$/.test(argument ?? '') ? argument : undefined
+  return withManagedCluster(
+    options.data,
+    options.cluster,
+    async (connection, info) => {
+      const to = lookUpCluster([info], orNamed) ? null : (argument ?? null)
+      const done = await connection.call('sandbox.transfer', {
+        clusterId: info.id,
+        to,
+        ...(group && { group: group.value }),
+      })
+      const state = await connection.call('sandbox.state', { clusterId: info.id })
+      const of = group?.value
+        ? ` of group ${group.value}`
+        : state.ok && state.value.shards
+          ? ' of the configuration group'
+          : ''
+      return done.ok ? printed(`Leadership${of} was handed ${to === null ? 'on' : `to ${to}`}.`) : failed(done.error)
+    },
+    { orNamed },
+  )
 }
 
 function recoverCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('recover')
     .description('give up a majority that is lost for good: those that are left go on without it')
-    .argument('<name>', 'name of the cluster, in full')
+    .argument('<cluster>', 'its full name, as confirmation')
     .option('--accept-loss', 'what only the lost members held is lost: say that this is understood')
     .option(
       '--restart-terms',
       'instead: begin the terms again where they are used up, so that nobody can be elected; loses nothing, and needs all members',
     )
     .addOption(dataOption(defaultDirectory))
-    .action(async (name: string, options: ManagedClusterFlags) => {
+    .action(async (name: string, options: ClusterFlags) => {
       finish(await recover(name, options))
     })
     .addHelpText(
@@ -308,7 +315,7 @@ ${EXIT_CODES_HELP}`,
 
 async function recover(
   name: string,
-  { data, acceptLoss, restartTerms }: ManagedClusterFlags & { acceptLoss?: boolean; restartTerms?: boolean },
+  { data, acceptLoss, restartTerms }: ClusterFlags & { acceptLoss?: boolean; restartTerms?: boolean },
 ): Promise<Outcome> {
   return withManagedCluster(data, name, async (connection, info) => {
     if (acceptLoss !== true && restartTerms !== true) return rejectUnconfirmedRecovery(connection, info)

@@ -1,13 +1,14 @@
 /** `quorate observe TARGET` */
 import { Command } from 'commander'
 import { EXIT_CODES_HELP } from './exit-codes'
-import { dataOption, type Finish } from './fault-command'
+import { dataOption, jsonOption } from './flags'
 import { observe } from './observe'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions } from './ssh-options'
-import { failed } from './outcome'
+import { failed, type Finish } from './outcome'
 import { parseInteger } from './parse-values'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 import type { Watcher } from './watch'
+import { withDetectedEngine } from './detect-address'
 
 interface Options extends TargetFlags {
   readonly json?: boolean
@@ -27,8 +28,8 @@ export function observeCommand(
 ): Command {
   const command = new Command('observe')
     .description('ask every member of a cluster once, and tell what each says and what follows')
-    .argument('<target>', 'an address, or the name of a cluster that a running console knows')
-    .option('--json', 'print JSON as described in docs/json.md')
+    .argument('<target>', 'HOST:PORT (the engine is detected), an address, or the name or id of a cluster')
+    .addOption(jsonOption())
     .option('--watch', 'go on, and print a line at each change (with --json: one document a line); ends with Ctrl-C')
     .option('--group <name>', 'tell of one queue, shard or stream only, as if it were a cluster of its own')
     .option('--timeout <ms>', 'how long a member may take to answer', '1500')
@@ -40,15 +41,10 @@ export function observeCommand(
     .action(async (text: string, options: Options) => {
       const { acceptNew = false, allowCommands = false } = sshOptions(options)
       const timeoutMs = parseInteger(options.timeout, 50, TIMEOUT_MS_MAX, 'time in milliseconds')
-      if (!timeoutMs.ok) {
-        finish(failed(timeoutMs.error))
-        return
-      }
-      const target = await readTarget(text, options, environment)
-      if (!target.ok) {
-        finish(failed(target.error))
-        return
-      }
+      if (!timeoutMs.ok) return finish(failed(timeoutMs.error))
+      const address = await withDetectedEngine(text, options, options.data)
+      const target = address.ok ? await readTarget(address.value, options, environment) : address
+      if (!target.ok) return finish(failed(target.error))
       finish(
         await observe(target.value, {
           json: options.json === true,
@@ -67,6 +63,7 @@ export function observeCommand(
 ${ADDRESSES_HELP}
 
 Examples:
+  $ quorate observe 10.0.0.1:5432 --user monitor --password-file password.txt
   $ quorate observe ${EXAMPLE_ADDRESS}
   $ quorate observe ${EXAMPLE_ADDRESS} --json | jq .summary.state
   $ QUORATE_PASSWORD=… quorate observe ${EXAMPLE_ADDRESS} --user monitor

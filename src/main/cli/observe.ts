@@ -14,7 +14,7 @@ import {
 import { type Engine, engineOf, loadTls, ObservedCluster, runConnectionTest } from '../console/engines'
 import { engineLimits } from '../console/health'
 import type { Tunnels } from '../ssh'
-import { acquireConsole } from './console-connection'
+import { acquireConsole, noConsoleFailure } from './console-connection'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
 import { observationJson } from './public-json'
@@ -22,6 +22,7 @@ import { observationTable } from './table'
 import { EXAMPLE_ADDRESS, type AddressTarget, type ObserveTarget } from './target'
 import { withSshTunnels } from './ssh-tunnels'
 import { watch, type ObserveOnce, type Observed, type Watcher } from './watch'
+import { findCluster } from './find-cluster'
 
 export interface ObserveOptions {
   readonly json: boolean
@@ -139,12 +140,6 @@ async function diagnoseConnection(engine: Engine, target: Target, tunnels: Tunne
     : failure
 }
 
-export const noConsoleFailure = (dataDirectory: string): Failure => ({
-  code: 'no-console',
-  message: `No console runs on ${dataDirectory}.`,
-  hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or name another data directory with --data DIR.',
-})
-
 async function observeNamed(
   name: string,
   { dataDirectory, group }: ObserveOptions,
@@ -161,18 +156,9 @@ async function observeNamed(
   try {
     const listed = await connection.call('clusters.list', {})
     if (!listed.ok) return failed(listed.error)
-    const found = listed.value.find((each) => each.id === name) ?? listed.value.find((each) => each.name === name)
-    if (found === undefined) {
-      const known = listed.value.map((each) => each.name).join(', ')
-      // A pasted command line may contain a password, so the message does not repeat it.
-      const message = `The console knows no cluster ${resemblesAddress ? 'of that name' : `called ${name}`}.`
-      return failed({
-        code: 'not-found',
-        message,
-        hint: known === '' ? 'It has no clusters yet.' : `It knows: ${known}.`,
-        ...asAddress,
-      })
-    }
+    const named = findCluster(listed.value, name)
+    if (!named.ok) return failed({ ...named.error, ...asAddress })
+    const found = named.value
     // Reports the reason if the console cannot read the cluster.
     const state = found.isManaged ? await connection.call('sandbox.state', { clusterId: found.id }) : null
     if (state?.ok === false) return failed(state.error)
@@ -221,7 +207,8 @@ function observationOutcome(observed: Result<Observed>, options: ObserveOptions)
     : observationTable(cluster, moment, derivation)
   if (failure === null) return printed(text, exitCodeOfMoment(moment, derivation))
   // For a single endpoint the error alone is enough. With several, the table shows the reason for each.
-  return options.json || moment.observations.length > 1 ? { ...failed(failure), stdout: `${text}\n` } : failed(failure)
+  const { document: _error, ...withoutDocument } = failed(failure)
+  return options.json || moment.observations.length > 1 ? { ...withoutDocument, stdout: `${text}\n` } : failed(failure)
 }
 
 export function observe(target: ObserveTarget, options: ObserveOptions): Promise<Outcome> {

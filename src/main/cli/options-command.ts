@@ -16,11 +16,11 @@ import {
 } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
-import { dataOption, type Finish } from './fault-command'
-import { failed, printed, type Outcome } from './outcome'
+import { dataOption } from './flags'
+import { failed, printed, type Outcome, type Finish } from './outcome'
 import { parseAssignments } from './protocol-options'
 import { withManagedCluster, waitForOperation } from './managed-clusters'
-import { formatColumns } from './table'
+import { formatColumns } from './columns'
 
 interface Flags {
   readonly data: string
@@ -38,7 +38,7 @@ const CHANGE_MODES = {
 export function optionsCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('options')
     .description('what the members run with; with --set, change it')
-    .argument('[name]', 'name or id of the cluster (needed where there are several)')
+    .argument('[cluster]', 'name or id of the cluster (needed where there are several)')
     .addOption(
       new Option(
         '--set <option=value...>',

@@ -1,7 +1,9 @@
 /** The result of a command: standard output, standard error and exit code. */
 import { toPublicJson, type Failure } from '../../core/base'
 import { EXIT, type ExitCode } from './exit-codes'
-import { JSON_VERSION } from './public-json'
+
+/** The version of all JSON output. A breaking change increments it. */
+export const JSON_VERSION = 1
 
 export interface Outcome {
   /** One of `EXIT`, unless the command passes on the exit code of a child process. */
@@ -12,10 +14,13 @@ export interface Outcome {
   readonly document?: object
 }
 
+/** Receives the outcome of a command. The program prints it, as JSON if that was requested. */
+export type Finish = (outcome: Outcome) => void
+
 /** Replaces the text with the JSON document if JSON output is requested. */
-export const applyOutputFormat = (outcome: Outcome, isJson = false): Outcome =>
+export const applyOutputFormat = (outcome: Outcome, isJson = false, indent = 2): Outcome =>
   isJson && outcome.document !== undefined
-    ? { ...outcome, stdout: `${toPublicJson({ version: JSON_VERSION, ...outcome.document }, 2)}\n` }
+    ? { ...outcome, stdout: `${toPublicJson({ version: JSON_VERSION, ...outcome.document }, indent)}\n` }
     : outcome
 
 const REJECTED_CODES = [

@@ -88,3 +88,46 @@ test.each([['lie'], ['options'], ['member'], ['transfer'], ['recover'], ['create
     expect(stdout).toContain('Usage')
   },
 )
+
+test.each([
+  [['--hlep'], 'Did you mean --help?'],
+  [['-x'], "unknown option '-x'"],
+  [['--jsno', 'status'], 'Did you mean --json?'],
+  [['--no-sandbox-clster'], 'Did you mean --no-sandbox-cluster?'],
+  [['--data', 'x', 'status'], "'--data' before the command"],
+  [['stauts'], 'Did you mean status?'],
+  [['help', 'cluster', 'fly'], "unknown command 'fly'"],
+  [['status', 'one', '--cluster', 'other'], 'named twice'],
+  [['data', 'get', 'one', 'key', '--cluster', 'other'], 'named twice'],
+  [['cluster', 'lie', '--cluster', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
+  [['cluster', 'remove', '--cluster', 'orders'], 'orders'],
+])('%j is a usage error that says %s', async (argv, text) => {
+  expect(await runHere(...argv)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining(text) as string })
+})
+
+test.each([
+  [['data', 'cas', 'k', 'v']],
+  [['observe', 'ftp://x']],
+  [['observe', 'etcd://h', '--timeout', 'soon']],
+  [['hosts', '--what-runs']],
+  [['status', '--fly']],
+])('%j prints its error as JSON', async (argv) => {
+  const { code, stdout } = await runHere(...argv, '--json')
+  expect([code, JSON.parse(stdout)]).toMatchObject([2, { version: 1, error: { code: 'usage' } }])
+})
+
+test('the help groups the commands, and leaves out old spellings', async () => {
+  for (const argv of [[], ['cluster']])
+    expect((await runHere('help', ...argv)).stdout).toMatch(/\nObserve:\n[^]*\nOperate:\n[^]*\nLearn:\n/)
+  for (const argv of [['help'], ['help', 'sandbox'], ['help', 'cluster', 'member'], ['completion', 'bash']])
+    expect((await runHere(...argv)).stdout).not.toMatch(/[ |/]sandbox|[|/]refill|^ +refill|\|create|\|down/m)
+  expect(await runHere('help', 'cluster', 'member', 'refill')).toEqual(
+    await runHere('cluster', 'member', 'rebuild', '-h'),
+  )
+})
+
+test('status without a data directory reports no clusters', async () => {
+  const { code, stdout, stderr } = await runHere('status', '--json')
+  expect([code, JSON.parse(stdout)]).toMatchObject([0, { version: 1, isLive: false, clusters: [] }])
+  expect(stderr).toContain('No data directory')
+})

@@ -1,132 +1,145 @@
-/** The commands, their options and their help. */
+/** The command tree. Commands are imported lazily, so that running one does not load the others. */
 import { Command, CommanderError } from 'commander'
 import { isPackaged } from '../installed'
-import { listCommands } from './alerts/list-commands'
-import { checkCommand } from './check/check-command'
-import { clusterCommand, type ClusterCommandOptions } from './cluster-command'
-import { completionCommand } from './completion'
-import { dataCommand } from './data/data-command'
+import { acceptClusterBothWays } from './cluster-argument'
+import type { ClusterCommandOptions } from './cluster-command'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
-import { dataOption, type Finish } from './fault-command'
-import { maelstromCommand } from './maelstrom'
-import { observeCommand } from './observe-command'
-import { failed, type Outcome } from './outcome'
-import { probeCommand } from './probe/probe-command'
-import { parseInteger } from './parse-values'
-import { simCommand } from './sim'
-import { EXAMPLE_ADDRESS } from './target'
-import { theoryCommand } from './theory/command'
-import { hostsCommand, sshDebugCommand } from './hosts-command'
+import { HELP_LAYOUT, helpCommand, type HelpGroup } from './help'
+import { applyOutputFormat, failed, stripControlCharacters, type Finish, type Outcome } from './outcome'
+import type { ServeCommandOptions } from './serve-command'
 
-export interface ServeRequest {
-  readonly dataDirectory: string
-  readonly port: number
-  readonly firstCluster: boolean
-}
-
-export interface ProgramOptions extends ClusterCommandOptions {
+export interface ProgramOptions extends ClusterCommandOptions, ServeCommandOptions {
   readonly version: string
   readonly write: { readonly out: (text: string) => void; readonly err: (text: string) => void }
-  /** Runs a console in the foreground until it is stopped, and resolves with the command's outcome. */
-  readonly serve: (request: ServeRequest) => Promise<Outcome>
   /** The worker script of `sim`, and the signal that aborts its threads or a watch. */
   readonly simulator: { readonly workerFile: string; readonly isTerminal: boolean; readonly stop: () => AbortSignal }
 }
 
-function serveCommand(options: ProgramOptions, finish: Finish): Command {
-  return new Command('serve')
-    .description('run the console on loopback, for a browser; ends with Ctrl-C')
-    .option('--port <port>', 'port to listen on; 0 takes a free one', '0')
-    .option('--no-sandbox-cluster', 'do not start a local cluster on the first run')
-    .addOption(dataOption(options.dataDirectory))
-    .action(async (flags: { port: string; sandboxCluster: boolean; data: string }) => {
-      const port = parseInteger(flags.port, 0, 65_535, 'port')
-      if (!port.ok) {
-        finish(failed(port.error))
-        return
-      }
-      finish(await options.serve({ dataDirectory: flags.data, port: port.value, firstCluster: flags.sandboxCluster }))
+type CommandLoaders = Readonly<Record<HelpGroup, Readonly<Record<string, () => Command | Promise<Command>>>>>
+
+function commandLoaders(program: Command, options: ProgramOptions, finish: Finish): CommandLoaders {
+  const { dataDirectory, environment, write, simulator } = options
+  const watcher = () => ({ out: write.out, stop: simulator.stop() })
+  return {
+    'Observe:': {
+      status: async () => (await import('./status-command')).statusCommand(dataDirectory, finish),
+      observe: async () =>
+        (await import('./observe-command')).observeCommand(dataDirectory, environment, watcher, finish),
+      alerts: async () => (await import('./alerts/list-commands')).alertsCommand(dataDirectory, finish),
+      incidents: async () => (await import('./alerts/list-commands')).incidentsCommand(dataDirectory, finish),
+      events: async () => (await import('./alerts/list-commands')).eventsCommand(dataDirectory, finish),
+      serve: async () => (await import('./serve-command')).serveCommand(options, finish),
+    },
+    'Operate:': {
+      cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
+      data: async () =>
+        (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
+      probe: async () => (await import('./probe/probe-command')).probeCommand(dataDirectory, finish),
+      hosts: async () => (await import('./hosts-command')).hostsCommand(finish),
+      'ssh-debug': async () => (await import('./hosts-command')).sshDebugCommand(finish),
+      completion: async () => (await import('./completion')).completionCommand(program, finish),
+    },
+    'Learn:': {
+      theory: async () => (await import('./theory/command')).theoryCommand({ ...simulator, write }, finish),
+      sim: async () =>
+        (await import('./sim')).simCommand({ ...simulator, write, planted: null, regressions: null }, finish),
+      check: async () => (await import('./check/check-command')).checkCommand(write.err, finish),
+      maelstrom: async () => (await import('./maelstrom')).maelstromCommand(finish),
+      help: () => helpCommand(program),
+    },
+  }
+}
+
+/** These commands describe the whole tree. */
+const NEED_ALL_COMMANDS = ['completion', 'help']
+
+/** Makes every subcommand throw instead of exiting the process, and write to the program's output streams. */
+function configureCommandTree(command: Command, write: ProgramOptions['write']): Command {
+  acceptClusterBothWays(command)
+  for (const sub of command.commands) configureCommandTree(sub, write)
+  return command
+    .exitOverride()
+    .configureHelp(HELP_LAYOUT)
+    .showHelpAfterError('  What to do: see --help.')
+    .configureOutput({
+      writeOut: write.out,
+      writeErr: write.err,
+      outputError: (text, writeError) => writeError(stripControlCharacters(`✗ ${text.replace(/^error: /, '')}`)),
     })
+}
+
+/** Builds the command tree, without side effects. If `only` names a command, the others are left out. */
+export async function createProgram(options: ProgramOptions, finish: Finish, only?: string): Promise<Command> {
+  const program = new Command('quorate')
+    .description(
+      'Shows who leads a cluster, in which epoch, how far replication lags, and how many members it can lose.',
+    )
+    .version(options.version, '-V, --version')
     .addHelpText(
       'after',
       `
-The address it prints holds a token: whoever has it may use the console.
-/metrics is for Prometheus. Its token can only read, and stays in the file metrics-token of the data folder;
-delete the file before a start to renew it. Give a --port, so that the address stays too.
-
 Examples:
-  $ quorate serve
-  $ quorate serve --port 8123 --data ./data --no-sandbox-cluster
+  $ quorate observe 10.0.0.1:2379
+  $ quorate cluster attach ENGINE://10.0.0.1:2379 orders
+  $ quorate status
+  $ quorate incidents orders --since 2h
+  $ quorate cluster up demo
+  $ quorate data put demo greeting hello
+
+Give a cluster's name or id as the first argument, or with --cluster NAME.
+Every command has its own --help.${isPackaged ? ' Without a command, quorate opens its window.' : ''}
 ${EXIT_CODES_HELP}`,
     )
+  const all = Object.entries(commandLoaders(program, options, finish)).flatMap(([group, loaders]) =>
+    Object.entries(loaders).map(([name, load]) => ({ group, name, load })),
+  )
+  const needed = all.filter(({ name }) => name === only && !NEED_ALL_COMMANDS.includes(name))
+  for (const { group, load } of needed.length > 0 ? needed : all) program.addCommand((await load()).helpGroup(group))
+  return configureCommandTree(program, options.write)
 }
 
-/** Makes every subcommand throw instead of exiting the process, and write to the program's output streams. */
-function configureCommandTree(command: Command, options: ProgramOptions): void {
-  command
-    .helpCommand(false)
-    .exitOverride()
-    .configureOutput({
-      writeOut: options.write.out,
-      writeErr: options.write.err,
-      outputError: (text, write) => {
-        write(`✗ ${text.replace(/^error: /, '')}`)
-      },
-    })
-  command.showHelpAfterError('  What to do: see --help.')
-  for (const sub of command.commands) configureCommandTree(sub, options)
+/**
+ * Throws a usage error if an option precedes the command. A stand-in with the usual options parses the arguments, so
+ * that a mistyped one gets a suggestion.
+ */
+function rejectLeadingOption(argv: readonly string[], { write }: ProgramOptions): void {
+  if (!/^--?[^-]/.test(argv[0] ?? '') || argv.some((arg) => ['-h', '--help', '-V', '--version'].includes(arg))) return
+  const standIn = new Command('quorate').allowExcessArguments()
+  for (const flags of [
+    '--version',
+    '--json',
+    '--data <dir>',
+    '--cluster <name>',
+    '--no-sandbox-cluster',
+    '--report-start',
+  ])
+    standIn.option(flags)
+  configureCommandTree(standIn, write).parse([...argv], { from: 'user' })
+  standIn.error(`unknown option '${argv[0]?.split('=')[0] ?? ''}' before the command, as in: quorate status --json`)
 }
 
 export async function runProgram(argv: readonly string[], options: ProgramOptions): Promise<number> {
   let outcome: Outcome = { exitCode: EXIT.ok }
-  const finish: Finish = (result) => {
-    outcome = result
-  }
-  const program = new Command('quorate')
-    .description('Who leads, in which epoch, how far replication lags, and how many failures a cluster can still take.')
-    .version(options.version, '-V, --version')
-    .addCommand(serveCommand(options, finish))
-    .addCommand(
-      observeCommand(
-        options.dataDirectory,
-        options.environment,
-        () => ({ out: options.write.out, stop: options.simulator.stop() }),
-        finish,
-      ),
-    )
-    .addCommand(checkCommand(options.write.err, finish))
-    .addCommand(probeCommand(options.dataDirectory, finish))
-    .addCommand(clusterCommand(options, finish))
-    .addCommand(hostsCommand(finish))
-    .addCommand(sshDebugCommand(finish))
-    .addCommand(dataCommand(options.dataDirectory, options.environment, options.write.err, finish))
-    .addCommand(simCommand({ ...options.simulator, write: options.write, planted: null, regressions: null }, finish))
-    .addCommand(theoryCommand({ ...options.simulator, write: options.write }, finish))
-    .addCommand(maelstromCommand(finish))
-    .addHelpText(
-      'after',
-      `
-Examples:
-  $ quorate observe ${EXAMPLE_ADDRESS}
-  $ quorate incidents --since 2h
-  $ quorate cluster up
-  $ quorate data put greeting hello
-  $ quorate serve --port 8123
-
-Every command has its own --help.${isPackaged ? ' Without a command, quorate opens its window.' : ''}
-${EXIT_CODES_HELP}`,
-    )
-  for (const each of [...listCommands(options.dataDirectory, finish), completionCommand(program, finish)])
-    program.addCommand(each)
-  configureCommandTree(program, options)
+  let flags: { readonly json?: boolean; readonly watch?: boolean } = {}
   try {
+    rejectLeadingOption(argv, options)
+    const program = await createProgram(options, (result) => void (outcome = result), argv[0])
+    program.hook('preAction', (_program, command) => void (flags = command.optsWithGlobals()))
     await program.parseAsync([...argv], { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
-    // For check and probe, exit code 2 is a verdict.
-    return error.exitCode === 0 ? EXIT.ok : argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage
+    if (error.exitCode === 0) return EXIT.ok
+    // Commander has printed the message. Arguments after -- belong to another program.
+    flags = { json: argv.find((arg) => arg === '--json' || arg === '--') === '--json' }
+    outcome = {
+      ...failed({ code: 'usage', message: error.message.replace(/^error: /, ''), hint: 'See --help.' }),
+      stderr: '',
+      // For check and probe, exit code 2 is a verdict.
+      exitCode: argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage,
+    }
   }
-  if (outcome.stdout !== undefined) options.write.out(outcome.stdout)
-  if (outcome.stderr !== undefined) options.write.err(outcome.stderr)
-  return outcome.exitCode
+  const { stdout, stderr, exitCode } = applyOutputFormat(outcome, flags.json, flags.watch === true ? 0 : 2)
+  if (stdout !== undefined) options.write.out(stdout)
+  if (stderr !== undefined) options.write.err(stderr)
+  return exitCode
 }

@@ -1,4 +1,4 @@
-/** The documented JSON of `observe` (docs/json.md). A breaking change increments JSON_VERSION. */
+/** The documented JSON of `observe` (docs/json.md). */
 import { toPublicJson } from '../../core/base'
 import {
   clientAddressOf,
@@ -19,8 +19,7 @@ import type {
   LeaderlessDerivation,
 } from '../../core/observe'
 import { formatInEnglish } from '../console/messages'
-
-export const JSON_VERSION = 1
+import { JSON_VERSION } from './outcome'
 
 export interface ClusterIdentity {
   /** The target argument of the command, without secrets. */

@@ -1,6 +1,7 @@
 /** Options of commands that connect to hosts over SSH. */
 import path from 'node:path'
 import { Option, type Command } from 'commander'
+import { jsonOption } from './flags'
 
 export interface SshFlags {
   readonly sshConfig?: string
@@ -22,8 +23,6 @@ export const allowCommandsOption = (): Option =>
     '--allow-commands',
     'let your SSH configuration run its commands on this computer (ProxyCommand, Match exec …); else they are only shown',
   )
-
-export const jsonOption = (): Option => new Option('--json', 'print JSON as described in docs/json.md')
 
 /** The options that every cluster command takes, besides the data directory. */
 export interface CommonOptions extends SshFlags {

@@ -24,6 +24,7 @@ import { ENGINES } from '../console/engines'
 import { formatInEnglish } from '../console/messages'
 import { stripControlCharacters } from './outcome'
 import type { ClusterIdentity } from './public-json'
+import { columnLines, oneLine } from './columns'
 
 /** The placeholder for an unknown value. */
 const UNKNOWN = '?'
@@ -32,23 +33,6 @@ const formatMeasured = <Value>(value: Measured<Value>, text: (value: Value) => s
 const formatPosition = (place: Measured<Position>): string => formatMeasured(place, positionLabel)
 export const formatSize = (bytes: Measured<bigint>): string =>
   formatMeasured(bytes, (count) => formatBytes(Number(count)))
-
-/** Removes newlines. Otherwise a queue name could inject lines that look like Quorate's output. */
-const oneLine = (text: string): string => text.replaceAll('\n', ' ')
-
-/** Pads each column to its widest cell, except the last. */
-export const formatColumns = (rows: readonly (readonly string[])[]): string => columnLines(rows).map(oneLine).join('\n')
-
-function columnLines(rows: readonly (readonly string[])[]): string[] {
-  const widths: number[] = []
-  for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, [...cell].length)
-  return rows.map((row) =>
-    row
-      .map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i] ?? 0)))
-      .join('  ')
-      .trimEnd(),
-  )
-}
 
 const HEADINGS = [
   'NODE',

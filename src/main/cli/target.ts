@@ -15,7 +15,7 @@ import {
 } from '../console/engines'
 import { readPassword } from './password-file'
 import { sshOptions, type SshFlags } from './ssh-options'
-import { formatColumns } from './table'
+import { formatColumns } from './columns'
 
 export interface AddressTarget {
   readonly kind: 'address'

@@ -619,7 +619,15 @@ export class ConsoleService {
     return {
       ...conflictHandlers(this.managedOptions()),
       ...transactionHandlers(this.managedOptions()),
-      ...clusterHandlers({ registry, live, lists }),
+      ...clusterHandlers({
+        registry,
+        live,
+        lists,
+        recorder,
+        nowMs: this.options.nowMs,
+        startedAtMs: this.startedAtMs,
+        isLive: this.options.onlyHosts !== true,
+      }),
       ...groupHandlers({ registry, live, past: recorder.past }),
       ...managedClusterHandlers(this.managedOptions()),
       ...shardHandlers(this.managedOptions()),

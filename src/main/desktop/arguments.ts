@@ -1,4 +1,4 @@
-/** The command line of the app. Unknown switches are Chromium's. */
+/** The command line of the app. Unknown switches are Chromium's: `roleOf` sends mistyped ones to the CLI. */
 import path from 'node:path'
 import { parseArgs } from 'node:util'
 

@@ -8,6 +8,8 @@ it('switches alone open the window', () => {
     ['--no-sandbox'],
     ['QUORATE://theory/cap?x=1 cluster destroy'],
     ['--data', 'serve'],
+    ['--disable-gpu', '--enable-features=A,B', '--ozone-platform=wayland', '--user-data-dir=/x', '--report-start'],
+    ['-psn_0_12345'],
     ['--lang=zh-CN', '--data=x', '--no-sandbox-cluster'],
   ])
     expect(roleOf(argv)).toEqual({ kind: 'window' })
@@ -17,6 +19,13 @@ it('a command gets every word that was meant for it, so that a misplaced --data 
   for (const words of [
     ['--help'],
     ['-V'],
+    ['--hlep'],
+    ['-x'],
+    ['--jsno', 'status'],
+    ['stauts'],
+    ['--data'],
+    ['--dta=x'],
+    ['--data', 'x', '--no-sandbox-clster'],
     ['sandbox', 'status'],
     ['--data', 'x', 'cluster', 'delete'],
     ['data', 'lock', 'a', '--', 'b', '--no-sandbox', '--agent'],

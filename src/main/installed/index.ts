@@ -1,5 +1,6 @@
 /** Differences between a source checkout and a packaged app. */
 import path from 'node:path'
+import { isChromiumSwitch } from './switches'
 
 const ARCHIVE = `${path.sep}app.asar${path.sep}`
 const archiveAt = import.meta.filename.lastIndexOf(ARCHIVE)
@@ -24,7 +25,6 @@ export const nativeBinding = (): string | null =>
  */
 export const HEADLESS_SWITCHES = ['--ozone-platform=headless', '--no-sandbox', '--no-zygote', '--log-level=3'] as const
 const AGENT = '--agent'
-const CLI_FLAGS = ['--help', '-h', '--version', '-V', '--json']
 
 /** These two return the arguments that start `process.execPath` as an agent or as the CLI. */
 export const agentArguments = (entry: string): string[] => (isPackaged ? [...HEADLESS_SWITCHES, AGENT] : [entry])
@@ -44,14 +44,19 @@ export const findDeepLink = (argv: readonly string[]): string | null =>
 
 export type Role = { readonly kind: 'window' } | { readonly kind: 'agent' | 'cli'; readonly words: readonly string[] }
 
-/** Returns the role of the packaged executable for these arguments. Switches and links open the window. */
+const isWindowOption = (arg: string): boolean => /^--(data(=.+)?|no-sandbox-cluster|report-start)$/s.test(arg)
+
+/**
+ * Returns the role of the packaged executable for these arguments. Links, the window's options and Chromium's switches
+ * open the window. Anything else goes to the CLI, which reports a mistyped flag.
+ */
 export function roleOf(argv: readonly string[]): Role {
   const from = argv.findIndex((arg) => !HEADLESS_SWITCHES.some((each) => each === arg))
   const args = from < 0 ? [] : argv.slice(from)
   if (args[0] === AGENT) return { kind: 'agent', words: [] }
   if (args[0] === '--') return { kind: 'cli', words: args.slice(1) }
-  const isCommand = args.some(
-    (arg, at) => args[at - 1] !== '--data' && !isLink(arg) && (!arg.startsWith('-') || CLI_FLAGS.includes(arg)),
-  )
-  return isCommand ? { kind: 'cli', words: args } : { kind: 'window' }
+  const isForWindow = (arg: string, at: number): boolean =>
+    args[at - 1] === '--data' ? !arg.startsWith('--') : isLink(arg) || isWindowOption(arg) || isChromiumSwitch(arg)
+  if (args.every(isForWindow) && args.at(-1) !== '--data') return { kind: 'window' }
+  return { kind: 'cli', words: args.slice(args.findIndex((arg) => !isChromiumSwitch(arg))) }
 }

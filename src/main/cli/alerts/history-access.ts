@@ -5,15 +5,15 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { Command } from 'commander'
-import type { ClusterInfo } from '../../../contract/clusters'
 import { fail, ok, type Result } from '../../../core/base'
 import { formatInEnglish } from '../../console/messages'
 import type { ConsoleClient } from '../../../wire/client'
 import { acquireConsoleOrHistory } from '../console-connection'
 import { EXIT } from '../exit-codes'
-import { dataOption } from '../fault-command'
-import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
-import { formatColumns } from '../table'
+import { dataOption, type ClusterFlags, jsonOption } from '../flags'
+import { failed, stripControlCharacters, printed, type Outcome } from '../outcome'
+import { formatColumns } from '../columns'
+import { findCluster } from '../find-cluster'
 
 /** A suspended console accepts the connection but never responds. */
 const RESPONSE_TIMEOUT_MS = 10_000
@@ -32,25 +32,7 @@ export interface HistoryContext {
 type HistoryAction = (records: HistoryContext) => Promise<Result<Outcome>>
 
 export const historyCommand = (name: string, description: string, dataDirectory: string): Command =>
-  new Command(name)
-    .description(description)
-    .option('--json', 'for programs (docs/json.md)')
-    .addOption(dataOption(dataDirectory))
-
-function resolveClusterId(
-  clusters: readonly Pick<ClusterInfo, 'id' | 'name'>[],
-  name: string | undefined,
-): Result<string | null> {
-  if (name === undefined) return ok(null)
-  const found = clusters.find((each) => each.id === name) ?? clusters.find((each) => each.name === name)
-  return found
-    ? ok(found.id)
-    : fail(
-        'not-found',
-        `There is no cluster called ${name}.`,
-        clusters.length === 0 ? 'There is none at all.' : `There are: ${clusters.map((each) => each.name).join(', ')}.`,
-      )
-}
+  new Command(name).description(description).addOption(jsonOption()).addOption(dataOption(dataDirectory))
 
 async function runInDataDirectory(
   folder: string,
@@ -71,13 +53,13 @@ async function runInDataDirectory(
       )
     const detached = await client.call('engines.detached', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
     const known = [...listed.value, ...(detached.ok ? detached.value.toReversed() : [])]
-    const chosen = resolveClusterId(known, cluster)
+    const chosen = cluster === undefined ? ok(null) : findCluster(known, cluster)
     const result = chosen.ok
       ? await work({
           client,
           isLive,
           warn,
-          clusterId: chosen.value,
+          clusterId: chosen.value?.id ?? null,
           nameOf: (clusterId) => known.find(({ id }) => id === clusterId)?.name ?? clusterId,
         })
       : chosen
@@ -97,18 +79,17 @@ async function runInDataDirectory(
  */
 export async function withHistory(
   command: Command,
-  cluster: string | undefined,
   work: HistoryAction,
-  { adds = false } = {},
+  { adds = false, argument }: { readonly adds?: boolean; readonly argument?: string | undefined } = {},
 ): Promise<Outcome> {
   // Options that a command shares with its parent are parsed by the parent.
-  const { data, json } = command.optsWithGlobals<{ data: string; json?: boolean }>()
+  const { data, cluster = argument } = command.optsWithGlobals<ClusterFlags>()
   const isMissing = !existsSync(data)
   const warnings = isMissing ? [`No data folder was found at ${data}.`] : []
   const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
   try {
     const result = await runInDataDirectory(empty ?? data, cluster, work, (text) => void warnings.push(text))
-    const outcome = applyOutputFormat(result.ok ? result.value : failed(result.error), json)
+    const outcome = result.ok ? result.value : failed(result.error)
     return { ...outcome, stderr: warnings.map((text) => `! ${oneLine(text)}\n`).join('') + (outcome.stderr ?? '') }
   } finally {
     if (empty !== null) rmSync(empty, { recursive: true, force: true })

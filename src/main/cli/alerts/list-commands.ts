@@ -7,8 +7,7 @@ import { ok, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatInEnglish } from '../../console/messages'
 import { EXIT_CODES_HELP } from '../exit-codes'
-import type { Finish } from '../fault-command'
-import type { Outcome } from '../outcome'
+import type { Outcome, Finish } from '../outcome'
 import { parseDuration } from '../parse-values'
 import { receiversCommand } from './receivers'
 import {
@@ -172,39 +171,51 @@ async function list(
   })
 }
 
-export function listCommands(dataDirectory: string, finish: Finish): Command[] {
-  const command = (name: string, description: string, read: ListReader): Command =>
-    historyCommand(name, description, dataDirectory)
-      .argument('[cluster]', 'name or id; without it, all clusters')
-      .option('--since <span>', 'how far back: 30m, 2h, 7d', '24h')
-      .action(async (cluster: string | undefined, flags: Flags, self: Command) =>
-        finish(await withHistory(self, cluster, (records) => list(name, read, flags, records))),
-      )
-      .addHelpText(
-        'after',
-        `
+const listCommand = (
+  name: string,
+  description: string,
+  read: ListReader,
+  dataDirectory: string,
+  finish: Finish,
+): Command =>
+  historyCommand(name, description, dataDirectory)
+    .argument('[cluster]', 'name or id; without it, all clusters')
+    .option('--since <span>', 'how far back: 30m, 2h, 7d', '24h')
+    .action(async (cluster: string | undefined, flags: Flags, self: Command) =>
+      finish(await withHistory(self, (records) => list(name, read, flags, records), { argument: cluster })),
+    )
+    .addHelpText(
+      'after',
+      `
 Newest first. Without a running console the data folder is read; no cluster is started.
 
 Examples:
   $ quorate ${name}
   $ quorate ${name} orders --since 2h --json
 ${EXIT_CODES_HELP}`,
-      )
-  const alertsCommand = command(
+    )
+
+export function alertsCommand(dataDirectory: string, finish: Finish): Command {
+  const command = listCommand(
     'alerts',
-    'list alerts; silence them, or send them to webhooks and commands',
+    'list and silence alerts, and manage their receivers',
     readAlerts,
+    dataDirectory,
+    finish,
   )
   for (const each of [...silenceCommands(dataDirectory, finish), receiversCommand(dataDirectory, finish)])
-    alertsCommand.addCommand(each)
-  const incidentsCommand = command(
-    'incidents',
-    'list disturbances: what happened, and what it cost',
-    readIncidents,
-  ).addCommand(showIncidentCommand(dataDirectory, finish))
-  return [
-    incidentsCommand,
-    alertsCommand,
-    command('events', 'list elections, failures, faults and changes', readEvents),
-  ]
+    command.addCommand(each)
+  return command
 }
+
+export const incidentsCommand = (dataDirectory: string, finish: Finish): Command =>
+  listCommand(
+    'incidents',
+    'list incidents, with their cause and impact',
+    readIncidents,
+    dataDirectory,
+    finish,
+  ).addCommand(showIncidentCommand(dataDirectory, finish))
+
+export const eventsCommand = (dataDirectory: string, finish: Finish): Command =>
+  listCommand('events', 'list elections, failures, faults and changes', readEvents, dataDirectory, finish)

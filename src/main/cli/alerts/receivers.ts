@@ -3,8 +3,7 @@ import path from 'node:path'
 import type { Command } from 'commander'
 import type { NewReceiver, Receiver } from '../../../contract/receivers'
 import { fail, ok, type Result } from '../../../core/base'
-import type { Finish } from '../fault-command'
-import type { Outcome } from '../outcome'
+import type { Outcome, Finish } from '../outcome'
 import {
   localTime,
   withHistory,
@@ -21,10 +20,11 @@ const stateOf = ({ failure, deliveredAtMs }: Receiver): string =>
       ? '-'
       : `delivered ${localTime(deliveredAtMs)}`
 
-async function list({ client, nameOf }: HistoryContext): Promise<Result<Outcome>> {
+async function list({ client, clusterId, nameOf }: HistoryContext): Promise<Result<Outcome>> {
   const listed = await client.call('receivers.list', {})
   if (!listed.ok) return listed
-  const rows = listed.value.map((each) => [
+  const receivers = listed.value.filter((each) => clusterId === null || (each.clusterId ?? clusterId) === clusterId)
+  const rows = receivers.map((each) => [
     each.id,
     nameOf(each.clusterId) ?? 'all clusters',
     each.name,
@@ -33,7 +33,7 @@ async function list({ client, nameOf }: HistoryContext): Promise<Result<Outcome>
   ])
   return ok(
     tableOutcome(['ID', 'CLUSTER', 'TO', 'WAITING', 'LAST'], rows, 'Alerts go to no webhook and no command.', {
-      receivers: listed.value,
+      receivers,
     }),
   )
 }
@@ -60,7 +60,7 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
       .argument('<id>', 'as `quorate alerts receivers` lists it')
       .action(async (receiverId: string, _flags: unknown, self: Command) =>
         finish(
-          await withHistory(self, undefined, async ({ client }) => {
+          await withHistory(self, async ({ client }) => {
             const result = await client.call(`receivers.${name}`, { receiverId })
             return result.ok ? messageOutcome(done, { receiverId }) : result
           }),
@@ -74,11 +74,12 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
     .argument('[command...]', 'after --: a program and its arguments; no shell reads them')
     .option('--webhook <url>', 'an address that takes the format of Alertmanager, version 4')
     .option('--cluster <name>', 'only the alerts of this cluster')
-    .action(async (command: string[], flags: { webhook?: string; cluster?: string }, self: Command) =>
-      finish(await withHistory(self, flags.cluster, (records) => add(flags.webhook, command, records), { adds: true })),
+    .action(async (command: string[], flags: { webhook?: string }, self: Command) =>
+      finish(await withHistory(self, (records) => add(flags.webhook, command, records), { adds: true })),
     )
   return historyCommand('receivers', 'list the webhooks and commands that get the alerts', dataDirectory)
-    .action(async (_flags: unknown, self: Command) => finish(await withHistory(self, undefined, list)))
+    .option('--cluster <name>', 'only the receivers of this cluster')
+    .action(async (_flags: unknown, self: Command) => finish(await withHistory(self, list)))
     .addCommand(addSubcommand)
     .addCommand(receiverSubcommand('test', 'send one made-up alert', 'The test was delivered.'))
     .addCommand(receiverSubcommand('remove', 'send no more alerts there', 'The receiver was removed.'))

@@ -7,9 +7,8 @@ import { fail, ok, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatInEnglish } from '../../console/messages'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
-import type { Finish } from '../fault-command'
-import { printed, type Outcome } from '../outcome'
-import { formatColumns } from '../table'
+import { printed, type Outcome, type Finish } from '../outcome'
+import { formatColumns } from '../columns'
 import {
   localTime,
   oneLine,
@@ -88,7 +87,7 @@ export const showIncidentCommand = (dataDirectory: string, finish: Finish): Comm
     .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
     .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))
     .action(async (id: string, flags: Flags, self: Command) =>
-      finish(await withHistory(self, undefined, (records) => show(id, flags, records))),
+      finish(await withHistory(self, (records) => show(id, flags, records))),
     )
     .addHelpText(
       'after',

@@ -4,8 +4,7 @@ import type { AlertMember } from '../../../contract/health'
 import { isSilenceActive, type Silence } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
-import type { Finish } from '../fault-command'
-import type { Outcome } from '../outcome'
+import type { Outcome, Finish } from '../outcome'
 import { parseDuration, parseStartTime } from '../parse-values'
 import {
   localTime,
@@ -20,7 +19,6 @@ interface Flags {
   readonly for: string
   readonly reason: string
   readonly from?: string
-  readonly cluster?: string
   readonly member?: readonly string[]
   readonly rule?: string
 }
@@ -141,7 +139,7 @@ export const silenceCommands = (dataDirectory: string, finish: Finish): Command[
     )
     .option('--rule <code>', 'only this rule, as `quorate alerts` names it')
     .action(async (flags: Flags, self: Command) =>
-      finish(await withHistory(self, flags.cluster, (records) => add(flags, records), { adds: true })),
+      finish(await withHistory(self, (records) => add(flags, records), { adds: true })),
     )
     .addHelpText(
       'after',
@@ -154,11 +152,11 @@ ${EXIT_CODES_HELP}`,
   historyCommand('silences', 'list the silences in force and planned', dataDirectory)
     .argument('[cluster]', 'name or id')
     .action(async (cluster: string | undefined, _flags: unknown, self: Command) =>
-      finish(await withHistory(self, cluster, list)),
+      finish(await withHistory(self, list, { argument: cluster })),
     ),
   historyCommand('unsilence', 'end a silence now', dataDirectory)
     .argument('<id>', 'as `quorate alerts silences` lists it')
     .action(async (id: string, _flags: unknown, self: Command) =>
-      finish(await withHistory(self, undefined, (records) => expireSilence(id, records))),
+      finish(await withHistory(self, (records) => expireSilence(id, records))),
     ),
 ]

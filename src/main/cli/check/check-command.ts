@@ -24,8 +24,8 @@ import {
   type Operation,
 } from '../../../core/checker'
 import { EXIT, type ExitCode } from '../exit-codes'
-import type { Finish } from '../fault-command'
-import { printed, type Outcome } from '../outcome'
+import { jsonOption } from '../flags'
+import { printed, type Outcome, type Finish } from '../outcome'
 import { runLinearizabilityCheck, runSequentialCheck, runTransactionCheck, type CheckLimits } from './run-check'
 import { guaranteeReport, reportJson, reportText, type PrintOptions } from './report'
 
@@ -188,7 +188,7 @@ export function checkCommand(writeError: (text: string) => void, finish: Finish)
       `the guarantee, by default the first. register and kv: ${KEY_GUARANTEES.join(', ')}. list-append: ${ISOLATIONS.join(', ')}`,
     )
     .option('--total <amount>', 'bank: the sum of all accounts; by default what most reads show')
-    .option('--json', 'print JSON as described in docs/json.md')
+    .addOption(jsonOption())
     .option('--budget-seconds <seconds>', 'how long the search may take before the verdict is inconclusive', '60')
     .option('--draw', 'draw the smallest failing part as a timeline')
     .addOption(

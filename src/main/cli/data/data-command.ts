@@ -3,8 +3,8 @@ import { Command, Option } from 'commander'
 import type { Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
 import { parseSaga, parseTransaction } from '../../../core/shards'
-import { clusterOption, dataOption, type Finish } from '../fault-command'
-import { failed, applyOutputFormat, type Outcome } from '../outcome'
+import { clusterOption, dataOption, jsonOption } from '../flags'
+import { failed, type Outcome, type Finish } from '../outcome'
 import { parseInteger } from '../parse-values'
 import { responseOutcome } from './response'
 import {
@@ -72,15 +72,14 @@ async function runDataCommand(
   ...checked: readonly Result<unknown>[]
 ): Promise<Outcome> {
   const timeout = parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)
-  for (const each of [timeout, ...checked]) if (!each.ok) return applyOutputFormat(failed(each.error), options.json)
-  const outcome = await withDataConnection(options, timeout.ok ? timeout.value : 0, async (connection) => {
+  for (const each of [timeout, ...checked]) if (!each.ok) return failed(each.error)
+  return withDataConnection(options, timeout.ok ? timeout.value : 0, async (connection) => {
     const possible = checkConsensusSupport(connection, command)
     const result = possible.ok ? await withConsistency(connection, options, work) : possible
     return result.ok
       ? responseOutcome({ command, cluster: connection.cluster }, result.value, options.json === true)
       : failed(result.error)
   })
-  return applyOutputFormat(outcome, options.json)
 }
 
 /** Runs a command that writes a value. */
@@ -91,11 +90,11 @@ async function withValue(
   text: string,
   work: (connection: DataConnection, value: Uint8Array) => Promise<DataResult>,
 ): Promise<Outcome> {
-  if (!name.ok) return applyOutputFormat(failed(name.error), options.json)
+  if (!name.ok) return failed(name.error)
   const value = await readValue(text, () => process.stdin)
   return value.ok
     ? runDataCommand(command, options, (connection) => work(connection, value.value))
-    : applyOutputFormat(failed(value.error), options.json)
+    : failed(value.error)
 }
 
 const withDataOptions = (command: Command, { defaultDirectory }: DataCommandDependencies): Command =>
@@ -269,10 +268,7 @@ const FILE_HELP = 'JSON; - for standard input'
 function transactionCommands(data: Command, dependencies: DataCommandDependencies): void {
   const { finish, writeError } = dependencies
   const subcommand: AddSubcommand = (name, description) =>
-    withDataOptions(data.command(name).description(description), dependencies).option(
-      '--json',
-      'print JSON as described in docs/json.md',
-    )
+    withDataOptions(data.command(name).description(description), dependencies).addOption(jsonOption())
   const SESSION_OPTION = [
     '--session <name>',
     'later reads of this session at read-your-writes show what it wrote',
@@ -285,7 +281,7 @@ function transactionCommands(data: Command, dependencies: DataCommandDependencie
       finish(
         transaction.ok
           ? await runDataCommand('transact', options, (connection) => executeTransaction(connection, transaction.value))
-          : applyOutputFormat(failed(transaction.error), options.json),
+          : failed(transaction.error),
       )
     })
     .addHelpText(
@@ -310,7 +306,7 @@ ${DATA_EXIT_CODES_HELP}`,
           ? await runDataCommand('saga', options, (connection) =>
               executeSaga(connection, saga.value, options.json === true ? null : writeError),
             )
-          : applyOutputFormat(failed(saga.error), options.json),
+          : failed(saga.error),
       )
     })
     .addHelpText(
@@ -336,14 +332,11 @@ Exit codes:
     .action(async (options: DataOptions) => {
       const timeout = parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)
       finish(
-        applyOutputFormat(
-          timeout.ok
-            ? await withDataConnection(options, timeout.value, (connection) =>
-                listPendingTransactions(connection, options.json === true),
-              )
-            : failed(timeout.error),
-          options.json,
-        ),
+        timeout.ok
+          ? await withDataConnection(options, timeout.value, (connection) =>
+              listPendingTransactions(connection, options.json === true),
+            )
+          : failed(timeout.error),
       )
     })
     .addHelpText(
@@ -411,7 +404,7 @@ export function dataCommand(
   )
   const subcommand: AddSubcommand = (name, description) =>
     withDataOptions(data.command(name).description(description), dependencies)
-      .option('--json', 'print JSON as described in docs/json.md')
+      .addOption(jsonOption())
       .addOption(
         new Option(
           '--consistency <level>',

@@ -6,7 +6,7 @@ import type { SagaSummary } from '../../../core/observation'
 import { formatDuration, type ShardsDerivation } from '../../../core/observe'
 import { all, describeSaga, listUnfinished, ownerOf, type Unfinished } from '../../../core/shards'
 import { failed, type Outcome } from '../outcome'
-import { formatColumns } from '../table'
+import { formatColumns } from '../columns'
 import { responseOutcome, escapeControlCharacters } from './response'
 import type { ObservedDataConnection } from './cluster-connection'
 

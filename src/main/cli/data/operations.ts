@@ -3,7 +3,7 @@ import { fail, ok, utf8Encode, type Failure, type Result } from '../../../core/b
 import { slotOf, type KeyOperation } from '../../../core/shards'
 import { ELEMENT_BYTES_MAX, SET_ELEMENTS_MAX, type Pair, type Query, type Reply } from '../../../core/statemachine'
 import { operateOnce, query, type OperationOutcome } from '../../../runtime/client'
-import { formatColumns } from '../table'
+import { formatColumns } from '../columns'
 import {
   lockedResponse,
   NO_EFFECT_ERRORS,

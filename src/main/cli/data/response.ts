@@ -1,8 +1,7 @@
 /** The response of a data command, as text and as JSON. */
 import { toPublicJson, utf8Decode, type Failure } from '../../../core/base'
 import { EXIT, type ExitCode } from '../exit-codes'
-import { stripControlCharacters, printed, type Outcome } from '../outcome'
-import { JSON_VERSION } from '../public-json'
+import { stripControlCharacters, printed, JSON_VERSION, type Outcome } from '../outcome'
 
 export interface DataResponse {
   /**

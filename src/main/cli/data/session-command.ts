@@ -1,14 +1,13 @@
 /** `quorate data session list|delete`. Neither needs a console. */
 import { Command } from 'commander'
-import { dataOption, type Finish } from '../fault-command'
+import { dataOption, jsonOption } from '../flags'
 import { EXIT } from '../exit-codes'
-import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
-import { formatColumns } from '../table'
+import { failed, stripControlCharacters, printed, type Outcome, type Finish } from '../outcome'
+import { formatColumns } from '../columns'
 import { positionJson, SessionStore } from './session-store'
 
 interface Options {
   readonly data: string
-  readonly json?: boolean
 }
 
 async function list(sessionStore: SessionStore): Promise<Outcome> {
@@ -42,24 +41,15 @@ async function list(sessionStore: SessionStore): Promise<Outcome> {
 export function sessionCommand(defaultDirectory: string, finish: Finish): Command {
   const session = new Command('session').description('the sessions that --session has begun')
   const subcommand = (name: string, description: string): Command =>
-    session
-      .command(name)
-      .description(description)
-      .option('--json', 'print JSON as described in docs/json.md')
-      .addOption(dataOption(defaultDirectory))
-  subcommand('list', 'each session with its cluster').action(async ({ data, json }: Options) => {
-    finish(applyOutputFormat(await list(new SessionStore(data)), json))
+    session.command(name).description(description).addOption(jsonOption()).addOption(dataOption(defaultDirectory))
+  subcommand('list', 'each session with its cluster').action(async ({ data }: Options) => {
+    finish(await list(new SessionStore(data)))
   })
   subcommand('delete', 'forget what a session has written and seen; the data stays')
     .argument('<name>')
-    .action(async (name: string, { data, json }: Options) => {
+    .action(async (name: string, { data }: Options) => {
       const deleted = await new SessionStore(data).delete(name)
-      finish(
-        applyOutputFormat(
-          deleted.ok ? printed(`Session ${name} was deleted.`, EXIT.ok, { deleted: name }) : failed(deleted.error),
-          json,
-        ),
-      )
+      finish(deleted.ok ? printed(`Session ${name} was deleted.`, EXIT.ok, { deleted: name }) : failed(deleted.error))
     })
   return session
 }

@@ -1,7 +1,7 @@
 /** The output of `get` in a leaderless cluster. */
 import { memberOf } from '../../../core/clock'
 import type { Reply, Version } from '../../../core/statemachine'
-import { formatColumns } from '../table'
+import { formatColumns } from '../columns'
 import { escapeControlCharacters, valueFields, valueText, type DataResponse } from './response'
 
 const fieldsOf = ({ value, dot, atMs, by }: Version): object => ({

@@ -5,7 +5,7 @@ import { SAGA_NEEDS_SHARDS, type Saga, type SagaProgress } from '../../../core/s
 import type { Transaction } from '../../../core/statemachine'
 import { runSaga, transact, type SagaEnd } from '../../../runtime/client'
 import { stripControlCharacters } from '../outcome'
-import { formatColumns } from '../table'
+import { formatColumns } from '../columns'
 import { lockedResponse, escapeControlCharacters, valueFields, valueText } from './response'
 import { dataFailure, type DataResult } from './operations'
 import type { DataConnection } from './cluster-connection'

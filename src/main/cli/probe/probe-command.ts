@@ -16,8 +16,8 @@ import { LEVELS } from '../../../core/machine'
 import { levelsOf } from '../../../core/protocols'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT } from '../exit-codes'
-import { dataOption, type Finish } from '../fault-command'
-import { failed, applyOutputFormat, type Outcome } from '../outcome'
+import { dataOption, jsonOption } from '../flags'
+import { failed, type Outcome, type Finish } from '../outcome'
 import { processTerminal } from '../terminal-io'
 import { parseInteger } from '../parse-values'
 import { withManagedCluster } from '../managed-clusters'
@@ -182,14 +182,14 @@ export function probeCommand(dataDirectory: string, finish: Finish): Command {
     )
     .option('--out <file>', 'write the history there, and the smallest failing part beside it')
     .option('--yes', 'agree to faults on other hosts')
-    .option('--json', 'print JSON (see docs/json.md)')
+    .addOption(jsonOption())
     .addOption(new Option(WATCHDOG_FLAG).hideHelp())
     .addOption(dataOption(dataDirectory))
     .action(async (name: string | undefined, flags: Flags) => {
       const outcome = await runProbeCommand(name, flags)
       // Exit code 2 is a verdict here.
       const isUsageError = outcome.exitCode === EXIT.usage && outcome.stdout === undefined
-      finish(applyOutputFormat(isUsageError ? { ...outcome, exitCode: EXIT.unreadable } : outcome, flags.json))
+      finish(isUsageError ? { ...outcome, exitCode: EXIT.unreadable } : outcome)
     })
     .addHelpText(
       'after',

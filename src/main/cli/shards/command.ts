@@ -8,8 +8,8 @@ import { fail, ok, type Result } from '../../../core/base'
 import { isPlanRunning, parseSlots, SLOTS } from '../../../core/shards'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
-import { dataOption, type Finish } from '../fault-command'
-import { failed, applyOutputFormat, stripControlCharacters, printed, type Outcome } from '../outcome'
+import { dataOption } from '../flags'
+import { failed, stripControlCharacters, printed, type Outcome, type Finish } from '../outcome'
 import { processTerminal } from '../terminal-io'
 import { withManagedCluster } from '../managed-clusters'
 import { withCommonOptions, type CommonOptions } from '../ssh-options'
@@ -39,7 +39,7 @@ export function shardsCommand(defaultDirectory: string, finish: Finish): Command
     .description(
       'the groups of a sharded cluster with their members, leaders, slots, bytes and moves; with an action, change them',
     )
-    .argument('[name]', 'name or id of the cluster (needed where there are several, and before an action)')
+    .argument('[cluster]', 'name or id of the cluster (needed where there are several, and before an action)')
     .argument('[action]', `what to change: ${ACTIONS.join(', ')}`)
     .argument('[what]', `remove: the group; move: slots from 0 to ${SLOTS - 1}, as in 0-41,300`)
     .option('--to <group>', 'move: the group that gets the slots')
@@ -54,7 +54,7 @@ export function shardsCommand(defaultDirectory: string, finish: Finish): Command
   return withCommonOptions(command)
     .addOption(dataOption(defaultDirectory))
     .action(async (name: string | undefined, action: string | undefined, what: string | undefined, flags: Flags) => {
-      finish(applyOutputFormat(await shards(name, action, what, flags), flags.json))
+      finish(await shards(name, action, what, flags))
     })
     .addHelpText(
       'after',

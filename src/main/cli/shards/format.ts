@@ -4,7 +4,7 @@ import type { RecoveryLosses, ShardMove, ShardsPlan, ShardsState } from '../../.
 import type { MoveProgress, SlotRanges } from '../../../core/observation'
 import { formatBytes, formatCount, formatDuration, ENGLISH_MESSAGES } from '../../../core/observe'
 import { CONFIGURATION_GROUP, isUnfinished, SLOTS, slotsIn } from '../../../core/shards'
-import { formatColumns } from '../table'
+import { formatColumns } from '../columns'
 
 /** A group has many small ranges. `--json` lists them all. */
 const RANGES_SHOWN_MAX = 6

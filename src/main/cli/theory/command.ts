@@ -18,11 +18,10 @@ import {
   type Verdict,
 } from '../../../theory'
 import { EXIT } from '../exit-codes'
-import type { Finish } from '../fault-command'
-import { failed, applyOutputFormat, printed, type Outcome } from '../outcome'
+import { failed, applyOutputFormat, printed, type Outcome, type Finish } from '../outcome'
 import { clearProgress, createProgressReporter, type ProgressTerminal } from '../progress'
 import { parseInteger } from '../parse-values'
-import { formatColumns } from '../table'
+import { formatColumns } from '../columns'
 import { reportHandshakes } from './handshakes'
 
 export interface TheoryEnvironment extends ProgressTerminal {

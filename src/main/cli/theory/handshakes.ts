@@ -1,7 +1,7 @@
 /** The real TLS measurements of the scenario `quantum`. */
 import type { Handshake } from '../../../contract/system'
 import { measureHandshakes } from '../../console/handshakes'
-import { formatColumns } from '../table'
+import { formatColumns } from '../columns'
 
 function formatHandshake(handshake: Handshake): string {
   switch (handshake.state) {

@@ -2,17 +2,15 @@
 import { fail, ok } from '../../../core/base'
 import type { ClusterInfo, clustersContract } from '../../../contract/clusters'
 import type { Handlers } from '../../../wire/handlers'
-import type { Live } from '../live'
-import type { Registry } from '../registry'
 import type { Topic } from '../../../wire/topic'
+import { reportStatus, type StatusSources } from './status'
 
-export interface ClusterHandlersOptions {
-  readonly registry: Registry
-  readonly live: Live
+export interface ClusterHandlersOptions extends StatusSources {
   readonly lists: Topic<readonly ClusterInfo[]>
 }
 
-export function clusterHandlers({ registry, live, lists }: ClusterHandlersOptions): Handlers<typeof clustersContract> {
+export function clusterHandlers(options: ClusterHandlersOptions): Handlers<typeof clustersContract> {
+  const { registry, live, lists } = options
   return {
     'clusters.list': () => ok(registry.list()),
     'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
@@ -28,6 +26,7 @@ export function clusterHandlers({ registry, live, lists }: ClusterHandlersOption
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
     'clusters.view': ({ clusterId }) =>
       registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.'),
+    'clusters.status': async () => ok(await reportStatus(options)),
     'clusters.watch': (_input, sink) => {
       sink.push(registry.list())
       return ok(lists.subscribe((list) => sink.push(list)))

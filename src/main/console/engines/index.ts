@@ -22,7 +22,7 @@ import { engineOf, KNOWN_ENGINES } from './driver-table'
 import { missingSecretError, unknownEngineError } from './connection/errors'
 
 export { draftFromAddress, exampleAddress, describeAddressFormats, parseAddress, type Address } from './attach/address'
-export { findEnginesOnHost } from './attach/handlers'
+export { detectEngineAtHost, findEnginesOnHost } from './attach/handlers'
 export type { CanaryConnection, Engine } from './engine'
 export { canFire } from './applicable-rules'
 export { ObservedCluster } from './polling/observed-cluster'

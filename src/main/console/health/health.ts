@@ -78,7 +78,7 @@ export class Health {
   private readonly trackers = new Map<string, AlertTracker>()
   private readonly listeners = new Set<() => void>()
   private readonly rules: RuleRegistry
-  private readonly silences: Silences
+  readonly silences: Silences
   /** The members of each cluster, as they were last observed. */
   private readonly members = new Map<string, readonly AlertMember[]>()
   /** The silences that the open alerts were last matched against. */

@@ -17,7 +17,7 @@ export const findEnginesOnHost = async (tunnels: Tunnels): ReturnType<typeof sca
   scanHost(tunnels, await loadEngineParsers(ENGINES))
 
 /** Detects the engine at an address. If it has no port, the default port of each engine is tried. */
-async function detectEngineAtHost(
+export async function detectEngineAtHost(
   host: string,
   given: Target['tls'],
   tunnels: Tunnels | null,

@@ -1,9 +1,9 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
-import { hasOutage } from '../../../../contract/incidents'
-import { isSilenceActive, silenceEndMs } from '../../../../contract/silences'
+import { isClusterSilenced, rankOf, withOpenRecords, type OpenRecords, type Status } from '../../../../contract/ranking'
+import { isSilenceActive } from '../../../../contract/silences'
 import { diff } from '../../../../core/base'
-import type { ClusterDerivation, AttentionLevel } from '../../../../core/observe'
+import type { AttentionLevel } from '../../../../core/observe'
 import { useAlerts } from '../alerts/alerts'
 import { useSilences } from '../alerts/silences'
 import { useClusters } from '../clusters/clusters'
@@ -14,14 +14,9 @@ import { useStable } from '../moments/useStable'
 import { useTime } from '../time/time'
 import { sectionOf, debounceRank, worstFirst, type Rank, type RankedCluster, type DebouncedRank } from './model'
 
-export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly'>
+export type { Status }
 /** A cluster with no data after this time is ranked `watch`. */
 const LOADING_MS_MAX = 10_000
-const rankOf = (status: Status | null): Rank => ({
-  need: status?.need ?? 'watch',
-  hasNoQuorum: status !== null && hasOutage(status),
-  isStopped: status?.state === 'stopped',
-})
 
 /** All clusters at the time bar's moment: worst first, then in the user's order. */
 export const useRanking = defineStore('ranking', () => {
@@ -49,28 +44,19 @@ export const useRanking = defineStore('ranking', () => {
       ),
   )
 
-  /**
-   * Returns the status derived from the members, combined with host alerts. A cluster with an open incident is not
-   * healthy. Null until data has arrived.
-   */
+  const recordsOf = (clusterId: string): OpenRecords => ({
+    alerts: firing.value.get(clusterId) ?? [],
+    incidents: open.value.get(clusterId) ?? [],
+  })
+
+  /** Null until data has arrived. */
   function statusOf(clusterId: string): Status | null {
     const found = moments.derivationOf(clusterId).value
-    const hostAlert = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
-    if (found?.need !== 'well' || found.state !== 'quorate') return found
-    if (hostAlert === undefined) return open.value.has(clusterId) ? { ...found, need: 'watch' } : found
-    return {
-      ...found,
-      need: 'watch',
-      sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, hostAlert.sentence) },
-    }
+    return found && withOpenRecords(found, recordsOf(clusterId))
   }
   function isSilenced(clusterId: string): boolean {
     const activeSilences = silences.of(clusterId).filter((each) => isSilenceActive(each, time.atMs))
-    if (silenceEndMs(activeSilences, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
-    const silencedFlags =
-      firing.value.get(clusterId)?.map(({ silencedUntilMs }) => silencedUntilMs !== null) ??
-      (open.value.get(clusterId) ?? []).map((each) => each.isSilenced)
-    return silencedFlags.length > 0 && silencedFlags.every(Boolean)
+    return isClusterSilenced(clusterId, activeSilences, recordsOf(clusterId))
   }
 
   /**

@@ -1,0 +1,60 @@
+/** Ranks clusters by urgency, for the overview and for `quorate status`. Pure. */
+import type { AttentionLevel, ClusterDerivation } from '../core/observe'
+import { SECTIONS, type ClusterInfo, type Section } from './clusters'
+import type { AlertState } from './health'
+import { hasOutage, type Incident } from './incidents'
+import { silenceEndMs, type Silence } from './silences'
+
+export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly'>
+
+export interface Rank {
+  readonly need: AttentionLevel
+  readonly hasNoQuorum: boolean
+  readonly isStopped: boolean
+}
+export interface RankedCluster extends Rank {
+  readonly cluster: ClusterInfo
+  readonly isSilenced: boolean
+}
+
+/** The firing alerts and open incidents of one cluster. */
+export interface OpenRecords {
+  readonly alerts: readonly AlertState[]
+  readonly incidents: readonly Pick<Incident, 'isSilenced'>[]
+}
+
+/** Combines the status derived from the members with host alerts. A cluster with an open incident is not healthy. */
+export function withOpenRecords(status: Status, { alerts, incidents }: OpenRecords): Status {
+  if (status.need !== 'well' || status.state !== 'quorate') return status
+  const hostAlert = alerts.find(({ code }) => code.startsWith('host-'))
+  if (hostAlert === undefined) return incidents.length > 0 ? { ...status, need: 'watch' } : status
+  const rest = (status.sentence.rest ?? []).toSpliced(1, 0, hostAlert.sentence)
+  return { ...status, need: 'watch', sentence: { ...status.sentence, rest } }
+}
+
+/** True if a silence covers the whole cluster, or everything that is open in it. */
+export function isClusterSilenced(
+  clusterId: string,
+  activeSilences: readonly Silence[],
+  { alerts, incidents }: OpenRecords,
+): boolean {
+  if (silenceEndMs(activeSilences, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
+  return alerts.length > 0
+    ? alerts.every(({ silencedUntilMs }) => silencedUntilMs !== null)
+    : incidents.length > 0 && incidents.every(({ isSilenced }) => isSilenced)
+}
+
+/** A cluster without data is ranked `watch`. */
+export const rankOf = (status: Status | null): Rank => ({
+  need: status?.need ?? 'watch',
+  hasNoQuorum: status !== null && hasOutage(status),
+  isStopped: status?.state === 'stopped',
+})
+
+/** Returns the section in which a cluster is listed and counted. */
+export const sectionOf = ({ need, isSilenced, isStopped }: RankedCluster): Section =>
+  isStopped && need === 'well' ? 'stopped' : isSilenced ? 'silenced' : need
+
+export const worstFirst = (one: RankedCluster, other: RankedCluster): number =>
+  SECTIONS.indexOf(sectionOf(one)) - SECTIONS.indexOf(sectionOf(other)) ||
+  Number(other.hasNoQuorum) - Number(one.hasNoQuorum)

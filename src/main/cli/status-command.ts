@@ -1,0 +1,157 @@
+/** `quorate status` and `quorate cluster list`. Against a running console they load no engine and no catalog. */
+import { existsSync } from 'node:fs'
+import path from 'node:path'
+import { Command } from 'commander'
+import type { ClusterStatus, Section, StatusReport } from '../../contract/clusters'
+import { ok, type Result } from '../../core/base'
+import type { ConsoleClient } from '../../wire/client'
+import { connectToConsole } from '../console/command-socket'
+import { formatColumns } from './columns'
+import { dataOption, jsonOption } from './flags'
+import { EXIT, type ExitCode } from './exit-codes'
+import { findCluster, NO_CLUSTERS } from './find-cluster'
+import { failed, printed, stripControlCharacters, type Finish, type Outcome } from './outcome'
+
+/** Longer than a console waits for its first polls. A suspended console accepts the connection but never responds. */
+const RESPONSE_TIMEOUT_MS = 12_000
+/** A data directory with none of these has no clusters. */
+const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes']
+
+const LABELS: Readonly<Record<Section, string>> = {
+  'needs-you': 'critical',
+  watch: 'warning',
+  silenced: 'silenced',
+  well: 'healthy',
+  stopped: 'stopped',
+}
+
+export const requestStatus = (client: ConsoleClient): Promise<Result<StatusReport>> =>
+  client.call('clusters.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
+
+/** Queries the running console. If there is none, a read-only console polls every cluster once. */
+async function readStatus(dataDirectory: string): Promise<Result<StatusReport>> {
+  const running = await connectToConsole(dataDirectory)
+  if (running !== null) {
+    const report = await requestStatus(running)
+    // The console of another command may exit at any time.
+    const hasExited = running.state === 'disconnected'
+    running.close()
+    if (report.ok || !hasExited) return report
+  }
+  if (!CLUSTER_RECORDS.some((name) => existsSync(path.join(dataDirectory, name))))
+    return ok({ atMs: Date.now(), isLive: false, clusters: [] })
+  const { acquireConsole, noConsoleFailure } = await import('./console-connection')
+  const acquired = await acquireConsole(dataDirectory, { isNeeded: true, onlyLooks: true })
+  if (acquired?.ok !== true) return acquired ?? { ok: false, error: noConsoleFailure(dataDirectory) }
+  return requestStatus(acquired.value.client).finally(acquired.value.release)
+}
+
+/** A silence mutes notifications only, so a silenced cluster counts. */
+export function statusExitCode(clusters: readonly ClusterStatus[]): ExitCode {
+  const counted = clusters.filter(({ section }) => section !== 'stopped')
+  if (counted.some(({ summary }) => summary.writes === 'refused' || summary.state === 'no-quorum')) return EXIT.noQuorum
+  return counted.every(({ section }) => section === 'well') ? EXIT.ok : EXIT.atRisk
+}
+
+export const publicClusterStatus = ({ cluster, section, hasOpenIncident, summary }: ClusterStatus): object => ({
+  id: cluster.id,
+  name: cluster.name,
+  engine: cluster.engine,
+  isManaged: cluster.isManaged,
+  isSilenced: section === 'silenced',
+  hasOpenIncident,
+  summary,
+})
+
+interface Listing {
+  readonly headings: readonly string[]
+  readonly rowOf: (status: ClusterStatus) => readonly string[]
+  readonly exitCodeOf: (clusters: readonly ClusterStatus[]) => ExitCode
+}
+
+const STATUS: Listing = {
+  headings: ['CLUSTER', 'ENGINE', 'STATUS', 'SUMMARY'],
+  rowOf: ({ cluster, section, hasOpenIncident, summary }) => [
+    cluster.name,
+    cluster.engine,
+    LABELS[section],
+    `${summary.sentence}${hasOpenIncident && summary.state === 'quorate' ? ' An incident is open.' : ''}`,
+  ],
+  exitCodeOf: statusExitCode,
+}
+
+const LIST: Listing = {
+  headings: ['CLUSTER', 'ID', 'ENGINE', 'KIND', 'STATUS'],
+  rowOf: ({ cluster: { name, id, engine, isManaged }, section }) => [
+    name,
+    id,
+    engine,
+    isManaged ? 'managed' : 'attached',
+    LABELS[section],
+  ],
+  exitCodeOf: () => EXIT.ok,
+}
+
+async function listClusters(listing: Listing, dataDirectory: string, name?: string): Promise<Outcome> {
+  const report = await readStatus(dataDirectory)
+  if (!report.ok) return failed(report.error)
+  const { atMs, isLive, clusters: all } = report.value
+  const named =
+    name === undefined
+      ? null
+      : findCluster(
+          all.map(({ cluster }) => cluster),
+          name,
+        )
+  if (named?.ok === false) return failed(named.error)
+  const clusters = all.filter(({ cluster }) => named === null || cluster === named.value)
+  const text = clusters.length === 0 ? NO_CLUSTERS : formatColumns([listing.headings, ...clusters.map(listing.rowOf)])
+  const warning = !existsSync(dataDirectory)
+    ? `No data directory was found at ${dataDirectory}.`
+    : !isLive &&
+      clusters.length > 0 &&
+      'No console is running: the clusters were polled once, and no alerts are raised.'
+  return {
+    ...printed(stripControlCharacters(text), listing.exitCodeOf(clusters), {
+      atMs,
+      isLive,
+      clusters: clusters.map(publicClusterStatus),
+    }),
+    ...(warning !== false && { stderr: stripControlCharacters(`! ${warning}\n`) }),
+  }
+}
+
+export const listCommand = (defaultDirectory: string, finish: Finish): Command =>
+  new Command('list')
+    .description('list all clusters, attached and managed, with their ids')
+    .addOption(jsonOption())
+    .addOption(dataOption(defaultDirectory))
+    .action(async ({ data }: { data: string }) => finish(await listClusters(LIST, data)))
+
+export const statusCommand = (defaultDirectory: string, finish: Finish): Command =>
+  new Command('status')
+    .description('list every cluster with its summary, worst first')
+    .argument('[cluster]', 'name or id (default: all clusters)')
+    .addOption(jsonOption())
+    .addOption(dataOption(defaultDirectory))
+    .action(async (name: string | undefined, { data }: { data: string }) =>
+      finish(await listClusters(STATUS, data, name)),
+    )
+    .addHelpText(
+      'after',
+      `
+Without a running console, every cluster is polled once and no member is started. A cluster that needs a stored
+password is unknown then. Clusters that were stopped on purpose do not affect the exit code; silenced ones do.
+
+Examples:
+  $ quorate status
+  $ quorate status orders --json
+
+Exit codes:
+  0  every cluster is healthy, or there is none
+  1  a cluster is unhealthy, or its state is unknown
+  2  usage error
+  3  the console does not respond
+  4  a cluster rejects writes
+  6  no such cluster, or the data directory cannot be read`,
+    )
