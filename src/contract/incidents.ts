@@ -63,7 +63,10 @@ export interface Incident {
   readonly untilMs: number | null
   /** The highest attention level that it has reached. */
   readonly need: Exclude<AttentionLevel, 'well'>
-  /** For programs: `killed`, `partition`, `stepped-down`, or the code of an alert rule. docs/json.md lists them. */
+  /**
+   * For programs: `killed`, `partition`, `stepped-down`, or the code of an alert rule. docs/reference/json.md lists
+   * them.
+   */
   readonly cause: string
   /** The affected members. */
   readonly nodeIds: readonly string[]

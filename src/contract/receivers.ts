@@ -1,4 +1,6 @@
-/** Receivers: webhooks and commands to which alerts are delivered. docs/alerts.md describes the payload. */
+/**
+ * Receivers: webhooks and commands to which alerts are delivered. docs/reference/incidents.md describes the payload.
+ */
 import * as v from 'valibot'
 import { call, stream } from './define'
 import { clusterId } from './fields'

@@ -46,7 +46,7 @@ export class Checks {
 
   /** What a machine says of itself or of others has to be true. */
   told(node: SimulatedNode, event: MachineEvent): void {
-    const source = 'docs/simulator.md, what is always checked'
+    const source = 'docs/internals/simulator.md, what is always checked'
     if (event.kind === 'forgot' && !node.isDamaged) {
       this.#cluster.fail(
         {

@@ -255,7 +255,7 @@ export class Cluster {
       this.fail(
         {
           invariant: 'Crash Recovery',
-          source: 'docs/simulator.md, what is always checked',
+          source: 'docs/internals/simulator.md, what is always checked',
           message: `${node.id} does not start on an undamaged disk: ${why}`,
         },
         node.id,

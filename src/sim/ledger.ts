@@ -24,7 +24,7 @@ export const SOURCES = {
   exactlyOnce: 'Ongaro 2014 (thesis), section 6.3',
   validity: 'Lamport 2001 (Paxos Made Simple), section 2.1',
   stateEquality: 'Schneider 1990, section 2',
-  durability: 'docs/simulator.md, what is always checked',
+  durability: 'docs/internals/simulator.md, what is always checked',
 } as const
 
 export class Ledger {

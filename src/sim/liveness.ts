@@ -34,7 +34,7 @@ export const LIVENESS_LIMITS = {
   thereElections: 1,
 } as const
 
-const SOURCE = 'docs/simulator.md, the liveness phase'
+const SOURCE = 'docs/internals/simulator.md, the liveness phase'
 
 type Stage = 'before' | 'progress' | 'steady' | 'quiet' | 'done'
 
@@ -311,7 +311,10 @@ export class Liveness {
   }
 
   #failDurability(message: string): void {
-    this.#cluster.fail({ invariant: 'Durability', source: 'docs/simulator.md, what is always checked', message }, null)
+    this.#cluster.fail(
+      { invariant: 'Durability', source: 'docs/internals/simulator.md, what is always checked', message },
+      null,
+    )
   }
 
   /** Those of the core that hold data, by the word of whoever of them has committed most. */

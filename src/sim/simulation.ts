@@ -160,7 +160,7 @@ export class Simulation {
       cluster.fail(
         {
           invariant: this.#liveness.stage === 'quiet' ? 'Convergence' : 'Progress',
-          source: 'docs/simulator.md, the liveness phase',
+          source: 'docs/internals/simulator.md, the liveness phase',
           message: `The simulation ended at ${Math.round(this.nowMs)} ms, and the core had not come together.`,
         },
         null,

@@ -1,4 +1,4 @@
-/** All scenarios. A new one is a file in `scenarios/`, a line here, and a link in docs/THEORY.md. */
+/** All scenarios. A new one is a file in `scenarios/`, a line here, and a link in docs/reference/theory.md. */
 import type { Scenario } from './scenario'
 import asynchronous from './scenarios/asynchronous'
 import byzantineFaults from './scenarios/byzantine-faults'

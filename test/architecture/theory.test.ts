@@ -1,13 +1,14 @@
 /**
- * docs/THEORY.md is the way from the statements to the source: it must lead somewhere, and agree with the scenarios.
+ * docs/reference/theory.md is the way from the statements to the source: it must lead somewhere, and agree with the
+ * scenarios.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { SCENARIOS } from '../../src/theory'
 
-const DOCS = path.join(import.meta.dirname, '../../docs')
-const text = readFileSync(path.join(DOCS, 'THEORY.md'), 'utf8')
+const DOCS = path.join(import.meta.dirname, '../../docs/reference')
+const text = readFileSync(path.join(DOCS, 'theory.md'), 'utf8')
 const rows = text
   .split('\n')
   .filter((line) => /^\| \d+ \|/.test(line))
@@ -18,7 +19,7 @@ const rows = text
       .map((cell) => cell.trim()),
   )
 
-describe('docs/THEORY.md', () => {
+describe('docs/reference/theory.md', () => {
   it('has the 37 statements in order', () => {
     expect(rows.map(([number]) => Number(number))).toEqual(Array.from({ length: 37 }, (_, i) => i + 1))
   })
@@ -31,7 +32,7 @@ describe('docs/THEORY.md', () => {
   it('links each scenario in the row of its number, and says "not yet" in the others', () => {
     const linked = (number: number): string =>
       SCENARIOS.filter((each) => each.number === number)
-        .map(({ id }) => `[${id}](../src/theory/scenarios/${id}.ts)`)
+        .map(({ id }) => `[${id}](../../src/theory/scenarios/${id}.ts)`)
         .join(', ')
     expect(rows.map((row) => row.at(-1))).toEqual(rows.map(([number]) => linked(Number(number)) || '*not yet*'))
   })

@@ -1,5 +1,6 @@
 /**
- * The pictures of the README, taken of real clusters: `npm run e2e -- readme`, then copy them as docs/HACKING.md says.
+ * The pictures of the README, taken of real clusters: `npm run e2e -- readme`, then copy them as
+ * docs/internals/testing.md says.
  */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'

@@ -11,9 +11,7 @@ import { accessibilityOf, goTo, inBothThemes, openCluster, sentence } from './su
 
 /** The statements that the README tells users to paste. */
 const CANARY_GRANTS =
-  readFileSync('src/main/console/engines/drivers/postgres/README.md', 'utf8').match(
-    /^ {4}(CREATE|GRANT) .*quorate_canary.*$/gm,
-  ) ?? []
+  readFileSync('docs/reference/engines/postgres.md', 'utf8').match(/^ {4}(CREATE|GRANT) .*quorate_canary.*$/gm) ?? []
 const PATIENT = { timeout: PATIENCE_MS }
 
 async function paste(page: Page, address: string): Promise<void> {

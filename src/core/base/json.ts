@@ -30,7 +30,7 @@ export function fromJson(text: string): unknown {
   return JSON.parse(text, unpack) as unknown
 }
 
-/** For files and programs outside Quorate: 64-bit integers as decimal strings. See docs/json.md. */
+/** For files and programs outside Quorate: 64-bit integers as decimal strings. See docs/reference/json.md. */
 export function toPublicJson(value: unknown, indent?: number): string {
   return (
     JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? each.toString() : each), indent)

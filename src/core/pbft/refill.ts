@@ -1,9 +1,10 @@
 /**
  * A replica that lost its log comes back under its own name and key, although it has forgotten what it signed. Why this
- * is safe: docs/adr/0013-a-refilled-replica-is-silent-first.md. In short: up to the highest view that a quorum of the
- * others tells of it may have spoken, and have left each of them, so there it follows and says nothing. From the next
- * view on it prepares and commits. It leaves no view before a stable checkpoint covers all that the view began with:
- * only a view change has to tell of earlier ones. Checkpoints it signs throughout: it has the state that they are of.
+ * is safe: docs/internals/adr/0013-a-refilled-replica-is-silent-first.md. In short: up to the highest view that a
+ * quorum of the others tells of it may have spoken, and have left each of them, so there it follows and says nothing.
+ * From the next view on it prepares and commits. It leaves no view before a stable checkpoint covers all that the view
+ * began with: only a view change has to tell of earlier ones. Checkpoints it signs throughout: it has the state that
+ * they are of.
  */
 import { mayAnswer } from './catch-up'
 import { decodeFrame } from './codec'

@@ -1,4 +1,4 @@
-/** Exit codes, documented in every --help and in docs/json.md. A number never changes its meaning. */
+/** Exit codes, documented in every --help and in docs/reference/json.md. A number never changes its meaning. */
 export const EXIT = {
   /** Success. For observe: the cluster is quorate. */
   ok: 0,

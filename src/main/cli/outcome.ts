@@ -10,7 +10,7 @@ export interface Outcome {
   readonly exitCode: number
   readonly stdout?: string
   readonly stderr?: string
-  /** The machine-readable result, as described in docs/json.md. */
+  /** The machine-readable result, as described in docs/reference/json.md. */
   readonly document?: object
 }
 

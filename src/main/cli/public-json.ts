@@ -1,4 +1,4 @@
-/** The documented JSON of `observe` (docs/json.md). */
+/** The documented JSON of `observe` (docs/reference/json.md). */
 import { toPublicJson } from '../../core/base'
 import {
   clientAddressOf,

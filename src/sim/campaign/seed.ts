@@ -63,7 +63,7 @@ export function runSeed(protocol: ProtocolName, seed: number, overrides: Overrid
   if (first.replayHash === second.replayHash && first.stateHash === second.stateHash) return first
   const violation: Violation = {
     invariant: 'Determinism',
-    source: 'docs/simulator.md, what is always checked',
+    source: 'docs/internals/simulator.md, what is always checked',
     atMs: first.virtualMs,
     nodeId: null,
     message: `Two runs of one plan differ: ${first.replayHash} and ${second.replayHash}.`,

@@ -161,7 +161,7 @@ export class SimulatedDisk implements Disk {
 
   /**
    * Turns one bit of what was durable. The last flush is spared as long as nobody could tell such damage from a torn
-   * write after a power loss (docs/simulator.md).
+   * write after a power loss (docs/internals/simulator.md).
    */
   rot(): void {
     const places = this.#places(1)

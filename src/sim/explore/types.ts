@@ -56,7 +56,7 @@ export interface Ahead {
 
 /**
  * What makes a search small, to be left away: one that finds the same without it says that nothing is lost. See
- * docs/exhaustive.md.
+ * docs/internals/exhaustive.md.
  */
 export type Reduction = 'symmetry' | 'spent' | 'covering'
 

@@ -23,7 +23,7 @@ export const CLUSTER_ID = 'simulated'
  */
 export const OPERATOR = 'operator'
 const RAFT = raftProtocol({ ...RAFT_OPTIONS, promoteWithinEntries: 20 })
-const SOURCE = 'docs/simulator.md, what is always checked'
+const SOURCE = 'docs/internals/simulator.md, what is always checked'
 
 type Lateness = Extract<ShardFault, { lateMs: number }>
 

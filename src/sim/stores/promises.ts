@@ -23,7 +23,7 @@ type IsOwed = (write: Written) => boolean
 
 const broken = (invariant: string, message: string): Broken => ({
   invariant,
-  source: 'docs/simulator.md, stores',
+  source: 'docs/internals/simulator.md, stores',
   message,
 })
 const sum = (writes: readonly Written[]): number => writes.reduce((total, { value }) => total + Number(value), 0)

@@ -26,7 +26,7 @@ const FIRST_CLIENT = 1_000
 /** Steps of search for one history; beyond them it is inconclusive. */
 const BUDGET_STEPS = 300_000
 const LOST_KEY = 'lost'
-const SOURCE = 'docs/consistency.md'
+const SOURCE = 'docs/reference/consistency.md'
 const INVARIANTS: Readonly<Record<Level, string>> = {
   strong: 'Linearizability',
   causal: 'Causal Consistency',

@@ -1,4 +1,4 @@
-/** One member of a multi-primary cluster: docs/protocols/multi-primary.md. */
+/** One member of a multi-primary cluster: docs/internals/protocols/multi-primary.md. */
 import { covers } from '../../clock'
 import {
   frameRefused,

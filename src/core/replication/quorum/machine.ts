@@ -1,4 +1,4 @@
-/** One member of a quorum cluster: docs/protocols/quorum.md. */
+/** One member of a quorum cluster: docs/internals/protocols/quorum.md. */
 import { coversAll, numberOf, type Vector } from '../../clock'
 import {
   frameRefused,

@@ -1,4 +1,4 @@
-/** The output of `quorate check`: text, or JSON as in docs/json.md. */
+/** The output of `quorate check`: text, or JSON as in docs/reference/json.md. */
 import {
   described,
   timeline,

@@ -425,7 +425,7 @@ export function dataCommand(
   return data.addHelpText(
     'after',
     `
-A write takes effect at most once. What a read holds depends on --consistency (docs/consistency.md):
+A write takes effect at most once. What a read holds depends on --consistency (docs/reference/consistency.md):
   strong            every write that had ended before
   causal            all that the session has written or seen, and what led to it
   read-your-writes  the writes of the session

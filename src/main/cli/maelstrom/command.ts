@@ -102,7 +102,7 @@ export function maelstromCommand(finish: Finish): Command {
       'after',
       `
 Maelstrom starts one process per node. Nothing is kept on disk: the workbench never restarts a node.
-See docs/maelstrom.md.
+See docs/reference/maelstrom.md.
 
 Examples:
   $ ./maelstrom test -w lin-kv --bin "$(command -v node)" --node-count 5 --nemesis partition -- "$QUORATE/out/main/cli.js" maelstrom lin-kv

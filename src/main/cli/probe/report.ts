@@ -1,4 +1,4 @@
-/** Formats a consistency test as text, and as JSON according to docs/json.md. */
+/** Formats a consistency test as text, and as JSON according to docs/reference/json.md. */
 import type { ClusterInfo } from '../../../contract/clusters'
 import {
   checkCommandOf,

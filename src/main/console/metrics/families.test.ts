@@ -142,5 +142,5 @@ it('exports each metric that the dashboard uses, and the documents list them all
   const names = FAMILIES.map(({ name }) => name).sort()
   expect(namesIn('resources/grafana-dashboard.json').length).toBeGreaterThan(10)
   expect(names).toEqual(expect.arrayContaining(namesIn('resources/grafana-dashboard.json')))
-  expect(namesIn('docs/metrics.md')).toEqual(names)
+  expect(namesIn('docs/reference/metrics.md')).toEqual(names)
 })

@@ -24,7 +24,7 @@ const JOURNALS = new WeakMap<object, Journal>()
 
 const invariant = (name: string, begin: (journal: Journal, nodes: readonly Node[]) => Check): Invariant<Machine> => ({
   name,
-  source: 'docs/protocols/multi-primary.md',
+  source: 'docs/internals/protocols/multi-primary.md',
   begin: ({ nodes }) => {
     const journal = JOURNALS.get(nodes) ?? new Journal()
     JOURNALS.set(nodes, journal)

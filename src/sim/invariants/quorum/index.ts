@@ -22,7 +22,7 @@ const invariant = (
   begin: (disks: Disks, nodes: readonly Node[]) => InvariantCheck<Machine>,
 ): Invariant<Machine> => ({
   name,
-  source: 'docs/protocols/quorum.md',
+  source: 'docs/internals/protocols/quorum.md',
   begin: (world) => begin(Disks.of(world), world.nodes),
 })
 const always = (check: (node: Node) => string | null): InvariantCheck<Machine> => ({

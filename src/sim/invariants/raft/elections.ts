@@ -43,7 +43,7 @@ export const electionSafety = whenElected(
 /** A leader is elected from those that keep the data: no witness, no learner, no one who is out. */
 export const leaderHoldsData = whenElected(
   'Leader Holds Data',
-  'docs/protocols/raft.md, witnesses',
+  'docs/internals/protocols/raft.md, witnesses',
   () =>
     ({ id, machine: { inspect } }) => {
       const { members, outgoing } = inspect.configuration

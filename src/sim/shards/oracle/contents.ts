@@ -4,7 +4,7 @@ import { slotOf, SLOTS, type ShardMachine } from '../../../core/shards'
 import type { Operation, Transaction, TransactionWrite } from '../../../core/statemachine'
 import type { ShardCluster } from '../cluster'
 
-export const SOURCE = 'docs/simulator.md, shards'
+export const SOURCE = 'docs/internals/simulator.md, shards'
 
 /** A key, a counter and a queue of one name are different things. */
 export type Name = `${'key' | 'counter' | 'queue'} ${string}`

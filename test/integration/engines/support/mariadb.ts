@@ -25,7 +25,7 @@ const SMALL = [
   '--innodb-flush-log-at-trx-commit=0',
   '--debug-no-sync',
 ]
-const README = path.join(import.meta.dirname, '../../../../src/main/console/engines/drivers/mariadb/README.md')
+const README = path.join(import.meta.dirname, '../../../../docs/reference/engines/mariadb.md')
 
 /** The commands of the README that begin so. */
 export const commandsOfReadme = (start: string): string =>

@@ -20,9 +20,7 @@ export const MONITOR = { user: 'quorate', password: 'change-me' }
 export const CANARY = { user: 'quorate_canary', password: 'change-me-too' }
 /** The commands that the README tells users to paste. */
 export const [CREATE_MONITOR = '', ...CREATE_CANARY] =
-  readFileSync('src/main/console/engines/drivers/postgres/README.md', 'utf8').match(
-    /(?<=^ {4})(CREATE|GRANT) .*;$/gm,
-  ) ?? []
+  readFileSync('docs/reference/engines/postgres.md', 'utf8').match(/(?<=^ {4})(CREATE|GRANT) .*;$/gm) ?? []
 
 interface Layout {
   readonly isPlain?: boolean

@@ -22,10 +22,7 @@ export const LENIENT_MS = 120_000
 /** A write that takes longer counts as blocked. */
 const WRITE_SECONDS = '2'
 
-const README = readFileSync(
-  new URL('../../../../src/main/console/engines/drivers/redis/README.md', import.meta.url),
-  'utf8',
-)
+const README = readFileSync(new URL('../../../../docs/reference/engines/redis.md', import.meta.url), 'utf8')
 
 export const monitorOf = (kind: 'Server' | 'Sentinel' | 'Cluster' | 'Canary'): string =>
   `user ${present(new RegExp(`- ${kind}: \`ACL SETUSER (.*)\``).exec(README)?.[1], 'the README has the command').replace('PASSWORD', MONITOR.password)}`

@@ -336,7 +336,7 @@ export default {
       write: 'How many members must hold a write before it is acknowledged.',
       index: 'The leader asks a quorum before it answers a linearizable read.',
       lease:
-        'The leader answers alone while its lease holds. This trusts the members’ clocks to the bound in docs/protocols.',
+        'The leader answers alone while its lease holds. This trusts the members’ clocks to the bound in docs/internals/protocols.',
       forwarding: 'Members that do not lead pass commands and reads on to the one that does.',
       prefer:
         'Choose members in order: the first leads where it can, the others stand for election later. After a start of the cluster leadership is handed to it. One that comes back does not take over at once: leadership stays where it is until the next election or hand-over.',
