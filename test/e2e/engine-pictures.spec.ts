@@ -1,6 +1,5 @@
 /**
  * Every page of each real engine, healthy and with one member killed: `npm run e2e -- engine-pictures`.
- * docs/reference/engines shows some of them.
  */
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'

@@ -2,16 +2,13 @@
  * A real Patroni with its PostgreSQL servers and its etcd becomes one cluster in the window, gets a canary, and is
  * failed over.
  */
-import { readFileSync } from 'node:fs'
 import type { Page } from '@playwright/test'
 import { MONITOR, PatroniCluster, patroniInstalled } from '../integration/engines/support/patroni'
 import { PATIENCE_MS } from '../integration/engines/support/servers'
 import { expect, test } from './support'
 import { accessibilityOf, goTo, inBothThemes, openCluster, sentence } from './support/story'
+import { CREATE_CANARY } from '../integration/engines/support/postgres'
 
-/** The statements that the README tells users to paste. */
-const CANARY_GRANTS =
-  readFileSync('docs/reference/engines/postgres.md', 'utf8').match(/^ {4}(CREATE|GRANT) .*quorate_canary.*$/gm) ?? []
 const PATIENT = { timeout: PATIENCE_MS }
 
 async function paste(page: Page, address: string): Promise<void> {
@@ -55,7 +52,7 @@ test('a stack is one cluster, with one margin and one incident', async ({ quorat
     await page.getByRole('button', { name: 'Count that in the margin' }).click()
     await expect(sentence(page)).toContainText('Losing one member of dcs, which it depends on, stops writes.')
 
-    await cluster.sql(leader, CANARY_GRANTS.join('\n'))
+    await cluster.sql(leader, CREATE_CANARY.join('\n'))
     await page.getByRole('button', { name: 'Actions for shop' }).click()
     await page.getByRole('menuitem', { name: 'Canary…' }).click()
     const dialog = page.getByRole('dialog')

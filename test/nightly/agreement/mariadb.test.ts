@@ -1,7 +1,7 @@
 import { createConnection, type Connection } from 'mysql2/promise'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import {
-  commandsOfReadme,
+  grantOfGuide,
   hasMariadb,
   MariadbCluster,
   MONITOR,
@@ -99,7 +99,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [
   {
     name: 'a global lock waits for a long write',
     async arrange(cluster) {
-      await cluster.sql(1, commandsOfReadme('GRANT PROCESS'))
+      await cluster.sql(1, grantOfGuide('GRANT PROCESS'))
       // A global right reaches only new sessions.
       await cluster.sql(1, `KILL USER ${MONITOR.user}`)
       await cluster.hold(1, 'LOCK TABLES shop.orders WRITE')

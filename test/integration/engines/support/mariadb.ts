@@ -1,10 +1,10 @@
 /** Three servers of MariaDB on loopback, and a primary with two replicas made of them. */
-import { existsSync, readFileSync } from 'node:fs'
-import path from 'node:path'
+import { existsSync } from 'node:fs'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
+import { grantsOf } from './grants'
 
 export const hasMariadb = (): boolean => installed('mariadb-server', 'mariadbd', 'mariadb', 'mariadb-install-db')
 
@@ -25,13 +25,10 @@ const SMALL = [
   '--innodb-flush-log-at-trx-commit=0',
   '--debug-no-sync',
 ]
-const README = path.join(import.meta.dirname, '../../../../docs/reference/engines/mariadb.md')
 
-/** The commands of the README that begin so. */
-export const commandsOfReadme = (start: string): string =>
-  [...readFileSync(README, 'utf8').matchAll(/`([^`]+;)`/g)]
-    .flatMap(([, command = '']) => (command.startsWith(start) ? [command.replace('PASSWORD', MONITOR.password)] : []))
-    .join('\n')
+/** Returns the guide's statement that begins with `start`. */
+export const grantOfGuide = (start: string): string =>
+  grantsOf('MariaDB', new RegExp(`^${start}`), MONITOR.password).join('\n')
 
 export class MariadbServers {
   readonly servers = new Servers('mariadb', 'mysql')
@@ -215,7 +212,7 @@ export class MariadbCluster extends MariadbServers {
     for (const n of NUMBERS) await cluster.untilStatus(n, 'Slaves_connected', '0')
     await cluster.sql(
       1,
-      `SET GLOBAL read_only = 0; ${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${commandsOfReadme('GRANT REPLICATION')} ${SHOP};
+      `SET GLOBAL read_only = 0; ${COPIER}; ${grantOfGuide('CREATE USER quorate ')} ${grantOfGuide('GRANT SLAVE')} ${grantOfGuide('GRANT REPLICATION')} ${SHOP};
       SET GLOBAL rpl_semi_sync_master_timeout = ${PATIENCE_MS}, rpl_semi_sync_master_enabled = 1`,
     )
     for (const n of [2, 3]) await cluster.follow(n, 1)

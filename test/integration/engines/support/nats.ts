@@ -17,7 +17,7 @@ export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 export const [APP, SMALL, ADMIN] = ['app', 'small', 'admin']
 /** Without a leader, nobody answers a request. */
 const REQUEST_MS = 3_000
-/** The rights of the README. */
+/** The privileges of the guide. */
 const ACCOUNTS = `accounts {
   APP { jetstream: enabled, users: [{ user: ${APP}, password: ${APP} }] }
   SMALL { jetstream: { max_file: 300KB, max_mem: 0 }, users: [{ user: ${SMALL}, password: ${SMALL} }] }

@@ -1,11 +1,12 @@
 /** A real PostgreSQL on loopback: the primary p1 and its standbys p2 and p3. */
-import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { appendFileSync, existsSync, readdirSync } from 'node:fs'
 import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { PATIENCE_MS, Servers } from './servers'
 import { chosenPrograms } from './versions'
+import { grantsOf } from './grants'
 
 const VERSIONS = '/usr/lib/postgresql'
 const NEWEST = existsSync(VERSIONS)
@@ -18,9 +19,8 @@ export const NAMES = ['p1', 'p2', 'p3'] as const
 export type Name = (typeof NAMES)[number]
 export const MONITOR = { user: 'quorate', password: 'change-me' }
 export const CANARY = { user: 'quorate_canary', password: 'change-me-too' }
-/** The commands that the README tells users to paste. */
-export const [CREATE_MONITOR = '', ...CREATE_CANARY] =
-  readFileSync('docs/reference/engines/postgres.md', 'utf8').match(/(?<=^ {4})(CREATE|GRANT) .*;$/gm) ?? []
+const CREATE_MONITOR = grantsOf('PostgreSQL', /^CREATE ROLE quorate /, MONITOR.password).join('')
+export const CREATE_CANARY = grantsOf('PostgreSQL', /quorate_canary.*;$/, CANARY.password)
 
 interface Layout {
   readonly isPlain?: boolean

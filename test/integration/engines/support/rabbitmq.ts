@@ -169,7 +169,7 @@ export class RabbitMq {
     }
     await start(NODES[0])
     await Promise.all(NODES.slice(1).map(start))
-    // The rights of the README.
+    // The privileges of the guide.
     await this.api('PUT', `users/${MONITOR.user}`, { password: MONITOR.password, tags: 'monitoring' })
     await this.api('PUT', 'vhosts/shop')
     for (const vhost of ['%2F', 'shop'])

@@ -1,15 +1,14 @@
 /**
  * Servers and sentinels of Redis, named by their addresses. Each has a password, and the monitoring user of the
- * engine's README.
+ * guide.
  */
-import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
-import { present } from '../../../../src/core/base'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
 import { chosenPrograms } from './versions'
+import { grantsOf } from './grants'
 
 export const redisInstalled = (): boolean =>
   installed('redis-server redis-sentinel', 'redis-server', 'redis-sentinel', 'redis-cli')
@@ -22,10 +21,16 @@ export const LENIENT_MS = 120_000
 /** A write that takes longer counts as blocked. */
 const WRITE_SECONDS = '2'
 
-const README = readFileSync(new URL('../../../../docs/reference/engines/redis.md', import.meta.url), 'utf8')
+const ACL_PATTERNS = {
+  Server: /^ACL .*\+psubscribe/,
+  Sentinel: /^ACL .*\+sentinel\|/,
+  Cluster: /^ACL .*\+cluster\|/,
+  Canary: /^ACL .*canary/,
+}
 
-export const monitorOf = (kind: 'Server' | 'Sentinel' | 'Cluster' | 'Canary'): string =>
-  `user ${present(new RegExp(`- ${kind}: \`ACL SETUSER (.*)\``).exec(README)?.[1], 'the README has the command').replace('PASSWORD', MONITOR.password)}`
+/** Returns the guide's ACL as a line of the configuration file. */
+export const monitorOf = (kind: keyof typeof ACL_PATTERNS): string =>
+  grantsOf('Redis', ACL_PATTERNS[kind], MONITOR.password).join('').replace('ACL SETUSER', 'user')
 
 export const portOf = (name: string): string => name.slice(name.indexOf(':') + 1)
 export const freeNames = async (count: number): Promise<string[]> =>
