@@ -87,12 +87,25 @@ const workersShareChunks: Plugin = {
   },
 }
 
+/** Libraries try to load optional native add-ons, and would look for them outside the package. */
+const withoutAddons: Plugin = {
+  name: 'quorate:without-addons',
+  enforce: 'pre',
+  resolveId: {
+    filter: { id: /^(cpu-features|bufferutil|utf-8-validate)$|\.node$/ },
+    handler: (id) => `\0absent:${path.basename(id)}.cjs`,
+  },
+  load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
+}
+
 const main = {
-  plugins: [bundleSingleFiles()],
+  plugins: [withoutAddons, bundleSingleFiles()],
   build: {
     target: NODE_TARGET,
-    // Schemas are small and on the way to the first paint: bundled. Everything else stays a package.
-    externalizeDeps: { exclude: ['valibot'] },
+    // Only `dependencies` stay packages, which is better-sqlite3 with its native module. All other libraries are
+    // bundled.
+    externalizeDeps: true,
+    license: { fileName: 'licences.md' },
     rolldownOptions: {
       checks,
       input: present(mainEntries),

@@ -11,6 +11,9 @@ import { say } from './setup/say.mjs'
 
 const INPUTS = [
   'src',
+  // The window bundles the manual.
+  'docs/guide',
+  'docs/reference',
   'electron.vite.config.ts',
   'package.json',
   'package-lock.json',
@@ -25,7 +28,7 @@ function* filesUnder(entry) {
   if (stat === undefined) return
   if (!stat.isDirectory()) return yield { file: entry, stat }
   for (const name of readdirSync(entry).sort()) {
-    if (!name.endsWith('.test.ts') && !name.endsWith('.md')) yield* filesUnder(path.join(entry, name))
+    if (!name.endsWith('.test.ts')) yield* filesUnder(path.join(entry, name))
   }
 }
 

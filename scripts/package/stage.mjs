@@ -1,5 +1,5 @@
 // Lays out what a package holds beside Electron. Reads the build in out/, and changes nothing there.
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'vite'
@@ -8,25 +8,14 @@ import { manPage } from './man-page.mjs'
 
 export const manifest = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
 
-const SHARING_CHUNKS = ['console', 'cli', 'sim-worker']
-/** The first is on the way to the first paint; the others are copied to hosts. */
-const SINGLE_FILES = ['index', 'agent', 'keeper', 'entrance']
+const SHARING_CHUNKS = ['index', 'console', 'cli', 'sim-worker']
+/** These are copied to hosts. */
+const SINGLE_FILES = ['agent', 'keeper', 'entrance']
 const LICENCES = 'licences.md'
 
-/** Libraries try to load optional native add-ons, and would look for them outside the package. */
-const withoutAddons = {
-  name: 'quorate:without-addons',
-  enforce: 'pre',
-  resolveId: {
-    filter: { id: /^(cpu-features|bufferutil|utf-8-validate)$|\.node$/ },
-    handler: (id) => `\0absent:${path.basename(id)}.cjs`,
-  },
-  load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
-}
-
 /**
- * Bundles the libraries in, so that only code that can run is packed. Our functions and classes keep their names, for
- * stack traces.
+ * Minifies the build, and bundles in the JavaScript of better-sqlite3: a package has no node_modules. Functions and
+ * classes keep their names, for stack traces.
  */
 const bundle = (names, outDir) =>
   build({
@@ -34,7 +23,6 @@ const bundle = (names, outDir) =>
     configFile: false,
     logLevel: 'error',
     publicDir: false,
-    plugins: [withoutAddons],
     ssr: { noExternal: true, external: ['electron'] },
     define: { __dirname: 'import.meta.dirname' },
     build: {
@@ -82,6 +70,7 @@ export async function stage(folder, electron) {
 
   const licences = [
     readFileSync(inRoot('LICENSE'), 'utf8'),
+    readFileSync(inRoot('out', 'main', LICENCES), 'utf8'),
     ...['main', 'renderer'].map((part) => take(at(`app/out/${part}/${LICENCES}`))),
   ].join('\n')
   put(at(`beside/${LICENCES}`), licences)
@@ -91,6 +80,7 @@ export async function stage(folder, electron) {
     at('beside/better_sqlite3.node'),
   )
   cpSync(inRoot('resources', 'grafana-dashboard.json'), at('beside/grafana-dashboard.json'))
+  for (const page of globSync('docs/**/*.md', { cwd: inRoot() })) cpSync(inRoot(page), at(`beside/${page}`))
   if (process.platform !== 'linux') return
 
   put(at('usr/share/doc/quorate/copyright'), licences)

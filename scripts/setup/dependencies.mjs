@@ -32,7 +32,18 @@ function upToDate() {
 
 async function install() {
   if (upToDate()) return
-  const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
+  // Under `prepare`, npm would inherit the options of the user's own command, such as --global and --omit.
+  const args = [
+    'ci',
+    '--global=false',
+    '--dry-run=false',
+    '--include=dev',
+    '--include=optional',
+    '--ignore-scripts',
+    '--no-audit',
+    '--no-fund',
+    '--loglevel=error',
+  ]
   const result = await withProgress('Installing dependencies from the lockfile', () =>
     run('npm', args, { cwd: inRoot() }),
   )

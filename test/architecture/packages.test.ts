@@ -5,10 +5,11 @@ interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>
   readonly devDependencies: Readonly<Record<string, string>>
   readonly optionalDependencies: Readonly<Record<string, string>>
+  readonly allowScripts: Readonly<Record<string, boolean>>
 }
 interface Lockfile {
   readonly packages: Readonly<
-    Record<string, { readonly resolved?: string; readonly integrity?: string; readonly link?: boolean }>
+    Record<string, { readonly resolved?: string; readonly integrity?: string; readonly hasInstallScript?: boolean }>
   >
 }
 
@@ -26,6 +27,13 @@ describe('packages', () => {
     expect(entries.length).toBeGreaterThan(100)
     expect(entries.filter(([, { resolved }]) => resolved !== undefined).map(([name]) => name)).toEqual([])
     expect(entries.filter(([, { integrity }]) => integrity === undefined).map(([name]) => name)).toEqual([])
+  })
+
+  it('run no install script', () => {
+    const scripted = Object.entries(lockfile.packages)
+      .filter(([name, { hasInstallScript }]) => name !== '' && hasInstallScript)
+      .map(([name]) => [name.split('node_modules/').at(-1), false])
+    expect(manifest.allowScripts).toEqual(Object.fromEntries(scripted))
   })
 
   it('are all used by what ships', () => {

@@ -46,9 +46,11 @@ it('holds only what runs, and what a desktop needs', () => {
     'app.asar',
     'apparmor-profile',
     'better_sqlite3.node',
+    'docs',
     'grafana-dashboard.json',
     'licences.md',
   ])
+  expect(existsSync(path.join(resources, 'docs/guide/README.md'))).toBe(true)
   // From the .deb: a small system may be set to install no manuals.
   execFileSync('sh', ['-c', 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/share', trial.deb], { cwd: trial.folder })
   const shared = (name: string) => readFileSync(path.join(trial.folder, 'usr/share', name))

@@ -1,0 +1,93 @@
+/** Starts the desktop app: the ordered setup that must precede Electron's `ready`, and the lifecycle events. */
+import { chmodSync, mkdirSync } from 'node:fs'
+import path from 'node:path'
+import { app, dialog } from 'electron'
+import { Desktop } from './app'
+import { readArguments } from './arguments'
+import { openErrorLog } from './error-log'
+import type { ErrorLog } from './error-log'
+import { registerAppScheme } from './scheme'
+import { hardenEverything } from './security'
+import { isPackaged, LINK_SCHEME, findDeepLink } from '../installed'
+
+const EXIT_NO_DATA_FOLDER = 73
+const EXIT_INTERNAL_ERROR = 70
+
+/** Creates the data directory, accessible to its owner only. Chromium's caches go into a subdirectory. */
+function prepareDataDirectory(requestedDirectory: string | null): string {
+  const directory = requestedDirectory ?? app.getPath('userData')
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 })
+    chmodSync(directory, 0o700)
+  } catch (error) {
+    dialog.showErrorBox(
+      'Quorate',
+      `The data folder ${directory} cannot be used: ${error instanceof Error ? error.message : String(error)}`,
+    )
+    app.exit(EXIT_NO_DATA_FOLDER)
+  }
+  // The single-instance lock is stored here too, so one app runs per data directory.
+  app.setPath('userData', directory)
+  app.setPath('sessionData', path.join(directory, 'chromium'))
+  app.setPath('crashDumps', path.join(directory, 'crashes'))
+  return directory
+}
+
+/** Logs unexpected errors. An uncaught exception exits the app, so that it does not continue in an undefined state. */
+function installCrashHandlers(log: ErrorLog): void {
+  process.on('uncaughtException', (error) => {
+    log.write('uncaught exception', error)
+    console.error(error)
+    app.exit(EXIT_INTERNAL_ERROR)
+  })
+  process.on('unhandledRejection', (reason) => log.write('unhandled rejection', reason))
+}
+
+/**
+ * Runs the network service in the main process. The page loads nothing from a network, so a separate process adds no
+ * protection (ADR 26).
+ */
+function runNetworkInMain({ commandLine } = app): void {
+  commandLine.appendSwitch(
+    'enable-features',
+    [commandLine.getSwitchValue('enable-features'), 'NetworkServiceInProcess2'].filter(Boolean).join(),
+  )
+}
+
+/** @param out the build's `out` folder */
+export function runDesktop(out: string): void {
+  const { dataDirectory: requestedDirectory, firstCluster } = readArguments(process.argv.slice(1), process.cwd())
+  const dataDirectory = prepareDataDirectory(requestedDirectory)
+  if (!app.requestSingleInstanceLock()) {
+    app.quit()
+    return
+  }
+  const log = openErrorLog(dataDirectory)
+  installCrashHandlers(log)
+  runNetworkInMain()
+  registerAppScheme()
+  hardenEverything(log)
+  let firstLink = findDeepLink(process.argv)
+  let openLink = (link: string | null): void => void (firstLink = link)
+  // On macOS the link that launches the app arrives before `ready`.
+  app.on('open-url', (event, url) => {
+    event.preventDefault()
+    openLink(findDeepLink([url]))
+  })
+  // On Linux and macOS the package registers the scheme.
+  if (isPackaged && process.platform === 'win32') app.setAsDefaultProtocolClient(LINK_SCHEME)
+  // `ready` fires only after the entry module is evaluated, so it must not be awaited at the top level.
+  void app.whenReady().then(() => {
+    // Opening a link never starts a cluster, not even the sandbox of the first start.
+    const desktop = new Desktop({ out, dataDirectory, firstCluster: firstCluster && firstLink === null, log })
+    openLink = (link) => (link === null ? desktop.show() : desktop.openLink(link))
+    app.on('second-instance', (_event, argv) => openLink(findDeepLink(argv)))
+    app.on('activate', () => desktop.show())
+    app.on('before-quit', (event) => desktop.beforeQuit(event))
+    app.on('window-all-closed', () => {
+      if (process.platform !== 'darwin') app.quit()
+    })
+    desktop.start()
+    if (firstLink !== null) desktop.openLink(firstLink)
+  })
+}
