@@ -1,132 +1,78 @@
-// npm run bench -- start [--runs N]: the installed package from its start to a window that shows the leader of 3 nodes,
-// in turns with an empty window of the same Electron; then the memory of all processes. Prints JSON. The first run
-// creates the cluster; the others find it.
+// npm run bench -- start [--only sandbox|attached|commands] [--runs N] [--deb FILE]: the start of the installed
+// package, against the same Electron with an empty app. Prints JSON. --deb measures a package that was built before.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync } from 'node:fs'
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { familyOf, readOf } from '../scripts/package/processes.mjs'
+import { runnerImport } from 'vite'
 import { openTrial } from '../scripts/package/trial.mjs'
 import { startDisplay } from '../scripts/setup/display.mjs'
 import { runStep, SetupFailure } from '../scripts/setup/failure.mjs'
 import { inRoot } from '../scripts/setup/places.mjs'
 import { prepareDesktop, prepareTests } from '../scripts/setup/steps.mjs'
+import { measureCommands } from './start/commands.mjs'
+import { measureWindow } from './start/window.mjs'
 
-const BUDGET = { pssMegabytes: 350, firstPaintRatio: 1.2, usableRatio: 1.8 }
-const RUN_TIMEOUT_MS = 90_000
-const SETTLE_MS = 10_000
+const ROWS = {
+  /** A local cluster of 3 nodes, which the first run creates. */
+  sandbox: (stage) => measureWindow(stage, [], { pssMegabytes: 350, firstPaintRatio: 1.2, usableRatio: 1.8 }),
+  /** One attached cluster and no sandbox. */
+  attached: (stage) =>
+    withAttachedEtcd(stage.trial, 'attached', async (args, stopConsole) => {
+      await stopConsole()
+      return measureWindow(stage, args, { usableRatio: 2, memoryRatio: 1.4 })
+    }),
+  /** `--version`, and `status` against a running console. */
+  commands: (stage) =>
+    withAttachedEtcd(stage.trial, 'commands', (args) =>
+      measureCommands(stage, args, { versionRatio: 1.5, statusRatio: 2.5 }),
+    ),
+}
 
-const rounded = (value) => Math.round(value * 100) / 100
-const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]
-const kindOf = (command) =>
-  /--utility-sub-type=(\w+)/.exec(command)?.[1] ??
-  /--type=(\S+)/.exec(command)?.[1] ??
-  (command.startsWith('/bin/sh') ? 'reaper' : 'main')
+/** Runs `measure` while a console, with its data in the folder `name`, observes a real etcd of 3 members. */
+async function withAttachedEtcd(trial, name, measure) {
+  const { module } = await runnerImport(inRoot('test', 'integration', 'support', 'etcd-cluster.ts'))
+  const etcd = await module.EtcdTestCluster.start({ isCalm: true })
+  const args = ['--data', path.join(trial.home, name)]
+  const serve = trial.start(['serve', '--no-sandbox-cluster', ...args])
+  const stopConsole = () => (serve.child.kill(), serve.ended)
+  try {
+    await Promise.race([once(serve.child.stdout, 'data'), serve.ended])
+    const { code, stderr } = await trial.start([
+      'cluster',
+      'attach',
+      `etcd://${etcd.endpoints.join()}`,
+      'orders',
+      ...args,
+    ]).ended
+    if (code !== 0) throw new Error(`etcd was not attached: ${stderr}`)
+    return await measure(args, stopConsole)
+  } finally {
+    await stopConsole()
+    await etcd.close()
+  }
+}
 
 /**
- * Proportional set size: what several processes share is counted once. `fileMegabytes` of it are mapped files,
- * Electron's code above all.
+ * Copies Electron to a place that the ordinary user may read. The result makes a script of start/ the whole app of that
+ * copy, and returns the executable.
  */
-function memoryOf(pid) {
-  const megabytes = (some, field) =>
-    rounded(
-      some.reduce(
-        (sum, each) =>
-          sum + Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readOf(each.pid, 'smaps_rollup'))?.[1]) / 1024,
-        0,
-      ),
-    )
-  const figures = (some) => ({
-    processes: some.length,
-    pssMegabytes: megabytes(some, 'Pss'),
-    fileMegabytes: megabytes(some, 'Pss_File'),
-  })
-  const family = familyOf(pid)
-  return {
-    ...figures(family),
-    byKind: Object.fromEntries(
-      [...Map.groupBy(family, ({ command }) => kindOf(command))].map(([kind, some]) => [kind, figures(some)]),
-    ),
-  }
-}
-
-async function measureStart(start, isWeighed) {
-  const startedAtMs = Date.now()
-  const { child, said, ended } = start()
-  const timer = setTimeout(() => child.kill('SIGKILL'), RUN_TIMEOUT_MS)
-  await Promise.race([once(child.stdout, 'data'), ended])
-  if (said.stdout === '') throw new Error(`The window reported nothing: ${said.stderr.slice(-500)}`)
-  const memory = isWeighed ? await sleep(SETTLE_MS).then(() => memoryOf(child.pid)) : null
-  child.kill()
-  await ended
-  clearTimeout(timer)
-  return {
-    ...Object.fromEntries(
-      Object.entries(JSON.parse(said.stdout)).map(([name, atMs]) => [name.replace('At', ''), atMs - startedAtMs]),
-    ),
-    memory,
-  }
-}
-
-/** Returns the command of the empty window, in a place that the ordinary user may read. */
-function layOutEmpty(electron, trial) {
+function copyElectron(electron, trial) {
   const folder = path.join(trial.folder, 'empty')
+  const app = path.join(folder, 'resources', 'app')
   cpSync(electron.dist, folder, { recursive: true })
-  cpSync(inRoot('bench', 'start', 'empty-window.mjs'), path.join(folder, 'window.mjs'))
-  execFileSync('chmod', ['-R', 'go+rX', folder])
   execFileSync('cp', ['-p', path.join(trial.app, 'chrome-sandbox'), folder])
-  return [path.join(folder, 'electron'), path.join(folder, 'window.mjs')]
-}
-
-async function measure(runs, electron, trial, env) {
-  const switches = trial.hasSandbox ? [] : ['--no-sandbox']
-  const [file, script] = layOutEmpty(electron, trial)
-  // Else the first flush of a node waits for the files that were just copied.
-  execFileSync('sync')
-  const rounds = []
-  for (let run = 0; run <= runs; run++) {
-    const empty = await measureStart(() => trial.start([...switches, script], { env, file }), run === runs)
-    const own = await measureStart(() => trial.start([...switches, '--report-start'], { env }), run === runs)
-    console.error(
-      `run ${run}: empty window ${empty.firstPaintMs} ms, first paint ${own.firstPaintMs} ms, usable ${own.usableMs} ms`,
-    )
-    rounds.push({ ...own, emptyMs: empty.firstPaintMs, emptyMemory: empty.memory })
-  }
-  const all = (name) => rounds.slice(1).map((each) => each[name])
-  const [emptyMs, firstPaintMs, shellMs, usableMs] = ['emptyMs', 'firstPaintMs', 'shellMs', 'usableMs'].map((name) =>
-    median(all(name)),
-  )
-  const { memory: idle, emptyMemory } = rounds.at(-1)
-  const figures = {
-    pssMegabytes: idle.pssMegabytes,
-    firstPaintRatio: rounded(firstPaintMs / emptyMs),
-    usableRatio: rounded(usableMs / emptyMs),
-  }
-  return {
-    electron: electron.version,
-    cpus: os.cpus().length,
-    installed: trial.whyNot === null,
-    sandbox: trial.hasSandbox,
-    firstRunMs: rounds[0].usableMs,
-    firstPaintMs,
-    shellMs,
-    usableMs: {
-      median: usableMs,
-      min: Math.min(...all('usableMs')),
-      max: Math.max(...all('usableMs')),
-      runs: all('usableMs'),
-    },
-    idle,
-    emptyWindow: { firstPaintMs: emptyMs, ...emptyMemory },
-    budgets: Object.fromEntries(
-      Object.entries(BUDGET).map(([name, budget]) => [
-        name,
-        { measured: figures[name], budget, met: figures[name] <= budget },
-      ]),
-    ),
+  return (main) => {
+    rmSync(app, { recursive: true, force: true })
+    mkdirSync(app)
+    cpSync(inRoot('bench', 'start', main), path.join(app, main))
+    writeFileSync(path.join(app, 'package.json'), JSON.stringify({ name: 'empty', main }))
+    execFileSync('chmod', ['-R', 'go+rX', folder])
+    // Otherwise the first flush of the app waits for the files that were just copied.
+    execFileSync('sync')
+    return path.join(folder, 'electron')
   }
 }
 
@@ -134,14 +80,34 @@ async function measure(runs, electron, trial, env) {
 console.log = console.error
 await runStep(async () => {
   if (process.platform !== 'linux') throw new SetupFailure('This benchmark measures the .deb.', 'run it on Linux.')
-  const { values } = parseArgs({ options: { runs: { type: 'string', default: '5' } } })
+  const { values } = parseArgs({
+    options: {
+      only: { type: 'string', multiple: true, default: Object.keys(ROWS) },
+      runs: { type: 'string', default: '5' },
+      deb: { type: 'string' },
+    },
+  })
+  const unknown = values.only.find((name) => !Object.hasOwn(ROWS, name))
+  if (unknown !== undefined)
+    throw new SetupFailure(`There is no row ${unknown}.`, `give --only one of ${Object.keys(ROWS).join(', ')}.`)
   await prepareTests()
-  const [electron, trial, screen] = [await prepareDesktop(), await openTrial(), await startDisplay()]
+  const [electron, trial, screen] = [await prepareDesktop(), await openTrial(values.deb), await startDisplay()]
   if (trial.whyNot !== null) console.error(`Measuring the unpacked files: ${trial.whyNot}.`)
   try {
-    process.stdout.write(
-      `${JSON.stringify(await measure(Math.max(1, Number(values.runs)), electron, trial, { DISPLAY: screen.display }), null, 2)}\n`,
-    )
+    const stage = {
+      trial,
+      runs: Math.max(1, Number(values.runs)),
+      env: { DISPLAY: screen.display },
+      emptyApp: copyElectron(electron, trial),
+    }
+    const result = {
+      electron: electron.version,
+      cpus: os.cpus().length,
+      installed: trial.whyNot === null,
+      chromiumSandbox: trial.hasSandbox,
+    }
+    for (const name of values.only) result[name] = await ROWS[name](stage)
+    process.stdout.write(`${JSON.stringify(result, null, 2)}\n`)
   } finally {
     await trial.close()
     screen.stop()

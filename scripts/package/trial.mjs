@@ -60,22 +60,28 @@ function follow(file, args, options) {
   return { child, said, ended: once(child, 'close').then(([code, signal]) => ({ code: code ?? signal, ...said })) }
 }
 
+async function buildDeb(folder) {
+  const built = await run(process.execPath, [inRoot('scripts', 'package.mjs'), 'deb', '--fast', '--output', folder])
+  if (built.code !== 0) throw new Error(`The package was not built:\n${built.text}`)
+  return path.join(
+    folder,
+    readdirSync(folder).find((name) => name.endsWith('.deb')),
+  )
+}
+
 /**
  * Never touches a Quorate that is installed. Where this one cannot be, the files of the .deb are unpacked, and `whyNot`
  * tells why.
+ *
+ * @param {string} [builtDeb] a package that was built before
  */
-export async function openTrial() {
+export async function openTrial(builtDeb) {
   // Root's own temporary folder may be closed to others.
   const folder = mkdtempSync(path.join(isRoot() ? '/tmp' : os.tmpdir(), 'quorate-trial-'))
   const drop = () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
   process.once('exit', drop)
   chmodSync(folder, 0o755)
-  const built = await run(process.execPath, [inRoot('scripts', 'package.mjs'), 'deb', '--fast', '--output', folder])
-  if (built.code !== 0) throw new Error(`The package was not built:\n${built.text}`)
-  const deb = path.join(
-    folder,
-    readdirSync(folder).find((name) => name.endsWith('.deb')),
-  )
+  const deb = builtDeb ?? (await buildDeb(folder))
   /** @type {Awaited<ReturnType<typeof install>>} */
   const { whyNot, remove } = await withLock('install', () => install(deb))
   const root = whyNot === null ? '/' : path.join(folder, 'root')
