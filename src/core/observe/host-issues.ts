@@ -42,9 +42,9 @@ const RESOURCE_RULES = [
 /** Returns the issues of hosts. An unreachable host keeps its issues: missing data is not a recovery. */
 export function hostIssuesOf(clusterId: string, hosts: readonly HostStatus[], thresholds: Thresholds): HealthIssue[] {
   const { hostClockMs } = thresholds
-  return hosts.flatMap(({ name, isReachable: answers, clock, ...shares }): HealthIssue[] => {
+  return hosts.flatMap(({ name, isReachable, clock, ...shares }): HealthIssue[] => {
     const found: HealthIssue[] = []
-    if (!answers) {
+    if (!isReachable) {
       found.push({
         key: `host-away:${name}`,
         code: 'host-away',

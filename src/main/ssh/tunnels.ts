@@ -111,12 +111,12 @@ export class Tunnels {
       return before === null ? refusal : { ...before, isBehindHost: false }
     }
     const { file, close } = listening.ok ? listening.value : { file: '', close: () => undefined }
-    const findBreak = (ms: number): Promise<SshRouteFailure | null> => this.network.findBreak(this.host, ms)
+    const findBrokenHop = (ms: number): Promise<SshRouteFailure | null> => this.network.findBreak(this.host, ms)
     return {
       via: this.host,
       file,
       dial,
-      findBrokenHop: findBreak,
+      findBrokenHop,
       close,
       get failure() {
         return failure()

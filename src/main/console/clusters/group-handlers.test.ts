@@ -11,17 +11,12 @@ import { groupHandlers, type GroupHandlersOptions } from './group-handlers'
 import { createLive } from '../live'
 
 test('the view of 10,000 queues is small, and calls tell of the others, now and in the past', async () => {
-  const onSettled = vi.fn()
-  const live = createLive({
-    nowMs: () => NOW,
-    delayMs: () => 0,
-    thresholds: () => DEFAULT_THRESHOLDS,
-    onUpdate: onSettled,
-  })
+  const onUpdate = vi.fn()
+  const live = createLive({ nowMs: () => NOW, delayMs: () => 0, thresholds: () => DEFAULT_THRESHOLDS, onUpdate })
   live.expected('c1', expectedMembers(BROKERS))
   for (const said of brokers(10_000)) live.observe(said)
   live.tick()
-  await vi.waitFor(() => expect(onSettled).toHaveBeenCalled(), 30_000)
+  await vi.waitFor(() => expect(onUpdate).toHaveBeenCalled(), 30_000)
   live.close()
   expect(toJson(live.view('c1')).length).toBeLessThan(500_000)
 

@@ -100,12 +100,12 @@ export class History {
   }
 
   status(): HistoryStatus {
-    const { diskError: trouble, replacedFileNotice: setAsideNotice } = this.writer
-    const notices = setAsideNotice === null ? [] : [setAsideNotice]
-    if (trouble === 'full') notices.push({ key: 'notice.history.disk-full', parameters: {} })
-    else if (trouble !== null)
+    const { diskError, replacedFileNotice } = this.writer
+    const notices = replacedFileNotice === null ? [] : [replacedFileNotice]
+    if (diskError === 'full') notices.push({ key: 'notice.history.disk-full', parameters: {} })
+    else if (diskError !== null)
       notices.push({ key: 'notice.history.not-writable', parameters: { file: this.options.file } })
-    return { recording: trouble === null, notices }
+    return { recording: diskError === null, notices }
   }
 
   /** Subscribes to status changes. */

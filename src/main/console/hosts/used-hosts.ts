@@ -33,7 +33,7 @@ export interface UsedHostsOptions {
   readonly onStep: ConnectionTraces['recordStep']
   readonly nowMs: () => number
   /** Called when a host reports its metrics. */
-  readonly onMetrics: (name: string, atMs: number, figures: HostFigures) => void
+  readonly onMetrics: (name: string, atMs: number, metrics: HostFigures) => void
 }
 
 interface HostUsage extends Pick<UsedHost, 'name' | 'sshConfig'> {
@@ -97,16 +97,14 @@ export class UsedHosts {
   }
 
   list(): readonly UsedHost[] {
-    return [...this.entries.values()].map(
-      ({ known, usage, reader: { transport, lastSeenAtMs: heardAtMs, metrics: figures } }) => ({
-        ...known,
-        ...configOf(usage),
-        runs: usage.runs,
-        transport,
-        heardAtMs,
-        figures,
-      }),
-    )
+    return [...this.entries.values()].map(({ known, usage, reader: { transport, lastSeenAtMs, metrics } }) => ({
+      ...known,
+      ...configOf(usage),
+      runs: usage.runs,
+      transport,
+      heardAtMs: lastSeenAtMs,
+      figures: metrics,
+    }))
   }
 
   /** Returns the status of each host of a cluster. */
@@ -114,13 +112,13 @@ export class UsedHosts {
     const used = [...this.entries.values()].filter(
       ({ usage }) => !usage.isIdle && usage.runs.some((each) => each.clusterId === clusterId),
     )
-    return used.map(({ usage: { name }, reader: { metrics: figures, unresponsiveForMs: silentForMs } }) => ({
+    return used.map(({ usage: { name }, reader: { metrics, unresponsiveForMs } }) => ({
       name,
-      isReachable: silentForMs <= HOST_UNREACHABLE_AFTER_MS,
-      clock: figures && knownOr(figures.clock, null),
-      diskShare: figures && knownOr(shareOf(figures.disk), null),
-      memoryShare: figures && knownOr(shareOf(figures.memory), null),
-      cpuShare: figures && knownOr(figures.cpuShare, null),
+      isReachable: unresponsiveForMs <= HOST_UNREACHABLE_AFTER_MS,
+      clock: metrics && knownOr(metrics.clock, null),
+      diskShare: metrics && knownOr(shareOf(metrics.disk), null),
+      memoryShare: metrics && knownOr(shareOf(metrics.memory), null),
+      cpuShare: metrics && knownOr(metrics.cpuShare, null),
     }))
   }
 
@@ -213,7 +211,7 @@ export class UsedHosts {
       reader: new HostMetricsReader({
         nowMs,
         onChange: () => this.schedulePublish(),
-        onMetrics: (figures, atMs) => onMetrics(name, atMs, figures),
+        onMetrics: (metrics, atMs) => onMetrics(name, atMs, metrics),
         connect: async () => {
           const connection = await network(sshConfig).connect(name)
           // A failure along the route is otherwise reported only for the jump host.

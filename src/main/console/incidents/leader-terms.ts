@@ -61,7 +61,7 @@ function leaderLastSeenMs(
         : [],
     ),
   )
-  const agoMs = atMs - Math.max(...links.map(({ lastSeenAtMs: heardAtMs }) => heardAtMs))
+  const agoMs = atMs - Math.max(...links.map(({ lastSeenAtMs }) => lastSeenAtMs))
   if (agoMs > INCIDENT_LIMITS.missedAfterMs) return agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
   // A killed leader may be replaced between two polls. On a closed link, even a short time without contact counts.
   const closedMs = Math.min(

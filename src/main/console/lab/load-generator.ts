@@ -122,12 +122,12 @@ export class LoadGenerator {
     const isUnexpected = this.shouldRun
     this.process = null
     this.shouldRun = false
-    const why =
+    const reason =
       this.current.reason ||
       (isUnexpected
         ? `The load generator ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`
         : '')
-    this.update({ running: false, startedAtMs: null, reason: why })
+    this.update({ running: false, startedAtMs: null, reason })
   }
 
   private handleSample(sample: LoadSample): void {

@@ -97,9 +97,7 @@ export class Cluster {
   unknownStateError(nodeIds: readonly string[] = [...this.nodes.keys()]): WrongState | null {
     const nodes = nodeIds
       .flatMap((nodeId) => this.node(nodeId) ?? [])
-      .filter(
-        ({ nodeId, isStateUnknown: isUnseen }) => isUnseen || this.latest.get(nodeId)?.reachability === 'tunnel-down',
-      )
+      .filter(({ nodeId, isStateUnknown }) => isStateUnknown || this.latest.get(nodeId)?.reachability === 'tunnel-down')
     if (nodes.length === 0) return null
     const hosts = new Set(nodes.map(({ nodeId, host }) => this.latest.get(nodeId)?.unreachedHost ?? host.name))
     const message = `The state of ${nodes.map(({ nodeId }) => nodeId).join(', ')} is unknown: the console does not reach ${[...hosts].join(', ')}.`
@@ -553,7 +551,7 @@ async function startMembers(
   } = cluster
   // Running members would not trust a new CA.
   const keepsKeys =
-    nodes.some(({ isStateUnknown: isUnseen, state }) => isUnseen || state === 'running') &&
+    nodes.some(({ isStateUnknown, state }) => isStateUnknown || state === 'running') &&
     (await findAuthority(home)) === null
   const certify: typeof ensureCredentials = keepsKeys ? () => Promise.resolve(ok(null)) : ensureCredentials
   const own = await certify(home, file.clusterId, [])
@@ -566,12 +564,12 @@ async function startMembers(
     // Nodes on an unreachable host retry on their own, and those that may already be running are adopted.
     const hostNodes = nodes.filter((node) => folders.some(({ nodeId }) => nodeId === node.nodeId))
     const mayStart =
-      credentials.ok || failedOnHostAccess(credentials) || hostNodes.some(({ isStateUnknown: isUnseen }) => isUnseen)
+      credentials.ok || failedOnHostAccess(credentials) || hostNodes.some(({ isStateUnknown }) => isStateUnknown)
     return mayStart && ['starting', 'running'].includes(cluster.phase)
       ? Promise.all(hostNodes.map((node) => node.start()))
       : [credentials]
   }
-  const wasRunning = nodes.every(({ isStateUnknown: isUnseen }) => isUnseen)
+  const wasRunning = nodes.every(({ isStateUnknown }) => isStateUnknown)
   const started = await Promise.all(
     hostsOf(file, hostOf).map(async (host) => {
       const starting = startOn(host)

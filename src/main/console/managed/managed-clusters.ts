@@ -285,8 +285,8 @@ export class ManagedClusters {
     if (entry.cluster.phase === 'stopping')
       return fail('start-failed', 'The cluster is still being stopped.', 'Start it once it has stopped.')
     if (!this.readOnlyClusters.delete(clusterId) && !entry.cluster.isIdle) return ok(null)
-    const { busyError: refusal, operation } = entry.cluster.operations
-    if (refusal !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting'))
+    const { busyError, operation } = entry.cluster.operations
+    if (busyError !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting'))
       return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
     const [persisted, started] = await Promise.all([this.saveRunning(entry, true), entry.cluster.start()])
     await resumeInterrupted(entry.cluster)
@@ -379,9 +379,9 @@ export class ManagedClusters {
   ): Promise<Result<null, NotManagedCode | TransferCode>> {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.notManaged(clusterId)
-    const { busyError: refusal, operation } = entry.cluster.operations
-    return refusal !== null && operation?.kind === 'options'
-      ? { ok: false, error: refusal }
+    const { busyError, operation } = entry.cluster.operations
+    return busyError !== null && operation?.kind === 'options'
+      ? { ok: false, error: busyError }
       : transferLeadership(entry.cluster, to, group)
   }
 

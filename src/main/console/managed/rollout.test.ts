@@ -193,8 +193,8 @@ describe('an option that members may hold differently', () => {
         { nodeId: 'n3', step: 'awaiting-quorum' },
         { nodeId: 'n1', step: 'waiting' },
       ])
-    const heard = agents.at(-1)?.received.length ?? 0
-    await expect.poll(() => agents.at(-1)?.received.length ?? 0).toBeGreaterThan(heard + 10)
+    const received = agents.at(-1)?.received.length ?? 0
+    await expect.poll(() => agents.at(-1)?.received.length ?? 0).toBeGreaterThan(received + 10)
     expect(forked(3)).toEqual(['n2'])
     await sandbox.cluster(clusterId)?.act('n1', 'start')
     await expect.poll(() => phaseOf(clusterId)).toBe('done')
@@ -288,8 +288,8 @@ describe('an option that members may hold differently', () => {
 
 describe('whom a cluster prefers to lead', () => {
   const handedTo = () =>
-    agents.flatMap(({ received: heard }) =>
-      heard.flatMap((message) =>
+    agents.flatMap(({ received }) =>
+      received.flatMap((message) =>
         message.kind === 'control' && message.control.kind === 'transfer-leadership' ? [message.control.to] : [],
       ),
     )

@@ -111,8 +111,8 @@ export class OperationRunner {
     spec: OperationSpec<Value, Code>,
   ): Promise<Result<Value, Code | HostCode | 'wrong-state'>> {
     const { kind, data = null, begin, steps = [] } = spec
-    const { current: before, busyError: refusal } = this
-    if (refusal !== null) return { ok: false, error: refusal }
+    const { current: before, busyError } = this
+    if (busyError !== null) return { ok: false, error: busyError }
     this.isStarting = true
     const pending = await this.readInterrupted()
     const conflict = (await this.options.setLock?.(true)) ?? null

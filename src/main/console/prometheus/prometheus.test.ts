@@ -144,14 +144,14 @@ it('takes lag from the member that led at each time', async () => {
         points: values.map((value, i) => [i * 1_000, value] as const),
       })),
     )
-  const tiled = async (query: string) =>
+  const queryRangeCached = async (query: string) =>
     rows(
       query.includes('written')
         ? { 'n1:1': [100, 200, 0], 'n2:1': [0, 0, 300] }
         : { 'n1:1': [0, 0, 250], 'n2:1': [90, 210, 0] },
     )
   const { series } = await backfillSeries(
-    { queryRangeCached: tiled },
+    { queryRangeCached },
     { exported, members: expectedMembers(['n1', 'n2']), selector: '' },
     { ...QUERY, metrics: ['lag-bytes'], fromMs: 0, toMs: 2_000 },
     [{ fromMs: 0, toMs: 2_000 }],

@@ -108,7 +108,7 @@ class SideRun {
 
   /** Runs all steps. `onStep` is called at the start of each. */
   async run(onStep: () => void): Promise<RunRecord> {
-    const { bench, clients, first, checks: looks } = this
+    const { bench, clients, first, checks } = this
     const deeds: Deed[] = []
     const end = (): void => {
       this.isOver = true
@@ -135,7 +135,7 @@ class SideRun {
         cluster: this.side.cluster,
         first,
         last: bench.sight(),
-        looks,
+        looks: checks,
         deeds,
         events,
         lists: [...bench.lists],

@@ -179,7 +179,7 @@ test('an endpoint that does not tell whose it is stands for a member, until it n
 })
 
 test('a first look waits for a member that has more to tell, and keeps its notes and its label', async () => {
-  const moreToTell = new Promise<void>((resolve) =>
+  const pendingUpdate = new Promise<void>((resolve) =>
     setTimeout(() => {
       answers['a:1'] = says('a', {
         members: [{ ...member('a'), notes: { group: 'west' } }, member('b')],
@@ -189,7 +189,7 @@ test('a first look waits for a member that has more to tell, and keeps its notes
     }, 100),
   )
   const answers: Record<string, MemberResponse> = {
-    'a:1': says('a', { pendingUpdate: moreToTell }),
+    'a:1': says('a', { pendingUpdate }),
     'b:1': says('b', { members: [{ ...member('a'), notes: { group: 'east' } }] }),
   }
   const { cluster, seen } = clusterOf(['a:1'], answers)

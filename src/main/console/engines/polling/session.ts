@@ -48,10 +48,10 @@ const REASON_CHARACTERS_MAX = 200
 
 function toConnectionError(
   spec: EngineSpec,
-  { endpoint, access, abortError: cut }: MemberConnection,
+  { endpoint, access, abortError }: MemberConnection,
   thrown: unknown,
 ): ConnectionError {
-  const error: NodeJS.ErrnoException = cut ?? (thrown instanceof Error ? thrown : new Error(String(thrown)))
+  const error: NodeJS.ErrnoException = abortError ?? (thrown instanceof Error ? thrown : new Error(String(thrown)))
   if (error instanceof DriverError) return error.connectionError
   if (error.name === 'AbortError') return timeoutError(endpoint, 'status', POLL_TIMEOUT_MS)
   if (SOCKET_ERROR_CODES.test(String(error.code))) return fromSocketError(endpoint, error)
@@ -73,12 +73,9 @@ function toConnectionError(
  */
 const REHANDSHAKE = { afterMs: 3_600_000, soonAfterMs: 60_000, endsWithinMs: 15 * 86_400_000 } as const
 
-const needsHandshake = ({
-  lastHandshakeAtMs: shookHandsAtMs,
-  certificateExpiresAtMs: certificateEndsAtMs,
-}: MemberConnection): boolean =>
-  performance.now() - shookHandsAtMs >=
-  (certificateEndsAtMs - Date.now() < REHANDSHAKE.endsWithinMs ? REHANDSHAKE.soonAfterMs : REHANDSHAKE.afterMs)
+const needsHandshake = ({ lastHandshakeAtMs, certificateExpiresAtMs }: MemberConnection): boolean =>
+  performance.now() - lastHandshakeAtMs >=
+  (certificateExpiresAtMs - Date.now() < REHANDSHAKE.endsWithinMs ? REHANDSHAKE.soonAfterMs : REHANDSHAKE.afterMs)
 
 interface OpenSession {
   readonly connection: MemberConnection

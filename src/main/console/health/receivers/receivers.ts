@@ -168,12 +168,12 @@ export class Receivers {
   }
 
   private open({ alerts, ...receiver }: StoredReceiver): ActiveReceiver {
-    const { nowMs, nameOf, summaryOf: sentenceOf, onFailure } = this.ports
+    const { nowMs, nameOf, summaryOf, onFailure } = this.ports
     let reportedReason: string | null = null
     const outbox: Outbox = new Outbox(alerts, {
       nowMs,
       payloadOf: (alert) =>
-        toAlertPayload(alert, nameOf(alert.clusterId) ?? alert.clusterId, sentenceOf(alert.clusterId)),
+        toAlertPayload(alert, nameOf(alert.clusterId) ?? alert.clusterId, summaryOf(alert.clusterId)),
       send: (message, stop) => this.send(receiver.target, message, stop),
       onIdle: () => {
         const reason = outbox.state().failure?.reason ?? null

@@ -64,7 +64,7 @@ export class HostDaemon {
 
   /** True if a member failed recently, and its backlog would be lost with this process. */
   get hasRecentFailure(): boolean {
-    return [...this.backlogs.values()].some(({ hasRecentFailure: tellsOfFailure }) => tellsOfFailure)
+    return [...this.backlogs.values()].some(({ hasRecentFailure }) => hasRecentFailure)
   }
 
   get isWatched(): boolean {

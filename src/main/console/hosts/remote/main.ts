@@ -94,12 +94,12 @@ async function main(): Promise<void> {
     host.close()
     setTimeout(() => process.exit(0), EXIT_DELAY_MS)
   }
-  const leave = (): boolean => {
+  const uninstall = (): boolean => {
     const isLeaving = removeEverything()
     if (isLeaving) shutDown()
     return isLeaving
   }
-  const daemon = new HostDaemon({ host, bootId: bootId(), program: own, freePort, uninstall: leave })
+  const daemon = new HostDaemon({ host, bootId: bootId(), program: own, freePort, uninstall })
   const socket = `${process.pid}.sock`
   const server = createServer((client) => {
     client.on('error', () => undefined)
@@ -118,7 +118,7 @@ async function main(): Promise<void> {
     if (!daemon.isEmpty || (isDiscoverable && (daemon.isWatched || daemon.hasRecentFailure)))
       idleSinceMs = performance.now()
     if (performance.now() - idleSinceMs < IDLE_MS) return
-    if (isDiscoverable && leave()) return
+    if (isDiscoverable && uninstall()) return
     if (isDiscoverable) rmSync(REMOTE_PATHS.socket, { force: true })
     shutDown()
   }, CHECK_INTERVAL_MS)

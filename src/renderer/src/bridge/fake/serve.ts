@@ -213,8 +213,8 @@ function clusterHandlers(fakeState: FakeState): PartialHandlers {
     'clusters.view': ({ clusterId }) => fakeState.withCluster(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
     'groups.list': ({ clusterId, atMs, ...query }) =>
       fakeState.withCluster(clusterId, ({ cluster }) => {
-        const { moment, thresholds, prior: earlier } = fullMomentOf(cluster, atMs ?? Date.now())
-        return listGroups(query, moment, thresholds, earlier)
+        const { moment, thresholds, prior } = fullMomentOf(cluster, atMs ?? Date.now())
+        return listGroups(query, moment, thresholds, prior)
       }),
     'groups.view': ({ clusterId, atMs, groupId }) => {
       const whole = fakeState.withCluster(clusterId, ({ cluster }) => fullMomentOf(cluster, atMs ?? Date.now()))

@@ -20,11 +20,11 @@ grpc_server_started_total{grpc_method="Status",grpc_type="unary"} ${fast + slow}
 function member() {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const read = vi.fn<HttpClient['tryGet']>()
-  const reader = new MetricsScraper({ tryGet: read, close: () => undefined })
+  const tryGet = vi.fn<HttpClient['tryGet']>()
+  const reader = new MetricsScraper({ tryGet, close: () => undefined })
   return async (page: Partial<HttpResponse>, aheadMs = 0) => {
     vi.advanceTimersByTime(2_000)
-    read.mockResolvedValue({
+    tryGet.mockResolvedValue({
       status: 200,
       text: '',
       dateMs: Math.floor((Date.now() + aheadMs) / 1_000) * 1_000,

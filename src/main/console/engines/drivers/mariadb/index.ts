@@ -77,7 +77,7 @@ class MariadbSession implements Session {
   async read(known: readonly KnownMember[]): Promise<MemberResponse> {
     this.#reports = sharedReportsFor(known, this.#reports)
     const client = this.#client ?? (await this.#logIn())
-    const { endpoint, certificateExpiresAtMs: certificateEndsAtMs } = this.#connection
+    const { endpoint, certificateExpiresAtMs } = this.#connection
     const clock = await timed(async () => v.parse(clockSchema, await client.query(QUERIES.clock))[0].seconds)
     const values = await this.#readVariables(client)
     const galera = 'wsrep_last_committed' in values ? v.parse(galeraSchema, values) : null
@@ -86,7 +86,7 @@ class MariadbSession implements Session {
       endpoint,
       known,
       clock,
-      certificateEndsAtMs,
+      certificateEndsAtMs: certificateExpiresAtMs,
       rates: this.#activity.rates(server, galera, client.queryCount),
     }
     // A Galera node that a replica or a source has reported by its server ID is observed as a member of their cluster.

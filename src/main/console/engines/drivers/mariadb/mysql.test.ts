@@ -49,12 +49,12 @@ test('a poll, a probe and the question who answers all give the same sentence', 
     member.close()
     server.close()
   })
-  const trouble = { code: 'wrong-engine', message: `${endpoint} runs MySQL 9.6.0, which is not supported.` }
+  const connectionError = { code: 'wrong-engine', message: `${endpoint} runs MySQL 9.6.0, which is not supported.` }
 
-  expect(await member.poll(60_000, [])).toMatchObject({ connectionError: trouble })
+  expect(await member.poll(60_000, [])).toMatchObject({ connectionError })
   expect(await detectEngine(endpoint, { tls: null, tunnel: null }, ENGINES)).toMatchObject({
     engine: null,
-    connectionError: trouble,
+    connectionError,
   })
   for (const engine of ['mariadb', 'postgres']) {
     const probed = await runConnectionTest(
@@ -66,6 +66,6 @@ test('a poll, a probe and the question who answers all give the same sentence', 
       Date.now,
       null,
     )
-    expect(probed).toMatchObject({ value: { failure: trouble } })
+    expect(probed).toMatchObject({ value: { failure: connectionError } })
   }
 })

@@ -158,9 +158,9 @@ export class ProtocolClient {
   }
 
   #handleControlLine(control: string): void {
-    const { endpoint, access, responseBytesMax: answerBytesMax } = this.#connection
+    const { endpoint, access, responseBytesMax } = this.#connection
     const [, headers, subject, bytes] = MESSAGE.exec(control) ?? []
-    if (Number(bytes) > answerBytesMax) this.#fail(new DriverError(responseTooLargeError(endpoint, answerBytesMax)))
+    if (Number(bytes) > responseBytesMax) this.#fail(new DriverError(responseTooLargeError(endpoint, responseBytesMax)))
     else if (subject !== undefined) this.#message = { subject, bytes: Number(bytes), hasHeaders: headers === 'H' }
     else if (control.startsWith('INFO ')) this.#handleInfo(control.slice('INFO '.length))
     else if (control === 'PING') this.#isPongPending = true

@@ -96,12 +96,12 @@ function nextLeaderTerm(
   if (previous?.term === undefined || previous.leader === null || term === undefined) return now
   if (leader === null) return { leader: previous.leader, term: previous.term, counts }
   if ((leader === previous.leader) === (term === previous.term)) return now
-  const { mismatchSinceMs: apartSinceMs = nowMs, reconfirmedAtMs: namedAgainAtMs } = previous
-  const mismatched = { ...previous, mismatchSinceMs: apartSinceMs, counts }
+  const { mismatchSinceMs: mismatchSinceMs = nowMs, reconfirmedAtMs } = previous
+  const mismatched = { ...previous, mismatchSinceMs, counts }
   if (leader !== previous.leader)
-    return (gauges?.requestedAtMs ?? 0) > apartSinceMs + GAUGE_AGE_MS_MAX ? now : mismatched
-  if (namedAgainAtMs !== undefined) return list.requestedAtMs > namedAgainAtMs ? now : mismatched
-  return list.requestedAtMs > apartSinceMs ? { ...mismatched, reconfirmedAtMs: nowMs } : mismatched
+    return (gauges?.requestedAtMs ?? 0) > mismatchSinceMs + GAUGE_AGE_MS_MAX ? now : mismatched
+  if (reconfirmedAtMs !== undefined) return list.requestedAtMs > reconfirmedAtMs ? now : mismatched
+  return list.requestedAtMs > mismatchSinceMs ? { ...mismatched, reconfirmedAtMs: nowMs } : mismatched
 }
 
 function raftMemberStatus(

@@ -284,7 +284,7 @@ export class NodeSession implements Session {
       this.#checks,
       this.#statistics,
     ]
-    const readings = resources.flatMap(({ isNew, inFlight: reading }) => (isNew && reading !== null ? [reading] : []))
+    const readings = resources.flatMap(({ isNew, inFlight }) => (isNew && inFlight !== null ? [inFlight] : []))
     const remainingMs =
       readings.length === 0 ? 0 : this.#startedAtMs + this.#startupTimeoutMs(members) - performance.now()
     return remainingMs > 0

@@ -88,7 +88,7 @@ class RedisSession implements Session {
   }
 
   async #poll(connection: RedisConnection, known: readonly KnownMember[]): Promise<MemberResponse> {
-    const { endpoint, certificateExpiresAtMs: certificateEndsAtMs } = this.#transport
+    const { endpoint, certificateExpiresAtMs } = this.#transport
     const timing = await timed(() => connection.call('info'))
     const info = parseFields(parseString(timing.value))
     if (Number.parseInt(versionOf(info)) < MIN_MAJOR_VERSION)
@@ -98,7 +98,7 @@ class RedisSession implements Session {
       activity: this.#activityOf(info),
       endpoint,
       known,
-      certificateEndsAtMs,
+      certificateEndsAtMs: certificateExpiresAtMs,
       replicasToWrite: await this.#replicasToWrite(connection, info),
       isPingRefused: await this.#isPingRejected(connection, info),
     }

@@ -79,8 +79,8 @@ test.each([
   [{ srvr: FOLLOWER, data: Buffer.from('7fffffff', 'hex') }, { code: 'bad-answer' }],
   [{ srvr: FOLLOWER, data: Buffer.alloc(4) }, { code: 'bad-answer' }],
   [{ srvr: FOLLOWER.slice(0, 150), data: null }, { code: 'bad-answer' }],
-])('what cannot be used is told: %#', async (told, trouble) => {
-  expect(await (await serverWith(told)).ask()).toMatchObject({ connectionError: trouble })
+])('what cannot be used is told: %#', async (told, connectionError) => {
+  expect(await (await serverWith(told)).ask()).toMatchObject({ connectionError })
 })
 
 test('a follower whose leader hangs gives no session, and answers all the same', async () => {
