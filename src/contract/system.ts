@@ -48,6 +48,8 @@ export const settingsSchema = v.object({
   nodeFile: v.optional(v.pipe(v.string(), v.regex(NODE_FILE)), ''),
   /** The listen address of the Prometheus endpoint. Null: no port is opened. */
   metrics: v.optional(v.nullable(v.object({ host: v.picklist(METRICS_HOSTS), port: memberPort })), null),
+  /** The overview no longer invites the user to attach a cluster. */
+  attachInvitationDismissed: v.optional(v.boolean(), false),
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
 
@@ -62,6 +64,7 @@ export const SETTINGS_DEFAULTS: Settings = {
   updatesUrl: '',
   nodeFile: '',
   metrics: null,
+  attachInvitationDismissed: false,
 }
 
 /** The first flight of one end of a TLS handshake. */

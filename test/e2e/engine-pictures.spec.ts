@@ -18,6 +18,10 @@ async function picturesOf(page: Page, name: string): Promise<void> {
     .getByRole('navigation', { name: 'Pages of this cluster' })
     .getByRole('link')
     .evaluateAll((all) => all.map((each) => (each as HTMLAnchorElement).hash.slice(1)))
+  // Consensus is a view of the Replication tab.
+  links.push(
+    ...links.filter((each) => each.endsWith('/replication')).map((each) => each.replace(/replication$/, 'consensus')),
+  )
   for (const link of links.filter((each) => PAGES.includes(path.basename(each)))) {
     await visit(page, link)
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)

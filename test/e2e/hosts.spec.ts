@@ -128,7 +128,7 @@ test("a host behind a command is asked about once, and reached by the system's s
   await page.getByRole('button', { name: 'Take up a cluster' }).click()
   await page.getByRole('textbox', { name: 'Host', exact: true }).fill('db1')
   await page.getByLabel('Another SSH configuration').fill(host.config)
-  await inBothThemes(page, `hosts-take-up-${transport}`)
+  await inBothThemes(page, `hosts-adopt-${transport}`)
   await page.getByRole('button', { name: 'Take up', exact: true }).click()
 
   const dialog = page.getByRole('dialog')

@@ -35,7 +35,7 @@ test('a narrow window shows every page without sideways scrolling', async ({ quo
     '/',
     '/welcome',
     '/attach',
-    '/take-up',
+    '/adopt',
     '/hosts',
     '/settings',
     '/simulator',

@@ -29,7 +29,7 @@ const LOOKS = [
   ['zh-CN', 'light'],
 ] as const satisfies readonly (readonly [Language, string])[]
 /** Pages that look the same in every state: each state takes them in one of the sizes. */
-const STATELESS = ['welcome', 'attach', 'take-up', 'hosts', 'settings', 'simulator']
+const STATELESS = ['welcome', 'attach', 'adopt', 'hosts', 'settings', 'simulator']
 const CLUSTER_PAGES = ['topology', 'health', 'consensus', 'replication', 'alerts', 'events', 'lab']
 const INCIDENT_VIEWS = ['past', 'silences', 'rules']
 const wanted = process.env['PAGES']?.split(',')

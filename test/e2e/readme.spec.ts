@@ -4,7 +4,17 @@
  */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
-import { allAgree, AT_RISK, goTo, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
+import {
+  allAgree,
+  AT_RISK,
+  goTo,
+  goToLearn,
+  leaderOf,
+  QUORATE,
+  sentence,
+  startLoad,
+  startLocalCluster,
+} from './support/story'
 
 async function completedOn(page: Page): Promise<number> {
   const text = await page
@@ -64,7 +74,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await expect(page.getByRole('region', { name: 'Nothing open' })).toBeVisible()
   await expect(page.locator('.vitals canvas')).toHaveCount(6)
   await picture('topology')
-  await page.getByRole('link', { name: 'Simulator' }).click()
+  await goToLearn(page, 'Simulator')
   await page.getByRole('button', { name: 'Play', exact: true }).click()
   await expect(page.locator('output[aria-label="Time"]')).toHaveText(/^0:0[4-9]/, { timeout: 60_000 })
   await page.getByRole('button', { name: 'Pause', exact: true }).last().click()

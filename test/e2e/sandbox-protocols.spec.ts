@@ -40,6 +40,15 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
     page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd'),
   ).not.toHaveText('0', { timeout: 60_000 })
   await inBothThemes(page, 'protocols-lab-liar')
+  await goTo(page, 'Topology')
+  await expect(page.locator(`[data-node="${primary}"]`)).toContainText('Proven Byzantine', { timeout: 30_000 })
+  await expect(page.locator('[data-node] .glyph-byzantine')).toHaveCount(1)
+  const markedRows = page.getByRole('row').filter({ hasText: 'Proven Byzantine' })
+  await expect(markedRows).toContainText([primary])
+  await inBothThemes(page, 'protocols-topology-liar')
+  await goTo(page, 'Consensus')
+  await expect(page.locator('.matrix .byzantine')).toHaveCount(1)
+  await inBothThemes(page, 'protocols-consensus-liar')
   await goTo(page, 'Incidents')
   await expect(page.getByText(new RegExp(`^${primary} broke the protocol, according to `)).first()).toBeVisible({
     timeout: 30_000,

@@ -143,7 +143,7 @@ test('a command gets alerts only after a yes in a dialog that the page cannot an
   const { page, app } = quorate
   await startLocalCluster(page)
   await goTo(page, 'Incidents')
-  await page.getByRole('radio', { name: 'Rules' }).click()
+  await page.getByRole('link', { name: 'Alert receivers' }).click()
   const receivers = page.getByRole('region', { name: 'Where alerts go' })
   await receivers.getByRole('radio', { name: 'Command' }).click()
   await app!.evaluate(

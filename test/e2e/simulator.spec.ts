@@ -2,11 +2,11 @@
 import type { Page } from '@playwright/test'
 import { PROTOCOL_NAMES } from '../../src/core/protocols'
 import { expect, screenshotPath, test } from './support'
-import { accessibilityOf, chooseTheme } from './support/story'
+import { accessibilityOf, chooseTheme, goToLearn } from './support/story'
 
 const openSimulator = async (page: Page): Promise<void> => {
-  await page.getByRole('link', { name: 'Simulator' }).click()
-  await expect(page.getByRole('heading', { name: 'Simulator', level: 1 })).toBeVisible()
+  await goToLearn(page, 'Simulator')
+  await expect(page.getByRole('link', { name: 'Simulator' })).toHaveAttribute('aria-current', 'page')
   await expect(clock(page)).toHaveText(/^0:00\.000/)
 }
 const clock = (page: Page) =>

@@ -69,7 +69,7 @@ test('all cards are run, and stand', { tag: '@pictures' }, async ({ quorate: { p
   await chooseLanguage(page, 'zh-CN')
   await page.emulateMedia({ colorScheme: 'dark' })
   await page.setViewportSize({ width: 1440, height: 900 })
-  await page.getByRole('link', { name: '理论' }).click()
+  await page.getByRole('link', { name: '学习' }).click()
   await page.getByRole('button', { name: '全部运行' }).click()
   await expect(page.getByRole('button', { name: '停止', exact: true })).toBeVisible()
   await expect(page.getByRole('button', { name: '停止', exact: true })).toBeHidden({ timeout: 1_100_000 })

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
-import { accessibilityOf, chooseLanguage } from './support/story'
+import { accessibilityOf, chooseLanguage, goToLearn } from './support/story'
 
 const verdict = (page: Page) => page.getByRole('region', { name: /^(Verdict|结论)$/ })
 const title = (page: Page) => page.getByRole('heading', { level: 1 })
@@ -10,7 +10,7 @@ const button = (page: Page, name: string) => page.getByRole('button', { name, ex
 async function paste(page: Page, link: string): Promise<void> {
   await page
     .getByRole('navigation')
-    .getByRole('link', { name: /^(Theory|理论)$/ })
+    .getByRole('link', { name: /^(Learn|学习)$/ })
     .click()
   await page.getByRole('searchbox').fill(link)
 }
@@ -18,7 +18,7 @@ async function paste(page: Page, link: string): Promise<void> {
 test('a student guesses, takes an assumption away, forks, and runs it on real processes', async ({
   quorate: { page, complaints },
 }) => {
-  await page.getByRole('link', { name: 'Theory' }).click()
+  await goToLearn(page, 'Theory')
   await page.getByRole('searchbox').fill('read-your')
   await page.getByRole('link', { name: 'Read your writes' }).focus()
   await page.keyboard.press('r')

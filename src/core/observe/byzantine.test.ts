@@ -134,6 +134,11 @@ describe('a group in which members may lie', () => {
     })
   })
 
+  test('the topology marks a member only on proof, not on an accusation', () => {
+    const { nodes } = derive(group(SEVEN, { n4: { accuses: ['n1'] }, n2: { convicts: ['n5'] } }), NOW).topology
+    expect(nodes.filter(({ isProvenByzantine }) => isProvenByzantine).map(({ id }) => id)).toEqual(['n5'])
+  })
+
   test('an accused member that does not agree anyway is not counted twice', () => {
     expect(derive(group(FOUR, { n4: unreachable('n4', 'ended'), n2: { accuses: ['n4'] } }), NOW).margin).toMatchObject({
       agreeing: 3,

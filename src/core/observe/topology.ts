@@ -1,5 +1,6 @@
 import type { LinkObservation, Measured } from '../observation'
 import { isUnknown, unknown } from '../observation'
+import { accusationsOf } from './accusations'
 import { isWitnessOnly } from './groups'
 import { leadingMember } from './lag-readings'
 import {
@@ -52,18 +53,15 @@ function chainPositionOf(
     : { place: 'left-out' }
 }
 
-export function nodesOf({
-  memberStates,
-  orderedMembership,
-  configurationGroup,
-  unobserved,
-}: GroupState): TopologyNode[] {
+export function nodesOf(groupState: GroupState): TopologyNode[] {
+  const { memberStates, orderedMembership, configurationGroup, unobserved } = groupState
+  const proven = new Set(accusationsOf(groupState).flatMap(({ about, isProven }) => (isProven ? [about] : [])))
   const leaderEpochOf = ({ group }: MemberState) =>
     group !== null && isLeaderRole(group) && !isUnknown(group.fence) ? group.fence : null
   const leaderEpochs = memberStates.flatMap((member) => leaderEpochOf(member) ?? [])
   return memberStates.map((member) => {
     const own = leaderEpochOf(member)
-    const node =
+    const base =
       orderedMembership === null
         ? nodeOf(member)
         : {
@@ -71,6 +69,7 @@ export function nodesOf({
             ...chainPositionOf(orderedMembership, member),
             voter: member.voter || configurationGroup?.byId.get(member.id)?.voter === true,
           }
+    const node: TopologyNode = proven.has(member.id) ? { ...base, isProvenByzantine: true } : base
     if (unobserved.has(member.id)) return { ...node, isUnobserved: true }
     return own !== null && leaderEpochs.some((other) => compareEpochs(own, other) === -1)
       ? { ...node, isDeposed: true }

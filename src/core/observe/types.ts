@@ -91,6 +91,8 @@ export interface TopologyNode {
   readonly isUnobserved?: true
   /** It reports being the leader, but another member leads in a later epoch. */
   readonly isDeposed?: true
+  /** Another member holds a verifiable proof that this one violated the protocol. */
+  readonly isProvenByzantine?: true
   /** During joint consensus: the only configuration in which it votes. */
   readonly half?: 'outgoing' | 'incoming'
   /** It lost its log and is being rebuilt from the others. It does not vote yet. */

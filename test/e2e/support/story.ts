@@ -4,7 +4,7 @@ import type { Locator, Page } from '@playwright/test'
 import { expect } from './fixtures'
 import { screenshotPath } from './places'
 
-export type ClusterTab =
+export type ClusterPage =
   | 'Topology'
   | 'Shards'
   | 'Transactions'
@@ -106,11 +106,26 @@ export async function openCluster(page: Page, name: string): Promise<void> {
     .click()
 }
 
-export async function goTo(page: Page, tab: ClusterTab): Promise<void> {
-  await page
-    .getByRole('navigation', { name: 'Pages of this cluster' })
-    .getByRole('link', { name: new RegExp(`^${tab}`) })
-    .click()
+/** The tab of each page that shares one with other pages. */
+const TAB_OF: Partial<Record<ClusterPage, string>> = {
+  Transactions: 'Shards',
+  Consensus: 'Replication',
+  Conflicts: 'Replication',
+  Incidents: 'Alerts',
+  Events: 'Alerts',
+}
+
+export async function goTo(page: Page, name: ClusterPage): Promise<void> {
+  const tab = TAB_OF[name] ?? name
+  const link = (navigation: string, text: string): Locator =>
+    page.getByRole('navigation', { name: navigation }).getByRole('link', { name: new RegExp(`^${text}`) })
+  await link('Pages of this cluster', tab).click()
+  if (tab !== name) await link(`Views of ${tab}`, name).click()
+}
+
+export async function goToLearn(page: Page, name: 'Theory' | 'Simulator'): Promise<void> {
+  await page.getByRole('link', { name: 'Learn', exact: true }).click()
+  await page.getByRole('navigation', { name: 'Learn' }).getByRole('link', { name }).click()
 }
 
 /** As the state sentence names it. An election is waited for. */

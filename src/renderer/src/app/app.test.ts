@@ -105,6 +105,17 @@ describe('the window', () => {
     expect(rows()[0]).toMatch(/^rack b\s*1 host/)
   })
 
+  it('selects tabs by digit, and keeps the tab selected in each of its views', async () => {
+    await open('one', '/clusters/local/events')
+    const links = (selector: string): string[] => wrapper.findAll(selector).map((link) => link.text())
+    expect(links('nav.tabs a')).toEqual(['Topology', 'Health', 'Replication', 'Alerts', 'Lab'])
+    expect(links('main nav [aria-current]')).toEqual(['Alerts', 'Events'])
+    press('3')
+    await pass(500)
+    expect(router.currentRoute.value.name).toBe('replication')
+    expect(links('nav.views a')).toEqual(['Replication', 'Consensus'])
+  })
+
   it('holds the moment with Space, says so, and comes back live with L', async () => {
     await open('one', '/clusters/local/topology')
     press(' ')

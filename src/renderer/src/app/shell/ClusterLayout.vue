@@ -8,19 +8,20 @@ import {
   useClusterMoment,
   useClusters,
   useDerivation,
-  useFormat,
   useRanking,
   useHistorySubscription,
   useTime,
 } from '../../composables'
 import GroupScope from '../../components/groups/GroupScope.vue'
+import PageLinks from '../../components/navigation/PageLinks.vue'
 import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
+import { CLUSTER_PAGES } from '../pages'
 import ClusterLinks from './ClusterLinks.vue'
 import ClusterMenu from './ClusterMenu.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
-import { useClusterPages } from './useClusterPages'
+import { useClusterTabs } from './useClusterTabs'
 
 const props = defineProps<{ clusterId: string }>()
 const STALE_AFTER_MS = 10_000
@@ -59,9 +60,9 @@ const stale = computed(
 )
 const derivation = useDerivation(() => props.clusterId)
 const route = router.currentRoute
-const format = useFormat()
-const tabs = useClusterPages(() => props.clusterId)
-const isGroupScoped = computed(() => tabs.value.some((tab) => tab.name === route.value.name && tab.isGroupScoped))
+const tabs = useClusterTabs(() => props.clusterId)
+const tab = computed(() => tabs.value.find(({ isCurrent }) => isCurrent))
+const isGroupScoped = computed(() => CLUSTER_PAGES.some((page) => page.name === route.value.name && page.isGroupScoped))
 const group = computed({
   get: () => (typeof route.value.query['group'] === 'string' ? route.value.query['group'] : null),
   set: (name) => void router.replace({ query: name === null ? {} : { group: name } }),
@@ -100,20 +101,14 @@ const group = computed({
         <StateSummary :sentence="status?.sentence" />
       </p>
       <ClusterLinks :cluster="cluster" />
-      <nav class="tabs" :aria-label="t('shell.tabs.label')">
-        <RouterLink
-          v-for="tab in tabs"
-          :key="tab.name"
-          class="tab"
-          :to="{ name: tab.name, params: { clusterId }, query: group !== null && tab.isGroupScoped ? { group } : {} }"
-        >
-          {{ tab.text
-          }}<span v-if="tab.badge?.count" class="count" :class="tab.badge.tone">{{
-            format.number(tab.badge.count)
-          }}</span>
-        </RouterLink>
-      </nav>
+      <PageLinks variant="tabs" :label="t('shell.tabs.label')" :links="tabs" />
     </header>
+    <PageLinks
+      v-if="tab && tab.views.length > 1"
+      variant="views"
+      :label="t('navigation.views', { tab: tab.text })"
+      :links="tab.views"
+    />
     <div class="content">
       <GroupScope
         v-slot="{ groupId }"
@@ -178,43 +173,12 @@ h1 {
   visibility: hidden;
 }
 .tabs {
-  display: flex;
-  gap: var(--space-1);
   margin: var(--space-2) 0 0 calc(-1 * var(--space-2));
-  overflow-x: auto;
-  scrollbar-width: none;
 }
-.tab {
-  display: inline-flex;
-  align-items: center;
-  gap: 6px;
-  height: 34px;
-  padding: 0 var(--space-2);
-  border-bottom: 2px solid transparent;
-  color: var(--text-2);
-  font-weight: var(--weight-medium);
-  white-space: nowrap;
-}
-.tab:hover {
-  color: var(--text-1);
-  text-decoration: none;
-}
-.tab[aria-current='page'] {
-  color: var(--text-1);
-  border-bottom-color: var(--accent);
-}
-.tab:focus-visible {
-  outline-offset: -3px;
-}
-.count {
-  min-width: 17px;
-  padding: 0 4px;
-  border-radius: var(--radius-round);
-  background: var(--state-lost-soft);
-  color: var(--state-lost);
-  font-size: var(--text-s);
-  font-weight: var(--weight-strong);
-  text-align: center;
+.views {
+  flex: none;
+  padding: 6px var(--space-4);
+  border-bottom: 1px solid var(--line);
 }
 .content {
   flex: 1;
@@ -228,14 +192,5 @@ h1 {
   .content {
     overflow: visible;
   }
-}
-.count.plain {
-  padding: 0 6px;
-  color: var(--text-1);
-  background: var(--surface-pressed);
-}
-.count.risk {
-  color: var(--state-risk);
-  background: var(--state-risk-soft);
 }
 </style>

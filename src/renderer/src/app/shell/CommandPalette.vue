@@ -4,7 +4,7 @@ import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
 import { DialogContent, DialogOverlay, DialogPortal, DialogRoot, DialogTitle } from 'reka-ui'
 import { useI18n } from 'vue-i18n'
 import { Search } from 'lucide-vue-next'
-import { fuzzyFilter, usePalette, type Command } from '../../composables'
+import { findCommands, usePalette, type Command } from '../../composables'
 import { KeyHint } from '../../ui'
 
 const open = defineModel<boolean>('open', { required: true })
@@ -15,8 +15,7 @@ const query = ref('')
 const active = ref(0)
 const id = useId()
 const list = useTemplateRef<HTMLElement>('list')
-const textOf = (command: Command): string => `${command.text} ${command.group} ${command.words ?? ''}`
-const found = computed(() => fuzzyFilter(query.value, palette.commands, textOf).slice(0, SHOWN_MAX))
+const found = computed(() => findCommands(query.value, palette.commands).slice(0, SHOWN_MAX))
 watch(open, () => {
   query.value = ''
   active.value = 0

@@ -5,11 +5,23 @@
 import { computed, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { FlaskConical, GraduationCap, LayoutList, Plus, Search, Server, Settings } from 'lucide-vue-next'
+import {
+  BookOpen,
+  GraduationCap,
+  LayoutList,
+  PanelLeftClose,
+  PanelLeftOpen,
+  Plus,
+  Search,
+  Server,
+  Settings,
+} from 'lucide-vue-next'
 import { useClusters, useHeight, useRanking } from '../../composables'
-import { DropdownMenu, IconButton, Tooltip } from '../../ui'
+import { DropdownMenu } from '../../ui'
 import { initialsOf } from './initials'
 import RailCluster from './RailCluster.vue'
+import RailEntry from './RailEntry.vue'
+import { useRail } from './useRail'
 
 defineEmits<{ palette: [] }>()
 const { t } = useI18n()
@@ -17,6 +29,7 @@ const route = useRoute()
 const router = useRouter()
 const clusters = useClusters()
 const ranking = useRanking()
+const rail = useRail()
 const MARK_PX = 47
 const heightPx = useHeight(useTemplateRef<HTMLElement>('marks'))
 const initials = computed(() => initialsOf(clusters.list ?? []))
@@ -47,28 +60,14 @@ function moveBy(clusterId: string, by: 1 | -1): void {
   frozenOrder.value = null
   if (neighbour !== undefined) void (by < 0 ? clusters.move(clusterId, neighbour) : clusters.move(neighbour, clusterId))
 }
+const isAt = (...names: readonly string[]): boolean => names.includes(String(route.name))
 const add = (id: string): void => void router.push({ name: id })
 </script>
 
 <template>
-  <nav class="rail" :aria-label="t('shell.rail.label')">
-    <Tooltip :text="t('shell.rail.overview')" side="right">
-      <RouterLink
-        class="item"
-        to="/"
-        :aria-label="t('shell.rail.overview')"
-        :aria-current="route.name === 'overview' ? 'page' : undefined"
-        active-class=""
-        exact-active-class=""
-      >
-        <LayoutList :size="18" aria-hidden="true" />
-      </RouterLink>
-    </Tooltip>
-    <Tooltip :text="t('shell.rail.hosts')" side="right">
-      <RouterLink class="item" to="/hosts" :aria-label="t('shell.rail.hosts')" active-class=""
-        ><Server :size="17" aria-hidden="true"
-      /></RouterLink>
-    </Tooltip>
+  <nav class="rail" :class="{ expanded: rail.isExpanded }" :aria-label="t('shell.rail.label')">
+    <RailEntry to="/" :icon="LayoutList" :text="t('shell.rail.overview')" :is-current="isAt('overview')" />
+    <RailEntry to="/hosts" :icon="Server" :text="t('shell.rail.hosts')" :is-current="isAt('hosts')" />
     <hr class="rule" />
     <ol
       ref="marks"
@@ -96,8 +95,12 @@ const add = (id: string): void => void router.push({ name: id })
         />
       </li>
       <li v-if="more > 0">
-        <RouterLink class="item more" to="/" :aria-label="t('overview.more', { n: more })" :aria-current="undefined"
-          >+{{ more }}</RouterLink
+        <RouterLink
+          class="rail-entry more"
+          to="/"
+          :aria-label="t('overview.more', { n: more })"
+          :aria-current="undefined"
+          >{{ rail.isExpanded ? t('overview.more', { n: more }) : `+${more}` }}</RouterLink
         >
       </li>
       <li v-else class="end" @dragenter="over = 'end'" />
@@ -106,83 +109,105 @@ const add = (id: string): void => void router.push({ name: id })
       side="right"
       align="start"
       :entries="[
-        { id: 'welcome', text: t('shell.rail.startLocal') },
         { id: 'attach', text: t('shell.rail.attach') },
-        { id: 'take-up', text: t('hosts.takeUp.title') },
+        { id: 'welcome', text: t('shell.rail.startLocal') },
+        { id: 'adopt', text: t('hosts.takeUp.title') },
       ]"
       @choose="add"
     >
-      <template #trigger
-        ><button class="item" type="button" :aria-label="t('shell.rail.add')" :title="t('shell.rail.add')">
-          <Plus :size="18" aria-hidden="true" /></button
-      ></template>
+      <template #trigger>
+        <button
+          class="rail-entry"
+          type="button"
+          :aria-label="t('shell.rail.add')"
+          :title="rail.isExpanded ? undefined : t('shell.rail.add')"
+        >
+          <Plus :size="18" aria-hidden="true" />
+          <span v-if="rail.isExpanded" class="rail-name">{{ t('shell.rail.add') }}</span>
+        </button>
+      </template>
     </DropdownMenu>
-    <Tooltip :text="t('simulator.title')" side="right">
-      <RouterLink class="item" to="/simulator" :aria-label="t('simulator.title')" active-class=""
-        ><FlaskConical :size="18" aria-hidden="true"
-      /></RouterLink>
-    </Tooltip>
-    <Tooltip :text="t('shell.rail.theory')" side="right">
-      <RouterLink
-        class="item"
-        to="/theory"
-        :aria-label="t('shell.rail.theory')"
-        :aria-current="$route.name === 'theory' ? 'page' : undefined"
-        active-class=""
-        ><GraduationCap :size="18" aria-hidden="true"
-      /></RouterLink>
-    </Tooltip>
-    <IconButton class="item" :label="t('shell.rail.palette')" keys="Ctrl+Shift+P" size="l" @press="$emit('palette')"
-      ><Search :size="17"
-    /></IconButton>
-    <Tooltip :text="t('shell.rail.settings')" side="right">
-      <RouterLink class="item" to="/settings" :aria-label="t('shell.rail.settings')" active-class=""
-        ><Settings :size="17" aria-hidden="true"
-      /></RouterLink>
-    </Tooltip>
+    <RailEntry
+      :icon="Search"
+      :text="t('shell.rail.palette')"
+      aria-keyshortcuts="Control+Shift+P"
+      @click="$emit('palette')"
+    />
+    <RailEntry
+      to="/theory"
+      :icon="GraduationCap"
+      :text="t('navigation.learn')"
+      :is-current="isAt('theory', 'simulator')"
+    />
+    <RailEntry to="/guide" :icon="BookOpen" :text="t('navigation.guide')" :is-current="isAt('guide')" />
+    <RailEntry to="/settings" :icon="Settings" :text="t('shell.rail.settings')" :is-current="isAt('settings')" />
+    <RailEntry
+      :icon="rail.isExpanded ? PanelLeftClose : PanelLeftOpen"
+      :text="t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand')"
+      :aria-expanded="rail.isExpanded"
+      @click="rail.toggle"
+    />
   </nav>
 </template>
 
 <style scoped>
 .rail {
+  --rail-inset: calc((var(--rail-width) - 36px) / 2);
   grid-area: rail;
   display: flex;
   flex-direction: column;
-  align-items: center;
-  gap: var(--space-1);
+  gap: 2px;
   width: var(--rail-width);
   padding: var(--space-2) 0;
   border-right: 1px solid var(--line);
   background: var(--surface-0);
-  overflow: hidden;
+  overflow: hidden auto;
+  scrollbar-width: none;
 }
-.item {
-  display: grid;
-  place-items: center;
+.expanded {
+  width: min(208px, 40vw);
+}
+.rail :deep(.rail-entry) {
+  display: flex;
   flex: none;
-  width: 36px;
-  height: 36px;
-  padding: 0;
+  align-items: center;
+  gap: 17px;
+  height: 34px;
+  margin: 0 var(--rail-inset);
+  padding: 0 9px;
   border: 0;
   border-radius: var(--radius-l);
   background: transparent;
   color: var(--text-2);
+  text-align: start;
+  text-decoration: none;
 }
-.item:hover {
+.rail :deep(.rail-entry:hover) {
   background: var(--surface-hover);
   color: var(--text-1);
 }
-.item[aria-current='page'] {
+.rail :deep(.rail-entry[aria-current='page']) {
   background: var(--surface-pressed);
   color: var(--text-1);
 }
-.more {
+.rail :deep(.rail-entry > svg) {
+  flex: none;
+}
+.rail :deep(.rail-name) {
+  min-width: 0;
+  overflow: hidden;
+  font-weight: var(--weight-medium);
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
+.rail .rail-entry.more {
+  justify-content: center;
+  padding: 0;
   font-size: var(--text-s);
   font-weight: var(--weight-medium);
 }
 .rule {
-  width: 24px;
-  margin: var(--space-1) 0;
+  margin: var(--space-1) calc(var(--rail-inset) + 6px);
   border: 0;
   border-top: 1px solid var(--line);
 }
@@ -190,11 +215,9 @@ const add = (id: string): void => void router.push({ name: id })
   display: flex;
   flex: 1;
   flex-direction: column;
-  align-items: center;
   gap: 11px;
-  width: 100%;
-  min-height: 0;
-  padding: 4px 0;
+  min-height: 46px;
+  padding: 5px 0 4px;
   overflow: auto;
   scrollbar-width: none;
 }
@@ -203,12 +226,11 @@ const add = (id: string): void => void router.push({ name: id })
 }
 .end {
   flex: 1;
-  width: 100%;
   min-height: 8px;
 }
 @media (max-width: 560px) {
   .rail {
-    width: 48px;
+    --rail-width: 48px;
   }
 }
 </style>

@@ -6,11 +6,13 @@ import { useIncidents, useRanking, useMessageFormatter, useHistorySubscription }
 import type { RankedCluster } from '../../composables/ranking/model'
 import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
 import { Tooltip } from '../../ui'
+import { useRail } from './useRail'
 
 const props = defineProps<{ ranked: RankedCluster; initials: string; current: boolean }>()
 const { t } = useI18n()
 const formatMessage = useMessageFormatter()
 const ranking = useRanking()
+const rail = useRail()
 const incidents = useIncidents()
 const cluster = computed(() => props.ranked.cluster)
 useHistorySubscription(() => cluster.value.id, 'row')
@@ -21,9 +23,14 @@ const displayStatus = computed(() =>
   ranking.isLoading(cluster.value.id) ? 'loading' : props.ranked.isSilenced ? 'silenced' : props.ranked.need,
 )
 const open = computed(() => incidents.countOf(cluster.value.id))
+const statusText = computed(() =>
+  state.value === 'stopped'
+    ? t('ui.states.stopped')
+    : t(displayStatus.value === 'loading' ? 'page.loading' : `overview.needs.${displayStatus.value}`),
+)
 const label = computed(() =>
   [
-    `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(displayStatus.value === 'loading' ? 'page.loading' : `overview.needs.${displayStatus.value}`)}`,
+    `${cluster.value.name}: ${statusText.value}`,
     ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
   ].join(', '),
 )
@@ -39,16 +46,22 @@ const label = computed(() =>
       :aria-current="current ? 'page' : undefined"
       draggable="false"
     >
-      <span class="initials" :data-text="initials" aria-hidden="true" />
-      <UrgencyMark
-        v-if="displayStatus !== 'loading'"
-        class="mark"
-        :need="ranked.need"
-        :state="state"
-        :is-silenced="ranked.isSilenced"
-        :size-px="15"
-      />
-      <span v-if="open > 1" class="count" :data-text="open" aria-hidden="true" />
+      <span class="tile">
+        <span class="initials" :data-text="initials" aria-hidden="true" />
+        <UrgencyMark
+          v-if="displayStatus !== 'loading'"
+          class="mark"
+          :need="ranked.need"
+          :state="state"
+          :is-silenced="ranked.isSilenced"
+          :size-px="15"
+        />
+        <span v-if="open > 1" class="count" :data-text="open" aria-hidden="true" />
+      </span>
+      <span v-if="rail.isExpanded" class="names"
+        ><span class="rail-name">{{ cluster.name }}</span><span class="visually-hidden">: </span
+        ><small>{{ statusText }}</small></span
+      >
     </RouterLink>
     <template #content> <strong>{{ cluster.name }}</strong><br />{{ summary }} </template>
   </Tooltip>
@@ -57,13 +70,11 @@ const label = computed(() =>
 <style scoped>
 .cluster {
   position: relative;
-  display: grid;
-  place-items: center;
-  width: 36px;
-  height: 36px;
-  border: 1px solid var(--line-strong);
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  margin: 0 var(--rail-inset);
   border-radius: var(--radius-l);
-  background: var(--surface-2);
   color: var(--text-1);
 }
 .cluster:hover {
@@ -73,25 +84,44 @@ const label = computed(() =>
 .cluster:focus-visible {
   border-radius: var(--radius-l);
 }
-.current {
+.tile {
+  position: relative;
+  display: grid;
+  flex: none;
+  place-items: center;
+  width: 36px;
+  height: 36px;
+  border: 1px solid var(--line-strong);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+}
+.tile:hover {
+  border-color: var(--line-control);
+}
+.names {
+  display: grid;
+  min-width: 0;
+  line-height: 1.3;
+}
+.cluster.current .tile {
   border-color: var(--text-1);
 }
 .current::before {
   content: '';
   position: absolute;
-  left: -10px;
+  left: calc(-1 * var(--rail-inset));
   top: 6px;
   bottom: 6px;
   width: 3px;
   border-radius: 0 2px 2px 0;
   background: var(--text-1);
 }
-.needs-you {
+.cluster.needs-you .tile {
   color: var(--state-lost);
   border-color: var(--state-lost);
   background: var(--state-lost-soft);
 }
-.watch {
+.cluster.watch .tile {
   color: var(--state-risk);
   border-color: var(--state-risk);
 }

@@ -13,7 +13,8 @@ import {
   type KeyBinding,
 } from '../../composables'
 import type { Settings } from '../../../../contract/system'
-import { useClusterPages } from './useClusterPages'
+import { useClusterTabs } from './useClusterTabs'
+import { useRail } from './useRail'
 
 /** Number of clusters that get a Mod+digit shortcut. */
 const NUMBERED_MAX = 9
@@ -31,11 +32,13 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
   const hasOwnTime = computed(() => route.meta.ownTime === true)
   const go = (name: string, id?: string): void =>
     void router.push(id === undefined ? { name } : { name, params: { clusterId: id } })
+  const openGuide = (): void => void router.push('/guide')
   const set = async (part: Partial<Settings>): Promise<void> => {
     const result = await system.change(part)
     if (!result.ok) toasts.fail(t('shell.failed.settings'), result.error)
   }
-  const pages = useClusterPages(() => clusterId.value)
+  const tabs = useClusterTabs(() => clusterId.value)
+  const rail = useRail()
 
   useKeys(
     () => t('shell.keys.window'),
@@ -48,6 +51,8 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       { keys: '/', text: t('shell.keys.filter'), run: focusFilter },
       { keys: 'Mod+,', text: t('shell.keys.settings'), run: () => go('settings') },
       { keys: 'G', text: t('shell.keys.overview'), run: () => go('overview') },
+      { keys: 'Mod+B', text: t('navigation.toggle'), everywhere: true, run: rail.toggle },
+      { keys: 'F1', text: t('navigation.guide'), run: openGuide },
       { keys: 'Escape', text: t('shell.keys.close'), shownOnly: true, run: () => undefined },
     ],
   )
@@ -56,9 +61,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     ...list.value
       .slice(0, NUMBERED_MAX)
       .map((cluster, at) => ({ keys: `Mod+${at + 1}`, text: '', run: () => go('topology', cluster.id) })),
-    ...(clusterId.value === ''
-      ? []
-      : pages.value.map(({ name }, at) => ({ keys: `${at + 1}`, text: '', run: () => go(name, clusterId.value) }))),
+    ...tabs.value.map(({ to }, at) => ({ keys: `${at + 1}`, text: '', run: () => void router.push(to) })),
   ])
   useKeys(
     () => t('shell.keys.timeBar'),
@@ -95,16 +98,17 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
   useCommands((): Command[] => {
     const goTo = t('shell.palette.goTo')
     const action = t('shell.palette.action')
+    const learn = t('navigation.learn')
     return [
-      ...(clusterId.value === ''
-        ? []
-        : pages.value.map(({ name, text }, at) => ({
-            id: `page.${name}`,
-            text,
-            group: clusters.byId(clusterId.value)?.name ?? goTo,
-            keys: `${at + 1}`,
-            run: () => go(name, clusterId.value),
-          }))),
+      ...tabs.value.flatMap((tab, at) =>
+        tab.views.map(({ name, text, to }) => ({
+          id: `page.${name}`,
+          text,
+          group: clusters.byId(clusterId.value)?.name ?? goTo,
+          ...(name === tab.name && { keys: `${at + 1}`, words: tab.text }),
+          run: () => void router.push(to),
+        })),
+      ),
       ...list.value.map((cluster, at) => ({
         id: `cluster.${cluster.id}`,
         text: cluster.name,
@@ -115,12 +119,31 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       })),
       { id: 'go.overview', text: t('shell.rail.overview'), group: goTo, keys: 'G', run: () => go('overview') },
       { id: 'go.hosts', text: t('shell.rail.hosts'), group: goTo, run: () => go('hosts') },
-      { id: 'go.simulator', text: t('simulator.title'), group: goTo, run: () => go('simulator') },
-      { id: 'go.theory', text: t('shell.rail.theory'), group: goTo, run: () => go('theory') },
       { id: 'go.settings', text: t('shell.rail.settings'), group: goTo, keys: 'Mod+,', run: () => go('settings') },
-      { id: 'add.local', text: t('shell.rail.startLocal'), group: action, run: () => go('welcome') },
+      {
+        id: 'go.receivers',
+        text: t('navigation.receivers'),
+        group: t('shell.rail.settings'),
+        run: () => void router.push('/settings/receivers'),
+      },
+      {
+        id: 'go.guide',
+        text: t('navigation.guide'),
+        group: goTo,
+        keys: 'F1',
+        words: t('navigation.guideWords'),
+        run: openGuide,
+      },
       { id: 'add.attach', text: t('shell.rail.attach'), group: action, run: () => go('attach') },
-      { id: 'add.take-up', text: t('hosts.takeUp.title'), group: action, run: () => go('take-up') },
+      { id: 'add.local', text: t('shell.rail.startLocal'), group: action, run: () => go('welcome') },
+      { id: 'add.adopt', text: t('hosts.takeUp.title'), group: action, run: () => go('adopt') },
+      {
+        id: 'rail.toggle',
+        text: t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand'),
+        group: action,
+        keys: 'Mod+B',
+        run: rail.toggle,
+      },
       time.isLive
         ? {
             id: 'time.hold',
@@ -149,6 +172,8 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
         group: t('settings.language'),
         run: () => void set({ language }),
       })),
+      { id: 'go.theory', text: t('shell.rail.theory'), group: learn, ranksLast: true, run: () => go('theory') },
+      { id: 'go.simulator', text: t('simulator.title'), group: learn, ranksLast: true, run: () => go('simulator') },
       ...(router.hasRoute('gallery')
         ? [{ id: 'go.gallery', text: t('gallery.title'), group: goTo, run: () => go('gallery') }]
         : []),

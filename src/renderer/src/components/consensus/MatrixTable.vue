@@ -5,16 +5,19 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { DisagreementMatrix, MatrixCell, MatrixColumn } from '../../../../core/observe/types'
+import type { DisagreementMatrix, MatrixCell, MatrixColumn, TopologyNode } from '../../../../core/observe/types'
 import type { Epoch, ReplicationRoute } from '../../../../core/observation'
 import { parseEpochNumber } from '../../composables/epoch/epoch'
 import ReportedValue from '../../ui/ReportedValue.vue'
+import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import EpochChip from '../../ui/EpochChip.vue'
 import { spanText, useUiMessages } from '../../ui/messages'
 import { numberFormat } from '../../ui/intl'
 
 const props = defineProps<{
   matrix: DisagreementMatrix
+  /** Used to mark the rows of proven Byzantine members. */
+  members?: readonly TopologyNode[]
   nowMs: number
   noLeader: string
   /** The kind of epoch that this cluster uses, for labels. */
@@ -42,6 +45,8 @@ const epochOf = (cell: MatrixCell): bigint | null =>
   cell.column === 'fence' && 'value' in cell.claim ? parseEpochNumber(cell.claim.value) : null
 const epochLabel = (cell: MatrixCell): string =>
   props.fenceKind === undefined ? textOf(cell) : t(`drawing.epochs.${props.fenceKind}`, { value: textOf(cell) })
+const isByzantine = (nodeId: string): boolean =>
+  props.members?.some(({ id, isProvenByzantine }) => id === nodeId && isProvenByzantine) === true
 const differing = computed(() =>
   props.matrix.rows.flatMap((row) =>
     row.cells.filter((cell) => cell.verdict === 'differs').map((cell) => `${row.name}: ${headingOf(cell.column)}`),
@@ -75,7 +80,14 @@ const differing = computed(() =>
       </thead>
       <tbody>
         <tr v-for="row of matrix.rows" :key="row.nodeId" :class="{ stale: row.stale }">
-          <th scope="row">{{ row.name }}</th>
+          <th scope="row">
+            {{ row.name }}
+            <span v-if="isByzantine(row.nodeId)" class="byzantine"
+              ><svg width="14" height="14" viewBox="-30 -30 60 60" aria-hidden="true">
+                <GlyphShape glyph="byzantine" /></svg
+              >{{ t('drawing.roles.byzantine') }}</span
+            >
+          </th>
           <td
             v-for="cell of row.cells"
             :key="cell.column"
@@ -157,5 +169,14 @@ td.behind {
 .stale td:not(.behind) {
   color: var(--text-3);
   font-style: italic;
+}
+.byzantine {
+  display: inline-flex;
+  align-items: center;
+  gap: var(--space-1);
+  margin-left: var(--space-1);
+  color: var(--state-lost);
+  font-size: var(--text-s);
+  vertical-align: -2px;
 }
 </style>

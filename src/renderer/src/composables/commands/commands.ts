@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, shallowReactive, toValue, type MaybeRefOrGetter } from 'vue'
+import { fuzzyFilter } from './fuzzy'
 
 export interface Command {
   /** Stable dotted id, such as `cluster.rename`. */
@@ -11,7 +12,26 @@ export interface Command {
   readonly keys?: string
   readonly words?: string
   readonly danger?: boolean
+  /** Listed after all other commands, however well it matches. For the Learn pages. */
+  readonly ranksLast?: boolean
   run(): void
+}
+
+const NAME_CHARACTERS_MIN = 4
+const textOf = ({ text, group, words = '' }: Command): string => `${text} ${group} ${words}`.toLocaleLowerCase()
+
+/**
+ * Returns the commands that match a query, in display order. If the query spells the start of a command that ranks
+ * last, commands that match only by scattered letters are dropped: "theory" and Enter must not run one of those.
+ */
+export function findCommands(query: string, commands: readonly Command[]): readonly Command[] {
+  const { first = [], last = [] } = Object.groupBy(fuzzyFilter(query, commands, textOf), ({ ranksLast }) =>
+    ranksLast ? 'last' : 'first',
+  )
+  const typed = query.trim().toLocaleLowerCase()
+  const isNamed = typed.length >= NAME_CHARACTERS_MIN && last.some((command) => textOf(command).startsWith(typed))
+  const hasWords = (command: Command): boolean => typed.split(/\s+/).every((word) => textOf(command).includes(word))
+  return [...(isNamed ? first.filter(hasWords) : first), ...last]
 }
 
 /** The commands of the command palette. */

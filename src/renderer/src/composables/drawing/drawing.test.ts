@@ -34,6 +34,16 @@ describe('what a member looks like', () => {
     expect(glyphOf(node({ reachability: 'stopped' }), new Map())).toBe('stopped'))
   it('wears no crown once it is deposed', () =>
     expect(glyphOf(node({ role: 'leader', isDeposed: true }), new Map())).toBe('deposed'))
+  it('has a shape and a label of its own once it is proven Byzantine, and keeps the label while down', () => {
+    const proven = [
+      node({ role: 'leader', isProvenByzantine: true }),
+      node({ reachability: 'timeout', isProvenByzantine: true }),
+    ]
+    expect(drawingNodes(proven, new Map(), (key) => key.replace('drawing.roles.', ''))).toMatchObject([
+      { glyph: 'byzantine', roleText: 'leader · byzantine' },
+      { glyph: 'down', roleText: 'down · byzantine' },
+    ])
+  })
   it('is paused where the sandbox says so', () =>
     expect(glyphOf(node({ reachability: 'timeout' }), new Map([['n1', 'paused']]))).toBe('paused'))
   it('is unknown where it does not say its role', () =>

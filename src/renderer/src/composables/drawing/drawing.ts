@@ -1,7 +1,4 @@
-/**
- * Translates a catalogue key. Used to map a derivation to the glyphs, labels and weights of `ui/drawing`, which has no
- * knowledge of clusters.
- */
+/** Maps a derivation to the glyphs, labels and weights of `ui/drawing`, which has no knowledge of clusters. */
 import { epochNumber, formatEpoch } from '../epoch/epoch'
 import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
 import type { ClusterDerivation, ChainPosition, TopologyLink, TopologyNode } from '../../../../core/observe/types'
@@ -60,12 +57,19 @@ export const DRAWN_FIELDS = [
   'fedBy',
   'domain',
   'isDeposed',
+  'isProvenByzantine',
   'isUnobserved',
   'isRefilling',
 ] as const
 type DrawnMember = Pick<TopologyNode, (typeof DRAWN_FIELDS)[number]>
 
+/** Returns a member's shape. A proof of Byzantine behaviour replaces that of its role, but not that of an outage. */
 export function glyphOf(node: DrawnMember, processes: ProcessStates): Glyph {
+  const glyph = roleGlyphOf(node, processes)
+  return node.isProvenByzantine && !['paused', 'stopped', 'down'].includes(glyph) ? 'byzantine' : glyph
+}
+
+function roleGlyphOf(node: DrawnMember, processes: ProcessStates): Glyph {
   if (processes.get(node.id) === 'paused') return 'paused'
   if (node.reachability === 'unknown' || node.isUnobserved) return 'unknown'
   if (node.reachability === 'stopped') return 'stopped'
@@ -74,11 +78,22 @@ export function glyphOf(node: DrawnMember, processes: ProcessStates): Glyph {
   return node.isDeposed ? 'deposed' : node.role
 }
 
-/** Returns the label key for a glyph; several states share the `down` glyph. */
-export function roleKeyOf(node: DrawnMember, glyph: Glyph): Glyph | ChainPosition | 'damaged' | 'refilling' {
+/** Returns the label key for a member's role; several states share the `down` glyph. */
+function roleKeyOf(
+  node: DrawnMember,
+  processes: ProcessStates,
+): Glyph | ChainPosition | 'killed' | 'damaged' | 'refilling' {
+  const glyph = roleGlyphOf(node, processes)
+  if (glyph === 'down' && processes.get(node.id) === 'killed') return 'killed'
   if (glyph === 'down' && node.reachability === 'damaged') return 'damaged'
   if (node.place !== undefined && glyph === node.role) return node.place
   return glyph === 'learner' && node.isRefilling ? 'refilling' : glyph
+}
+
+/** Returns the label of a member's role, such as "Follower" or "Leader · Proven Byzantine". */
+export function roleTextOf(node: DrawnMember, processes: ProcessStates, t: TranslateFn): string {
+  const role = t(`drawing.roles.${roleKeyOf(node, processes)}`)
+  return node.isProvenByzantine ? `${role} · ${t('drawing.roles.byzantine')}` : role
 }
 
 export function drawingNodes(
@@ -91,9 +106,7 @@ export function drawingNodes(
   const t = (key: string): string => (translated[key] ??= translate(key))
   return nodes.map((node) => {
     const glyph = glyphOf(node, processes)
-    const roleText = t(
-      `drawing.roles.${glyph === 'down' && processes.get(node.id) === 'killed' ? 'killed' : roleKeyOf(node, glyph)}`,
-    )
+    const roleText = roleTextOf(node, processes, t)
     const voting =
       node.half !== undefined
         ? `${roleText} · ${t(`drawing.halves.${node.half}`)}`

@@ -30,7 +30,11 @@ export interface PageBadge {
 /** A page at `/clusters/:clusterId/NAME`. */
 export interface ClusterPage {
   readonly name: string
-  /** Position among the pages of a cluster. */
+  /** Pages with the same `tab` share one tab, as its views. Defaults to `name`. */
+  readonly tab?: string
+  /** Message key of the tab's label, when this is its first view. Defaults to the page's label. */
+  readonly tabLabel?: string
+  /** Position among the pages of a cluster. A tab takes the position of its first view, and opens that view. */
   readonly order: number
   readonly component: () => Promise<Component>
   /** The page shows one consensus group. The selected group is retained when switching between such pages. */

@@ -2,6 +2,7 @@ import type { FeaturePages } from '../../composables'
 
 export default {
   routes: [
-    { path: '/take-up', name: 'take-up', component: () => import('./Page.vue'), meta: { title: 'hosts.takeUp.title' } },
+    { path: '/adopt', name: 'adopt', component: () => import('./Page.vue'), meta: { title: 'hosts.takeUp.title' } },
+    { path: '/take-up', redirect: '/adopt' },
   ],
 } satisfies FeaturePages

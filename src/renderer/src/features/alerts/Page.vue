@@ -18,7 +18,6 @@ import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
 import ActiveAlerts from './ActiveAlerts.vue'
 import IncidentTimeline from './IncidentTimeline.vue'
 import IncidentList from './IncidentList.vue'
-import Receivers from './Receivers.vue'
 import RuleTable from './RuleTable.vue'
 import SilenceForm from './SilenceForm.vue'
 import SilenceList from './SilenceList.vue'
@@ -114,6 +113,7 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
   <div class="incidents">
     <div class="bar">
       <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="selected = null" />
+      <RouterLink class="receivers" to="/settings/receivers">{{ t('navigation.receivers') }}</RouterLink>
       <template v-if="time.isLive">
         <Button size="s" @press="openSilenceForm({})"
           ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.newSilence') }}</Button
@@ -152,7 +152,7 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
         />
         <LoadingState v-else-if="!failure" />
       </div>
-      <div class="column">
+      <div v-if="form || view !== 'rules'" class="column">
         <SilenceForm
           v-if="form"
           :key="JSON.stringify(form)"
@@ -161,8 +161,7 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
           @draft="draft = $event"
           @close="closeSilenceForm"
         />
-        <Receivers v-if="view === 'rules'" :cluster-id="clusterId" />
-        <template v-else>
+        <template v-if="view !== 'rules'">
           <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
           <ActiveAlerts v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" :is-loading="!hasAlerts" />
           <ClusterPreview
@@ -209,6 +208,11 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
 }
 .bar > :deep(:first-child) {
   margin-right: auto;
+}
+.receivers {
+  margin-right: var(--space-2);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
 }
 .columns {
   display: flex;

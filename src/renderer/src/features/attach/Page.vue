@@ -139,6 +139,10 @@ async function submit(): Promise<void> {
     <header class="head">
       <h1>{{ editing ? t('attach.editTitle', { name: editing.name }) : t('attach.title') }}</h1>
       <p class="faint">{{ t('attach.intro') }}</p>
+      <p class="guides">
+        <RouterLink to="/guide/attach">{{ t('attach.guide.attach') }}</RouterLink
+        ><RouterLink to="/guide/privileges">{{ t('attach.guide.privileges') }}</RouterLink>
+      </p>
     </header>
     <LoadingState v-if="!loaded" />
     <div v-else class="column">
@@ -217,6 +221,12 @@ async function submit(): Promise<void> {
   max-width: 1360px;
   margin: 0 auto;
   padding: var(--space-4);
+}
+.guides {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1) var(--space-4);
+  margin-left: auto;
 }
 .head {
   grid-column: 1 / -1;

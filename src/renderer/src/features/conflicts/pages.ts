@@ -4,6 +4,7 @@ export default {
   clusterPages: [
     {
       name: 'conflicts',
+      tab: 'replication',
       order: 42,
       component: () => import('./Page.vue'),
       appliesTo: ({ derivation }) => derivation?.store !== undefined,

@@ -121,6 +121,7 @@ const stateText = computed(() => (derivation.value ? formatMessage(derivation.va
       <template v-else>
         <MatrixTable
           :matrix="derivation.matrix"
+          :members="derivation.topology.nodes"
           :now-ms="nowMs"
           :no-leader="NO_LEADER"
           :fence-kind="epochKind"

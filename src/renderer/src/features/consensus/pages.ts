@@ -1,5 +1,7 @@
 import type { FeaturePages } from '../../composables'
 
 export default {
-  clusterPages: [{ name: 'consensus', order: 40, component: () => import('./Page.vue'), isGroupScoped: true }],
+  clusterPages: [
+    { name: 'consensus', tab: 'replication', order: 41, component: () => import('./Page.vue'), isGroupScoped: true },
+  ],
 } satisfies FeaturePages

@@ -6,7 +6,7 @@ import {
   NO_FILTERS,
   startsDay,
   toggled,
-  withLiveEvent,
+  withLiveEvents,
   withPage,
   withWaitingShown,
 } from './model'
@@ -24,11 +24,11 @@ const ids = (rows: readonly RecordedEvent[]): readonly number[] => rows.map((row
 
 describe('the list of events', () => {
   it('shows arrivals at once at the top, and each event once', () => {
-    const list = withLiveEvent(withPage(EMPTY_LIST, [event(2), event(1)], false), event(3), true)
-    expect(ids(withLiveEvent(list, event(3), true).rows)).toEqual([3, 2, 1])
+    const list = withLiveEvents(withPage(EMPTY_LIST, [event(2), event(1)], false), [event(3)], true)
+    expect(ids(withLiveEvents(list, [event(3)], true).rows)).toEqual([3, 2, 1])
   })
   it('moves nothing while one reads further down', () => {
-    const reading = withLiveEvent(withPage(EMPTY_LIST, [event(2), event(1)], true), event(3), false)
+    const reading = withLiveEvents(withPage(EMPTY_LIST, [event(2), event(1)], true), [event(3)], false)
     expect(ids(reading.rows)).toEqual([2, 1])
     expect(ids(withWaitingShown(reading).rows)).toEqual([3, 2, 1])
   })

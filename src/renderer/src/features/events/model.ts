@@ -57,11 +57,13 @@ export function withPage(list: EventList, page: readonly RecordedEvent[], more: 
   }
 }
 
-/** Adds an event from the live tail. While the user is scrolled down it is buffered, so that the rows do not shift. */
-export function withLiveEvent(list: EventList, event: RecordedEvent, atTop: boolean): EventList {
-  if (list.rows.some((row) => row.id === event.id) || list.waiting.some((row) => row.id === event.id)) return list
-  if (!atTop) return { ...list, waiting: [event, ...list.waiting].slice(0, ROWS_MAX) }
-  return { ...list, rows: inOrder([event, ...list.waiting, ...list.rows]).slice(0, ROWS_MAX), waiting: [] }
+/** Adds events of the live tail. While the user is scrolled down they are buffered, so that the rows do not shift. */
+export function withLiveEvents(list: EventList, events: readonly RecordedEvent[], atTop: boolean): EventList {
+  const fresh = new Map(events.map((event) => [event.id, event]))
+  for (const held of [list.rows, list.waiting]) for (const { id } of held) fresh.delete(id)
+  if (fresh.size === 0) return list
+  const buffered = { ...list, waiting: inOrder([...fresh.values(), ...list.waiting]).slice(0, ROWS_MAX) }
+  return atTop ? withWaitingShown(buffered) : buffered
 }
 
 export function withWaitingShown(list: EventList): EventList {

@@ -1,5 +1,5 @@
 import type { FeaturePages } from '../../composables'
 
 export default {
-  clusterPages: [{ name: 'events', order: 51, component: () => import('./Page.vue') }],
+  clusterPages: [{ name: 'events', tab: 'alerts', order: 51, component: () => import('./Page.vue') }],
 } satisfies FeaturePages

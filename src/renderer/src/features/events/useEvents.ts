@@ -1,8 +1,18 @@
 /** Loads the event history page by page, and follows its live tail. */
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
+import type { RecordedEvent } from '../../../../contract/history'
 import type { Failure } from '../../../../core/base'
 import { useConsole } from '../../composables'
-import { EMPTY_LIST, filterOf, withLiveEvent, withPage, withWaitingShown, type EventList, type Filters } from './model'
+import {
+  EMPTY_LIST,
+  filterOf,
+  ROWS_MAX,
+  withLiveEvents,
+  withPage,
+  withWaitingShown,
+  type EventList,
+  type Filters,
+} from './model'
 
 const LIMITS = { pageRows: 1_000, settleMs: 200 } as const
 
@@ -17,8 +27,6 @@ export function useEvents(
   const list = shallowRef<EventList>(EMPTY_LIST)
   const loading = shallowRef(true)
   const failure = shallowRef<Failure | null>(null)
-  /** Number of events that the tail dropped because this window was slow; they are still in the history. */
-  const dropped = shallowRef(0)
   let run: AbortController | null = null
   let closeTail: (() => void) | null = null
   const filter = (): ReturnType<typeof filterOf> => filterOf(clusterId, filters.value, untilMs())
@@ -43,16 +51,33 @@ export function useEvents(
         result.value.more,
       )
   }
+  const add = (events: readonly RecordedEvent[]): void =>
+    void (list.value = withLiveEvents(list.value, events, atTop() && !loading.value))
+  /** Loads the `count` events before `beforeId`, which the tail dropped because this window was slow. */
+  async function refetch(beforeId: number, count: number, signal: AbortSignal): Promise<void> {
+    const limit = Math.min(count, LIMITS.pageRows)
+    const result = await client.call('history.events', { filter: filter(), beforeId, limit }, { signal })
+    if (signal.aborted) return
+    if (!result.ok) return void (failure.value = result.error)
+    const { events, more } = result.value
+    add(events)
+    const oldest = events.at(-1)
+    if (oldest && more && count > limit) await refetch(oldest.id, Math.min(count, ROWS_MAX) - limit, signal)
+  }
   function restart(): void {
     closeTail?.()
     closeTail = null
     list.value = { ...list.value, waiting: [] }
-    dropped.value = 0
     if (untilMs() === null) {
-      closeTail = client.open('history.tail', { filter: filter() }, (event, lost) => {
-        dropped.value += lost
-        list.value = withLiveEvent(list.value, event, atTop() && !loading.value)
+      const tail = new AbortController()
+      const close = client.open('history.tail', { filter: filter() }, (event, lost) => {
+        add([event])
+        if (lost > 0) void refetch(event.id, lost, tail.signal)
       })
+      closeTail = () => {
+        tail.abort()
+        close()
+      }
     }
     void loadPage(null)
   }
@@ -71,7 +96,6 @@ export function useEvents(
     list,
     loading,
     failure,
-    dropped,
     more: async (): Promise<void> => {
       const last = list.value.rows.at(-1)
       if (list.value.more && !loading.value && last) await loadPage(last.id)

@@ -5,6 +5,7 @@ export default {
   clusterPages: [
     {
       name: 'groups',
+      tab: 'shards',
       order: 22,
       component: () => import('./Page.vue'),
       appliesTo: ({ derivation }) => (derivation?.totals?.total ?? 0) > 1,

@@ -91,7 +91,7 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         t('hosts.page.create')
       }}</Button>
       <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
-      <Button @press="router.push('/take-up')">{{ t('hosts.takeUp.title') }}</Button>
+      <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
     </EmptyState>
     <EmptyState v-else-if="shown.length === 0" :title="t('hosts.page.nothingFits')"
       ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState

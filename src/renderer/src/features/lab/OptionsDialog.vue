@@ -29,7 +29,6 @@ const draft = ref<ProtocolOptions>({})
 const planned = shallowRef<Result<OptionsPlan> | null>(null)
 const plan = computed(() => (planned.value?.ok ? planned.value.value : null))
 const refused = computed(() => (planned.value?.ok === false ? planned.value.error : (plan.value?.refused ?? null)))
-let latestRequestId = 0
 
 const wanted = computed(() =>
   mode.value === 'goOn' ? {} : changedOptions(props.state.protocol, props.state.options, draft.value),
@@ -50,17 +49,20 @@ const lockedOptions = computed(() =>
 watch(mode, (now) => {
   if (now !== null) draft.value = props.state.options
 })
-watch([mode, wanted], () => {
-  latestRequestId += 1
+watch([mode, wanted], (_now, _before, onCleanup) => {
   planned.value = null
-  if (mode.value !== null && !isSame.value)
-    setTimeout(() => void fetchPlan(latestRequestId), mode.value === 'goOn' ? 0 : PLAN_DEBOUNCE_MS, latestRequestId)
+  if (mode.value === null || isSame.value) return
+  let isSuperseded = false
+  const fetchPlan = async (): Promise<void> => {
+    const result = await props.sandbox.planOptions(wanted.value)
+    if (!isSuperseded) planned.value = result
+  }
+  const timer = setTimeout(() => void fetchPlan(), mode.value === 'goOn' ? 0 : PLAN_DEBOUNCE_MS)
+  onCleanup(() => {
+    isSuperseded = true
+    clearTimeout(timer)
+  })
 })
-/** Fetches the plan, ignoring the responses to superseded requests. */
-async function fetchPlan(requestId: number): Promise<void> {
-  const result = requestId === latestRequestId ? await props.sandbox.planOptions(wanted.value) : null
-  if (requestId === latestRequestId) planned.value = result
-}
 const tolerates = computed(() =>
   plan.value === null || plan.value.canLose === null || plan.value.restarts.length === 0
     ? []

@@ -27,10 +27,7 @@ const latest = computed(() =>
 </script>
 
 <template>
-  <Panel :heading="t('overview.latest')" flush>
-    <p v-if="latest.length === 0" class="line faint">
-      {{ t(incidents.isRead ? 'overview.noIncidents' : 'page.loading') }}
-    </p>
+  <Panel v-if="latest.length > 0" :heading="t('overview.latest')" flush>
     <RouterLink v-for="each in latest" :key="each.id" class="line" :to="cardRoute(each)">
       <time class="faint tabular">{{ incidentText.short(each.sinceMs) }}</time>
       <IncidentMark :standing="each.isSilenced ? 'silenced' : each.need" />

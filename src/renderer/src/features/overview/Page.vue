@@ -4,15 +4,14 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useClusters, useRanking, useTime } from '../../composables'
-import ClusterPreview from '../../components/drawing/ClusterPreview.vue'
 import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
+import AttachInvitation from './AttachInvitation.vue'
 import LatestIncidents from './LatestIncidents.vue'
 import { changesBetween, FEW_MAX, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
 import StripSegment from './StripSegment.vue'
 
 const LEGEND = ['well', 'watch', 'needs-you', 'maintenance', 'stopped', 'no-word'] as const
-const DRAWINGS_MAX = 3
 const ORDER_KEY = 'quorate.overview.order'
 const { t } = useI18n()
 const router = useRouter()
@@ -52,6 +51,7 @@ function open(clusterId: string, atMs?: number): void {
 
 <template>
   <div class="overview" :class="{ few: few.length > 0 }">
+    <AttachInvitation />
     <header class="top">
       <h1>{{ t('overview.title') }}</h1>
       <Segmented
@@ -89,17 +89,7 @@ function open(clusterId: string, atMs?: number): void {
       @focusin="isFocused = true"
       @focusout="onFocusOut"
     />
-    <template v-if="few.length > 0">
-      <div class="drawings">
-        <ClusterPreview
-          v-for="cluster in few.slice(0, DRAWINGS_MAX)"
-          :key="cluster.id"
-          :cluster="cluster"
-          @open="open(cluster.id)"
-        />
-      </div>
-      <LatestIncidents :cluster-ids="few.map(({ id }) => id)" />
-    </template>
+    <LatestIncidents v-if="few.length > 0" :cluster-ids="few.map(({ id }) => id)" />
   </div>
 </template>
 
@@ -145,22 +135,8 @@ function open(clusterId: string, atMs?: number): void {
 .filter {
   flex: 0 1 200px;
 }
-.drawings {
-  display: grid;
-  flex: 1 0 300px;
-  grid-auto-flow: column;
-  grid-auto-columns: minmax(0, 1fr);
-  grid-template-rows: minmax(0, 1fr);
-  gap: var(--space-3);
-  contain: size;
-}
 @media (max-width: 1240px) {
   .legend {
-    display: none;
-  }
-}
-@media (max-width: 760px) {
-  .drawings {
     display: none;
   }
 }

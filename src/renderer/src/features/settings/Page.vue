@@ -1,14 +1,17 @@
 <script setup lang="ts">
 /** Settings, and information about this console. */
-import { computed } from 'vue'
+import { computed, useTemplateRef, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { NODE_FILE, UPDATES_URL, type Settings } from '../../../../contract/system'
 import { useFormat, useSystem, useToasts } from '../../composables'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
 import MetricsPanel from './MetricsPanel.vue'
+import Receivers from './Receivers.vue'
 import TextSetting from './TextSetting.vue'
 
+/** `section` is the panel to scroll to and focus. */
+const props = defineProps<{ section?: string }>()
 const { t } = useI18n()
 const system = useSystem()
 const toasts = useToasts()
@@ -36,6 +39,12 @@ const resume = setting('resumeSandboxes')
 const updatesUrl = setting('updatesUrl')
 const nodeFile = setting('nodeFile')
 const status = computed(() => system.status)
+const receivers = useTemplateRef<HTMLElement>('receivers')
+watchPostEffect(() => {
+  if (props.section !== 'receivers') return
+  receivers.value?.scrollIntoView()
+  receivers.value?.focus({ preventScroll: true })
+})
 </script>
 
 <template>
@@ -78,6 +87,7 @@ const status = computed(() => system.status)
         <Field inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"><Switch v-model="resume" /></Field>
       </div>
     </Panel>
+    <div ref="receivers" class="section" tabindex="-1"><Receivers /></div>
     <MetricsPanel />
     <Panel :heading="t('settings.sources')">
       <div class="fields">
@@ -127,6 +137,11 @@ const status = computed(() => system.status)
   max-width: 720px;
   margin: 0 auto;
   padding: var(--space-4);
+}
+.section {
+  min-width: 0;
+  outline: none;
+  scroll-margin-top: var(--space-4);
 }
 .fields {
   display: grid;

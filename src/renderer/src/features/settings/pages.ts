@@ -3,9 +3,10 @@ import type { FeaturePages } from '../../composables'
 export default {
   routes: [
     {
-      path: '/settings',
+      path: '/settings/:section(receivers)?',
       name: 'settings',
       component: () => import('./Page.vue'),
+      props: true,
       meta: { title: 'shell.rail.settings' },
     },
   ],

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The simulator: a single run, or a comparison of all protocols. */
 import { useI18n } from 'vue-i18n'
-import { FlaskConical } from 'lucide-vue-next'
+import LearnHeading from '../../components/navigation/LearnHeading.vue'
 import { Tabs } from '../../ui'
 import ProtocolComparison from './compare/ProtocolComparison.vue'
 import SimulationRun from './SimulationRun.vue'
@@ -14,7 +14,7 @@ const simulator = useSimulator()
 <template>
   <div class="page">
     <header>
-      <h1><FlaskConical :size="18" aria-hidden="true" /> {{ t('simulator.title') }}</h1>
+      <LearnHeading />
       <p class="intro">{{ t('simulator.intro') }}</p>
     </header>
     <Tabs
@@ -40,16 +40,12 @@ const simulator = useSimulator()
 }
 header {
   display: flex;
+  flex-wrap: wrap;
   align-items: center;
-  gap: var(--space-4);
-}
-h1 {
-  display: flex;
-  flex: none;
-  align-items: center;
-  gap: var(--space-2);
+  gap: var(--space-1) var(--space-4);
 }
 .intro {
+  flex: 1 1 280px;
   color: var(--text-3);
   font-size: var(--text-s);
 }

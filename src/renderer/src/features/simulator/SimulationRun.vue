@@ -191,7 +191,11 @@ useKeys('', [
           ><LogColumns :logs="frame.logs"
         /></Panel>
         <Panel v-if="derivation" :heading="t('consensus.matrix.heading')" flush
-          ><MatrixTable :matrix="derivation.matrix" :now-ms="frame.moment.atMs" :no-leader="NO_LEADER"
+          ><MatrixTable
+            :matrix="derivation.matrix"
+            :members="derivation.topology.nodes"
+            :now-ms="frame.moment.atMs"
+            :no-leader="NO_LEADER"
         /></Panel>
         <div class="pair">
           <Panel v-if="!areEventsBeside" :heading="t('simulator.eventList.heading')" flush

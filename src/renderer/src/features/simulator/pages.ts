@@ -1,5 +1,12 @@
 import type { FeaturePages } from '../../composables'
 
 export default {
-  routes: [{ path: '/simulator', name: 'simulator', component: () => import('./Page.vue'), meta: { ownTime: true } }],
+  routes: [
+    {
+      path: '/simulator',
+      name: 'simulator',
+      component: () => import('./Page.vue'),
+      meta: { title: 'simulator.title', ownTime: true },
+    },
+  ],
 } satisfies FeaturePages

@@ -2,6 +2,7 @@
 /** The text of a scenario: all of it, or the part for one slide. */
 import type { Scenario } from '../../../../theory'
 import type { Slide } from './usePresentation'
+import Formula from './Formula.vue'
 import { useTheoryMessages } from './messages'
 
 defineProps<{ scenario: Scenario; slide: Slide | null }>()
@@ -17,9 +18,7 @@ const SHORT_CHARACTERS_MAX = 18
     :aria-label="localize('explanation')"
     :aria-live="slide ? 'polite' : undefined"
   >
-    <code :class="{ short: scenario.formula.length <= SHORT_CHARACTERS_MAX }"
-      ><template v-for="part of scenario.formula.split(/(?<=::)/)" :key="part">{{ part }}<wbr /></template
-    ></code>
+    <Formula :class="{ short: scenario.formula.length <= SHORT_CHARACTERS_MAX }" :text="scenario.formula" />
     <template v-if="slide === null">
       <p v-for="(paragraph, at) of scenario.explanation" :key="at">{{ localize(paragraph) }}</p>
       <small>{{ localize('source', { source: scenario.source }) }}</small>
@@ -44,7 +43,6 @@ article:focus-visible {
 code {
   font-size: var(--text-l);
   font-weight: var(--weight-medium);
-  overflow-wrap: anywhere;
 }
 code.short {
   font-size: var(--figure-l);

@@ -22,7 +22,12 @@ const links = computed(() => drawingLinks(derivation.value, [], t, locale.value)
   <div class="live">
     <p><StateMark bare :state="derivation.state" aria-hidden="true" />{{ formatMessage(derivation.sentence) }}</p>
     <div class="members"><ClusterDrawing :label="t('simulator.drawing')" :nodes="nodes" :links="links" show-rtt /></div>
-    <MatrixTable :matrix="derivation.matrix" :now-ms="moment.atMs" :no-leader="NO_LEADER" />
+    <MatrixTable
+      :matrix="derivation.matrix"
+      :members="derivation.topology.nodes"
+      :now-ms="moment.atMs"
+      :no-leader="NO_LEADER"
+    />
   </div>
 </template>
 

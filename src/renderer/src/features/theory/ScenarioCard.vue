@@ -5,6 +5,7 @@ import { Cpu, Play } from 'lucide-vue-next'
 import type { Scenario } from '../../../../theory'
 import { needsProcesses } from '../../../../theory/processes/offer'
 import { IconButton, Spinner } from '../../ui'
+import Formula from './Formula.vue'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'
 import { isUnexpected, useResults } from './useResults'
@@ -58,7 +59,7 @@ const seconds = computed(() => {
     <RouterLink :to="`/theory/${scenario.id}`" :data-card="scenario.id" :tabindex="isCurrent ? 0 : -1">{{
       localize(scenario.title)
     }}</RouterLink>
-    <code :title="scenario.formula">{{ scenario.formula }}</code>
+    <Formula :text="scenario.formula" />
     <p>
       <span v-for="{ half, mark, text, title } of halves" :key="half" class="half" :class="mark" :title="title"
         ><OutcomeMark :outcome="mark" :size-px="13" />{{ text }}</span
@@ -132,11 +133,8 @@ a:focus::after {
 }
 code {
   grid-column: 2;
-  overflow: hidden;
   color: var(--text-2);
   font-size: var(--text-s);
-  white-space: nowrap;
-  text-overflow: ellipsis;
 }
 p {
   grid-column: 2 / 4;

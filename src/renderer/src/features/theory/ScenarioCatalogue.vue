@@ -7,6 +7,7 @@ import { SCENARIOS, scenarioOf } from '../../../../theory/catalogue'
 import { readFile, readLink } from '../../../../theory/link'
 import { CHAPTERS } from '../../../../theory/scenario'
 import { openTextFile } from '../../bridge'
+import LearnHeading from '../../components/navigation/LearnHeading.vue'
 import { useKeys, useToasts } from '../../composables'
 import { Button, DropdownMenu, EmptyState, Segmented, StateMark, TextInput } from '../../ui'
 import { nextInDirection } from '../../ui/drawing/layout'
@@ -119,8 +120,8 @@ useKeys(
 <template>
   <div ref="root" class="cards">
     <header>
-      <h1>{{ localize('title') }}</h1>
-      <p class="faint wide">{{ localize('intro') }}</p>
+      <LearnHeading />
+      <p class="faint wide intro">{{ localize('intro') }}</p>
       <Button @press="openFile"
         ><template #icon><FolderOpen :size="14" aria-hidden="true" /></template>{{ localize('openFile') }}</Button
       >
@@ -213,12 +214,18 @@ useKeys(
 header,
 .line {
   display: flex;
+  flex-wrap: wrap;
   align-items: center;
   gap: var(--space-2);
   margin-bottom: var(--space-2);
 }
 .wide {
   flex: 1;
+}
+.intro {
+  flex-basis: 200px;
+  margin-left: var(--space-2);
+  font-size: var(--text-s);
 }
 .find {
   width: 220px;

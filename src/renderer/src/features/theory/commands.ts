@@ -22,6 +22,7 @@ export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
       text: locale.value === 'en' ? title.en : title.zh,
       group: t('shell.rail.theory'),
       words: id,
+      ranksLast: true,
       run: () => void router.push(`/theory/${id}`),
     })),
   )

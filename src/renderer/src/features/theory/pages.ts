@@ -8,5 +8,6 @@ export default {
       component: () => import('./Page.vue'),
       meta: { title: 'shell.rail.theory', ownTime: true, ownAddress: true },
     },
+    { path: '/learn', redirect: '/theory' },
   ],
 } satisfies FeaturePages

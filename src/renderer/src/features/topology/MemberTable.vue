@@ -67,11 +67,11 @@ const rows = computed(() =>
               ><span :title="row.name">{{ row.name }}</span></span
             >
           </th>
-          <td :class="{ down: row.glyph === 'down' }">{{ row.roleText }}</td>
+          <td :class="{ down: row.glyph === 'down' || row.glyph === 'byzantine' }">{{ row.roleText }}</td>
           <td v-if="!derivation.store" class="end"><FormattedNumber :value="row.epochText" /></td>
           <td class="end">
             <FormattedNumber
-              v-if="row.behind !== undefined || !['leader', 'primary'].includes(row.glyph)"
+              v-if="row.behind !== undefined || !['leader', 'primary', 'byzantine'].includes(row.glyph)"
               :value="row.behind ?? null"
             />
           </td>

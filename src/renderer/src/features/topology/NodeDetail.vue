@@ -6,7 +6,7 @@ import { isUnknown, type NodeObservation } from '../../../../core/observation'
 import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { NodeProcessState } from '../../../../contract/managed'
 import { useFormat } from '../../composables'
-import { glyphOf, kindText, ratesOf, roleKeyOf, rttText } from '../../composables/drawing/drawing'
+import { glyphOf, kindText, ratesOf, roleTextOf, rttText } from '../../composables/drawing/drawing'
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import { AgeText, Badge, Button, ReportedValue, CopyButton, StaleBadge } from '../../ui'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
@@ -32,7 +32,8 @@ const i18n = useI18n()
 const { t, locale } = i18n
 const format = useFormat()
 
-const glyph = computed(() => glyphOf(props.node, new Map(props.process ? [[props.node.id, props.process]] : [])))
+const processes = computed(() => new Map(props.process ? [[props.node.id, props.process]] : []))
+const glyph = computed(() => glyphOf(props.node, processes.value))
 /** Further groups appear only on the groups page. */
 const GROUPS_SHOWN_MAX = 3
 const groups = computed(() =>
@@ -90,7 +91,7 @@ const extras = computed(() => [
       </svg>
       <div>
         <p class="role">
-          {{ t(`drawing.roles.${roleKeyOf(node, glyph)}`) }}
+          {{ roleTextOf(node, processes, t) }}
           <Badge v-if="node.half || !node.voter" outline>{{
             t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter')
           }}</Badge>

@@ -7,7 +7,7 @@ import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import { useFormat, useTime } from '../../composables'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
-import { glyphOf, kindText, ratesOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
+import { glyphOf, kindText, ratesOf, roleTextOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
 import PagedRows from './PagedRows.vue'
 
 const props = defineProps<{
@@ -54,7 +54,7 @@ const matchingLinks = computed(() => props.links.filter(({ from, to }) => matche
               <span class="role"
                 ><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
                   <GlyphShape :glyph="glyphOf(node, processes)" /></svg
-                >{{ t(`drawing.roles.${glyphOf(node, processes)}`)
+                >{{ roleTextOf(node, processes, t)
                 }}<template v-if="node.half || !node.voter">
                   · {{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</template
                 ></span

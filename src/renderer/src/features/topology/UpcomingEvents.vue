@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** Lists what is expected after the selected time, soonest first. */
+/** Lists what is expected after the selected time, soonest first. Hidden if nothing is. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, memberMetricOf, type NodeObservation } from '../../../../core/observation'
@@ -43,11 +43,6 @@ const certificates = computed(() =>
     return isUnknown(atMs) ? [] : [{ atMs, nodeId: observation.nodeId }]
   }),
 )
-const areCertificatesFar = computed(
-  () =>
-    certificates.value.length > 0 &&
-    certificates.value.filter(({ atMs }) => atMs > time.atMs + AHEAD_MS_MAX).length === props.observations.length,
-)
 const quotaExhaustion = computed(() =>
   forecast.value?.fullAtMs
     ? [
@@ -75,14 +70,12 @@ const when = (atMs: number): string =>
 </script>
 
 <template>
-  <Panel :heading="t('incidents.coming.title')">
+  <Panel v-if="lines.length > 0" :heading="t('incidents.coming.title')">
     <ul>
       <li v-for="({ atMs, text }, at) of lines" :key="at">
         <time class="faint">{{ when(atMs) }}</time><span>{{ text }}</span
         ><small class="tabular">{{ format.duration(atMs - time.atMs) }}</small>
       </li>
-      <li v-if="planned.length === 0" class="faint">{{ t('incidents.coming.none') }}</li>
-      <li v-if="areCertificatesFar" class="faint">{{ t('incidents.coming.noCertificate') }}</li>
     </ul>
   </Panel>
 </template>

@@ -4,6 +4,7 @@ export default {
   clusterPages: [
     {
       name: 'transactions',
+      tab: 'shards',
       order: 21,
       component: () => import('./Page.vue'),
       appliesTo: ({ derivation }) => derivation?.shards !== undefined,

@@ -277,12 +277,13 @@ const startText = computed(() => {
         <p class="text">{{ t('welcome.attach.text', { engines: engines.map(({ name }) => name).join(', ') }) }}</p>
         <div class="foot">
           <Button size="l" @press="router.push('/attach')">{{ t('welcome.attach.action') }}</Button>
+          <RouterLink to="/guide/first-ten-minutes">{{ t('invitation.guide') }}</RouterLink>
         </div>
       </section>
       <section class="way">
         <h2>{{ t('hosts.takeUp.title') }}</h2>
         <p class="text">{{ t('hosts.takeUp.text') }}</p>
-        <div class="foot"><Button size="l" @press="router.push('/take-up')">{{ t('hosts.takeUp.title') }}</Button></div>
+        <div class="foot"><Button size="l" @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button></div>
       </section>
     </div>
   </div>

@@ -232,7 +232,12 @@ defineExpose({
           <!-- The spaces separate the labels for tools that compare visible text with the accessible name. -->
           <text class="name" text-anchor="middle" :y="RADIUS + 20">{{ node.name }}</text>
           {{ ' ' }}
-          <text class="role" :class="{ down: node.glyph === 'down' }" text-anchor="middle" :y="RADIUS + 35">
+          <text
+            class="role"
+            :class="{ down: node.glyph === 'down' || node.glyph === 'byzantine' }"
+            text-anchor="middle"
+            :y="RADIUS + 35"
+          >
             {{ node.roleText }}
           </text>
           {{ ' ' }}

@@ -96,6 +96,14 @@ const mark = computed(() => glyphMark(props.glyph, props.radius))
   stroke: var(--state-lost);
   stroke-width: 3;
 }
+.glyph-byzantine .body {
+  fill: var(--state-lost);
+  stroke: var(--state-lost);
+}
+.glyph-byzantine .mark {
+  stroke: var(--surface-2);
+  stroke-width: 4.5;
+}
 .glyph-paused .body {
   fill: var(--state-unknown-soft);
   stroke: var(--state-unknown);

@@ -13,6 +13,7 @@ export type Glyph =
   | 'primary'
   | 'standby'
   | 'replica'
+  | 'byzantine'
   | 'down'
   | 'paused'
   | 'stopped'
@@ -93,6 +94,8 @@ const polygon = (corners: number, radius: number, turn: number): string =>
 /** Returns the vertices of a glyph centred at 0,0; null for a circle. */
 export function glyphCorners(glyph: Glyph, radius: number): string | null {
   if (glyph === 'leader' || glyph === 'deposed') return polygon(6, radius * 1.14, -Math.PI / 2)
+  if (glyph === 'byzantine')
+    return `0,${-radius * 1.1} ${radius * 1.1},${radius * 0.9} ${-radius * 1.1},${radius * 0.9}`
   if (glyph === 'stopped') return polygon(4, radius * 1.1, -Math.PI / 4)
   if (glyph === 'candidate') return polygon(4, radius * 1.22, -Math.PI / 2)
   if (glyph === 'primary' || glyph === 'standby' || glyph === 'replica') return polygon(4, radius * 1.22, -Math.PI / 4)
@@ -105,6 +108,7 @@ export function glyphMark(glyph: Glyph, radius: number): string | null {
   if (glyph === 'down') return `M${-r} ${-r}L${r} ${r}M${-r} ${r}L${r} ${-r}`
   if (glyph === 'stopped') return `M${-r / 2} ${-r / 2}h${r}v${r}h${-r}Z`
   if (glyph === 'deposed') return `${glyphMark('leader', radius)}M${-r * 1.7} ${r * 1.5}L${r * 1.7} ${-r * 1.5}`
+  if (glyph === 'byzantine') return `M0 ${-r}V${r * 0.6}M0 ${r * 1.5}v0.1`
   if (glyph === 'paused') return `M${-r * 0.6} ${-r}V${r}M${r * 0.6} ${-r}V${r}`
   if (glyph === 'leader' || glyph === 'primary')
     return `M${-r * 1.1} ${r * 0.75}V${-r * 0.55}L${-r * 0.5} ${r * 0.05}L0 ${-r}L${r * 0.5} ${r * 0.05}L${r * 1.1} ${-r * 0.55}V${r * 0.75}Z`

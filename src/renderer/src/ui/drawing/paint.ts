@@ -181,6 +181,12 @@ function traceGlyph(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: P
     context.lineTo(x - side, y + r / 2)
     context.lineTo(x - side, y - r / 2)
     context.closePath()
+  } else if (glyph === 'byzantine') {
+    const r = DOT * 1.2
+    context.moveTo(x, y - r)
+    context.lineTo(x + r, y + r)
+    context.lineTo(x - r, y + r)
+    context.closePath()
   } else if (glyph === 'candidate') {
     const r = DOT * 1.15
     context.moveTo(x, y - r)
@@ -253,6 +259,7 @@ function paintNodes(
 function coloursOf(node: DrawingNode, palette: Palette): readonly [fill: string, stroke: string] {
   if (node.glyph === 'leader' || node.glyph === 'primary') return [palette.leader, palette.leader]
   if (node.glyph === 'down') return [palette.ground, palette.lost]
+  if (node.glyph === 'byzantine') return [palette.lost, palette.lost]
   if (node.glyph === 'paused') return [palette.text, palette.text]
   if (node.glyph === 'candidate') return [palette.shape, palette.risk]
   if (['unknown', 'stopped', 'deposed'].includes(node.glyph) || node.stale) return [palette.ground, palette.unknown]

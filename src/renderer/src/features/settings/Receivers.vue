@@ -1,25 +1,21 @@
 <script setup lang="ts">
-/** Lists the webhooks and commands that receive a cluster's alerts, with the result of the last delivery to each. */
-import { computed, reactive, shallowRef } from 'vue'
+/** Lists the webhooks and commands that receive alerts, with the result of the last delivery to each. */
+import { reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { SquareTerminal, Trash2, Webhook } from 'lucide-vue-next'
 import type { Receiver } from '../../../../contract/receivers'
-import { useConsole, useFormat, useStream, useToasts } from '../../composables'
+import { useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
 import { Badge, Button, IconButton, LoadingState, Panel } from '../../ui'
 import ReceiverForm from './ReceiverForm.vue'
 
-const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
-const [client, format, toasts] = [useConsole(), useFormat(), useToasts()]
+const [client, clusters, format, toasts] = [useConsole(), useClusters(), useFormat(), useToasts()]
 const all = shallowRef<readonly Receiver[] | null>(null)
 useStream('receivers.watch', {}, (receivers) => (all.value = receivers))
-const clusterReceivers = computed(() =>
-  (all.value ?? []).filter(({ clusterId }) => clusterId === null || clusterId === props.clusterId),
-)
 
 const detailsOf = ({ clusterId, waiting, givenUp, failure }: Receiver): string =>
   [
-    t(`rules.scopes.${clusterId === null ? 'all' : 'cluster'}`),
+    clusterId === null ? t('rules.scopes.all') : (clusters.byId(clusterId)?.name ?? clusterId),
     waiting > 0 && t('receivers.waiting', { n: waiting }),
     failure?.retryAtMs && t('receivers.retry', { when: format.value.when(failure.retryAtMs) }),
     givenUp > 0 && t('receivers.givenUp', { n: givenUp }),
@@ -40,9 +36,9 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
 <template>
   <Panel :heading="t('receivers.title')">
     <LoadingState v-if="all === null" />
-    <p v-else-if="clusterReceivers.length === 0" class="faint none">{{ t('receivers.none') }}</p>
+    <p v-else-if="all.length === 0" class="faint none">{{ t('receivers.none') }}</p>
     <ul v-else>
-      <li v-for="receiver of clusterReceivers" :key="receiver.id">
+      <li v-for="receiver of all" :key="receiver.id">
         <component
           :is="receiver.kind === 'webhook' ? Webhook : SquareTerminal"
           :size="15"
@@ -75,7 +71,7 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
         </div>
       </li>
     </ul>
-    <ReceiverForm :cluster-id="clusterId" />
+    <ReceiverForm />
   </Panel>
 </template>
 

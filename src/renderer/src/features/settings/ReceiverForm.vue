@@ -6,22 +6,24 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { commandLine, RECEIVER_LIMITS, type NewReceiver } from '../../../../contract/receivers'
-import { useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
+import { useClusters, useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
 import { Button, CopyButton, FailureNotice, Field, Segmented, Select, TextInput } from '../../ui'
 
-const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const [client, system, describeFailure] = [useConsole(), useSystem(), useFailureFormatter()]
+const clusters = useClusters()
 
 const kind = ref<NewReceiver['target']['kind']>('webhook')
-const scope = ref<'cluster' | 'all'>('all')
+/** The id of the cluster whose alerts it receives; empty for all clusters. */
+const scope = ref('')
 const [url, program, argumentLines] = [ref(''), ref(''), ref('')]
 const kinds = computed(() =>
   (['webhook', 'command'] as const).map((value) => ({ value, text: t(`receivers.kinds.${value}`) })),
 )
-const scopes = computed(() =>
-  (['all', 'cluster'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })),
-)
+const scopes = computed(() => [
+  { value: '', text: t('rules.scopes.all') },
+  ...(clusters.list ?? []).map(({ id, name }) => ({ value: id, text: name })),
+])
 const command = computed(() => [program.value.trim(), ...argumentLines.value.split('\n').filter((word) => word !== '')])
 const terminalLine = computed(() =>
   commandLine([
@@ -30,7 +32,7 @@ const terminalLine = computed(() =>
     'receivers',
     'add',
     ...(system.status ? ['--data', system.status.dataDirectory] : []),
-    ...(scope.value === 'all' ? [] : ['--cluster', props.clusterId]),
+    ...(scope.value === '' ? [] : ['--cluster', scope.value]),
     '--',
     ...command.value,
   ]),
@@ -47,7 +49,7 @@ async function add(): Promise<void> {
     kind.value === 'webhook'
       ? { kind: kind.value, url: url.value.trim() }
       : { kind: kind.value, command: command.value }
-  const added = await run({ clusterId: scope.value === 'all' ? null : props.clusterId, target })
+  const added = await run({ clusterId: scope.value || null, target })
   if (added?.ok) for (const field of [url, program, argumentLines]) field.value = ''
 }
 </script>

@@ -1,0 +1,56 @@
+import { computed, type ComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
+import { present } from '../../../../core/base'
+import type { PageLink } from '../../components/navigation/page-link'
+import { useClusters, useIncidents, useMoments, type ClusterContext, type ClusterPage } from '../../composables'
+import { CLUSTER_PAGES } from '../pages'
+
+export interface ClusterTab extends PageLink {
+  /** The pages under this tab; the tab opens the first. */
+  readonly views: readonly PageLink[]
+}
+
+/** Returns the tabs that apply to a cluster. The open page stays listed even when it has nothing to show. */
+export function useClusterTabs(clusterId: () => string): ComputedRef<readonly ClusterTab[]> {
+  const { t } = useI18n({ useScope: 'global' })
+  const route = useRoute()
+  const clusters = useClusters()
+  const incidents = useIncidents()
+  const moments = useMoments()
+
+  function linkTo(page: ClusterPage, cluster: ClusterContext): PageLink {
+    const { group } = route.query
+    return {
+      name: page.name,
+      text: t(page.label?.(cluster) ?? `shell.tabs.${page.name}`),
+      to: {
+        name: page.name,
+        params: { clusterId: clusterId() },
+        query: page.isGroupScoped && typeof group === 'string' ? { group } : {},
+      },
+      isCurrent: page.name === route.name,
+      badge: page.badge?.(cluster),
+    }
+  }
+  return computed(() => {
+    if (clusterId() === '') return []
+    const cluster: ClusterContext = {
+      isManaged: clusters.byId(clusterId())?.isManaged === true,
+      derivation: moments.derivationOf(clusterId()).value,
+      openIncidents: incidents.countOf(clusterId()),
+    }
+    const pages = CLUSTER_PAGES.filter((page) => page.name === route.name || page.appliesTo?.(cluster) !== false)
+    return [...Map.groupBy(pages, ({ name, tab = name }) => tab).values()].map((own) => {
+      const first = present(own[0], 'a tab has a page')
+      const views = own.map((page) => linkTo(page, cluster))
+      return {
+        ...linkTo(first, cluster),
+        ...(first.tabLabel && { text: t(first.tabLabel) }),
+        isCurrent: views.some(({ isCurrent }) => isCurrent),
+        badge: views.find(({ badge }) => badge?.count)?.badge,
+        views,
+      }
+    })
+  })
+}

@@ -1,0 +1,1 @@
+export default { drawing: { roles: { byzantine: 'Proven Byzantine' } } }

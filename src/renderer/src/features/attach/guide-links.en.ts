@@ -1,0 +1,1 @@
+export default { attach: { guide: { attach: 'Guide to attaching', privileges: 'Required privileges' } } }
