@@ -80,7 +80,7 @@ test('a command tells of damaged files, and so does the next console', async () 
 test('a list makes no folder of a mistyped name', async () => {
   const typo = path.join(temporaryFolder(), 'typo')
   const { code, stderr } = await run('incidents', '--data', typo)
-  expect([code, stderr, existsSync(typo)]).toEqual([0, expect.stringContaining('No data folder'), false])
+  expect([code, stderr, existsSync(typo)]).toEqual([0, expect.stringContaining('No data directory'), false])
 })
 
 test('bash completes commands, options and choices', async () => {

@@ -131,10 +131,10 @@ describe.skipIf(!installed('redis-server', 'redis-server') || !etcdInstalled())(
     )
   })
 
-  it('the command line says how a password is given, and how an address is written', async () => {
+  it('the command line says how a password is given, and detects the engine at HOST:PORT', async () => {
     expect((await runHere('observe', `redis://${at.guarded}`, ...PATIENT)).stderr).toContain('--password-file FILE')
-    expect((await runHere('observe', at.open, '--data', temporaryFolder())).stderr).toContain(
-      'An address begins with its engine',
+    expect((await runHere('observe', at.open, '--data', temporaryFolder(), ...PATIENT)).stdout).toContain(
+      `redis://${at.open} (Redis`,
     )
   })
 

@@ -308,7 +308,12 @@ describe('what cannot be judged ends with 7 and says what was expected', () => {
       '',
       /Allowed choices are register, kv, queue, lock, counter, list-append/,
     ],
-    ['no budget', ['-', '--model', 'register', '--budget-seconds', 'soon'], '', /soon is no budget in seconds/],
+    [
+      'not a valid budget',
+      ['-', '--model', 'register', '--budget-seconds', 'soon'],
+      '',
+      /soon is no budget in seconds/,
+    ],
     ['no JSON', ['-', '--model', 'register'], '{"process": 0', /Line 1: expected an event as a JSON object/],
     [
       'no type',

@@ -55,12 +55,12 @@ describe('quorate', () => {
   test('no console on a data directory', async () => {
     const { code, stderr } = await run('sandbox', 'status', '--data', path.join(built.directory, 'nothing'))
     expect(code).toBe(3)
-    expect(stderr).toContain('No console runs on')
+    expect(stderr).toContain('No console is running on')
   })
 
   test('a pasted command line is told what an address is, and its password is not repeated', async () => {
     const { stderr } = await run('observe', 'redis-cli -a hunter2', '--data', path.join(built.directory, 'nothing'))
-    expect(stderr).toContain('An address begins with its engine')
+    expect(stderr).toContain('An address is HOST:PORT, or starts with its engine')
     expect(stderr).not.toContain('hunter2')
   })
 })
@@ -254,11 +254,11 @@ describe('quorate serve', () => {
       })
       expect(await run('observe', 'two', ...at)).toMatchObject({
         code: 6,
-        stderr: expect.stringContaining('It knows: one.') as unknown,
+        stderr: expect.stringContaining('Name one of: one.') as unknown,
       })
       expect(await run('sandbox', 'down', ...at)).toMatchObject({ code: 0 })
       expect(await run('sandbox', 'down', 'one', '--delete', ...at)).toMatchObject({ code: 0 })
-      expect((await run('sandbox', 'status', ...at)).stdout).toContain('There is no local cluster')
+      expect((await run('sandbox', 'status', ...at)).stdout).toContain('There is no managed cluster')
       console.child.kill('SIGTERM')
       expect(await console.ended).toMatchObject({ code: 0 })
     } finally {

@@ -49,7 +49,7 @@ it('finds a member that does not wait for the session, draws it, and keeps a par
     ).ended
     return ended.code === 1 && ended
   })
-  expect(stdout).toMatch(/^✗ orders has broken its promise: read-your-writes[^]*process \d .*├ ✗ get/)
+  expect(stdout).toMatch(/^✗ orders violated its guarantee: read-your-writes[^]*process \d .*├ ✗ get/)
   const smallest = out.replace('.ndjson', '.smallest.ndjson')
   expect(readFileSync(smallest).length).toBeLessThan(readFileSync(out).length)
   for (const file of [out, smallest])

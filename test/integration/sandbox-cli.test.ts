@@ -44,9 +44,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
     'view replica',
   ])
   expect((await run('observe', 'generals')).stdout).toContain('view 0')
-  expect((await run('observe', 'redis-cli -a hunter2')).stderr).toMatch(
-    /^(?!.*hunter2).*knows no cluster of that name/s,
-  )
+  expect((await run('observe', 'redis-cli -a hunter2')).stderr).toMatch(/^(?!.*hunter2).*is no cluster of that name/s)
   const keyFileOf = async (name: string): Promise<string | null> => {
     const { clusters } = JSON.parse((await run('sandbox', 'status', name, '--json')).stdout) as {
       clusters: readonly { readonly clientKeyFile: string | null }[]
@@ -86,7 +84,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   ).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
-      /forwarding: on → off\nsnapshot-after: 5000 → 2000\nRestarted one at a time: n\d, n\d, n\d \(hands leadership on first\)/,
+      /forwarding: on → off\nsnapshot-after: 5000 → 2000\nRestarted one at a time: n\d, n\d, n\d \(transfers leadership first\)/,
     ) as string,
   })
   expect(await run('sandbox', 'options', 'demo', '--set', 'reads=index')).toMatchObject({
@@ -128,7 +126,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect((await run('sandbox', 'status', 'demo')).stdout).toMatch(/n5\s+witness/)
   expect(await run('sandbox', 'member', 'replace', 'n3', '--cluster', 'demo')).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/^n6 took the place of n3\.\n[^]*n6 +running/) as string,
+    stdout: expect.stringMatching(/^n6 replaced n3\.\n[^]*n6 +running/) as string,
   })
   await until('it is quorate', 30_000, async () => (await observed('demo')).summary.state === 'quorate')
   expect(await run('sandbox', 'recover', 'demo')).toMatchObject({
@@ -145,6 +143,6 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   await until('the quorum is lost', 30_000, async () => (await observed('demo')).summary.state === 'no-quorum')
   expect(await run('sandbox', 'recover', 'demo')).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/copy their folders.*--accept-loss/) as string,
+    stderr: expect.stringMatching(/copy their directories.*--accept-loss/) as string,
   })
 })

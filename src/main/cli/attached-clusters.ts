@@ -52,7 +52,7 @@ async function dbLoginWarning(client: ConsoleClient, target: Target): Promise<st
 
 /** Formats a detected dependency, with the command that records it. */
 export const formatDependencySuggestion = (cluster: AttachedCluster, store: AttachedCluster): string =>
-  `${cluster.name} keeps its lock in ${store.name}. To count that in its margin: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
+  `${cluster.name} stores its leader lock in ${store.name}. To count that in its margin: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
 
 /** Lists the detected dependencies that involve the new cluster, in either direction. */
 async function dependencySuggestions(client: ConsoleClient, newId: string): Promise<string> {
@@ -83,7 +83,7 @@ async function renewSecrets(client: ConsoleClient, name: string, target: Target)
     { clusterId: cluster.id, target: { ...target, endpoints } },
     TUNNEL_CALL_OPTIONS,
   )
-  return renewed.ok ? clusterOutcome(`${cluster.name} has its credentials again.`, cluster) : failed(renewed.error)
+  return renewed.ok ? clusterOutcome(`${cluster.name} has its credentials restored.`, cluster) : failed(renewed.error)
 }
 
 export function attachAddress(
@@ -118,7 +118,7 @@ export function attachAddress(
           attached.value,
         )
       },
-      { onlyLooks: true },
+      { isReadOnly: true },
     )
   // A first connection from this process stores what these two options allow, so that it also applies to the console.
   return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true)
@@ -145,7 +145,7 @@ export function withAttachedCluster(
       )
       return found.ok ? work(client, found.value) : failed(found.error)
     },
-    { onlyLooks: true },
+    { isReadOnly: true },
   )
 }
 
@@ -161,7 +161,7 @@ export const forgetMember = (dataDirectory: string, name: string, member: string
     if (another !== undefined) return failed({ code: 'usage', message: `Several members are called ${member}.`, hint })
     const forgotten = await client.call('engines.forget', { clusterId: cluster.id, nodeId: found.id })
     return forgotten.ok
-      ? clusterOutcome(`${found.name} is no longer on the list of ${cluster.name}.`, cluster)
+      ? clusterOutcome(`${found.name} was removed from the member list of ${cluster.name}.`, cluster)
       : failed(forgotten.error)
   })
 

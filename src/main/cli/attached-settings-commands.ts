@@ -33,12 +33,12 @@ function formatCanaryStatus(name: string, { isOn, target, isInMemory, result }: 
   if (!isOn) return `The canary of ${name} is off.`
   const last =
     result === null
-      ? 'It is not writing now: it waits for a leader that takes writes.'
+      ? 'It is not writing now: it is waiting for a leader that accepts writes.'
       : result.outcome === 'confirmed'
         ? `Its last write was confirmed in ${result.latencyMs} ms.`
         : result.outcome === 'blocked'
           ? 'Its last write is blocked.'
-          : `Its last write ${result.outcome === 'failed' ? 'failed' : 'was refused'}: ${result.error}`
+          : `Its last write ${result.outcome === 'failed' ? 'failed' : 'was rejected'}: ${result.error}`
   return [
     `The canary of ${name} is on, and writes ${target}.`,
     last,
@@ -55,7 +55,7 @@ async function runCanary(
   if (requestedState !== undefined && requestedState !== 'on' && requestedState !== 'off')
     return usageError('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
   if (requestedState !== 'on' && (flags.user ?? flags.passwordFile) !== undefined)
-    return usageError('A login is given, and the canary is not switched on.', 'Add the word on.')
+    return usageError('Credentials apply only when the canary is switched on.', 'Add the word on.')
   const read = await readPassword(flags.passwordFile)
   if (!read.ok) return failed(read.error)
   // The password in the environment may belong to the monitoring user, so it is used only together with --user.
@@ -66,7 +66,7 @@ async function runCanary(
       flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind ?? '' })?.defaultUser),
     ]
     if (user === undefined && password !== undefined)
-      return usageError('A password is given, and no user.', 'Name the user with --user NAME.')
+      return usageError('A password requires a user.', 'Name the user with --user NAME.')
     const auth = user === undefined ? null : { user, password: password ?? '' }
     const status = await (requestedState === 'on'
       ? client.call('canary.start', { clusterId, auth })
@@ -125,10 +125,10 @@ export function attachedSettingCommands(
       .addOption(jsonOption())
       .addOption(dataOption(dataDirectory))
   return [
-    command('canary', 'confirm writes with a test write to the leader every 5 s; off by default')
-      .argument('[on|off]', 'left out: show its state')
+    command('canary', 'verify writes with a canary write to the leader every 5 s; off by default')
+      .argument('[on|off]', 'default: show its state')
       .option('--user <name>', 'its own login, which may write the key or table below')
-      .option('--password-file <file>', 'file with its password; else QUORATE_PASSWORD is taken')
+      .option('--password-file <file>', 'file with its password; default: QUORATE_PASSWORD')
       .addHelpText(
         'after',
         `\nWhat it writes:\n${formatColumns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
@@ -136,16 +136,13 @@ export function attachedSettingCommands(
       .action(async (name: string, requestedState: string | undefined, flags: Flags) =>
         finish(await runCanary(name, requestedState, flags, environment)),
       ),
-    command(
-      'depends',
-      'show or set the cluster that this one needs, such as its store; the margin is the weaker of the two',
-    )
+    command('depends', 'show or set the cluster that this one depends on; the lower fault tolerance of the two applies')
       .option('--on <other>', 'the name of that cluster')
       .option('--none', 'remove the dependency')
       .action(async (name: string, flags: Flags) =>
         finish(
           flags.on !== undefined && flags.none === true
-            ? usageError('--on and --none contradict each other.', 'Give one of them.')
+            ? usageError('--on and --none are mutually exclusive.', 'Give one of them.')
             : await withAttachedCluster(flags.data, name, (client, cluster) => runDepends(client, cluster, flags)),
         ),
       ),

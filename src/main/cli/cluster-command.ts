@@ -98,13 +98,13 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
   const command = new Command('up')
     .alias('create')
     .description(
-      'make a cluster, or start the one of that name; for a local cluster a console runs here until Ctrl-C, unless one runs already',
+      'create a managed cluster, or start an existing one; a local one keeps a console in the foreground if none is running',
     )
     .argument('[cluster]', `name of the cluster (default: "${LOCAL_CLUSTER}")`)
-    .addOption(new Option('--protocol <protocol>', 'how the nodes replicate').choices(PROTOCOL_NAMES).default('raft'))
+    .addOption(new Option('--protocol <protocol>', 'replication protocol').choices(PROTOCOL_NAMES).default('raft'))
     .option(
       '--hosts <list>',
-      'run it on these hosts of your SSH configuration, where it needs no console; db2=10.0.0.5 names the address that hosts use among themselves',
+      'run it on these hosts of your SSH configuration, where it needs no console; db2=10.0.0.5 sets the address that the other hosts connect to',
     )
     .option(
       '--port <port>',
@@ -117,7 +117,7 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
     )
     .option(
       '--shards <count>',
-      `spread the keys over this many Raft groups, 1 to ${SHARDS_MAX}; more can be added later (default: one group for good)`,
+      `spread the keys over this many Raft groups, 1 to ${SHARDS_MAX}; more can be added later (default: not sharded)`,
     )
     .addOption(
       new Option(
@@ -125,7 +125,10 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
         'with --shards: how transactions commit; three-phase is for local clusters (default: two-phase)',
       ).choices(COMMIT_PROTOCOLS),
     )
-    .option('--witnesses <count>', 'primary-backup, chain: further members that only vote on who belongs (default: 0)')
+    .option(
+      '--witnesses <count>',
+      'primary-backup, chain: additional members that only vote on membership (default: 0)',
+    )
     .addOption(new Option('--name <name>').hideHelp())
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
   return withCommonOptions(command)
@@ -233,31 +236,29 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
       (isRemoved === true ? removeCluster : stopCluster)(flags.data, name, flags),
   )
     .alias('down')
-    .option('--delete', 'remove its folders and its history too')
-  addSubcommand(
-    'start [cluster]',
-    'start a cluster that was stopped; the console has to run, unless the cluster is on other hosts',
-    (flags, name) => startCluster(flags.data, name, flags),
+    .option('--delete', 'also delete its directories and its history')
+  addSubcommand('start [cluster]', 'start a stopped cluster; a local one needs a running console', (flags, name) =>
+    startCluster(flags.data, name, flags),
   )
   addSubcommand(
     'upgrade [cluster]',
-    'bring members on other hosts to the version of this console: one at a time, the leader last',
+    'rolling upgrade of members on SSH hosts to this version, the leader last',
     (flags, name) => upgradeCluster(flags.data, name, flags),
   )
   addSubcommand(
     'remove <cluster>',
-    'stop a cluster and remove everything of it, on every host',
+    'stop a cluster and delete its data on every host',
     (flags: Flags & { yes?: boolean }, name) =>
       flags.yes === true
         ? removeCluster(flags.data, name, flags)
         : Promise.resolve(
             failed({
               code: 'usage',
-              message: `Everything that ${name ?? ''} holds would be lost.`,
-              hint: 'Repeat this with --yes if that is meant.',
+              message: `All data of ${name ?? ''} would be lost.`,
+              hint: 'Repeat this with --yes to confirm.',
             }),
           ),
-  ).option('--yes', 'its data is lost: say that this is meant')
+  ).option('--yes', 'confirm that its data is deleted')
   const adopt = (flags: Flags, host = '', name?: string): Promise<Outcome> =>
     adoptCluster(flags.data, { host, ...(name !== undefined && { name }), ...sshOptions(flags) }, flags.nodeFile)
   addSubcommand(
@@ -282,18 +283,15 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
   ).addHelpText('after', `\n${ADDRESSES_HELP}`)
   addSubcommand(
     'detach <cluster>',
-    'no longer observe a cluster that was attached by its address; its history is kept',
+    'stop observing an attached cluster; its history is retained',
     (flags: Flags & { deleteHistory?: boolean }, name = '') => detach(flags.data, name, flags.deleteHistory === true),
-  ).option(
-    '--delete-history',
-    'delete its history, incidents and alert rules too; also of a cluster that is detached already',
-  )
+  ).option('--delete-history', 'delete its history, incidents and alert rules too; also works on a detached cluster')
   addSubcommand(
     'forget <cluster> <member>',
-    'take a member off the list that its engine has forgotten',
+    'stop expecting a member that its engine no longer lists',
     (flags, name = '', member = '') => forgetMember(flags.data, name, member),
   )
-  addSubcommand('status [cluster]', 'nodes, processes and faults in force', (flags, name) =>
+  addSubcommand('status [cluster]', 'show members, processes and active faults', (flags, name) =>
     showStatus(flags.data, name, flags),
   )
   const { dataDirectory, environment } = options

@@ -90,7 +90,7 @@ complete -c quorate -f -a '(__quorate_offered)'`,
 
 export function completionCommand(program: Command, finish: Finish): Command {
   return new Command('completion')
-    .description('print a script that lets a shell complete commands and options')
+    .description('print a shell completion script')
     .addArgument(new Argument('<shell>').choices(Object.keys(SCRIPTS)))
     .action((shell: keyof typeof SCRIPTS) => finish(printed(SCRIPTS[shell](collectContexts(program, program.name())))))
     .addHelpText(

@@ -11,7 +11,7 @@ import { clientOver, type ConsoleClient } from '../../wire/client'
 import { connectToConsole } from '../console/command-socket'
 import { childProcesses } from '../console/hosts'
 import { readClusterFiles } from '../console/managed/cluster-file'
-import type { Notification } from '../console/service'
+import type { ConsoleMode, Notification } from '../console/options'
 import { nativeBinding } from '../installed'
 import { findBuildPaths } from '../serve/build-paths'
 import { readVersion } from '../serve/version'
@@ -25,11 +25,8 @@ export interface ConsoleConnection {
 
 export interface EmbeddedConsoleOptions {
   readonly dataDirectory: string
-  /** Leaves local clusters untouched, because they would stop when the command exits. */
-  readonly onlyHosts: boolean
+  readonly mode: ConsoleMode
   readonly startsNoMember?: boolean
-  readonly onlyLooks?: boolean
-  readonly onlyRecords?: boolean
   readonly log: Log
   readonly notify: (notification: Notification) => void
 }
@@ -48,7 +45,6 @@ export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Prom
   const { createConsole } = await import('../console/service')
   const opened = await createConsole({
     ...options,
-    mode: options.onlyRecords ? 'history' : options.onlyLooks ? 'read-only' : options.onlyHosts ? 'command' : 'full',
     version: readVersion(programs),
     transport: 'loopback',
     forkAgent: childProcesses({ agentEntry, log: options.log }),
@@ -69,7 +65,7 @@ export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Prom
         // Another command may have connected to this console.
         for (
           const endMs = performance.now() + SHARE_TIMEOUT_MS;
-          options.onlyHosts && opened.value.channels.size > 0 && performance.now() < endMs;
+          options.mode !== 'full' && opened.value.channels.size > 0 && performance.now() < endMs;
         )
           await sleep(SHARE_POLL_MS)
         await opened.value.stop()
@@ -88,7 +84,7 @@ const NO_LOG: Log = { info: () => undefined, warn: () => undefined, error: () =>
 
 export const noConsoleFailure = (dataDirectory: string): Failure => ({
   code: 'no-console',
-  message: `No console runs on ${dataDirectory}.`,
+  message: `No console is running on ${dataDirectory}.`,
   hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or name another data directory with --data DIR.',
 })
 
@@ -98,9 +94,9 @@ export interface AcquireConsoleOptions {
   /** A console embedded for this command starts no member. */
   readonly startsNoMember?: boolean
   /**
-   * Read-only: the command changes no process, so an embedded console also records no observation and raises no alert.
+   * The command changes no process, so an embedded console also records no observation and raises no alert.
    */
-  readonly onlyLooks?: boolean
+  readonly isReadOnly?: boolean
   /** Setup that runs before anything else. Without it the hosts may be unreachable. */
   readonly first?: (client: ConsoleClient) => Promise<Result<unknown>>
 }
@@ -127,13 +123,7 @@ export async function acquireConsoleOrHistory(
   for (const endMs = performance.now() + SHARE_TIMEOUT_MS; ; await sleep(POLL_INTERVAL_MS)) {
     const client = await connectToConsole(dataDirectory)
     if (client !== null) return ok({ client, isLive: true, release: () => Promise.resolve(client.close()) })
-    const opened = await openEmbeddedConsole({
-      dataDirectory,
-      onlyHosts: true,
-      onlyRecords: true,
-      log: NO_LOG,
-      notify: () => undefined,
-    })
+    const opened = await openEmbeddedConsole({ dataDirectory, mode: 'history', log: NO_LOG, notify: () => undefined })
     if (opened.ok) return ok({ ...opened.value, isLive: false })
     if (opened.error.code !== 'in-use' || performance.now() > endMs) return opened
   }
@@ -143,7 +133,7 @@ async function tryAcquireConsole(
   dataDirectory: string,
   {
     isNeeded = false,
-    onlyLooks = false,
+    isReadOnly = false,
     startsNoMember = false,
     first = () => Promise.resolve(ok()),
   }: AcquireConsoleOptions,
@@ -170,8 +160,7 @@ async function tryAcquireConsole(
   if (remoteClusters.length === 0 && !isNeeded) return null
   const opened = await openEmbeddedConsole({
     dataDirectory,
-    onlyHosts: true,
-    onlyLooks,
+    mode: isReadOnly ? 'read-only' : 'command',
     startsNoMember,
     log: NO_LOG,
     notify: () => undefined,

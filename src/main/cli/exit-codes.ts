@@ -37,11 +37,11 @@ export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
 
 export const EXIT_CODES_HELP = `
 Exit codes:
-  0  done; for observe: the cluster is quorate and takes writes
-  1  observe: at risk, starting or unknown, or only some groups take writes
-  2  wrong usage
-  3  nobody answered (no member, no host, or no running console)
-  4  observe: writes are refused: no quorum, stopped, full or read-only
-  5  a certificate, key, user or password was rejected, or another engine answers
-  6  the console could not carry out the command
-  check has its own: see quorate check --help; so have data and probe`
+  0  success; status, observe: healthy and accepting writes
+  1  status, observe: at risk, starting or unknown, or only some groups accept writes
+  2  usage error
+  3  no response from any member or host, or no console is running
+  4  status, observe: writes are rejected: no quorum, stopped, full or read-only
+  5  a certificate, key, user or password was rejected, or another engine responds
+  6  the console could not execute the command
+  check, data and probe have their own: see their --help`

@@ -9,12 +9,12 @@ import { addFault, healFaults, runNodeAction, type NodeAction } from './managed-
 import { clusterOption, dataOption, type ClusterFlags } from './flags'
 
 const NODE_ACTIONS: readonly (readonly [NodeAction, string])[] = [
-  ['kill', 'end its process with SIGKILL, as a power cut would'],
-  ['stop', 'let it finish and end'],
+  ['kill', 'kill its process with SIGKILL'],
+  ['stop', 'shut it down gracefully'],
   ['start', 'start it again'],
-  ['restart', 'stop it and start it again'],
-  ['pause', 'freeze it with SIGSTOP: it holds its connections and says nothing'],
-  ['resume', 'let a paused node go on'],
+  ['restart', 'restart it'],
+  ['pause', 'suspend it with SIGSTOP: its connections stay open, and it does not respond'],
+  ['resume', 'resume a paused node'],
 ]
 
 const HEALTHY_LINK: Omit<LinkFault, 'from' | 'to'> = {
@@ -56,7 +56,7 @@ export function parseSlowLinkFault(
       ok: false,
       error: {
         code: 'usage',
-        message: 'Nothing is said of how to slow the link.',
+        message: 'No way to slow the link is given.',
         hint: 'Give --latency, --jitter, --loss, --duplication or --bandwidth.',
       },
     }
@@ -72,7 +72,7 @@ export function parseSlowLinkFault(
 }
 
 export function faultCommand(defaultDirectory: string, finish: Finish): Command {
-  const fault = new Command('fault').description('put a fault in force, or undo it')
+  const fault = new Command('fault').description('inject or clear a fault')
   const subcommand = (name: string, description: string): Command =>
     fault.command(name).description(description).addOption(clusterOption()).addOption(dataOption(defaultDirectory))
   for (const [action, description] of NODE_ACTIONS) {
@@ -97,8 +97,8 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
         }),
       )
     })
-  subcommand('partition', 'part the nodes into groups that do not hear each other')
-    .argument('<groups>', 'for example n1,n2/n3; a node named in no group is alone')
+  subcommand('partition', 'partition the nodes into groups that cannot reach each other')
+    .argument('<groups>', 'for example n1,n2/n3; a node in no group is isolated')
     .action(async (text: string, options: ClusterFlags) => {
       const groups = parsePartitionGroups(text)
       finish(
@@ -107,20 +107,20 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
           : failed(groups.error),
       )
     })
-  subcommand('slow', 'slow a link down, or lose or double messages on it')
+  subcommand('slow', 'delay, drop or duplicate messages on a link')
     .argument('<a>')
     .argument('<b>')
     .option('--latency <time>', 'added to each message, for example 150ms')
-    .option('--jitter <time>', 'at most so much more or less')
+    .option('--jitter <time>', 'maximum deviation from the latency')
     .option('--loss <share>', 'share of messages lost, for example 10%')
     .option('--duplication <share>', 'share of messages that arrive twice')
-    .option('--bandwidth <bytes>', 'bytes a second at most, for example 64k')
+    .option('--bandwidth <bytes>', 'maximum bytes per second, for example 64k')
     .option('--one-way', 'only from a to b')
     .action(async (from: string, to: string, options: SlowOptions) => {
       const link = parseSlowLinkFault(from, to, options)
       finish(link.ok ? await addFault(options.data, options.cluster, link.value) : failed(link.error))
     })
-  subcommand('heal', 'undo one fault, or all of them')
+  subcommand('heal', 'clear one fault, or all of them')
     .usage('[options] [cluster] [fault]')
     .argument('[fault]', 'id of a fault, as `quorate cluster status` shows it')
     .action(async (id: string | undefined, options: ClusterFlags) => {

@@ -60,7 +60,7 @@ export async function upInForeground(request: UpRequest, terminal: Terminal): Pr
   const isRemote = spec.hosts !== undefined
   const opened = await openEmbeddedConsole({
     dataDirectory,
-    onlyHosts: isRemote,
+    mode: isRemote ? 'command' : 'full',
     log: logTo(terminal),
     notify: ({ title, body }) => {
       if (!isRemote) terminal.err(`${title}: ${body}\n`)

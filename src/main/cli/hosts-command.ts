@@ -75,7 +75,7 @@ async function runListHosts(name: string | undefined, flags: SshFlags & { readon
 
 function runEngineDiscovery(host: string | undefined, flags: SshFlags): Promise<Outcome> {
   if (host === undefined)
-    return Promise.resolve(failed({ code: 'usage', message: '--what-runs looks at one host.', hint: 'Name the host.' }))
+    return Promise.resolve(failed({ code: 'usage', message: '--what-runs needs a host.', hint: 'Name the host.' }))
   return withSshTunnels(host, sshOptions(flags), undefined, async (tunnels) => {
     const found = await findEnginesOnHost(tunnels)
     if (!found.ok) return failed(found.error)
@@ -86,12 +86,12 @@ function runEngineDiscovery(host: string | undefined, flags: SshFlags): Promise<
     const rows = engines.map(({ name, address, answers, hasProcess, file }) => [
       name,
       answers
-        ? 'answers'
+        ? 'responds'
         : address === null
           ? hasProcess
-            ? 'runs, and no port answers'
-            : 'configured, and not running'
-          : 'speaks TLS',
+            ? 'running, but no port responds'
+            : 'configured, not running'
+          : 'requires TLS',
       address ?? '',
       file ?? '',
     ])
@@ -110,7 +110,7 @@ function runEngineDiscovery(host: string | undefined, flags: SshFlags): Promise<
 
 export function hostsCommand(finish: Finish): Command {
   return new Command('hosts')
-    .description('the hosts of your SSH configuration, and how each is reached; connects to none, but for --what-runs')
+    .description('list the hosts of your SSH configuration and their routes')
     .argument('[host]', 'only this one, as `ssh` resolves it')
     .addOption(jsonOption())
     .addOption(sshConfigOption())
@@ -192,7 +192,7 @@ async function formatSkippedCommands(name: string, configFile: string | null): P
 
 export function sshDebugCommand(finish: Finish): Command {
   return new Command('ssh-debug')
-    .description('connect to a host, and say for each hop what worked, where it ended, and what to do')
+    .description('trace the SSH connection to a host, hop by hop')
     .argument('<host>', 'a host of your SSH configuration, or user@address:port')
     .addOption(jsonOption())
     .addOption(sshConfigOption())

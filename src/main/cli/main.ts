@@ -60,7 +60,7 @@ process.stderr.on('error', () => undefined)
 
 function onFatalError(error: unknown): void {
   const what = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  write.err(`✗ Quorate ended because of an error that nothing expected: ${what}\n`)
+  write.err(`✗ Quorate exited with an unexpected error: ${what}\n`)
   flushAndExit(EXIT.failed)
 }
 process.on('unhandledRejection', onFatalError)

@@ -60,7 +60,7 @@ async function selectCluster(
   return listed.ok ? findCluster(listed.value, name ?? lookUpCluster(listed.value, orNamed)?.id, 'managed') : listed
 }
 
-interface ManagedClusterOptions extends SshFlags, Pick<AcquireConsoleOptions, 'onlyLooks' | 'startsNoMember'> {
+interface ManagedClusterOptions extends SshFlags, Pick<AcquireConsoleOptions, 'isReadOnly' | 'startsNoMember'> {
   /** A lone optional argument. It selects the cluster if it names one and no other is given. */
   readonly orNamed?: string | undefined
 }
@@ -70,7 +70,7 @@ export async function withManagedCluster(
   dataDirectory: string,
   name: string | undefined,
   work: (connection: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>,
-  { onlyLooks = false, startsNoMember = false, orNamed, ...ssh }: ManagedClusterOptions = {},
+  { isReadOnly = false, startsNoMember = false, orNamed, ...ssh }: ManagedClusterOptions = {},
 ): Promise<Outcome> {
   return withConsole(
     dataDirectory,
@@ -78,7 +78,7 @@ export async function withManagedCluster(
       const chosen = await selectCluster(connection, name, orNamed)
       return chosen.ok ? work(connection, chosen.value) : failed(chosen.error)
     },
-    { ...sshSetup(name, ssh), onlyLooks, startsNoMember },
+    { ...sshSetup(name, ssh), isReadOnly, startsNoMember },
   )
 }
 
@@ -159,7 +159,7 @@ function describeState(info: ClusterInfo, state: ManagedClusterState): string {
   const left =
     state.formerHosts?.map(
       (host) =>
-        `Warning: ${host} was out of reach, so a former member may still be there. Removing the cluster clears it, if the host is back.`,
+        `Warning: ${host} was unreachable, so a former member may still be there. Removing the cluster clears it, if the host is back.`,
     ) ?? []
   const unsafe = state.shards?.commit === 'three-phase' ? [`Warning: ${THREE_PHASE_WARNING}`] : []
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
@@ -171,7 +171,7 @@ function describeState(info: ClusterInfo, state: ManagedClusterState): string {
     ...unsafe,
     ...left,
     ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []),
-    ...(faults.length === 0 ? [] : ['Faults in force', ...faults]),
+    ...(faults.length === 0 ? [] : ['Active faults', ...faults]),
   ].join('\n')
 }
 
@@ -193,7 +193,7 @@ export async function showStatus(dataDirectory: string, name: string | undefined
       const unread = chosen === null ? await formatUnreadableClusters(connection) : ''
       return { ...statusOutcome(statuses), ...(unread !== '' && { stderr: unread }) }
     },
-    { ...sshSetup(name, ssh), onlyLooks: true },
+    { ...sshSetup(name, ssh), isReadOnly: true },
   )
 }
 
@@ -220,7 +220,7 @@ async function formatUnreadableClusters(connection: Calls): Promise<string> {
   return messages
     .map(
       ({ parameters: { directory, reason } }) =>
-        `${stripControlCharacters(`Left alone: ${String(reason)} (${String(directory)})`)}\n`,
+        `${stripControlCharacters(`Skipped: ${String(reason)} (${String(directory)})`)}\n`,
     )
     .join('')
 }
@@ -297,14 +297,14 @@ export async function bringClusterUp(connection: Calls, requested: ClusterSpec):
   if (requested.hosts !== undefined || requested.port !== undefined)
     return failed({
       code: 'name-taken',
-      message: `${name} exists already, and stays where it is.`,
+      message: `${name} already exists, and cannot be moved.`,
       hint: 'Start it with `quorate cluster start`, or give the new cluster another name.',
     })
   const state = await connection.call('sandbox.state', { clusterId: known.id })
   if (state.ok && mustHave !== undefined && state.value.nodes.length !== mustHave) {
     return failed({
       code: 'usage',
-      message: `${name} exists already, with ${String(state.value.nodes.length)} nodes.`,
+      message: `${name} already exists, with ${String(state.value.nodes.length)} nodes.`,
       hint: 'Give the new cluster another name, or change this one with `quorate cluster member add`.',
     })
   }
@@ -315,14 +315,14 @@ export async function bringClusterUp(connection: Calls, requested: ClusterSpec):
   ) {
     return failed({
       code: 'usage',
-      message: `${name} exists already, ${state.value.shards ? `with ${state.value.shards.commit} commit` : 'without shards'}.`,
+      message: `${name} already exists, ${state.value.shards ? `with ${state.value.shards.commit} commit` : 'without shards'}.`,
       hint: 'Give the new cluster another name.',
     })
   }
   const started = await connection.call('sandbox.start', { clusterId: known.id })
   if (!started.ok) return failed(started.error)
   const outcome = await waitForStartup(connection, known)
-  const existingGroupsNote = `${name} exists already, and keeps the groups that it has. \`quorate cluster shards ${name} add\` adds one.`
+  const existingGroupsNote = `${name} already exists, and keeps the groups that it has. \`quorate cluster shards ${name} add\` adds one.`
   return requested.shards === undefined || outcome.stdout === undefined
     ? outcome
     : { ...outcome, stdout: `${stripControlCharacters(existingGroupsNote)}\n${outcome.stdout}` }
@@ -387,8 +387,8 @@ export async function waitForOperation(
     if (operation?.phase === 'cancelled' && !isCancelling)
       return fail(
         'cancelled',
-        'It was cancelled from elsewhere before it was done.',
-        'Look at the members: those that were done stay as they are.',
+        'The operation was cancelled by another client.',
+        'Check the members: completed steps are not rolled back.',
       )
     if (!isOperationInProgress(operation)) return ok(operation)
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
@@ -454,7 +454,7 @@ export async function removeCluster(
     async (connection, { id, name }) => {
       const removed = await connection.call('sandbox.delete', { clusterId: id, name })
       return removed.ok
-        ? printed(`${name} was stopped and its folder removed.`, EXIT.ok, { removed: { id, name } })
+        ? printed(`${name} was stopped and its directory removed.`, EXIT.ok, { removed: { id, name } })
         : failed(removed.error)
     },
     { ...ssh, startsNoMember: true },
@@ -500,7 +500,7 @@ export async function addFault(dataDirectory: string, cluster: string | undefine
     const added = await connection.call('sandbox.addFault', { clusterId: info.id, fault })
     if (!added.ok) return failed(added.error)
     const { faultId: id } = added.value
-    return printed(`In force: ${describeFault({ id, fault, sinceMs: 0 })}\nUndo with: quorate cluster fault heal ${id}`)
+    return printed(`Active: ${describeFault({ id, fault, sinceMs: 0 })}\nClear with: quorate cluster fault heal ${id}`)
   })
 }
 

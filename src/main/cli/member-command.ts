@@ -27,7 +27,7 @@ export function memberCommands(defaultDirectory: string, finish: Finish): readon
 
 function lieCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('lie')
-    .description('make a member of a PBFT cluster lie to the others, or be honest again')
+    .description('make a member of a PBFT cluster Byzantine, or honest again')
     .argument('<cluster>', 'name or id')
     .argument('<node>', 'for example n1')
     .addArgument(new Argument('<behaviour>', 'what it does').choices(BEHAVIOURS))
@@ -38,7 +38,7 @@ function lieCommand(defaultDirectory: string, finish: Finish): Command {
     .addHelpText(
       'after',
       `
-equivocate tells different members different things, forge signs and answers what is not so, silent takes part in nothing.
+equivocate sends conflicting messages, forge signs false messages and responses, silent sends nothing.
 
 Examples:
   $ quorate cluster lie generals n1 equivocate
@@ -63,7 +63,7 @@ async function setByzantineBehaviour(
 
 function trustCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('trust')
-    .description('trust a member of a PBFT cluster again that was proved to have lied')
+    .description('trust a PBFT member again that was proven Byzantine')
     .argument('<cluster>', 'name or id')
     .argument('<node>', 'for example n3')
     .addOption(dataOption(defaultDirectory))
@@ -73,7 +73,7 @@ function trustCommand(defaultDirectory: string, finish: Finish): Command {
     .addHelpText(
       'after',
       `
-Find out first why it lied: it ran something else, its disk forgot what it had said, or its key is in other hands.
+Find the cause first: it ran other code, its disk lost data, or its key is compromised.
 
 Examples:
   $ quorate cluster trust generals n3
@@ -90,7 +90,7 @@ async function trustMember(dataDirectory: string, cluster: string, nodeId: strin
 
 function memberCommand(defaultDirectory: string, finish: Finish): Command {
   const member = new Command('member').description(
-    'add, remove, replace, refill or promote a member; where members are fixed, refill alone',
+    'add, remove, replace, rebuild or promote a member; with fixed membership, only rebuild',
   )
   const subcommand = (name: string, description: string): Command =>
     withCommonOptions(member.command(name).description(description).addOption(clusterOption())).addOption(
@@ -99,11 +99,9 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
   const change = async (options: MemberOptions, what: Change): Promise<void> => {
     finish(await changeMember(options, what))
   }
-  subcommand('add', 'start a node more; it learns first, and votes by itself once it has caught up')
+  subcommand('add', 'add a member; it joins as a learner, and is promoted once it has caught up')
     .addOption(new Option('--learner', 'it does not vote until it is promoted').conflicts('witness'))
-    .addOption(
-      new Option('--witness', 'Raft, primary-backup, chain: it votes and keeps no data, and never does anything else'),
-    )
+    .addOption(new Option('--witness', 'Raft, primary-backup, chain: it votes, and stores no data'))
     .addOption(hostOption())
     .action((options: HostFlags & { learner?: boolean; witness?: boolean }) =>
       change(options, {
@@ -112,7 +110,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
         ...hostField(options),
       }),
     )
-  subcommand('remove', 'take a member out; its process ends and its folder is removed')
+  subcommand('remove', 'remove a member, stop its process and delete its directory')
     .argument('<node>')
     .addOption(lossOption())
     .action((nodeId: string, options: MemberOptions) =>
@@ -120,7 +118,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
     )
   subcommand(
     'replace',
-    'put a new node in the place of a member, which may be down: it catches up, then the group swaps the two in one step',
+    'replace a member, which may be down: a new node catches up, then the two are swapped atomically',
   )
     .argument('<node>')
     .addOption(lossOption())
@@ -130,7 +128,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
     )
   subcommand(
     'rebuild',
-    'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node',
+    'rebuild a damaged member from a quorum of the others: on a new node, or in place if membership is fixed',
   )
     .alias('refill')
     .argument('<node>')
@@ -138,7 +136,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
     .action((nodeId: string, options: MemberOptions) =>
       change(options, { kind: 'refill', nodeId, ...acceptLossField(options) }),
     )
-  subcommand('cancel', 'end a replacement while the new node still catches up: that node is taken back').action(
+  subcommand('cancel', 'roll back a replacement while the new node is still catching up').action(
     (options: MemberOptions) => change(options, { kind: 'cancel' }),
   )
   subcommand('promote', 'make a learner a voter')
@@ -163,7 +161,7 @@ interface MemberOptions extends ClusterFlags, CommonOptions {
 const lossOption = (): Option =>
   new Option(
     '--accept-loss',
-    'multi-primary and quorum: give up the writes that only members hold which are down or being filled',
+    'multi-primary and quorum: accept the loss of writes that exist only on members that are down or rebuilding',
   )
 const acceptLossField = ({ acceptLoss }: MemberOptions) => (acceptLoss === true ? { acceptLoss } : {})
 
@@ -173,14 +171,14 @@ interface HostFlags extends MemberOptions {
 const hostOption = (): Option =>
   new Option(
     '--host <host>',
-    'run the new node on this host of your SSH configuration; db4=10.0.0.8 names the address that hosts use among themselves',
+    'run the new node on this host of your SSH configuration; db4=10.0.0.8 sets the address that the other hosts connect to',
   )
 const hostField = ({ host }: HostFlags) => (host === undefined ? {} : { host: parseHostArgument(host) })
 
 /** `quorate cluster replace NAME MEMBER --host HOST` */
 function replaceCommand(defaultDirectory: string, finish: Finish): Command {
   const command = new Command('replace')
-    .description('put a new node in the place of a member, which may be down; the same as `member replace`')
+    .description('replace a member, which may be down; the same as `member replace`')
     .argument('<cluster>', 'name or id')
     .argument('<node>', 'for example n2')
     .addOption(lossOption())
@@ -227,7 +225,7 @@ async function changeMember(options: MemberOptions, change: Change): Promise<Out
       return completed.value?.kind === 'replace' && completed.value.phase === 'done'
         ? {
             ...after,
-            stdout: `${completed.value.steps.map(({ nodeId }) => nodeId).join(' took the place of ')}.\n${after.stdout ?? ''}`,
+            stdout: `${completed.value.steps.map(({ nodeId }) => nodeId).join(' replaced ')}.\n${after.stdout ?? ''}`,
           }
         : after
     },
@@ -241,7 +239,7 @@ interface TransferOptions extends ClusterFlags {
 
 function transferCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('transfer')
-    .description('hand leadership to a voter; to the most up-to-date one where none is named')
+    .description('transfer leadership to a voter (default: the most up-to-date one)')
     .usage('[options] [cluster] [node]')
     .argument('[node]')
     .option('--group <group>', 'in this group of a sharded cluster (default: 0, the configuration group)')
@@ -281,7 +279,7 @@ async function transfer(options: TransferOptions, argument: string | undefined):
         : state.ok && state.value.shards
           ? ' of the configuration group'
           : ''
-      return done.ok ? printed(`Leadership${of} was handed ${to === null ? 'on' : `to ${to}`}.`) : failed(done.error)
+      return done.ok ? printed(`Leadership${of} was transferred${to === null ? '' : ` to ${to}`}.`) : failed(done.error)
     },
     { orNamed },
   )
@@ -289,12 +287,12 @@ async function transfer(options: TransferOptions, argument: string | undefined):
 
 function recoverCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('recover')
-    .description('give up a majority that is lost for good: those that are left go on without it')
+    .description('force recovery from the remaining members after a permanent loss of quorum')
     .argument('<cluster>', 'its full name, as confirmation')
-    .option('--accept-loss', 'what only the lost members held is lost: say that this is understood')
+    .option('--accept-loss', 'confirm that writes held only by the lost members are lost')
     .option(
       '--restart-terms',
-      'instead: begin the terms again where they are used up, so that nobody can be elected; loses nothing, and needs all members',
+      'instead, reset exhausted terms that prevent elections; loses nothing, and needs all members',
     )
     .addOption(dataOption(defaultDirectory))
     .action(async (name: string, options: ClusterFlags) => {
@@ -304,7 +302,7 @@ function recoverCommand(defaultDirectory: string, finish: Finish): Command {
       'after',
       `
 Writes that only the lost members held are lost, even acknowledged ones. Bring the members back instead wherever that is possible.
-In a sharded cluster only the groups that have lost their majority are forced. Without --accept-loss the command says what would be lost.
+In a sharded cluster only the groups that have lost their majority are forced. Without --accept-loss the command shows what would be lost.
 
 Examples:
   $ quorate cluster recover demo --accept-loss
@@ -332,7 +330,7 @@ async function recover(
     const after = await showClusterStatus(connection, info)
     const { losses } = done.value
     const recoveryMessage =
-      'The cluster goes on without the lost members. Add others in their place with `quorate cluster member add`.'
+      'The cluster continues without the lost members. Replace them with `quorate cluster member add`.'
     return {
       ...after,
       stdout: stripControlCharacters(
@@ -358,7 +356,7 @@ async function rejectUnconfirmedRecovery(connection: ConsoleClient, info: Cluste
     return failed({
       code: 'still-quorate',
       message: `${info.name} has its quorum, so it needs no recovery.`,
-      hint: 'Refill a damaged member, and replace one that is gone: see `quorate cluster member --help`.',
+      hint: 'Rebuild a damaged member, and replace one that is gone: see `quorate cluster member --help`.',
     })
   const inGroups =
     losses?.ok === true
@@ -368,7 +366,7 @@ async function rejectUnconfirmedRecovery(connection: ConsoleClient, info: Cluste
       : ''
   return failed({
     code: 'usage',
-    message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost for good, even acknowledged ones.${inGroups}`,
-    hint: 'Bring members back if they can come back. If they cannot, copy their folders: a recovery removes them, with all that is still intact in them. Then repeat this with --accept-loss.',
+    message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost permanently, even acknowledged ones.${inGroups}`,
+    hint: 'Bring members back if they can come back. If they cannot, copy their directories: a recovery removes them, with all that is still intact in them. Then repeat this with --accept-loss.',
   })
 }

@@ -27,12 +27,15 @@ export function observeCommand(
   finish: Finish,
 ): Command {
   const command = new Command('observe')
-    .description('ask every member of a cluster once, and tell what each says and what follows')
+    .description('poll every member of a cluster once, and show their reports and the derived state')
     .argument('<target>', 'HOST:PORT (the engine is detected), an address, or the name or id of a cluster')
     .addOption(jsonOption())
-    .option('--watch', 'go on, and print a line at each change (with --json: one document a line); ends with Ctrl-C')
-    .option('--group <name>', 'tell of one queue, shard or stream only, as if it were a cluster of its own')
-    .option('--timeout <ms>', 'how long a member may take to answer', '1500')
+    .option(
+      '--watch',
+      'keep polling until Ctrl-C, and print a line at each change (with --json: one document per line)',
+    )
+    .option('--group <name>', 'show one queue, shard or stream only, as a cluster of its own')
+    .option('--timeout <ms>', 'response timeout of a member', '1500')
   return withTargetOptions(command)
     .addOption(sshConfigOption())
     .addOption(acceptNewOption())

@@ -147,9 +147,9 @@ async function observeNamed(
 ): Promise<Outcome> {
   const resemblesAddress = /^\S+:\d+$|\s--?[a-z]/i.test(name)
   const asAddress = resemblesAddress && {
-    hint: `The argument was taken for the name of a cluster. An address begins with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.`,
+    hint: `The argument was read as a cluster name. An address is HOST:PORT, or starts with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.`,
   }
-  const acquired = await acquireConsole(dataDirectory, { onlyLooks: true })
+  const acquired = await acquireConsole(dataDirectory, { isReadOnly: true })
   if (acquired === null) return failed({ ...noConsoleFailure(dataDirectory), ...asAddress })
   if (!acquired.ok) return failed(acquired.error)
   const { client: connection, release } = acquired.value

@@ -75,9 +75,9 @@ describe('the options of a cluster in a terminal', () => {
     ).toMatch(/prefer +nobody \(n1\) · n2,n1 \(n2\) +n2,n1 +nobody +members are restarted/)
   })
 
-  it('are not known where no process runs, and others in PBFT', () => {
+  it('are not known where no process is running, and others in PBFT', () => {
     expect(describeOptions(info, { ...state, phase: 'stopped', nodes: [node('n1', null)] })).toContain(
-      '? (no process runs)',
+      '? (no process is running)',
     )
     const generals = describeOptions(info, { ...state, protocol: 'pbft', nodes: [node('n1', { tentative: true })] })
     expect(generals).toMatch(/tentative +on +off +off +members are restarted/)
@@ -115,10 +115,10 @@ it('a plan says what changes, who is restarted in which order, and why it would 
     [
       'forwarding: off → on',
       'prefer: nobody → n3,n1',
-      'Restarted one at a time: n2, n1 (hands leadership on first).',
+      'Restarted one at a time: n2, n1 (transfers leadership first).',
       'Voters that may fail now: 0; none may be restarted.',
       'Down now, and with the new values once started: n3.',
-      'It would be refused: No.',
+      'It would be rejected: No.',
       '  What to do: Wait.',
     ].join('\n'),
   )

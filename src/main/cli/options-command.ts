@@ -37,18 +37,16 @@ const CHANGE_MODES = {
 
 export function optionsCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('options')
-    .description('what the members run with; with --set, change it')
-    .argument('[cluster]', 'name or id of the cluster (needed where there are several)')
+    .description('show the protocol options, or change them with --set')
+    .argument('[cluster]', 'name or id of the cluster (required if there are several)')
     .addOption(
       new Option(
         '--set <option=value...>',
         `options to change: ${OPTION_NAMES.map((option) => OPTIONS[option].notation).join(', ')}`,
       ),
     )
-    .option('--dry-run', 'with --set: say what would happen, and change nothing')
-    .addOption(
-      new Option('--continue', 'go on with a change that stopped or was cancelled').conflicts(['set', 'cancel']),
-    )
+    .option('--dry-run', 'with --set: show the plan, and change nothing')
+    .addOption(new Option('--continue', 'resume a change that failed or was cancelled').conflicts(['set', 'cancel']))
     .addOption(new Option('--cancel', 'restart no further member').conflicts('set'))
     .addOption(dataOption(defaultDirectory))
     .action(async (name: string | undefined, flags: Flags) => {
@@ -58,11 +56,11 @@ export function optionsCommand(defaultDirectory: string, finish: Finish): Comman
       'after',
       `
 A running cluster restarts its members one at a time, each only while the others keep their quorum without it, and the next only once it has
-caught up. The console does this: ending the command does not end the change; --cancel does. How reads are answered changes while the cluster is stopped.
+caught up. The console does this: interrupting the command does not stop the change; --cancel does. The read mode changes only while the cluster is stopped.
 
-prefer (Raft) names who leads rather than others, the first choice first; prefer= names nobody. The others wait longer before they stand for election,
-and leadership is handed to the first one that can lead once the cluster was started or all members were restarted. A preferred member that comes
-back later does not take it by itself: it stays where it is until the next election or hand-over.
+prefer (Raft) lists the preferred leaders in order; prefer= clears the list. The others wait longer before they stand for election,
+and leadership is transferred to the first one that can lead once the cluster was started or all members were restarted. A preferred member that comes
+back later does not take it by itself: it stays where it is until the next election or transfer.
 
 Examples:
   $ quorate cluster options demo
@@ -91,7 +89,7 @@ async function options(
       if (set === undefined && shouldResume !== true) return showOptions(connection, info)
       return dryRun === true ? showPlan(connection, info, parsed.value) : applyOptions(connection, info, parsed.value)
     },
-    { onlyLooks: cancel !== true && (dryRun === true || (set === undefined && shouldResume !== true)) },
+    { isReadOnly: cancel !== true && (dryRun === true || (set === undefined && shouldResume !== true)) },
   )
 }
 
@@ -110,7 +108,7 @@ function formatEffectiveValue({ nodes }: ManagedClusterState, option: OptionName
     const value = formatOption(runsWith, option)
     views.set(value, [...(views.get(value) ?? []), nodeId])
   }
-  if (views.size <= 1) return [...views.keys()][0] ?? '? (no process runs)'
+  if (views.size <= 1) return [...views.keys()][0] ?? '? (no process is running)'
   return [...views].map(([value, nodeIds]) => `${value} (${nodeIds.join(', ')})`).join(' · ')
 }
 
@@ -126,13 +124,13 @@ export function describeOptions(info: Pick<ClusterInfo, 'name' | 'id'>, state: M
   ])
   return [
     heading,
-    formatColumns([['  OPTION', 'IN FORCE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]),
+    formatColumns([['  OPTION', 'ACTIVE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]),
     ...(state.operation?.kind === 'options' ? [describeChange(state.operation)] : []),
   ].join('\n')
 }
 
 const PHASES: Readonly<Record<Operation['phase'], string>> = {
-  running: 'is under way',
+  running: 'is in progress',
   cancelling: 'is being cancelled',
   done: 'is done',
   cancelled: 'was cancelled',
@@ -141,7 +139,7 @@ const PHASES: Readonly<Record<Operation['phase'], string>> = {
 
 function describeChange({ phase, steps, failure }: Operation): string {
   const at = steps.map(({ nodeId, step }) => `${nodeId} ${step}`).join(', ')
-  return `The last change ${PHASES[phase]}: ${at}${failure === null ? '' : `\n  ${failure.message}\n  What to do: ${failure.hint ?? 'Look at the members.'}`}`
+  return `The last change ${PHASES[phase]}: ${at}${failure === null ? '' : `\n  ${failure.message}\n  What to do: ${failure.hint ?? 'Check the members.'}`}`
 }
 
 async function showOptions(
@@ -162,7 +160,7 @@ export function describePlan({ changes, restarts, later, canLose, refused }: Opt
         )),
     restarts.length === 0
       ? 'No member is restarted.'
-      : `Restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (hands leadership on first)` : nodeId)).join(', ')}.`,
+      : `Restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (transfers leadership first)` : nodeId)).join(', ')}.`,
     ...(canLose === null
       ? []
       : [
@@ -171,7 +169,7 @@ export function describePlan({ changes, restarts, later, canLose, refused }: Opt
             : `Voters that may fail now: ${String(canLose)}; ${canLose === 0 ? 'none may be restarted' : `while one is restarted: ${String(canLose - 1)}`}.`,
         ]),
     ...(later.length === 0 ? [] : [`Down now, and with the new values once started: ${later.join(', ')}.`]),
-    ...(refused === null ? [] : [`It would be refused: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
+    ...(refused === null ? [] : [`It would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
   ].join('\n')
 }
 

@@ -3,7 +3,7 @@ import { fail, ok, type Result } from '../../core/base'
 
 type Parsed = Result<number, 'usage'>
 const invalidValue = (what: string, text: string, example: string): Parsed =>
-  fail('usage', `${text} is no ${what}.`, `For example: ${example}`)
+  fail('usage', `${text} is not a valid ${what}.`, `For example: ${example}`)
 
 /** "150", "150ms", "2s". */
 export function parseMilliseconds(text: string): Parsed {
@@ -31,7 +31,7 @@ export function parseDuration(text: string): Parsed {
       0,
     ),
   )
-  return ms > 0 && text.replace(DURATION_PART, '') === '' ? ok(ms) : invalidValue('span of time', text, '30m, 2h or 7d')
+  return ms > 0 && text.replace(DURATION_PART, '') === '' ? ok(ms) : invalidValue('duration', text, '30m, 2h or 7d')
 }
 
 /** Parses an offset from now ("3h") or a timestamp ("2030-01-31T13:00"). A timestamp without a zone is local time. */
@@ -48,7 +48,7 @@ export function parseStartTime(text: string, nowMs: number): Parsed {
 export function parseFraction(text: string): Parsed {
   const match = /^(\d+(?:\.\d+)?)(%)?$/.exec(text)
   const share = Number(match?.[1]) / (match?.[2] === '%' ? 100 : 1)
-  return match !== null && share <= 1 ? ok(share) : invalidValue('share of messages', text, '0.1 or 10%')
+  return match !== null && share <= 1 ? ok(share) : invalidValue('fraction', text, '0.1 or 10%')
 }
 
 /** Bytes per second: "64k" is 64,000, "1M" a million. */
@@ -61,7 +61,7 @@ export function parseBandwidth(text: string): Parsed {
 export function parseInteger(text: string, low: number, high: number, what: string): Parsed {
   const value = Number(text)
   if (/^\d+$/.test(text) && value >= low && value <= high) return ok(value)
-  return fail('usage', `${text} is no ${what}.`, `Give a whole number from ${String(low)} to ${String(high)}.`)
+  return fail('usage', `${text} is not a valid ${what}.`, `Give a whole number from ${String(low)} to ${String(high)}.`)
 }
 
 /** Parses "n1,n2/n3": slashes separate groups, commas separate members. A node in no group is isolated. */

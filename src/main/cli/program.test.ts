@@ -14,11 +14,11 @@ test('--help is everywhere, with examples and exit codes', async () => {
 test.each([
   [['fly'], 'unknown command'],
   [['observe'], 'missing required argument'],
-  [['observe', 'ftp://x'], 'knows no ftp:// addresses'],
+  [['observe', 'ftp://x'], 'does not support ftp:// addresses'],
   [['observe', 'etcd://user:secret@host'], 'do not belong in the target'],
   [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
-  [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is no time'],
-  [['serve', '--port', '99999'], '99999 is no port'],
+  [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is not a valid time'],
+  [['serve', '--port', '99999'], '99999 is not a valid port'],
   [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stdout, stderr } = await runHere(...argv)
@@ -34,9 +34,9 @@ test.each([
   [['cas', '--absent', 'k', 'v', 'w'], 'With --absent there is no expected value'],
   [['get', ''], 'is empty'],
   [['add', 'c', 'many'], 'cannot be added'],
-  [['scan', '--limit', '0'], 'no number of keys'],
+  [['scan', '--limit', '0'], 'not a valid number of keys'],
   [['lock', 'l'], "missing required argument 'command'"],
-  [['lock', 'l', '--wait', 'long', '--', 'true'], 'no time in seconds'],
+  [['lock', 'l', '--wait', 'long', '--', 'true'], 'not a valid time in seconds'],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stderr } = await runHere('data', ...argv)
   expect(code).toBe(2)
@@ -67,7 +67,7 @@ test.each([
   [['sandbox', 'create', '--protocol', 'raft', '--nodes', '4'], 'Raft cluster cannot have 4 nodes'],
   [['sandbox', 'create', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster has no --forwarding'],
   [['sandbox', 'create', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster has no --prefer'],
-  [['sandbox', 'create', '--snapshot-after', '5'], 'no number of entries'],
+  [['sandbox', 'create', '--snapshot-after', '5'], 'not a valid number of entries'],
   [['sandbox', 'options', 'c', '--set', 'speed=11'], 'sets no option'],
   [['sandbox', 'options', 'c', '--set', 'reads=index', '--cancel'], 'cannot be used with'],
   [['sandbox', 'member', 'add', '--learner', '--witness'], 'cannot be used with'],

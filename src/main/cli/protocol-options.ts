@@ -108,7 +108,7 @@ function parseEach(
 
 function parseValue(option: OptionDescription, text: string, nodes?: number): Result<OptionValue, 'usage'> {
   if (option.kind === 'number' && countsMembers(option))
-    return parseInteger(text, 1, nodes ?? option.max, `possible number of members for --${option.notation}`)
+    return parseInteger(text, 1, nodes ?? option.max, `number of members for --${option.notation}`)
   if (option.kind === 'number') return parseInteger(text, option.min, option.max, `number of ${option.unit}`)
   const names = text.trim() === '' ? [] : text.split(',').map((name) => name.trim())
   const value =
@@ -119,5 +119,5 @@ function parseValue(option: OptionDescription, text: string, nodes?: number): Re
     option.kind === 'members'
       ? `Give up to ${String(option.max)} names of members, each once, the first choice first: n2,n1.`
       : `Give ${valuesOf(option)}.`
-  return fail('usage', `${text} is no value for ${option.notation}.`, hint)
+  return fail('usage', `${text} is not a valid value for ${option.notation}.`, hint)
 }

@@ -13,16 +13,13 @@ export interface SshFlags {
 export const sshConfigOption = (): Option =>
   new Option(
     '--ssh-config <file>',
-    'use this SSH configuration in place of your own, as `ssh -F` does; a cluster remembers it',
+    'use this SSH configuration instead of yours, like `ssh -F`; saved with the cluster',
   )
 export const acceptNewOption = (): Option =>
-  new Option('--accept-new', 'trust hosts that were never seen from now on; a changed key is refused all the same')
+  new Option('--accept-new', 'trust the keys of unknown hosts; a changed key is still rejected')
 
 export const allowCommandsOption = (): Option =>
-  new Option(
-    '--allow-commands',
-    'let your SSH configuration run its commands on this computer (ProxyCommand, Match exec …); else they are only shown',
-  )
+  new Option('--allow-commands', 'allow the local commands of your SSH configuration (ProxyCommand, Match exec …)')
 
 /** The options that every cluster command takes, besides the data directory. */
 export interface CommonOptions extends SshFlags {
@@ -37,7 +34,7 @@ export const withCommonOptions = (command: Command): Command =>
     .addOption(allowCommandsOption())
     .option(
       '--node-file <file>',
-      'send this Node (the program or its archive) to hosts without one, and fetch none; remembered until you give ""',
+      'upload this Node binary or archive to hosts without one, instead of downloading it; saved until you give ""',
       (file) => file && path.resolve(file),
     )
 

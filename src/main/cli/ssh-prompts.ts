@@ -55,7 +55,7 @@ async function promptUser(question: HostPrompt, terminal: TerminalIo, signal: Ab
   if (question.kind === 'new-key') {
     const { host, user, address, port, via, type, fingerprint, file } = question
     terminal.printLine(
-      `${host} was never seen: ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.\nIts ${type} key has the fingerprint ${fingerprint}\nCompare it with the one that its administrator gives you. It will be written to ${file}.`,
+      `${host} is an unknown host: ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.\nIts ${type} key has the fingerprint ${fingerprint}\nCompare it with the one that its administrator gives you. It will be written to ${file}.`,
     )
     return (await confirm('Trust this key from now on? (yes/no/fingerprint) ', fingerprint, terminal, signal))
       ? fingerprint

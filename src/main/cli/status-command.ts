@@ -41,7 +41,7 @@ async function readStatus(dataDirectory: string): Promise<Result<StatusReport>> 
   if (!CLUSTER_RECORDS.some((name) => existsSync(path.join(dataDirectory, name))))
     return ok({ atMs: Date.now(), isLive: false, clusters: [] })
   const { acquireConsole, noConsoleFailure } = await import('./console-connection')
-  const acquired = await acquireConsole(dataDirectory, { isNeeded: true, onlyLooks: true })
+  const acquired = await acquireConsole(dataDirectory, { isNeeded: true, isReadOnly: true })
   if (acquired?.ok !== true) return acquired ?? { ok: false, error: noConsoleFailure(dataDirectory) }
   return requestStatus(acquired.value.client).finally(acquired.value.release)
 }

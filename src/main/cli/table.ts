@@ -37,7 +37,7 @@ export const formatSize = (bytes: Measured<bigint>): string =>
 const HEADINGS = [
   'NODE',
   'ENDPOINT',
-  'ANSWER',
+  'STATUS',
   'RTT',
   'ROLE',
   'LEADER',
@@ -65,7 +65,7 @@ function rowOf(
     return [name, source.endpoint, reachability, ...HEADINGS.slice(3).map(() => UNKNOWN)]
   const role =
     group.refill !== undefined
-      ? 'refilling'
+      ? 'rebuilding'
       : node?.role === 'witness'
         ? node.role
         : (node?.place ?? formatMeasured(group.role, String))
@@ -109,8 +109,8 @@ function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) 
     ])
   const more = totals.total - rows.length
   return [
-    ...columnLines([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'WHAT IS WRONG'], ...rows]),
-    ...(more > 0 ? [`… and ${formatCount(more)} more, none worse. --group NAME tells of one.`] : []),
+    ...columnLines([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'ISSUE'], ...rows]),
+    ...(more > 0 ? [`… and ${formatCount(more)} more, none worse. --group NAME shows one.`] : []),
     '',
   ]
 }
@@ -135,7 +135,7 @@ function memberTable(
       ),
     ])
   return columnLines([
-    ['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'],
+    ['NODE', 'ENDPOINT', 'STATUS', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'],
     ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
       const { groups = 0, leads = 0, neededBy = 0 } = totals.members.find((each) => each.nodeId === nodeId) ?? {}
       return [
@@ -158,7 +158,7 @@ function configurationLines(
   const [first, ...others] = members.map(nameOf)
   return [
     `  ${[first, others.join(route === 'line' ? ' -> ' : ', ')].filter(Boolean).join(' -> ')}`,
-    ...(outside.length > 0 ? [`  left out: ${outside.map(nameOf).join(', ')}`] : []),
+    ...(outside.length > 0 ? [`  excluded: ${outside.map(nameOf).join(', ')}`] : []),
     ...(group === null
       ? []
       : [
@@ -171,7 +171,7 @@ function leaderlessLines({ pairs, onOneDisk, heldUp }: LeaderlessDerivation, nam
   const formatPairLag = ({ entries, silentForMs, isHeard }: PairLag): string =>
     isHeard
       ? formatMeasured(entries, String)
-      : formatMeasured(silentForMs, (ms) => `not heard for ${formatDuration(ms)}`)
+      : formatMeasured(silentForMs, (ms) => `not seen for ${formatDuration(ms)}`)
   const ids = onOneDisk.map(({ nodeId }) => nodeId)
   const rows = onOneDisk.map(({ nodeId, updates }) => [
     '',
@@ -183,9 +183,7 @@ function leaderlessLines({ pairs, onOneDisk, heldUp }: LeaderlessDerivation, nam
     ...columnLines([['', 'WRITTEN AT', ...ids.map((id) => `${nameOf(id)} LACKS`), 'ON ONE DISK ONLY'], ...rows]),
     ...(heldUp === null
       ? []
-      : [
-          `  Updates that cannot be forgotten without a word of ${heldUp.by.map(nameOf).join(', ')}: ${heldUp.updates}`,
-        ]),
+      : [`  Updates retained until acknowledged by ${heldUp.by.map(nameOf).join(', ')}: ${heldUp.updates}`]),
   ]
 }
 
@@ -211,7 +209,7 @@ function slotLines({ observations }: ClusterMoment): string[] {
   )
   return rows.length === 0
     ? []
-    : ['', 'Slots', ...columnLines([['', 'SLOT', 'ON', 'KIND', 'IN USE', 'KEEPS'], ...rows])]
+    : ['', 'Slots', ...columnLines([['', 'SLOT', 'ON', 'KIND', 'IN USE', 'RETAINS'], ...rows])]
 }
 
 function lagLines(
@@ -222,7 +220,7 @@ function lagLines(
   return derivation.lag.map((lag) => {
     // The position that its leader last received is stale.
     if (!responding.has(lag.nodeId) && derivation.topology.nodes.some(({ id }) => id === lag.nodeId))
-      return `  ${lag.name}: does not answer, so how far behind it is is not known`
+      return `  ${lag.name}: not responding, so its lag is unknown`
     const distance = isUnknown(lag.entries)
       ? formatSize(lag.bytes)
       : `${lag.entries.toString()} ${lag.entries === 1n ? 'entry' : 'entries'}`
@@ -230,7 +228,7 @@ function lagLines(
       isUnknown(lag.entries) && lag.bytes !== 0n && !isUnknown(lag.seconds) && lag.seconds > 0
         ? ` and ${formatDuration(lag.seconds * 1_000)}`
         : ''
-    return `  ${lag.name}: ${distance === UNKNOWN ? 'lag not known' : `${distance}${time} behind`} (${lag.stage}, as told by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_DESCRIPTIONS[lag.sync]}`}`
+    return `  ${lag.name}: ${distance === UNKNOWN ? 'lag unknown' : `${distance}${time} behind`} (${lag.stage}, reported by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_DESCRIPTIONS[lag.sync]}`}`
   })
 }
 
@@ -239,7 +237,7 @@ function lockLines(observations: readonly NodeObservation[]): string[] {
   const holders = new Set(observations.flatMap(({ extras }) => extras['lockHolder'] ?? []))
   return [...holders].map(
     (holder) =>
-      `  ${String(holder)} holds it (as told by ${observations.flatMap(({ name, extras }) => (extras['lockHolder'] === holder ? [name] : [])).join(', ')})`,
+      `  ${String(holder)} holds it (reported by ${observations.flatMap(({ name, extras }) => (extras['lockHolder'] === holder ? [name] : [])).join(', ')})`,
   )
 }
 
@@ -316,7 +314,7 @@ export function observationTable(
     lines.push('', `Applications reach ${leader.name} at ${leader.clientAddress}`)
   const lock = lockLines(byName)
   if (lock.length > 0) lines.push('', 'Lock', ...lock)
-  if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
+  if (derivation.configuration) lines.push('', 'Membership', ...configurationLines(derivation.configuration, nameOf))
   if (derivation.store) lines.push('', 'Replication', ...leaderlessLines(derivation.store, nameOf))
   else if (derivation.lag.length > 0)
     lines.push(

@@ -11,8 +11,8 @@ test('a database login and its TLS go with the address of an engine that manages
 
 test.each([
   ['postgres://a', { dbUser: 'quorate' }, 'takes no database login'],
-  ['patroni://a', { dbPassword: 'word' }, 'and no user'],
-  ['shop', { dbPassword: 'word' }, '--db-password-file goes with an address'],
+  ['patroni://a', { dbPassword: 'word' }, 'requires a user'],
+  ['shop', { dbPassword: 'word' }, '--db-password-file requires an address'],
 ])('%s with %j is wrong usage', (text, options, message) => {
   expect(parseTarget(text, options)).toMatchObject({
     error: { code: 'usage', message: expect.stringContaining(message) as string },

@@ -47,11 +47,11 @@ const usageError = (message: string, hint: string) => fail('usage', message, hin
 export const EXAMPLE_ADDRESS = exampleAddress(ENGINES[0])
 const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
 const CREDENTIALS_IN_TARGET_ERROR = usageError(
-  'User and password do not belong in the target, where others can read them.',
+  'User and password do not belong in the target, where other users can read them.',
   'Use --user with --password-file or QUORATE_PASSWORD.',
 )
 
-export const ADDRESSES_HELP = `Addresses (one member is enough; several are parted by commas):\n${formatColumns(ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]))}`
+export const ADDRESSES_HELP = `Addresses (one member is enough; separate several with commas):\n${formatColumns(ENGINES.map((engine) => [`  ${engine.name}`, describeAddressFormats(engine)]))}`
 
 function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
   const overHttp = /^https?$/.test(scheme) ? ENGINES.filter(({ greeting }) => 'path' in greeting) : []
@@ -60,10 +60,10 @@ function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
     addressOf(engine, hosts.join(','), scheme === 'https'),
   )
   return usageError(
-    `Quorate knows no ${scheme}:// addresses.`,
+    `Quorate does not support ${scheme}:// addresses.`,
     suggestedAddresses.length > 0
       ? `Write ${suggestedAddresses.join(' or ')}`
-      : `It knows ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`,
+      : `It supports ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`,
   )
 }
 
@@ -81,7 +81,7 @@ export function parseTarget(
       .replace('password', 'password-file')
     return given === undefined
       ? ok({ kind: 'named', name: text.trim() })
-      : usageError(`--${given} goes with an address; ${text} is the name of a cluster.`, EXAMPLE)
+      : usageError(`--${given} requires an address; ${text} is the name of a cluster.`, EXAMPLE)
   }
   if (address.credentials !== null || address.parameters.some(([name]) => /pass|token/i.test(name)))
     return CREDENTIALS_IN_TARGET_ERROR
@@ -94,7 +94,7 @@ export function parseTarget(
     return usageError(`An address of ${engine.name} takes no ?${unknown}.`, `Write ${describeAddressFormats(engine)}`)
   const { cert, via, sshConfig, ...given } = options
   if (sshConfig !== undefined && via === undefined)
-    return usageError('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
+    return usageError('--ssh-config requires an SSH host.', 'Name the host with --via HOST.')
   const draft: TargetDraft = { ...addressDraft.value, ...given, ...(cert !== undefined && { certificate: cert }) }
   const built = targetOf(
     engine,
@@ -125,7 +125,7 @@ function targetOf(
     )
   }
   if ((certificate === undefined) !== (key === undefined))
-    return usageError('--cert and --key belong together.', 'Give both, or neither.')
+    return usageError('--cert and --key must be given together.', 'Give both, or neither.')
   if (user !== undefined && password === undefined && engine.needsPassword === true)
     return usageError(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
   if (draft.secondPassword !== undefined && engine.secondPassword === undefined)
@@ -134,10 +134,10 @@ function targetOf(
     return usageError(`${engine.name} takes no database login.`, 'Use --user and --password-file.')
   }
   if (draft.dbPassword !== undefined && draft.dbUser === undefined) {
-    return usageError('A database password is given, and no user.', 'Name the user with --db-user NAME.')
+    return usageError('A database password requires a user.', 'Name the user with --db-user NAME.')
   }
   if (password !== undefined && candidate.auth === null)
-    return usageError('A password is given, and no user.', 'Name the user with --user NAME.')
+    return usageError('A password requires a user.', 'Name the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
   if (parsed.success) return ok(parsed.output)
   const invalidEndpoint = candidate.endpoints.find((endpoint) => !v.safeParse(endpointSchema, endpoint).success)
@@ -168,14 +168,17 @@ export const withTargetOptions = (command: Command): Command =>
     .option('--key <file>', 'its private key (PEM)')
     .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
     .option('--user <name>', 'a user of the cluster')
-    .option('--password-file <file>', 'file with the password; else QUORATE_PASSWORD is taken')
+    .option('--password-file <file>', 'file with the password; default: QUORATE_PASSWORD')
     .option('--second-password-file <file>', `file with a password of some members (${SECOND_PASSWORDS})`)
     .option(
       '--db-user <name>',
       `a user of the databases that the members manage, which are then queried too (${WITH_DATABASES})`,
     )
     .option('--db-password-file <file>', 'file with the password of that user')
-    .option('--via <host>', 'reach all members through this host of your SSH configuration; their addresses hold there')
+    .option(
+      '--via <host>',
+      'reach all members through this host of your SSH configuration; their addresses are resolved there',
+    )
 
 /**
  * Parses the target with its passwords. The password comes from a file or from QUORATE_PASSWORD, never from an

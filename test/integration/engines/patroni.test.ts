@@ -20,7 +20,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     ])
     expect(printed).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining(`${leader} holds it (as told by p1, p2, p3)`) as string,
+      stdout: expect.stringContaining(`${leader} holds it (reported by p1, p2, p3)`) as string,
     })
     const { moment } = await watched.untilSeen(
       'all at the LSN that psql tells',

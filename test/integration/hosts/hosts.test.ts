@@ -346,7 +346,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     const refused = await run(...replace, '--json', '--data', data)
     expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([5, { error: { code: 'host-unknown' } }])
     expect(await quorate(...replace, '--accept-new')).toMatch(
-      new RegExp(`n4 took the place of n2[^]*n1 .*on host1, port ${port}[^]*n4 .*on host4, port ${port}`),
+      new RegExp(`n4 replaced n2[^]*n1 .*on host1, port ${port}[^]*n4 .*on host4, port ${port}`),
     )
     expect(existsSync(path.join(hosts.home('host2'), '.quorate'))).toBe(false)
     expect(await run('cluster', 'remove', 'west', '--data', data)).toMatchObject({ code: 2 })

@@ -60,7 +60,7 @@ describe.skipIf(!mayHaveHosts() || !installed('redis-server', 'redis-server'))('
     )
 
     const { stdout } = await runHere('hosts', 'host1', '--what-runs', '--ssh-config', hosts.config)
-    expect(stdout).toMatch(new RegExp(`Redis +answers +redis://127.0.0.1:${foreign}`))
+    expect(stdout).toMatch(new RegExp(`Redis +responds +redis://127.0.0.1:${foreign}`))
 
     // The user of these hosts is root. Any other sees only which user a socket belongs to.
     const asNobody = {

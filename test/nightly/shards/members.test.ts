@@ -92,7 +92,7 @@ it('all members of one group are lost: the others keep their keys, and the clust
     stderr: expect.stringContaining('Group 1 has no member left') as unknown,
   })
   expect(await shop.must('recover', 'shop', '--accept-loss')).toContain(
-    'The configuration group goes on with the log of',
+    'The configuration group continues with the log of',
   )
   expect(await shop.lacks(KEYS)).toEqual(KEYS.filter((key) => gone.includes(ownerIn(before, key) ?? 0)))
   await shop.fill(KEYS)
@@ -115,7 +115,7 @@ it('the source of a move loses its majority for good: the move says what it wait
     await shop.must('fault', 'kill', nodeId)
   await expect.poll(() => shop.must('shards', 'shop')).toContain('waits for group 1')
   expect(await shop.must('recover', 'shop', '--accept-loss')).toMatch(
-    /^Group 1 \(1,024 slots\) goes on with the log of/,
+    /^Group 1 \(1,024 slots\) continues with the log of/,
   )
   await added
   await shop.must('fault', 'heal')

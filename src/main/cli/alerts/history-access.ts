@@ -49,7 +49,7 @@ async function runInDataDirectory(
       return fail(
         listed.error.code,
         listed.error.message,
-        `The console on ${folder} may hang or be suspended. Resume it or end it, then try again.`,
+        `The console on ${folder} may be hung or suspended. Resume or stop it, then try again.`,
       )
     const detached = await client.call('engines.detached', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
     const known = [...listed.value, ...(detached.ok ? detached.value.toReversed() : [])]
@@ -85,7 +85,7 @@ export async function withHistory(
   // Options that a command shares with its parent are parsed by the parent.
   const { data, cluster = argument } = command.optsWithGlobals<ClusterFlags>()
   const isMissing = !existsSync(data)
-  const warnings = isMissing ? [`No data folder was found at ${data}.`] : []
+  const warnings = isMissing ? [`No data directory was found at ${data}.`] : []
   const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
   try {
     const result = await runInDataDirectory(empty ?? data, cluster, work, (text) => void warnings.push(text))

@@ -50,7 +50,7 @@ const readIncidents: ListReader = async ({ client, clusterId, nameOf }, fromMs) 
     what,
   ])
   return ok({
-    headings: ['SINCE', 'CLUSTER', 'LASTED', 'ID', 'WHAT'],
+    headings: ['SINCE', 'CLUSTER', 'DURATION', 'ID', 'SUMMARY'],
     rows,
     entries,
     truncated: entries.length === INCIDENTS_LISTED_MAX,
@@ -110,7 +110,7 @@ const readAlerts: ListReader = async ({ client, clusterId, nameOf }, fromMs) => 
     sentence,
   ])
   return ok({
-    headings: ['SINCE', 'CLUSTER', 'STATE', 'SEVERITY', 'RULE', 'WHAT'],
+    headings: ['SINCE', 'CLUSTER', 'STATE', 'SEVERITY', 'RULE', 'SUMMARY'],
     rows,
     entries,
     truncated: entries.length === PAGE_ROWS,
@@ -147,7 +147,7 @@ const readEvents: ListReader = async ({ client, clusterId, nameOf }, fromMs) => 
     kind,
     sentence,
   ])
-  return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'WHAT'], rows, entries, truncated })
+  return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'SUMMARY'], rows, entries, truncated })
 }
 
 async function list(
@@ -162,7 +162,7 @@ async function list(
   const { headings, rows, entries, truncated } = listed.value
   const { isLive } = records
   const notes = [
-    ...(isLive ? [] : ['No console runs: this is what was recorded until it stopped.']),
+    ...(isLive ? [] : ['No console is running: this was recorded before it stopped.']),
     ...(truncated ? [`Only the newest ${rows.length} are listed.`] : []),
   ]
   return ok({
@@ -187,7 +187,7 @@ const listCommand = (
     .addHelpText(
       'after',
       `
-Newest first. Without a running console the data folder is read; no cluster is started.
+Newest first. Without a running console the data directory is read; no cluster is started.
 
 Examples:
   $ quorate ${name}

@@ -71,18 +71,18 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
     'send alerts to a webhook, or to the standard input of a program',
     dataDirectory,
   )
-    .argument('[command...]', 'after --: a program and its arguments; no shell reads them')
-    .option('--webhook <url>', 'an address that takes the format of Alertmanager, version 4')
+    .argument('[command...]', 'after --: a program and its arguments; they are not passed to a shell')
+    .option('--webhook <url>', 'a URL that accepts the Alertmanager webhook format, version 4')
     .option('--cluster <name>', 'only the alerts of this cluster')
     .action(async (command: string[], flags: { webhook?: string }, self: Command) =>
       finish(await withHistory(self, (records) => add(flags.webhook, command, records), { adds: true })),
     )
-  return historyCommand('receivers', 'list the webhooks and commands that get the alerts', dataDirectory)
+  return historyCommand('receivers', 'list the webhooks and commands that receive alerts', dataDirectory)
     .option('--cluster <name>', 'only the receivers of this cluster')
     .action(async (_flags: unknown, self: Command) => finish(await withHistory(self, list)))
     .addCommand(addSubcommand)
-    .addCommand(receiverSubcommand('test', 'send one made-up alert', 'The test was delivered.'))
-    .addCommand(receiverSubcommand('remove', 'send no more alerts there', 'The receiver was removed.'))
+    .addCommand(receiverSubcommand('test', 'send a test alert', 'The test was delivered.'))
+    .addCommand(receiverSubcommand('remove', 'remove a receiver', 'The receiver was removed.'))
     .addHelpText(
       'after',
       `

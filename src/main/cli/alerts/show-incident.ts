@@ -39,7 +39,7 @@ function formatIncident(incident: ReturnType<typeof publicIncident>, nameOf: His
   const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts } = incident
   const facts = [
     ['Cluster', [cluster, ...dependents.map((each) => each.cluster)].join(', ')],
-    ['Began', localTime(sinceMs)],
+    ['Started', localTime(sinceMs)],
     ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${formatDuration(untilMs - sinceMs)})`],
     ['Likely cause', likelyCause],
     ['What to do', advice],
@@ -76,13 +76,13 @@ async function show(
     return fail(
       'write-failed',
       `${file} could not be written (${code}).`,
-      'Check that its folder exists and may be written to.',
+      'Check that its directory exists and is writable.',
     )
   return messageOutcome(`The report is in ${file}.`, { incident, file })
 }
 
 export const showIncidentCommand = (dataDirectory: string, finish: Finish): Command =>
-  historyCommand('show', 'one incident in full, or as a report to hand over', dataDirectory)
+  historyCommand('show', 'show one incident in full, or export it as a report', dataDirectory)
     .argument('<id>', 'as `quorate incidents` lists it')
     .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
     .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))

@@ -105,7 +105,7 @@ async function list(records: HistoryContext): Promise<Result<Outcome>> {
   )
   const rows = silences.map((each) => [
     each.id,
-    isSilenceActive(each, nowMs) ? 'in force' : 'planned',
+    isSilenceActive(each, nowMs) ? 'active' : 'planned',
     localTime(each.fromMs),
     localTime(each.untilMs),
     ...scopeOf(each, records),
@@ -115,7 +115,7 @@ async function list(records: HistoryContext): Promise<Result<Outcome>> {
     tableOutcome(
       ['ID', 'STATE', 'FROM', 'UNTIL', 'CLUSTER', 'MEMBERS', 'RULE', 'REASON'],
       rows,
-      'No silence is in force or planned.',
+      'No silence is active or planned.',
       { silences },
     ),
   )
@@ -123,14 +123,14 @@ async function list(records: HistoryContext): Promise<Result<Outcome>> {
 
 async function expireSilence(silenceId: string, { client }: HistoryContext): Promise<Result<Outcome>> {
   const ended = await client.call('silences.end', { silenceId })
-  return ended.ok ? messageOutcome(`Silence ${silenceId} is over.`, { ended: silenceId }) : ended
+  return ended.ok ? messageOutcome(`Silence ${silenceId} has expired.`, { ended: silenceId }) : ended
 }
 
 export const silenceCommands = (dataDirectory: string, finish: Finish): Command[] => [
-  historyCommand('silence', 'quiet alerts for a time, now or in a maintenance window', dataDirectory)
+  historyCommand('silence', 'silence alerts for a time, now or in a maintenance window', dataDirectory)
     .requiredOption('--for <span>', 'how long: 30m, 2h, 7d')
     .requiredOption('--reason <text>', 'why the alerts are silenced')
-    .option('--from <time>', 'begin later: after a span (3h), or at a time (2030-01-31T13:00)')
+    .option('--from <time>', 'start later: after a duration (3h), or at a time (2030-01-31T13:00)')
     .option('--cluster <name>', 'only this cluster')
     .option(
       '--member <id>',
@@ -149,12 +149,12 @@ Examples:
   $ quorate alerts silence --from 2030-01-31T13:00 --for 1h --reason upgrade
 ${EXIT_CODES_HELP}`,
     ),
-  historyCommand('silences', 'list the silences in force and planned', dataDirectory)
+  historyCommand('silences', 'list active and planned silences', dataDirectory)
     .argument('[cluster]', 'name or id')
     .action(async (cluster: string | undefined, _flags: unknown, self: Command) =>
       finish(await withHistory(self, list, { argument: cluster })),
     ),
-  historyCommand('unsilence', 'end a silence now', dataDirectory)
+  historyCommand('unsilence', 'expire a silence now', dataDirectory)
     .argument('<id>', 'as `quorate alerts silences` lists it')
     .action(async (id: string, _flags: unknown, self: Command) =>
       finish(await withHistory(self, (records) => expireSilence(id, records))),

@@ -115,7 +115,7 @@ async function checkHistory(
     return guarantee
       ? guaranteeOutcome(checkSiblings(history, guarantee))
       : inputError(
-          `A history with siblings cannot be judged for ${consistency}.`,
+          `A history with siblings cannot be checked for ${consistency}.`,
           `Choose one of: ${SIBLING_CHECKS.join(', ')}.`,
         )
   }
@@ -138,7 +138,7 @@ async function check(file: string, options: Options, writeError: (text: string) 
   const guarantees = GUARANTEES[model] ?? ['linearizable']
   if (consistency !== undefined && !guarantees.includes(consistency))
     return inputError(
-      `The model ${model} cannot be judged for ${shown(consistency)}.`,
+      `The model ${model} cannot be checked for ${shown(consistency)}.`,
       `Choose one of: ${guarantees.join(', ')}.`,
     )
   if (total !== undefined && (model !== 'bank' || !/^-?\d+$/.test(total)))
@@ -146,7 +146,7 @@ async function check(file: string, options: Options, writeError: (text: string) 
   const seconds = Number(budgetSeconds)
   if (!(seconds > 0) || seconds > BUDGET_SECONDS_MAX)
     return inputError(
-      `${budgetSeconds} is no budget in seconds.`,
+      `${budgetSeconds} is not a valid budget in seconds.`,
       `Give a number above 0, up to ${String(BUDGET_SECONDS_MAX)}.`,
     )
   const controller = new AbortController()
@@ -176,10 +176,10 @@ async function check(file: string, options: Options, writeError: (text: string) 
 
 export function checkCommand(writeError: (text: string) => void, finish: Finish): Command {
   return new Command('check')
-    .description('judge a recorded history: could one object, doing one thing at a time, have answered like this?')
+    .description('check a recorded history for linearizability or another consistency model')
     .argument('<file>', "the history, one JSON event a line or Jepsen's EDN; - for standard input")
     .addOption(
-      new Option('--model <name>', 'what the object is')
+      new Option('--model <name>', 'the data model')
         .choices([...Object.keys(MODELS), 'list-append', 'bank'])
         .makeOptionMandatory(),
     )
@@ -191,9 +191,7 @@ export function checkCommand(writeError: (text: string) => void, finish: Finish)
     .addOption(jsonOption())
     .option('--budget-seconds <seconds>', 'how long the search may take before the verdict is inconclusive', '60')
     .option('--draw', 'draw the smallest failing part as a timeline')
-    .addOption(
-      new Option('--format <name>', 'how the file is written; told by how it begins').choices(['ndjson', 'edn']),
-    )
+    .addOption(new Option('--format <name>', 'the file format (default: detected)').choices(['ndjson', 'edn']))
     .action(async (file: string, options: Options) => {
       finish(await check(file, options, writeError))
     })
@@ -207,9 +205,9 @@ Examples:
   $ generate-load | quorate check - --model kv --draw
 
 Exit codes of check:
-  0  the guarantee is kept
-  1  the guarantee is broken
+  0  the guarantee holds
+  1  the guarantee is violated
   2  inconclusive: the budget or the memory ran out, or Ctrl-C
-  7  wrong usage, or the file is no history; the line and what was expected are on standard error`,
+  7  usage error, or the file is not a history; the line and what was expected are on standard error`,
     )
 }

@@ -146,7 +146,7 @@ function failureLines({ failure }: LinearizabilityReport, printOptions: PrintOpt
   if (failure === null) return []
   const { sentence, prefix, smallest, isMinimal, culprit } = failure
   const until =
-    culprit === null ? '' : ` It ends where process ${String(culprit.process)} is told the outcome of ${culprit.f}.`
+    culprit === null ? '' : ` It ends where process ${String(culprit.process)} receives the outcome of ${culprit.f}.`
   const lines = ['', sentence]
   if (prefix !== null)
     lines.push(
@@ -201,7 +201,7 @@ export function reportText(checkRun: CheckRun<Report>, printOptions: PrintOption
       : ` Undecided: ${report.partitions === 1 ? 'the whole history' : keys(report.undecided)}.`
   return [
     headline(checkRun),
-    ...(reason === null ? [] : [`  Neither yes nor no: ${reason}.${undecided}`]),
+    ...(reason === null ? [] : [`  No verdict: ${reason}.${undecided}`]),
     ...(report.model === 'list-append'
       ? anomalyLines(report, printOptions)
       : [...failureLines(report, printOptions), ...weakerLines(checkRun.weaker)]),

@@ -65,8 +65,8 @@ export async function withDataConnection(
       if (!credentials.ok) {
         return failed({
           code: 'wrong-state',
-          message: `A client of ${name} cannot prove who it is: ${credentials.error.message}`,
-          hint: 'Stop the cluster and start it again: missing keys are made then.',
+          message: `A client of ${name} cannot authenticate: ${credentials.error.message}`,
+          hint: 'Stop the cluster and start it again: that creates the missing keys.',
         })
       }
       const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)
@@ -110,6 +110,6 @@ export async function withDataConnection(
         network.close()
       }
     },
-    { onlyLooks: true },
+    { isReadOnly: true },
   )
 }

@@ -41,7 +41,7 @@ function checkMember({ cluster, state: { nodes } }: ManagedDataConnection, membe
   const hint =
     others.length === 0
       ? 'Start the members of the cluster first.'
-      : `Leave out --member, or ask one of ${others.join(', ')}.`
+      : `Leave out --member, or use one of ${others.join(', ')}.`
   if (node === undefined) return fail('no-such-member', `${cluster.name} has no member ${member}.`, hint)
   if (node.member === 'witness') return fail('no-data', `${member} is a witness and holds no data.`, hint)
   return ['running', 'starting', 'unknown'].includes(node.state)

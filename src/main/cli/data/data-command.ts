@@ -42,13 +42,13 @@ const SCAN_LIMIT_MAX = 100_000
 const DATA_EXIT_CODES_HELP = `
 Exit codes:
   0  done
-  1  refused: another value, no value, a limit reached, a lock that another client holds, a key that a transaction holds, or not yet at the level asked for; nothing was changed
-  2  wrong usage
-  3  nobody answered in time (no member, or no running console); nothing was changed
-  6  it could not be carried out; nothing was changed
-  8  not known: it was sent and nobody answered, so it may have taken effect, or still may
-  lock ends with the code of the command (128 and the number of the signal that ended it; 126 or 127 where it cannot be run),
-  and with 9 where the lock was lost meanwhile`
+  1  rejected: value mismatch, no value, limit reached, lock or key held by another client, or consistency level not reached; nothing was changed
+  2  usage error
+  3  no member responded in time, or no console is running; nothing was changed
+  6  the operation failed; nothing was changed
+  8  unknown: the request got no response, so it may have taken effect, or still may
+  lock exits with the code of the command (128 plus the number of a fatal signal; 126 or 127 if it cannot be run),
+  or with 9 if the lock was lost`
 
 const VALUE_HELP = 'text; - for standard input'
 const CONTEXT_OPTION = [
@@ -100,18 +100,18 @@ async function withValue(
 const withDataOptions = (command: Command, { defaultDirectory }: DataCommandDependencies): Command =>
   command
     .addOption(clusterOption())
-    .option('--timeout <seconds>', 'how long the members may take to answer', TIMEOUT_SECONDS)
+    .option('--timeout <seconds>', 'response timeout of the members', TIMEOUT_SECONDS)
     .addOption(dataOption(defaultDirectory))
 
 type AddSubcommand = (name: string, description: string) => Command
 
 function keyValueCommands(subcommand: AddSubcommand, { finish }: DataCommandDependencies): void {
-  subcommand('get', 'what a key holds')
+  subcommand('get', 'read a key')
     .argument('<key>')
     .action(async (key: string, options: DataOptions) => {
       finish(await runDataCommand('get', options, (connection) => get(connection, key), parseName(key, 'key')))
     })
-  subcommand('put', 'make a key hold a value')
+  subcommand('put', 'write a key')
     .argument('<key>')
     .argument('<value>', VALUE_HELP)
     .option(...CONTEXT_OPTION)
@@ -122,7 +122,7 @@ function keyValueCommands(subcommand: AddSubcommand, { finish }: DataCommandDepe
         ),
       )
     })
-  subcommand('append', 'put a value behind what a key holds')
+  subcommand('append', 'append to the value of a key')
     .argument('<key>')
     .argument('<value>', VALUE_HELP)
     .action(async (key: string, text: string, options: DataOptions) => {
@@ -132,12 +132,12 @@ function keyValueCommands(subcommand: AddSubcommand, { finish }: DataCommandDepe
         ),
       )
     })
-  subcommand('cas', 'compare and swap: make a key hold a value if it holds the expected one')
+  subcommand('cas', 'compare and swap: write a key if it has the expected value')
     .usage('[options] <key> <expected> <value>\n       quorate data cas [options] --absent <key> <value>')
     .argument('<key>')
-    .argument('<expected>', 'what it has to hold; left out with --absent')
+    .argument('<expected>', 'the current value; omitted with --absent')
     .argument('[value]', VALUE_HELP)
-    .option('--absent', 'if it holds nothing')
+    .option('--absent', 'write only if the key does not exist')
     .action(
       async (key: string, first: string, second: string | undefined, options: DataOptions & { absent?: boolean }) => {
         const expected = options.absent === true ? null : first
@@ -159,7 +159,7 @@ function keyValueCommands(subcommand: AddSubcommand, { finish }: DataCommandDepe
         )
       },
     )
-  subcommand('delete', 'make a key hold nothing')
+  subcommand('delete', 'delete a key')
     .argument('<key>')
     .option(...CONTEXT_OPTION)
     .action(async (key: string, options: DataOptions & { context?: string }) => {
@@ -172,10 +172,10 @@ function keyValueCommands(subcommand: AddSubcommand, { finish }: DataCommandDepe
         ),
       )
     })
-  subcommand('scan', 'keys and what they hold, in the order of the keys')
+  subcommand('scan', 'list keys and values in key order')
     .argument('[from]', 'the first key', '')
-    .option('--prefix <prefix>', 'keys that begin with it', '')
-    .option('--limit <count>', 'how many at most', SCAN_LIMIT_DEFAULT)
+    .option('--prefix <prefix>', 'only keys with this prefix', '')
+    .option('--limit <count>', 'maximum number of keys', SCAN_LIMIT_DEFAULT)
     .action(async (from: string, options: DataOptions & { prefix: string; limit: string }) => {
       const limit = parseInteger(options.limit, 1, SCAN_LIMIT_MAX, 'number of keys')
       finish(
@@ -190,7 +190,7 @@ function keyValueCommands(subcommand: AddSubcommand, { finish }: DataCommandDepe
 }
 
 function dataStructureCommands(subcommand: AddSubcommand, { finish }: DataCommandDependencies): void {
-  subcommand('enqueue', 'put a value into a queue')
+  subcommand('enqueue', 'add a value to a queue')
     .argument('<queue>')
     .argument('<value>', VALUE_HELP)
     .action(async (queue: string, text: string, options: DataOptions) => {
@@ -200,14 +200,14 @@ function dataStructureCommands(subcommand: AddSubcommand, { finish }: DataComman
         ),
       )
     })
-  subcommand('dequeue', 'take the oldest value out of a queue')
+  subcommand('dequeue', 'remove and print the oldest value of a queue')
     .argument('<queue>')
     .action(async (queue: string, options: DataOptions) => {
       finish(
         await runDataCommand('dequeue', options, (connection) => dequeue(connection, queue), parseName(queue, 'queue')),
       )
     })
-  subcommand('add', 'add to a counter, and tell the sum')
+  subcommand('add', 'add to a counter, and print the sum')
     .argument('<counter>')
     .argument('[number]', 'below 0 to subtract', '1')
     .action(async (counter: string, text: string, options: DataOptions) => {
@@ -222,7 +222,7 @@ function dataStructureCommands(subcommand: AddSubcommand, { finish }: DataComman
         ),
       )
     })
-  subcommand('count', 'where a counter stands')
+  subcommand('count', 'read a counter')
     .argument('<counter>')
     .action(async (counter: string, options: DataOptions) => {
       finish(
@@ -236,7 +236,7 @@ function dataStructureCommands(subcommand: AddSubcommand, { finish }: DataComman
     })
   for (const [name, description, change] of [
     ['set-add', 'add an element to a set', setAdd],
-    ['set-remove', 'take an element out of a set', setRemove],
+    ['set-remove', 'remove an element from a set', setRemove],
   ] as const) {
     subcommand(name, description)
       .argument('<set>')
@@ -249,14 +249,14 @@ function dataStructureCommands(subcommand: AddSubcommand, { finish }: DataComman
         )
       })
   }
-  subcommand('elements', 'what a set holds, one element a line')
+  subcommand('elements', 'list the elements of a set, one per line')
     .argument('<set>')
     .action(async (set: string, options: DataOptions) => {
       finish(
         await runDataCommand('elements', options, (connection) => elements(connection, set), parseName(set, 'set')),
       )
     })
-  subcommand('holder', 'who holds a lock')
+  subcommand('holder', 'show the holder of a lock')
     .argument('<lock>')
     .action(async (lock: string, options: DataOptions) => {
       finish(await runDataCommand('holder', options, (connection) => holder(connection, lock), parseName(lock, 'lock')))
@@ -273,7 +273,7 @@ function transactionCommands(data: Command, dependencies: DataCommandDependencie
     '--session <name>',
     'later reads of this session at read-your-writes show what it wrote',
   ] as const
-  subcommand('transact', 'change several keys together, or not at all')
+  subcommand('transact', 'change several keys atomically')
     .argument('<file>', FILE_HELP)
     .option(...SESSION_OPTION)
     .action(async (file: string, options: DataOptions) => {
@@ -312,8 +312,8 @@ ${DATA_EXIT_CODES_HELP}`,
     .addHelpText(
       'after',
       `
-do and undo are requests as for transact, each within one slot: keys with the same {tag} share a slot. A step that cannot be undone says "last": true.
-Others see each step as soon as it is done. The cluster carries the saga on if this command ends first.
+do and undo are requests as for transact, each within one slot: keys with the same {tag} share a slot. A step that cannot be undone has "last": true.
+Others see each step as soon as it is done. The cluster continues the saga if this command exits first.
 
 Example:
   $ cat trip.json
@@ -325,10 +325,10 @@ Example:
 Exit codes:
   0  all steps are done
   1  a step failed, and those before it are undone
-  8  the saga has not ended within --timeout, and goes on
+  8  the saga has not ended within --timeout, and continues
   2, 3 and 6 as for the other commands of data; nothing was changed`,
     )
-  subcommand('transactions', 'the transactions in doubt, and the sagas that have not ended')
+  subcommand('transactions', 'list in-doubt transactions and unfinished sagas')
     .action(async (options: DataOptions) => {
       const timeout = parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)
       finish(
@@ -353,11 +353,11 @@ function lockCommand(dependencies: DataCommandDependencies): Command {
   const { writeError, environment, finish } = dependencies
   return withDataOptions(
     new Command('lock')
-      .description('run a command while holding a lock, and give it back at its end')
+      .description('run a command while holding a lock, and release it afterwards')
       .usage('[options] <lock> -- <command> [arguments...]')
       .argument('<lock>')
-      .argument('<command...>', 'what is run, with its arguments, behind --')
-      .addOption(new Option('--wait <seconds>', 'wait so long where another client holds it (default: not at all)')),
+      .argument('<command...>', 'the command and its arguments, after --')
+      .addOption(new Option('--wait <seconds>', 'how long to wait if another client holds it (default: no wait)')),
     dependencies,
   )
     .action(async (lock: string, command: readonly string[], options: DataOptions & { wait?: string }) => {
@@ -381,9 +381,9 @@ function lockCommand(dependencies: DataCommandDependencies): Command {
     .addHelpText(
       'after',
       `
-The command finds its fencing token in QUORATE_FENCING_TOKEN: greater than that of every grant before it. Hand it on with whatever the command changes
-elsewhere, so that what comes late from an earlier holder can be turned away. A holder that dies loses the lock within a minute. One that is cut off
-is told, and its command gets SIGTERM. SIGINT, SIGTERM and SIGHUP are passed on to the command; the lock is given back when it has ended.
+The command finds its fencing token in QUORATE_FENCING_TOKEN: greater than that of every grant before it. Pass it along with whatever the command changes
+elsewhere, so that late writes of an earlier holder can be rejected. A holder that dies loses the lock within a minute. One that is partitioned
+is notified, and its command gets SIGTERM. SIGINT, SIGTERM and SIGHUP are passed on to the command; the lock is released when it exits.
 
 Examples:
   $ quorate data lock nightly -- ./backup.sh
@@ -400,7 +400,7 @@ export function dataCommand(
 ): Command {
   const dependencies: DataCommandDependencies = { defaultDirectory, environment, writeError, finish }
   const data = new Command('data').description(
-    'what a cluster of Quorate holds: keys, queues, counters, sets, locks and transactions',
+    'read and write the data of a managed cluster: keys, queues, counters, sets, locks and transactions',
   )
   const subcommand: AddSubcommand = (name, description) =>
     withDataOptions(data.command(name).description(description), dependencies)
@@ -408,14 +408,11 @@ export function dataCommand(
       .addOption(
         new Option(
           '--consistency <level>',
-          'what the answer must hold (default: strong, or the strongest that the cluster gives)',
+          'consistency level (default: the strongest that the cluster supports)',
         ).choices(LEVELS),
       )
-      .option(
-        '--session <name>',
-        'commands with the same name are one session: causal and read-your-writes speak of it',
-      )
-      .option('--member <id>', 'ask this member only, for example n3')
+      .option('--session <name>', 'commands with the same session name share causal and read-your-writes guarantees')
+      .option('--member <id>', 'query this member only, for example n3')
       .addHelpText('after', DATA_EXIT_CODES_HELP)
   keyValueCommands(subcommand, dependencies)
   dataStructureCommands(subcommand, dependencies)
@@ -425,13 +422,13 @@ export function dataCommand(
   return data.addHelpText(
     'after',
     `
-A write takes effect at most once. What a read holds depends on --consistency (docs/reference/consistency.md):
+A write takes effect at most once. What a read returns depends on --consistency (docs/reference/consistency.md):
   strong            every write that had ended before
   causal            all that the session has written or seen, and what led to it
   read-your-writes  the writes of the session
-  eventual          what the member has now; --json says how old that may be
-In a cluster that keeps siblings, a put without --context stands beside what the key holds.
-In a sharded cluster every command finds the group of its key, and causal is answered as strong.
+  eventual          what the member has now; --json shows how stale that may be
+In a cluster that keeps siblings, a put without --context adds a sibling.
+In a sharded cluster every command finds the group of its key, and causal is served as strong.
 
 Examples:
   $ quorate data put greeting hello

@@ -236,11 +236,11 @@ describe('what is printed', () => {
     })
   })
 
-  test('bytes that are no text', async () => {
+  test('bytes that are not text', async () => {
     const demo = cluster()
     await value(put(demo, 'k', Uint8Array.of(0xff, 0)))
     expect(await value(get(demo, 'k'))).toMatchObject({
-      text: '<2 bytes that are no text; --json prints them as base64>',
+      text: '<2 bytes that are not text; --json prints them as base64>',
       fields: { value: null, base64: '/wA=' },
     })
   })

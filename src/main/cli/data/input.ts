@@ -18,7 +18,10 @@ export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'loc
 export function parseSeconds(text: string, secondsMax: number): Result<number, 'usage'> {
   const seconds = Number(text)
   if (/^\d+(\.\d+)?$/.test(text) && seconds <= secondsMax) return ok(seconds * 1_000)
-  return usageError(`${text} is no time in seconds.`, `Give a number from 0 to ${String(secondsMax)}, for example 2.5.`)
+  return usageError(
+    `${text} is not a valid time in seconds.`,
+    `Give a number from 0 to ${String(secondsMax)}, for example 2.5.`,
+  )
 }
 
 export function parseDelta(text: string): Result<number, 'usage'> {
@@ -37,7 +40,7 @@ export async function readValue(
     return usageError('The value is too large.', `Give at most ${String(VALUE_BYTES_MAX)} bytes.`)
   if (text === '-' && utf8Decode(bytes) === null)
     return usageError(
-      'Standard input is no UTF-8 text.',
+      'Standard input is not UTF-8 text.',
       'Values are text here; encode other bytes, for example with base64.',
     )
   return ok(bytes)
@@ -55,7 +58,7 @@ export async function readRequest<Value>(
     if (bytes.length > REQUEST_CHARACTERS_MAX)
       return fail('invalid-input', `${name} is too large.`, 'A request holds at most 1,000 keys and 256 KiB.')
     const text = utf8Decode(bytes)
-    return text === null ? fail('invalid-input', `${name} is no UTF-8 text.`, 'Give a JSON file.') : parse(text)
+    return text === null ? fail('invalid-input', `${name} is not UTF-8 text.`, 'Give a JSON file.') : parse(text)
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error
     return usageError(`${name} cannot be read (${String(error.code)}).`, 'Give a JSON file, or - for standard input.')

@@ -119,7 +119,7 @@ export async function listPendingTransactions(
       text: textOf(transactions, sagas),
       fields: { transactions, sagas, silentGroups },
     } as const
-    const warning = `No member of group ${silentGroups.join(', ')} answered. Its keys and sagas are missing here.`
+    const warning = `No member of group ${silentGroups.join(', ')} responded. Its keys and sagas are missing here.`
     return responseOutcome(
       { command: 'transactions', cluster },
       silentGroups.length === 0 ? response : { ...response, warning },
@@ -134,7 +134,7 @@ export async function listPendingTransactions(
   if (shards === undefined)
     return failed({
       code: 'unreachable',
-      message: `No member of ${cluster.name} has answered yet.`,
+      message: `No member of ${cluster.name} has responded yet.`,
       hint: 'Try again once the cluster has started.',
     })
   const queriedGroups = shards.groups.filter(({ margin }) => margin?.answering !== 0).map(({ id }) => id)

@@ -89,7 +89,7 @@ export async function lockAndRun(connection: DataConnection, request: LockReques
         session.close(client.nowMs() + timeoutMs, resolve)
       }))
     if (!isClosed)
-      request.writeError(`✗ Nobody said that ${request.lock} was given back; it is free by itself within a minute.\n`)
+      request.writeError(`✗ The release of ${request.lock} was not confirmed; it expires within a minute.\n`)
     return outcome
   } finally {
     signals.close()
@@ -171,9 +171,8 @@ async function awaitGrant(
 }
 
 function lockLostMessage(lock: string, token: number, why: SessionLoss): string {
-  const reason =
-    why === 'expired' ? 'the cluster ended its session' : 'no member answered for as long as a session lives'
-  return `✗ ${lock} is lost: ${reason}, so another may hold it now. The command is told to end (SIGTERM).\n  What to do: whatever it did under fencing token ${String(token)} may have met the work of the next holder.\n`
+  const reason = why === 'expired' ? 'the cluster ended its session' : 'no member responded within the session timeout'
+  return `✗ ${lock} is lost: ${reason}, so another may hold it now. The command is sent SIGTERM.\n  What to do: whatever it did under fencing token ${String(token)} may conflict with the next holder.\n`
 }
 
 function runChild(

@@ -19,10 +19,9 @@ export type DataResult = Result<DataResponse>
 
 export const dataFailure = (code: string, message: string): Result<never> => {
   const known: Omit<Failure, 'message'> = NO_EFFECT_ERRORS[code] ?? { code }
-  return fail(known.code, message, known.hint ?? 'Look at the cluster with `quorate observe NAME`.')
+  return fail(known.code, message, known.hint ?? 'Check the cluster with `quorate observe NAME`.')
 }
-export const unexpectedReply = (): Result<never> =>
-  dataFailure('refused', 'The members gave an answer that makes no sense here.')
+export const unexpectedReply = (): Result<never> => dataFailure('refused', 'The members sent an unexpected response.')
 
 const badContext = (key: string): Result<never> =>
   fail(
@@ -53,8 +52,8 @@ export function checkConsensusSupport(
   if (alternative === undefined || client.isLeaderless !== true) return ok()
   return fail(
     'needs-agreement',
-    `${command} needs agreement, which the members of ${cluster.name} do not seek: use ${alternative} instead.`,
-    'Create a cluster that agrees: `quorate cluster create NAME --protocol raft`.',
+    `${command} needs consensus, which ${cluster.name} does not use: use ${alternative} instead.`,
+    'Create a consensus cluster: `quorate cluster up NAME --protocol raft`.',
   )
 }
 
@@ -90,7 +89,7 @@ async function executeWrite(
     case 'unknown':
       return ok({
         outcome: 'unknown',
-        text: `It is not known whether ${effect}: ${outcome.message}`,
+        text: `It is unknown whether ${effect}: ${outcome.message}`,
         hint,
         fields: subject,
       })
@@ -122,7 +121,7 @@ const done = (text: string, fields: NonNullable<DataResponse['fields']> = {}): D
   fields,
 })
 const UNKNOWN_OUTCOME_HINT =
-  'It may still take effect. Look with `quorate data get KEY` before you do anything about it.'
+  'It may still take effect. Check with `quorate data get KEY` before you do anything about it.'
 
 /** Returns a handler for replies that carry only success or a reason for refusal. */
 const statusResponse =
@@ -235,7 +234,7 @@ export const add = (connection: DataConnection, counter: string, delta: number):
       return reply.kind === 'number' ? done(String(reply.value), { value: reply.value }) : null
     },
     `${counter} was added to`,
-    'It may still be. Look with `quorate data count COUNTER` before you add again.',
+    'It may still be. Check with `quorate data count COUNTER` before you add again.',
   )
 
 export const count = (connection: DataConnection, counter: string): Promise<DataResult> =>
@@ -243,7 +242,7 @@ export const count = (connection: DataConnection, counter: string): Promise<Data
     reply.kind === 'number' ? done(String(reply.value), { value: reply.value }) : null,
   )
 
-const SET_UNKNOWN_OUTCOME_HINT = 'It may still take effect. Look with `quorate data elements SET`.'
+const SET_UNKNOWN_OUTCOME_HINT = 'It may still take effect. Check with `quorate data elements SET`.'
 const SET_LIMITS = `A set holds at most ${String(SET_ELEMENTS_MAX)} elements of ${String(ELEMENT_BYTES_MAX)} bytes; nothing was changed.`
 
 export const setAdd = (connection: DataConnection, set: string, value: Uint8Array): Promise<DataResult> =>
@@ -299,7 +298,7 @@ export async function holder(connection: DataConnection, lock: string): Promise<
 }
 
 const SIBLING_MARKS_MAX = 1_000
-const NO_SNAPSHOT_NOTE = 'Each group answered at a moment of its own.'
+const NO_SNAPSHOT_NOTE = 'Each group responded at a different time.'
 
 /** Returns the keys that have siblings according to one member; none if it does not respond. */
 async function keysWithSiblings({ client, timeoutMs }: DataConnection, prefix: string): Promise<ReadonlySet<string>> {

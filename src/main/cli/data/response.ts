@@ -83,17 +83,17 @@ export const lockedResponse = (what: string, id: string): DataResponse => ({
 export const NO_EFFECT_ERRORS: Readonly<Record<string, Omit<Failure, 'message'>>> = {
   'no-leader': {
     code: 'unreachable',
-    hint: 'See how the cluster is with `quorate observe NAME`; give it longer with --timeout SECONDS.',
+    hint: 'Check the cluster with `quorate observe NAME`; allow more time with --timeout SECONDS.',
   },
   'too-large': { code: 'too-large', hint: 'Give a smaller value.' },
-  'member-down': { code: 'member-down', hint: 'Leave out --member, or ask another member.' },
+  'member-down': { code: 'member-down', hint: 'Leave out --member, or use another member.' },
   'not-leader': { code: 'not-leader', hint: 'Leave out --member: the write then finds the leader.' },
   'other-lineage': {
     code: 'session-before-recovery',
-    hint: 'Use another session, or begin it again with `quorate data session delete NAME`.',
+    hint: 'Use another session, or reset it with `quorate data session delete NAME`.',
   },
-  'level-refused': { code: 'level-refused', hint: 'Ask for a weaker --consistency.' },
-  'no-data': { code: 'no-data', hint: 'Leave out --member, or ask another member.' },
+  'level-refused': { code: 'level-refused', hint: 'Use a weaker --consistency.' },
+  'no-data': { code: 'no-data', hint: 'Leave out --member, or use another member.' },
   busy: { code: 'busy', hint: 'Try again.' },
 }
 
@@ -104,7 +104,7 @@ export function valueFields(value: Uint8Array): { readonly value: string | null;
 }
 
 export const valueText = (value: Uint8Array): string =>
-  utf8Decode(value) ?? `<${String(value.length)} bytes that are no text; --json prints them as base64>`
+  utf8Decode(value) ?? `<${String(value.length)} bytes that are not text; --json prints them as base64>`
 
 /** Escapes control characters and line separators as in JSON, so that the text stays on one line. */
 export function escapeControlCharacters(text: string): string {

@@ -31,7 +31,7 @@ async function list(sessionStore: SessionStore): Promise<Outcome> {
   )
   return printed(
     rows.length === 0
-      ? 'There are no sessions. --session NAME begins one.'
+      ? 'There are no sessions. --session NAME starts one.'
       : formatColumns([['SESSION', 'CLUSTER', 'LAST USED'], ...rows]),
     EXIT.ok,
     { sessions },
@@ -39,10 +39,10 @@ async function list(sessionStore: SessionStore): Promise<Outcome> {
 }
 
 export function sessionCommand(defaultDirectory: string, finish: Finish): Command {
-  const session = new Command('session').description('the sessions that --session has begun')
+  const session = new Command('session').description('list and delete client sessions')
   const subcommand = (name: string, description: string): Command =>
     session.command(name).description(description).addOption(jsonOption()).addOption(dataOption(defaultDirectory))
-  subcommand('list', 'each session with its cluster').action(async ({ data }: Options) => {
+  subcommand('list', 'list the sessions with their clusters').action(async ({ data }: Options) => {
     finish(await list(new SessionStore(data)))
   })
   subcommand('delete', 'forget what a session has written and seen; the data stays')

@@ -60,7 +60,7 @@ export const positionJson = (at: Position | null): object | null =>
   at !== null && 'vector' in at ? { lineage: at.lineage, vector: Object.fromEntries(at.vector) } : at
 
 export const resetSessionHint = (name: string): string =>
-  `Use another name, or begin it again: \`quorate data session delete ${name}\`.`
+  `Use another name, or reset it: \`quorate data session delete ${name}\`.`
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
 export class SessionStore {
@@ -134,7 +134,7 @@ export class SessionStore {
     if (!NAME.test(name))
       return fail(
         'usage',
-        'That is no name for a session.',
+        'That is not a valid session name.',
         'Give 1 to 64 letters, digits, dots or dashes; begin with a letter or digit.',
       )
     const folder = path.join(this.#folder, name)
@@ -143,7 +143,7 @@ export class SessionStore {
     } catch (error) {
       return fail(
         'session-not-kept',
-        `Session ${name} cannot be kept in ${folder} (${codeOf(error)}).`,
+        `Session ${name} cannot be saved in ${folder} (${codeOf(error)}).`,
         'Check the free space and the permissions there.',
       )
     }

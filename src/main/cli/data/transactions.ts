@@ -55,7 +55,7 @@ export async function executeTransaction(
     case 'unknown':
       return ok({
         outcome: 'unknown',
-        text: `It is not known whether ${outcome.id === null ? 'the transaction' : `transaction ${outcome.id}`} was committed: ${outcome.message}`,
+        text: `It is unknown whether ${outcome.id === null ? 'the transaction' : `transaction ${outcome.id}`} was committed: ${outcome.message}`,
         fields: { id: outcome.id },
         hint: `It takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run it again.' : TRANSACTIONS_HINT}`,
       })
@@ -125,21 +125,21 @@ export async function executeSaga(
     case 'undone':
       return ok({
         outcome: 'undone',
-        text: `Saga ${outcome.id} turned back at step ${outcome.step + 1}: ${formatUnmetCondition(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The steps before it are undone.'}`,
+        text: `Saga ${outcome.id} was rolled back at step ${outcome.step + 1}: ${formatUnmetCondition(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The steps before it are undone.'}`,
         fields: { ...fields, failed: { step: outcome.step + 1, why: outcome.why, key: outcome.key } },
       })
     case 'running':
       return ok({
         outcome: 'unknown',
-        text: `Saga ${outcome.id} has not ended yet. The cluster carries it on.`,
+        text: `Saga ${outcome.id} has not ended yet. The cluster continues it.`,
         hint: `Do not run it again. ${TRANSACTIONS_HINT}`,
         fields,
       })
     case 'unknown':
       return ok({
         outcome: 'unknown',
-        text: `It is not known whether the saga has begun: ${outcome.message}`,
-        hint: 'Look with `quorate data transactions` and read its keys before you run it again.',
+        text: `It is unknown whether the saga has begun: ${outcome.message}`,
+        hint: 'Check with `quorate data transactions` and read its keys before you run it again.',
         fields,
       })
   }

@@ -68,26 +68,22 @@ async function runNode(open: OpenWorkload): Promise<Result<undefined, 'invalid-i
 
 export function maelstromCommand(finish: Finish): Command {
   return new Command('maelstrom')
-    .description('a node for the Maelstrom workbench: JSON lines on standard input and output')
+    .description('run a node for the Maelstrom workbench: JSON lines on standard input and output')
     .addArgument(new Argument('<workload>', 'what the node does').choices(Object.keys(WORKLOADS)))
     .addOption(
       new Option(
         '--protocol <protocol>',
-        'lin-kv: what the nodes agree by; the other workloads need no consensus and ignore it',
+        'lin-kv: the consensus protocol; the other workloads need no consensus and ignore it',
       )
         .choices(CONSENSUS_PROTOCOLS)
         .default('raft'),
     )
     .option(
       '--election-ms <ms>',
-      'lin-kv: silence of a leader before another is elected; at least ten times the latency of the network',
+      'lin-kv: election timeout; at least ten times the latency of the network',
       String(ELECTION_MS.default),
     )
-    .option(
-      '--request-timeout-ms <ms>',
-      'lin-kv: a request is answered by then, with an error where it must be',
-      String(REQUEST_TIMEOUT_MS.default),
-    )
+    .option('--request-timeout-ms <ms>', 'lin-kv: request timeout', String(REQUEST_TIMEOUT_MS.default))
     .action(async (workload: string, flags: Flags) => {
       const options = optionsOf(flags)
       const open = WORKLOADS[workload]
@@ -101,7 +97,7 @@ export function maelstromCommand(finish: Finish): Command {
     .addHelpText(
       'after',
       `
-Maelstrom starts one process per node. Nothing is kept on disk: the workbench never restarts a node.
+Maelstrom starts one process per node. Nothing is stored on disk: the workbench never restarts a node.
 See docs/reference/maelstrom.md.
 
 Examples:

@@ -43,16 +43,20 @@ interface Flags {
 function parseSettings(flags: Flags): Result<ConsistencyTestSettings> {
   const consistency = LEVELS.find((each) => each === (flags.consistency ?? CONSISTENCY_TEST_DEFAULTS.consistency))
   if (consistency === undefined)
-    return fail('usage', `${flags.consistency ?? ''} is no consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
+    return fail('usage', `${flags.consistency ?? ''} is not a consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
   const model = CONSISTENCY_TEST_MODELS.find((each) => each === flags.model)
   if (model === undefined)
-    return fail('usage', `${flags.model} is no model of a probe.`, `Give one of ${CONSISTENCY_TEST_MODELS.join(', ')}.`)
+    return fail(
+      'usage',
+      `${flags.model} is not a model of the consistency test.`,
+      `Give one of ${CONSISTENCY_TEST_MODELS.join(', ')}.`,
+    )
   const named = flags.faults === 'none' || flags.faults === '' ? [] : flags.faults.split(',').map((each) => each.trim())
   const unknown = named.find((each) => !CONSISTENCY_TEST_FAULTS.some((kind) => kind === each))
   if (unknown !== undefined)
     return fail(
       'usage',
-      `"${unknown}" is no kind of fault.`,
+      `"${unknown}" is not a kind of fault.`,
       `Give some of ${CONSISTENCY_TEST_FAULTS.join(', ')}; or none.`,
     )
   const seconds = parseInteger(flags.seconds, 1, CONSISTENCY_TEST_LIMITS.secondsMax, 'number of seconds')
@@ -145,23 +149,23 @@ async function runProbeCommand(name: string | undefined, flags: Flags): Promise<
     return failed({
       code: 'usage',
       message: `${flags.out} cannot be written.`,
-      hint: 'Give --out a file in a folder that exists.',
+      hint: 'Give --out a file in an existing directory.',
     })
   return withManagedCluster(
     flags.data,
     name,
     (client, cluster) => runAndReport(client, cluster, settings.value, flags),
-    { onlyLooks: flags.yes !== true },
+    { isReadOnly: flags.yes !== true },
   )
 }
 
 export function probeCommand(dataDirectory: string, finish: Finish): Command {
   return new Command('probe')
-    .description('put load and faults on a running cluster, and judge what its clients were told')
-    .argument('[cluster]', 'name or id (needed where there are several)')
+    .description('run a consistency test: apply load and faults to a managed cluster, and check the history')
+    .argument('[cluster]', 'name or id (required if there are several)')
     .option(
       '--consistency <level>',
-      `the promise to try: ${LEVELS.join(', ')} (default: the strongest that the cluster gives)`,
+      `the consistency level to test: ${LEVELS.join(', ')} (default: the strongest that the cluster supports)`,
     )
     .option(
       '--model <name>',
@@ -169,10 +173,10 @@ export function probeCommand(dataDirectory: string, finish: Finish): Command {
       CONSISTENCY_TEST_DEFAULTS.model,
     )
     .option('--seconds <n>', 'how long the load runs', String(CONSISTENCY_TEST_DEFAULTS.seconds))
-    .option('--clients <n>', 'how many clients ask at once', String(CONSISTENCY_TEST_DEFAULTS.clients))
+    .option('--clients <n>', 'number of concurrent clients', String(CONSISTENCY_TEST_DEFAULTS.clients))
     .option(
       '--rate <n>',
-      `at most so many requests a second, and ${CONSISTENCY_TEST_LIMITS.requestsMax} in all`,
+      `maximum requests per second, and ${CONSISTENCY_TEST_LIMITS.requestsMax} in all`,
       String(CONSISTENCY_TEST_DEFAULTS.ratePerSecond),
     )
     .option(
@@ -181,7 +185,7 @@ export function probeCommand(dataDirectory: string, finish: Finish): Command {
       CONSISTENCY_TEST_DEFAULTS.faults.join(','),
     )
     .option('--out <file>', 'write the history there, and the smallest failing part beside it')
-    .option('--yes', 'agree to faults on other hosts')
+    .option('--yes', 'confirm faults on SSH hosts')
     .addOption(jsonOption())
     .addOption(new Option(WATCHDOG_FLAG).hideHelp())
     .addOption(dataOption(dataDirectory))
@@ -194,7 +198,7 @@ export function probeCommand(dataDirectory: string, finish: Finish): Command {
     .addHelpText(
       'after',
       `
-The probe uses keys of its own and removes them. It undoes its own faults, after Ctrl-C too, and leaves yours in force.
+The test uses its own keys and removes them. It clears its own faults, also after Ctrl-C, and leaves yours active.
 
 Examples:
   $ quorate probe orders
@@ -202,11 +206,11 @@ Examples:
   $ quorate probe shop --model list-append
 
 Exit codes:
-  0  the promise was kept
-  1  the promise was broken
-  2  undecided: nothing was completed, the probe was cancelled, or the checker gave up
-  3  no console runs, or no host answers
-  6  the probe was refused: no such cluster, a level that it cannot give, no --yes
-  7  wrong usage`,
+  0  the guarantee held
+  1  the guarantee was violated
+  2  undecided: nothing was completed, the test was cancelled, or the checker ran out of budget
+  3  no console is running, or no host responds
+  6  the test was rejected: no such cluster, an unsupported level, no --yes
+  7  usage error`,
     )
 }

@@ -12,9 +12,9 @@ import { stripControlCharacters, printed, type Outcome } from '../outcome'
 const EXIT_CODES = { kept: EXIT.ok, broken: EXIT.notLinearizable, undecided: EXIT.inconclusive } as const
 const PHASES = {
   starting: 'Starting the clients',
-  healing: 'Undoing the faults',
+  healing: 'Clearing the faults',
   settling: 'Reading at every member, removing the keys',
-  judging: 'Judging the history',
+  judging: 'Checking the history',
   done: null,
 } as const
 
@@ -33,7 +33,7 @@ export function formatTestProgress({ phase, elapsedMs, settings, counts, faults 
 }
 
 const reasonOf = ({ finding, trouble }: ConsistencyTestRun): string | null =>
-  finding === null ? (trouble ?? 'The probe was cancelled.') : finding.sentence
+  finding === null ? (trouble ?? 'The test was cancelled.') : finding.sentence
 
 function linesOf(name: string, run: ConsistencyTestRun): readonly (string | false)[] {
   const {
@@ -47,9 +47,9 @@ function linesOf(name: string, run: ConsistencyTestRun): readonly (string | fals
   } = run
   const consistency = model === 'kv' ? run.settings.consistency : model
   const headlines = {
-    kept: `✓ ${name} kept its promise: ${consistency} (${finding?.check ?? ''}).`,
-    broken: `✗ ${name} has broken its promise: ${consistency} (${finding?.check ?? ''}).`,
-    undecided: `? It is undecided whether ${name} keeps its promise: ${consistency}.`,
+    kept: `✓ ${name} met its guarantee: ${consistency} (${finding?.check ?? ''}).`,
+    broken: `✗ ${name} violated its guarantee: ${consistency} (${finding?.check ?? ''}).`,
+    undecided: `? It is undecided whether ${name} meets its guarantee: ${consistency}.`,
   }
   const [reason, hasActiveFaults, recheckFile] = [
     reasonOf(run),
@@ -64,17 +64,17 @@ function linesOf(name: string, run: ConsistencyTestRun): readonly (string | fals
     `${pluralize(clients, 'client')}, ${pluralize(ok + failed + unknown, 'request')}: ${ok.toLocaleString('en')} answered, ${failed} failed, ${unknown} unknown.`,
     faults.length === 0
       ? 'No faults.'
-      : `${pluralize(faults.length, 'fault')}${hasActiveFaults ? '' : ', all undone'}:`,
+      : `${pluralize(faults.length, 'fault')}${hasActiveFaults ? '' : ', all cleared'}:`,
     ...faults.map(
       (fault) =>
-        `  ${seconds(fault.fromMs).padStart(7)}  ${faultText(fault)}, ${fault.untilMs === null ? 'still in force' : `for ${seconds(fault.untilMs - fault.fromMs)}`}`,
+        `  ${seconds(fault.fromMs).padStart(7)}  ${faultText(fault)}, ${fault.untilMs === null ? 'still active' : `for ${seconds(fault.untilMs - fault.fromMs)}`}`,
     ),
     trouble !== null && trouble !== reason && `! ${trouble}`,
     hasActiveFaults && '  What to do: run `quorate cluster fault heal`.',
     keysLeft !== 0 && `! Keys that begin with ${run.prefix} may be left. Remove them with \`quorate data delete\`.`,
     files.history !== null && `History: ${files.history}`,
     files.smallest !== null && `Smallest failing part: ${files.smallest}`,
-    finding !== null && recheckFile !== null && `The same again: ${checkCommandOf(recheckFile, finding, model)}`,
+    finding !== null && recheckFile !== null && `To check it again: ${checkCommandOf(recheckFile, finding, model)}`,
   ]
 }
 

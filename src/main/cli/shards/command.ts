@@ -36,21 +36,19 @@ interface Flags extends CommonOptions {
 
 export function shardsCommand(defaultDirectory: string, finish: Finish): Command {
   const command = new Command('shards')
-    .description(
-      'the groups of a sharded cluster with their members, leaders, slots, bytes and moves; with an action, change them',
-    )
-    .argument('[cluster]', 'name or id of the cluster (needed where there are several, and before an action)')
+    .description('show the groups and slots of a sharded cluster, or change them')
+    .argument('[cluster]', 'name or id of the cluster (required if there are several, and before an action)')
     .argument('[action]', `what to change: ${ACTIONS.join(', ')}`)
     .argument('[what]', `remove: the group; move: slots from 0 to ${SLOTS - 1}, as in 0-41,300`)
     .option('--to <group>', 'move: the group that gets the slots')
-    .option('--dry-run', 'say what would move, how much, and how long it is likely to take; change nothing')
+    .option('--dry-run', 'show what would move, how much, and how long it is likely to take; change nothing')
     .addOption(
       new Option(
         '--continue',
-        'go on with a change that stopped or was cancelled, or wait for the one under way',
+        'resume a change that failed or was cancelled, or wait for the one in progress',
       ).conflicts('cancel'),
     )
-    .addOption(new Option('--cancel', 'take back the moves that have not ended').conflicts('dryRun'))
+    .addOption(new Option('--cancel', 'roll back unfinished moves').conflicts('dryRun'))
   return withCommonOptions(command)
     .addOption(dataOption(defaultDirectory))
     .action(async (name: string | undefined, action: string | undefined, what: string | undefined, flags: Flags) => {
@@ -62,7 +60,7 @@ export function shardsCommand(defaultDirectory: string, finish: Finish): Command
 add starts a group and moves its share of the slots to it. remove moves the slots of a group away, then ends it. balance evens out slots, replicas
 and leaders, also after members were added. undo moves back what the last change has moved.
 
-The members carry a change out while clients write. The command waits for the end: ending the command does not end the change; --cancel does.
+The members apply a change while clients write. The command waits for the end: interrupting the command does not stop the change; --cancel does.
 Slots that have moved by then stay where they are.
 
 Examples:
@@ -148,7 +146,7 @@ async function shards(
       if (change === null) return showShards(connection, info)
       return flags.dryRun === true ? showPlan(connection, info, change) : applyChange(connection, info, change)
     },
-    { ...flags, onlyLooks: flags.cancel !== true && (change === null || flags.dryRun === true) },
+    { ...flags, isReadOnly: flags.cancel !== true && (change === null || flags.dryRun === true) },
   )
   return mayBeAction && !isFound ? nameNeeded : outcome
 }
@@ -234,7 +232,7 @@ async function waitAndShowShards(
     if (!state.ok)
       return failed({
         ...state.error,
-        hint: `The members go on with the change, local ones at their next start. See \`quorate cluster shards ${info.name}\`.`,
+        hint: `The members continue the change, local ones at their next start. See \`quorate cluster shards ${info.name}\`.`,
       })
     const operation = state.value.operation?.kind === 'shards' ? state.value.operation : null
     if (operation === null || !isOperationInProgress(operation)) {
@@ -244,7 +242,7 @@ async function waitAndShowShards(
         return failed({
           code: 'cancelled',
           message: 'The change was cancelled before it was done.',
-          hint: 'Slots that had moved stay where they are. Go on with --continue, or undo it.',
+          hint: 'Slots that had moved stay where they are. Resume with --continue, or undo it.',
         })
       // The console shows a change that it did not start only after its next poll of the members.
       const now =
@@ -260,7 +258,7 @@ async function waitAndShowShards(
           : [
               operation.phase === 'done'
                 ? 'The change is done.'
-                : 'The change was cancelled. Go on with --continue, or undo it.',
+                : 'The change was cancelled. Resume with --continue, or undo it.',
             ],
       )
     }

@@ -17,14 +17,14 @@ const abbreviateRanges = (slots: SlotRanges): string =>
   ].join(',')
 const formatSlotCount = (count: number): string => `${formatCount(count)} ${count === 1 ? 'slot' : 'slots'}`
 const formatApproximateSize = (bytes: number | null): string =>
-  bytes === null ? 'size not known' : `about ${formatBytes(bytes)}`
+  bytes === null ? 'size unknown' : `about ${formatBytes(bytes)}`
 const formatMoveRoute = ({ slots, from, to }: Pick<ShardMove, 'slots' | 'from' | 'to'>): string =>
   `${formatSlotCount(slotsIn(slots).length)} from group ${from} to group ${to} (${abbreviateRanges(slots)})`
 
 function formatMoveWait(waitsFor: NonNullable<MoveProgress['waitsFor']>): string {
   if ('transaction' in waitsFor)
     return `waits for transaction ${waitsFor.transaction}, which holds keys of the slots and is in doubt`
-  return `waits for ${waitsFor.group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${waitsFor.group}`}, which does not answer`
+  return `waits for ${waitsFor.group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${waitsFor.group}`}, which is not responding`
 }
 
 /** Returns an empty string unless the change is waiting. */
@@ -130,13 +130,13 @@ export function describePlan({
     ...(likelyMs === 0
       ? []
       : [
-          `In all: ${formatSlotCount(slots)}, ${formatApproximateSize(bytes)}. ${likelyMs === null ? 'How long it takes is not known' : `It is likely to take about ${formatDuration(likelyMs)}`}.`,
+          `In all: ${formatSlotCount(slots)}, ${formatApproximateSize(bytes)}. ${likelyMs === null ? 'The duration is unknown' : `It is likely to take about ${formatDuration(likelyMs)}`}.`,
         ]),
     ...(refused === null
       ? []
       : refused.code === 'nothing-to-do'
         ? [refused.message]
-        : [`It would be refused: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
+        : [`It would be rejected: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
     'Nothing was changed.',
   ].join('\n')
 }
@@ -156,7 +156,7 @@ export function describeLosses({ groups, halfDone, hasMore }: RecoveryLosses): r
         group === CONFIGURATION_GROUP
           ? ['The configuration group', 'Locks and changes of the table']
           : [`Group ${group} (${formatSlotCount(slots)})`, 'Writes']
-      return `${name} goes on with the log of ${survivor}. ${what} that only ${lost.join(' and ')} held are lost.`
+      return `${name} continues with the log of ${survivor}. ${what} that only ${lost.join(' and ')} held are lost.`
     }),
     ...halfDone.map(
       ({ id, groups: involved, keys, keyCount }) =>

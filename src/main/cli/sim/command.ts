@@ -56,7 +56,7 @@ const EXIT_CODES_HELP = `
 Exit codes:
   0  nothing was violated
   1  an invariant was violated, a planted bug was not caught, --nightly left a cell of the ledger empty, or no seed was run
-  2  wrong usage`
+  2  usage error`
 
 const SEED_MAX = 2 ** 32 - 1
 
@@ -112,12 +112,12 @@ function parse(flags: Flags): Result<SimOptions, string> {
 
 export function simCommand(environment: SimEnvironment, finish: (outcome: Outcome) => void): Command {
   const command = new Command('sim')
-    .description('run seeds of the deterministic simulator and judge them')
+    .description('run the deterministic simulator and check its invariants')
     .addOption(new Option('--protocol <name>', 'which protocol').choices(PROTOCOLS))
     .option('--seeds <count>', 'how many seeds (100; 1 where --seed is given)')
     .option('--seed <seed>', 'the first of them (1)')
     .option('--jobs <count>', 'threads', String(workerCount(null)))
-    .option('--seconds <count>', 'begin no more seeds after so long')
+    .option('--seconds <count>', 'start no more seeds after this time')
     .addOption(
       new Option('--profile <name>', 'what all plans aim at, in place of what each seed draws').choices([
         ...PROFILES,
@@ -135,7 +135,7 @@ export function simCommand(environment: SimEnvironment, finish: (outcome: Outcom
       'the campaigns of every night, of one protocol or all, with one ledger for each; --seeds caps each campaign',
     )
     .option('--verify', 'run every seed twice and compare the traces byte for byte')
-    .option('--shrink', 'make the first failing plan short (always, but with --json)')
+    .option('--shrink', 'shrink the first failing plan (default, except with --json)')
     .option('--trace <file>', "write the seed's trace as NDJSON for etcd-io/raft's TLA+ trace validation")
     .option('--json', 'print JSON')
   if (environment.planted !== null) {

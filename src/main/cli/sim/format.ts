@@ -167,7 +167,7 @@ export function formatMixedOutcome({ mixedOutcomes = [], seeds }: CampaignReport
   if (first === undefined) return ''
   const head =
     `In ${count(mixedOutcomes.length)} of ${count(seeds)} seeds three-phase commit had a mixed outcome, as the theory says (Skeen 1981): it is correct only while\n` +
-    `message delays are bounded, and in these plans they were not. This is no violation. The first is seed ${first.seed}:`
+    `message delays are bounded, and in these plans they were not. This is not a violation. The first is seed ${first.seed}:`
   return `${formatFinding(head, 'raft', first, first.profile, shrunk)}\n`
 }
 

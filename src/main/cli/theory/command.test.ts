@@ -73,7 +73,7 @@ describe('quorate theory', () => {
     ['run crash-faults --real --breaks', 'needs the simulator'],
     ['run cap --real --breaks', 'needs the simulator'],
     ['run zebra', 'quorate theory list'],
-    ['run cap --seed 4294967296', 'is no seed'],
+    ['run cap --seed 4294967296', 'is not a valid seed'],
   ])('refuses %s', async (args, hint) => {
     expect(await run(args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(hint) as string })
   })

@@ -56,7 +56,7 @@ Examples:
 Exit codes:
   0  the half ended as the theory says: it held, it broke, or the search found nothing
   1  it did not, or it was stopped before the end
-  2  wrong usage, or no such scenario
+  2  usage error, or no such scenario
   6  the real processes could not be started, or a step failed`
 
 function list(): Outcome {
@@ -163,7 +163,7 @@ async function run(id: string, flags: Flags, environment: TheoryEnvironment): Pr
 
 export function theoryCommand(environment: TheoryEnvironment, finish: Finish): Command {
   const command = new Command('theory')
-    .description('run a statement of the theory, and let a checker say yes or no')
+    .description('run scenarios of distributed systems theory against a checker')
     .addHelpText('after', HELP)
   command
     .command('list')
@@ -177,7 +177,7 @@ export function theoryCommand(environment: TheoryEnvironment, finish: Finish): C
     .command('run')
     .description('run one half of a scenario')
     .argument('<id>', 'the scenario, as the list names it')
-    .option('--breaks', 'take one assumption away: the checker must say no')
+    .option('--breaks', 'remove one assumption: the checker must find a violation')
     .option('--real', 'run a simulated scenario on real processes')
     .option('--seed <seed>', 'the seed of the first run')
     .option('--json', 'print JSON')

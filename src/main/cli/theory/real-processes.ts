@@ -9,7 +9,7 @@ import { openEmbeddedConsole } from '../console-connection'
 
 const PREFIX = 'quorate-theory-'
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-const TMPDIR_HINT = 'Set TMPDIR to a folder that you can write to, on a disk with free space.'
+const TMPDIR_HINT = 'Set TMPDIR to a writable directory, on a disk with free space.'
 const NO_LOG = { info: () => undefined, warn: () => undefined, error: () => undefined }
 
 function remove(folder: string): void {
@@ -49,13 +49,14 @@ export async function runWithEmbeddedConsole(inquiry: Inquiry, err: (text: strin
       interrupted.abort()
     })
   const dataDirectory = createScratchFolder()
-  if (dataDirectory === null) return fail('not-usable', `No scratch folder can be made in ${os.tmpdir()}.`, TMPDIR_HINT)
+  if (dataDirectory === null)
+    return fail('not-usable', `No temporary directory can be created in ${os.tmpdir()}.`, TMPDIR_HINT)
   process.once('exit', () => {
     remove(dataDirectory)
   })
   // The members create their local sockets in the temporary directory.
   process.env['TMPDIR'] = dataDirectory
-  const opened = await openEmbeddedConsole({ dataDirectory, onlyHosts: true, log: NO_LOG, notify: () => undefined })
+  const opened = await openEmbeddedConsole({ dataDirectory, mode: 'command', log: NO_LOG, notify: () => undefined })
   if (!opened.ok)
     return opened.error.code === 'not-usable' ? fail('not-usable', opened.error.message, TMPDIR_HINT) : opened
   let shown = 0
