@@ -626,7 +626,7 @@ export class ConsoleService {
         recorder,
         nowMs: this.options.nowMs,
         startedAtMs: this.startedAtMs,
-        isLive: this.options.onlyHosts !== true,
+        isLive: !runsForCommand(this.options.mode),
       }),
       ...groupHandlers({ registry, live, past: recorder.past }),
       ...managedClusterHandlers(this.managedOptions()),
