@@ -14,7 +14,7 @@ test('a chain loses its head, and goes on in a new configuration', async ({ quor
   await openCluster(page, 'prices')
   await goTo(page, 'Replication')
   const chain = page.getByRole('region', { name: 'The chain' })
-  await expect(chain).toContainText(/Head.*behind.*Passes on.*behind.*Tail/, PATIENT)
+  await expect(chain).toContainText(/Head.*behind.*Middle.*behind.*Tail/, PATIENT)
   await expect(sentence(page)).toHaveText(WHOLE, PATIENT)
 
   let head = ''
@@ -26,7 +26,7 @@ test('a chain loses its head, and goes on in a new configuration', async ({ quor
   )
   await expect(chain.getByRole('list', { name: 'Outside the configuration' })).toContainText(`${head} Down`, PATIENT)
   await expect(
-    page.getByRole('region', { name: 'Who belongs' }).getByRole('button', { name: 'left out' }).first(),
+    page.getByRole('region', { name: 'Membership' }).getByRole('button', { name: 'excluded' }).first(),
   ).toBeVisible(PATIENT)
   expect((await accessibilityOf(page)).violations).toEqual([])
 

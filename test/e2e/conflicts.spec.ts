@@ -27,11 +27,11 @@ test('siblings are shown and merged, and one that comes meanwhile is not replace
   await page.keyboard.press('e')
   await page.getByRole('textbox', { name: 'Value' }).fill('3 tea, 1 cup')
   await data('n2', 'put', 'cart:8841', '1 cup')
-  await expect(page.getByText('Another version has come')).toBeVisible(PATIENT)
+  await expect(page.getByText('A new version arrived')).toBeVisible(PATIENT)
   await expect(page.getByRole('button', { name: 'Merge', exact: true })).toBeDisabled()
   await page.screenshot({ path: screenshotPath('conflicts-open') })
   expect((await accessibilityOf(page)).violations).toEqual([])
-  await page.getByRole('button', { name: 'I have seen it' }).click()
+  await page.getByRole('button', { name: 'Got it' }).click()
   await page.keyboard.press('ControlOrMeta+Enter')
 
   await expect(page.getByRole('region', { name: 'What won, and why' })).toContainText(/kept\s*3 tea, 1 cup/, PATIENT)

@@ -15,7 +15,7 @@ const PAGES = ['topology', 'groups', 'health', 'consensus', 'replication', 'aler
 
 async function picturesOf(page: Page, name: string): Promise<void> {
   const links = await page
-    .getByRole('navigation', { name: 'Pages of this cluster' })
+    .getByRole('navigation', { name: 'Cluster pages' })
     .getByRole('link')
     .evaluateAll((all) => all.map((each) => (each as HTMLAnchorElement).hash.slice(1)))
   // Consensus is a view of the Replication tab.

@@ -29,13 +29,13 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
 
     // A small chart opens its row of the Health page. Opening a seventh row folds another.
     await page.getByRole('link', { name: /^Entries to apply/ }).press('Enter')
-    const health = page.getByRole('table', { name: 'Health of the members' })
+    const health = page.getByRole('table', { name: 'Member health' })
     await expect(health.getByRole('button', { name: 'Entries to apply', expanded: true })).toBeFocused()
-    await health.getByRole('button', { name: 'Answer time', expanded: false }).press('Enter')
+    await health.getByRole('button', { name: 'Response time', expanded: false }).press('Enter')
     await expect(health.getByRole('button', { expanded: true })).toHaveCount(6)
     await expect(health.getByRole('row', { name: /^Memory/ })).toHaveText(/(MiB.*){3}/)
     await expect(health.getByRole('row', { name: /^Database/ })).toContainText('of 2.00 GiB quota; no clear trend')
-    await expect(health.getByRole('row', { name: /^Certificate/ })).toContainText('the connection uses no TLS')
+    await expect(health.getByRole('row', { name: /^Certificate/ })).toContainText('the connection does not use TLS')
 
     await etcd.kill(leader)
     await expect(health.getByRole('cell', { name: /\d s old$/ })).toHaveCount(1)

@@ -16,11 +16,11 @@ test('the worst of thousands of queues stand first, and any other is found, open
     await expect(page.getByRole('list', { name: 'Members' }).getByRole('listitem')).toContainText([
       '2 queues need it: do not restart',
       '2 queues need it',
-      'may be restarted',
+      'safe to restart',
     ])
 
     await names.first().click()
-    await expect(drawer).toContainText('says nothing of this group')
+    await expect(drawer).toContainText('does not report this group')
     await inBothThemes(page, 'groups')
     expect((await accessibilityOf(page)).violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`)).toEqual(
       [],
@@ -34,7 +34,7 @@ test('the worst of thousands of queues stand first, and any other is found, open
     for (const key of ['Enter', 'ArrowDown', 'Enter']) await page.keyboard.press(key)
     await expect(drawer).toHaveAccessibleName('payments.410')
     await drawer.getByRole('link', { name: 'Consensus' }).click()
-    await expect(page.getByRole('combobox', { name: 'Group shown' }).locator('option:checked')).toHaveText(
+    await expect(page.getByRole('combobox', { name: 'Selected group' }).locator('option:checked')).toHaveText(
       'payments.410',
     )
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
@@ -43,7 +43,7 @@ test('the worst of thousands of queues stand first, and any other is found, open
     await page.getByRole('button', { name: 'Find another' }).click()
     for (let step = 0; step < 6; step += 1) await page.keyboard.press('Shift+ArrowLeft')
     await expect(sentence(page)).toContainText('n2 refuses connections')
-    await expect(grid.getByRole('row').nth(5).getByRole('img', { name: 'n2: says nothing' })).toBeVisible()
+    await expect(grid.getByRole('row').nth(5).getByRole('img', { name: 'n2: not reported' })).toBeVisible()
     await page.screenshot({ path: screenshotPath('groups-past') })
   })
   expect(errors).toEqual([])

@@ -34,8 +34,8 @@ async function lookAt(page: Page, name: string): Promise<void> {
 /** The silence is ended again, so that the end of the incident is told. */
 async function acknowledgeAndSilence(page: Page, card: Locator): Promise<void> {
   for (const [name, text, shown] of [
-    ['Acknowledge', 'on it', /seen [\d:]+on it/],
-    ['Silence…', 'repair', /silent until/],
+    ['Acknowledge', 'on it', /acknowledged [\d:]+on it/],
+    ['Silence…', 'repair', /silenced until/],
   ] as const) {
     await card.getByRole('button', { name }).press('Enter')
     await page.locator('input:focus').fill(text)
@@ -45,7 +45,7 @@ async function acknowledgeAndSilence(page: Page, card: Locator): Promise<void> {
   }
   await page.screenshot({ path: screenshotPath('night-silenced-en') })
   await page.getByRole('button', { name: 'End: repair' }).click()
-  await expect(card.getByRole('img', { name: 'Needs you' })).toBeVisible()
+  await expect(card.getByRole('img', { name: 'Needs attention' })).toBeVisible()
 }
 
 test('the leader is killed at night: one notification, one card, the moment and the report', async ({ quorate }) => {
@@ -57,18 +57,18 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await startLocalCluster(page)
   await goTo(page, 'Lab')
   // Read last: drawing a page may cost a busy machine an election.
-  await expect(page.getByRole('region', { name: 'Drawing' })).toBeVisible()
+  await expect(page.getByRole('region', { name: 'Diagram' })).toBeVisible()
   const leader = await leaderOf(page)
   const term = await termOf(page)
   const killed = `${leader} was killed in the Lab.`
   const lab = new URL(page.url()).hash.replace(/\w+$/, 'lab')
   for (const key of ['k', 'Enter'])
-    await page.getByRole('region', { name: 'Drawing' }).locator(`[data-node="${leader}"]`).press(key)
+    await page.getByRole('region', { name: 'Diagram' }).locator(`[data-node="${leader}"]`).press(key)
   await expect(sentence(page)).toHaveText(
     new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`),
   )
   await expect.poll(() => termOf(page)).toBeGreaterThan(term)
-  await expect(page.getByRole('list', { name: 'What each fault did' })).toContainText(
+  await expect(page.getByRole('list', { name: 'Fault impact' })).toContainText(
     new RegExp(`${leader}.* killed.*Without a leader for [\\d.]+ m?s\\.`),
   )
 
@@ -82,7 +82,7 @@ test('the leader is killed at night: one notification, one card, the moment and 
   for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key)
   await expect
     .poll(copied)
-    .toMatch(new RegExp(`^# [\\d:]+ ${killed}\\n\\nn\\d took over[^]+\\*\\*Ended\\*\\*: not yet[^]+## How it went`))
+    .toMatch(new RegExp(`^# [\\d:]+ ${killed}\\n\\nn\\d took over[^]+\\*\\*Ended\\*\\*: ongoing[^]+## Timeline`))
   for (const key of ['Shift+Tab', 'Enter']) await page.keyboard.press(key)
   await expect(page.getByText(/^Viewing /)).toBeVisible()
   const drawnDown = page
@@ -97,7 +97,7 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await page
     .getByRole('listitem')
     .filter({ hasText: killed })
-    .getByRole('link', { name: 'Open the card' })
+    .getByRole('link', { name: 'Open the incident' })
     .first()
     .click()
   await acknowledgeAndSilence(page, card)
@@ -114,10 +114,10 @@ test('the leader is killed at night: one notification, one card, the moment and 
   const past = page.getByRole('article', { name: `${leader} 在实验室` })
   await expect(past).toBeFocused()
   await past.getByRole('button', { name: '复制报告' }).click()
-  await expect.poll(copied).toMatch(/\*\*结束\*\*：\d{4}年[^]+## 经过/)
+  await expect.poll(copied).toMatch(/\*\*结束\*\*：\d{4}年[^]+## 时间线/)
   await page.screenshot({ path: screenshotPath('night-card-zh-CN') })
   // The member is back, and the drawing shows it as it was.
-  await past.getByRole('button', { name: '查看那一刻' }).click()
+  await past.getByRole('button', { name: '跳转到该时刻' }).click()
   await expect(drawnDown).toBeVisible()
   await lookAt(page, 'moment-zh-CN')
   await page.keyboard.press('End')

@@ -20,8 +20,8 @@ import {
 
 const RESTARTS = { timeout: 90_000 }
 
-const panel = (page: Page) => page.getByRole('region', { name: 'What the members run with' })
-const progress = (page: Page) => page.getByRole('region', { name: 'Change under way' })
+const panel = (page: Page) => page.getByRole('region', { name: 'Member configuration' })
+const progress = (page: Page) => page.getByRole('region', { name: 'Change in progress' })
 const rowOf = (page: Page, option: string) => panel(page).getByRole('row', { name: new RegExp(`^${option}`) })
 const figure = (page: Page, name: string) =>
   page.locator('dl').getByText(name, { exact: true }).locator('xpath=following-sibling::dd')
@@ -49,7 +49,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await expect(rowOf(page, 'Forwarding')).toContainText('On')
   await expect(rowOf(page, 'Forwarding')).toContainText('default Off')
   await expect(rowOf(page, 'Snapshot after')).toContainText('5,000 entriesdefault 100,000 entries')
-  await expect(rowOf(page, 'Kept after')).toContainText('500 entries')
+  await expect(rowOf(page, 'Retained after')).toContainText('500 entries')
   await expect(rowOf(page, 'Election timeout')).toContainText('150 to 300 ms')
 
   await goToLab(page, 'Cockpit')
@@ -61,7 +61,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await panel(page).getByRole('button', { name: 'Change…' }).focus()
   await page.keyboard.press('Enter')
   const dialog = page.getByRole('alertdialog')
-  await expect(dialog.getByText('Choose other values to see what would happen.')).toBeVisible()
+  await expect(dialog.getByText('Change a value to preview the plan.')).toBeVisible()
   await expect(dialog.getByRole('radio', { name: 'Lease' })).toBeDisabled()
   await expect(dialog.getByRole('button', { name: 'Change the options' })).toBeDisabled()
   const next = dialog.getByRole('spinbutton', { name: 'Snapshot after' })
@@ -69,7 +69,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await next.fill('20000')
   await next.press('Tab')
   await expect(dialog.getByText('5,000 entries → 20,000 entries')).toBeVisible()
-  await expect(dialog.getByRole('listitem').filter({ hasText: 'hands leadership on first' })).toHaveCount(1)
+  await expect(dialog.getByRole('listitem').filter({ hasText: 'transfers leadership first' })).toHaveCount(1)
   await inBothThemes(page, `options-plan-${transport}`)
   await dialog.getByRole('button', { name: 'Change the options' }).focus()
   await page.keyboard.press('Enter')
@@ -119,7 +119,7 @@ test('a change waits for a member that does not answer, is cancelled, and goes o
   // Paused, it does not lead, so it is restarted after the other followers.
   const last = 'n5'
   await goToLab(page, 'Options')
-  const actions = page.getByRole('group', { name: `Actions on ${last}` })
+  const actions = page.getByRole('group', { name: `Actions for ${last}` })
   await actions.getByRole('button', { name: 'Pause' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 30_000 })
   await expect.poll(() => leaderOf(page)).toMatch(/n[1-4]/)
@@ -139,16 +139,16 @@ test('a change waits for a member that does not answer, is cancelled, and goes o
 
   await progress(page).getByRole('button', { name: 'Cancel' }).click()
   await expect(page.getByText('Changing the options: cancelled', { exact: true })).toBeVisible(RESTARTS)
-  await expect(panel(page).getByText(/^With older values: /)).toContainText(last)
+  await expect(panel(page).getByText(/^Still on the old values: /)).toContainText(last)
   await inBothThemes(page, `options-cancelled-${transport}`)
   await actions.getByRole('button', { name: 'Resume' }).click()
   await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
-  await panel(page).getByRole('button', { name: 'Go on…' }).click()
+  await panel(page).getByRole('button', { name: 'Resume…' }).click()
   await expect(dialog.getByRole('listitem')).toHaveCount(2)
   await inBothThemes(page, `options-go-on-${transport}`)
-  await dialog.getByRole('button', { name: 'Go on' }).click()
+  await dialog.getByRole('button', { name: 'Resume' }).click()
   await expect(rowOf(page, 'Forwarding').getByRole('cell').first()).toHaveText('Ondefault Off', RESTARTS)
-  await expect(panel(page).getByText(/^With older values: /)).toBeHidden()
+  await expect(panel(page).getByText(/^Still on the old values: /)).toBeHidden()
   await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
 })
 
@@ -158,7 +158,7 @@ test('how reads are answered waits for a stop; what cannot be done says why', as
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   await goToLab(page, 'Options')
-  await page.getByRole('group', { name: 'Actions on n3' }).getByRole('button', { name: 'Kill' }).click()
+  await page.getByRole('group', { name: 'Actions for n3' }).getByRole('button', { name: 'Kill' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK)
   await panel(page).getByRole('button', { name: 'Change…' }).click()
   const dialog = page.getByRole('alertdialog')
@@ -172,9 +172,9 @@ test('how reads are answered waits for a stop; what cannot be done says why', as
   await expect(page.getByRole('button', { name: 'Start the cluster' })).toBeVisible({ timeout: 30_000 })
   await panel(page).getByRole('button', { name: 'Change…' }).click()
   await dialog.getByRole('radio', { name: 'Lease' }).click()
-  await expect(dialog.getByText('Nothing is restarted. The values hold from the next start.')).toBeVisible()
+  await expect(dialog.getByText('Nothing is restarted. The values apply from the next start.')).toBeVisible()
   await dialog.getByRole('button', { name: 'Change the options' }).click()
-  await expect(rowOf(page, 'Reads')).toContainText('Lease from the next start')
+  await expect(rowOf(page, 'Reads')).toContainText('Lease after the next start')
   await panel(page).scrollIntoViewIfNeeded()
   await inBothThemes(page, `options-stopped-${transport}`)
   await page.getByRole('button', { name: 'Start the cluster' }).click()
@@ -184,7 +184,7 @@ test('how reads are answered waits for a stop; what cannot be done says why', as
   await chooseLanguage(page, 'zh-CN')
   await page.goto(base)
   await page.getByRole('radio', { name: '选项' }).click()
-  await page.getByRole('region', { name: '成员的运行选项' }).getByRole('button', { name: '更改…' }).click()
+  await page.getByRole('region', { name: '成员配置' }).getByRole('button', { name: '更改…' }).click()
   await page.getByRole('alertdialog').getByRole('switch', { name: '转发' }).click()
   await expect(page.getByRole('alertdialog').getByText('成员逐个重启，前一个追上进度后才轮到下一个：')).toBeVisible()
   await inBothThemes(page, `options-chinese-${transport}`)
@@ -202,7 +202,7 @@ test('PBFT has an option of its own, and what its replicas do not say is shown a
   await goToLab(page, 'Options')
   await expect(rowOf(page, 'Protocol')).toContainText('PBFT')
   await expect(rowOf(page, 'Tentative execution')).toContainText('Ondefault Off')
-  await expect(rowOf(page, 'Checkpoint interval').getByRole('img', { name: 'The members do not say' })).toBeVisible()
+  await expect(rowOf(page, 'Checkpoint interval').getByRole('img', { name: 'Not reported' })).toBeVisible()
   await expect(rowOf(page, 'Heartbeat')).toContainText('45 msdefault')
   await panel(page).scrollIntoViewIfNeeded()
   await inBothThemes(page, `options-pbft-${transport}`)
@@ -223,10 +223,10 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
   const dialog = page.getByRole('alertdialog')
   await page.getByRole('button', { name: 'Add a node…' }).click()
   await dialog.getByRole('radio', { name: 'Learner' }).click()
-  await expect(dialog.getByText('It receives the log and does not vote until it is made a voter.')).toBeVisible()
+  await expect(dialog.getByText('It receives the log and does not vote until it is promoted.')).toBeVisible()
   await dialog.getByRole('button', { name: 'Add the node' }).click()
   await expect(dialog).toBeHidden({ timeout: 30_000 })
-  await expect(page.getByRole('row', { name: /^n4/ }).first()).toContainText('Learner · does not vote', {
+  await expect(page.getByRole('row', { name: /^n4/ }).first()).toContainText('Learner · non-voting', {
     timeout: 30_000,
   })
   await expect(sentence(page)).toHaveText(QUORATE)
@@ -239,7 +239,9 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
     await expect(dialog.getByRole('radio', { name })).toBeChecked()
     await page.keyboard.up('ArrowRight')
   }
-  await expect(dialog.getByText('It votes and acknowledges, keeps no data and never leads.')).toBeVisible()
+  await expect(
+    dialog.getByText('It votes and acknowledges, but stores no data and never becomes leader.'),
+  ).toBeVisible()
   await inBothThemes(page, `options-witness-${transport}`)
   await dialog.getByRole('button', { name: 'Add the node' }).click()
   await expect(dialog).toBeHidden({ timeout: 30_000 })

@@ -67,7 +67,7 @@ test('the keyboard reaches the commands, a cluster, its pages, and the keys', as
   await page.keyboard.press('Control+1')
   await expect(page).toHaveURL(/\/clusters\//)
   await page.keyboard.press('?')
-  await expect(page.getByRole('dialog')).toContainText('Keys')
+  await expect(page.getByRole('dialog')).toContainText('Keyboard shortcuts')
   await page.keyboard.press('Escape')
   await expect(page.getByRole('dialog')).toBeHidden()
 })

@@ -84,7 +84,7 @@ test('every page: healthy, disturbed and stopped', { tag: '@pictures' }, async (
   await picturesOf(page, base, 'healthy')
 
   await page
-    .getByRole('group', { name: `Actions on ${await leaderOf(page)}` })
+    .getByRole('group', { name: `Actions for ${await leaderOf(page)}` })
     .getByRole('button', { name: 'Kill' })
     .click()
   await goTo(page, 'Incidents')

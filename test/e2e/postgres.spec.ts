@@ -32,27 +32,29 @@ test('the Replication page tells at which stage a standby is behind, and what sl
     )
     await openCluster(page, 'ledger')
     await goTo(page, 'Replication')
-    const members = page.getByRole('table', { name: 'How far each one is' })
+    const members = page.getByRole('table', { name: 'Replication progress' })
     await expect(members.getByRole('row', { name: /^p1/ })).toContainText(
-      /newest write 0\/[0-9A-F]+.*Each commit waits for 1 of: p2, p3/,
+      /latest write 0\/[0-9A-F]+.*Each commit waits for 1 of: p2, p3/,
     )
 
     await cluster.sql('p1', `select pg_create_logical_replication_slot('reporting', 'pgoutput')`)
     await cluster.sql('p3', 'select pg_wal_replay_pause()')
     await cluster.sql('p1', `insert into notes select repeat('x', 100) from generate_series(1, 20000)`)
-    await expect(members.getByRole('row', { name: /^p3/ })).toContainText(/steps in to confirm.*MiB.*grows by/)
-    await expect(members.getByRole('row', { name: /^p2/ })).toContainText(/each commit waits for it.*nothing to replay/)
-    await expect(page.getByRole('table', { name: 'Slots' }).getByRole('row', { name: /^reporting/ })).toContainText(
-      /logical, database postgres\s*no.*MiB/,
+    await expect(members.getByRole('row', { name: /^p3/ })).toContainText(/potential synchronous.*MiB.*growing by/)
+    await expect(members.getByRole('row', { name: /^p2/ })).toContainText(
+      /(?<!a|potential |quorum )synchronous.*nothing to replay/,
     )
-    await expect(page.getByRole('region', { name: 'Log kept for slots' })).toContainText('reporting on p1')
+    await expect(
+      page.getByRole('table', { name: 'Replication slots' }).getByRole('row', { name: /^reporting/ }),
+    ).toContainText(/logical, database postgres\s*no.*MiB/)
+    await expect(page.getByRole('region', { name: 'WAL retained for slots' })).toContainText('reporting on p1')
     expect((await accessibilityOf(page)).violations).toEqual([])
     await inBothThemes(page, 'postgres-replication')
 
     await Promise.all(['p2', 'p3'].map((name) => cluster.servers.kill(name)))
     await goTo(page, 'Topology')
     await expect(page.getByRole('article').filter({ hasText: 'Writes wait.' })).toBeVisible()
-    await expect(page.getByText('No member is primary')).toHaveCount(0)
+    await expect(page.getByText('There is no primary, so')).toHaveCount(0)
     await inBothThemes(page, 'postgres-waits')
     expect(quorate.complaints).toEqual([])
   } finally {

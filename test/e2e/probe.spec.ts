@@ -7,30 +7,30 @@ const SLOW = { timeout: 90_000 }
 test('a probe that is cancelled undoes its faults; the next one draws its verdict', async ({ quorate: { page } }) => {
   test.setTimeout(240_000)
   await startLocalCluster(page)
-  await goToLab(page, 'Probe')
-  await page.getByRole('combobox', { name: 'Promise' }).selectOption({ label: 'causal' })
-  await page.getByRole('combobox', { name: 'For' }).selectOption({ label: '300 s' })
-  await page.getByRole('button', { name: 'Start the probe' }).press('Enter')
+  await goToLab(page, 'Consistency test')
+  await page.getByRole('combobox', { name: 'Guarantee' }).selectOption({ label: 'causal' })
+  await page.getByRole('combobox', { name: 'Duration' }).selectOption({ label: '300 s' })
+  await page.getByRole('button', { name: 'Start the test' }).press('Enter')
   await expect(page.getByRole('list', { name: 'Faults' })).toContainText(/cut n\d off/, SLOW)
-  await expect(page.getByRole('progressbar', { name: 'The clients read and write' })).toBeVisible()
+  await expect(page.getByRole('progressbar', { name: 'Clients are reading and writing' })).toBeVisible()
   // The same button cancels, so the focus stays.
   await page.keyboard.press('Enter')
-  await expect(page.getByRole('region', { name: 'Undecided: causal' })).toContainText(
-    'The probe was cancelled. All its faults are undone.',
+  await expect(page.getByRole('region', { name: 'Inconclusive: causal' })).toContainText(
+    'The test was cancelled. All its faults have been cleared.',
     SLOW,
   )
 
-  await page.getByRole('combobox', { name: 'For' }).selectOption({ label: '10 s' })
-  await page.getByRole('button', { name: 'Probe again' }).click()
-  const verdict = page.getByRole('region', { name: 'Promised and kept: causal' })
-  await expect(verdict).toContainText(/All [\d,]+ answers fit the promise/, SLOW)
+  await page.getByRole('combobox', { name: 'Duration' }).selectOption({ label: '10 s' })
+  await page.getByRole('button', { name: 'Run again' }).click()
+  const verdict = page.getByRole('region', { name: 'Guarantee held: causal' })
+  await expect(verdict).toContainText(/All [\d,]+ responses satisfy the guarantee/, SLOW)
   await expect(verdict.getByRole('group')).toContainText(/put k\d+ = /)
-  await expect(page.getByRole('region', { name: 'The same again' })).toContainText(
+  await expect(page.getByRole('region', { name: 'Reproduce' })).toContainText(
     '--model kv --consistency causal-convergence',
   )
   // The button is changing its colours.
   await page
-    .getByRole('button', { name: 'Probe again' })
+    .getByRole('button', { name: 'Run again' })
     .evaluate((button) => Promise.allSettled(button.getAnimations().map(({ finished }) => finished)).then(() => null))
   expect((await accessibilityOf(page)).violations).toEqual([])
   await inBothThemes(page, 'probe-kept')

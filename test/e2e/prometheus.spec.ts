@@ -52,7 +52,7 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
     await goTo(page, 'Health')
     await page.getByRole('button', { name: 'Actions for orders' }).click()
     await page.getByRole('menuitem', { name: 'History from Prometheus…' }).click()
-    await page.getByLabel('Address of Prometheus').fill(`http://127.0.0.1:${port}`)
+    await page.getByLabel('Prometheus URL').fill(`http://127.0.0.1:${port}`)
     await page.getByRole('button', { name: 'Check', exact: true }).click()
     await expect(page.getByText(/Found as db1:2379/)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-check') })
@@ -60,7 +60,7 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
     await page.getByRole('radio', { name: '7 d' }).click()
     await page.getByRole('button', { name: 'Memory', expanded: false }).click()
     await expect(page.locator('[data-label="Memory"][data-borrowed]')).toBeVisible()
-    await expect(page.getByText(`Shaded: data of Prometheus at 127.0.0.1:${port}`)).toBeVisible()
+    await expect(page.getByText(`Shaded: data from Prometheus at 127.0.0.1:${port}`)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-charts') })
 
     await page.getByRole('link', { name: 'Settings' }).click()
@@ -69,7 +69,7 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
     await page.getByLabel('Port', { exact: true }).fill(String(port))
     await page.keyboard.press('Enter')
     await expect(page.getByRole('main').getByText(`Port ${port} is in use`).last()).toBeVisible()
-    await page.getByRole('button', { name: 'Renew the token' }).scrollIntoViewIfNeeded()
+    await page.getByRole('button', { name: 'Rotate the token' }).scrollIntoViewIfNeeded()
     await page.screenshot({ path: screenshotPath('prometheus-settings') })
     expect(complaints).toEqual([])
   } finally {

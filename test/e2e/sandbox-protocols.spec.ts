@@ -19,7 +19,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   test.setTimeout(180_000)
   const { page } = quorate
   await page.getByRole('radio', { name: 'PBFT' }).click()
-  await expect(page.getByText('Four replicas: one may fail or lie.')).toBeVisible()
+  await expect(page.getByText('Four replicas: one may crash or be Byzantine.')).toBeVisible()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(4, 'view'), { timeout: 60_000 })
   await goTo(page, 'Consensus')
@@ -30,14 +30,14 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(sentence(page)).toHaveText(allAgree(4, 'view'), { timeout: 60_000 })
   const primary = await leaderOf(page)
   await page.getByLabel(`Behaviour of ${primary}`).selectOption({ label: 'Equivocates' })
-  await expect(page.getByText('A liar needs load')).toBeVisible()
+  await expect(page.getByText('A Byzantine member needs load')).toBeVisible()
   await startLoad(page)
   await expect(page.getByText('Load 10/s')).toBeVisible()
-  await expect(page.getByText('1 liar among 4 members; the cluster tolerates 1.')).toBeVisible()
+  await expect(page.getByText('1 of 4 members is Byzantine; the cluster tolerates 1.')).toBeVisible()
   // Whichever is told first: that it broke the protocol, or that it fell behind the others.
   await expect(sentence(page)).toHaveText(/^Writes go on\. .*losing one more stops writes\.$/, { timeout: 60_000 })
   await expect(
-    page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd'),
+    page.locator('dl').getByText('Outvoted responses', { exact: true }).locator('xpath=following-sibling::dd'),
   ).not.toHaveText('0', { timeout: 60_000 })
   await inBothThemes(page, 'protocols-lab-liar')
   await goTo(page, 'Topology')
@@ -56,7 +56,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
 
   await goTo(page, 'Lab')
   await page.getByRole('button', { name: `Undo: ${primary} equivocates` }).click()
-  await expect(page.getByText('0 in force')).toBeVisible()
+  await expect(page.getByText('0 active')).toBeVisible()
   // Proofs outlast the lie. As it is honest again it contradicts what it said before, which may prove the lie once
   // more.
   await expect(async () => {
@@ -86,7 +86,7 @@ test('a Raft cluster grows by a node, after its consequence was shown', async ({
   await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
   await page.getByRole('button', { name: 'Membership of n2' }).click()
   await page.getByRole('menuitem', { name: 'Remove…' }).click()
-  await page.getByRole('alertdialog').getByRole('button', { name: 'Remove it' }).click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Remove member' }).click()
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
   await inBothThemes(page, 'protocols-members')
 })

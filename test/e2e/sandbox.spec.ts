@@ -45,7 +45,7 @@ test('load goes on through a partition of the leader, and healing ends it', asyn
   await goTo(page, 'Lab')
   await page.getByRole('button', { name: 'Heal all' }).click()
   await expect(sentence(page)).toHaveText(QUORATE)
-  await expect(page.getByText('0 in force')).toBeVisible()
+  await expect(page.getByText('0 active')).toBeVisible()
   await goTo(page, 'Replication')
   await expect(page.locator('canvas').first()).toBeVisible()
   await keep(page, `replication-${transport}`)
@@ -79,7 +79,7 @@ test('closed and opened again, the cluster runs on and its history is there', as
   await expect(page.getByText('Local cluster was started.')).toHaveCount(2)
 
   // The time bar goes back to before the restart: what was true then is shown, and said to be the past.
-  const track = page.getByRole('slider', { name: 'Moment shown' })
+  const track = page.getByRole('slider', { name: 'Selected time' })
   await track.focus()
   await track.press('ArrowLeft')
   await expect(page.getByText(/^Viewing /)).toBeVisible()

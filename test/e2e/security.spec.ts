@@ -144,7 +144,7 @@ test('a command gets alerts only after a yes in a dialog that the page cannot an
   await startLocalCluster(page)
   await goTo(page, 'Incidents')
   await page.getByRole('link', { name: 'Alert receivers' }).click()
-  const receivers = page.getByRole('region', { name: 'Where alerts go' })
+  const receivers = page.getByRole('region', { name: 'Alert receivers' })
   await receivers.getByRole('radio', { name: 'Command' }).click()
   await app!.evaluate(
     ({ dialog }) =>

@@ -7,7 +7,7 @@ const PATIENT = { timeout: 60_000 }
 const region = (page: Page, name: string | RegExp) => page.getByRole('region', { name, exact: true })
 
 async function run(page: Page, text?: string): Promise<void> {
-  if (text !== undefined) await page.getByRole('textbox', { name: 'The request, as JSON' }).fill(text)
+  if (text !== undefined) await page.getByRole('textbox', { name: 'Request (JSON)' }).fill(text)
   await page.getByRole('button', { name: 'Run', exact: true }).click()
 }
 
@@ -19,14 +19,14 @@ async function createAndFill(page: Page): Promise<void> {
   await expect(sentence(page)).toHaveText(/^Writes go on\. Each of 3 groups can lose 1\./, PATIENT)
   await goTo(page, 'Transactions')
   await run(page)
-  await expect(region(page, 'Run')).toContainText('Committed in', PATIENT)
+  await expect(region(page, 'Run')).toContainText(/Committed (atomically )?in/, PATIENT)
   await run(
     page,
     JSON.stringify({
       write: Array.from({ length: 900 }, (_, at) => ({ kind: 'put', key: `user/${at}`, value: 'x'.repeat(64) })),
     }),
   )
-  await expect(region(page, 'Run')).toContainText('Committed in groups 1, 2, 3, all together.', PATIENT)
+  await expect(region(page, 'Run')).toContainText('Committed atomically in groups 1, 2, 3.', PATIENT)
 }
 
 async function grow(page: Page): Promise<void> {
@@ -34,8 +34,8 @@ async function grow(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Add a group…' }).click()
   const plan = region(page, 'Plan: add a group')
   await expect(plan).toContainText(/256 slots move.*Group 4 starts on.*quorate cluster shards shop add/s, PATIENT)
-  await page.getByRole('searchbox', { name: 'Where is this key?' }).fill('user/17')
-  await expect(region(page, 'The ring')).toContainText(/slot 426\s*user\/17\s*lives in group \d/)
+  await page.getByRole('searchbox', { name: 'Locate a key' }).fill('user/17')
+  await expect(region(page, 'Slot ring')).toContainText(/slot 426\s*user\/17\s*owned by group \d/)
   await inBothThemes(page, 'shards-plan')
   await plan.getByRole('button', { name: 'Start' }).click()
   await expect(region(page, 'Group 4 joins')).toContainText(/Done\s*256 of 256 slots have moved\./, PATIENT)
@@ -87,14 +87,17 @@ test('a store grows by a group, loses one for a while, commits over several, and
   await expect(form).toContainText(/line 2/i)
   await example.selectOption({ label: 'Ann pays Ben' })
   await run(page)
-  await expect(form).toContainText(/Committed in.*ann = "100"/s, PATIENT)
+  await expect(form).toContainText(/Committed (atomically )?in.*ann = "100"/s, PATIENT)
   await run(page)
-  await expect(form).toContainText(/Not done: (ann|ben) does not hold what was expected\./, PATIENT)
+  await expect(form).toContainText(/Aborted: (ann|ben) does not have the expected value\./, PATIENT)
 
   await page.getByRole('radio', { name: 'Saga' }).click()
-  await example.selectOption({ label: 'A trip that turns back' })
+  await example.selectOption({ label: 'A trip that rolls back' })
   await run(page)
-  await expect(region(page, 'Sagas')).toContainText(/seats\s*Undone\..*rooms\s*Undone\..*car\s*Failed/s, PATIENT)
+  await expect(region(page, 'Sagas')).toContainText(
+    /seats\s*Compensated\..*rooms\s*Compensated\..*car\s*Failed/s,
+    PATIENT,
+  )
   await inBothThemes(page, 'shards-saga')
   expect(quorate.complaints).toEqual([])
 })

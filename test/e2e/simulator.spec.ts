@@ -42,7 +42,7 @@ test('a run is played, stepped, scrubbed back and forked', async ({ quorate }) =
   const thenMs = await timeMs(page)
   await control(page, 'To the start').click()
   await expect.poll(() => timeMs(page)).toBe(0)
-  await expect(logs).toContainText('No entry yet')
+  await expect(logs).toContainText('No entries yet')
   await control(page, 'To the end').click()
   await expect.poll(() => timeMs(page), { timeout: 30_000 }).toBeGreaterThan(thenMs)
   await settled(page)
@@ -66,7 +66,7 @@ test('the keyboard alone plays, steps and scrubs the run, and leaves the time of
 }) => {
   const { page } = quorate
   await openSimulator(page)
-  await expect(page.getByRole('slider', { name: 'Moment shown' })).toBeHidden()
+  await expect(page.getByRole('slider', { name: 'Selected time' })).toBeHidden()
   await page.keyboard.press('Space')
   await expect.poll(() => timeMs(page)).toBeGreaterThan(500)
   await page.keyboard.press('Space')
@@ -87,7 +87,7 @@ test('the keyboard alone plays, steps and scrubs the run, and leaves the time of
   await expect(page.getByText(/^Viewing /)).toBeHidden()
   await page.keyboard.press('?')
   await expect(page.getByRole('dialog')).toContainText('Play or pause the simulation')
-  await expect(page.getByRole('dialog')).not.toContainText('Hold or play')
+  await expect(page.getByRole('dialog')).not.toContainText('Pause or play')
 })
 
 test('one liar too many breaks PBFT, and the shortest run says how', async ({ quorate }) => {
@@ -98,7 +98,7 @@ test('one liar too many breaks PBFT, and the shortest run says how', async ({ qu
   await page.getByLabel('Break an assumption').click()
   await page.getByRole('button', { name: 'Simulate', exact: true }).click()
   await control(page, 'To the end').click()
-  const broken = page.getByRole('region', { name: 'A broken invariant' })
+  const broken = page.getByRole('region', { name: 'Invariant violation' })
   await expect(broken).toBeVisible({ timeout: 120_000 })
   await broken.getByRole('button', { name: 'Find the shortest run' }).click()
   await expect(broken.getByRole('listitem').first()).toBeVisible({ timeout: 120_000 })
@@ -123,7 +123,9 @@ test('all kinds run side by side, and a figure opens its run', async ({ quorate:
   })
   await page.getByRole('switch', { name: 'Locks and queues work' }).click()
   await expect(page.getByRole('rowheader', { name: /^Quorum/ })).toContainText('has no locks or queues')
-  await expect(page.getByText(/The leader is killed\. Writes paused for .* s in Raft.*Quorum.* went on/)).toBeVisible()
+  await expect(
+    page.getByText(/The leader is killed\. Writes paused for .* s in Raft.*Quorum.* kept accepting writes/),
+  ).toBeVisible()
   await page.screenshot({ path: screenshotPath('side-by-side') })
   expect((await accessibilityOf(page)).violations).toEqual([])
   await page.getByTitle('Open the run of Quorum with seed 1').first().click()

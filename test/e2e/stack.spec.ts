@@ -15,7 +15,7 @@ async function paste(page: Page, address: string): Promise<void> {
   await page.evaluate(() => {
     location.hash = '#/attach'
   })
-  await page.getByLabel('Paste what you have').fill(address)
+  await page.getByLabel('Paste connection details').fill(address)
   await expect(page.getByLabel('Endpoints')).toHaveValue(/127\.0\.0\.1/)
 }
 
@@ -49,7 +49,7 @@ test('a stack is one cluster, with one margin and one incident', async ({ quorat
     await expect(sentence(page)).toContainText('2 standbys follow; can lose 2.', PATIENT)
     await expect(page.locator('header').getByText(cluster.databaseOf(leader))).toBeVisible()
     await inBothThemes(page, 'stack-suggested')
-    await page.getByRole('button', { name: 'Count that in the margin' }).click()
+    await page.getByRole('button', { name: 'Include in fault tolerance' }).click()
     await expect(sentence(page)).toContainText('Losing one member of dcs, which it depends on, stops writes.')
 
     await cluster.sql(leader, CREATE_CANARY.join('\n'))

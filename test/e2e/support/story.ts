@@ -91,7 +91,7 @@ export async function startLocalCluster(page: Page): Promise<void> {
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 30_000 })
 }
 
-export async function goToLab(page: Page, part: 'Cockpit' | 'Links' | 'Options' | 'Probe'): Promise<void> {
+export async function goToLab(page: Page, part: 'Cockpit' | 'Links' | 'Options' | 'Consistency test'): Promise<void> {
   await goTo(page, 'Lab')
   await page.getByRole('radio', { name: part }).click()
 }
@@ -119,7 +119,7 @@ export async function goTo(page: Page, name: ClusterPage): Promise<void> {
   const tab = TAB_OF[name] ?? name
   const link = (navigation: string, text: string): Locator =>
     page.getByRole('navigation', { name: navigation }).getByRole('link', { name: new RegExp(`^${text}`) })
-  await link('Pages of this cluster', tab).click()
+  await link('Cluster pages', tab).click()
   if (tab !== name) await link(`Views of ${tab}`, name).click()
 }
 

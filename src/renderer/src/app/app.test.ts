@@ -70,7 +70,7 @@ describe('the window', () => {
     const names = (): string[] => wrapper.findAll('tbody .name').map((row) => row.text())
     expect(names().slice(0, 2)).toEqual(['billing-ledger', 'sessions'])
     expect(wrapper.find('tr.row').text()).toMatch(/Writes have stopped.*1 short/)
-    expect(wrapper.find('.cells .need').text()).toBe('2 need you')
+    expect(wrapper.find('.cells .need').text()).toBe('2 need attention')
     await wrapper.find('.board').trigger('pointermove')
     void client.call('sandbox.node', { clusterId: 'local', nodeId: 'n3', action: 'kill' })
     void client.call('silences.add', {
@@ -85,7 +85,7 @@ describe('the window', () => {
     expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual([
       'billing-ledger',
       '2 changed',
-      '2 need you',
+      '2 need attention',
     ])
     await wrapper.find('.board').trigger('pointerleave')
     expect(names()).toEqual(['Local cluster', 'sessions', 'billing-ledger', 'orders-etcd'])
@@ -94,7 +94,7 @@ describe('the window', () => {
   it('tells how hosts are, why one is not reached, and what a zone would take with it', async () => {
     await open('fleet', '/hosts')
     const rows = (): string[] => wrapper.findAll('main tbody > tr').map((row) => row.text())
-    expect(wrapper.find('main [role=status]').text()).toBe('2 of 3 hosts answer. Not reached: db3.')
+    expect(wrapper.find('main [role=status]').text()).toBe('2 of 3 hosts are reachable. Unreachable: db3.')
     expect(rows()[1]).toMatch(/^db2.*Connected.*n2.*30 %.*93 %.*\+38 ± 6$/)
     await wrapper.find('main .why').trigger('click')
     expect(rows().join()).toContain('What to do: Ask its owner.')

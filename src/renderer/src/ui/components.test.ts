@@ -20,7 +20,7 @@ describe('Figure', () => {
   it('shows an unknown figure as a dash with its reason, never as 0', () => {
     const figure = inRoot(() => h(FormattedNumber, { value: { unknown: 'unreachable' }, label: 'lag' }))
     expect(figure.text()).toBe('–')
-    expect(figure.find('[role=img]').attributes('aria-label')).toBe('lag: Not known: the member does not answer.')
+    expect(figure.find('[role=img]').attributes('aria-label')).toBe('lag: Unknown: the member is not responding.')
   })
   it('shows 0 where 0 was measured', () =>
     expect(inRoot(() => h(FormattedNumber, { value: 0, unit: 'ms' })).text()).toBe('0ms'))
