@@ -81,7 +81,7 @@ export async function tracedWithKeys(page, keys, work) {
     const before = await rounds()
     await Promise.all([press(), work().finally(() => done.abort())])
     const after = await rounds()
-    keptUp = await page.evaluate(() => !globalThis.document.body.textContent.includes('console is behind'))
+    keptUp = await page.evaluate(() => !globalThis.document.body.textContent.includes('console is lagging'))
     roundsPerSecond = rounded((1000 * (after[0] - before[0])) / (after[1] - before[1]))
   })
   return {

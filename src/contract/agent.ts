@@ -134,11 +134,11 @@ const startNode = v.pipe(
   v.check(({ members, nodeId }) => members.some((each) => each.nodeId === nodeId), 'the node itself is no member'),
   v.check(
     ({ members }) => new Set(members.map(({ nodeId }) => nodeId)).size === members.length,
-    'a member is named twice',
+    'a member is listed twice',
   ),
   v.check(
     ({ protocol, keys }) => PROTOCOLS[protocol].mayLie === (keys !== null),
-    'members have keys if they may lie, and only then',
+    'members have keys exactly when the protocol is Byzantine fault tolerant',
   ),
   v.check(
     ({ members, keys }) =>

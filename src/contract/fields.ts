@@ -27,7 +27,7 @@ export function optionSchema(option: OptionDescription): v.GenericSchema<unknown
       return v.pipe(
         v.array(managedNodeId),
         v.maxLength(option.max),
-        v.check((names) => new Set(names).size === names.length, 'Each name is given once.'),
+        v.check((names) => new Set(names).size === names.length, 'Each name may appear only once.'),
         v.readonly(),
       )
   }

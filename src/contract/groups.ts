@@ -80,6 +80,6 @@ export function deriveView(
       ? `Did you mean ${similar.join(', ')}?`
       : any.length > 0
         ? `Its groups include ${any.join(', ')}.`
-        : 'It has a single group. Name none.'
+        : 'It has a single group. Do not specify one.'
   return fail('not-found', `The cluster has no group called ${name}.`, hint)
 }

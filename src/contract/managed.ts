@@ -250,11 +250,11 @@ const newClusterSchema = v.pipe(
   }),
   v.check(
     ({ nodes, protocol, shards }) => shards !== undefined || PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes),
-    'The protocol takes other numbers of nodes.',
+    'The protocol does not support this number of nodes.',
   ),
   v.check(
     ({ protocol, options }) => options === undefined || protocolHasOptions(protocol ?? 'raft', options),
-    'The protocol has none of these options.',
+    'The protocol does not support these options.',
   ),
 )
 export type NewCluster = v.InferOutput<typeof newClusterSchema>

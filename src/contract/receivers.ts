@@ -21,8 +21,8 @@ export const commandLine = (argv: readonly string[]): string =>
 
 /** The program, then its arguments. */
 export const commandSchema = v.pipe(
-  v.array(v.pipe(v.string(), v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, 'A command has no invisible characters.'))),
-  v.check(([program = '']) => program !== '', 'A command names a program.'),
+  v.array(v.pipe(v.string(), v.regex(/^[^\p{C}\p{Zl}\p{Zp}]*$/u, 'A command must not contain invisible characters.'))),
+  v.check(([program = '']) => program !== '', 'A command must name an executable.'),
   v.check((argv) => commandLine(argv).length <= RECEIVER_LIMITS.commandCharactersMax, 'The command is too long.'),
 )
 

@@ -42,9 +42,9 @@ export function checkShards({
   if (shards === undefined)
     return commit === undefined
       ? ok()
-      : refused('Only a sharded cluster has a commit protocol.', `Give it from 1 to ${SHARDS_MAX} shards.`)
+      : refused('Only a sharded cluster has a commit protocol.', `Specify from 1 to ${SHARDS_MAX} shards.`)
   if (!Number.isInteger(shards) || shards < 1 || shards > SHARDS_MAX)
-    return refused('A cluster cannot have this number of shards.', `Give shards a number from 1 to ${SHARDS_MAX}.`)
+    return refused('A cluster cannot have this number of shards.', `Set shards to a number from 1 to ${SHARDS_MAX}.`)
   if (PROTOCOLS[protocol].mayShard !== true)
     return refused(
       `A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`,
@@ -53,7 +53,7 @@ export function checkShards({
   if (!Number.isInteger(nodes) || nodes < SHARD_NODES_MIN || nodes > SHARD_NODES_MAX) {
     return refused(
       `A sharded cluster cannot have ${nodes} ${nodes === 1 ? 'node' : 'nodes'}.`,
-      `Give nodes a number from ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}.`,
+      `Set nodes to a number from ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}.`,
     )
   }
   if (commit === 'three-phase' && isOnHosts)

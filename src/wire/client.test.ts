@@ -78,7 +78,7 @@ describe('the console client', () => {
     await settle()
     expect(await call).toMatchObject({
       ok: false,
-      error: { code: 'disconnected', hint: 'It is not known whether the request took effect.' },
+      error: { code: 'disconnected', hint: 'It is unknown whether the request took effect.' },
     })
     expect(client.state).toBe('reconnecting')
   })
@@ -129,7 +129,7 @@ describe('the console client', () => {
     await settle()
     const call = client.call('clusters.list', {}, { timeoutMs: 2_000 })
     await vi.advanceTimersByTimeAsync(2_000)
-    expect(await call).toMatchObject({ ok: false, error: { message: 'The console did not answer within 2 s.' } })
+    expect(await call).toMatchObject({ ok: false, error: { message: 'The console did not respond within 2 s.' } })
     await settle()
     expect(last().told.at(-1)?.t).toBe('cancel')
   })

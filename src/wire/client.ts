@@ -100,7 +100,7 @@ class Client {
     if (options.signal?.aborted) return Promise.resolve(fail('cancelled', 'The request was cancelled.'))
     if (this.calls.size >= LIMITS.callsWaitingMax)
       return Promise.resolve(
-        fail('too-large', 'Too many requests are waiting for an answer.', 'Wait a moment and try again.'),
+        fail('too-large', 'Too many requests are waiting for a response.', 'Wait a moment and try again.'),
       )
     const id = this.nextId++
     return new Promise((resolve) => {
@@ -108,7 +108,7 @@ class Client {
       const timer = setTimeout(
         () =>
           give(
-            fail('disconnected', `The console did not answer within ${Math.round(timeoutMs / 1000)} s.`, 'Try again.'),
+            fail('disconnected', `The console did not respond within ${Math.round(timeoutMs / 1000)} s.`, 'Try again.'),
             true,
           ),
         timeoutMs,
@@ -205,8 +205,8 @@ class Client {
         pending.settle(
           fail(
             'disconnected',
-            'The connection was lost before the answer came.',
-            'It is not known whether the request took effect.',
+            'The connection was lost before the response arrived.',
+            'It is unknown whether the request took effect.',
           ),
         )
     }

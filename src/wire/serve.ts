@@ -132,7 +132,7 @@ class Connection {
       return this.send({
         t: 'error',
         id: callId,
-        error: failure('too-large', 'Too many calls are under way on this connection.').error,
+        error: failure('too-large', 'Too many calls are in progress on this connection.').error,
       })
     }
     const controller = new AbortController()

@@ -3,7 +3,8 @@ import { expect, test } from './support'
 import { command } from './support/command'
 import { accessibilityOf, goTo, leaderOf, openCluster, sentence } from './support/story'
 
-const WHOLE = /^Writes go on\. n\d leads as head, n\d is the tail .*Can lose 1 more: 2 of 3 must agree on who belongs\./
+const WHOLE =
+  /^Writes go on\. n\d leads as head, n\d is the tail .*Can lose 1 more: 2 of 3 must agree on the membership\./
 const PATIENT = { timeout: 60_000 }
 
 test('a chain loses its head, and goes on in a new configuration', async ({ quorate }) => {

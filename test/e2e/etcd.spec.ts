@@ -50,7 +50,7 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
       )
       .toBe(true)
     await goTo(page, 'Incidents')
-    await expect(page.getByText(new RegExp(`${leader} does not answer`)).first()).toBeVisible()
+    await expect(page.getByText(new RegExp(`${leader} is not responding`)).first()).toBeVisible()
     await page.getByRole('button', { name: 'Copy the report' }).first().click()
     await expect(page.getByText('Copied', { exact: true })).toBeAttached()
     await page.context().grantPermissions(['clipboard-read'])

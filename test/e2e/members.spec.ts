@@ -97,7 +97,9 @@ test('a damaged member is shown as such, and refilled from the others out of its
   await expect(sentence(page)).toHaveText(AT_RISK)
   flipByteOf(dataDirectory, damaged)
   await actions.getByRole('button', { name: 'Start' }).click()
-  await expect(sentence(page)).toContainText(`${damaged} is damaged and takes no part; losing one more stops writes.`)
+  await expect(sentence(page)).toContainText(
+    `${damaged} is damaged and does not participate; losing one more stops writes.`,
+  )
   await expect(actions.getByRole('button', { name: 'Rebuild…' })).toBeVisible()
   await inBothThemes(page, `members-damaged-${transport}`)
   await goTo(page, 'Incidents')

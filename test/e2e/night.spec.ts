@@ -77,7 +77,7 @@ test('the leader is killed at night: one notification, one card, the moment and 
   const card = page.getByRole('article', { name: killed })
   await expect(card).toBeFocused()
   await expect(card).toContainText(/n\d took over after .+ in term \d+\./)
-  await expect(card).toContainText(`${leader} does not answer`)
+  await expect(card).toContainText(`${leader} is not responding`)
   await lookAt(page, 'card-en')
   for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key)
   await expect

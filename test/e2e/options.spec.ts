@@ -90,7 +90,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
 
   await goTo(page, 'Events')
   await page.getByPlaceholder('Filter by text').fill('options')
-  await expect(page.getByText('The new options are in force on all members that run.')).toBeVisible()
+  await expect(page.getByText('The new options are in effect on all running members.')).toBeVisible()
   await expect(
     page.getByText(
       /^Options are being changed: snapshot-after 5000 → 20000\. Members are restarted one at a time: n\d, n\d, n\d\.$/,
@@ -163,7 +163,7 @@ test('how reads are answered waits for a stop; what cannot be done says why', as
   await panel(page).getByRole('button', { name: 'Change…' }).click()
   const dialog = page.getByRole('alertdialog')
   await dialog.getByRole('switch', { name: 'Forwarding' }).click()
-  await expect(dialog.getByText('Bring back the members that do not answer, and try again.')).toBeVisible()
+  await expect(dialog.getByText('Bring back the members that are not responding, and try again.')).toBeVisible()
   await expect(dialog.getByRole('button', { name: 'Change the options' })).toBeDisabled()
   await inBothThemes(page, `options-refused-${transport}`)
   await dialog.getByRole('button', { name: 'Cancel' }).click()

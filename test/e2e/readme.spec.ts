@@ -49,7 +49,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await expect(sentence(page)).toHaveText(AT_RISK)
   await page.locator('main').evaluate((main) => main.scrollTo({ top: 0 }))
   await goTo(page, 'Incidents')
-  await expect(page.getByText(new RegExp(`^${leader} does not answer`)).first()).toBeVisible()
+  await expect(page.getByText(new RegExp(`^${leader} is not responding`)).first()).toBeVisible()
   await picture('alerts')
   await goTo(page, 'Consensus')
   await expect

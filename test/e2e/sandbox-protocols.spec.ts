@@ -67,9 +67,11 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await page.getByRole('button', { name: 'Stop the load' }).click()
   await goTo(page, 'Events')
   await page.getByPlaceholder('Filter by text').fill('equivocate')
-  await expect(page.getByText(`${primary} was made to equivocate: it tells the others different things.`)).toBeVisible()
+  await expect(
+    page.getByText(`${primary} was made to equivocate: it sends conflicting messages to the others.`),
+  ).toBeVisible()
   await page.getByPlaceholder('Filter by text').fill('broke the protocol')
-  await expect(page.getByText(new RegExp(`says that ${primary} broke the protocol`)).first()).toBeVisible()
+  await expect(page.getByText(new RegExp(`reports that ${primary} broke the protocol`)).first()).toBeVisible()
 })
 
 test('a Raft cluster grows by a node, after its consequence was shown', async ({ quorate }) => {

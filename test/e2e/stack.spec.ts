@@ -81,7 +81,7 @@ test('a stack is one cluster, with one margin and one incident', async ({ quorat
 
     await cluster.store.kill('n1')
     await expect(sentence(page)).toHaveText(
-      /^Writes have stopped.* dcs, which this cluster depends on, takes no writes\./,
+      /^Writes have stopped.* dcs, which this cluster depends on, accepts no writes\./,
       PATIENT,
     )
     await inBothThemes(page, 'stack-store-down')

@@ -68,7 +68,7 @@ test('a command tells of damaged files, and so does the next console', async () 
   const folder = temporaryFolder()
   for (const name of ['receivers.json', 'history.db']) writeFileSync(path.join(folder, name), '{'.repeat(200))
   expect((await run('alerts', 'receivers', '--json', '--data', folder)).stderr).toMatch(
-    /receivers of alerts could not be read.*history could not be read/s,
+    /alert receivers could not be read.*history could not be read/s,
   )
   const { client } = await startConsole(folder)
   expect(value(await client.call('system.status', {})).notices.map(({ id }) => id)).toEqual([

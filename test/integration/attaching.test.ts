@@ -95,7 +95,7 @@ describe.skipIf(!installed('redis-server', 'redis-server') || !etcdInstalled())(
     const attached = value(await client.call('engines.attach', { name: 'cache', ...request }))
     expect(sealed).toContain(PASSWORD)
     expect(await client.call('engines.probe', request)).toMatchObject({
-      error: { message: 'The pasted password is no longer held.' },
+      error: { message: 'The pasted password has expired.' },
     })
     expect(JSON.stringify([first, second, attached, logged])).not.toContain(PASSWORD)
   })

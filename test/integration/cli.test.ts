@@ -138,7 +138,7 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
     expect(lost.summary.state).toBe('no-quorum')
     expect(lost.nodes.filter((node) => node.reachability === 'refused')).toHaveLength(2)
     await until('both have told it', 60_000, () =>
-      [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters answers')),
+      [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters responds')),
     )
     for (const { child } of [lines, documents]) child.kill('SIGINT')
     expect(await Promise.all([lines.ended, documents.ended])).toMatchObject([
@@ -158,7 +158,7 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
   test('a certificate where none is expected', async () => {
     const { code, stderr } = await run('observe', `etcds://${etcd.endpoints[2] ?? ''}`, ...PATIENT)
     expect(code).toBe(5)
-    expect(stderr).toContain('does not speak TLS')
+    expect(stderr).toContain('does not use TLS')
   })
 })
 

@@ -150,14 +150,14 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
   test('no client certificate', async () => {
     const outcome = await outcomeOf(target({ certificate: null, key: null }))
     expect(outcome.code).toBe('certificate-rejected')
-    expect(outcome.text).toContain('asks for a client certificate')
+    expect(outcome.text).toContain('requires a client certificate')
   })
 
   test('a client certificate of another CA', async () => {
     const other = makeCertificates(path.join(scratch, 'other-client'))
     const outcome = await outcomeOf(target({ certificate: read(other.clientCertificate), key: read(other.clientKey) }))
     expect(outcome.code).toBe('certificate-rejected')
-    expect(outcome.text).toContain('rejects the client certificate')
+    expect(outcome.text).toContain('rejects the provided client certificate')
   })
 
   test('a certificate and a key that do not belong together', async () => {
@@ -245,7 +245,7 @@ describe('a certificate that is no good', () => {
       tls: { ca: null, certificate: null, key: null, serverName: null },
     })
     expect(outcome.code).toBe('tls-failed')
-    expect(outcome.text).toContain('does not speak TLS')
+    expect(outcome.text).toContain('does not use TLS')
     server.close()
   })
 

@@ -330,7 +330,7 @@ test('impossible settings start nothing, and a cluster of an unknown kind is nam
   const older = await startConsole(folder)
   expect(
     await older.client.call('sandbox.create', { name: 'wide', nodes: 3, protocol: 'quorum', options: { write: 4 } }),
-  ).toMatchObject({ error: { hint: 'Give write a number from 1 to 3.' } })
+  ).toMatchObject({ error: { hint: 'Set write to a number from 1 to 3.' } })
   const { id: clusterId } = value(await older.client.call('sandbox.create', { name: 'future', nodes: 1 }))
   await older.service.stop()
   const file = path.join(folder, 'sandboxes', clusterId, 'cluster.json')

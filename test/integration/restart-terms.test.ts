@@ -66,7 +66,7 @@ test.each(['raft', 'paxos'] as const)(
     value(await client.call('sandbox.node', { clusterId: id, nodeId: 'n3', action: 'stop' }))
     expect(await restart()).toMatchObject({
       ok: false,
-      error: { code: 'wrong-state', message: expect.stringContaining('n3 did not say') as string },
+      error: { code: 'wrong-state', message: expect.stringContaining('n3 did not report') as string },
     })
     value(await client.call('sandbox.node', { clusterId: id, nodeId: 'n3', action: 'start' }))
     await until('they begin again', 30_000, async () => (await restart()).ok)

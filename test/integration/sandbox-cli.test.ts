@@ -57,7 +57,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect(lied).toMatchObject({ code: 0, stdout: expect.stringContaining('lie:n1: n1 lies: silent') as string })
   await until('the others miss it', 30_000, async () =>
     (await observed('generals')).summary.sentence.endsWith(
-      'n1 says nothing to the others; losing one more stops writes.',
+      'n1 sends nothing to the others; losing one more stops writes.',
     ),
   )
   expect(await run('sandbox', 'lie', 'generals', 'n9', 'forge')).toMatchObject({ code: 2 })
@@ -65,7 +65,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   await until('it is whole again', 30_000, async () => (await observed('generals')).summary.state === 'quorate')
   expect(await run('sandbox', 'trust', 'generals', 'n1')).toMatchObject({
     code: 6,
-    stderr: expect.stringContaining('Nothing is proved against n1') as string,
+    stderr: expect.stringContaining('There is no evidence against n1') as string,
   })
   expect(await run('sandbox', 'member', 'add', '--cluster', 'generals')).toMatchObject({
     code: 6,

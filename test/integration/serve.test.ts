@@ -208,7 +208,7 @@ describe('quorate serve', () => {
     const second = spawnServe(['--data', folder])
     expect(await second.exit).toMatchObject({ code: 1 })
     expect(second.output()).toContain(`is in use by quorate serve (process ${serve.pid})`)
-    expect(second.output()).toContain('choose another folder with --data')
+    expect(second.output()).toContain('choose another directory with --data')
     for (let round = 0; round < 5; round += 1) {
       serve.process.kill('SIGKILL')
       await serve.exit

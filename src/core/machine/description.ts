@@ -76,14 +76,14 @@ export const LEADER_OPTIONS = {
     default: 'index',
     notation: 'reads',
     changes: 'stopped',
-    help: 'how linearizable reads are answered: by asking a quorum, or from a lease, which trusts the clocks',
+    help: 'how linearizable reads are served: by a quorum check, or from a lease, which trusts the clocks',
   },
   forwarding: {
     kind: 'switch',
     default: false,
     notation: 'forwarding',
     changes: 'rolling',
-    help: 'members that do not lead pass commands and reads on to the leader',
+    help: 'followers forward commands and reads to the leader',
   },
   snapshotAfterEntries: {
     kind: 'number',

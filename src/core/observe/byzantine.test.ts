@@ -58,14 +58,14 @@ describe('a group in which members may lie', () => {
 
   test('a primary that is down takes nothing with it: the others change the view as soon as there is something to decide', () => {
     expect(spoken(group(FOUR, { n1: unreachable('n1', 'ended') }))).toBe(
-      'Writes go on. The others still name n1 as leader (view 0). n1 is down; losing one more stops writes.',
+      'Writes go on. The others still report n1 as leader (view 0). n1 is down; losing one more stops writes.',
     )
   })
 
   test('one that lost its log does not count until it votes again, nor does the group end where it is the primary', () => {
     const moment = group(FOUR, { n1: { role: 'learner', leader: null, refill: 'view' } })
     expect(spoken(moment)).toBe(
-      'Writes go on. The others still name n1 as leader (view 0). n1 is refilled and does not vote yet: it waits for a later view; losing one more stops writes.',
+      'Writes go on. The others still report n1 as leader (view 0). n1 is being rebuilt and does not vote yet: it waits for a later view; losing one more stops writes.',
     )
     expect(derive(moment, NOW)).toMatchObject({
       margin: { agreeing: 3, canLose: 0 },
@@ -102,7 +102,7 @@ describe('a group in which members may lie', () => {
     })
     const moment = group(FOUR, { n2: silentTo('n4'), n3: silentTo('n4') })
     expect(spoken(moment)).toBe(
-      'Writes go on. n1 leads (view 0). n4 says nothing to the others; losing one more stops writes.',
+      'Writes go on. n1 leads (view 0). n4 sends nothing to the others; losing one more stops writes.',
     )
     expect(derive(moment, NOW).margin).toMatchObject({ answering: 4, agreeing: 3, canLose: 0 })
     // One word is not enough: whoever says it may lie.
@@ -169,10 +169,10 @@ describe('a group in which members may lie', () => {
     expect(words).toContain('n2 is primary in view 1.')
     expect(words).toContain('The view went from 0 to 1.')
     const asking = group(FOUR, { n3: { role: 'candidate', leader: null, fence: view(1) } })
-    expect(eventsBetween(before, asking).map((each) => renderMessage(each.sentence))).toContain('n3 asks for view 1.')
+    expect(eventsBetween(before, asking).map((each) => renderMessage(each.sentence))).toContain('n3 requests view 1.')
     const accusing = group(FOUR, { n2: { accuses: ['n1'] } })
     expect(eventsBetween(before, accusing).map((each) => renderMessage(each.sentence))).toEqual([
-      'n2 says that n1 broke the protocol. It proposed two different batches at view 3, sequence 17.',
+      'n2 reports that n1 broke the protocol. It proposed two different batches at view 3, sequence 17.',
     ])
     expect(eventsBetween(accusing, accusing)).toEqual([])
   })

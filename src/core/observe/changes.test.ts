@@ -93,9 +93,9 @@ describe('events', () => {
       eventsBetween(unborn, born, DEFAULT_THRESHOLDS, prior)
         .slice(0, 2)
         .map((event) => renderMessage(event.sentence))
-    expect(words(buildDerivationState([unborn]))).toEqual(['n1 answers.', 'The link from n2 to n1 is up.'])
+    expect(words(buildDerivationState([unborn]))).toEqual(['n1 is responding.', 'The link from n2 to n1 is up.'])
     expect(words(buildDerivationState([born, unborn]))).toEqual([
-      'n1 answers again.',
+      'n1 is responding again.',
       'The link from n2 to n1 is up again.',
     ])
   })

@@ -103,7 +103,7 @@ describe('writes', () => {
     const readings = [{ rule: 'e.doubt' } as const]
     expect(seen(trio({ writesInDoubt: 'e.doubt' }, { readings }))).toMatchObject({
       writes: 'unknown',
-      text: 'Writes may be refused. n1 leads (timeline 2). n1 cannot save. 2 standbys follow; can lose 2.',
+      text: 'Writes may be rejected. n1 leads (timeline 2). n1 cannot save. 2 standbys follow; can lose 2.',
     })
     const confirmed = (atMs: number) =>
       seen(trio({ writesInDoubt: 'e.doubt' }, { readings, canary: { outcome: 'confirmed', atMs, latencyMs: 4 } }))
@@ -140,7 +140,7 @@ describe('writes', () => {
   test('some are refused: by a rule, or by some groups', () => {
     expect(seen(trio({}, { readings: [{ rule: 'e.some' }] }))).toMatchObject({
       writes: 'partial',
-      text: expect.stringMatching(/^Some writes are refused\. n1 leads .* A database is read-only\./) as string,
+      text: expect.stringMatching(/^Some writes are rejected\. n1 leads .* A database is read-only\./) as string,
     })
     const queues = BROKERS.map((id) => ({
       ...broker(
@@ -153,7 +153,7 @@ describe('writes', () => {
       state: 'quorate',
       writes: 'partial',
       need: 'needs-you',
-      text: 'Writes go on for 2 of 3 queues. 1 of 3 queues takes no writes (q1). mq2 is full.',
+      text: 'Writes go on for 2 of 3 queues. 1 of 3 queues accepts no writes (q1). mq2 is full.',
     })
   })
 
@@ -215,7 +215,7 @@ describe('the margin', () => {
       need: 'needs-you',
       codes: ['cannot-take-over', 'cannot-take-over'],
       canLose: 0,
-      text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow, and nobody can take over. n2, n3 cannot take over: too far behind (x).',
+      text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow, and no member can take over. n2, n3 cannot take over: too far behind (x).',
     })
   })
 
@@ -224,8 +224,8 @@ describe('the margin', () => {
     [{ writes: 'accepted', canLose: 1 }, false, 1, 'Can lose 1, limited by dcs'],
     [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode keeps the primary'],
     [{ writes: 'accepted', canLose: 2 }, false, 2, 'can lose 2. It depends on dcs.'],
-    [{ writes: 'unknown', canLose: null }, false, null, 'The margin is not known'],
-    [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, takes no writes.'],
+    [{ writes: 'unknown', canLose: null }, false, null, 'Fault tolerance is unknown'],
+    [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, accepts no writes.'],
   ] as const)('with a dependency that is %o, failsafe %s', (status, hasFailsafe, canLose, text) => {
     const dependency: DependencyStatus = { clusterId: 'c2', name: 'dcs', ...status }
     expect(seen(trio(hasFailsafe ? { hasFailsafe } : {}).map((each) => ({ ...each, dependency })))).toMatchObject({
@@ -253,7 +253,7 @@ describe('blindness is no outage', () => {
     [{ reachability: 'auth-failed', lacksSecret: true }, 'enter it again'],
     [{ reachability: 'tunnel-down', unreachedHost: 'jump1' }, 'Quorate cannot reach jump1'],
     [{ reachability: 'timeout' }, 'Quorate cannot reach n1, n2, n3.'],
-    [{ reachability: 'refused', isUnidentified: true }, 'give the address of another member'],
+    [{ reachability: 'refused', isUnidentified: true }, 'specify the address of another member'],
   ] as const)('a whole cluster that is %o is one critical alert', (why, text) => {
     expect(seen(['n1', 'n2', 'n3'].map((id) => away(id, why.reachability, why)))).toMatchObject({
       state: 'unknown',
@@ -287,7 +287,7 @@ describe('blindness is no outage', () => {
       need: 'watch',
       canLose: null,
       codes: ['not-observed'],
-      text: 'Writes go on. n1 leads (timeline 2). Quorate cannot reach n2. It is not known how many it can lose.',
+      text: 'Writes go on. n1 leads (timeline 2). Quorate cannot reach n2. Fault tolerance is unknown.',
     })
   })
 
@@ -314,7 +314,7 @@ describe('intended layouts', () => {
     expect(both).toMatchObject({
       state: 'quorate',
       codes: [],
-      text: 'Writes go on. n1, n2 take writes and follow each other. Can lose 1.',
+      text: 'Writes go on. n1, n2 accept writes and follow each other. Can lose 1.',
     })
     expect(both.lag.map(({ by, nodeId }) => `${by}>${nodeId}`)).toEqual(['n1>n2', 'n2>n1'])
     expect(seen([following('n1', 'n3'), following('n2', 'n1'), following('n3', 'n2')]).codes).toEqual([])

@@ -15,7 +15,7 @@ describe('a member whose data is damaged', () => {
   test('does not count, and is called by what it is', () => {
     expect(found).toMatchObject({ state: 'at-risk', margin: { agreeing: 2, canLose: 0 } })
     expect(renderMessage(found.sentence)).toBe(
-      'Writes go on. n2 leads (term 7). n3 is damaged and takes no part; losing one more stops writes.',
+      'Writes go on. n2 leads (term 7). n3 is damaged and does not participate; losing one more stops writes.',
     )
   })
   test('is one issue, with the way to fill it again', () => {
@@ -33,13 +33,13 @@ describe('the state in words', () => {
     [
       'one is silent',
       momentOf([responding('n1'), leader('n2'), unreachable('n3')]),
-      'Writes go on. n2 leads (term 7). n3 is silent for 12 s; losing one more stops writes.',
+      'Writes go on. n2 leads (term 7). n3 is unreachable for 12 s; losing one more stops writes.',
       [quorate(NOW - 12_000)],
     ],
     [
       'one was never heard',
       momentOf([responding('n1'), leader('n2')]),
-      'Writes go on. n2 leads (term 7). n3 does not answer; losing one more stops writes.',
+      'Writes go on. n2 leads (term 7). n3 is not responding; losing one more stops writes.',
     ],
     [
       'two of five are silent',
@@ -52,7 +52,7 @@ describe('the state in words', () => {
         ],
         expectedMembers(five),
       ),
-      'Writes go on. n2 leads (term 7). n4, n5 are silent; losing one more stops writes.',
+      'Writes go on. n2 leads (term 7). n4, n5 are unreachable; losing one more stops writes.',
     ],
     [
       'one of five is silent',
@@ -64,7 +64,7 @@ describe('the state in words', () => {
         ],
         expectedMembers(five),
       ),
-      'Writes go on. n2 leads (term 7). n5 is silent; can lose 1 more.',
+      'Writes go on. n2 leads (term 7). n5 is unreachable; can lose 1 more.',
     ],
     [
       'a partitioned candidate',
@@ -78,7 +78,7 @@ describe('the state in words', () => {
         unreachable('n2', 'refused'),
         unreachable('n3'),
       ]),
-      'Writes have stopped for 48 s. 1 of 3 voters answers. n2, n3 do not answer for 49 s.',
+      'Writes have stopped for 48 s. 1 of 3 voters responds. n2, n3 are not responding for 49 s.',
       [
         quorate(NOW - 49_000),
         momentOf(
@@ -91,18 +91,18 @@ describe('the state in words', () => {
     [
       'nobody leads',
       momentOf(['n1', 'n2', 'n3'].map((id) => responding(id, { leader: null }))),
-      'Writes have stopped. No leader, though 3 of 3 voters answer.',
+      'Writes have stopped. No leader, though 3 of 3 voters respond.',
     ],
     [
       'nothing heard for long',
       { ...quorate(NOW - 120_000), atMs: NOW },
-      'Unknown. Nothing heard for 2 min; last seen quorate.',
+      'Unknown. No response for 2 min; last seen quorate.',
       [quorate(NOW - 120_000)],
     ],
     [
       'a console that is late',
       quorate(NOW - 6_000),
-      'This console is behind. What it shows is 6 s old; the cluster was last seen quorate.',
+      'This console is lagging. Its data is 6 s old; the cluster was last seen quorate.',
     ],
     [
       'a console that is late, before the first election',
@@ -111,29 +111,29 @@ describe('the state in words', () => {
         undefined,
         NOW - 6_000,
       ),
-      'This console is behind. What it shows is 6 s old.',
+      'This console is lagging. Its data is 6 s old.',
     ],
-    ['nothing heard ever', momentOf([]), 'Unknown. Nothing has been heard yet.'],
+    ['nothing heard ever', momentOf([]), 'Unknown. No data has been received yet.'],
     [
       'behind a broken tunnel',
       momentOf([responding('n1'), unreachable('n2', 'tunnel-down'), unreachable('n3', 'tunnel-down')]),
-      'Unknown. 1 of 3 voters answers, too few to tell. The tunnel to n2, n3 is down.',
+      'Unknown. 1 of 3 voters responds, too few to determine the state. The tunnel to n2, n3 is down.',
     ],
     [
       'every question timed out, so the console itself may be cut off',
       momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id))),
-      'Unknown. Nothing heard for 30 s; last seen quorate.',
+      'Unknown. No response for 30 s; last seen quorate.',
       [quorate(NOW - 30_000)],
     ],
     [
       'every connection was refused',
       momentOf(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'refused'))),
-      'Writes have stopped. 0 of 3 voters answer. n1, n2, n3 refuse connections.',
+      'Writes have stopped. 0 of 3 voters respond. n1, n2, n3 refuse connections.',
     ],
     [
       'before the first election',
       momentOf(['n1', 'n2'].map((id) => responding(id, { leader: null, term: 0, last: 0, committed: 0, applied: 0 }))),
-      'Starting. 2 of 3 voters answer; no leader has been elected yet.',
+      'Starting. 2 of 3 voters respond; no leader has been elected yet.',
     ],
     [
       'stopped on purpose',
@@ -143,7 +143,7 @@ describe('the state in words', () => {
     [
       'a single voter',
       momentOf([leader('n1', { voters: ['n1'] })], expectedMembers(['n1'])),
-      'Writes go on. n1 leads (term 7). One voter, as built.',
+      'Writes go on. n1 leads (term 7). One voter, as configured.',
     ],
     [
       'a learner is missing',
@@ -155,7 +155,7 @@ describe('the state in words', () => {
         ],
         withLearner,
       ),
-      'Writes go on. n2 leads (term 7). n4 does not answer: no answer in time. 3 of 3 voters agree; can lose 1.',
+      'Writes go on. n2 leads (term 7). n4 is not responding: the poll timed out. 3 of 3 voters agree; can lose 1.',
     ],
   ]
   test.each(table)('%s', (_name, moment, words, prior) => expect(spoken(moment, NOW, prior)).toBe(words))

@@ -30,7 +30,7 @@ describe('a cluster of several groups', () => {
     expect([well.state, well.issues]).toEqual(['quorate', []])
     const ill = derive(hurt, NOW + 1, undefined, [calm])
     expect(renderMessage(ill.sentence)).toBe(
-      'Writes go on for 1 of 2 groups. 1 of 2 groups takes no writes (mail). n4, n5 are down for 1 ms.',
+      'Writes go on for 1 of 2 groups. 1 of 2 groups accepts no writes (mail). n4, n5 are down for 1 ms.',
     )
     expect(
       ill.groups.map(({ groupId, state, margin, sentence }) => [
@@ -41,7 +41,7 @@ describe('a cluster of several groups', () => {
         renderMessage(sentence),
       ]),
     ).toEqual([
-      ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters answers. n4, n5 are down for 1 ms.'],
+      ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters responds. n4, n5 are down for 1 ms.'],
       ['orders', 'quorate', 3, 1, 'Writes go on. n1 leads (term 7). 3 of 3 voters agree; can lose 1.'],
     ])
   })
@@ -50,15 +50,15 @@ describe('a cluster of several groups', () => {
     expect(
       derive(hurt, NOW + 1, undefined, [calm]).issues.map(({ key, sentence }) => [key, renderMessage(sentence)]),
     ).toEqual([
-      ['quorum-lost@groups', 'Group mail: Quorum lost. 1 of 3 voters answers; 2 are needed. Writes have stopped.'],
-      ['node-failed:n4', 'n4 does not answer: its process is not running.'],
-      ['node-failed:n5', 'n5 does not answer: its process is not running.'],
+      ['quorum-lost@groups', 'Group mail: Quorum lost. 1 of 3 voters responds; 2 are needed. Writes have stopped.'],
+      ['node-failed:n4', 'n4 is not responding: its process is not running.'],
+      ['node-failed:n5', 'n5 is not responding: its process is not running.'],
     ])
     expect(eventsBetween(calm, hurt).map(({ sentence }) => renderMessage(sentence))).toEqual([
-      'n4 stopped answering: its process is not running.',
-      'n5 stopped answering: its process is not running.',
-      'Group mail: n4 no longer leads in term 12.',
-      'Group mail: Quorum lost: 1 of 3 voters answers.',
+      'n4 stopped responding: its process is not running.',
+      'n5 stopped responding: its process is not running.',
+      'Group mail: n4 is no longer leader in term 12.',
+      'Group mail: Quorum lost: 1 of 3 voters responds.',
     ])
   })
 

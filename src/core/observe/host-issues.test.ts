@@ -17,7 +17,7 @@ it.each<[string, Partial<HostStatus>, readonly string[]]>([
   [
     'fell silent with a full disk',
     { isReachable: false, diskShare: 0.956 },
-    ['db1 does not answer over SSH.', 'The disk of db1 is 95 % full; the limit is 90 %.'],
+    ['db1 is not responding over SSH.', 'The disk of db1 is 95 % full; the limit is 90 %.'],
   ],
   [
     'is short of memory and processor time',

@@ -24,12 +24,12 @@ const WITHOUT_HEAD = { epoch: 2, members: ['n2', 'n3'] }
 describe('a chain or a star', () => {
   test.each<[string, OrderedScenario, string, number, string, string]>([
     [
-      'as built',
+      'as configured',
       {},
       'quorate',
       1,
       '',
-      'Writes go on. n1 leads as head, n3 is the tail (configuration 1). Can lose 1 more: 2 of 3 must agree on who belongs.',
+      'Writes go on. n1 leads as head, n3 is the tail (configuration 1). Can lose 1 more: 2 of 3 must agree on the membership.',
     ],
     [
       'with witnesses',
@@ -71,7 +71,7 @@ describe('a chain or a star', () => {
       'no-quorum',
       -2,
       'quorum-lost',
-      'waits for n2, and nobody can be taken out: 2 of 3',
+      'waits for n2, and no member can be removed: 2 of 3',
     ],
     [
       'the last one goes on with witnesses',
@@ -172,10 +172,10 @@ describe('a chain or a star', () => {
 
   test('a new configuration is one event, and no election unless the head changes', () => {
     const shorter = ordered({ epoch: 2, members: ['n1', 'n2'], atMs: NOW + 1 })
-    expect(events(ordered(), shorter)).toEqual(['Configuration 2: n1, n2. n3 was left out.'])
+    expect(events(ordered(), shorter)).toEqual(['Configuration 2: n1, n2. n3 was excluded.'])
     expect(timelineOf(ordered(), shorter.observations, NOW, NOW + 2).marks).toEqual([])
     expect(events(ordered(), ordered(WITHOUT_HEAD))).toEqual([
-      'Configuration 2: n2, n3. n1 was left out.',
+      'Configuration 2: n2, n3. n1 was excluded.',
       'n2 leads as head, n3 is the tail (configuration 2).',
     ])
   })
@@ -195,7 +195,7 @@ describe('without a leader', () => {
       'quorate',
       1,
       '',
-      'Writes go on. A write needs 2 of 3 members, a read 2. All 3 answer; can lose 1.',
+      'Writes go on. A write needs 2 of 3 members, a read 2. All 3 respond; can lose 1.',
     ],
     [
       'quorums, one cut off',
@@ -203,7 +203,7 @@ describe('without a leader', () => {
       'at-risk',
       0,
       'link-failed',
-      'Only n2, n3 take them.',
+      'Only n2, n3 accept them.',
     ],
     [
       'quorums, no side large enough',
@@ -227,7 +227,7 @@ describe('without a leader', () => {
       'at-risk',
       2,
       'link-failed',
-      'Each side takes its own, so conflicts may follow. n3 is cut off from the others; can lose 2 more. 27 acknowledged updates are on one disk only.',
+      'Each side accepts its own, so conflicts may follow. n3 is isolated from the others; can lose 2 more. 27 acknowledged updates are on one disk only.',
     ],
     ['primaries, healed', leaderless(1, 1, {}, SIBLINGS), 'quorate', 2, '', 'There are siblings to merge in 4 keys.'],
   ])('%s', (_, moment, state, canLose, issues, words) => {
@@ -248,7 +248,7 @@ describe('without a leader', () => {
   test('what a member held alone is still told after its death', () => {
     expect(
       renderMessage(derive(leaderless(1, 1, { down: ['n3'] }), NOW, undefined, [leaderless(1, 1, {}, ALONE)]).sentence),
-    ).toContain('When last heard, n3 alone held 27 acknowledged updates.')
+    ).toContain('When last seen, n3 alone held 27 acknowledged updates.')
   })
 
   test('after a disk is lost, nobody knows what is on one disk only', () => {

@@ -75,7 +75,7 @@ test('synchronous standbys bound the margin, and stop writes when too few can co
   expect(seen([waiting(), unreachable('n2'), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum',
     codes: ['node-failed', 'quorum-lost'],
-    text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is silent.',
+    text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is unreachable.',
   })
 })
 
@@ -93,20 +93,20 @@ test('a primary whose commits wait is still the primary', () => {
 test('if no member answers, the alert does not guess how many are needed', () => {
   const { issues } = seen(['n1', 'n2', 'n3'].map((id) => unreachable(id, 'refused')))
   expect(issues.filter(({ code }) => code === 'quorum-lost').map(({ sentence }) => renderMessage(sentence))).toEqual([
-    'Quorum lost. None of 3 members answers. Writes have stopped.',
+    'Quorum lost. None of 3 members responds. Writes have stopped.',
   ])
 })
 
 test('members that ask for credentials are not said to have given no answer', () => {
   expect(seen([unreachable('n1', 'auth-failed'), unreachable('n2', 'auth-failed')]).text).toBe(
-    'Unknown. n1, n2 ask for valid credentials.',
+    'Unknown. n1, n2 require valid credentials.',
   )
 })
 
 test('an old primary that takes writes again is named, although a standby still follows it', () => {
   const { text, codes } = seen([member('n1', 'n1', 1), member('n2', 'n2'), member('n3', 'n1', 1)])
   expect(text).toBe(
-    'Split brain. n1, n2 each take writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
+    'Split brain. n1, n2 each accept writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
   )
   expect(codes).toEqual(['two-primaries', 'standby-astray'])
 })
@@ -119,7 +119,7 @@ test('a standby on a dead timeline has words of its own', () => {
 
 test('a standby that cannot be asked is named on the word of its primary', () => {
   expect(seen([member('n1', 'n1', 2, { peers: [{ ...peer('x', 0), name: 'db9' }] })]).text).toContain(
-    'It feeds db9, whose address is not known.',
+    'It replicates to db9, whose address is unknown.',
   )
 })
 

@@ -63,7 +63,7 @@ describe('a leader dies', () => {
         at(300, headless),
         at(400, elected),
       ).filter((line) => line.includes('Quorum')),
-    ).toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
+    ).toEqual(['critical: Quorum lost: 1 of 3 voters responds.', 'info: Quorum regained: 2 of 3 voters agree.'])
   })
 
   test.each([[[]], [[at(300, headless)]]])(
@@ -74,7 +74,7 @@ describe('a leader dies', () => {
         told(at(0, calm), at(100, both('refused')), at(200, both('unknown')), ...between, at(400, elected)).filter(
           (line) => line.includes('Quorum'),
         ),
-      ).toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
+      ).toEqual(['critical: Quorum lost: 1 of 3 voters responds.', 'info: Quorum regained: 2 of 3 voters agree.'])
     },
   )
 
@@ -135,9 +135,9 @@ describe('cuts', () => {
     expect(cut(across, 2_000, adrift).issues).toEqual([])
     const { issues, sentence } = cut(across, 4_000, adrift)
     expect(issues.map((each) => [each.key, each.nodeIds, renderMessage(each.sentence)])).toEqual([
-      ['link-failed:partition', ['n4', 'n5'], 'n4, n5 are cut off from n1, n2, n3.'],
+      ['link-failed:partition', ['n4', 'n5'], 'n4, n5 are isolated from n1, n2, n3.'],
     ])
-    expect(renderMessage(sentence)).toContain('n4, n5 are cut off from the others; losing one more stops writes.')
+    expect(renderMessage(sentence)).toContain('n4, n5 are isolated from the others; losing one more stops writes.')
   })
 
   test('a member that dies in a partition does not hide it', () => {
@@ -147,7 +147,7 @@ describe('cuts', () => {
     }))
     const { issues, sentence } = last(at(0, split.with(4, unreachable('n5', 'ended'))))
     expect(issues.map(({ key }) => key)).toContain('link-failed:partition')
-    expect(renderMessage(sentence)).toContain('n3, n4 are cut off from n1, n2. n5 is down.')
+    expect(renderMessage(sentence)).toContain('n3, n4 are isolated from n1, n2. n5 is down.')
   })
 
   test('a slow link is one issue', () => {
@@ -163,7 +163,7 @@ describe('cuts', () => {
     const { issues, need } = cut((one, other) => one > 'n3' && other > 'n3', 4_000)
     expect([need, ...issues.map((each) => renderMessage(each.sentence))]).toEqual([
       'watch',
-      'n4 and n5 do not hear each other.',
+      'n4 and n5 cannot reach each other.',
     ])
   })
 })
@@ -175,8 +175,8 @@ test('members that fail together are called by their zone', () => {
       last({ ...moment, expected: moment.expected.map((each) => ({ ...each, domain: each.id >= from ? 'b' : 'a' })) })
         .sentence,
     )
-  expect(zoned('n4')).toContain('Zone b (n4, n5) is silent;')
-  expect(zoned('n3')).toContain('n4, n5 are silent;')
+  expect(zoned('n4')).toContain('Zone b (n4, n5) is unreachable;')
+  expect(zoned('n3')).toContain('n4, n5 are unreachable;')
 })
 
 test('a full database stops writes although all agree, and is one issue', () => {

@@ -18,12 +18,12 @@ export const PBFT = {
       hint: 'Stop the primary: the others change the view.',
     },
     recover: {
-      message: 'A PBFT cluster cannot go on without its quorum.',
-      hint: 'Bring members back until enough answer.',
+      message: 'A PBFT cluster cannot continue without its quorum.',
+      hint: 'Bring members back until enough respond.',
     },
     'restart-terms': {
-      message: 'No single member can use up the views of a PBFT cluster.',
-      hint: 'Look at what its members say.',
+      message: 'No single member can exhaust the views of a PBFT cluster.',
+      hint: 'Check the status of its members.',
     },
   },
   // Its reads ask a quorum of replicas that may lie, and its checkpoints are its own.

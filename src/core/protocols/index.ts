@@ -152,7 +152,7 @@ export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
     return fail(
       'invalid-input',
       `A cluster of ${nodes} cannot have this number of witnesses.`,
-      `Give witnesses a number from 0 to ${witnessesMax(shape)}.`,
+      `Set witnesses to a number from 0 to ${witnessesMax(shape)}.`,
     )
   }
   const over = optionNames(protocol).find((name) => countsMembers(OPTIONS[name]) && Number(options[name]) > nodes)
@@ -161,7 +161,7 @@ export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
   return fail(
     'invalid-input',
     `A cluster of ${nodes} cannot ${notation} at ${String(options[over])} members.`,
-    `Give ${notation} a number from 1 to ${nodes}.`,
+    `Set ${notation} to a number from 1 to ${nodes}.`,
   )
 }
 

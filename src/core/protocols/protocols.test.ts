@@ -18,7 +18,7 @@ describe('the description of every protocol', () => {
   it('says why an operation is not supported', () => {
     expect(supported('raft', 'recover').ok).toBe(true)
     expect(supported('pbft', 'recover')).toMatchObject({
-      error: { code: 'protocol-unsupported', hint: 'Bring members back until enough answer.' },
+      error: { code: 'protocol-unsupported', hint: 'Bring members back until enough respond.' },
     })
   })
 })

@@ -19,7 +19,7 @@ export const RAFT = {
       default: [],
       notation: 'prefer',
       changes: 'rolling',
-      help: 'Raft: who leads rather than others, the first choice first, for example n2,n1',
+      help: 'Raft: preferred leaders, in order of preference, for example n2,n1',
     },
   },
 } as const satisfies ProtocolDescription

@@ -5,6 +5,6 @@ export async function runInBackground(log: Log, what: string, work: () => Promis
   try {
     await work()
   } catch (error) {
-    log.error(`Taking up ${what} failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+    log.error(`Resuming ${what} failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
   }
 }

@@ -138,7 +138,7 @@ const listenFailed = (what: string, error: unknown) =>
   fail(
     'listen-failed',
     `${what}: ${(error as Error).message}.`,
-    'The console runs without it; sandbox commands cannot reach it.',
+    'The console runs without it; commands for managed clusters cannot reach it.',
   )
 
 function listen(server: Server, socket: string): Promise<Result<undefined, 'listen-failed'>> {

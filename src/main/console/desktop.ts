@@ -54,7 +54,7 @@ export function desktopOver(parent: ParentPort, log: { error(text: string): void
   const listeners: ((message: FromHost, port: Port | null) => void)[] = []
   parent.on('message', ({ data, ports }) => {
     const parsed = v.safeParse(fromHostSchema, data)
-    if (!parsed.success) return log.error('The desktop sent a message that is not of the protocol.')
+    if (!parsed.success) return log.error('The desktop sent an invalid message.')
     for (const listener of listeners) listener(parsed.output, ports[0] ?? null)
   })
   return { post: (message) => parent.postMessage(message), onMessage: (listener) => void listeners.push(listener) }
@@ -90,7 +90,7 @@ export function utilityProcesses(desktop: Desktop): ForkAgent {
       const isKill = SIGKILL_CODES.includes(message.exitCode)
       running.get(message.id)?.({ code: isKill ? null : message.exitCode, signal: isKill ? 'SIGKILL' : null })
       running.delete(message.id)
-      pendingForks.get(message.id)?.(fail('start-failed', 'The process ended before it could be used.'))
+      pendingForks.get(message.id)?.(fail('start-failed', 'The process exited before it could be used.'))
     }
   })
 

@@ -296,7 +296,7 @@ export class ConsoleService {
     })
     this.roaming = watchNetworkChanges(this.hosts, this.usedHosts)
     this.handlers = this.createHandlers()
-    log.info(`The console keeps its data in ${directory.path}.`)
+    log.info(`The console stores its data in ${directory.path}.`)
   }
 
   async start(): Promise<void> {

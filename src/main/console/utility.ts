@@ -17,7 +17,7 @@ const log: Log = { info: () => {}, warn: write, error: write }
 
 const fatal = (error: unknown): never => {
   write(
-    `It ended because of an error that nothing expected: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+    `It exited because of an unexpected error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
   )
   process.exit(EXIT.failed)
 }

@@ -30,7 +30,11 @@ export function desktopCalls(log: ErrorLog): DesktopHandlers {
         return ok({ path: filePath })
       } catch (error) {
         log.write('file not saved', error)
-        return fail('write-failed', `${filePath} could not be written.`, 'Choose another folder, or free some space.')
+        return fail(
+          'write-failed',
+          `${filePath} could not be written.`,
+          'Choose another directory, or free some space.',
+        )
       }
     },
     'desktop.openTextFile': async ({ title }, sender) => {

@@ -25,13 +25,16 @@ export function withCallValidation(name: keyof DesktopContract, handler: CallHan
       return fail('internal', 'This call was refused.')
     }
     const input = safeParse(desktopContract[name].input, sent[0])
-    if (sent.length !== 1 || !input.success)
-      return fail('invalid-input', 'The input of this call is not what was agreed.')
+    if (sent.length !== 1 || !input.success) return fail('invalid-input', 'The input of this call is invalid.')
     try {
       return await handler(input.output, event.sender)
     } catch (error) {
       log.write(`call failed: ${name}`, error)
-      return fail('internal', 'The desktop could not do this.', 'The file desktop.log in the data folder says why.')
+      return fail(
+        'internal',
+        'The desktop could not do this.',
+        'The file desktop.log in the data directory has the details.',
+      )
     }
   }
 }

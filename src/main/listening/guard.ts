@@ -26,7 +26,7 @@ export function createRequestGuard(host: string, port: number): (request: Incomi
   const isOwn = (name: string): boolean => host === '0.0.0.0' || hosts.has(name.toLowerCase())
   return ({ headers, rawHeaders }) => {
     if (countOf(rawHeaders, 'host') !== 1 || !headers.host || !isOwn(headers.host))
-      return { status: 403, reason: 'This server answers to its own loopback name only.' }
+      return { status: 403, reason: 'This server accepts only its own loopback name.' }
     if (headers.origin !== undefined && !origins.has(headers.origin))
       return { status: 403, reason: 'Other sites may not use this server.' }
     const site = headers['sec-fetch-site']

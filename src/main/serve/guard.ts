@@ -25,7 +25,7 @@ export function createGuard(host: '127.0.0.1' | '::1', port: number, token: stri
       const offered = (incoming.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim())
       const offeredToken = tokenInProtocols(offered)
       if (offeredToken === null || !tokensEqual(offeredToken, token))
-        return { status: 401, reason: 'The token is missing or not of this run.' }
+        return { status: 401, reason: 'The token is missing or belongs to another run.' }
       return { status: 200 }
     },
   }

@@ -10,12 +10,12 @@ const DEFAULT_DATA_DIRECTORY = defaultDataDirectory(process.platform, process.en
 const HELP = `Serves Quorate on loopback and prints its address.
 
   --port N              port to listen on (default: a free one)
-  --data DIR            keep data in DIR (default: ${DEFAULT_DATA_DIRECTORY})
+  --data DIR            store data in DIR (default: ${DEFAULT_DATA_DIRECTORY})
   --ipv6                listen on ::1 instead of 127.0.0.1
-  --no-sandbox-cluster  do not start a local cluster on a fresh data folder
+  --no-sandbox-cluster  do not start a local cluster on a fresh data directory
   --help                print this
 
-Exit codes: 0 stopped as asked, 1 could not start or broke, 2 wrong options.`
+Exit codes: 0 stopped on request, 1 could not start or failed, 2 invalid options.`
 
 const EXIT = { stopped: 0, failed: 1, usage: 2 } as const
 
@@ -31,7 +31,7 @@ function readOptions(): ServeOptions | null {
   })
   if (values.help) return null
   if (!/^\d{1,5}$/.test(values.port) || Number(values.port) > 65_535)
-    throw new Error(`--port ${values.port} is not a port; give a number from 0 to 65535.`)
+    throw new Error(`--port ${values.port} is not a port; specify a number from 0 to 65535.`)
   return {
     dataDirectory: values.data ?? DEFAULT_DATA_DIRECTORY,
     version: readVersion(import.meta.dirname),
@@ -78,7 +78,7 @@ for (const stream of [process.stdout, process.stderr]) stream.on('error', () => 
 
 process.on('unhandledRejection', (reason) => {
   process.stderr.write(
-    `Quorate ended because of an error that nothing expected: ${reason instanceof Error ? (reason.stack ?? reason.message) : String(reason)}\n`,
+    `Quorate exited because of an unexpected error: ${reason instanceof Error ? (reason.stack ?? reason.message) : String(reason)}\n`,
   )
   process.exit(EXIT.failed)
 })

@@ -127,7 +127,7 @@ async function listenFailure(
   return fail(
     'port-in-use',
     `Port ${port} on ${host} is in use${owner === null ? '' : ` by ${owner}`}.`,
-    'End that process, or choose another port with --port N (0 takes a free one).',
+    'Stop that process, or choose another port with --port N (0 picks a free one).',
   )
 }
 
@@ -172,7 +172,7 @@ async function respond(
   }
   if (verdict.status !== 200) return plain(verdict.status, verdict.reason)
   if (request.method !== 'GET' && request.method !== 'HEAD')
-    return plain(405, 'Only GET and HEAD are answered.', { Allow: 'GET, HEAD' })
+    return plain(405, 'Only GET and HEAD are supported.', { Allow: 'GET, HEAD' })
   if (request.url === LOOPBACK_SOCKET_PATH)
     return plain(426, 'This address is for WebSockets.', { Upgrade: 'websocket' })
   const found = resolveStaticFile(root, request.url ?? '')

@@ -139,7 +139,7 @@ export class SshConnectionPool {
     accepted: Buffer | null = null,
   ): Promise<ConnectResult> {
     const onStep = (step: Step): void => this.options.onStep?.(settings.name, step, 'ssh2')
-    if (this.closed) return fail('connection-lost', 'The console is ending.')
+    if (this.closed) return fail('connection-lost', 'The console is shutting down.')
     const trust = await createHostKeyVerifier(settings, accepted)
     if (!trust.ok) {
       onStep(traceStep('host-key', trust, ''))
@@ -151,7 +151,7 @@ export class SshConnectionPool {
     const jump = last === undefined ? null : await this.connectToJumpHost(hop, settings, via)
     if (jump?.ok === false) return jump
     const stream = jump === null ? await dialDirectly(settings) : await dialThrough(jump.value, last ?? '', settings)
-    onStep(traceStep('connection', stream, `${settings.address} port ${settings.port} answered.`))
+    onStep(traceStep('connection', stream, `${settings.address} port ${settings.port} responded.`))
     if (!stream.ok) return stream
     // Loaded lazily, because most consoles never connect to a remote host.
     const { connectBySsh2 } = await import('./transport/ssh2')
@@ -202,7 +202,7 @@ export class SshConnectionPool {
           'Reach it through ProxyJump and with a plain key, or run `quorate serve` on Linux or macOS.',
         ),
       )
-    onStep(traceStep('name', ok(null), `The system's own ssh connects, because of ${needs}.`))
+    onStep(traceStep('name', ok(null), `Connecting with the system's ssh, because of ${needs}.`))
     const jumps = await this.resolveJumpHosts(settings, via)
     if (!jumps.ok) return refused(jumps)
     const allowed = await authorizeCommands([settings.name, ...jumps.value.map(({ name }) => name)], config, questions)
@@ -315,7 +315,7 @@ const keyOf = (
   JSON.stringify([user, address, port, via, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles])
 
 const jumpCycleFailure = ({ name }: HostSettings): ReturnType<typeof fail<SshErrorCode>> =>
-  fail('config-unreadable', `The way to ${name} leads in a circle.`, 'Correct ProxyJump in your SSH configuration.')
+  fail('config-unreadable', `The route to ${name} contains a loop.`, 'Correct ProxyJump in your SSH configuration.')
 
 const describeRoute = ({ name, user, address, port, via }: HostSettings): string =>
   `${name} is ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.`
@@ -338,13 +338,13 @@ async function dialThrough(
 /** Returns a specific hint if the configuration has no address for the host and its name does not resolve. */
 const notFoundHint = ({ name, address }: HostSettings, hint: string): string =>
   name === address
-    ? `Your SSH configuration has no host ${name}, and it is no known address: check the spelling, or see \`quorate hosts\`.`
+    ? `Your SSH configuration has no host ${name}, and it is not a known address: check the spelling, or see \`quorate hosts\`.`
     : hint
 
 const HINT: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'The host answers, but nothing listens on this port: check the port, and that the SSH server runs.',
+  ECONNREFUSED: 'The host responds, but nothing listens on this port: check the port, and that the SSH server runs.',
   ENOTFOUND: 'Check the spelling of HostName in your SSH configuration, and your name server.',
-  EAI_AGAIN: 'The name server did not answer: check the network.',
+  EAI_AGAIN: 'The name server did not respond: check the network.',
 }
 
 function dialDirectly(settings: HostSettings): Promise<Result<Duplex, SshErrorCode>> {
@@ -356,7 +356,7 @@ function dialDirectly(settings: HostSettings): Promise<Result<Duplex, SshErrorCo
       resolve(
         fail(
           code === 'ENOTFOUND' ? 'host-not-found' : 'not-reached',
-          `${name} (${address} port ${port}) was not reached: ${reason}.`,
+          `${name} (${address} port ${port}) is unreachable: ${reason}.`,
           code === 'ENOTFOUND' || code === 'EAI_AGAIN'
             ? notFoundHint(settings, HINT[code] ?? '')
             : (HINT[code] ?? 'Check that the host runs, and that you are in the right network or VPN.'),
@@ -364,7 +364,7 @@ function dialDirectly(settings: HostSettings): Promise<Result<Duplex, SshErrorCo
       )
     }
     const timer = setTimeout(
-      () => abort(`no answer within ${SSH_LIMITS.connectTimeoutMs / 1000} s`),
+      () => abort(`no response within ${SSH_LIMITS.connectTimeoutMs / 1000} s`),
       SSH_LIMITS.connectTimeoutMs,
     )
     socket.once('error', (error: NodeJS.ErrnoException) => {

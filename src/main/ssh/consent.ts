@@ -23,7 +23,7 @@ export async function authorizeCommands(
   const list = commands.map(({ option, text, file, line }) => `${option} ${text} (${file}, line ${line})`).join('; ')
   return fail(
     'commands-refused',
-    `To reach ${host}, your SSH configuration runs commands on this computer, which nobody has allowed: ${list}.`,
+    `To reach ${host}, your SSH configuration runs commands on this computer, which have not been allowed: ${list}.`,
     'Read them. If they are yours, allow them in the window, or with --allow-commands.',
   )
 }

@@ -53,7 +53,7 @@ export class Hop {
 
   private noResponseFailure(): Failure<SshErrorCode> {
     const message =
-      this.connection === null ? `${this.name} has not answered yet.` : `${this.name} does not answer over SSH.`
+      this.connection === null ? `${this.name} has not responded yet.` : `${this.name} is not responding over SSH.`
     return { code: 'not-reached', message, hint: HINT }
   }
 

@@ -32,8 +32,8 @@ export const formatLocation = ({ file, line }: { readonly file: string; readonly
 export const unknownKeyFailure = (name: string, presented: string): Refused =>
   fail(
     'host-unknown',
-    `The key of ${name} is not known: ${presented}.`,
-    `Compare it with what the host's owner tells you, or with \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the host. Then connect once with \`ssh ${name}\`, or use --accept-new.`,
+    `The host key of ${name} is unknown: ${presented}.`,
+    `Compare it with the fingerprint from the host's owner, or with \`ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\` on the host. Then connect once with \`ssh ${name}\`, or use --accept-new.`,
   )
 
 export const revokedKeyFailure = (name: string, presented: string, where: string): Refused =>
@@ -46,8 +46,8 @@ export const revokedKeyFailure = (name: string, presented: string, where: string
 export const changedKeyFailure = (name: string, presented: string, known: string, where: string): Refused =>
   fail(
     'host-key-changed',
-    `${name} shows another key than before. Known: ${known} (${where}). Shown: ${presented}.`,
-    'Somebody may be listening in, or the host was set up anew. Ask its owner. Only if the new key is right, remove that line.',
+    `The host key of ${name} has changed. Known: ${known} (${where}). Presented: ${presented}.`,
+    'Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Only if the new key is right, remove that line.',
   )
 
 export const acceptedKeyMessage = (presented: string): string => `The key was accepted (${presented}).`

@@ -72,8 +72,8 @@ export class Tunnels {
       ? null
       : {
           code: 'not-reached',
-          message: `${this.host} has not answered yet.`,
-          hint: 'The connection to it is being made.',
+          message: `${this.host} has not responded yet.`,
+          hint: 'The connection to it is being established.',
         }
   }
 
@@ -142,8 +142,8 @@ function listen(
   } catch (error) {
     return fail(
       'no-socket-files',
-      `No socket file can be made in ${directory}: ${(error as Error).message}.`,
-      'Make room there, or name another folder in TMPDIR.',
+      `No socket file can be created in ${directory}: ${(error as Error).message}.`,
+      'Free space there, or set TMPDIR to another directory.',
     )
   }
 }

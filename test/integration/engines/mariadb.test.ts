@@ -36,7 +36,9 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     cluster.servers.pause('m3')
     await cluster.sql(1, 'INSERT INTO shop.orders VALUES ()')
     await watched.untilFiring('node-failed')
-    await watched.untilSaid(new RegExp(`^Writes go on\\. .*:${cluster.port(3)} (is|has been) silent.*can lose 1 more`))
+    await watched.untilSaid(
+      new RegExp(`^Writes go on\\. .*:${cluster.port(3)} (is|has been) unreachable.*can lose 1 more`),
+    )
     cluster.servers.resume('m3')
     for (const n of [2, 3]) await cluster.catchUp(n, 1)
     await watched.untilWell()

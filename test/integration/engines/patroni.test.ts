@@ -59,7 +59,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const [standby = ''] = await cluster.standbys()
     const stoppedAtMs = Date.now()
     cluster.servers.pause(standby)
-    await watched.untilSaid(new RegExp(`^Writes go on\\..* ${standby} is silent.*; can lose 1 more\\.$`))
+    await watched.untilSaid(new RegExp(`^Writes go on\\..* ${standby} is unreachable.*; can lose 1 more\\.$`))
     await watched.untilFiring('node-failed')
     cluster.servers.resume(standby)
     await watched.untilWell()

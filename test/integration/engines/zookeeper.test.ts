@@ -54,7 +54,9 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     const [follower = ''] = await cluster.followers()
     const stoppedAtMs = Date.now()
     cluster.servers.pause(follower)
-    await watched.untilSaid(new RegExp(`^Writes go on\\..* ${follower} is silent.*; losing one more stops writes\\.$`))
+    await watched.untilSaid(
+      new RegExp(`^Writes go on\\..* ${follower} is unreachable.*; losing one more stops writes\\.$`),
+    )
     await watched.untilFiring('node-failed')
     cluster.servers.resume(follower)
     await watched.untilWell()

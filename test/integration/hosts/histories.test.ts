@@ -37,7 +37,7 @@ interface Fault {
 
 const FAULTS: readonly Fault[] = [
   {
-    name: (member) => `n${member} is cut off from the others`,
+    name: (member) => `n${member} is isolated from the others`,
     begin: async ({ client, clusterId, names }, member) => {
       const others = names.map((_, i) => `n${i + 1}`).filter((each) => each !== `n${member}`)
       value(await client.call('sandbox.addFault', { clusterId, fault: { kind: 'partition', groups: [others] } }))

@@ -338,7 +338,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     )
     expect(await run('cluster', 'start', 'west', '--ssh-config', moved, '--data', data)).toMatchObject({
       code: 5,
-      stderr: expect.stringContaining('The key of jump1 is not known') as string,
+      stderr: expect.stringContaining('The host key of jump1 is unknown') as string,
     })
     await quorate('cluster', 'start', 'west', '--ssh-config', moved, '--accept-new')
     expect(await quorate('data', 'get', 'greeting', '--timeout', '60')).toBe('hello\n')
@@ -394,7 +394,7 @@ it.skipIf(!mayHaveHosts())('a host that has no Node gets one, and keeps nothing 
       '--data',
       data,
     ),
-  ).toMatchObject({ code: 0, stderr: expect.stringMatching(/^host1: .* \d+ MB are sent\.\n$/) as string })
+  ).toMatchObject({ code: 0, stderr: expect.stringMatching(/^host1: .* uploading \d+ MB\.\n$/) as string })
   expect(hosts.processes('host1').filter((each) => /\.quorate\/node\/\w+\/node .*agent\.js$/.test(each))).toHaveLength(
     1,
   )
@@ -404,7 +404,7 @@ it.skipIf(!mayHaveHosts())('a host that has no Node gets one, and keeps nothing 
   const [{ id: clusterId = '' } = {}] = value(await client.call('clusters.list', {}))
   await until('its member to run', TIMEOUT_MS, async () => (await stateOf(client, clusterId)).phase === 'running')
   hosts.inside('host1', 'cd /root/.quorate/node/* && mv node kept && cp kept node && echo >> node')
-  const refusal = expect.stringContaining('is not what Quorate put there') as string
+  const refusal = expect.stringContaining('differs from what Quorate installed') as string
   expect(await client.call('sandbox.node', { clusterId, nodeId: 'n1', action: 'restart' })).toMatchObject({
     error: { message: refusal },
   })
@@ -450,7 +450,7 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     hosts.act('new-key', 'jump1')
     const refused = await create()
     expect(refused.code).not.toBe(0)
-    expect(refused.stderr).toContain('jump1 shows another key than before')
+    expect(refused.stderr).toContain('jump1 has changed')
     expect(refused.stderr).toContain(`${path.join(hosts.folder, 'known_hosts')}, line 1`)
     expect(readdirSync(hosts.home('host1'))).toEqual([])
   })
@@ -476,7 +476,7 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     const [version = ''] = readdirSync(programs)
     writeFileSync(path.join(programs, version, 'agent.js'), 'console.log("hello")')
     const refused = await create()
-    expect(refused.stderr).toContain('is not what Quorate put there')
+    expect(refused.stderr).toContain('differs from what Quorate installed')
   })
 
   it('nor is one that was changed while a console is connected, until it is put back', async () => {
@@ -497,7 +497,10 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     appendFileSync(file, `\nprocess.getBuiltinModule('fs').writeFileSync(process.env.HOME + '/ran', '')\n`)
     value(await client.call('sandbox.stop', { clusterId }))
     expect(await client.call('sandbox.start', { clusterId })).toMatchObject({
-      error: { code: 'start-failed', message: expect.stringContaining('is not what Quorate put there') as string },
+      error: {
+        code: 'start-failed',
+        message: expect.stringContaining('differs from what Quorate installed') as string,
+      },
     })
     expect(existsSync(path.join(hosts.home('host1'), 'ran'))).toBe(false)
     writeFileSync(file, original)

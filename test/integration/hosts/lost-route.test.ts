@@ -128,7 +128,7 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
     const watching = quorate(['observe', 'west', '--watch', '--data', data])
     await until('the command to look', TIMEOUT_MS, () => watching.told.stdout !== '')
     const serving = spawnServe(['--data', data])
-    await until('the console to wait', TIMEOUT_MS, () => serving.output().includes('Waiting for it to end.'))
+    await until('the console to wait', TIMEOUT_MS, () => serving.output().includes('Waiting for it to finish.'))
     watching.child.kill('SIGINT')
     const client = clientOf(
       await until('the console to start', TIMEOUT_MS, () => /Quorate is at (http:\S+)/.exec(serving.output())?.[1]),

@@ -130,7 +130,7 @@ describe.skipIf(!mayHaveHosts())("the system's ssh", () => {
       )
       const changed = await openWay(careless, {}, true).network.connect('host1')
       expect(changed).toMatchObject({ ok: false, error: { code: 'host-key-changed' } })
-      expect(!changed.ok && changed.error.message).toContain(`${name} shows another key than before`)
+      expect(!changed.ok && changed.error.message).toContain(`${name} has changed`)
     }
   })
 

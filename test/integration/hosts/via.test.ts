@@ -94,7 +94,7 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     hosts.act('new-key', 'jump2')
     const changed = await observe(NAMES[0])
     expect(changed.code).toBe(5)
-    expect(changed.stderr).toContain('jump2 shows another key than before')
+    expect(changed.stderr).toContain('jump2 has changed')
     expect(sockets()).toEqual([])
   })
 

@@ -40,7 +40,7 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     expect(connection.transport).toBe('ssh')
     expect(await printed(connection, 'hostname')).toBe('host1\n')
     expect(steps.map(({ text }) => text)).toContain(
-      "The system's own ssh connects, because of the server's algorithms (Handshake failed: no matching key exchange algorithm).",
+      "Connecting with the system's ssh, because of the server's algorithms (Handshake failed: no matching key exchange algorithm).",
     )
     expect(steps.filter(({ code }) => code !== null)).toEqual([])
     steps.length = 0
@@ -81,12 +81,12 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
         .map(({ text }) => text)
         .slice(-2),
     ).toEqual([
-      `The server accepted key ${first}, and asks for one more proof.`,
+      `The server accepted key ${first}, and requires further authentication.`,
       expect.stringMatching(`with key ${second}\\.$`),
     ])
     const alone = openWay(hosts.config)
     expect(await alone.network.connect('host1')).toMatchObject({
-      error: { code: 'login-rejected', message: expect.stringContaining('asks for one more') as string },
+      error: { code: 'login-rejected', message: expect.stringContaining('requires further authentication') as string },
     })
     hosts.configure('host1', [])
   })
@@ -151,7 +151,7 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
       configWith((all) => all.replace(/IdentityFile .*/, `IdentityFile ${missing}`)),
     )
     expect(refused).toMatchObject({ code: 5 })
-    expect(refused.stdout).toMatch(/^jump1\n[^]*✗ login {9}jump1 did not let/)
+    expect(refused.stdout).toMatch(/^jump1\n[^]*✗ login {9}jump1 rejected the login of/)
     expect(refused.stdout).toContain(`${missing} does not exist.`)
     const mistyped = await run('ssh-debug', 'hots1', '--ssh-config', hosts.config, '--json')
     expect(mistyped).toMatchObject({ code: 3 })

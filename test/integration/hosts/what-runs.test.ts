@@ -50,7 +50,7 @@ describe.skipIf(!mayHaveHosts() || !installed('redis-server', 'redis-server'))('
       value(await client.call('engines.recognise', { endpoint: `127.0.0.1:${own}`, tls: null, ...way })).engine,
     ).toBe('redis')
     expect(await client.call('engines.recognise', { endpoint: '127.0.0.1:1', tls: null, ...way })).toMatchObject({
-      error: { message: expect.stringContaining('was not reached from host1') as unknown },
+      error: { message: expect.stringContaining('is unreachable from host1') as unknown },
     })
     value(
       await client.call('engines.attach', {

@@ -127,7 +127,7 @@ table(
       restore,
       writes: 'accepted',
       canLose: 0,
-      says: /is silent/,
+      says: /is unreachable/,
       alerts: ['node-failed'],
     },
     {

@@ -41,7 +41,7 @@ const STOPPED_FOR_UPGRADE: Row = {
   },
   writes: 'accepted',
   canLose: 0,
-  says: /^Writes go on\..* Patroni on p\d does not answer, but its PostgreSQL runs\..* paused/,
+  says: /^Writes go on\..* Patroni on p\d is not responding, but its PostgreSQL runs\..* paused/,
   alerts: ['patroni.api-silent', PAUSED],
   needsHistoryBecause: 'the member has left the store, and with it the address of its PostgreSQL',
 }

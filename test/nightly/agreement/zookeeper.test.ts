@@ -100,7 +100,7 @@ table({ hasObserver: true, properties: ['zookeeper.enforceQuota=true'] }, [
     restore,
     writes: 'accepted',
     canLose: 0,
-    says: /is silent/,
+    says: /is unreachable/,
     alerts: ['node-failed'],
   },
   {

@@ -126,7 +126,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     const [, grant = ''] = (await refusalOf(as('bare', 'b'))).split('Grant it: ')
     await cluster.sql(1, grant)
     await settled()
-    await (await watch(as('bare', 'b'))).untilSaid(/may not list the replicas of \S+, so 2 of them cannot be asked/)
+    await (await watch(as('bare', 'b'))).untilSaid(/may not list the replicas of \S+, so 2 of them cannot be polled/)
     await (
       await watch({ ...as('bare', 'b'), endpoints: NUMBERS.map((n) => cluster.endpoint(n)) })
     ).untilSaid(/\)\. 2 standbys follow; can lose 2\./)
@@ -140,8 +140,8 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
       await secure(tlsOf({ ca: null, verify: 'none' })),
     ]).toEqual(['', '', ''])
     expect(await secure(tlsOf({ serverName: 'other.test' }))).toContain('is for another name')
-    expect(await secure(tlsOf({ ca: null }))).toContain('an authority that was not given')
-    expect(await secure(tlsOf(), 3)).toContain('does not speak TLS')
+    expect(await secure(tlsOf({ ca: null }))).toContain('an authority that was not provided')
+    expect(await secure(tlsOf(), 3)).toContain('does not use TLS')
     await cluster.sql(
       1,
       `CREATE USER certified IDENTIFIED BY 'c' REQUIRE X509; GRANT SLAVE MONITOR ON *.* TO certified`,
@@ -301,7 +301,7 @@ test.skipIf(!hasMariadb())('one look at a ring needs only SLAVE MONITOR, from ei
     await cluster.sql(n, `SET GLOBAL read_only = 0; SET gtid_domain_id = ${n}; INSERT INTO shop.orders VALUES (${n})`)
   const said = async (n: number) => (({ code, stdout }) => [code, stdout])(await observe(cluster, cluster.endpoint(n)))
   for (const n of [1, 2])
-    expect(await said(n)).toEqual([0, expect.stringContaining('take writes and follow each other')])
+    expect(await said(n)).toEqual([0, expect.stringContaining('accept writes and follow each other')])
   await cluster.sql(2, 'STOP SLAVE')
   for (const n of [1, 2]) expect((await said(n))[1]).toContain('Split brain')
   await cluster.sql(2, 'START SLAVE')
@@ -320,7 +320,7 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
 
   test('one address tells how many are missing', async () => {
     const { stdout } = await observe(cluster, cluster.endpoint(1))
-    expect(stdout).toMatch(/with Galera.*The address of 2 of the members is not known/s)
+    expect(stdout).toMatch(/with Galera.*The address of 2 of the members is unknown/s)
   })
 
   test('the canary is confirmed, and refused by a node that rejects queries', async () => {
@@ -355,7 +355,7 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     const watched = await watchAll()
     await watched.untilWell()
     cluster.servers.pause('m3')
-    await watched.untilSaid(/^Writes may be (blocked|refused)|g3 (is|has been) silent/)
+    await watched.untilSaid(/^Writes may be (blocked|rejected)|g3 (is|has been) unreachable/)
     await cluster.untilStatus(1, 'wsrep_cluster_size', '2')
     cluster.servers.resume('m3')
     await cluster.untilStatus(1, 'wsrep_cluster_size', '3')
@@ -365,13 +365,13 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     await watched.untilFiring('mariadb.non-primary')
     expect(await cluster.status(3, 'wsrep_cluster_conf_id')).toBe('18446744073709551615')
     await watched.untilSaid(
-      /^Writes go on\. Any member of view \d takes them\. g3 is not in that view; losing one more stops writes\.$/,
+      /^Writes go on\. Any member of view \d accepts them\. g3 is not in that view; losing one more stops writes\.$/,
     )
     await cluster.setOption(3, 'pc.bootstrap=YES')
-    await watched.untilSaid(/g1, g2, g3 take writes in separate views/)
+    await watched.untilSaid(/g1, g2, g3 accept writes in separate views/)
 
     for (const name of ['m3', 'm2']) await cluster.servers.kill(name)
-    await watched.untilSaid(/^Writes have stopped.*No member that answers has a majority of the last view\./)
+    await watched.untilSaid(/^Writes have stopped.*No responding member has a majority of the last view\./)
     await watched.untilFiring('quorum-lost')
     await cluster.setOption(1, 'pc.bootstrap=YES')
     expect((await watched.untilSaid(/^Writes go on\./)).derivation.margin).toMatchObject({
@@ -393,7 +393,10 @@ test.skipIf(!hasGalera())(
       0,
       expect.stringMatching(/Writes go on\..*1 standby follows.*is also a node of a Galera cluster/s),
     ])
-    expect(await said(1)).toEqual([0, expect.stringMatching(/Writes go on\..*g1 also feeds asynchronous replicas/s)])
+    expect(await said(1)).toEqual([
+      0,
+      expect.stringMatching(/Writes go on\..*g1 also replicates to asynchronous replicas/s),
+    ])
     await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = ALL')
     expect(await said(2)).toEqual([4, expect.stringContaining('wsrep_reject_queries is ALL')])
     await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = NONE; SET GLOBAL wsrep_on = OFF')

@@ -37,7 +37,7 @@ describe.skipIf(!hasNats())('NATS', () => {
     expect(await as({ ...MONITOR, password: 'wrong' })).toContain('does not accept the user name or the password')
     expect(await as(null)).toContain('only to a user of the system account')
     for (const user of [APP, 'mute'])
-      expect(await as({ user, password: user })).toMatch(/may not ask the system account.*accounts \{ \$SYS/)
+      expect(await as({ user, password: user })).toMatch(/may not query the system account.*accounts \{ \$SYS/)
   })
 
   test('at the monitoring ports, followers are not believed, and a hung replica is silent and never offline', async () => {
@@ -136,6 +136,6 @@ describe.skipIf(!hasNats())('NATS', () => {
       expect(await at(port, { auth: MONITOR })).toContain('expects TLS')
       expect(await at(port, { tls: { ...tls, ca: null }, auth: MONITOR })).toContain('The certificate of')
     }
-    for (const port of [plain, http]) expect(await at(port, { tls })).toContain('does not speak TLS')
+    for (const port of [plain, http]) expect(await at(port, { tls })).toContain('does not use TLS')
   })
 })

@@ -75,7 +75,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await cluster.call('PATCH', '/config', { postgresql: { parameters: { max_connections: 120 } } })
     await watched.untilSeen('both', having('patroni.switchover', 'patroni.pending-restart'))
     await cluster.call('PATCH', '/config', { pause: true })
-    await watched.untilSaid(/nobody can take over\. Automatic failover is paused\./)
+    await watched.untilSaid(/no member can take over\. Automatic failover is paused\./)
     const { stdout } = await observe(`patroni://${cluster.endpointOf('p1')}`)
     for (const words of [
       `A switchover is scheduled: 2099-01-01T00:00:00+00:00, ${leader} → ${candidate}.`,
@@ -206,7 +206,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     ]
     const withLogin = async (): Promise<string> =>
       (await observe(`patronis://${endpoint}?sslmode=verify-full`, ...login)).stdout
-    expect(await withLogin()).toContain('does not speak TLS')
+    expect(await withLogin()).toContain('does not use TLS')
     for (const [name, setting] of [
       ['ssl_cert_file', '../../api.pem'],
       ['ssl_key_file', '../../api.key'],
@@ -217,9 +217,9 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await secure.sql('p1', 'select pg_reload_conf()')
     await expect.poll(withLogin, { timeout: PATIENCE_MS }).not.toContain('patroni.db-login')
     expect((await observe(`patroni://${endpoint}`)).stderr).toContain('expects TLS')
-    expect((await observe(`patronis://${endpoint}`, '--ca', tls.ca)).stderr).toContain('asks for a client certificate')
+    expect((await observe(`patronis://${endpoint}`, '--ca', tls.ca)).stderr).toContain('requires a client certificate')
     expect((await observe(`patronis://${cluster.endpointOf(await cluster.leader())}`, ...files)).stderr).toContain(
-      'does not speak TLS',
+      'does not use TLS',
     )
   })
 })

@@ -92,7 +92,7 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
   await committed
   await cluster.set('p1', { wal_sender_timeout: '0' })
   await watched.untilSaid(/^Writes go on.*p2 .*losing one more stops writes/)
-  await untilIssue(watched, /^The slot p2 has no reader and holds back \S+ KiB of WAL on p1/)
+  await untilIssue(watched, /^The slot p2 is inactive and retains \S+ KiB of WAL on p1/)
 
   await cluster.set('p3', { primary_conninfo: 'host=127.0.0.1 port=1' })
   await watched.untilSaid(/^Writes have stopped.*0 can confirm/)
@@ -102,9 +102,9 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
   await cluster.set('p1', { synchronous_commit: 'local', max_slot_wal_keep_size: '1MB' })
   await untilIssue(watched, /commits do not wait: synchronous_commit is local/)
   await cluster.sql('p1', ...Array.from({ length: 4 }, () => [WRITE, 'select pg_switch_wal()']).flat())
-  await untilIssue(watched, /^The slot p2 .* will soon give it up/)
+  await untilIssue(watched, /^The slot p2 .* will soon remove it/)
   await cluster.sql('p1', 'checkpoint')
-  await untilIssue(watched, /deleted WAL that the reader of the slot p2 still needs/)
+  await untilIssue(watched, /deleted WAL that the consumer of the slot p2 still needs/)
 
   await cluster.set('p1', { archive_mode: 'on', archive_command: 'false' })
   await cluster.servers.kill('p1')
@@ -121,7 +121,7 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   await cluster.sql('p2', 'select pg_promote()')
   await cluster.sql('p1', WRITE)
   await watched.untilSaid(
-    /p1, p2 each take writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
+    /p1, p2 each accept writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
   )
   await untilIssue(watched, /^Commits of p2 wait for no standby.*p1: FIRST 1 \(p2, p3\)/)
   await untilIssue(watched, /^p3 is left behind in timeline 1/)
@@ -166,7 +166,7 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
   await untilRefusal(target, /^none$/)
   await untilRefusal(
     { ...target, auth: { user: MONITOR.user, password: '' } },
-    /^auth-failed: .* asks for a user and a password/,
+    /^auth-failed: .* requires a user and a password/,
   )
   await untilRefusal(
     { ...target, auth: { user: MONITOR.user, password: 'wrong' } },
@@ -184,7 +184,7 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
     { ...target, options: { database: 'shop' } },
     /^no-rights: .*GRANT CONNECT ON DATABASE shop TO quorate;$/,
   )
-  await untilRefusal(tls({ verify: 'none' }), /^tls-failed: .* does not speak TLS/)
+  await untilRefusal(tls({ verify: 'none' }), /^tls-failed: .* does not use TLS/)
 
   const files = makeCertificates(path.join(cluster.servers.directory, 'pki'))
   const own = (name: string, file: string): string => cluster.servers.file(name, readFileSync(file, 'utf8'))
@@ -198,8 +198,8 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
     ssl: 'on',
   })
   await untilRefusal(target, /^tls-failed: .* expects TLS.*sslmode=verify-full/)
-  await untilRefusal(as('App'), /asks for the password in clear text/)
-  await untilRefusal(tls({ verify: 'none' }), /asks for the password in clear text/)
+  await untilRefusal(as('App'), /requests the password in clear text/)
+  await untilRefusal(tls({ verify: 'none' }), /requests the password in clear text/)
   await untilRefusal({ ...tls({ verify: 'none' }), options: { cleartext: 'allow' } }, /^none$/)
   await untilRefusal(tls({ ca: files.ca }), /^none$/)
   await untilRefusal(tls({}), /^certificate-rejected/)
@@ -263,6 +263,6 @@ story('a look at the one address that was given, while that server is down, clai
     '--password-file',
     cluster.servers.file('password', MONITOR.password),
   )
-  expect(stdout + stderr).toMatch(/give the address of another member/i)
+  expect(stdout + stderr).toMatch(/specify the address of another member/i)
   expect(stdout + stderr).not.toMatch(/Writes have stopped|Quorum lost/)
 })

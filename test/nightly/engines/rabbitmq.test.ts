@@ -62,7 +62,7 @@ describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
       expect(await withTags(tags)).toContain('rabbitmqctl set_user_tags other monitoring')
     expect(await withTags('monitoring')).toContain("rabbitmqctl set_permissions -p / other '^$' '^$' '^$'")
     expect(await probe({ ...secure, tls: null })).toContain('expects TLS')
-    expect(await probe({ ...cluster.target(), tls: secure.tls })).toContain('does not speak TLS')
+    expect(await probe({ ...cluster.target(), tls: secure.tls })).toContain('does not use TLS')
   })
 
   test('with TLS, a cluster without quorum queues shows its nodes, and a memory alarm stops writes', async () => {

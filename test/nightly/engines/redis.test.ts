@@ -147,19 +147,19 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     await expect((await canaryAt(replica)).write()).rejects.toThrow('READONLY')
     await expect(canaryAt(primary, 'wrong')).rejects.toThrow('does not accept')
     await redis.cli(primary, 'acl', 'setuser', auth.user, 'resetkeys')
-    await expect(canary.write()).rejects.toThrow('lacks the right +set ~quorate:canary')
+    await expect(canary.write()).rejects.toThrow('lacks the permission +set ~quorate:canary')
   })
 
   test('wrong passwords and missing rights', async () => {
     const { redis, primary } = await replicated()
-    expect(await refusalOf(targetAt(primary, { auth: null }))).toContain('asks for a user and a password')
+    expect(await refusalOf(targetAt(primary, { auth: null }))).toContain('requires a user and a password')
     expect(await refusalOf(targetAt(primary, { auth: { ...MONITOR, password: 'wrong' } }))).toContain(
       'does not accept the user name or the password',
     )
     expect(await refusalOf(targetAt(primary, { auth: { user: 'default', password: ADMIN_PASSWORD } }))).toBe('attached')
     await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '-info')
     const refusal = await refusalOf(targetAt(primary))
-    expect(refusal).toBe(`The user lacks the right +info at ${primary}. Grant it: ACL SETUSER quorate +info`)
+    expect(refusal).toBe(`The user lacks the permission +info at ${primary}. Grant it: ACL SETUSER quorate +info`)
     await redis.cli(primary, ...refusal.slice(refusal.indexOf('ACL')).split(' '))
     expect(await refusalOf(targetAt(primary))).toBe('attached')
   })
@@ -177,9 +177,9 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     await redis.untilAll([plain], /PONG/, 'ping')
     const tls = { ca: files.ca, certificate: files.clientCertificate, key: files.clientKey, serverName: null }
     expect(await refusalOf(targetAt(secure))).toContain(`expects TLS. Attach it with TLS (rediss://${secure})`)
-    expect(await refusalOf(targetAt(plain, { tls }))).toContain('does not speak TLS')
+    expect(await refusalOf(targetAt(plain, { tls }))).toContain('does not use TLS')
     expect(await refusalOf(targetAt(secure, { tls: { ...tls, certificate: null, key: null } }))).toContain(
-      'asks for a client certificate',
+      'requires a client certificate',
     )
     expect(await refusalOf(targetAt(secure, { tls: { ...tls, serverName: 'other.test' } }))).toContain(
       'is for another name',
@@ -289,7 +289,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
       '--password-file',
       redis.file('password', MONITOR.password),
     )
-    expect(stdout).toContain(`127.0.0.2:${port} asks for a password, and got none`)
+    expect(stdout).toContain(`127.0.0.2:${port} requires a password, and none was sent`)
     expect(heard.join()).not.toContain(MONITOR.password)
   })
 

@@ -54,13 +54,13 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     await watched.untilSaid(/3 of 3 voters agree/)
 
     await Promise.all([cluster.servers.kill(leader), cluster.servers.kill(other)])
-    await watched.untilSaid(/^Writes have stopped.*\. 1 of 3 voters answers\./)
+    await watched.untilSaid(/^Writes have stopped.*\. 1 of 3 voters responds\./)
     await watched.untilFiring('quorum-lost')
     expect(
       (await observe(`zookeeper://${cluster.members.map(({ name }) => cluster.endpointOf(name)).join(',')}`)).stdout,
-    ).toContain('Writes have stopped. 1 of 3 voters answers.')
+    ).toContain('Writes have stopped. 1 of 3 voters responds.')
     expect((await observe(`zookeeper://${cluster.endpointOf(cut)}`)).stdout).toContain(
-      'does not name the other servers',
+      'does not list the other servers',
     )
   })
 
@@ -131,7 +131,7 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
       stdout: expect.stringContaining('3 of 3 voters agree') as string,
     })
     expect((await observe(`zookeeper://${secure}`)).stderr).toContain('expects TLS')
-    expect((await observe(`zookeepers://${plain}`, ...files)).stderr).toContain('does not speak TLS')
-    expect((await observe(`zookeepers://${secure}`, '--ca', tls.ca)).stderr).toContain('asks for a client certificate')
+    expect((await observe(`zookeepers://${plain}`, ...files)).stderr).toContain('does not use TLS')
+    expect((await observe(`zookeepers://${secure}`, '--ca', tls.ca)).stderr).toContain('requires a client certificate')
   })
 })

@@ -93,7 +93,7 @@ describe('one disturbance is one incident, within five seconds and with its caus
           .pass(1, { leader: 'n1', term: 3 })
           .pass(0.5, { cut: ['n1 n2'] })
           .pass(3.5, { down: { n2: 'timeout' } }),
-      'n2 went silent. n1 took over in term 3.',
+      'n2 became unreachable. n1 took over in term 3.',
     ],
     [
       'partition',
@@ -109,7 +109,7 @@ describe('one disturbance is one incident, within five seconds and with its caus
       'refused',
       (each) =>
         each.pass(1, { down: { n1: 'refused' } }).pass(4, { down: { n1: 'refused', n2: 'refused', n3: 'refused' } }),
-      'n1, n2, n3 began to refuse connections. Nobody leads.',
+      'n1, n2, n3 began to refuse connections. There is no leader.',
     ],
     [
       'slow-disk',
@@ -153,13 +153,13 @@ describe('one disturbance is one incident, within five seconds and with its caus
   ])('a link that is down for %d s and up for %d s, again and again', (downSeconds, upSeconds) => {
     const cluster = new Cluster()
     for (let i = 0; i < 4; i++) cluster.pass(downSeconds, { cut: ['n1 n3'] }).pass(upSeconds, WELL)
-    expect(cluster.pass(40).cards()).toEqual([expect.stringMatching(/^over: .*n1.*came and went 4 times\.$/)])
+    expect(cluster.pass(40).cards()).toEqual([expect.stringMatching(/^over: .*n1.*flapped 4 times\.$/)])
   })
 
   test('members that fall silent together are named by what they share', () => {
     expect(
       new Cluster(5).pass(5, { down: { n2: 'timeout', n3: 'timeout' }, leader: 'n1', term: 3 }).cards()[0],
-    ).toContain('All members of zone b went silent: n2, n3.')
+    ).toContain('All members of zone b became unreachable: n2, n3.')
   })
 })
 
@@ -195,7 +195,7 @@ test('a fault of the Lab is named, with what it cost; it notifies when it needs 
   })
   expect(cluster.notified.map(({ incidentId, body }) => [incidentId, body])).toEqual([
     [incident?.id, expect.stringMatching(/^n2 was killed in the Lab\. Writes go on\. n1 leads/)],
-    [incident?.id, expect.stringMatching(/^Over after 10 s/)],
+    [incident?.id, expect.stringMatching(/^Resolved after 10 s/)],
   ])
 })
 
@@ -203,19 +203,19 @@ test('another cause is another incident, each ends by itself, and only the one t
   const cluster = new Cluster(5).pass(10, { down: { n1: 'refused' } })
   expect(cluster.notified).toEqual([])
   cluster.pass(10, { down: { n1: 'refused', n4: 'timeout' } }).pass(10, { down: { n4: 'timeout' } })
-  expect(cluster.cards()).toEqual(['over: n1 began to refuse connections.', 'open: n4 went silent.'])
+  expect(cluster.cards()).toEqual(['over: n1 began to refuse connections.', 'open: n4 became unreachable.'])
   expect(cluster.notified).toHaveLength(1)
   expect(cluster.pass(10, { leader: 'n3', term: 3 }).cards()[2]).toContain('n2 stepped down')
 })
 
 test.each<[string, Parameters<Cluster['pass']>[1]]>([
-  ['n3 went silent.', { down: { n1: 'refused', n3: 'timeout' } }],
+  ['n3 became unreachable.', { down: { n1: 'refused', n3: 'timeout' } }],
   ['n2 began to refuse connections.', { down: { n1: 'refused', n2: 'refused' }, leader: null }],
   ['n2 stepped down as leader.', { leader: null }],
-  ['n3 is cut off from n2.', { cut: ['n2 n3'], leader: null }],
+  ['n3 is isolated from n2.', { cut: ['n2 n3'], leader: null }],
 ])('the second failure stops writes, gets the outage and wakes somebody: %s', (cause, second) => {
   const cluster = new Cluster().pass(20, { down: { n1: 'refused' } }).pass(15, second)
-  expect(cluster.cards()).toEqual(['open: n1 began to refuse connections.', `open: ${cause} Nobody leads.`])
+  expect(cluster.cards()).toEqual(['open: n1 began to refuse connections.', `open: ${cause} There is no leader.`])
   expect(cluster.notified.map(({ body }) => /Writes (go on|have stopped)/.exec(body)?.[1])).toEqual([
     'go on',
     'have stopped',
@@ -236,9 +236,9 @@ test('what fails on a member after it is back is another incident; a partition t
     .pass(15, { cut: ['n1 n2', 'n1 n3'] })
   expect(cluster.cards()).toEqual([
     'over: n1 began to refuse connections.',
-    'over: n1 went silent.',
-    'open: n1 and n3 do not hear each other.',
-    'open: n1 is cut off from n2, n3.',
+    'over: n1 became unreachable.',
+    'open: n1 and n3 cannot reach each other.',
+    'open: n1 is isolated from n2, n3.',
   ])
 })
 
@@ -254,7 +254,7 @@ test('a member that crashes again and again soon stays on one card', () => {
 test('an outage goes on over a restart of the console', () => {
   const cluster = new Cluster().pass(10, { down: { n1: 'refused', n2: 'timeout' }, leader: null })
   cluster.restart(2_000)
-  expect(cluster.pass(10).cards()).toEqual([expect.stringContaining('n1, n2 stopped answering. Nobody leads.')])
+  expect(cluster.pass(10).cards()).toEqual([expect.stringContaining('n1, n2 stopped responding. There is no leader.')])
   expect(cluster.pass(10, { ...WELL, leader: 'n3', term: 5 }).incidents()).toMatchObject([
     { cost: { leaderlessMs: 19_460 } },
   ])
@@ -279,7 +279,7 @@ test('what the user stops, starts or hands over is no incident, and hides no fai
   cluster
     .pass(4, { ...WELL, lab: { ...RUNNING, phase: 'starting' }, leader: null })
     .pass(10, { lab: RUNNING, leader: 'n2', term: 5 })
-  expect(cluster.cards()).toEqual(['over: n5 went silent. Then the cluster was stopped.'])
+  expect(cluster.cards()).toEqual(['over: n5 became unreachable. Then the cluster was stopped.'])
 })
 
 test('leadership that is handed over again and again is no frequent change, whether it is seen before or after the command ends', () => {
@@ -310,7 +310,7 @@ test('the badge counts clusters that need you, not their alerts', () => {
 
 test('a cluster that falls silent as a whole needs you', () => {
   expect(new Cluster().pass(10, { down: { n1: 'timeout', n2: 'timeout', n3: 'timeout' } }).notified).toMatchObject([
-    { body: expect.stringMatching(/^n1, n2, n3 went silent\./) as string },
+    { body: expect.stringMatching(/^n1, n2, n3 became unreachable\./) as string },
   ])
 })
 
@@ -348,7 +348,7 @@ test('a console that restarts goes on with the incident, says what it missed, an
   const cluster = new Cluster().pass(10, { down: { n1: 'refused' } })
   cluster.restart(60_000)
   expect(cluster.pass(10).cards()).toEqual([
-    'open: n1 began to refuse connections. This console was away for 60 s and did not see what happened meanwhile.',
+    'open: n1 began to refuse connections. This console was offline for 60 s and has no data for that time.',
   ])
   cluster.restart(1_000)
   cluster.pass(10, WELL).restart(1_000)

@@ -28,7 +28,7 @@ function cardsAfter(...steps: readonly (readonly [number, ClusterMoment])[]): st
 
 test.each([
   ['n1', ['n2', 'n3'], /^over: n1 went down\..* n2 took over after 500 ms in configuration 2\.$/],
-  ['n3', ['n1', 'n2'], /^over: n3 went down\..* Writes went on after 500 ms\.$/],
+  ['n3', ['n1', 'n2'], /^over: n3 went down\..* Writes resumed after 500 ms\.$/],
 ])('%s of a chain dies, is left out, returns and joins: one incident', (id, members, card) => {
   expect(
     cardsAfter(
@@ -47,17 +47,17 @@ const OUTAGE = [
 ] as const
 
 test('quorums that cannot be reached miss no leader', () => {
-  expect(cardsAfter(...OUTAGE)).toEqual([expect.stringMatching(/^open: n1, n2 went down\..* Writes wait\.$/)])
+  expect(cardsAfter(...OUTAGE)).toEqual([expect.stringMatching(/^open: n1, n2 went down\..* Writes are blocked\.$/)])
 })
 
 test('their incident ends without an election', () => {
   expect(cardsAfter(...OUTAGE, [20, leaderless(2, 2)])).toEqual([
-    expect.stringMatching(/^over: .* Writes went on after 5 s\.$/),
+    expect.stringMatching(/^over: .* Writes resumed after 5 s\.$/),
   ])
 })
 
 test('a partition of primaries stops no write', () => {
   expect(cardsAfter([2, leaderless(1, 1)], [10, leaderless(1, 1, { cutOff: ['n3'] })], [20, leaderless(1, 1)])).toEqual(
-    ['over: n3 is cut off from n1, n2.'],
+    ['over: n3 is isolated from n1, n2.'],
   )
 })

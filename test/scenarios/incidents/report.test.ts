@@ -33,7 +33,7 @@ test('holds the summary, the timeline, the topology before, during and after, an
   expect(html).toMatch(/<h1>n1 began to refuse connections\.<\/h1>.*n3 took over after 11 s.*lost at least 2 KiB/)
   expect([...html.matchAll(/<title>[\d:]+ Writes: (\w+)/g)].map(([, state]) => state)).toEqual([
     'accepted',
-    'refused',
+    'rejected',
     'accepted',
   ])
   expect([...html.matchAll(/<p>(Writes [a-z ]+?)(?: for|\.)/g)].map(([, state]) => state)).toEqual([

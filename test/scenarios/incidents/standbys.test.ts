@@ -51,7 +51,7 @@ describe('what was recorded stays', () => {
   test('a second outage of one cause is added to the first', () => {
     const waiting = { n3: { waitsFor: { count: 2, among: ['n2'] } } }
     expect(failOver(new Standbys()).pass(60).pass(4, { groups: waiting }).pass(5, { groups: {} }).cards()).toEqual([
-      expect.stringContaining('n3 took over after 11 s in timeline 2. Writes went on after 4 s.'),
+      expect.stringContaining('n3 took over after 11 s in timeline 2. Writes resumed after 4 s.'),
     ])
   })
 })
@@ -128,11 +128,11 @@ describe('refused writes', () => {
   test('are an outage whose cause is the rule, and notify at once', () => {
     const cluster = new Standbys().pass(3, { says: refusing })
     expect([cluster.cards(), cluster.notified.length]).toEqual([
-      [expect.stringMatching(/^open: .* Writes are refused\.$/)],
+      [expect.stringMatching(/^open: .* Writes are rejected\.$/)],
       1,
     ])
     expect(cluster.pass(17).pass(20, WELL).cards()).toEqual([
-      expect.stringMatching(/^over: .* Writes were refused for 20 s\.$/),
+      expect.stringMatching(/^over: .* Writes were rejected for 20 s\.$/),
     ])
     expect(cluster.incidents()).toMatchObject([
       { cause: REFUSING.code, need: 'needs-you', cost: { leaderlessMs: 20_000, hasNoElections: true } },
@@ -242,7 +242,7 @@ describe('a planned switchover', () => {
   test('that does not end in time is an incident', () => {
     const cluster = new Standbys().pass(40, { says: marked, primary: null })
     expect([cluster.cards(), cluster.notified.length]).toEqual([
-      ['open: n1 is no longer the primary. A planned switchover did not end in time. No member is primary.'],
+      ['open: n1 is no longer the primary. A planned switchover did not finish in time. No member is primary.'],
       1,
     ])
     expect([cluster.pass(10, { ...WELL, ...moved }).cards()[0], events(cluster)]).toEqual([
@@ -288,7 +288,7 @@ describe('a planned switchover', () => {
       .pass(2, { says: marked, primary: null })
       .pass(15, { ...moved, says: {}, groups: { n3: { forkedAt: bytes(1_000) } } })
     expect(cluster.pass(10, { primary: null }).pass(10, { primary: 'n3' }).cards()).toEqual([
-      expect.stringMatching(/n3 led again after 10 s in timeline 2\.$/),
+      expect.stringMatching(/n3 became leader again after 10 s in timeline 2\.$/),
     ])
   })
 
@@ -315,7 +315,7 @@ describe('a store that fails', () => {
     fail(cluster)
     expect(cluster.cards()).toEqual([
       expect.stringMatching(
-        /^open: e1 began to refuse connections\. Nobody leads\. In orders, which depends on etcd: No member is primary\.$/,
+        /^open: e1 began to refuse connections\. There is no leader\. In orders, which depends on etcd: No member is primary\.$/,
       ),
     ])
     expect([...shown.values()].filter(({ partOf }) => partOf === undefined)).toEqual(cluster.incidents())

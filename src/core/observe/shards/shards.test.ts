@@ -78,7 +78,7 @@ test('a lost configuration group costs locks and changes only', () => {
   expect(told(shop({ table, down: ['n1', 'n2'], deciders: ['n1', 'n2', 'n3'] }))).toEqual([
     'at-risk',
     'needs-you',
-    'Writes go on. Each of 4 groups can lose 1. The configuration group has no quorum, which costs only locks and changes of the table. n1, n2 are down.',
+    'Writes go on. Each of 4 groups can lose 1. The configuration group has no quorum, which affects only locks and changes to the slot table. n1, n2 are down.',
     'quorum-lost@meta',
   ])
   const recorded = { ...shop({ table, down: ['n1', 'n2'], deciders: ['n1', 'n2', 'n3'] }), expected: [] }
@@ -172,7 +172,7 @@ test('a stuck saga is an issue, and a failed move and an uneven group inform', (
   expect(told(shop({ says: { 1: { sagas: [saga] } } }))).toEqual([
     'quorate',
     'watch',
-    `${CALM[2]} A saga (s1) waits for the value that its undo expects in seat.`,
+    `${CALM[2]} A saga (s1) waits for the value that its compensation expects in seat.`,
     'saga-stuck',
   ])
   const failed = shop({ table: growing({ state: 'taken-back', failure: 'no-space' }, 3) })
@@ -184,6 +184,6 @@ test('a stuck saga is an issue, and a failed move and an uneven group inform', (
     'group-over-bound',
   ])
   expect(events(shop({ table: growing() }), failed)).toEqual([
-    'The move of 42 slots from group 2 to group 5 was taken back: the disk of the target is full.',
+    'The move of 42 slots from group 2 to group 5 was rolled back: the disk of the target is full.',
   ])
 })

@@ -21,13 +21,13 @@ export const MULTI_PRIMARY = {
       message: 'A multi-primary cluster needs no forced recovery.',
       hint: 'Remove or replace the members that are lost.',
     },
-    'restart-terms': { message: 'A multi-primary cluster has no terms.', hint: 'Look at what its members say.' },
+    'restart-terms': { message: 'A multi-primary cluster has no terms.', hint: 'Check the status of its members.' },
   },
   refusesLevel: (level) =>
     level === 'strong'
       ? {
           code: 'needs-agreement',
-          message: 'The level strong needs agreement, which a multi-primary cluster does without.',
+          message: 'The level strong needs consensus, which a multi-primary cluster does not provide.',
           hint: 'Use causal, read-your-writes or eventual, or a Raft cluster.',
         }
       : null,

@@ -13,8 +13,8 @@ const ORDERED = {
   roles: {},
   unsupported: {
     'restart-terms': {
-      message: 'The epochs of a configuration cannot be used up.',
-      hint: 'Bring members back until enough answer.',
+      message: 'The epochs of a configuration cannot be exhausted.',
+      hint: 'Bring members back until enough respond.',
     },
   },
   options: { snapshotAfterEntries, inflightBytesMax },

@@ -12,12 +12,8 @@ export interface Quorums {
 const SIZE = { kind: 'number', unit: 'members', min: 0, max: 7, default: 0, changes: 'stopped' } as const
 const OPTIONS = {
   conflicts: { ...CONFLICTS_OPTION, default: 'last-write' },
-  read: { ...SIZE, notation: 'read', help: 'quorum: how many members a read asks (R); a majority unless chosen' },
-  write: {
-    ...SIZE,
-    notation: 'write',
-    help: 'quorum: how many members must hold a write (W); a majority unless chosen',
-  },
+  read: { ...SIZE, notation: 'read', help: 'quorum: how many members a read queries (R); a majority by default' },
+  write: { ...SIZE, notation: 'write', help: 'quorum: how many members must hold a write (W); a majority by default' },
   snapshotAfterEntries: LEADER_OPTIONS.snapshotAfterEntries,
 } as const
 
@@ -47,14 +43,14 @@ export const QUORUM = {
   unsupported: {
     'change-members': {
       message: 'The members of a quorum cluster are fixed when it is created.',
-      hint: 'Refill a member that lost its disk, or create another cluster.',
+      hint: 'Rebuild a member that lost its disk, or create another cluster.',
     },
     'transfer-leadership': { message: 'A quorum cluster has no leader.', hint: 'Send requests to any member.' },
     recover: {
       message: 'A quorum cluster needs no forced recovery.',
-      hint: 'Refill the members that lost their disks.',
+      hint: 'Rebuild the members that lost their disks.',
     },
-    'restart-terms': { message: 'A quorum cluster has no terms.', hint: 'Look at what its members say.' },
+    'restart-terms': { message: 'A quorum cluster has no terms.', hint: 'Check the status of its members.' },
   },
   refusesLevel: (level, options, members) => {
     const quorums = quorumsOf(quorumOptionsOf(options), members)

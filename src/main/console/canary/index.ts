@@ -113,7 +113,7 @@ export class Canaries {
       const openCanary = (await attached?.engine.driver())?.openCanary
       const access = openCanary && attached?.observed.connectionConfigFor(endpoint, auth)
       if (!openCanary || !access)
-        throw new Error(`${endpoint} may not get the password: give its address beside the others.`)
+        throw new Error(`The password is not sent to ${endpoint}: specify its address with the others.`)
       try {
         const connection = await openCanary({ endpoint, clientAddress }, access)
         return {
@@ -132,7 +132,7 @@ export class Canaries {
 
   async #unseal({ user, sealed }: StoredCanary): Promise<Login | null> {
     const password = sealed && (await this.#ports.secrets.unseal(sealed).catch(() => null))
-    if (password === null) throw new Error('Its password was not kept on this machine.')
+    if (password === null) throw new Error('Its password was not saved on this machine.')
     return user === null ? null : { user, password }
   }
 

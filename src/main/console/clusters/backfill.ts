@@ -86,7 +86,7 @@ export class Backfill {
     progress.isFilling = true
     // An unexpected error is not retried until the console restarts.
     void this.fillAll(clusterId, progress).catch((error: unknown) =>
-      log.error(`The history of ${clusterId} could not be filled: ${String(error)}`),
+      log.error(`The history of ${clusterId} could not be backfilled: ${String(error)}`),
     )
   }
 

@@ -182,7 +182,7 @@ export class Recorder {
   /** Returns a recorded moment with all of its groups. */
   readonly past = (clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> =>
     this.history?.fullMoment(clusterId, atMs) ??
-    fail('unavailable', 'No history is being recorded.', 'The notices tell why.')
+    fail('unavailable', 'No history is being recorded.', 'See the notices for the cause.')
 
   event(event: NewEvent): void {
     this.history?.recordEvents([event])

@@ -22,7 +22,7 @@ export interface ConflictsOptions {
 }
 
 const noResponse = (who: string) =>
-  fail('not-running', `${who} did not answer.`, 'See on the page Topology which members run.')
+  fail('not-running', `${who} did not respond.`, 'See the Topology page for the running members.')
 
 function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
   const state = managed.state(clusterId)
@@ -30,7 +30,7 @@ function clusterOf({ managed }: ConflictsOptions, clusterId: string) {
     ? state
     : fail(
         'protocol-unsupported',
-        'This cluster keeps no conflicts.',
+        'This cluster stores no conflicts.',
         'Only quorum and multi-primary clusters have them.',
       )
 }
@@ -51,7 +51,7 @@ async function withMemberClient<Done>(
     return fail(
       'not-running',
       credentials.error.message,
-      'Stop the cluster and start it again: missing keys are made then.',
+      'Stop the cluster and start it again: missing keys are then generated.',
     )
   const [{ host }, to] = [node, { host: node.address, port: node.port }]
   const client = connectCluster({
@@ -90,7 +90,7 @@ async function valueOf(client: OperationClient, nodeId: string, key: string, cho
   if (reply?.kind !== 'versions') return noResponse(nodeId)
   const chosen = reply.versions.find(({ dot }) => dotText(dot) === choice.keep)
   return chosen === undefined
-    ? fail('not-found', 'Another write has replaced this version.', 'Look at the versions again.')
+    ? fail('not-found', 'Another write has replaced this version.', 'Check the versions again.')
     : ok(chosen.value)
 }
 
@@ -128,12 +128,12 @@ export const conflictHandlers = (options: ConflictsOptions): Handlers<typeof con
         client.nowMs() + TIMEOUTS_MS.write,
       )
       if (outcome.kind === 'unknown')
-        return fail('unknown-outcome', outcome.message, 'Look at the versions before you write again.')
+        return fail('unknown-outcome', outcome.message, 'Check the versions before you write again.')
       if (outcome.kind === 'answered' && ['done', 'not-found'].includes(outcome.reply.kind)) return ok(null)
       return fail(
         'group-refused',
         outcome.kind === 'failed' ? outcome.message : `${where.nodeId} refused the write (${outcome.reply.kind}).`,
-        'Nothing was changed. Look at the versions again.',
+        'Nothing was changed. Check the versions again.',
       )
     }),
 })

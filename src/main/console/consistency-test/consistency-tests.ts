@@ -74,33 +74,33 @@ export class ConsistencyTests {
     const { nowMs, onStart } = this.options
     const target = this.options.target(clusterId)
     if (target === null)
-      return fail('not-a-sandbox', 'Quorate does not run this cluster.', 'Probe a cluster that Quorate has created.')
+      return fail('not-a-sandbox', 'Quorate does not run this cluster.', 'Run the test on a managed cluster.')
     const { phase, protocol, options, nodes, operation } = target.state()
     if (settings.model !== 'kv' && PROTOCOLS[protocol].leaderless === true)
       return fail(
         'needs-agreement',
-        'Transactions need agreement, which these members do not seek.',
-        'Probe it with the model kv.',
+        'Transactions need consensus, which this protocol does not provide.',
+        'Test it with the model kv.',
       )
     if (settings.model !== 'kv' && settings.consistency !== 'strong')
       return fail(
         'level-refused',
-        'Transactions are probed at the level strong.',
+        'Transactions are tested at the level strong.',
         'Choose that level, or the model kv.',
       )
     const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
     if (!offered.ok) return offered
-    if (phase !== 'running') return fail('not-running', `The cluster is ${phase}.`, 'Probe it once it runs.')
+    if (phase !== 'running') return fail('not-running', `The cluster is ${phase}.`, 'Test it once it is running.')
     if (isOperationInProgress(operation))
-      return fail('wrong-state', 'The cluster is being changed.', 'Probe it once that is done.')
+      return fail('wrong-state', 'The cluster is being changed.', 'Test it once that is done.')
     if ((this.runs.get(clusterId)?.state.phase ?? 'done') !== 'done')
-      return fail('wrong-state', 'A probe of this cluster runs already.', 'Wait for it, or cancel it.')
+      return fail('wrong-state', 'A consistency test of this cluster is already running.', 'Wait for it, or cancel it.')
     const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))]
     if (hosts.length > 0 && settings.faults.length > 0 && !isConfirmed) {
       return fail(
         'needs-yes',
-        `The probe would disturb members on ${hosts.join(', ')}.`,
-        'Agree with --yes, or probe with --faults none.',
+        `The consistency test would disrupt members on ${hosts.join(', ')}.`,
+        'Confirm with --yes, or test with --faults none.',
       )
     }
     for (const known of this.runs.keys()) if (this.options.target(known) === null) this.runs.delete(known)

@@ -56,7 +56,13 @@ export function openConsistencyTests(options: ManagedHandlersOptions, live: Live
   const onStart = ({ clusterId, settings: { consistency, model, seconds, faults } }: ConsistencyTestRun) => {
     const level = model === 'kv' ? consistency : model
     onEvent(consoleEvent('operation-probe', 'event.probe-started', { atMs: nowMs(), clusterId }, { level, seconds }))
-    const silenceFields = { clusterId, members: [], rule: null, reason: 'A probe makes faults', fromMs: null }
+    const silenceFields = {
+      clusterId,
+      members: [],
+      rule: null,
+      reason: 'A consistency test injects faults',
+      fromMs: null,
+    }
     const silence =
       faults.length === 0
         ? null

@@ -73,7 +73,7 @@ async function removeFault(target: ConsistencyTestTarget, faultId: string): Prom
   for (let tries = 1; ; tries++) {
     const removed = await target.removeFault(faultId)
     if (removed.ok || removed.error.code === 'not-found') return null
-    if (tries === LIMITS.undoTries) return `A fault could not be undone: ${removed.error.message}`
+    if (tries === LIMITS.undoTries) return `A fault could not be cleared: ${removed.error.message}`
     await sleep(LIMITS.undoPauseMs)
   }
 }

@@ -134,7 +134,7 @@ export class ConsistencyTestRunner {
       if (message.kind === 'probe-news') this.handleEvent(message.news)
       else if (message.kind === 'failed') this.handleClientsLost(message.message)
     })
-    clients.onExit(() => this.handleClientsLost('The process of the clients ended.'))
+    clients.onExit(() => this.handleClientsLost('The client process exited.'))
   }
 
   private handleClientsLost(reason: string): void {
@@ -144,7 +144,7 @@ export class ConsistencyTestRunner {
 
   private async waitUntil(isReached: () => boolean): Promise<void> {
     const timer = setTimeout(
-      () => this.handleClientsLost('The process of the clients does not answer.'),
+      () => this.handleClientsLost('The client process is not responding.'),
       LIMITS.stepTimeoutMs,
     )
     while (!isReached() && !this.hasLostClients)
@@ -195,7 +195,7 @@ export class ConsistencyTestRunner {
     this.texts[file] = ''
     if (text === '') return null
     const saved = await this.target.saveFile(`probe-${file}.ndjson`, text)
-    if (!saved.ok) this.abort(`The history could not be kept: ${saved.error.message}`)
+    if (!saved.ok) this.abort(`The history could not be saved: ${saved.error.message}`)
     return saved.ok ? saved.value : null
   }
 

@@ -37,13 +37,13 @@ export async function openDataDirectory(
     if (code === 'ENOSPC' || code === 'EDQUOT')
       return fail(
         'not-usable',
-        `The disk with the data folder ${absolute} is full.`,
+        `The disk with the data directory ${absolute} is full.`,
         'Free some space and start again.',
       )
     return fail(
       'not-usable',
-      `The data folder ${absolute} cannot be used (${code}).`,
-      'Choose a folder that you own with --data, or correct its permissions.',
+      `The data directory ${absolute} cannot be used (${code}).`,
+      'Choose a directory that you own with --data, or correct its permissions.',
     )
   }
 }

@@ -88,7 +88,7 @@ export function replaceFile(file: string, text: string): Result<null, WriteCode>
     return fail(
       'write-failed',
       `${file} could not be written (${code}).`,
-      'Check that the folder belongs to you and is not read-only.',
+      'Check that the directory belongs to you and is not read-only.',
     )
   }
 }

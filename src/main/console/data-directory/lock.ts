@@ -84,7 +84,7 @@ export async function acquireLock(
   const mustWait = (holder?: Holder | null): boolean => performance.now() - sinceMs < waitTimeoutMs(holder, what)
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const longWaitTimer = setTimeout(
-      () => onLongWait?.(`A quorate command uses the data folder ${directory}. Waiting for it to end.`),
+      () => onLongWait?.(`A quorate command uses the data directory ${directory}. Waiting for it to finish.`),
       LONG_WAIT_MS,
     )
     await waitUntil(() => !mustWait(read(file)?.holder), { timeoutMs: Infinity, intervalMs: WAIT_POLL_MS })
@@ -99,8 +99,8 @@ export async function acquireLock(
   }
   return fail(
     'in-use',
-    `The lock ${file} keeps changing hands.`,
-    'Another Quorate is starting on the same data folder; wait for it.',
+    `The lock ${file} keeps changing its owner.`,
+    'Another Quorate is starting on the same data directory; wait for it.',
   )
 }
 
@@ -186,8 +186,8 @@ function inUse(directory: string, holder: Holder): { readonly ok: false; readonl
   const where = holder.host === hostname() ? '' : ` on ${holder.host}`
   return fail(
     'in-use',
-    `The data folder ${directory} is in use by ${holder.what} (process ${holder.pid}${where}).`,
-    'Use that one, end it, or choose another folder with --data.',
+    `The data directory ${directory} is in use by ${holder.what} (process ${holder.pid}${where}).`,
+    'Use that one, stop it, or choose another directory with --data.',
   )
 }
 

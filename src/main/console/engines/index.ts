@@ -40,7 +40,8 @@ const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.cod
 const saveFailed = ({ message, hint }: Failure) => fail('internal', message, hint)
 const notFound = (clusterId: string) =>
   fail('not-found', `No attached cluster has the id ${clusterId}.`, 'It may have been detached.')
-const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
+const nameTaken = (name: string) =>
+  fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
 
 interface Ports extends EnginesPorts {
   readonly clusters: EnginesPorts['clusters'] & DetachedList
@@ -111,7 +112,7 @@ export class Engines {
       if (membership.given.length >= MEMBERS_MAX)
         return fail(
           'too-large',
-          `The cluster has ${String(MEMBERS_MAX)} addresses already.`,
+          `The cluster already has ${String(MEMBERS_MAX)} addresses.`,
           'Remove a member that is gone.',
         )
       return this.#authenticate(clusterId, { ...target, endpoints: [...new Set([...membership.given, endpoint])] }, [
@@ -127,7 +128,7 @@ export class Engines {
         return fail('not-found', 'The cluster has no such member.', 'It may have been removed already.')
       const hint = `Remove it with the tools of ${engine.name} first.`
       if (engine.forgetsMembers !== true)
-        return fail('still-a-member', `${engine.name} itself says who its members are.`, hint)
+        return fail('still-a-member', `${engine.name} manages its own membership.`, hint)
       if (observed.expected.length === 1)
         return fail('still-a-member', `${member.name} is the last member.`, 'Detach the cluster instead.')
       const blockingMember = observed.forget(nodeId)
@@ -136,8 +137,8 @@ export class Engines {
         : fail(
             'still-a-member',
             blockingMember === member.name
-              ? `${blockingMember} still answers.`
-              : `${blockingMember} still names ${member.name} as a member.`,
+              ? `${blockingMember} still responds.`
+              : `${blockingMember} still lists ${member.name} as a member.`,
             hint,
           )
     },
@@ -265,7 +266,7 @@ export class Engines {
     if (this.#attached.size >= CLUSTERS_MAX)
       return fail(
         'too-large',
-        `${String(CLUSTERS_MAX)} clusters are attached already.`,
+        `${String(CLUSTERS_MAX)} clusters are already attached.`,
         'Detach one that is no longer needed.',
       )
     const tested = await this.#requireAttachable(target)
@@ -284,7 +285,7 @@ export class Engines {
       const known = clusters.list().find(({ id }) => id === same.info.id)
       return fail(
         'already-attached',
-        `This cluster is attached already, as ${known?.name ?? same.info.name}.`,
+        `This cluster is already attached, as ${known?.name ?? same.info.name}.`,
         'Open it in the list of clusters.',
       )
     }

@@ -45,10 +45,10 @@ export class Silences {
     if (silence.untilMs <= silence.fromMs)
       return fail('invalid-input', 'The silence would end before it begins.', 'Choose a later end.')
     if (silence.untilMs > nowMs + SILENCE_LIMITS.aheadMsMax)
-      return fail('invalid-input', 'A silence ends within a year.', 'Choose an earlier end, or switch the rule off.')
+      return fail('invalid-input', 'A silence ends within a year.', 'Choose an earlier end, or disable the rule.')
     const others = this.withSilenceEnded(replaces, nowMs)
     if (others.filter(({ untilMs }) => untilMs > nowMs).length >= SILENCE_LIMITS.silencesMax) {
-      return fail('too-large', `There are ${SILENCE_LIMITS.silencesMax} silences already.`, 'End some of them first.')
+      return fail('too-large', `There are already ${SILENCE_LIMITS.silencesMax} silences.`, 'End some of them first.')
     }
     const persisted = this.save([silence, ...others])
     return persisted.ok ? ok(silence) : persisted
@@ -57,7 +57,7 @@ export class Silences {
   end(silenceId: string): Result<null, CommonErrorCode> {
     const nowMs = this.nowMs()
     if (!this.all.some(({ id, untilMs }) => id === silenceId && untilMs > nowMs))
-      return fail('not-found', 'There is no such silence.', 'It may be over already.')
+      return fail('not-found', 'There is no such silence.', 'It may have expired already.')
     return this.save(this.withSilenceEnded(silenceId, nowMs))
   }
 

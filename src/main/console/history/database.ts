@@ -48,7 +48,7 @@ export function checkNativeModule(nativeBinding: string | null): Result<null, 'n
     return fail(
       'no-database',
       `The database module needs Node-API 10; this runtime has ${version}.`,
-      'Give the path of a module built for this runtime.',
+      'Specify the path of a module built for this runtime.',
     )
   }
   if (nativeBinding !== null && !existsSync(nativeBinding)) {
@@ -187,7 +187,7 @@ export function openDatabase(
     return fail(
       classifyDiskError(error) ?? 'unwritable',
       `The history file cannot be opened: ${error instanceof Error ? error.message : String(error)}`,
-      'Check the data folder: its permissions, and the space left.',
+      'Check the data directory: its permissions, and the space left.',
     )
   }
 }

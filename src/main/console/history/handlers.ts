@@ -4,7 +4,7 @@ import { fail, ok } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import type { History } from './history'
 
-const unavailable = fail('unavailable', 'No history is being recorded.', 'The notices tell why.')
+const unavailable = fail('unavailable', 'No history is being recorded.', 'See the notices for the cause.')
 
 export function historyHandlers(history: History | null): Handlers<typeof historyContract> {
   return {

@@ -198,7 +198,7 @@ describe('events', () => {
     expect(
       value(history.events({ ...ALL_EVENTS, kinds: ['node-up'], fromMs: START + 20 }, null, 100)).events.length,
     ).toBe(3)
-    expect(value(history.events({ ...ALL_EVENTS, text: 'ANSWERS' }, null, 100)).events.length).toBe(25)
+    expect(value(history.events({ ...ALL_EVENTS, text: 'RESPONDING' }, null, 100)).events.length).toBe(25)
     expect(value(history.events({ ...ALL_EVENTS, text: '100%' }, null, 100)).events.length).toBe(0)
     history.recordEvents([event(START + 99, { sentence: { key: 'event.node-up', parameters: { name: 'db_1%' } } })])
     expect(value(history.events({ ...ALL_EVENTS, text: 'b_1%' }, null, 100)).events.length).toBe(1)
@@ -249,12 +249,12 @@ describe('events', () => {
     expect(value(history.exportEvents(ALL_EVENTS, 'csv'))).toEqual({
       rows: 1,
       truncated: false,
-      text: 'time,cluster,node,kind,severity,text\r\n2023-11-14T22:13:20.000Z,c1,"\'=cmd|calc",node-down,warning,"\'@SUM(1),""x"" answers again."\r\n',
+      text: 'time,cluster,node,kind,severity,text\r\n2023-11-14T22:13:20.000Z,c1,"\'=cmd|calc",node-down,warning,"\'@SUM(1),""x"" is responding again."\r\n',
     })
     expect(JSON.parse(value(history.exportEvents(ALL_EVENTS, 'ndjson')).text)).toMatchObject({
       cluster: 'c1',
       kind: 'node-down',
-      text: '@SUM(1),"x" answers again.',
+      text: '@SUM(1),"x" is responding again.',
     })
   })
 })

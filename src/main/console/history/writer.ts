@@ -29,7 +29,7 @@ export interface HistoryWriterOptions {
 
 type Write = (stores: Stores) => void
 
-export const UNAVAILABLE_HINT = 'Check the data folder: its permissions, and the space left.'
+export const UNAVAILABLE_HINT = 'Check the data directory: its permissions, and the space left.'
 
 const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 

@@ -31,6 +31,6 @@ export function hostHandlers({
     'hosts.answer': ({ questionId, answer, keep }) =>
       prompts.answer(questionId, answer, keep)
         ? ok(null)
-        : fail('not-found', 'This question has been answered already, or it waited too long.'),
+        : fail('not-found', 'This prompt has already been answered, or has timed out.'),
   }
 }

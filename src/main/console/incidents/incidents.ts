@@ -131,7 +131,7 @@ export class Incidents {
       return fail(
         'not-found',
         'There is no incident with this id.',
-        '`quorate incidents` lists them. Old ones leave with the history.',
+        '`quorate incidents` lists them. Old ones expire with the history.',
       )
     return ok(toIncidentCard(byId(record.partOf) ?? withoutParent(record)))
   }

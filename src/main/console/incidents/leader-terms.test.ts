@@ -42,7 +42,7 @@ const allIn = (fence: Measured<Epoch>) => ['n1', 'n2', 'n3'].map((id) => member(
 test('a primary has not stepped down because its epoch becomes known, or because it writes for the first time', () => {
   expect(outcomesOf(allIn(UNTOLD), allIn(epoch(0n)), allIn(UNTOLD))).toEqual([])
   expect(outcomesOf(allIn(writer(7n)), allIn(writer(1n)))).toEqual([])
-  expect(outcomesOf(allIn(epoch(0n)), allIn(epoch(1n)))).toEqual(['n1 led again in epoch 1.'])
+  expect(outcomesOf(allIn(epoch(0n)), allIn(epoch(1n)))).toEqual(['n1 became leader again in epoch 1.'])
 })
 
 test('a new primary that does not know its epoch yet is not given that of a standby', () => {
@@ -94,8 +94,8 @@ test('a card does not say that there is no primary while its commits wait for a 
     [primary(), unreachable('n2', 'timeout'), n3],
     [primary('n2'), n2, n3],
   )
-  expect(during).toEqual(['n2 went silent. Writes wait.', 'advice.restore-standbys'])
-  expect(after?.[0]).toMatch(/^n2 went silent\. Writes went on after/)
+  expect(during).toEqual(['n2 became unreachable. Writes are blocked.', 'advice.restore-standbys'])
+  expect(after?.[0]).toMatch(/^n2 became unreachable\. Writes resumed after/)
 })
 
 test('a card advises a promotion while there is no primary, and warns against the old one afterwards', () => {

@@ -125,7 +125,7 @@ export class LoadGenerator {
     const reason =
       this.current.reason ||
       (isUnexpected
-        ? `The load generator ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`
+        ? `The load generator exited unexpectedly (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`
         : '')
     this.update({ running: false, startedAtMs: null, reason })
   }

@@ -37,7 +37,8 @@ export async function startJoiningNode(
   if (cluster.node(nodeId) !== undefined) return ok({ nodeId })
   if (file.nodes.length >= MANAGED_LIMITS.nodesMax)
     return fail('too-many', `A local cluster has at most ${MANAGED_LIMITS.nodesMax} nodes.`, 'Remove one first.')
-  if (nodeId !== nextNodeId(cluster)) return fail('wrong-state', `${nodeId} was taken back.`, 'Ask for another node.')
+  if (nodeId !== nextNodeId(cluster))
+    return fail('wrong-state', `The addition of ${nodeId} was rolled back.`, 'Add another node.')
   const { host } = place ?? leastLoadedHost(file.nodes)
   const port = await choosePort({ nodeId, ...(host && { host }) }, file, options.clusters(), options.hostOf)
   if (!port.ok) return port

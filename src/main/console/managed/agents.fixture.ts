@@ -50,7 +50,7 @@ export class FakeAgent implements Agent {
   }
 
   async signal(signal: AgentSignal): Promise<Result<null, 'wrong-state'>> {
-    if (!this.alive) return fail('wrong-state', 'The process has just ended.')
+    if (!this.alive) return fail('wrong-state', 'The process has just exited.')
     this.signals.push(signal)
     if (signal === 'SIGKILL') this.end({ code: null, signal })
     return ok(null)

@@ -14,7 +14,7 @@ const withCleanupTimeout = (name: string, work: Promise<CleanupResult>): Promise
   withTimeoutOr<CleanupResult>(
     work,
     MANAGED_LIMITS.clearTimeoutMs,
-    fail('unreachable', `${name} did not answer in time.`),
+    fail('unreachable', `${name} did not respond in time.`),
   )
 
 /** Returns the hosts that still hold a member removed from the cluster. */

@@ -152,7 +152,7 @@ const anyKindSchema = v.object({ name: clusterName, protocol: v.pipe(v.string(),
 export function unknownKindMessage(content: unknown): string | null {
   const parsed = v.safeParse(anyKindSchema, content)
   if (!parsed.success || [...PROTOCOL_NAMES, SHARDED_PROTOCOL].includes(parsed.output.protocol)) return null
-  return `${JSON.stringify(parsed.output.name)} is a cluster of the kind "${parsed.output.protocol}", which this console does not know. A newer Quorate made it.`
+  return `${JSON.stringify(parsed.output.name)} is a cluster of the kind "${parsed.output.protocol}", which this console does not support. A newer Quorate created it.`
 }
 
 /** Marks exactly these members as lost. A non-empty list starts a forced recovery. */
@@ -202,7 +202,7 @@ export async function readClusterFiles(root: string): Promise<FoundClusters> {
   const entries = await readdir(root, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
     // An unreadable folder must not be treated as empty.
     if (error.code !== 'ENOENT')
-      unreadable.push({ directory: root, reason: `The folder could not be read: ${error.code ?? error.message}.` })
+      unreadable.push({ directory: root, reason: `The directory could not be read: ${error.code ?? error.message}.` })
     return []
   })
   for (const entry of entries.filter((each) => each.isDirectory())) {
@@ -210,7 +210,7 @@ export async function readClusterFiles(root: string): Promise<FoundClusters> {
     const read = await readClusterFile(directory)
     if (!read.ok) unreadable.push({ directory, reason: read.error.message })
     else if (read.value.clusterId !== entry.name)
-      unreadable.push({ directory, reason: `It says that it is cluster ${read.value.clusterId}.` })
+      unreadable.push({ directory, reason: `It identifies itself as cluster ${read.value.clusterId}.` })
     else files.push(read.value)
   }
   return { files: files.sort((a, b) => a.createdAtMs - b.createdAtMs), unreadable }
@@ -223,7 +223,7 @@ async function readClusterFile(directory: string): Promise<Result<ClusterFile, '
     const content: unknown = JSON.parse(await readFile(file, 'utf8'))
     const parsed = parseClusterFile(content)
     return parsed === null
-      ? fail('unreadable', unknownKindMessage(content) ?? `${FILE} does not hold what is expected.`)
+      ? fail('unreadable', unknownKindMessage(content) ?? `${FILE} has unexpected content.`)
       : ok(parsed)
   } catch (error) {
     return fail(

@@ -25,8 +25,8 @@ function withReachability(node: ManagedNode, last: NodeObservation | undefined):
   if (node.host === undefined || node.state !== 'running' || !isUnresponsive(last)) return node
   const reason =
     last?.unreachedHost === undefined
-      ? `It does not answer on ${node.host}.`
-      : `It may still run: ${last.unreachedHost} is out of reach.`
+      ? `It is not responding on ${node.host}.`
+      : `It may still run: ${last.unreachedHost} is unreachable.`
   return { ...node, state: 'unknown', reason }
 }
 
@@ -36,7 +36,7 @@ export const unconfirmedStop = (
   host: string | undefined,
 ): string | null =>
   phase === 'stopped' && file.unreached?.some(({ name }) => name === host)
-    ? `It may still run: ${host} was out of reach when the cluster was stopped.`
+    ? `It may still run: ${host} was unreachable when the cluster was stopped.`
     : null
 
 function withUnconfirmedStop(node: ManagedNode, cluster: DescribableCluster): ManagedNode {

@@ -274,8 +274,8 @@ export class Cluster {
     if (this.faults.length >= MANAGED_LIMITS.faultsMax) {
       return fail(
         'too-many',
-        `${MANAGED_LIMITS.faultsMax} link faults are in force already.`,
-        'Undo some of them first.',
+        `${MANAGED_LIMITS.faultsMax} link faults are already active.`,
+        'Clear some of them first.',
       )
     }
     const unknownNode = nodesInFault(fault).find((each) => !this.nodes.has(each))
@@ -298,8 +298,8 @@ export class Cluster {
     if (!PROTOCOLS[this.protocol].mayLie)
       return fail(
         'protocol-unsupported',
-        'Only members of a PBFT cluster can be made to lie: the other protocols assume that nobody does.',
-        'Create a PBFT cluster to see lies tolerated.',
+        'Only members of a PBFT cluster can be made Byzantine: the other protocols assume honest members.',
+        'Create a PBFT cluster to see Byzantine faults tolerated.',
       )
     if (this.currentPhase !== 'running') return this.notRunningError('Start the cluster first.')
     if (behaviour === 'honest') this.lies.delete(nodeId)
@@ -313,7 +313,7 @@ export class Cluster {
   trust(nodeId: string): Result<null, 'not-found' | 'wrong-state'> {
     if (!this.nodes.has(nodeId)) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
     if (this.lies.has(nodeId))
-      return fail('wrong-state', `${nodeId} still lies, as it was told to.`, 'End that fault first.')
+      return fail('wrong-state', `${nodeId} still has an injected Byzantine fault.`, 'Clear that fault first.')
     const trusted = this.proofs.trust(nodeId)
     if (!trusted.ok) return trusted
     for (const { node, poll } of this.nodes.values()) {
@@ -331,7 +331,7 @@ export class Cluster {
       return ok(null)
     }
     const remaining = this.faults.filter((each) => each.id !== faultId)
-    if (remaining.length === this.faults.length) return fail('not-found', 'This fault is not in force any more.')
+    if (remaining.length === this.faults.length) return fail('not-found', 'This fault is no longer active.')
     this.setFaults(remaining)
     return ok(null)
   }
@@ -528,7 +528,7 @@ export class Cluster {
 
   private async undoNodeFault(nodeId: string): Promise<Result<null, LifecycleCode | 'not-found'>> {
     const node = this.nodes.get(nodeId)?.node
-    if (!node || this.currentPhase !== 'running') return fail('not-found', 'This fault is not in force any more.')
+    if (!node || this.currentPhase !== 'running') return fail('not-found', 'This fault is no longer active.')
     return this.revive(node)
   }
 
@@ -578,7 +578,7 @@ async function startMembers(
         wasRunning &&
         (await withTimeoutOr(starting, MANAGED_LIMITS.takeUpTimeoutMs, null)) === null &&
         host.route?.connectedAtMs === -Infinity
-      return isUnresponsive ? [fail('unreachable', `${host.name} has not answered yet.`)] : starting
+      return isUnresponsive ? [fail('unreachable', `${host.name} has not responded yet.`)] : starting
     }),
   )
   return started.flat()

@@ -40,8 +40,8 @@ export async function checkConnectivity(
       ? ok(Math.max(0, ...results.map(({ tookMs }) => tookMs)))
       : fail(
           'unreachable',
-          `These hosts do not reach each other. ${blocked.join('; ')}.`,
-          'Open these ports between them, or name the addresses that they use among themselves: --hosts db1=10.0.0.5',
+          `These hosts cannot reach each other. ${blocked.join('; ')}.`,
+          'Open these ports between them, or specify the addresses that they use among themselves: --hosts db1=10.0.0.5',
         )
   } finally {
     await Promise.all(members.map((each) => hostOf(each).holdPort(each.port, false)))

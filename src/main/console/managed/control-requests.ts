@@ -38,8 +38,8 @@ interface PendingRequest {
 
 const UNKNOWN_REASONS: Readonly<Record<Extract<ControlOutcome, { kind: 'unknown' }>['why'], string>> = {
   'leadership-lost': 'leadership was lost meanwhile',
-  stopped: 'the process ended meanwhile',
-  'timed-out': 'no answer came in time',
+  stopped: 'the process exited meanwhile',
+  'timed-out': 'the request timed out',
 }
 
 export class ControlRequests {
@@ -80,7 +80,7 @@ export class ControlRequests {
       if (performance.now() >= endMs) {
         return fail(
           'no-leader',
-          'No member leads the cluster now, so nobody can carry it out.',
+          'The cluster has no leader to carry out the request.',
           'Wait until a leader is elected, or bring members back.',
         )
       }
@@ -112,8 +112,7 @@ function toResult(outcome: ControlOutcome, { kind }: GroupControl['control']): R
     case 'refused':
       // The membership is already as requested; an earlier console may have made the same request.
       if (outcome.code === 'nothing-to-do' && kind === 'change-members') return ok(null)
-      if (outcome.code === 'no-such-member')
-        return fail('no-such-member', outcome.message, 'Look at who the members are.')
+      if (outcome.code === 'no-such-member') return fail('no-such-member', outcome.message, 'Check the member list.')
       if (outcome.code === 'change-in-flight' || outcome.code === 'not-ready') {
         const refusal = fail('group-refused', outcome.message, 'Try again in a moment.')
         transientRefusals.add(refusal.error)
@@ -123,8 +122,8 @@ function toResult(outcome: ControlOutcome, { kind }: GroupControl['control']): R
     case 'unknown':
       return fail(
         'unknown-outcome',
-        `It was begun, and how it ended is not known: ${UNKNOWN_REASONS[outcome.why]}.`,
-        'Look at what the members say before you try again.',
+        `It was started, and its outcome is unknown: ${UNKNOWN_REASONS[outcome.why]}.`,
+        'Check the status of the members before you try again.',
       )
     case 'not-leader':
       return null

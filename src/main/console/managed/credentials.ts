@@ -58,7 +58,7 @@ export async function ensureMemberCredentials(
   return fail(
     'start-failed',
     `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
-    'Stop the whole cluster and start it again: new keys are made then.',
+    'Stop the whole cluster and start it again: new keys are then generated.',
   )
 }
 
@@ -81,7 +81,7 @@ export async function ensureLoadCredentials(
     return fail(
       'start-failed',
       `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
-      'Stop the whole cluster and start it again: new keys are made then.',
+      'Stop the whole cluster and start it again: new keys are then generated.',
     )
   const signingKey = await home.readPrivate(CLIENT_KEY_FILE)
   const written = signingKey === null ? ok(null) : await folder.write(CLIENT_KEY_FILE, signingKey)

@@ -52,7 +52,8 @@ export function managedClusterInfo({ clusterId, name, createdAtMs, running, prot
   }
 }
 
-const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
+const nameTaken = (name: string) =>
+  fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
 
 /** Starts a cluster and reports a failure as a notice, because no caller waits for the result. */
 export async function startAndReport(

@@ -71,7 +71,7 @@ it('a node whose host was out of reach runs once the host is back', async () => 
   let isAway = true
   host = {
     ...back,
-    start: (name) => (isAway ? Promise.resolve(fail('unreachable', 'nowhere does not answer.')) : back.start(name)),
+    start: (name) => (isAway ? Promise.resolve(fail('unreachable', 'nowhere is not responding.')) : back.start(name)),
   }
   const created = await sandbox.create('Story', 1)
   const clusterId = created.ok ? created.value.clusterId : ''
@@ -174,7 +174,7 @@ describe('the nodes of a sandbox', () => {
     expect(agents[0]?.signals).toEqual(['SIGKILL'])
     expect(nodeOf(clusterId, 'n1')).toMatchObject({
       state: 'starting',
-      reason: expect.stringContaining('said nothing for 60 s') as string,
+      reason: expect.stringContaining('gave no output for 60 s') as string,
     })
     await pass(1_100)
     expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'running', restarts: 1 })
@@ -195,7 +195,7 @@ describe('the nodes of a sandbox', () => {
     expect(nodeOf(clusterId, 'n2')).toMatchObject({
       state: 'failed',
       pid: null,
-      reason: 'The process ended by itself (exit code 70).',
+      reason: 'The process exited unexpectedly (exit code 70).',
     })
     expect(agents).toHaveLength(3)
     expect(await sandbox.cluster(clusterId)?.healAll()).toEqual(ok(null))

@@ -123,7 +123,7 @@ export class ManagedClusters {
     if (this.entries.size + this.creating >= MANAGED_LIMITS.clustersMax) {
       return fail(
         'too-many',
-        `There are ${MANAGED_LIMITS.clustersMax} local clusters already.`,
+        `There are already ${MANAGED_LIMITS.clustersMax} local clusters.`,
         'Delete one that is no longer needed.',
       )
     }
@@ -154,7 +154,7 @@ export class ManagedClusters {
     const found = await findAdoptable(spec, name, this.options.hostOf, visit)
     if (!found.ok) return found
     const { clusterId, name: clusterName } = found.value.file
-    if (this.entries.has(clusterId)) return fail('name-taken', `${clusterName} is at this console already.`)
+    if (this.entries.has(clusterId)) return fail('name-taken', `${clusterName} is already managed by this console.`)
     const saved = await saveAdopted(clusterFolder(this.options.directory, clusterId), found.value)
     if (saved.ok) this.register(saved.value, saved.value.running)
     return saved
@@ -198,7 +198,7 @@ export class ManagedClusters {
     })
     if (!saved.ok)
       this.options.log.warn(
-        `Another console has changed ${name}, and this one could not keep the change: ${saved.error.message}`,
+        `Another console has changed ${name}, and this one could not save the change: ${saved.error.message}`,
       )
     return saved.ok
   }
@@ -435,7 +435,7 @@ export class ManagedClusters {
     await trackRunningPlan(cluster)
     return (await cluster.operations.cancel(kind))
       ? ok(null)
-      : fail('wrong-state', 'Nothing of this kind is under way.', 'Look at how it ended.')
+      : fail('wrong-state', 'No such operation is in progress.', 'Check its outcome.')
   }
 
   async startLoad(
@@ -539,8 +539,7 @@ export class ManagedClusters {
     entry.load.membersChanged()
     this.options.onMembers(clusterId)
     void this.write(entry, () => true).then((written) => {
-      if (!written.ok)
-        this.options.log.error(`The nodes of ${clusterId} could not be remembered: ${written.error.message}`)
+      if (!written.ok) this.options.log.error(`The nodes of ${clusterId} could not be saved: ${written.error.message}`)
     })
   }
 

@@ -52,7 +52,7 @@ const copyOn = (name: string): string => path.join(directory, name, 'sandbox-1',
 const lose = (name: string): void =>
   void hosts.set(
     name,
-    fakeHost(directory, unused, { folders: () => Promise.resolve(fail('unreachable', `${name} does not answer.`)) }),
+    fakeHost(directory, unused, { folders: () => Promise.resolve(fail('unreachable', `${name} is not responding.`)) }),
   )
 
 beforeEach(() => {
@@ -81,7 +81,7 @@ test('two of three hosts give back all that a console needs, from whichever is n
   lose('a')
   expect(await findAdoptable(place('c'), null, hostOf)).toMatchObject({
     ok: false,
-    error: { code: 'too-few-hosts', message: expect.stringContaining('a does not answer') as string },
+    error: { code: 'too-few-hosts', message: expect.stringContaining('a is not responding') as string },
   })
   expect(readFileSync(copyOn('c'), 'utf8')).not.toContain('authority')
 })

@@ -183,7 +183,7 @@ export class ManifestStore {
       const written = await host.folder(folder).write(MANIFEST_FILE, text)
       if (!written.ok)
         this.options.log.warn(
-          `${host.name} has no copy of what another console needs to take up ${folder}: ${written.error.message}`,
+          `${host.name} has no copy of the manifest that another console needs to adopt ${folder}: ${written.error.message}`,
         )
     }
     this.writing.delete(host)
@@ -237,11 +237,11 @@ export async function findAdoptable(
   if (chosen === undefined)
     return fail(
       'not-found',
-      `On ${place.name} there is no cluster${name === null ? '' : ` called ${name}`} to take up.`,
-      names === '' ? 'Name a host on which one of its members runs.' : `There are: ${names}.`,
+      `On ${place.name} there is no cluster${name === null ? '' : ` called ${name}`} to adopt.`,
+      names === '' ? 'Specify a host on which one of its members runs.' : `There are: ${names}.`,
     )
   if (another !== undefined)
-    return fail('name-needed', `There are several clusters on ${place.name}: ${names}.`, 'Name the one that is meant.')
+    return fail('name-needed', `There are several clusters on ${place.name}: ${names}.`, 'Specify which one.')
   // A single host must not be able to redirect the console to another host.
   const shares = chosen.hosts.length > 1 || chosen.hosts[0]?.name === place.name ? [chosen.part] : []
   const missing: string[] = []
@@ -257,9 +257,9 @@ export async function findAdoptable(
         if (same === undefined)
           missing.push(
             copies === null
-              ? `${host.name} did not answer in time`
+              ? `${host.name} did not respond in time`
               : copies.ok
-                ? `${host.name} has another copy`
+                ? `${host.name} has a different manifest`
                 : copies.error.message,
           )
         else shares.push(same.part)
@@ -267,12 +267,12 @@ export async function findAdoptable(
   )
   const opened = await decryptManifest(chosen, shares)
   if (typeof opened === 'string')
-    return fail('not-a-sandbox', opened, 'Take it up with a newer console. Nothing was changed.')
+    return fail('not-a-sandbox', opened, 'Adopt it with a newer console. Nothing was changed.')
   if (opened !== null) return ok({ ...opened, file: withSshConfig(opened.file, place.config) })
   return fail(
     'too-few-hosts',
-    `At least ${majority(chosen.hosts.length)} of the ${chosen.hosts.length} hosts of ${chosen.name} are needed to take it up: ${missing.join('; ') || 'their copies do not fit together'}.`,
-    `Try \`quorate ssh-debug HOST\` for those that were not reached. If others have another copy, ${place.name} may be no host of the cluster any more: name one of them.`,
+    `At least ${majority(chosen.hosts.length)} of the ${chosen.hosts.length} hosts of ${chosen.name} are needed to adopt it: ${missing.join('; ') || 'their manifests do not match'}.`,
+    `Try \`quorate ssh-debug HOST\` for those that are unreachable. If others have a different manifest, ${place.name} may no longer be a host of the cluster: specify one of them.`,
   )
 }
 

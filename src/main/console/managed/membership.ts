@@ -118,8 +118,8 @@ function checkMemberKind({ protocol }: Cluster, change: ManagedMemberChange): Re
   if (kind === undefined || members.includes(kind)) return ok(null)
   const why =
     kind === 'witness'
-      ? 'witnesses: all its members keep the data'
-      : 'learners: a member is taken in once it has caught up'
+      ? 'witnesses: all its members store the data'
+      : 'learners: a member is added once it has caught up'
   return fail('protocol-unsupported', `${title} has no ${why}.`, `Add a ${members.join(' or a ')}.`)
 }
 
@@ -129,13 +129,13 @@ async function checkQuorum(cluster: Cluster): Promise<Result<null, MemberCode>> 
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail(
     'no-leader',
-    'The cluster has no quorum, so nobody can decide who its members are.',
+    'The cluster has no quorum, so its membership cannot be changed.',
     restoreQuorumHint(cluster),
   )
 }
 
 const restoreQuorumHint = ({ protocol }: Cluster): string =>
-  `Bring members back until a majority answers${hasConfigurationGroup(protocol) ? ', with one that was not left out' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost for good, `quorate cluster recover NAME --accept-loss` goes on with what is left.' : ''}`
+  `Bring members back until a majority responds${hasConfigurationGroup(protocol) ? ', with one that was not excluded' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost permanently, `quorate cluster recover NAME --accept-loss` recovers from the remaining members.' : ''}`
 
 const writeLossError = (holders: readonly string[]) =>
   holders.length === 1
@@ -146,13 +146,13 @@ const writeLossError = (holders: readonly string[]) =>
       )
     : fail(
         'may-lose-writes',
-        `${holders.join(', ')} are down or being filled, and may be the only holders of acknowledged writes.`,
-        'Bring one back whole first. If none can be, repeat this with --accept-loss.',
+        `${holders.join(', ')} are down or being rebuilt, and may be the only holders of acknowledged writes.`,
+        'Bring one back intact first. If none can be, repeat this with --accept-loss.',
       )
 
 const isDamaged = (cluster: Cluster, nodeId: string): boolean => cluster.node(nodeId)?.state === 'damaged'
 const notDamagedError = (nodeId: string) =>
-  fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
+  fail('wrong-state', `${nodeId} is not damaged.`, 'To swap it for a new member anyway, replace it.')
 
 /**
  * Checks that a member can be rebuilt. The group adds the new node and removes the damaged one, which needs a quorum
@@ -169,7 +169,7 @@ async function checkRebuild(cluster: Cluster, nodeId: string): Promise<Result<nu
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail(
     'no-leader',
-    `${nodeId} cannot be refilled: the others are no quorum, and none of them alone is sure to hold everything.`,
+    `${nodeId} cannot be rebuilt: the others do not form a quorum, and none of them is guaranteed to hold all data.`,
     restoreQuorumHint(cluster),
   )
 }
@@ -185,7 +185,7 @@ async function promoteMember(cluster: Cluster, nodeId: string): Promise<MemberCh
     return fail(
       'not-caught-up',
       `${nodeId} has not caught up yet. It stays a learner.`,
-      'Look at how far behind it is, and promote it once it has caught up.',
+      'Check its replication lag, and promote it once it has caught up.',
     )
   }
   const promoted = await cluster.control({
@@ -209,11 +209,11 @@ export async function transferLeadership(
   if (to !== null && cluster.divergence.lackedBy(to) !== undefined)
     return fail(
       'wrong-state',
-      `${to} holds writes that the others have lost, so it would answer with other data.`,
-      'Copy its folder, then replace it.',
+      `${to} holds writes that the others have lost, so it would return different data.`,
+      'Copy its directory, then replace it.',
     )
   if (cluster.file.shards !== undefined) return transferInGroup(cluster, group ?? CONFIGURATION_GROUP, to)
   return group === undefined
     ? cluster.control({ kind: 'transfer-leadership', to })
-    : fail('not-found', 'This cluster has a single group.', 'Name no group.')
+    : fail('not-found', 'This cluster has a single group.', 'Do not specify a group.')
 }

@@ -52,7 +52,7 @@ export class MisbehaviourProofs {
   trust(nodeId: string): Result<null, 'wrong-state'> {
     const { proofs = [], ...rest } = this.context.file()
     const remaining = proofs.filter((proof) => proof.nodeId !== nodeId)
-    if (remaining.length === proofs.length) return fail('wrong-state', `Nothing is proved against ${nodeId}.`)
+    if (remaining.length === proofs.length) return fail('wrong-state', `There is no evidence against ${nodeId}.`)
     this.trustedAtMs.set(nodeId, this.context.nowMs())
     this.context.updateFile(remaining.length === 0 ? rest : { ...rest, proofs: remaining })
     return ok(null)

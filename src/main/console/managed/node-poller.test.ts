@@ -52,7 +52,11 @@ it('a lost route is reported before the last answer of a quiet node is stale, an
   onTestFinished(() => void vi.useRealTimers())
   const about = { clusterId: 'c', nodeId: 'n1', name: 'n1', atMs: 0, source: { endpoint: 'n1', path: 'ssh' } } as const
   const observation: NodeObservation = { ...unreachableObservation(about, 'unknown', ''), reachability: 'ok' }
-  let lost: SshRouteFailure | null = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
+  let lost: SshRouteFailure | null = {
+    host: 'jump1',
+    code: 'not-reached',
+    message: 'jump1 is not responding over SSH.',
+  }
   const post = ({ id }: { id: number }) =>
     lost !== null || setTimeout(() => poll.receive({ kind: 'observation', id, observation }))
   const route = {

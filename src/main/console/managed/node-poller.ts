@@ -232,8 +232,8 @@ export class NodePoller {
   private reportTimeout(): void {
     const paused = this.options.node.state === 'paused'
     const reason = paused
-      ? 'The process is paused and does not answer.'
-      : `It did not answer within ${Math.round(this.timeoutMs)} ms.`
+      ? 'The process is paused and is not responding.'
+      : `It did not respond within ${Math.round(this.timeoutMs)} ms.`
     this.options.onObservation(unreachableObservation(this.identity(), 'timeout', reason))
   }
 

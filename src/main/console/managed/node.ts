@@ -200,7 +200,7 @@ export class Node {
     if (this.options.isLost())
       return fail(
         'start-failed',
-        `${this.nodeId} was given up, and the others may go on without it.`,
+        `${this.nodeId} was abandoned in a recovery, and the others may continue without it.`,
         'Recover the cluster again.',
       )
     // A repeated request skips the backoff.
@@ -344,7 +344,7 @@ export class Node {
     this.isStuck = false
     const [{ host }, name] = [this.options, `${this.startedWith.clusterId}/${this.nodeId}`]
     const forked = await (this.intent === 'look'
-      ? (host.find?.(name) ?? fail('start-failed', 'It ended with its console.'))
+      ? (host.find?.(name) ?? fail('start-failed', 'It exited with its console.'))
       : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error
@@ -405,7 +405,7 @@ export class Node {
     return fail(
       'port-in-use',
       message,
-      'End that process and start the node again, or delete this cluster and create a new one, which chooses other ports.',
+      'Stop that process and start the node again, or delete this cluster and create a new one, which chooses other ports.',
     )
   }
 
@@ -464,13 +464,16 @@ export class Node {
     else if (this.isStuck)
       this.setState(
         'failed',
-        `The process said nothing for ${AGENT_LIMITS.startSilenceMs / 1000} s while it started, and was ended.`,
+        `The process gave no output for ${AGENT_LIMITS.startSilenceMs / 1000} s during startup, and was stopped.`,
       )
     else if (exit.why !== undefined) this.setState('failed', exit.why)
     else if (this.outlivesConsole && exit.code === 0) this.setState('stopped', 'Another console has stopped it.')
     else if (exit.signal === 'SIGKILL') this.setState('killed', 'The process was killed from outside (SIGKILL).')
     else
-      this.setState('failed', `The process ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`)
+      this.setState(
+        'failed',
+        `The process exited unexpectedly (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`,
+      )
     const failure = this.failure ?? {
       code: 'start-failed',
       message: this.stateReason ?? `Node ${this.nodeId} was ${this.current} while it started.`,

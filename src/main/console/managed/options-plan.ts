@@ -103,7 +103,7 @@ function unknownMembersRefusal({ file }: Cluster, requested: ProtocolOptions): F
     ? null
     : refused(
         'wrong-state',
-        `${unknownMembers.join(' and ')} ${unknownMembers.length === 1 ? 'is no member' : 'are no members'} of this cluster.`,
+        `${unknownMembers.join(' and ')} ${unknownMembers.length === 1 ? 'is not a member' : 'are not members'} of this cluster.`,
         `Its members are: ${members.join(', ')}.`,
       )
 }
@@ -116,7 +116,7 @@ function refusalOf(
 ): Failure<OptionsErrorCode> | null {
   if (cluster.operations.busyError !== null) return cluster.operations.busyError
   if (changes.length === 0 && outdated.length === 0)
-    return refused('nothing-to-do', 'The options are like that already.', 'Choose other values.')
+    return refused('nothing-to-do', 'The options already have these values.', 'Choose other values.')
   if (cluster.phase === 'stopped') return null
   if (cluster.phase !== 'running')
     return (
@@ -127,14 +127,14 @@ function refusalOf(
   if (together === 'reads') {
     return refused(
       'needs-stop',
-      'How reads are answered changes on all members together, while none runs: a leader may rely on its lease only where every voter keeps the promise behind it.',
+      'The read mode changes on all members together, while all are stopped: a leader may rely on its lease only if every voter honours it.',
       STOP_FIRST_HINT,
     )
   }
   if (together !== undefined)
     return refused(
       'needs-stop',
-      `The option ${OPTIONS[together].notation} changes on all members together, while none runs.`,
+      `The option ${OPTIONS[together].notation} changes on all members together, while all are stopped.`,
       STOP_FIRST_HINT,
     )
   return derivation === null ? null : quorumRefusal(outdated, derivation)
@@ -158,6 +158,6 @@ export function quorumRefusal(
   return refused(
     'would-lose-quorum',
     `The cluster cannot spare a member now. ${renderMessage(derivation.sentence)}`,
-    'Bring back the members that do not answer, and try again.',
+    'Bring back the members that are not responding, and try again.',
   )
 }

@@ -23,7 +23,7 @@ export async function choosePort(
     return fail(
       'start-failed',
       `${host.address} means all addresses of ${host.name}.`,
-      'Name the one address that the hosts use among themselves.',
+      'Specify the one address that the hosts use among themselves.',
     )
   if (cluster.port === undefined)
     return host.freePort(new Set([cluster, ...clusters].flatMap(({ nodes }) => nodes.map(({ port }) => port))))
@@ -48,7 +48,7 @@ export async function choosePort(
   // Running host daemons report every listen error as `port-in-use`; only the system's error name tells them apart.
   if (!held.ok)
     return held.error.message.includes('EADDRINUSE')
-      ? inUse((await host.portOwner(port)) ?? 'a process that the host does not name')
+      ? inUse((await host.portOwner(port)) ?? 'an unidentified process')
       : held
   await host.holdPort(port, false)
   return ok(port)

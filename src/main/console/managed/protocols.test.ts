@@ -156,7 +156,7 @@ describe('what the nodes of a cluster run with', () => {
     sandbox = make()
     expect(await sandbox.load()).toMatchObject({
       files: [],
-      unreadable: [{ reason: 'cluster.json does not hold what is expected.' }],
+      unreadable: [{ reason: 'cluster.json has unexpected content.' }],
     })
   })
 })

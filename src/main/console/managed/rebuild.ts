@@ -29,8 +29,8 @@ export async function rebuildInPlace(cluster: Cluster, nodeId: string): Promise<
     if (found.value === 'missing')
       return fail(
         'wrong-state',
-        `The keys of ${nodeId} are gone with its folder, and the others know it by them.`,
-        'Put them back, or create another cluster.',
+        `The keys of ${nodeId} are gone with its directory, and the others need them to authenticate it.`,
+        'Restore them, or create another cluster.',
       )
   }
   // Its log is gone: allow it to start empty and fetch the log from its peers.

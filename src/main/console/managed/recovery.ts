@@ -38,7 +38,7 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
       fail(
         'wrong-state',
         'A group is being recovered by force.',
-        'Look at the shards afterwards: the move goes on, or is taken back.',
+        'Check the shards afterwards: the move resumes, or is rolled back.',
       ).error,
     )
   }
@@ -61,8 +61,8 @@ async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>
   if (state !== 'no-quorum') {
     return fail(
       'still-quorate',
-      'It is not certain that the majority is lost: enough members answer, or too little is known.',
-      'Change its members in the ordinary way, or look again in a moment.',
+      'It is not certain that the majority is lost: enough members respond, or there is too little data.',
+      'Change its members in the ordinary way, or check again in a moment.',
     )
   }
   // A witness has no data and cannot become a data member, so it is dropped with the lost members and a new one added
@@ -75,11 +75,11 @@ async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>
   // A learner may hold entries that no surviving voter has.
   const [survivor] = mostUpToDateFirst(responding)
   if (survivor === undefined)
-    return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
+    return fail('no-leader', 'No responding member can be used for recovery.', 'Start one of them first.')
   if (configuration && !responding.some(({ nodeId }) => configuration.members.includes(nodeId))) {
     return fail(
       'no-leader',
-      'The members that answer were left out, and cannot go on by themselves.',
+      'The responding members were excluded, and cannot continue on their own.',
       `Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`,
     )
   }
@@ -104,8 +104,8 @@ async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>
   if (!(await awaitLeaderWithout(cluster, lost))) {
     return fail(
       'unknown-outcome',
-      `${survivor.nodeId} was told to go on without the others, and the group does not do so yet.`,
-      'Heal cut links and let all that are left answer. Then look again, and repeat this if nobody leads.',
+      `${survivor.nodeId} was told to continue without the others, but the group has not recovered yet.`,
+      'Heal cut links and make sure that all remaining members respond. Then check again, and repeat this if there is no leader.',
     )
   }
   return ok(await removeLostNodes(cluster))

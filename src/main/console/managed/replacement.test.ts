@@ -158,7 +158,7 @@ describe('a member that is replaced', () => {
     let isBehind = true
     appliedBy = (nodeId) => (nodeId === 'n4' && isBehind ? 99n : 100n)
     await replace(clusterId, 'n2')
-    const held = { error: { code: 'wrong-state', message: 'Something else is being done to this cluster.' } }
+    const held = { error: { code: 'wrong-state', message: 'Another operation is in progress on this cluster.' } }
     expect(await replace(clusterId, 'n3')).toMatchObject(held)
     expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n4' })).toMatchObject(held)
     expect(await sandbox.recover(clusterId)).toMatchObject(held)
@@ -217,7 +217,7 @@ describe('a member that is replaced', () => {
     expect(stateOf(clusterId).operation?.failure).toEqual({
       code: 'not-caught-up',
       message: 'n4 has not caught up within 0.4 s. n4 stays a learner and n2 a member.',
-      hint: 'Look at what it says, and at its links. Once it has caught up, promote n4 and then remove n2; or remove n4 and begin again.',
+      hint: 'Check its status and its links. Once it has caught up, promote n4 and then remove n2; or remove n4 and start again.',
     })
     expect(told.at(-1)).toMatchObject({
       phase: 'failed',
@@ -257,8 +257,7 @@ describe('a member that is replaced', () => {
     await ended(clusterId, 'failed')
     expect(stateOf(clusterId).operation?.failure).toMatchObject({
       code: 'group-refused',
-      message:
-        'n4 has caught up and did not take the place of n2: Too few would remain. n4 stays a learner and n2 a member.',
+      message: 'n4 has caught up and did not replace n2: Too few would remain. n4 stays a learner and n2 a member.',
     })
     expect(asked.filter(isSwap)).toHaveLength(1)
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
@@ -296,7 +295,7 @@ describe('a member that is replaced', () => {
     await ended(clusterId, 'failed')
     expect(stateOf(clusterId).operation?.failure).toMatchObject({
       code: 'unknown-outcome',
-      hint: expect.stringContaining('Where n2 is none any more, remove it') as unknown,
+      hint: expect.stringContaining('If n2 is no longer in it, remove it') as unknown,
     })
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
     members.delete('n2')
@@ -340,7 +339,7 @@ describe('a member that is replaced', () => {
       isSwap(control) ? { kind: 'refused', code: 'would-lose-quorum', message: 'Too few would remain.' } : null
     expect(await replace(clusterId, 'n4')).toEqual(ok({ nodeId: 'n5' }))
     await ended(clusterId, 'failed')
-    expect(stateOf(clusterId).operation?.failure?.message).toContain('n5 was taken back.')
+    expect(stateOf(clusterId).operation?.failure?.message).toContain('n5 was rolled back.')
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
     answer = () => null
     asked = []

@@ -78,7 +78,7 @@ export function replacementOperation(
 
 const unchangedMessage = ({ old, by }: Swap): string => `${by} stays a learner and ${old} a member.`
 const manualStepsHint = ({ old, by }: Swap): string =>
-  `promote ${by} and then remove ${old}; or remove ${by} and begin again.`
+  `promote ${by} and then remove ${old}; or remove ${by} and start again.`
 
 /** Waits until the new node has applied what was committed at the previous poll, so it lags by at most one poll. */
 function catchUpStep(cluster: Cluster, swap: Swap): OperationStep['run'] {
@@ -106,7 +106,7 @@ function catchUpStep(cluster: Cluster, swap: Swap): OperationStep['run'] {
     return fail(
       'not-caught-up',
       `${by} has not caught up within ${MANAGED_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${unchangedMessage(swap)}`,
-      `Look at what it says, and at its links. Once it has caught up, ${manualStepsHint(swap)}`,
+      `Check its status and its links. Once it has caught up, ${manualStepsHint(swap)}`,
     )
   }
 }
@@ -120,7 +120,7 @@ function swapStep(cluster: Cluster, swap: Swap, isResumed: boolean): OperationSt
   let mayBeDone = isResumed
   return async (_at, forMs) => {
     if (cluster.node(by) === undefined)
-      return fail('not-found', `${by} was taken back, and ${old} stays a member.`, 'Replace it again.')
+      return fail('not-found', `The addition of ${by} was rolled back, and ${old} stays a member.`, 'Replace it again.')
     const changes: readonly MemberChange[] = [
       // A learner remains a learner.
       ...(kind === 'learner'
@@ -142,17 +142,17 @@ function swapStep(cluster: Cluster, swap: Swap, isResumed: boolean): OperationSt
     if (mayBeDone)
       return fail(
         'unknown-outcome',
-        `Whether ${by} has taken the place of ${old} is not known. ${message}`,
-        `Look at who the members are. Where ${old} is none any more, remove it: only its process and folder go. Else ${manualStepsHint(swap)}`,
+        `Whether ${by} has replaced ${old} is unknown. ${message}`,
+        `Check the member list. If ${old} is no longer in it, remove it: only its process and directory are deleted. Otherwise ${manualStepsHint(swap)}`,
       )
     if (kind !== 'witness')
       return fail(
         code,
-        `${by} has caught up and did not take the place of ${old}: ${message} ${unchangedMessage(swap)}`,
+        `${by} has caught up and did not replace ${old}: ${message} ${unchangedMessage(swap)}`,
         `When that has changed, ${manualStepsHint(swap)}`,
       )
     await cluster.removeNode(by)
-    return fail(code, `${by} did not take the place of ${old}: ${message} ${by} was taken back.`, hint)
+    return fail(code, `${by} did not replace ${old}: ${message} The addition of ${by} was rolled back.`, hint)
   }
 }
 

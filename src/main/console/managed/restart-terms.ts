@@ -28,24 +28,24 @@ export async function restartTerms(cluster: Cluster): Promise<Result<null, Resta
     return fail(
       'protocol-unsupported',
       'The terms of a sharded cluster cannot be restarted.',
-      'If a group has used up its terms, create a new cluster and copy the data.',
+      'If a group has exhausted its terms, create a new cluster and copy the data.',
     )
   if (cluster.phase !== 'running')
-    return cluster.notRunningError('Start it first: every member must say where its log stands.')
+    return cluster.notRunningError('Start it first: every member must report its log position.')
   const moment = await cluster.refresh()
   const members = cluster.file.nodes.map(({ nodeId }) => termsOf(nodeId, moment.observations))
   const unresponsive = cluster.file.nodes.filter((_, i) => members[i] === null).map(({ nodeId }) => nodeId)
   if (unresponsive.length > 0) {
     return fail(
       'wrong-state',
-      `${unresponsive.join(' and ')} did not say where its log stands. Every member must take part, or two could lead in one term.`,
+      `${unresponsive.join(' and ')} did not report its log position. Every member must take part, or two could lead in one term.`,
       'Start it, then try again.',
     )
   }
   const all = members.filter((each) => each !== null)
   const exhausted = all.filter(({ current }) => current > EPOCH_END)
   if (exhausted.length === 0)
-    return fail('nothing-to-do', 'The terms of this cluster are not used up.', 'Nothing was changed.')
+    return fail('nothing-to-do', 'The terms of this cluster are not exhausted.', 'Nothing was changed.')
   const term =
     TERM_STEP +
     Math.max(

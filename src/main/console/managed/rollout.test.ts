@@ -218,7 +218,7 @@ describe('an option that members may hold differently', () => {
       ],
       failure: {
         message: 'n3 did not start again: The disk is full.',
-        hint: 'Free some space. Then ask for the change again.',
+        hint: 'Free some space. Then request the change again.',
       },
     })
     expect(snapshotsOf(clusterId)).toEqual([100_000, 500, null])

@@ -80,7 +80,7 @@ export async function beginRollout(
   if (plan.refused !== null) return { ok: false, error: plan.refused }
   // The cluster may have changed while the members were polled.
   if (isClosed() || cluster.phase !== phase)
-    return fail('wrong-state', 'The cluster has changed meanwhile.', 'Look at it and try again.')
+    return fail('wrong-state', 'The cluster has changed meanwhile.', 'Check its state and try again.')
   const begun = await cluster.operations.start(
     rolloutOperation(cluster, { options, nodeIds: plan.restarts.map(({ nodeId }) => nodeId) }),
   )
@@ -90,17 +90,17 @@ export async function beginRollout(
 /** Starts an upgrade. Resolves when the first member is about to restart. */
 export async function beginUpgrade(cluster: Cluster): Promise<Result<null, OptionsErrorCode | LifecycleCode>> {
   if (cluster.phase !== 'running')
-    return cluster.notRunningError('Start it: its members then run the program of this console.')
+    return cluster.notRunningError('Start it: its members then run the binary of this console.')
   const [newer] = cluster.file.nodes.flatMap(({ nodeId }) => cluster.node(nodeId)?.newerBuild ?? [])
   if (newer !== undefined)
     return fail(
       'wrong-state',
       `Members run a newer Quorate than this console: ${newer}.`,
-      'Update this console. To go back, stop the cluster and start it from here.',
+      'Update this console. To downgrade, stop the cluster and start it from here.',
     )
   const pendingNodes = cluster.upgradeCandidates
   if (pendingNodes.length === 0)
-    return cluster.unknownStateError() ?? fail('nothing-to-do', 'All members run the program of this console already.')
+    return cluster.unknownStateError() ?? fail('nothing-to-do', 'All members already run the binary of this console.')
   const derivation = await deriveStable(cluster)
   const refused = quorumRefusal(pendingNodes, derivation)
   return refused === null
@@ -112,12 +112,12 @@ export async function beginUpgrade(cluster: Cluster): Promise<Result<null, Optio
     : { ok: false, error: refused }
 }
 
-const RETRY_HINT = 'Then ask for the change again.'
+const RETRY_HINT = 'Then request the change again.'
 const clusterStoppedError = () =>
   fail(
     'wrong-state',
     'The cluster was stopped meanwhile.',
-    'The change is in force on all members when the cluster is started.',
+    'The change takes effect on all members when the cluster is started.',
   )
 
 /** Returns the step that restarts one member. `pendingNodes` returns the members still to be restarted. */
@@ -199,7 +199,7 @@ async function catchUpResult(
   return fail(
     'unknown-outcome',
     `${nodeId} was restarted and has not caught up within ${MANAGED_LIMITS.rolloutCatchUpTimeoutMs / 1000} s. ${renderMessage(derivation.sentence)}`,
-    `Look at what it says, and at its links. ${RETRY_HINT}`,
+    `Check its status and its links. ${RETRY_HINT}`,
   )
 }
 
@@ -211,6 +211,6 @@ function quorumRiskError(nodeId: string, state: NodeProcessState | null, derivat
   return fail(
     'would-lose-quorum',
     `${nodeId} was not restarted: ${why}`,
-    `Bring back the members that do not answer. ${RETRY_HINT}`,
+    `Bring back the members that are not responding. ${RETRY_HINT}`,
   )
 }

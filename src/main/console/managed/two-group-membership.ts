@@ -27,7 +27,7 @@ export async function changeBothGroups(
   if (remaining.filter(({ nodeId }) => isResponding(nodeId)).length * 2 <= remaining.length) {
     return fail(
       'group-refused',
-      'Too few members would be left to agree on who belongs.',
+      'Too few members would be left to agree on the membership.',
       'Bring members back first. Nothing was changed.',
     )
   }
@@ -43,7 +43,7 @@ export async function changeBothGroups(
     : fail(
         'unknown-outcome',
         `The configuration group has not followed the change: ${followed.error.message}`,
-        'Bring members back, then ask for the change again.',
+        'Bring members back, then request the change again.',
       )
 }
 

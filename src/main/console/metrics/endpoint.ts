@@ -95,7 +95,7 @@ export class MetricsEndpoint {
       })
     }
     if (method !== 'GET' && method !== 'HEAD')
-      return reply(response, 405, 'Only GET and HEAD are answered.\n', { Allow: 'GET, HEAD' })
+      return reply(response, 405, 'Only GET and HEAD are supported.\n', { Allow: 'GET, HEAD' })
     const { clusters, viewOf, alertsOf, version, nowMs } = this.#ports
     const families = metricFamilies(
       clusters().map((info) => ({ info, view: viewOf(info.id), alerts: alertsOf(info.id) })),
@@ -149,7 +149,7 @@ export class MetricsEndpoint {
       const verdict = checkRequest(request)
       if (verdict.status !== 200) reply(response, verdict.status, `${verdict.reason}\n`)
       else if (isMetricsRequest(request)) this.handleRequest(request, response)
-      else reply(response, 404, `This port has only ${METRICS_PATH}.\n`)
+      else reply(response, 404, `This port serves only ${METRICS_PATH}.\n`)
     })
     this.#open = { address: `${host === '0.0.0.0' ? hostname() : host}:${port}`, listening }
     return null

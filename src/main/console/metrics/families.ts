@@ -155,23 +155,26 @@ function alertSamples({ alerts }: Cluster): MetricSample[] {
 
 /** Exported names of the member metrics. A name that ends in `_seconds` is converted from milliseconds. */
 const MEMBER_METRICS: Readonly<Record<MemberMetricName, readonly [name: string, help: string]>> = {
-  'flush-p50-ms': ['flush_p50_seconds', 'The median time of its recent flushes.'],
-  'flush-p99-ms': ['flush_p99_seconds', 'The 99th percentile of its recent flushes.'],
-  'flush-sustained-ms': ['flush_sustained_seconds', 'What most of its flushes have taken for seconds on end.'],
-  'commit-p50-ms': ['commit_p50_seconds', 'The median time of its recent commits.'],
-  'commit-p99-ms': ['commit_p99_seconds', 'The 99th percentile of its recent commits.'],
-  'requests-per-second': ['requests_per_second', 'Requests of clients.'],
-  'proposals-pending': ['proposals_pending', 'Proposals that wait for their commit.'],
-  'proposals-failed-per-second': ['proposals_failed_per_second', 'Proposals that failed.'],
-  'leader-changes-per-hour': ['leader_changes_per_hour', 'Changes of the leader that it saw in the last hour.'],
-  'memory-bytes': ['memory_bytes', 'The memory that its process uses.'],
-  'open-files': ['open_files', 'The files that its process has open.'],
+  'flush-p50-ms': ['flush_p50_seconds', "Median duration of the member's recent disk flushes."],
+  'flush-p99-ms': ['flush_p99_seconds', "99th percentile duration of the member's recent disk flushes."],
+  'flush-sustained-ms': [
+    'flush_sustained_seconds',
+    "Flush duration that most of the member's flushes have sustained for several seconds.",
+  ],
+  'commit-p50-ms': ['commit_p50_seconds', "Median duration of the member's recent commits."],
+  'commit-p99-ms': ['commit_p99_seconds', "99th percentile duration of the member's recent commits."],
+  'requests-per-second': ['requests_per_second', 'Client requests.'],
+  'proposals-pending': ['proposals_pending', 'Proposals pending commit.'],
+  'proposals-failed-per-second': ['proposals_failed_per_second', 'Failed proposals.'],
+  'leader-changes-per-hour': ['leader_changes_per_hour', 'Leader changes seen by the member in the last hour.'],
+  'memory-bytes': ['memory_bytes', "Memory used by the member's process."],
+  'open-files': ['open_files', "Open files of the member's process."],
   'clock-offset-ms': [
     'clock_offset_seconds',
-    'How far its clock is at least ahead of that of the console; negative if behind.',
+    "Minimum offset of the member's clock from the console's; negative if behind.",
   ],
-  'certificate-ends-at': ['certificate_end_timestamp_seconds', 'When its certificate expires.'],
-  'snapshot-taken-at': ['snapshot_timestamp_seconds', 'When it took its last snapshot.'],
+  'certificate-ends-at': ['certificate_end_timestamp_seconds', "Expiry time of the member's certificate."],
+  'snapshot-taken-at': ['snapshot_timestamp_seconds', "Time of the member's last snapshot."],
 }
 
 const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] = [
@@ -180,57 +183,61 @@ const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] =
     'A cluster of this console.',
     ({ info }) => [[{ cluster_id: info.id, kind: info.kind, engine: info.engine }, 1]],
   ],
-  ['cluster_state', '1 for the state that the cluster is in.', ({ state }) => oneOf('state', WORST_FIRST, state)],
+  ['cluster_state', '1 for the current state of the cluster.', ({ state }) => oneOf('state', WORST_FIRST, state)],
   [
     'cluster_need',
-    '1 for the attention that the cluster needs.',
+    '1 for the current attention level of the cluster.',
     ({ now }) => (now === null ? [] : oneOf('need', ['needs-you', 'watch', 'well'], now.need)),
   ],
   [
     'cluster_has_quorum',
-    '1 if the cluster has a quorum, 0 if it has lost it. Of several groups the worst counts.',
+    '1 if the cluster has a quorum, 0 if it has lost it. With several groups, the worst is reported.',
     ofCluster((now) => (isQuorumKnown(now) ? now.state !== 'no-quorum' : null)),
   ],
   [
     'cluster_writes',
-    '1 for what is known of writes.',
+    '1 for the current write availability of the cluster.',
     ({ now }) => (now === null ? [] : oneOf('writes', ['accepted', 'partial', 'refused', 'unknown'], now.writes)),
   ],
   [
     'cluster_can_lose_members',
-    'How many more voters may fail before writes stop; negative if they have. Of several groups the worst counts.',
+    'Number of further voters that may fail before writes stop; negative if they have stopped. With several groups, the worst is reported.',
     ofCluster(({ margin }) => margin.canLose),
   ],
   [
     'cluster_groups',
-    'How many groups of each kind the cluster has, if it has several.',
+    'Number of groups of each kind, if the cluster has several.',
     ({ now }) => now?.totals?.kinds.map(({ kind, total }) => [{ kind }, total]) ?? [],
   ],
   [
     'cluster_ailing_groups',
-    'How many groups are in each condition. A group can be in several.',
+    'Number of groups in each condition. A group can be in several.',
     ({ now }) => Object.entries(now?.totals?.conditions ?? {}).map(([condition, count]) => [{ condition }, count]),
   ],
-  ['cluster_alerts_firing', 'How many alerts of a rule fire, silenced ones included.', alertSamples],
+  ['cluster_alerts_firing', 'Number of firing alerts of a rule, including silenced ones.', alertSamples],
   [
     'cluster_moving_slots',
-    'How many slots of a sharded cluster move, or wait for their move.',
+    'Number of slots of a sharded cluster that are moving or waiting to move.',
     ofShards(({ moves }) => [[{}, moves.reduce((sum, move) => sum + (isMoveFinished(move) ? 0 : move.slotCount), 0)]]),
   ],
   [
     'cluster_transactions_in_doubt',
-    'How many transactions at least hold keys and wait for their outcome.',
+    'Minimum number of transactions that hold keys and await their outcome.',
     ofShards(({ inDoubtCount }) => [[{}, inDoubtCount]]),
   ],
   [
     'cluster_unfinished_sagas',
-    'How many sagas at least run or turn back.',
+    'Minimum number of sagas that are running or compensating.',
     ofShards(({ sagas, sagasLeftOut }) => [
       [{}, sagas.filter((saga) => !isSagaFinished(saga)).length + sagasLeftOut.unfinished],
     ]),
   ],
-  ['group_slots', 'How many slots a group of a sharded cluster owns.', ofShardGroups(({ slotCount }) => slotCount)],
-  ['group_keys', 'How many keys a group of a sharded cluster holds.', ofShardGroups(({ keys }) => keys)],
+  [
+    'group_slots',
+    'Number of slots owned by a group of a sharded cluster.',
+    ofShardGroups(({ slotCount }) => slotCount),
+  ],
+  ['group_keys', 'Number of keys in a group of a sharded cluster.', ofShardGroups(({ keys }) => keys)],
   [
     'group_data_bytes',
     'The size of the keys and values of a group of a sharded cluster.',
@@ -238,18 +245,18 @@ const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] =
   ],
   [
     'group_can_lose_members',
-    'How many more voters of the group may fail before its writes stop.',
+    'Number of further voters of the group that may fail before its writes stop.',
     ofGroups(({ margin }) => [[{}, margin.canLose]]),
   ],
-  ['group_voters', 'How many members vote.', ofGroups(({ margin }) => [[{}, margin.voters || null]])],
+  ['group_voters', 'Number of voting members.', ofGroups(({ margin }) => [[{}, margin.voters || null]])],
   [
     'group_voters_agreeing',
-    'How many voters answer, and agree on the leader and the epoch.',
+    'Number of voters that respond and agree on the leader and the epoch.',
     ofGroups((group) => [[{}, isQuorumKnown(group) ? group.margin.agreeing : null]]),
   ],
   [
     'group_voters_needed',
-    'How many voters a decision takes.',
+    'Number of voters required for a quorum.',
     ofGroups(({ margin }) => [[{}, margin.answering > 0 ? margin.needed : null]]),
   ],
   [
@@ -261,13 +268,13 @@ const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] =
   ],
   [
     'member_up',
-    '1 if the member answered when it was asked last, else 0.',
+    '1 if the member responded to the last poll, otherwise 0.',
     ({ recent }) =>
       [...recent.values()].map((observation) => [memberLabels(observation), observation.reachability === 'ok']),
   ],
   [
     'member_info',
-    'A member that answers, and its version.',
+    'A responding member and its version.',
     ({ recent }) =>
       [...recent.values()]
         .filter(({ reachability }) => reachability === 'ok')
@@ -275,7 +282,7 @@ const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] =
   ],
   [
     'member_leads',
-    '1 for the member that a quorum follows, 0 for the other members that answer.',
+    '1 for the member that a quorum follows, 0 for the other members that respond.',
     ofGroups(({ leader, positions }, cluster) =>
       isUnknown(leader)
         ? []
@@ -284,23 +291,27 @@ const FAMILIES: readonly (readonly [name: string, help: string, read: Read])[] =
             .map((each) => [memberLabels(each), each.nodeId === leader.value]),
     ),
   ],
-  ['member_leading_groups', 'How many groups it leads, if the cluster has several.', ofShares(({ leads }) => leads)],
+  [
+    'member_leading_groups',
+    'Number of groups that the member leads, if the cluster has several.',
+    ofShares(({ leads }) => leads),
+  ],
   [
     'member_needed_by_groups',
-    'How many groups would stop, or stay stopped, without it.',
+    'Number of groups that would stop, or stay stopped, without the member.',
     ofShares(({ neededBy }) => neededBy),
   ],
-  ['member_position_entries', 'How far its log reaches, by its own word.', ofPositions('entries')],
-  ['member_position_bytes', 'How far its log reaches, by its own word.', ofPositions('bytes')],
-  ['member_lag_entries', 'How far it is behind.', ofLag(({ entries }) => entries)],
-  ['member_lag_bytes', 'How far it is behind.', ofLag(({ bytes }) => bytes)],
-  ['member_lag_seconds', 'How far it is behind.', ofLag(({ seconds }) => seconds)],
-  ['member_answer_seconds', 'How long its last answer took.', ofMembers(({ rttMs }) => inSeconds(rttMs))],
-  ['member_storage_bytes', 'The size of its data.', ofMembers(({ storage }) => storage.usedBytes)],
-  ['member_storage_quota_bytes', 'The size that its data may reach.', ofMembers(({ storage }) => storage.quotaBytes)],
+  ['member_position_entries', 'Log position reported by the member.', ofPositions('entries')],
+  ['member_position_bytes', 'Log position reported by the member.', ofPositions('bytes')],
+  ['member_lag_entries', 'Replication lag of the member.', ofLag(({ entries }) => entries)],
+  ['member_lag_bytes', 'Replication lag of the member.', ofLag(({ bytes }) => bytes)],
+  ['member_lag_seconds', 'Replication lag of the member.', ofLag(({ seconds }) => seconds)],
+  ['member_answer_seconds', "Latency of the member's last response.", ofMembers(({ rttMs }) => inSeconds(rttMs))],
+  ['member_storage_bytes', "Size of the member's data.", ofMembers(({ storage }) => storage.usedBytes)],
+  ['member_storage_quota_bytes', "Size limit of the member's data.", ofMembers(({ storage }) => storage.quotaBytes)],
   [
     'member_engine_metric',
-    'A metric that its engine declares. Durations are in milliseconds, and shares run from 0 to 1.',
+    "A metric declared by the member's engine. Durations are in milliseconds, and ratios range from 0 to 1.",
     ({ recent }) =>
       [...recent.values()].flatMap((observation) =>
         Object.entries(observation.metrics ?? {}).map(([metric, value]): MetricSample => [

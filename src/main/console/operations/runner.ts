@@ -58,11 +58,11 @@ export interface OperationRunnerOptions {
 }
 
 const POLL_INTERVAL_MS = 100
-const RETRY_HINT = 'Look at the members. Ask for it again if it was not done.'
-const INTERRUPTED = fail('unknown-outcome', 'The console ended in the middle of this.', RETRY_HINT).error
+const RETRY_HINT = 'Check the members. Request it again if it did not complete.'
+const INTERRUPTED = fail('unknown-outcome', 'The console exited during this operation.', RETRY_HINT).error
 const JOURNAL_UNREADABLE = fail(
   'unknown-outcome',
-  'A change of this cluster was interrupted, and the file that says which (operation.json) cannot be read.',
+  'A change of this cluster was interrupted, and its record (operation.json) cannot be read.',
   RETRY_HINT,
 ).error
 const isFinished = (step: MemberStep): boolean => step === 'done' || step === 'later'
@@ -97,7 +97,7 @@ export class OperationRunner {
   /** The reason no other operation can start now, or null. */
   get busyError(): Failure<'wrong-state'> | null {
     return isOperationInProgress(this.current) || this.isStarting
-      ? fail('wrong-state', 'Something else is being done to this cluster.', 'Wait until that has ended.').error
+      ? fail('wrong-state', 'Another operation is in progress on this cluster.', 'Wait until it has finished.').error
       : null
   }
 
@@ -117,12 +117,12 @@ export class OperationRunner {
     const pending = await this.readInterrupted()
     const conflict = (await this.options.setLock?.(true)) ?? null
     this.isStarting = false
-    if (conflict !== null) return fail('wrong-state', conflict, 'Look at its members, then ask again.')
+    if (conflict !== null) return fail('wrong-state', conflict, 'Check its members, then try again.')
     if (pending !== null && pending !== 'unreadable')
       return fail(
         'wrong-state',
-        'An earlier change of this cluster was interrupted and has not ended.',
-        'Start the cluster, and it goes on. Then ask again.',
+        'An earlier change of this cluster was interrupted and has not finished.',
+        'Start the cluster to resume it. Then try again.',
       )
     this.data = data
     this.isBegun = this.isTrackedOnly = false

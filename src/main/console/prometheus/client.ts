@@ -92,7 +92,7 @@ export class PrometheusClient {
       if (!this.#isClosed) this.#connection ??= this.#open(tls.value)
     }
     const connection = this.#connection
-    if (connection === null) return fail('prometheus-unreachable', `${host} is no longer asked.`)
+    if (connection === null) return fail('prometheus-unreachable', `${host} is no longer queried.`)
     try {
       return this.#parseResponse(
         await connection.pages.get(
@@ -105,20 +105,20 @@ export class PrometheusClient {
       if (connection.tunnel?.failure)
         return fail('prometheus-unreachable', connection.tunnel.failure.message, connection.tunnel.failure.hint)
       if (error instanceof DriverError || code === 'ERR_BUFFER_TOO_LARGE')
-        return fail('prometheus-strange', `The answer of ${host} is too large.`, 'Narrow the label selector.')
+        return fail('prometheus-strange', `The response of ${host} is too large.`, 'Narrow the label selector.')
       if (code === 'ERR_INVALID_CHAR')
-        return fail('prometheus-refused', 'The token holds characters that HTTP cannot carry.', 'Paste it again.')
+        return fail('prometheus-refused', 'The token contains characters that HTTP cannot carry.', 'Paste it again.')
       if (name === 'AbortError')
         return fail(
           'prometheus-unreachable',
-          `${host} did not answer within ${seconds(LIMITS.queryTimeoutMs)} s.`,
+          `${host} did not respond within ${seconds(LIMITS.queryTimeoutMs)} s.`,
           'Choose a shorter time, or narrow the label selector.',
         )
       return fail(
         'prometheus-unreachable',
         `${host} cannot be reached (${code}).`,
         /CERT|SIGN|SSL|EPROTO/.test(code)
-          ? 'Check that it speaks TLS, and name the authority of its certificate.'
+          ? 'Check that it uses TLS, and specify the CA of its certificate.'
           : 'Check the address, and whether Prometheus runs.',
       )
     }
@@ -152,14 +152,14 @@ export class PrometheusClient {
     if (!parsed.success)
       return fail(
         'prometheus-strange',
-        `${host} does not answer as Prometheus does (status ${status}).`,
-        'Give the address of its web page, with the path if it has one.',
+        `${host} does not respond as Prometheus does (status ${status}).`,
+        'Specify the address of its web page, with the path if it has one.',
       )
     if (parsed.output.status === 'error') {
       const errorText = this.#secret === '' ? parsed.output.error : parsed.output.error.replaceAll(this.#secret, '…')
       return fail(
         'prometheus-strange',
-        `${host} says: ${errorText.slice(0, LIMITS.textCharactersMax)}`,
+        `${host} reports: ${errorText.slice(0, LIMITS.textCharactersMax)}`,
         'Check the label selector, or choose a shorter time.',
       )
     }

@@ -116,14 +116,14 @@ it('sends a secret to no other server, and forgets it with the cluster', async (
 })
 
 it.each<[string, typeof always, RegExp]>([
-  ['a web page', (response) => response.end('<html>'), /does not answer as Prometheus does/],
+  ['a web page', (response) => response.end('<html>'), /does not respond as Prometheus does/],
   ['a redirect', (response) => response.writeHead(302, { location: '/' }).end(), /status 302/],
   ['half an answer', (response) => response.write('{"status":', () => response.destroy()), /cannot be reached/],
   ['a flood', (response) => response.end(Buffer.alloc(9 * 1024 * 1024)), /too large/],
   [
     'an error that repeats the token',
     (response) => response.end('{"status":"error","error":"bad s3cret"}'),
-    /says: bad …$/,
+    /reports: bad …$/,
   ],
 ])('tells of %s, and does not ask again at once', async (_what, answer, sentence) => {
   const { series, logins } = await named(answer)

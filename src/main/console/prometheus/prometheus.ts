@@ -44,7 +44,7 @@ const NO_SECRET = fail(
 )
 const NOT_EXPORTED = fail(
   'not-found',
-  'The members of this cluster export nothing that Quorate knows.',
+  'The members of this cluster export no metrics that Quorate supports.',
   'See docs/reference/metrics.md for the engines that do.',
 )
 

@@ -167,7 +167,8 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
       return dropped.ok ? unregister(id) : dropped
     },
     rename: (id: string, name: string): Outcome<'not-found' | 'name-taken'> => {
-      if (nameTaken(name, id)) return fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
+      if (nameTaken(name, id))
+        return fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
       return change(id, (stored) => ({ ...stored, name }))
     },
     group: (id: string, group: string | null) => change(id, (stored) => ({ ...stored, group })),

@@ -30,7 +30,7 @@ async function readRelease(address: string, stop: AbortSignal): Promise<v.InferO
   let content = Buffer.alloc(0)
   for await (const chunk of response.body ?? []) {
     content = Buffer.concat([content, chunk as Uint8Array])
-    if (content.length > LIMITS.bytesMax) throw new Error('The answer is too long.')
+    if (content.length > LIMITS.bytesMax) throw new Error('The response is too long.')
   }
   return v.parse(releaseSchema, JSON.parse(content.toString()))
 }

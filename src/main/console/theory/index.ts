@@ -42,7 +42,7 @@ export class TheoryRuns {
         failure: {
           code: 'wrong-state',
           message: 'Another scenario is running on real processes.',
-          hint: 'Wait for its end, or cancel it.',
+          hint: 'Wait for it to finish, or cancel it.',
         },
       })
       return () => undefined

@@ -33,8 +33,8 @@ async function withClient<Done>(
   if (PROTOCOLS[protocol].leaderless === true)
     return fail(
       'needs-agreement',
-      'A transaction needs agreement, which these members do not seek.',
-      'Create a cluster that agrees, for example with Raft.',
+      'A transaction needs consensus, which this protocol does not provide.',
+      'Create a consensus cluster, for example with Raft.',
     )
   if (phase === 'stopped' || phase === 'stopping')
     return fail('not-running', `The cluster is ${phase}.`, 'Start it first.')
@@ -43,10 +43,10 @@ async function withClient<Done>(
     return fail(
       'not-running',
       credentials.error.message,
-      'Stop the cluster and start it again: missing keys are made then.',
+      'Stop the cluster and start it again: missing keys are then generated.',
     )
   const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)
-  if (key?.ok === false) return fail('not-running', key.error.message, 'Put the key file of the clients back.')
+  if (key?.ok === false) return fail('not-running', key.error.message, 'Restore the key file of the clients.')
   const members = nodes.map(({ nodeId, host, address, port }) => ({
     nodeId,
     host: address,
@@ -70,7 +70,7 @@ const noEffectFailure = ({ code, message }: { readonly code: string; readonly me
   fail(
     code === 'no-leader' ? 'no-leader' : 'group-refused',
     `Nothing was changed: ${message}`,
-    'Look at the groups, then try again.',
+    'Check the groups, then try again.',
   )
 
 function resultOf({ read }: Transaction, outcome: Exclude<TransactionOutcome, { kind: 'failed' }>): TransactionResult {

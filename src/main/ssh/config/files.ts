@@ -55,7 +55,7 @@ export function configFiles(uid: number): ConfigFiles {
     // OpenSSH treats a folder, like /dev/null, as an empty file.
     if (found.isDirectory() || file === '/dev/null') return []
     if (!found.isFile() || found.size > FILE_BYTES_MAX)
-      return reportProblem(`${file} is no regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
+      return reportProblem(`${file} is not a regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
     if (isOwn && ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0))
       return reportProblem(`Other users can write to ${file}.`)
     const text = await readFile(file, 'utf8').catch(() => null)

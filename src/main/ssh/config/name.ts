@@ -42,7 +42,7 @@ export function parseName(text: string): Result<HostName, 'bad-name'> {
   const shown = JSON.stringify(text.slice(0, 80))
   return fail(
     'bad-name',
-    `${shown} is not the name of a host.`,
+    `${shown} is not a valid host name.`,
     'Write [user@]host[:port] without quotes, spaces or other special characters.',
   )
 }

@@ -82,7 +82,7 @@ export async function commandsIn(
 }
 
 export function configUnreadable(problem: string): Result<never, 'config-unreadable'> {
-  return fail('config-unreadable', problem, 'Correct the configuration of OpenSSH, or name another file.')
+  return fail('config-unreadable', problem, 'Correct the configuration of OpenSSH, or specify another file.')
 }
 
 /**

@@ -57,7 +57,7 @@ export async function querySshOptions(
     ?.replace(/\p{C}/gu, '')
     .slice(0, ERROR_CHARACTERS_SHOWN)
   const reason =
-    outcome.code === null ? `it gave no answer within ${TIMEOUT_MS / 1000} s` : errorOutput || 'it gave no reason'
+    outcome.code === null ? `it gave no response within ${TIMEOUT_MS / 1000} s` : errorOutput || 'it gave no reason'
   return fail(
     'ssh-failed',
     `ssh did not look up ${host}: ${reason}.`,

@@ -59,7 +59,7 @@ async function write(file: string, line: string): Promise<AddKeyResult> {
     return fail(
       'known-hosts-not-written',
       `${file} could not be written (${codeOf(error)}).`,
-      'Check that the file and its folder belong to you and are not read-only.',
+      'Check that the file and its directory belong to you and are not read-only.',
     )
   }
 }

@@ -58,6 +58,6 @@ it.each<[string, boolean, (protocol: Inside['_protocol']) => void]>([
     send(server._protocol)
     await new Promise(setImmediate)
   }
-  expect(ends).toEqual(['db1 sent far more than it was asked for.'])
+  expect(ends).toEqual(['db1 sent far more data than was requested.'])
   expect(process.memoryUsage().rss - before).toBeLessThan(MEMORY_BYTES_MAX)
 })

@@ -159,7 +159,7 @@ async function loadIdentityFile(
         if (typeof opened === 'string') return done(new Error(PROBLEMS[opened]))
         const signature: unknown = opened.sign(data, hash)
         if (Buffer.isBuffer(signature)) done(null, signature)
-        else done(new Error('it holds no private key'))
+        else done(new Error('it contains no private key'))
       }, done),
   }
 }
@@ -167,7 +167,7 @@ async function loadIdentityFile(
 const PROBLEMS: Readonly<Record<KeyProblem, string>> = {
   locked: 'its passphrase was not given',
   foreign: "only the system's ssh reads its format",
-  'no-key': 'it holds no key',
+  'no-key': 'it contains no key',
 }
 
 async function decryptKey(

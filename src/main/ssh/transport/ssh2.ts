@@ -168,7 +168,7 @@ class Ssh2Session {
   private verifyHostKey(key: Buffer): boolean {
     if (this.stage === 'greeting') {
       this.stage = 'key-exchange'
-      this.reportStep('greeting', 'An SSH server answered.')
+      this.reportStep('greeting', 'An SSH server responded.')
     }
     const verdict = this.options.trust.verify(key)
     if (verdict.ok) {

@@ -35,7 +35,7 @@ test.each([
     { endpoints: ['a:5000'], auth: { user: 'me', password: 'p@s/s?%' }, options: { database: 'shop' } },
   ],
   ['sql://a/shop?user=me@corp', { endpoints: ['a:5000'], auth: { user: 'me@corp', password: '' } }],
-  ['sql://a?mode=constructor', { code: 'usage', hint: 'Give one of off, require, verify-full.' }],
+  ['sql://a?mode=constructor', { code: 'usage', hint: 'Specify one of off, require, verify-full.' }],
 ])('%s', (text, target) => expect(targetOf(text)).toMatchObject(target))
 
 test('an engine is found by each of its schemes', () => {

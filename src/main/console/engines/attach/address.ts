@@ -96,7 +96,7 @@ export function draftFromParameters(
         return fail(
           'usage',
           `${engine.name} has no such ${name}.`,
-          `Give one of ${Object.keys(tls.values).join(', ')}.`,
+          `Specify one of ${Object.keys(tls.values).join(', ')}.`,
         )
       security = known[1] ?? 'plain'
     } else if (field !== undefined) fields[field] = value

@@ -175,6 +175,6 @@ async function loadTlsState(record: EngineRecord, secrets: PlaintextSecrets | nu
     return { tls: null, withheld: missingSecretError(record.password.kind === 'none' ? 'client key' : 'password') }
   const tls = await loadTls(withSecrets(record.target, secrets).tls, nowMs)
   if (tls.ok) return { tls: tls.value, withheld: null }
-  const { message, hint = 'Give the certificates again.' } = tls.error
+  const { message, hint = 'Specify the certificates again.' } = tls.error
   return { tls: null, withheld: { code: 'bad-certificate', reachability: 'auth-failed', step: 'tls', message, hint } }
 }

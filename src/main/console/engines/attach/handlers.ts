@@ -47,8 +47,8 @@ export async function detectEngineAtHost(
     ? fail(connectionError.code, connectionError.message, connectionError.hint)
     : fail(
         'unreachable',
-        `No engine answers at its usual port of ${host}.`,
-        'Give the port too, or a host to go through.',
+        `No engine responds at its default port on ${host}.`,
+        'Specify the port too, or a host to connect through.',
       )
 }
 
@@ -76,7 +76,7 @@ export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Ha
       const { engine } = parsePastedInput(text, parsers).draft
       return (
         (await parsers.find((each) => each.engine.id === engine)?.locate?.(text, tunnelsTo(route, ports))) ??
-        fail('not-found', 'The text names no store of addresses.', 'Give the address of one member.')
+        fail('not-found', 'The text names no configuration store.', 'Specify the address of one member.')
       )
     },
     'engines.recognise': ({ endpoint, tls, ...route }) =>

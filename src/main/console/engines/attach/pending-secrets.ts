@@ -65,7 +65,7 @@ export class PendingSecrets {
     if (id === undefined || target.auth === null) return ok(target)
     const password = (await this.get(id))?.password ?? null
     return password === null
-      ? fail('auth-failed', 'The pasted password is no longer held.', 'Enter it again.')
+      ? fail('auth-failed', 'The pasted password has expired.', 'Enter it again.')
       : ok({ ...target, auth: { ...target.auth, password } })
   }
 }

@@ -48,7 +48,7 @@ export const timeoutError = (endpoint: string, step: ConnectionTestStep['step'],
     'unreachable',
     'timeout',
     step,
-    `${endpoint} did not answer within ${String(timeoutMs)} ms.`,
+    `${endpoint} did not respond within ${String(timeoutMs)} ms.`,
     'The member may hang or be stopped, or a firewall drops the packets. Check the process and the route to it.',
   )
 
@@ -79,7 +79,7 @@ export function fromTunnelFailure(
     'unreachable',
     /refused/i.test(message) ? 'refused' : 'timeout',
     'tcp',
-    `${endpoint} was not reached from ${via}: ${message}`,
+    `${endpoint} is unreachable from ${via}: ${message}`,
     hint,
   )
 }
@@ -97,8 +97,8 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unreachable',
         'unknown',
         'dns',
-        `The name ${host} is not known (${error.code}).`,
-        'Check the spelling, or give the IP address.',
+        `The name ${host} is unknown (${error.code}).`,
+        'Check the spelling, or specify the IP address.',
       )
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
@@ -115,7 +115,7 @@ export function fromSocketError(endpoint: string, error: NodeJS.ErrnoException):
         'unreachable',
         'timeout',
         'tcp',
-        `${endpoint} did not take the connection.`,
+        `${endpoint} did not accept the connection.`,
         'A firewall may drop the packets, or the host is down.',
       )
     case undefined:
@@ -167,14 +167,14 @@ export function fromTlsError(
   if (SELF_SIGNED.includes(code)) {
     return serverCertificateError(
       endpoint,
-      'is signed by an authority that was not given',
-      'Give the CA file that the cluster was set up with, or the self-signed certificate itself.',
+      'is signed by an authority that was not provided',
+      'Specify the CA file that the cluster was set up with, or the self-signed certificate itself.',
     )
   }
   if (UNKNOWN_ISSUER.includes(code)) {
     return serverCertificateError(
       endpoint,
-      'was not issued by the CA that was given',
+      'was not issued by the provided CA',
       'Check that the CA file belongs to this cluster.',
     )
   }
@@ -182,7 +182,7 @@ export function fromTlsError(
     return serverCertificateError(
       endpoint,
       'is for another name',
-      'Use a name the certificate holds as the endpoint, or give it as the server name.',
+      'Use a name in the certificate as the endpoint, or set it as the server name.',
     )
   }
   if (PEER_ALERT.test(`${code} ${error.message}`)) {
@@ -190,12 +190,12 @@ export function fromTlsError(
       connectionError('certificate-rejected', 'auth-failed', 'tls', message, hint)
     return hasClientCertificate
       ? rejects(
-          `${endpoint} rejects the client certificate that was given.`,
-          'Give a certificate that the CA of the cluster issued for client authentication.',
+          `${endpoint} rejects the provided client certificate.`,
+          'Specify a certificate that the CA of the cluster issued for client authentication.',
         )
       : rejects(
-          `${endpoint} asks for a client certificate and none was given.`,
-          'Give a client certificate and its key.',
+          `${endpoint} requires a client certificate and none was provided.`,
+          'Specify a client certificate and its key.',
         )
   }
   if (
@@ -212,7 +212,7 @@ export function fromTlsError(
     'auth-failed',
     'tls',
     `The TLS handshake with ${endpoint} failed: ${error.message}.`,
-    'Check that the port speaks TLS to clients.',
+    'Check that the port uses TLS for clients.',
   )
 }
 
@@ -221,7 +221,7 @@ export const tlsNotSupportedError = (endpoint: string, engine: EngineDescription
     'tls-failed',
     'auth-failed',
     'tls',
-    `${endpoint} does not speak TLS.`,
+    `${endpoint} does not use TLS.`,
     `Attach it without TLS (${addressOf(engine, endpoint, false)}), or check the port.`,
   )
 
@@ -231,7 +231,7 @@ export const tlsRequiredError = (endpoint: string, engine: EngineDescription): C
     'auth-failed',
     'tls',
     `${endpoint} expects TLS.`,
-    `Attach it with TLS (${addressOf(engine, endpoint, true)}) and give the CA of the cluster.`,
+    `Attach it with TLS (${addressOf(engine, endpoint, true)}) and specify the CA of the cluster.`,
   )
 
 export const wrongEngineError = (
@@ -243,7 +243,7 @@ export const wrongEngineError = (
     'wrong-engine',
     'unknown',
     'status',
-    `${endpoint} answers, but it is not ${name}: ${what}.`,
+    `${endpoint} responds, but it is not ${name}: ${what}.`,
     `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`,
   )
 
@@ -257,8 +257,8 @@ export const otherEngineError = (
     'wrong-engine',
     'unknown',
     'status',
-    `${endpoint} answers, but it is not ${name}: it is ${other.name}.`,
-    `Give the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`,
+    `${endpoint} responds, but it is not ${name}: it is ${other.name}.`,
+    `Specify the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`,
   )
 
 export const authFailedError = (endpoint: string, auth: Target['auth']): ConnectionError => ({
@@ -267,8 +267,8 @@ export const authFailedError = (endpoint: string, auth: Target['auth']): Connect
         'auth-failed',
         'auth-failed',
         'auth',
-        `${endpoint} asks for a user and a password.`,
-        'Give those of a monitoring user.',
+        `${endpoint} requires a user and a password.`,
+        'Specify the credentials of a monitoring user.',
       )
     : connectionError(
         'auth-failed',
@@ -285,8 +285,8 @@ export const untrustedHostError = (endpoint: string): ConnectionError =>
     'auth-failed',
     'auth-failed',
     'auth',
-    `${endpoint} asks for a password, and got none: any client of the cluster could have announced this address.`,
-    'If it is a member, give its address beside the others.',
+    `${endpoint} requires a password, and none was sent: any client of the cluster could have announced this address.`,
+    'If it is a member, specify its address with the others.',
   )
 
 /** `grant` is the command that grants the privilege. */
@@ -310,7 +310,7 @@ export const versionTooOldError = (
     'unknown',
     'status',
     `${endpoint} runs ${name} ${version}, which is too old.`,
-    `Quorate reads ${name} ${oldest} and later.`,
+    `Quorate supports ${name} ${oldest} and later.`,
   )
 
 export const badResponseError = (endpoint: string, { name }: EngineDescription, reason: string): ConnectionError =>
@@ -318,7 +318,7 @@ export const badResponseError = (endpoint: string, { name }: EngineDescription, 
     'bad-answer',
     'unknown',
     'status',
-    `The answer of ${endpoint} cannot be read: ${reason}.`,
+    `The response of ${endpoint} cannot be read: ${reason}.`,
     `Check that ${name} runs there, and read its log.`,
   )
 
@@ -327,7 +327,7 @@ export const responseTooLargeError = (endpoint: string, bytesMax: number): Conne
     'bad-answer',
     'unknown',
     'status',
-    `The answer of ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
+    `The response of ${endpoint} is larger than ${formatBytes(bytesMax)}.`,
     'Check what runs at that port.',
   )
 
@@ -336,14 +336,14 @@ export const missingSecretError = (what: string): ConnectionError => ({
     'auth-failed',
     'auth-failed',
     'auth',
-    `The ${what} was not kept on this machine.`,
-    'Enter it again to go on observing.',
+    `The ${what} was not saved on this machine.`,
+    'Enter it again to resume observing.',
   ),
   lacksSecret: true,
 })
 
 export const unknownEngineError = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ConnectionErrorCode> => ({
   code: 'wrong-engine',
-  message: `This version of Quorate does not know the engine ${engine}.`,
+  message: `This version of Quorate does not support the engine ${engine}.`,
   hint: 'Update Quorate, or choose another engine.',
 })

@@ -138,7 +138,7 @@ export class HttpClient {
           .on('close', endedEarly)
           .end(post?.body)
         function endedEarly(): void {
-          reject(new Error('the connection ended before the answer did'))
+          reject(new Error('the connection closed before the response was complete'))
         }
       },
     )

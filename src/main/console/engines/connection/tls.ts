@@ -49,7 +49,7 @@ async function readPem(what: string, textOrPath: string): Promise<PemResult<stri
     if (isPemText(text)) return ok(text)
     return fail(
       'bad-certificate',
-      `The ${what} file ${textOrPath} holds no PEM.`,
+      `The ${what} file ${textOrPath} contains no PEM data.`,
       'Convert it with openssl; a PEM file begins with -----BEGIN.',
     )
   } catch (error) {
@@ -57,7 +57,7 @@ async function readPem(what: string, textOrPath: string): Promise<PemResult<stri
     return fail(
       'bad-certificate',
       `The ${what} file cannot be read: ${reason}.`,
-      'Give the text of the PEM file, or a path that this user may read.',
+      'Specify the text of the PEM file, or a path that this user may read.',
     )
   }
 }
@@ -87,7 +87,7 @@ function checkKeyPair(certificate: X509Certificate, keyPem: string): PemResult<u
   return fail(
     'bad-certificate',
     'The key does not belong to the client certificate.',
-    'Give the certificate and the key that were made together.',
+    'Specify a matching certificate and key.',
   )
 }
 
@@ -98,7 +98,7 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
   if (tls.ca === 'system') return loadTls({ ...tls, ca: null, verify: 'full' }, nowMs)
   if ((tls.certificate === null) !== (tls.key === null)) {
     const [given, missing] = tls.key === null ? ['certificate', 'key'] : ['key', 'certificate']
-    return fail('bad-certificate', `A client ${given} was given without its ${missing}.`, 'Give both, or neither.')
+    return fail('bad-certificate', `A client ${given} was given without its ${missing}.`, 'Specify both, or neither.')
   }
   const parts: { ca: string | null; certificate: string | null; key: string | null } = {
     ca: null,

@@ -62,7 +62,7 @@ export const unsupportedServerError = (endpoint: string, server: string): Connec
     'unknown',
     'status',
     `${endpoint} runs ${server}, which is not supported.`,
-    'Give the address of a supported engine.',
+    'Specify the address of a supported engine.',
   )
 
 const isMysql = (greeting: Greeting): greeting is { readonly kind: 'other'; readonly what: `MySQL ${string}` } =>
@@ -85,7 +85,7 @@ export function classifyGreeting(bytes: Buffer, { greeting }: EngineSpec): Greet
   }
   return {
     kind: 'other',
-    what: parseMysqlGreeting(bytes) ?? `it says ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}`,
+    what: parseMysqlGreeting(bytes) ?? `it sent ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}`,
   }
 }
 
@@ -344,7 +344,7 @@ export function diagnoseFailure(
   if (isMysql(greeting)) return unsupportedServerError(endpoint, greeting.what)
   if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngineError(endpoint, spec, greeting.what)
   if (greeting.kind === 'silent' && failed.code === 'unreachable' && failed.reachability === 'unknown') {
-    return wrongEngineError(endpoint, spec, `it takes connections and says nothing that ${spec.name} would`)
+    return wrongEngineError(endpoint, spec, `it accepts connections but does not respond as ${spec.name} would`)
   }
   return failed
 }

@@ -9,7 +9,7 @@ afterEach(() => void vi.useRealTimers())
 
 it('a member behind a tunnel has timed out only if the route worked throughout its request', async () => {
   vi.useFakeTimers()
-  const lost: SshRouteFailure = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
+  const lost: SshRouteFailure = { host: 'jump1', code: 'not-reached', message: 'jump1 is not responding over SSH.' }
   let route: SshRouteFailure | null = null
   const tunnel = { via: 'db1', failure: null, findBrokenHop: async () => route } as unknown as Tunnel
   const poll: MemberClient['poll'] = (timeoutMs) =>

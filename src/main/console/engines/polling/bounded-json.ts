@@ -27,9 +27,9 @@ export function parseBoundedJson(text: string): unknown {
       ([delimiter, countMax]) => text.length > countMax && occursMoreThan(text, delimiter, countMax),
     )
   )
-    throw new Error('it holds too many values')
+    throw new Error('it contains too many values')
   const value = parseExactJson(text, DIGITS_MAX)
-  if (value === undefined) throw new Error('it is no whole JSON')
+  if (value === undefined) throw new Error('it is not complete JSON')
   return value
 }
 

@@ -207,7 +207,7 @@ test('a member without an address does not ask for one that the user has given a
   })
   await cluster.discover()
   expect(cluster.moment().observations.find(({ nodeId }) => nodeId === 'b')?.reason).toContain(
-    'It may be the one at dead:1, where no member has answered.',
+    'It may be the one at dead:1, where no member has responded.',
   )
 })
 
@@ -216,7 +216,7 @@ test('a password that was not kept is not said to be rejected', async () => {
   await cluster.observeAll()
   const { sentence, issues } = derive(cluster.moment(), 0)
   expect([sentence, ...issues.map((each) => each.sentence)].map((each) => renderMessage(each))).toEqual([
-    'Unknown. The password or key was not kept on this machine; enter it again.',
+    'Unknown. The password or key was not saved on this machine; enter it again.',
     'Quorate lacks the password or key for a:1.',
   ])
 })

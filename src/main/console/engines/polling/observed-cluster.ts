@@ -280,8 +280,8 @@ export class ObservedCluster {
           'dns',
           `${target.name} announces no address for clients.`,
           unclaimed.length > 0
-            ? `It may be the one at ${unclaimed.join(' or ')}, where no member has answered.`
-            : 'It may be down, or may not have joined yet. If it has an address, give that beside the others.',
+            ? `It may be the one at ${unclaimed.join(' or ')}, where no member has responded.`
+            : 'It may be down, or may not have joined yet. If it has an address, specify that with the others.',
         ),
       }
     }
@@ -321,7 +321,7 @@ export class ObservedCluster {
       return unreachableObservation(
         about,
         'unknown',
-        `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is meant.`,
+        `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is intended.`,
       )
     }
     if (memberId === null) {
@@ -337,7 +337,7 @@ export class ObservedCluster {
       return unreachableObservation(
         about,
         'unknown',
-        `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`,
+        `${target.endpoint} responds as ${memberId}, which was removed from the cluster.`,
       )
     }
     this.#responseMetadata.set(memberId, reported)
@@ -356,7 +356,7 @@ export class ObservedCluster {
       return unreachableObservation(
         about,
         'unknown',
-        `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`,
+        `${target.endpoint} responds as another member (${memberId}). Its advertised address may be wrong, or a proxy is in front of it.`,
       )
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''

@@ -58,7 +58,7 @@ function toConnectionError(
   if (access.tls !== null && TLS_ERROR_CODES.test(String(error.code)))
     return fromTlsError(endpoint, error, access.tls.certificate !== null, spec)
   if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
-    return badResponseError(endpoint, spec, 'the connection ended before the answer did')
+    return badResponseError(endpoint, spec, 'the connection closed before the response was complete')
   const path = isValiError(error) ? error.issues[0].path?.map(({ key }) => String(key)).join('.') : undefined
   return badResponseError(
     endpoint,

@@ -38,11 +38,11 @@ const postWebhook: Attempt<URL> = (url, message, done) => {
     { method: 'POST', headers, agent: false },
     (response) => {
       const status = response.statusCode ?? 0
-      done(status >= 200 && status < 300 ? ok(null) : notDelivered(`The server answered with status ${status}.`))
+      done(status >= 200 && status < 300 ? ok(null) : notDelivered(`The server responded with status ${status}.`))
       response.destroy()
     },
   )
-  request.on('error', (error) => done(notDelivered(`The server was not reached (${codeOf(error)}).`)))
+  request.on('error', (error) => done(notDelivered(`The server is unreachable (${codeOf(error)}).`)))
   request.end(message)
   return () => request.destroy()
 }
@@ -59,7 +59,7 @@ const runCommand: Attempt<readonly string[]> = ([program = '', ...args], message
       code === 0
         ? ok(null)
         : notDelivered(
-            `The program ended with ${signal ?? `exit code ${code}`}. ${stderrTail.replace(/\p{C}+/gu, ' ')}`.trim(),
+            `The program exited with ${signal ?? `exit code ${code}`}. ${stderrTail.replace(/\p{C}+/gu, ' ')}`.trim(),
           ),
     )
   })
@@ -81,7 +81,7 @@ export function deliver(target: NewReceiver['target'], message: string, stop: Ab
   return new Promise((resolve) => {
     let cancel = (): void => undefined
     const abortAttempt = (): void => {
-      done(notDelivered(`There was no answer within ${DELIVERY_TIMEOUT_MS / 1000} s.`))
+      done(notDelivered(`There was no response within ${DELIVERY_TIMEOUT_MS / 1000} s.`))
       cancel()
     }
     const done = (delivery: Delivery): void => {

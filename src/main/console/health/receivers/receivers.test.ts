@@ -197,7 +197,7 @@ describe('a webhook', () => {
     } = receiversOf()
     const added = await handlers['receivers.add']({ clusterId: null, target })
     const tested = await handlers['receivers.test']({ receiverId: added.ok ? added.value.id : '' })
-    expect([got.map(({ path }) => path), failures]).toEqual([['/s3cret'], ['The server answered with status 307.']])
+    expect([got.map(({ path }) => path), failures]).toEqual([['/s3cret'], ['The server responded with status 307.']])
     expect(JSON.stringify([tested, [...files], handlers['receivers.list']()])).not.toContain('s3cret')
     expect(
       (await handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url: 'file:///etc/passwd' } })).ok,
@@ -225,7 +225,7 @@ describe('a command', () => {
   test('reads the message as data, and no shell reads its arguments', async () => {
     const hostile = '$(exit 1); `reboot` "'
     expect(await run(hostile, 'grep', '-qxF', hostile)).toBe('done')
-    expect(await run('other', 'grep', '-qxF', hostile)).toBe('The program ended with exit code 1.')
+    expect(await run('other', 'grep', '-qxF', hostile)).toBe('The program exited with exit code 1.')
   })
 
   test('that is missing, does not read or hangs harms nothing', async () => {
@@ -234,6 +234,6 @@ describe('a command', () => {
     vi.useFakeTimers()
     const hanging = run('', 'sleep', '600')
     vi.advanceTimersByTime(DELIVERY_TIMEOUT_MS)
-    expect(await hanging).toBe('There was no answer within 10 s.')
+    expect(await hanging).toBe('There was no response within 10 s.')
   })
 })

@@ -133,7 +133,7 @@ export class Receivers {
     if (clusterId !== null && this.ports.nameOf(clusterId) === null)
       return fail('not-found', 'There is no such cluster.', 'It may have been removed.')
     if (this.all.length >= RECEIVER_LIMITS.receiversMax)
-      return fail('too-large', `There are ${RECEIVER_LIMITS.receiversMax} receivers already.`, 'Remove one first.')
+      return fail('too-large', `There are already ${RECEIVER_LIMITS.receiversMax} receivers.`, 'Remove one first.')
     const added = this.open({ id: randomBytes(4).toString('hex'), clusterId, alerts: [], ...named.value })
     const saved = this.save([...this.all, added])
     if (this.alerts !== null) this.sync(this.alerts)
@@ -145,7 +145,7 @@ export class Receivers {
   ): Promise<Result<Pick<StoredReceiver, 'name' | 'target'>, 'invalid-input'>> {
     const url = URL.canParse(text) ? new URL(text) : null
     if (url === null || !['http:', 'https:'].includes(url.protocol))
-      return fail('invalid-input', 'This is no address of a webhook.', 'Begin it with https:// or http://.')
+      return fail('invalid-input', 'This is not a webhook URL.', 'Begin it with https:// or http://.')
     const sealed = await this.ports.secrets.seal(url.href)
     if (sealed === null && url.username + url.password + url.search !== '') {
       return fail(
@@ -188,7 +188,7 @@ export class Receivers {
     if (target.kind === 'command' || !target.isSealed) return deliver(target, message, stop)
     const url = await this.ports.secrets.unseal(target.url).catch(() => null)
     return url === null
-      ? notDelivered('The secret store does not open the address.')
+      ? notDelivered('The secret store cannot decrypt the address.')
       : deliver({ kind: 'webhook', url }, message, stop)
   }
 

@@ -69,7 +69,7 @@ function wrapChildProcess(child: Child, name: string, log: { warn(text: string):
       )
       // 'close', not 'exit': the last messages have been read by then.
       child.once('close', (code, signal) => {
-        if (code !== 0 && signal === null && stderr) log.warn(`${name} ended with exit code ${code}: ${stderr.trim()}`)
+        if (code !== 0 && signal === null && stderr) log.warn(`${name} exited with exit code ${code}: ${stderr.trim()}`)
         onExit({ code, signal })
       })
     },

@@ -75,7 +75,7 @@ export function localFolder(directory: string): Folder {
         return fail(
           'start-failed',
           `${directory} could not be removed (${codeOf(error)}).`,
-          'Check that nothing else uses the folder and that it belongs to you, then delete it again.',
+          'Check that nothing else uses the directory and that it belongs to you, then delete it again.',
         )
       }
     },
@@ -106,6 +106,6 @@ function writeFailure(error: unknown, directory: string): { readonly ok: false; 
   return fail(
     'start-failed',
     `${directory} could not be written (${code}).`,
-    'Check that the folder belongs to you and is not read-only.',
+    'Check that the directory belongs to you and is not read-only.',
   )
 }

@@ -61,7 +61,7 @@ export function localHost({ directory, fork, parse, log }: LocalHostOptions): Ho
       const { pid } = forked.value
       const agent = new LocalAgent(forked.value, (message) => {
         const parsed = parse(message)
-        if (parsed === null) log.warn(`${name} sent a message that is not of the protocol.`)
+        if (parsed === null) log.warn(`${name} sent an invalid message.`)
         return parsed
       })
       reaper.add(pid)
@@ -117,6 +117,6 @@ class LocalAgent implements Agent {
     } catch {
       // The process has just exited; its exit event is still pending.
     }
-    return fail('wrong-state', 'The process has just ended.')
+    return fail('wrong-state', 'The process has just exited.')
   }
 }

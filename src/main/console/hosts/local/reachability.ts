@@ -10,8 +10,8 @@ const HOLD_MS = 15_000
 
 const ERROR_REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'refused',
-  EHOSTUNREACH: 'there is no way to it',
-  ENETUNREACH: 'there is no way to it',
+  EHOSTUNREACH: 'there is no route to it',
+  ENETUNREACH: 'there is no route to it',
 }
 
 /** A single connection can be slow on a busy machine, so the fastest of several counts. */
@@ -36,7 +36,7 @@ const connectOnce = (host: string, port: number): Promise<string | null> =>
       socket.destroy()
       resolve(why)
     }
-    const timer = setTimeout(() => end(`no answer within ${CONNECT_TIMEOUT_MS / 1000} s`), CONNECT_TIMEOUT_MS)
+    const timer = setTimeout(() => end(`no response within ${CONNECT_TIMEOUT_MS / 1000} s`), CONNECT_TIMEOUT_MS)
     socket
       .once('connect', () => end(null))
       .once('error', ({ code = 'failed' }: NodeJS.ErrnoException) => end(ERROR_REASONS[code] ?? code))

@@ -69,7 +69,7 @@ export function createReaper(log: { warn(text: string): void }): Reaper {
       restarts += 1
       if (restarts > RESTARTS_MAX)
         return log.warn(
-          'The process that ends left-over nodes keeps failing. Nodes that are paused may outlive the console.',
+          'The process that stops orphaned nodes keeps failing. Nodes that are paused may outlive the console.',
         )
       start()
       for (const pid of pids) send(`add ${pid}`)

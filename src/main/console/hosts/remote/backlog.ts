@@ -121,7 +121,7 @@ export class Backlog {
     if (this.isWaiting)
       return nowMs - this.polledAtMs < BACKLOG_LIMITS.askEveryMs
         ? undefined
-        : this.add(failedObservation('timeout', 'The process did not answer on its own host.'))
+        : this.add(failedObservation('timeout', 'The process did not respond on its own host.'))
     this.isWaiting = true
     this.polledAtMs = nowMs
     void this.request().then((reply) => {
@@ -146,7 +146,7 @@ export class Backlog {
 const exitObservation = ({ code, signal }: AgentExit): NodeObservation =>
   code === 0
     ? failedObservation('stopped', 'The process was stopped.')
-    : failedObservation('ended', `The process ended (${signal ?? `exit code ${code ?? 'unknown'}`}).`)
+    : failedObservation('ended', `The process exited (${signal ?? `exit code ${code ?? 'unknown'}`}).`)
 
 /** Fetches a page from the host daemon. Resolves with null if the request fails. */
 export type FetchPage = (afterMs: number) => Promise<BacklogPage | null>

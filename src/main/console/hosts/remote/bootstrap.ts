@@ -94,8 +94,7 @@ async function installProgram(folder: string, { files }: BootstrapRequest): Prom
     send({ kind: 'send' })
     for (const { name, bytes, sha256 } of files) {
       const content = await readInput(() => bytes)
-      if (hashOf(content) !== sha256)
-        throw new BootstrapError('agent-changed', `${name} did not arrive as it was sent.`)
+      if (hashOf(content) !== sha256) throw new BootstrapError('agent-changed', `${name} was corrupted in transfer.`)
       const file = openSync(path.join(next, name), 'wx', 0o600)
       for (let at = 0; at < content.length;) at += writeSync(file, content, at)
       fsyncSync(file)
@@ -113,7 +112,7 @@ function checkProgram(folder: string, { files }: BootstrapRequest): void {
   for (const { name, sha256 } of files) {
     const file = path.join(folder, name)
     if (!existsSync(file) || hashOf(readFileSync(file)) !== sha256)
-      throw new BootstrapError('agent-changed', `${file} is not what Quorate put there. It was not started.`)
+      throw new BootstrapError('agent-changed', `${file} differs from what Quorate installed. It was not started.`)
   }
 }
 
@@ -148,7 +147,7 @@ async function connectOrStartDaemon(root: string, program: string): Promise<Sock
   }
   throw new BootstrapError(
     'start-failed',
-    `The keeper did not start: ${readFileSync(REMOTE_PATHS.log, 'utf8').slice(-500).trim() || 'it said nothing'}`,
+    `The host daemon did not start: ${readFileSync(REMOTE_PATHS.log, 'utf8').slice(-500).trim() || 'it gave no output'}`,
   )
 }
 

@@ -63,8 +63,8 @@ export interface DaemonConnection {
 const HINTS: Readonly<Record<Exclude<BootstrapErrorCode, 'start-failed'>, string>> = {
   'no-node': 'Install Node 20 or newer there.',
   'node-too-old': 'Install Node 20 or newer there.',
-  'no-space': 'Free some space in the home folder there.',
-  'read-only': 'The home folder there has to be writable for its user.',
+  'no-space': 'Free some space in the home directory there.',
+  'read-only': 'The home directory there has to be writable for its user.',
   'agent-changed': CHANGED_HINT,
 }
 
@@ -119,7 +119,7 @@ async function runBootstrap(
         return bootstrapFailure(
           stream,
           reported.kind === 'failed' ? reported.code : '',
-          reported.kind === 'failed' ? reported.text : 'It asked for the same program again.',
+          reported.kind === 'failed' ? reported.text : 'It requested the same binary again.',
         )
     }
   } catch (error) {
@@ -128,7 +128,7 @@ async function runBootstrap(
     return bootstrapFailure(
       stream,
       'start-failed',
-      `Quorate could not start there. ${stderrTail().trim() || 'The host said nothing.'}`,
+      `Quorate could not start there. ${stderrTail().trim() || 'The host gave no output.'}`,
     )
   } finally {
     clearTimeout(timer)
@@ -141,6 +141,6 @@ function bootstrapFailure(stream: Duplex, reported: string, text: string): Resul
   const code = (Object.keys(HINTS) as (keyof typeof HINTS)[]).find((each) => each === reported)
   const message = String(text).slice(0, ERROR_CHARACTERS_MAX)
   return code === undefined
-    ? fail('start-failed', message, 'Log in there with ssh and look at ~/.quorate.')
+    ? fail('start-failed', message, 'Log in there with ssh and check ~/.quorate.')
     : fail(code, message, HINTS[code])
 }

@@ -41,7 +41,12 @@ export class DaemonRoute implements Route {
   }
 
   private failure(): Failure {
-    return this.client?.failure ?? { code: 'not-reached', message: `Quorate's keeper on ${this.host} does not answer.` }
+    return (
+      this.client?.failure ?? {
+        code: 'not-reached',
+        message: `Quorate's host daemon on ${this.host} is not responding.`,
+      }
+    )
   }
 
   private responds(): Promise<boolean> {

@@ -131,7 +131,7 @@ export class HostDaemon {
   private async start(name: string, program: string, onlyLooks: boolean): Promise<Result<StartedAgent, HostCode>> {
     let starting = this.starting.get(name)
     const known = this.running.get(name)
-    if (known === undefined && onlyLooks) return fail('start-failed', 'The process has just ended.')
+    if (known === undefined && onlyLooks) return fail('start-failed', 'The process has just exited.')
     if (known !== undefined) {
       // An earlier console may have paused it.
       if (!onlyLooks) void known.agent.signal('SIGCONT')
@@ -231,4 +231,4 @@ export class HostDaemon {
   }
 }
 
-const processExited = () => fail('wrong-state', 'The process has just ended.')
+const processExited = () => fail('wrong-state', 'The process has just exited.')

@@ -114,7 +114,7 @@ it('a command whose link is lost has an unknown outcome, and is not sent again',
   const killed = agent.signal('SIGKILL')
   expect(link.sent.slice(-2)).toMatchObject([{ name: 'agent.tell' }, { name: 'agent.signal' }])
   link.destroy()
-  expect(await killed).toMatchObject({ error: { hint: 'It is not known whether the request took effect.' } })
+  expect(await killed).toMatchObject({ error: { hint: 'It is unknown whether the request took effect.' } })
   expect(heard).toMatchObject([{ kind: 'control-outcome', outcome: { kind: 'unknown' } }])
   host.retry()
   await settled()
@@ -246,7 +246,7 @@ it('a keeper that does not check programs is asked to start none that the entran
   const link = new Link()
   const changed = {
     ok: false,
-    error: { code: 'agent-changed', message: 'agent.js is not what Quorate put there.' },
+    error: { code: 'agent-changed', message: 'agent.js differs from what Quorate installed.' },
   } as const
   const entrances = [ok(daemonChannel(link)), changed]
   const host = new RemoteHost({

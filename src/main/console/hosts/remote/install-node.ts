@@ -48,27 +48,31 @@ export async function installNode(
   if (wanted === null)
     return {
       ok: false,
-      error: { ...cause, message: `${cause.message} None that Quorate has runs there (${system}, ${library}).` },
+      error: { ...cause, message: `${cause.message} Quorate has no build that runs there (${system}, ${library}).` },
     }
   if (home === 'noexec')
     return fail(
       cause.code,
-      `${cause.message} Programs in the home folder may not run.`,
-      'Install Node 20 or newer there, or mount the folder without noexec.',
+      `${cause.message} Programs in the home directory may not run.`,
+      'Install Node 20 or newer there, or mount the directory without noexec.',
     )
   if (/^unwritable.*(Read-only|denied)/.test(home))
     return fail(
       'read-only',
-      `${cause.message} None can be put there.`,
-      'The home folder there has to be writable for its user.',
+      `${cause.message} None can be installed there.`,
+      'The home directory there has to be writable for its user.',
     )
-  const read = await readNode(wanted, () => onProgress(`${cause.message} ${wanted.name} is fetched.`, 0), nodeFile)
+  const read = await readNode(
+    wanted,
+    () => onProgress(`${cause.message} ${wanted.name} is being downloaded.`, 0),
+    nodeFile,
+  )
   if (!read.ok) return fail(cause.code, `${cause.message} ${read.error.message}`, read.error.hint)
   const node = read.value
   const content = await promisify(gzip)(node, { level: constants.Z_BEST_SPEED })
   const reportShare = (share: number): void =>
     onProgress(
-      `${cause.message} It gets Node ${wanted.version}: ${Math.ceil(content.length / MEGABYTE)} MB are sent.`,
+      `${cause.message} Installing Node ${wanted.version}: uploading ${Math.ceil(content.length / MEGABYTE)} MB.`,
       share,
     )
   reportShare(0)
@@ -82,10 +86,14 @@ export async function installNode(
   if (!uploaded.ok || uploaded.value.lines[0] === 'done') return uploaded.ok ? ok(null) : uploaded
   const { stderr } = uploaded.value
   if (/space|quota/i.test(stderr))
-    return fail('no-space', `There is no room for Node: ${stderr}`, 'Free some space in the home folder there.')
+    return fail(
+      'no-space',
+      `There is not enough space for Node: ${stderr}`,
+      'Free some space in the home directory there.',
+    )
   return fail(
     'start-failed',
-    `Node could not be put there: ${stderr || 'it arrived damaged or does not start'}.`,
+    `Node could not be installed there: ${stderr || 'it arrived damaged or does not start'}.`,
     'Install Node 20 or newer there.',
   )
 }
@@ -131,8 +139,8 @@ async function runScript(
   } catch {
     return fail(
       'start-failed',
-      `The host ended in the middle. ${stderr().trim()}`,
-      'Try again. If it stays like that, install Node 20 or newer there.',
+      `The host closed the session before it finished. ${stderr().trim()}`,
+      'Try again. If the error persists, install Node 20 or newer there.',
     )
   } finally {
     clearTimeout(timer)

@@ -13,7 +13,7 @@ import { REMOTE_PATHS } from './paths'
 export const VERSION_CHARACTERS = 16
 export const PROGRAM_FILES = [REMOTE_PATHS.keeper, REMOTE_PATHS.agent] as const
 export const CHANGED_HINT =
-  'If nobody you know changed it, find out who did. Then remove the folder that holds it, and try again.'
+  'If nobody you know changed it, find out who did. Then remove the directory that holds it, and try again.'
 
 /** Computes the version from the hashes of `PROGRAM_FILES`, in that order. */
 export const versionOf = (hashes: readonly string[]): string =>
@@ -31,7 +31,7 @@ function hashOf(file: string): Promise<string> {
 /** Verifies a program version under `root`, and the `node` executable if a console installed it. */
 export async function checkProgram(root: string, version: string, node: string): Promise<Result<null, 'start-failed'>> {
   const changed = (location: string) =>
-    fail('start-failed', `${location} is not what Quorate put there. It was not started.`, CHANGED_HINT)
+    fail('start-failed', `${location} differs from what Quorate installed. It was not started.`, CHANGED_HINT)
   const nodeFolder = path.dirname(node)
   const isInstalledByQuorate = path.dirname(nodeFolder) === path.join(root, REMOTE_PATHS.node)
   if (isInstalledByQuorate && (await hashOf(node)).slice(0, VERSION_CHARACTERS) !== path.basename(nodeFolder))

@@ -127,5 +127,5 @@ async function main(): Promise<void> {
 process.on('SIGHUP', () => {
   /* the session that started the daemon has ended */
 })
-process.on('uncaughtException', (error) => write(`An error that nothing expected: ${error.stack ?? error.message}`))
+process.on('uncaughtException', (error) => write(`Unexpected error: ${error.stack ?? error.message}`))
 await main()

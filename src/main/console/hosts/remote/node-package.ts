@@ -66,7 +66,7 @@ const notFetched = (wanted: NodePackage, message: string): BinaryResult =>
   fail(
     'not-fetched',
     message,
-    `Name a copy of ${releaseOf(wanted)}.tar.gz in Settings or with --node-file, or install Node 20 or newer on the host.`,
+    `Specify a copy of ${releaseOf(wanted)}.tar.gz in Settings or with --node-file, or install Node 20 or newer on the host.`,
   )
 
 /** Returns the Node binary. `onFetch` is called before a download. */
@@ -94,7 +94,7 @@ const fromCheckout = async ({ name }: NodePackage): Promise<Buffer> =>
 /** Reads the binary from an npm or nodejs.org archive, or from a bare executable. Extracts in memory only. */
 async function readBinary(file: string): Promise<Buffer> {
   const found = await stat(file)
-  if (!found.isFile() || found.size > BYTES_MAX) throw new Error('This is no Node.')
+  if (!found.isFile() || found.size > BYTES_MAX) throw new Error('This is not a Node binary.')
   if (!/\.(tgz|tar\.[gx]z)$/.test(file)) return readFile(file)
   const tar = async (...args: string[]): Promise<Buffer> =>
     (await promisify(execFile)('tar', args, { encoding: 'buffer', maxBuffer: BYTES_MAX, timeout: FETCH_TIMEOUT_MS }))

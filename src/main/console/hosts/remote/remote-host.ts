@@ -79,8 +79,8 @@ const daemonEventSchema: v.GenericSchema<unknown, HostDaemonEvent> = v.variant('
 const DAEMON_TOO_OLD: FromAgent = {
   kind: 'failed',
   code: 'bad-start',
-  message: 'An older Quorate keeps the members on this host, and it knows no shards.',
-  hint: 'Stop the clusters on this host and close their consoles. After a minute its keeper has ended: start them again.',
+  message: 'An older Quorate manages the members on this host, and it does not support shards.',
+  hint: 'Stop the clusters on this host and close their consoles. After a minute its host daemon has exited: start them again.',
 }
 const startedSchema = v.object({
   pid: count,
@@ -230,7 +230,7 @@ export class RemoteHost implements Host {
     }
     return remaining().length === 0
       ? ok(null)
-      : this.unreachable({ code: 'unreachable', message: 'a process there did not end.' })
+      : this.unreachable({ code: 'unreachable', message: 'a process there did not exit.' })
   }
 
   private async startOrAdopt(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
@@ -334,7 +334,7 @@ export class RemoteHost implements Host {
     schema: v.GenericSchema<unknown, Output>,
   ): Promise<Result<Output, HostCode>> {
     if (performance.now() < this.quarantinedUntilMs)
-      return this.unreachable({ code: 'internal', message: 'its keeper says what cannot be read.' })
+      return this.unreachable({ code: 'internal', message: 'its host daemon sent an invalid response.' })
     const client = this.ensureClient()
     if (client.state !== 'connected') {
       const reached = await this.lastConnectResult
@@ -348,7 +348,7 @@ export class RemoteHost implements Host {
     const parsed = v.safeParse(schema, response.value, { abortEarly: true })
     return parsed.success
       ? ok(parsed.output)
-      : this.unreachable({ code: 'internal', message: 'its keeper answered something else than was asked.' })
+      : this.unreachable({ code: 'internal', message: 'its host daemon sent an unexpected response.' })
   }
 
   private unreachable({ code, message, hint }: Failure): Result<never, HostAccessCode> {
@@ -366,7 +366,7 @@ export class RemoteHost implements Host {
     this.invalidEvents = 0
     this.quarantinedUntilMs = performance.now() + QUARANTINE_MS
     this.options.log.warn(
-      `The keeper on ${this.name} says what cannot be read. It is asked again in ${QUARANTINE_MS / 1000} s.`,
+      `The host daemon on ${this.name} sent an invalid response. Retrying in ${QUARANTINE_MS / 1000} s.`,
     )
     this.close()
   }
@@ -409,7 +409,7 @@ export class RemoteHost implements Host {
     for (const [name, agent] of [...this.agents]) {
       if (running.some((each) => each.name === name && each.pid === agent.pid)) continue
       const result = ended.find((each) => each.name === name && each.pid === agent.pid)
-      const why = wasRestarted ? `${this.name} was restarted.` : `All processes of Quorate on ${this.name} ended.`
+      const why = wasRestarted ? `${this.name} was restarted.` : `All processes of Quorate on ${this.name} exited.`
       this.ended(name, agent, result ?? { code: null, signal: null, why })
     }
   }

@@ -50,4 +50,4 @@ export const rebootReason = (record: StartRecord | null, host: Host, bootId: str
 export const exitReason = (ended: EndedAgent | undefined, host: Host): string | null =>
   ended?.code === 0
     ? null
-    : `Its process on ${host.name} has ended${ended === undefined ? '' : ` (${ended.signal ?? `exit code ${ended.code}`})`}.`
+    : `Its process on ${host.name} has exited${ended === undefined ? '' : ` (${ended.signal ?? `exit code ${ended.code}`})`}.`

@@ -122,14 +122,10 @@ function watchPlan(cluster: Cluster, { planId, replicas }: ShardOperationData): 
   return async (isCancelling) => {
     const { observations } = await cluster.refresh()
     if (cluster.phase !== 'running')
-      return fail(
-        'wrong-state',
-        'The cluster was stopped meanwhile.',
-        'Start it, and the members go on with the change.',
-      )
+      return fail('wrong-state', 'The cluster was stopped meanwhile.', 'Start it, and the members resume the change.')
     const placement = placementIn(observations)
     if ((currentTable(observations)?.plan.id ?? planId) < planId)
-      return fail('unknown-outcome', 'The change is not in the table of slots.', 'Ask for it again.')
+      return fail('unknown-outcome', 'The change is not in the slot table.', 'Request it again.')
     if (placement === null || placement.table.plan.id < planId)
       return ok({ slots: 0, slotsMoved: 0, groupsLeft: [], leftMs: null, waitsFor: { group: CONFIGURATION_GROUP } })
     const { table } = placement
@@ -162,7 +158,7 @@ function watchPlan(cluster: Cluster, { planId, replicas }: ShardOperationData): 
     )
     if (blocker)
       return hasTimedOut(blocker)
-        ? fail('not-caught-up', blocker.text, 'Bring the members back. The group then goes on by itself.')
+        ? fail('not-caught-up', blocker.text, 'Bring the members back. The group then resumes automatically.')
         : ok(progress)
     // The change succeeds even if a preferred leader cannot lead.
     leadersDueMs ??= performance.now() + (table.plan.kind === 'balance' ? MANAGED_LIMITS.spreadLeadersTimeoutMs : 0)

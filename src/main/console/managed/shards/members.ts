@@ -36,7 +36,7 @@ export async function changeShardMembers(
   if (change.kind === 'promote' || (change.kind === 'add' && (change.member ?? 'voter') !== 'voter')) {
     return fail(
       'protocol-unsupported',
-      'A sharded cluster chooses its voters and learners by itself, and has no witnesses.',
+      'A sharded cluster chooses its voters and learners automatically, and has no witnesses.',
       'Add an ordinary member. `quorate cluster shards NAME balance` gives it replicas.',
     )
   }
@@ -63,7 +63,7 @@ export async function changeShardMembers(
   if (change.kind === 'remove' && respondingNodes(observations).filter((each) => each !== old).length < REPLICAS) {
     return fail(
       'group-refused',
-      `Fewer than ${REPLICAS} other nodes answer, and every group needs ${REPLICAS}.`,
+      `Fewer than ${REPLICAS} other nodes respond, and every group needs ${REPLICAS}.`,
       'Bring the others back, or replace them first.',
     )
   }
@@ -142,7 +142,7 @@ function catchUpStep(cluster: Cluster, nodeId: string): OperationStep['run'] {
     return fail(
       'not-caught-up',
       `${nodeId} has not caught up, and has no replicas.`,
-      `Look at what it says, and at its links. Then remove ${nodeId} and ask again.`,
+      `Check its status and its links. Then remove ${nodeId} and try again.`,
     )
   }
 }

@@ -167,7 +167,7 @@ function refusalOf(
   if (unresponsive !== undefined)
     return fail(
       'wrong-state',
-      `${unresponsive} does not answer, and would get replicas.`,
+      `${unresponsive} is not responding, and would get replicas.`,
       'Bring it back, replace it or remove it first.',
     ).error
   const mayLead = leaders.filter(({ to }) => respondingNodes(observations).includes(to))

@@ -45,8 +45,8 @@ export function slotProgress(): (placement: PlacementObservation, nowMs: number)
 const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, string>> = {
   'no-space': 'Free space on the members of the target.',
   'too-fast': 'Lower the rate of writes to these slots.',
-  differs: 'Look at the disks of both groups.',
-  'group-lost': 'Look at the groups.',
+  differs: 'Check the disks of both groups.',
+  'group-lost': 'Check the groups.',
 }
 
 /** Returns the outcome of a plan whose moves have all finished. */
@@ -59,8 +59,8 @@ export function planOutcome(table: ShardTable): Result<'done' | 'cancelled', 'ta
   const moved = `${slotsOf(moves.filter(({ state }) => state === 'done'))} of ${slotsOf(moves)} slots have moved.`
   return fail(
     'taken-back',
-    `The move from group ${from} to group ${to} was taken back: ${ENGLISH_MESSAGES[`shards.failure.${failure}`]}. ${moved}`,
-    `${ADVICE[failure]} Then go on with --continue.`,
+    `The move from group ${from} to group ${to} was rolled back: ${ENGLISH_MESSAGES[`shards.failure.${failure}`]}. ${moved}`,
+    `${ADVICE[failure]} Then resume with --continue.`,
   )
 }
 
@@ -82,7 +82,7 @@ export function blockerOf(
   const unresponsive = wanted.find((each) => !group.voters.includes(each) && !responding.includes(each))
   return unresponsive === undefined
     ? { text: `${name} has not copied its data to ${wanted.join(', ')}.`, isStuck: false }
-    : { text: `${name} waits for ${unresponsive}, which does not answer.`, isStuck: true }
+    : { text: `${name} waits for ${unresponsive}, which is not responding.`, isStuck: true }
 }
 
 /** Returns a function that reports true once the same blocker has lasted too long. */

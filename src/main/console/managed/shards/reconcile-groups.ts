@@ -65,11 +65,11 @@ export function groupReconciler(
   return async () => {
     const { observations } = await cluster.refresh()
     if (cluster.phase !== 'running')
-      return fail('wrong-state', 'The cluster was stopped meanwhile.', 'Start it, then ask for the change again.')
+      return fail('wrong-state', 'The cluster was stopped meanwhile.', 'Start it, then request the change again.')
     const blocker =
       (await moveReplicas(cluster, observations, options)) ?? (await chooseVoters(cluster, observations, options))
     return blocker !== null && hasTimedOut(blocker)
-      ? fail('unknown-outcome', blocker.text, 'Bring the members back, then ask for the change again.')
+      ? fail('unknown-outcome', blocker.text, 'Bring the members back, then request the change again.')
       : ok(blocker === null)
   }
 }
@@ -84,13 +84,13 @@ async function moveReplicas(
 ): Promise<Blocker | null> {
   const [table, responding] = [placementIn(observations)?.table, respondingNodes(observations)]
   const nodes = remainingNodes(cluster, options).filter(({ id }) => responding.includes(id))
-  if (table === undefined || nodes.length === 0) return { text: 'No member answers.', isStuck: true }
+  if (table === undefined || nodes.length === 0) return { text: 'No member is responding.', isStuck: true }
   const { version } = table
   const groups = reassignGroups(table.groups, nodes, options)
   if (groups.length > 0) {
     // A briefly slow member must not cost a group its third replica.
     if (options.isForced !== true && options.by === undefined && nodes.length < REPLICAS)
-      return { text: `Fewer than ${REPLICAS} of the other nodes answer.`, isStuck: true }
+      return { text: `Fewer than ${REPLICAS} of the other nodes respond.`, isStuck: true }
     const isGone = (entry: ShardEntry): boolean =>
       groupOfEntry(observations, entry).observations.length === 0 &&
       entry.members.some((id) => options.leaving.includes(id))

@@ -66,7 +66,7 @@ type Code = LifecycleCode | 'no-leader' | 'still-quorate' | 'wrong-state' | 'unk
 export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLosses, Code>> {
   const observations = await stableObservations(cluster)
   if (placementIn(observations) === null)
-    return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
+    return fail('no-leader', 'No responding member can be used for recovery.', 'Start one of them first.')
   const [losses, withoutQuorum] = [
     lossesIn(observations),
     groupsWithoutQuorum(observations).filter(({ observations }) => observations.length > 0),
@@ -74,7 +74,7 @@ export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLo
   if (losses.groups.length === 0 && cluster.lost.length === 0) {
     return fail(
       'still-quorate',
-      'No group has lost its majority: enough members of each one answer.',
+      'No group has lost its majority: enough members of each one respond.',
       'Change the members in the ordinary way, or heal the links.',
     )
   }
@@ -91,15 +91,15 @@ export async function recoverGroups(cluster: Cluster): Promise<Result<RecoveryLo
   if (stillLeaderless !== undefined)
     return fail(
       'unknown-outcome',
-      `${groupLabel(stillLeaderless.id)} was told to go on, and has no leader yet.`,
-      'Heal cut links and let all that are left answer. Then repeat this.',
+      `${groupLabel(stillLeaderless.id)} was told to recover, and has no leader yet.`,
+      'Heal cut links and make sure that all remaining members respond. Then repeat this.',
     )
   const skipped = mayMissIds ? await withRetries(() => sendChange(cluster, { kind: 'skip-ids' })) : ok(null)
   if (!skipped.ok)
     return fail(
       'unknown-outcome',
-      `The recovered table takes no changes yet. ${skipped.error.message}`,
-      'Let all that are left answer. Then repeat this.',
+      `The recovered table accepts no changes yet. ${skipped.error.message}`,
+      'Make sure that all remaining members respond. Then repeat this.',
     )
   const regroup = groupReconciler(cluster, { leaving: lost, isForced: true })
   for (let done = await regroup(); !done.ok || !done.value; done = await regroup()) if (!done.ok) return done
@@ -144,7 +144,7 @@ async function forceGroups(
   )
   for (const [at, nodeId] of [...new Set(starts.map((each) => each.nodeId))].entries()) {
     const [node, own] = [
-      present(cluster.node(nodeId), 'a node that answers'),
+      present(cluster.node(nodeId), 'a node that responds'),
       starts.flatMap((each) => (each.nodeId === nodeId ? [each.start] : [])),
     ]
     const forced = own.find(({ group }) => group === CONFIGURATION_GROUP) ?? null

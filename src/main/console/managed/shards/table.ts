@@ -50,7 +50,7 @@ export function placementOf(
   if (file.shards === undefined) {
     return fail(
       'not-sharded',
-      'This cluster was made without --shards, so it keeps its one group.',
+      'This cluster was created without --shards, so it keeps its one group.',
       `Create a cluster with --shards (1 to ${GROUPS_MAX}), and copy the data there. With --shards 1 it can grow later.`,
     )
   }
@@ -58,7 +58,7 @@ export function placementOf(
   return placement === null
     ? fail(
         'no-table',
-        'No member answers, so the table of slots is not known.',
+        'No member responds, so the slot table is unknown.',
         phase === 'running' ? 'Bring a member back.' : 'Start the cluster.',
       )
     : ok(placement)

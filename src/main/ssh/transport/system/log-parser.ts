@@ -72,7 +72,7 @@ export class SshLogParser {
       /^debug1: Remote protocol version/,
       () => {
         this.connected()
-        this.reportStep('greeting', 'An SSH server answered.', 'key-exchange')
+        this.reportStep('greeting', 'An SSH server responded.', 'key-exchange')
       },
     ],
     [/^debug1: kex: algorithm: (\S+)/, (kex) => (this.negotiated = { ...this.negotiated, kex })],
@@ -189,14 +189,14 @@ export class SshLogParser {
         ok: false,
         code: null,
         text: `Weak, but your ssh allows it: ${weak}.`,
-        hint: 'Update the SSH server on that host, then take what allows it out of your SSH configuration.',
+        hint: 'Update the SSH server on that host, then remove the setting that allows it from your SSH configuration.',
       })
   }
 
   private connected(): void {
     const { address, port } = this.options.settings
     if (this.stage === 'connection')
-      this.reportStep('connection', `${address} port ${port} answered the system's ssh.`, 'greeting')
+      this.reportStep('connection', `${address} port ${port} responded to the system's ssh.`, 'greeting')
   }
 
   private unusable(reason: string): void {
@@ -255,14 +255,14 @@ export class SshLogParser {
     if (has(/configuration option|Bad owner/))
       return {
         code: 'ssh-failed',
-        message: `ssh did not take your configuration: ${reason}.`,
+        message: `ssh did not accept your configuration: ${reason}.`,
         hint: `Correct it until \`ssh ${settings.name}\` works.`,
       }
     if (this.stage === 'greeting') return notAnSshServer(settings, reason)
     return this.stage === 'connection'
       ? {
           code: 'not-reached',
-          message: `${settings.name} was not reached: ${reason}.`,
+          message: `${settings.name} is unreachable: ${reason}.`,
           hint: `Check that it runs, and that \`ssh ${settings.name}\` works.`,
         }
       : connectionBroken(settings, reason)
@@ -280,7 +280,7 @@ export class SshLogParser {
     return {
       host: jump.name,
       code,
-      message: `${jump.name} was not reached: ${reason}.`,
+      message: `${jump.name} is unreachable: ${reason}.`,
       hint: `Check that it runs, and that \`ssh ${jump.name}\` works.`,
     }
   }

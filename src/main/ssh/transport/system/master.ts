@@ -117,8 +117,8 @@ export function connectBySystemSsh(options: SystemSshOptions): Promise<ConnectRe
       resolve(
         fail(
           'no-socket-files',
-          `No socket file can be made: ${(error as Error).message}.`,
-          'Make room in the folder for temporary files, or name another one in TMPDIR.',
+          `No socket file can be created: ${(error as Error).message}.`,
+          'Free space in the temporary directory, or set TMPDIR to another one.',
         ),
       )
     }

@@ -17,7 +17,7 @@ export const CHARTS: NonNullable<EngineDescription['metrics']> = [
     translations: {
       en: {
         title: 'Entries to apply',
-        help: 'Committed minus applied proposals; above 5,000 a member refuses writes.',
+        help: 'Committed minus applied proposals; above 5,000 a member rejects writes.',
       },
       'zh-CN': { title: '待应用条目', help: '已提交与已应用的提案数之差；超过 5,000 时成员会拒绝写入。' },
     },

@@ -175,7 +175,7 @@ function parse<Schema extends v.GenericSchema>(
 function invalidResponseError(reason: string): ServiceError {
   return Object.assign(new Error(reason), {
     code: Code.UNIMPLEMENTED,
-    details: `the answer is not etcd's: ${reason}`,
+    details: `the response is not etcd's: ${reason}`,
     metadata: new Metadata(),
   })
 }

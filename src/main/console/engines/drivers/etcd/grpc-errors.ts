@@ -26,7 +26,7 @@ export function statusAuthFailureOf(error: ServiceError, hasPassword: boolean): 
 
 /** Returns the error for a rejected Status call when /metrics is not available as a fallback. */
 export function statusUnavailableError(endpoint: string, authFailure: StatusAuthFailure): ConnectionError {
-  const alternative = `name the port of /metrics with the option ${HTTP_PORT}`
+  const alternative = `set the port of /metrics with the option ${HTTP_PORT}`
   return authFailure === 'status-denied'
     ? connectionError(
         'no-rights',
@@ -39,7 +39,7 @@ export function statusUnavailableError(endpoint: string, authFailure: StatusAuth
         'unreachable',
         'unknown',
         'auth',
-        `${endpoint} answers, but gives no token: a login needs a quorum.`,
+        `${endpoint} responds, but issues no token: a login needs a quorum.`,
         `Bring the other members back, or ${alternative}.`,
       )
 }
@@ -70,16 +70,19 @@ export function classifyGrpcError(
     return rejected(`${endpoint} has no authentication enabled.`, 'Attach the cluster without user and password.')
   }
   if (code === Code.UNAUTHENTICATED || code === Code.PERMISSION_DENIED || /user name is empty/i.test(details)) {
-    return rejected(`${endpoint} refuses to answer: ${details}.`, 'Give the user and password of a monitoring user.')
+    return rejected(
+      `${endpoint} rejects the request: ${details}.`,
+      'Specify the user and password of a monitoring user.',
+    )
   }
   if (code === Code.UNIMPLEMENTED)
-    return ambiguous(wrongEngineError(endpoint, ETCD, 'it does not know the etcd v3 API'))
+    return ambiguous(wrongEngineError(endpoint, ETCD, 'it does not support the etcd v3 API'))
   if (/ECONNREFUSED/.test(details)) return definite(connectionRefusedError(endpoint))
   const failed = (message: string, hint: string): ConnectionError =>
     connectionError('unreachable', 'unknown', step, message, hint)
   if (/^etcdserver: /.test(details))
-    return definite(failed(`${endpoint} answers with an error: ${details}.`, 'See the log of that member.'))
+    return definite(failed(`${endpoint} responds with an error: ${details}.`, 'See the log of that member.'))
   return ambiguous(
-    failed(`The question to ${endpoint} failed: ${details || error.message}.`, 'Check that etcd runs there.'),
+    failed(`The request to ${endpoint} failed: ${details || error.message}.`, 'Check that etcd runs there.'),
   )
 }

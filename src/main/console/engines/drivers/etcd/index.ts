@@ -30,8 +30,8 @@ async function testAuthentication(
     case 'rejected':
       return { step: failedStep(endpoint, state.connectionError), connectionError: state.connectionError }
     case 'none': {
-      const text = `${endpoint} gives no token, so the password was not checked.`
-      const hint = 'A login needs a quorum, and a learner takes none. Observing goes on without a token.'
+      const text = `${endpoint} issues no token, so the password was not checked.`
+      const hint = 'A login needs a quorum, and a learner accepts none. Polling continues without a token.'
       return { step: { endpoint, step: 'auth', ok: false, code: 'unreachable', text, hint }, connectionError: null }
     }
   }
@@ -54,15 +54,15 @@ function memberListStep(endpoint: string, response: EtcdResponse): ConnectionTes
     hint,
   })
   if (isGrpcProxy(response))
-    return failed('This is a gRPC proxy, which hides the members.', 'Give the address of a member.')
+    return failed('This is a gRPC proxy, which hides the members.', 'Specify the address of a member.')
   if (response.members !== null)
     return membersStep(
       endpoint,
       response.members.map((each) => each.name || each.ID),
     )
   return failed(
-    'This member does not tell its member list.',
-    'A learner never does, and a voter may need a token. Give the addresses of the others.',
+    'This member does not report its member list.',
+    'A learner never does, and a voter may need a token. Specify the addresses of the others.',
   )
 }
 

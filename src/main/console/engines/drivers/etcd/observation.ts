@@ -36,7 +36,7 @@ function roleOf({ status, raft }: EtcdResponse): Measured<Role> {
 
 const ALARM_TEXTS: Readonly<Record<string, string>> = {
   NOSPACE:
-    'The database has reached its space quota; the cluster takes no more writes. Compact, defragment every member, then disarm the alarm.',
+    'The database has reached its space quota; the cluster accepts no more writes. Compact, defragment every member, then disarm the alarm.',
   CORRUPT: 'The data of this member differs from that of the others. Stop it and replace it.',
 }
 

@@ -19,7 +19,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Slow database commits',
         message: 'The slowest database commits of {name} take {valueMs}; the limit is {limitMs}.',
         cause: 'The disk is slow or shared, or the database is being defragmented.',
-        advice: 'Look at the flush times of the member, and at other work on its disk.',
+        advice: 'Check the flush times of the member and other work on its disk.',
       },
       'zh-CN': {
         title: '数据库提交缓慢',
@@ -40,8 +40,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Proposals fail',
         message: '{value} proposals of {name} fail each second; the limit is {limit}.',
-        cause: 'Leaders change often, or the member is cut off from the majority.',
-        advice: 'Look at the leader changes, and at the links of the member.',
+        cause: 'Leaders change often, or the member is isolated from the majority.',
+        advice: 'Check the leader changes and the links of the member.',
       },
       'zh-CN': {
         title: '提案失败',
@@ -80,10 +80,11 @@ export const RULES: readonly EngineRule[] = [
     ...QUORATE_RULE,
     translations: {
       en: {
-        title: 'Leader refuses requests',
-        message: '{name} has more than 5,000 committed entries to apply, and answers writes with "too many requests".',
+        title: 'Leader rejects requests',
+        message: '{name} has more than 5,000 committed entries to apply, and rejects writes with "too many requests".',
         cause: 'Clients write faster than the member applies, or a slow disk or an expensive request holds it up.',
-        advice: 'Reduce the load. Look for "apply request took too long" in its log, and at its backend commit times.',
+        advice:
+          'Reduce the load. Look for "apply request took too long" in its log, and check its backend commit times.',
       },
       'zh-CN': {
         title: '领导者拒绝请求',
@@ -103,7 +104,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Leader makes no progress',
         message: 'Writes wait at {name}, which has applied none for seconds.',
         cause: 'Its disk hangs, or no majority acknowledges its entries.',
-        advice: 'Look at the disk of the leader, then at the disks and links of the followers.',
+        advice: 'Check the disk of the leader, then the disks and links of the followers.',
       },
       'zh-CN': {
         title: '领导者没有进展',
@@ -123,8 +124,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Follower acknowledges nothing',
         message: '{name} has acknowledged no new entries for seconds, so it adds nothing to the quorum.',
         cause: 'Its disk hangs, or the entries of the leader do not reach it.',
-        advice:
-          'Look at the disk of its WAL, and at its link to the leader. Stop no other member until it has caught up.',
+        advice: 'Check the disk of its WAL and its link to the leader. Stop no other member until it has caught up.',
       },
       'zh-CN': {
         title: '跟随者不再确认',
@@ -144,7 +144,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Member applies too slowly',
         message: '{name} does not keep up with applying committed entries. Writes that are sent to it fail.',
         cause: 'Its disk is slow, it restores a snapshot, or an expensive request holds it up.',
-        advice: 'Send clients to the other members. Look at its backend commit times, and at its log.',
+        advice: 'Send clients to the other members. Check its backend commit times and its log.',
       },
       'zh-CN': {
         title: '成员应用过慢',
@@ -184,7 +184,7 @@ export const RULES: readonly EngineRule[] = [
     ...QUORATE_RULE,
     translations: {
       en: {
-        title: 'Alarms are not known',
+        title: 'Alarms are unknown',
         message: '{name} shows no status, and /health does not confirm that it is free of alarms.',
         cause: 'An alarm may be raised, which /health does not name in etcd 3.4, or that page cannot be read.',
         advice: 'Run etcdctl alarm list.',
@@ -206,7 +206,7 @@ export const RULES: readonly EngineRule[] = [
         message:
           'The login is accepted, but this version of etcd shows its status only to the role root. Quorate reads /metrics instead.',
         cause: 'Status takes root in 3.4.42 to 3.4.45, 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11.',
-        advice: 'Upgrade to 3.5.32 or 3.6.12, grant the role root, or switch this rule off.',
+        advice: 'Upgrade to 3.5.32 or 3.6.12, grant the role root, or disable this rule.',
       },
       'zh-CN': {
         title: '读取状态需要 root 角色',
@@ -222,10 +222,10 @@ export const RULES: readonly EngineRule[] = [
     ...NOTICE,
     translations: {
       en: {
-        title: 'No token is to be had',
+        title: 'No token available',
         message: 'Quorate gets no token from {reporters}, because a login needs a quorum. It reads /metrics instead.',
-        cause: 'etcd commits each login through Raft. This says nothing against the password.',
-        advice: 'Bring the quorum back. Quorate then logs in by itself.',
+        cause: 'etcd commits each login through Raft. This does not mean that the password is wrong.',
+        advice: 'Bring the quorum back. Quorate then logs in automatically.',
       },
       'zh-CN': {
         title: '无法获得令牌',
@@ -242,7 +242,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'No metrics',
         message:
-          '{name} does not serve its /metrics at port {detail}, so lag, quota and charts are missing. Name the port with the option http-port.',
+          '{name} does not serve its /metrics at port {detail}, so lag, quota and charts are missing. Set the port with the option http-port.',
         cause:
           'With --listen-client-http-urls the client port speaks only gRPC. A proxy or a firewall may also be in the way.',
         advice:
@@ -262,10 +262,10 @@ export const RULES: readonly EngineRule[] = [
     ...NOTICE,
     translations: {
       en: {
-        title: 'Members are not known',
-        message: '{name} does not name the other members. Give their addresses too.',
+        title: 'Members are unknown',
+        message: '{name} does not list the other members. Specify their addresses too.',
         cause: 'A learner never lists the members, and a voter may do so only with a token.',
-        advice: 'Give the addresses of all members.',
+        advice: 'Specify the addresses of all members.',
       },
       'zh-CN': {
         title: '成员未知',
@@ -281,9 +281,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'gRPC proxy in front',
-        message: '{name} is a gRPC proxy, which hides the members. Give the address of a member.',
+        message: '{name} is a gRPC proxy, which hides the members. Specify the address of a member.',
         cause: 'The proxy lists itself in place of the members, and passes each call on to any of them.',
-        advice: 'Give the address of a member.',
+        advice: 'Specify the address of a member.',
       },
       'zh-CN': {
         title: '前置 gRPC 代理',

@@ -15,7 +15,7 @@ describe('who answers', () => {
     ],
     ['HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n', { kind: 'expects-tls' }],
     ['\x15\x03\x01\x00\x02\x02\x16', { kind: 'expects-tls' }],
-    ['SSH-2.0-OpenSSH_9.2\r\n', { kind: 'other', what: 'it says "SSH-2.0-OpenSSH_9.2.."' }],
+    ['SSH-2.0-OpenSSH_9.2\r\n', { kind: 'other', what: 'it sent "SSH-2.0-OpenSSH_9.2.."' }],
     ['', { kind: 'silent' }],
   ])('%j', (bytes, greeting) => {
     expect(classifyGreeting(Buffer.from(bytes, 'latin1'), ETCD)).toEqual(greeting)
@@ -53,10 +53,10 @@ describe('why it failed', () => {
 
   test.each([
     ['CERT_HAS_EXPIRED', 'has expired'],
-    ['DEPTH_ZERO_SELF_SIGNED_CERT', 'not given'],
-    ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'not issued by the CA'],
+    ['DEPTH_ZERO_SELF_SIGNED_CERT', 'not provided'],
+    ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'not issued by the provided CA'],
     ['ERR_TLS_CERT_ALTNAME_INVALID', 'another name'],
-    ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'asks for a client certificate'],
+    ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'requires a client certificate'],
   ])('%s', (code, words) => {
     const told = fromTlsError('a:1', Object.assign(new Error(code), { code }), false, ETCD)
     expect(told.code).toBe('certificate-rejected')

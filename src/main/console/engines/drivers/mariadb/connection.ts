@@ -33,8 +33,8 @@ function classifyServerError(
   if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, MARIADB)
   if (code === 'AUTH_SWITCH_PLUGIN_ERROR' || code === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED' || errno === 1251) {
     return authError(
-      `${endpoint} asks for a way of signing in that Quorate does not use.`,
-      'Give a user that is IDENTIFIED VIA mysql_native_password.',
+      `${endpoint} requires an authentication method that Quorate does not support.`,
+      'Specify a user that is IDENTIFIED VIA mysql_native_password.',
     )
   }
   switch (errno) {
@@ -88,7 +88,7 @@ function classifyServerError(
         'unreachable',
         'unknown',
         'auth',
-        `${endpoint} takes no more connections or queries of this user.`,
+        `${endpoint} accepts no more connections or queries of this user.`,
         'Raise the limits of the user, or max_user_connections.',
       )
     case undefined:

@@ -19,7 +19,7 @@ const allWith = (told: Readonly<Record<string, string>>, more: Partial<PollConte
 test('three members in one view', () => {
   expect(deriveFrom(member(1), member(2), member(3))).toMatchObject({
     codes: [],
-    text: 'Writes go on. Any member of view 3 takes them. 3 of 3 voters agree; can lose 1.',
+    text: 'Writes go on. Any member of view 3 accepts them. 3 of 3 voters agree; can lose 1.',
   })
   expect(member(1)).toMatchObject({
     label: 'MariaDB 10.11.19 with Galera',
@@ -31,7 +31,7 @@ test('three members in one view', () => {
 test('members that announce no address are looked for at the hosts that they join by', () => {
   const first = member(1, {}, pollContextAt(1, idOf, 0))
   expect(first.hints).toEqual(['db1:3306', 'db2:3306', 'db3:3306'])
-  expect(deriveFrom(first).told).toEqual(['The address of 2 of the members is not known.'])
+  expect(deriveFrom(first).told).toEqual(['The address of 2 of the members is unknown.'])
 })
 
 test('announced addresses name the members, an arbitrator is none, and a member keeps its id when it is disconnected', () => {
@@ -59,16 +59,16 @@ test('announced addresses name the members, an arbitrator is none, and a member 
 
 test('a member that wakes up still claims Primary and Synced in view 3, and does not count', () => {
   expect(deriveFrom(member(1, OF_TWO), member(2, OF_TWO), member(3)).text).toBe(
-    'Writes go on. Any member of view 4 takes them. db3 is not in that view; losing one more stops writes.',
+    'Writes go on. Any member of view 4 accepts them. db3 is not in that view; losing one more stops writes.',
   )
 })
 
 test('2^64 - 1 is no view', () => {
   const cut = deriveFrom(member(1, OF_TWO), member(2, OF_TWO), member(3, NON_PRIMARY))
   expect(cut).toMatchObject({ state: 'at-risk', fence: { value: { value: 4n } } })
-  expect(cut.told).toContain('db3 is outside the primary component (non-Primary), and refuses reads and writes.')
+  expect(cut.told).toContain('db3 is outside the primary component (non-Primary), and rejects reads and writes.')
   expect(deriveFrom(member(1, NON_PRIMARY), idOf(2), idOf(3)).text).toMatch(
-    /^Writes have stopped\. No member that answers has a majority of the last view\./,
+    /^Writes have stopped\. No responding member has a majority of the last view\./,
   )
 })
 
@@ -163,6 +163,6 @@ test('the name of the cluster, the address for clients, and asynchronous replica
   expect(named).toMatchObject({ clusterName: 'shop', report: { clientAddress: '10.0.0.1:3306' } })
   expect(deriveFrom(member(1, { slaves_connected: '2' }), member(2), member(3))).toMatchObject({
     codes: [],
-    text: expect.stringContaining('db1 also feeds asynchronous replicas (2).') as string,
+    text: expect.stringContaining('db1 also replicates to asynchronous replicas (2).') as string,
   })
 })

@@ -111,7 +111,7 @@ class MariadbSession implements Session {
       throw new DriverError(
         missingPrivilegeError(
           baseContext.endpoint,
-          'the right SLAVE MONITOR',
+          'the privilege SLAVE MONITOR',
           `GRANT SLAVE MONITOR ON *.* TO '${this.#connection.access.auth?.user ?? ''}';`,
         ),
       )
@@ -261,7 +261,7 @@ class MariadbSession implements Session {
           'unknown',
           'status',
           `${endpoint} has wsrep_on=OFF: its writes reach no other node, and it reports no state of Galera.`,
-          'Keep clients away from it. If it has taken writes, it needs a full state transfer; else run SET GLOBAL wsrep_on = ON.',
+          'Keep clients away from it. If it has accepted writes, it needs a full state transfer; else run SET GLOBAL wsrep_on = ON.',
         ),
       )
     }

@@ -196,7 +196,7 @@ test('who is a primary', () => {
 
 test('without the right to list replicas, those that are missing are counted', () => {
   const { text } = deriveFrom(answer(PRIMARY, [], null, pollContextAt(1, String, 1)))
-  expect(text).toContain('The user may not list the replicas of db1, so 2 of them cannot be asked.')
+  expect(text).toContain('The user may not list the replicas of db1, so 2 of them cannot be polled.')
   expect(text).not.toContain('no standby')
   expect(deriveFrom(answer(PRIMARY, [], null), replica(2), replica(3)).codes).toEqual([])
 })
@@ -217,7 +217,7 @@ test('wiped servers are noticed; the promotion of a replica that lags and has an
   const look = replayCluster(MARIADB, 'db1:3306', 'db2:3306')
   const twice = async (answers: Parameters<typeof look>[0]) => {
     await look(answers)
-    return (await look(answers)).told.filter((text) => text.includes('went back'))
+    return (await look(answers)).told.filter((text) => text.includes('regressed'))
   }
   await twice({
     'db1:3306': () => primary({ gtid_binlog_pos: '0-1-90' }),
@@ -231,7 +231,7 @@ test('wiped servers are noticed; the promotion of a replica that lags and has an
       'db1:3306': () => primary({ gtid_binlog_pos: '0-1-2' }),
       'db2:3306': () => replica(2, {}, { gtid_binlog_pos: '', gtid_slave_pos: '0-1-2' }),
     }),
-  ).toEqual([expect.stringContaining('db1 went back (GTID 0-1-90 → GTID 0-1-2)')])
+  ).toEqual([expect.stringContaining('db1 regressed (GTID 0-1-90 → GTID 0-1-2)')])
 })
 
 test('a lone replica that gets nothing names its source, and says how to attach it', async () => {
@@ -247,7 +247,7 @@ test('a lone replica that gets nothing names its source, and says how to attach 
       }),
   })
   expect(text).toContain(
-    'No attached member is primary. db2 gets nothing from its source db1:3306, which is not attached: add the address',
+    'No attached member is primary. db2 receives nothing from its source db1:3306, which is not attached: add the address',
   )
 })
 
@@ -366,7 +366,7 @@ test('two primaries that follow each other are healthy, with lag in each directi
     ]),
   )
   expect([text, codes, margin.canLose]).toEqual([
-    expect.stringContaining('db1, db2 take writes and follow each other.'),
+    expect.stringContaining('db1, db2 accept writes and follow each other.'),
     [],
     1,
   ])

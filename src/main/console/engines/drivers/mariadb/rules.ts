@@ -44,13 +44,13 @@ export const RULES: readonly EngineRule[] = [
         message: 'The IO thread of {subject} has stopped: {detail}.',
         cause:
           'The source no longer has the binary log that is needed, the two have diverged, or somebody stopped the thread.',
-        advice: 'Read Last_IO_Error in SHOW ALL SLAVES STATUS. If the log is gone, copy the replica again.',
+        advice: 'Read Last_IO_Error in SHOW ALL SLAVES STATUS. If the log is gone, rebuild the replica.',
       },
       'zh-CN': {
         title: '副本不再接收',
         message: '{subject} 的 IO 线程已停止：{detail}。',
         cause: '源已没有所需的二进制日志、两者已分叉，或有人停止了该线程。',
-        advice: '查看 SHOW ALL SLAVES STATUS 中的 Last_IO_Error。若日志已不存在，重新复制该副本。',
+        advice: '查看 SHOW ALL SLAVES STATUS 中的 Last_IO_Error。若日志已不存在，重建该副本。',
       },
     },
   },
@@ -66,7 +66,7 @@ export const RULES: readonly EngineRule[] = [
         message: 'The SQL thread of {subject} has stopped: {detail}.',
         cause: 'A write of the source does not fit the data of the replica, or somebody stopped the thread.',
         advice:
-          'Read Last_SQL_Error in SHOW ALL SLAVES STATUS. Mend the data before START SLAVE: a skipped write leaves the two different.',
+          'Read Last_SQL_Error in SHOW ALL SLAVES STATUS. Repair the data before START SLAVE: a skipped write leaves the two different.',
       },
       'zh-CN': {
         title: '副本不再应用',
@@ -110,7 +110,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'A replica applies old writes',
         message: '{subject} applies writes {valueMs} late; the limit is {limitMs}.',
         cause: 'A large transaction, a table without a primary key, or more load than the replica can apply.',
-        advice: 'Look at what the replica runs in SHOW PROCESSLIST, and at slave_parallel_threads.',
+        advice: 'Check what the replica runs in SHOW PROCESSLIST, and check slave_parallel_threads.',
       },
       'zh-CN': {
         title: '副本应用滞后',
@@ -151,14 +151,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Replicas cannot be found',
-        message: 'The user may not list the replicas of {name}, so {value} of them cannot be asked.',
+        message: 'The user may not list the replicas of {name}, so {value} of them cannot be polled.',
         cause: 'SHOW SLAVE HOSTS needs the right REPLICATION MASTER ADMIN.',
         advice:
-          'Give the address of each replica, or run GRANT REPLICATION MASTER ADMIN ON *.* TO the monitoring user.',
+          'Specify the address of each replica, or run GRANT REPLICATION MASTER ADMIN ON *.* TO the monitoring user.',
       },
       'zh-CN': {
         title: '找不到副本',
-        message: '该用户无权列出 {name} 的副本，因此其中 {value} 个无法询问。',
+        message: '该用户无权列出 {name} 的副本，因此其中 {value} 个无法轮询。',
         cause: 'SHOW SLAVE HOSTS 需要 REPLICATION MASTER ADMIN 权限。',
         advice: '提供每个副本的地址，或对监控用户执行 GRANT REPLICATION MASTER ADMIN ON *.*。',
       },
@@ -172,10 +172,10 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     translations: {
       en: {
-        title: 'Connections run out',
+        title: 'Connections are running out',
         message: '{name} uses {value} of its connections; the limit is {limit}.',
         cause: 'Clients leak connections, or wait for slow statements.',
-        advice: 'Look at SHOW PROCESSLIST before you raise max_connections.',
+        advice: 'Check SHOW PROCESSLIST before you raise max_connections.',
       },
       'zh-CN': {
         title: '连接即将用尽',
@@ -195,8 +195,8 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Outside the primary component',
-        message: '{name} is outside the primary component ({detail}), and refuses reads and writes.',
-        cause: 'It is cut off from the majority, or has left the cluster after an error.',
+        message: '{name} is outside the primary component ({detail}), and rejects reads and writes.',
+        cause: 'It is isolated from the majority, or has left the cluster after an error.',
         advice: 'Read its error log, and check the network between the members.',
       },
       'zh-CN': {
@@ -217,7 +217,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'A member is not in sync',
         message: '{name} is not in sync: its state is {detail}.',
-        cause: 'It has joined, and gets or applies what it missed.',
+        cause: 'It has joined, and is receiving or applying what it missed.',
         advice: 'Follow the state transfer in its error log. Send it no clients until it is Synced.',
       },
       'zh-CN': {
@@ -237,9 +237,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A member is a donor',
-        message: '{name} gives its state to another member, or to a backup ({detail}).',
+        message: '{name} is transferring its state to another member, or to a backup ({detail}).',
         cause: 'A member joins and needs a state transfer, or a backup holds a lock.',
-        advice: 'Check that the transfer advances. With rsync, the donor takes no writes meanwhile.',
+        advice: 'Check that the transfer advances. With rsync, the donor accepts no writes meanwhile.',
       },
       'zh-CN': {
         title: '成员正作为捐献者',
@@ -280,9 +280,9 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Flow control pauses writes',
         message: 'Flow control pauses writes {value} of the time; the limit is {limit}.',
-        cause: 'One member applies writes more slowly than the others take them.',
+        cause: 'One member applies writes more slowly than the others accept them.',
         advice:
-          'Find the member with the longest receive queue on the page Replication. Check its disk and wsrep_slave_threads.',
+          'Find the member with the longest receive queue on the Replication page. Check its disk and wsrep_slave_threads.',
       },
       'zh-CN': {
         title: '流量控制暂停写入',
@@ -302,13 +302,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Members have weights',
-        message: 'The members have weights; the margin holds even if the heaviest fail.',
+        message: 'The members have weights; the fault tolerance holds even if the heaviest fail.',
         cause: 'pc.weight is not 1 at every member. The next view needs more than half of the weight.',
         advice: 'Compare pc.weight in wsrep_provider_options before you stop a member.',
       },
       'zh-CN': {
         title: '成员带有权重',
-        message: '成员带有权重；即使权重最高的成员故障，所示余量也成立。',
+        message: '成员带有权重；即使权重最高的成员故障，所示容错余量也成立。',
         cause: '并非每个成员的 pc.weight 都是 1。下一个视图需要超过一半的权重。',
         advice: '停止成员之前，比较 wsrep_provider_options 中的 pc.weight。',
       },
@@ -323,14 +323,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Members cannot be found',
-        message: 'The address of {value} of the members is not known.',
-        cause: 'They announce no address for clients, and do not answer at the same port as the others.',
-        advice: 'Give the address of each member, or set wsrep_node_incoming_address to its host and port.',
+        message: 'The address of {value} of the members is unknown.',
+        cause: 'They announce no address for clients, and do not respond at the same port as the others.',
+        advice: 'Specify the address of each member, or set wsrep_node_incoming_address to its host and port.',
       },
       'zh-CN': {
         title: '找不到成员',
         message: '有 {value} 个成员的地址未知。',
-        cause: '它们未公布客户端地址，也不在与其他成员相同的端口上应答。',
+        cause: '它们未公布客户端地址，也不在与其他成员相同的端口上响应。',
         advice: '提供每个成员的地址，或将 wsrep_node_incoming_address 设为其主机和端口。',
       },
     },
@@ -367,14 +367,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A node has asynchronous replicas',
-        message: '{name} also feeds asynchronous replicas ({value}).',
-        cause: 'They read its binary log. They are no members of Galera, and do not count in the margin.',
+        message: '{name} also replicates to asynchronous replicas ({value}).',
+        cause: 'They read its binary log. They are not members of Galera, and do not count toward fault tolerance.',
         advice: 'To observe them, attach one of them as a cluster of its own.',
       },
       'zh-CN': {
         title: '节点带有异步副本',
         message: '{name} 还向异步副本（{value} 个）提供数据。',
-        cause: '它们读取其二进制日志，不是 Galera 成员，也不计入余量。',
+        cause: '它们读取其二进制日志，不是 Galera 成员，也不计入容错余量。',
         advice: '若要观察它们，请将其中一个作为单独的集群接入。',
       },
     },
@@ -385,10 +385,10 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'The server is read-only',
-        message: '{name} refuses writes: read_only is on.',
+        message: '{name} rejects writes: read_only is on.',
         cause:
           'A switchover or a promotion was not finished, or the server restarted with read_only in its configuration.',
-        advice: 'Make sure that no other server has taken its place, then run SET GLOBAL read_only = 0.',
+        advice: 'Make sure that no other server has replaced it, then run SET GLOBAL read_only = 0.',
       },
       'zh-CN': {
         title: '服务器为只读',
@@ -404,7 +404,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Transactions are read-only',
-        message: '{name} refuses the writes of new sessions: {detail} is on.',
+        message: '{name} rejects the writes of new sessions: {detail} is on.',
         cause: 'Somebody ran SET GLOBAL TRANSACTION READ ONLY, or the configuration has transaction-read-only.',
         advice:
           'Run SET GLOBAL TRANSACTION READ WRITE. Sessions that began meanwhile stay read-only until they reconnect.',
@@ -423,10 +423,10 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'InnoDB is read-only',
-        message: '{name} refuses writes to InnoDB tables: it runs with {detail}.',
+        message: '{name} rejects writes to InnoDB tables: it runs with {detail}.',
         cause: 'The server was started for read-only media, or to rescue damaged data.',
         advice:
-          'Remove the option and restart. If the data is damaged, dump it first, and let another member take the writes.',
+          'Remove the option and restart. If the data is damaged, dump it first, and let another member accept the writes.',
       },
       'zh-CN': {
         title: 'InnoDB 为只读',
@@ -463,7 +463,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Commits wait for a replica',
         message: 'Commits at {name} wait for a semi-synchronous replica, and none acknowledges them.',
         cause:
-          'The semi-synchronous replicas are down, hang or are cut off. Commits wait until rpl_semi_sync_master_timeout has passed.',
+          'The semi-synchronous replicas are down, hang or are isolated. Commits wait until rpl_semi_sync_master_timeout has passed.',
         advice:
           'Bring one back. SET GLOBAL rpl_semi_sync_master_enabled = 0 ends the wait, but a failover can then lose writes.',
       },
@@ -484,7 +484,7 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} has reached max_connections: only clients that are connected already can write.',
         cause: 'Clients leak connections, or wait for slow statements.',
         advice:
-          'Log in as an administrator, for whom one connection is kept. End idle sessions, or raise max_connections.',
+          'Log in as an administrator, for whom one connection is reserved. End idle sessions, or raise max_connections.',
       },
       'zh-CN': {
         title: '没有空闲连接',
@@ -503,7 +503,7 @@ export const RULES: readonly EngineRule[] = [
         message: 'A statement at {name} waits for disk space, and no commit is seen.',
         cause: 'The disk of the binary log, the data or tmpdir is full. The error log names the file.',
         advice:
-          'Free space; the server goes on by itself. Remove binary logs only with PURGE BINARY LOGS, and only those that all replicas have read.',
+          'Free space; the server resumes automatically. Remove binary logs only with PURGE BINARY LOGS, and only those that all replicas have read.',
       },
       'zh-CN': {
         title: '磁盘已满',
@@ -557,7 +557,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A node is not ready',
-        message: '{name} refuses queries: wsrep_ready is off, and its state is {detail}.',
+        message: '{name} rejects queries: wsrep_ready is off, and its state is {detail}.',
         cause: 'It still joins the cluster, or it is a donor with wsrep_sst_donor_rejects_queries.',
         advice: 'Follow the state transfer in its error log, and send clients to a node that is Synced.',
       },
@@ -580,7 +580,7 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'One node applies nothing, because of a table lock, a large transaction or its disk, and its receive queue is full.',
         advice:
-          'Find the node with the longest receive queue on the page Replication. End what blocks it, or set wsrep_desync = ON there.',
+          'Find the node with the longest receive queue on the Replication page. End what blocks it, or set wsrep_desync = ON there.',
       },
       'zh-CN': {
         title: '流量控制阻塞所有写入',

@@ -64,7 +64,7 @@ const jetStreamDisabledError = (endpoint: string) =>
     'unknown',
     'status',
     `${endpoint} runs NATS without JetStream.`,
-    'Give a server that has JetStream. If this one had it, its log tells why it was switched off.',
+    'Specify a server that has JetStream. If this one had it, its log shows why it was disabled.',
   )
 
 /** State that outlives the sessions with one server. */

@@ -94,7 +94,7 @@ test.each<[string, Readonly<Record<string, Changes>>, number]>([
     0,
   ],
   [
-    'is not heard',
+    'is not responding',
     { n2: { cluster: { leader: 'n2', replicas: [replica('n1'), replica('n3', { active: 7_000_000_000 })] } } },
     0,
   ],

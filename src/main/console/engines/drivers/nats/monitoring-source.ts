@@ -79,21 +79,21 @@ function systemAccountError(
   { auth_required: needsUser }: ServerInfo,
 ): ConnectionError {
   const hint =
-    `Give a user of the system account, or the monitoring port: nats://${host.includes(':') ? `[${host}]` : host}:${DEFAULT_MONITORING_PORT}. ` +
+    `Specify a user of the system account, or the monitoring port: nats://${host.includes(':') ? `[${host}]` : host}:${DEFAULT_MONITORING_PORT}. ` +
     `In the server's configuration, add the user with accounts { $SYS { users: [{ user: quorate, password: … }] } }, or open the port with http_port: ${DEFAULT_MONITORING_PORT}.`
   if (access.auth !== null)
     return connectionError(
       'no-rights',
       'auth-failed',
       'auth',
-      `The user may not ask the system account at ${endpoint}.`,
+      `The user may not query the system account at ${endpoint}.`,
       hint,
     )
   return connectionError(
     needsUser === true ? 'auth-failed' : 'no-rights',
     'auth-failed',
     'auth',
-    `${endpoint} tells its state only to a user of the system account.`,
+    `${endpoint} reports its state only to a user of the system account.`,
     hint,
   )
 }
@@ -108,7 +108,7 @@ async function guessMonitoringPort(connection: MemberConnection, info: ServerInf
       ports.map(async (port) => {
         const source = httpSource(connection, port)
         if (v.parse(infoSchema, await source.request('VARZ')).server_id !== info.server_id)
-          throw new Error('another server answers')
+          throw new Error('another server responds')
         return source
       }),
     ).catch(() => null),

@@ -125,7 +125,7 @@ export class ProtocolClient {
         this.#fail(error)
       })
       .on('close', () => {
-        if (socket === this.#socket) this.#fail(new Error('the connection ended before the answer did'))
+        if (socket === this.#socket) this.#fail(new Error('the connection closed before the response was complete'))
       })
   }
 
@@ -170,6 +170,6 @@ export class ProtocolClient {
     else if (/^-ERR '(Authorization Violation|.*Authentication (Expired|Revoked))/.test(control))
       this.#fail(new DriverError(authFailedError(endpoint, access.auth)))
     else if (control !== '+OK')
-      this.#fail(new Error(`it says ${JSON.stringify(control.slice(0, 60).replace(/[^\x20-\x7e]/g, '.'))}`))
+      this.#fail(new Error(`it sent ${JSON.stringify(control.slice(0, 60).replace(/[^\x20-\x7e]/g, '.'))}`))
   }
 }

@@ -13,9 +13,10 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'File store full',
-        message: 'The file store of {name} is full, so it refuses messages for streams on disk.',
+        message: 'The file store of {name} is full, so it rejects messages for streams on disk.',
         cause: 'Streams hold more than max_file_store. A leader in that state refuses each message and steps down.',
-        advice: 'Purge streams, give them limits (max_bytes, max_age), or raise max_file_store and restart the server.',
+        advice:
+          'Purge streams, set limits on them (max_bytes, max_age), or raise max_file_store and restart the server.',
       },
       'zh-CN': {
         title: '文件存储已满',
@@ -34,10 +35,10 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Memory store full',
-        message: 'The memory store of {name} is full, so it refuses messages for streams in memory.',
+        message: 'The memory store of {name} is full, so it rejects messages for streams in memory.',
         cause: 'Streams hold more than max_memory_store. A leader in that state refuses each message and steps down.',
         advice:
-          'Purge streams, give them limits (max_bytes, max_age), or raise max_memory_store and restart the server.',
+          'Purge streams, set limits on them (max_bytes, max_age), or raise max_memory_store and restart the server.',
       },
       'zh-CN': {
         title: '内存存储已满',
@@ -56,9 +57,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Account at its limit',
-        message: 'Streams refuse messages because their account is at its JetStream limit: {detail}.',
+        message: 'Streams reject messages because their account is at its JetStream limit: {detail}.',
         cause: 'The streams of the account use all of its max_file or max_mem. Each replica counts.',
-        advice: 'Purge streams of the account, give them limits, or raise the limit of the account.',
+        advice: 'Purge streams of the account, set limits on them, or raise the limit of the account.',
       },
       'zh-CN': {
         title: '账户已达限额',
@@ -77,7 +78,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Stream at its limit',
-        message: 'Streams that {name} leads are at their limit and refuse new messages: {detail}.',
+        message: 'Streams that {name} leads are at their limit and reject new messages: {detail}.',
         cause: 'The stream has reached max_msgs or max_bytes, and its discard policy is new.',
         advice: 'Let its consumers catch up, purge the stream, raise the limit, or set discard to old.',
       },
@@ -122,13 +123,13 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Lame duck mode',
         message: '{name} is in lame duck mode and about to shut down.',
-        cause: 'It was sent the signal ldm. It hands over its leaderships and closes its clients one by one.',
+        cause: 'It was sent the signal ldm. It transfers its leaderships and closes its clients one by one.',
         advice: 'Start it again before another server is stopped.',
       },
       'zh-CN': {
         title: '跛脚鸭模式',
         message: '{name} 处于跛脚鸭（lame duck）模式，即将关闭。',
-        cause: '它收到了 ldm 信号，正在移交领导权并逐个关闭客户端连接。',
+        cause: '它收到了 ldm 信号，正在转移领导权并逐个关闭客户端连接。',
         advice: '请先重新启动它，再停止其他服务器。',
       },
     },
@@ -143,7 +144,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Sealed streams and mirrors',
-        message: 'Sealed streams and mirrors take no publishes by design, such as {detail}.',
+        message: 'Sealed streams and mirrors accept no publishes by design, such as {detail}.',
         cause: 'A sealed stream never changes again, and a mirror only copies its origin.',
         advice: 'Publish to another stream, or to the origin of the mirror.',
       },
@@ -167,7 +168,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'File store nearly full',
         message: 'Streams use {value} of the file store of {name}; the limit is {limit}.',
         cause: 'Streams on disk have no limits, or keep messages for too long.',
-        advice: 'Purge the largest streams, give them limits, or raise max_file_store.',
+        advice: 'Purge the largest streams, set limits on them, or raise max_file_store.',
       },
       'zh-CN': {
         title: '文件存储将满',
@@ -186,10 +187,10 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     translations: {
       en: {
-        title: 'A replica is not heard',
-        message: 'A leader has not heard {name} for {valueMs}; the limit is {limitMs}.',
+        title: 'A replica is not responding',
+        message: '{name} has not responded to a leader for {valueMs}; the limit is {limitMs}.',
         cause: 'The route between the servers is cut, or the replica is stuck.',
-        advice: 'Look at /routez of both servers, and at the log of the replica.',
+        advice: 'Check /routez of both servers and the log of the replica.',
       },
       'zh-CN': {
         title: '副本失联',
@@ -229,9 +230,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Slow consumers',
-        message: '{name} has lately cut off connections that read too slowly: {value}.',
+        message: '{name} has recently disconnected connections that read too slowly: {value}.',
         cause: 'A client or a route takes messages more slowly than they come.',
-        advice: 'Look for "Slow Consumer" in the log of the server, and at /connz?sort=pending.',
+        advice: 'Look for "Slow Consumer" in the log of the server, and check /connz?sort=pending.',
       },
       'zh-CN': {
         title: '慢消费者',
@@ -251,15 +252,15 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Servers were not found',
         message:
-          'Quorate has not found {value} of the servers. Give their addresses too, or a client port with a user of the system account.',
+          'Quorate has not found {value} of the servers. Specify their addresses too, or a client port with a user of the system account.',
         cause:
-          'They are down, or their monitoring ports differ. A server does not tell the monitoring ports of the others.',
+          'They are down, or their monitoring ports differ. A server does not report the monitoring ports of the others.',
         advice: 'Attach the cluster with the addresses of all servers.',
       },
       'zh-CN': {
         title: '未找到部分服务器',
         message: 'Quorate 未找到其中 {value} 台服务器。请同时给出它们的地址，或给出客户端端口和系统账户的用户。',
-        cause: '它们已停止，或监控端口各不相同。服务器不会告知其他服务器的监控端口。',
+        cause: '它们已停止，或监控端口各不相同。服务器不会报告其他服务器的监控端口。',
         advice: '用所有服务器的地址接入该集群。',
       },
     },
@@ -275,13 +276,13 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Streams may be missing',
         message:
-          '{subject} was away before Quorate could ask it. Streams that only it holds take no writes, and are not listed here.',
+          '{subject} went offline before Quorate could poll it. Streams that only it holds accept no writes, and are not listed here.',
         cause: 'No other server lists a stream that has its only replica there.',
-        advice: 'Start the server again. Until then, take the list of streams as incomplete.',
+        advice: 'Start the server again. Until then, treat the list of streams as incomplete.',
       },
       'zh-CN': {
         title: '可能遗漏了流',
-        message: '{subject} 在 Quorate 询问之前就已离线。仅存于其上的流无法写入，也未在此列出。',
+        message: '{subject} 在 Quorate 轮询之前就已离线。仅存于其上的流无法写入，也未在此列出。',
         cause: '唯一副本在该服务器上的流，不会被其他服务器列出。',
         advice: '重新启动该服务器。在此之前，请将流的列表视为不完整。',
       },
@@ -296,13 +297,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Streams cannot be read',
-        message: '{name} answers, but has not listed its streams lately.',
+        message: '{name} responds, but has not listed its streams recently.',
         cause: 'JetStream is stuck on a lock or a slow disk, or the server is overloaded.',
-        advice: 'Ask the server for /jsz and /healthz, and read its log.',
+        advice: 'Request /jsz and /healthz from the server, and read its log.',
       },
       'zh-CN': {
         title: '无法读取流',
-        message: '{name} 有应答，但最近未列出其流。',
+        message: '{name} 有响应，但最近未列出其流。',
         cause: 'JetStream 卡在锁或慢磁盘上，或服务器过载。',
         advice: '请求该服务器的 /jsz 和 /healthz，并查看其日志。',
       },
@@ -317,8 +318,8 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Too many groups',
-        message: 'Quorate watches the first {detail} streams and consumers of {name}, and leaves out {value}.',
-        cause: 'The server has more of them than Quorate holds.',
+        message: 'Quorate monitors the first {detail} streams and consumers of {name}, and omits {value}.',
+        cause: 'The server has more of them than Quorate can track.',
         advice: 'Delete consumers that are no longer used.',
       },
       'zh-CN': {

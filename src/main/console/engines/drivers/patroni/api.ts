@@ -85,8 +85,8 @@ export class ApiSession implements Session {
       throw new DriverError(
         missingPrivilegeError(
           endpoint,
-          'the right to GET /patroni',
-          'let the proxy before Patroni pass GET /patroni, /cluster, /config and /history',
+          'permission to GET /patroni',
+          'let the proxy in front of Patroni pass GET /patroni, /cluster, /config and /history',
         ),
       )
     if (status !== 200) throw new Error(`/patroni has the status ${status}`)

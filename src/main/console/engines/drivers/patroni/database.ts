@@ -34,7 +34,7 @@ async function databaseAccess(
     new DriverError(connectionError('bad-certificate', 'auth-failed', 'tls', message, hint))
   const verify = new Map(Object.entries(SSL_MODES)).get(sslmode)
   if (verify === undefined)
-    throw tlsError(`PostgreSQL has no sslmode ${sslmode}.`, `Give one of ${Object.keys(SSL_MODES).join(', ')}.`)
+    throw tlsError(`PostgreSQL has no sslmode ${sslmode}.`, `Specify one of ${Object.keys(SSL_MODES).join(', ')}.`)
   const ca = sslrootcert ?? (verify === 'none' ? null : apiTls?.ca)
   const tls = await loadTls(targetOfDraft({ security: verify ?? 'plain', ...(ca && { ca }) }).tls, Date.now())
   if (!tls.ok) throw tlsError(tls.error.message, tls.error.hint)
@@ -133,7 +133,7 @@ export const openCanary: NonNullable<Driver['openCanary']> = async (
   { endpoint, clientAddress },
   access,
 ): Promise<CanaryConnection> => {
-  if (clientAddress === undefined) throw new Error(`${endpoint} names no address of its PostgreSQL.`)
+  if (clientAddress === undefined) throw new Error(`${endpoint} reports no address for its PostgreSQL.`)
   const [postgres, login] = await Promise.all([driver(), databaseAccess(access, access.auth)])
   const tunnel = access.tunnels?.open(splitEndpoint(clientAddress)) ?? null
   const canary = await postgres

@@ -32,7 +32,7 @@ export const PATRONI: EngineSpec = {
     },
     {
       name: 'sslrootcert',
-      label: { en: 'Authority of the database (full path)', 'zh-CN': '数据库的证书颁发机构（完整路径）' },
+      label: { en: 'Database CA certificate (full path)', 'zh-CN': '数据库的证书颁发机构（完整路径）' },
       usual: '',
     },
   ],

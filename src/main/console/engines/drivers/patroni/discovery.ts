@@ -18,7 +18,7 @@ import { withTunnel } from '../../connection/tunnel'
 const SECTIONS = ['scope', 'ctl', 'restapi', 'dcs_api', 'etcd', 'etcd3']
 const DCS_PORT = 2379
 const DCS_HOSTS_MAX = 3
-const MEMBER_ADDRESS_HINT = 'Or give the address of one member’s REST API.'
+const MEMBER_ADDRESS_HINT = 'Or specify the address of one member’s REST API.'
 
 /** Returns the first value that is set; list items are joined with commas. */
 function firstValue(file: Document, ...paths: readonly string[]): string | undefined {
@@ -113,7 +113,7 @@ async function readPrefix(
       CONNECTION_TEST_TIMEOUT_MS,
       body && { body: JSON.stringify(body), headers: token === undefined ? {} : { authorization: token } },
     )
-    if (status !== 200) throw new Error(`it answers with status ${String(status)}`)
+    if (status !== 200) throw new Error(`it responds with status ${String(status)}`)
     return text
   }
   if (hasApiV2)
@@ -162,7 +162,7 @@ async function locate(text: string, tunnels: Tunnels | null): Promise<Result<rea
       )
       return readPrefix(http, dcs, prefix)
         .catch((error: unknown) =>
-          v.isValiError(error) ? 'its answer cannot be read' : (tunnel?.failure?.message ?? (error as Error).message),
+          v.isValiError(error) ? 'its response cannot be read' : (tunnel?.failure?.message ?? (error as Error).message),
         )
         .finally(() => {
           http.close()

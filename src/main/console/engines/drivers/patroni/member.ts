@@ -45,7 +45,7 @@ function connectPeer(endpoint: string, access: ConnectionConfig) {
     },
     poll: async (timeoutMs: number, known: readonly KnownMember[]): Promise<ApiPollResult> => {
       if (!(await member.poll(timeoutMs, known)).ok || latest === undefined)
-        throw new Error(`${endpoint} does not answer.`)
+        throw new Error(`${endpoint} is not responding.`)
       return latest
     },
   }

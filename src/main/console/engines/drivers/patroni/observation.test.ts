@@ -96,7 +96,7 @@ test('the lock, a pause, a switchover and a pending restart are told', async () 
     'p3:8008': member(standby({ pause: true, pending_restart: true })),
   })
   expect(text).toMatch(
-    /^Writes go on\. p2 leads \(timeline 1\)\. 2 standbys follow, and nobody can take over\. .*failover is paused/,
+    /^Writes go on\. p2 leads \(timeline 1\)\. 2 standbys follow, and no member can take over\. .*failover is paused/,
   )
   expect(told).toEqual([
     'Patroni is paused: it promotes no standby and restarts nothing.',
@@ -175,7 +175,7 @@ test('a member whose PostgreSQL has stopped is no primary, although Patroni stil
   })
   expect([seen.state, seen.told.at(-1)]).toEqual([
     'no-quorum',
-    'PostgreSQL does not answer on p2. Patroni says: stopped.',
+    'PostgreSQL is not responding on p2. Patroni reports: stopped.',
   ])
 })
 

@@ -13,15 +13,15 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     translations: {
       en: {
-        title: 'Store not seen',
+        title: 'Store unreachable',
         message: '{name} has not reached the store for {valueMs}.',
-        cause: 'The store is down, has no quorum, or is cut off from this member.',
+        cause: 'The store is down, has no quorum, or is isolated from this member.',
         advice:
-          'Look at the store at once. A primary that cannot renew its lock stops taking writes, unless failsafe_mode is on.',
+          'Check the store immediately. A primary that cannot renew its lock stops accepting writes, unless failsafe_mode is on.',
       },
       'zh-CN': {
-        title: '联系不上配置存储',
-        message: '{name} 已有 {valueMs} 联系不上配置存储。',
+        title: '无法连接配置存储',
+        message: '{name} 已有 {valueMs} 无法连接配置存储。',
         cause: '配置存储已停止、失去法定人数，或与该成员隔离。',
         advice: '立即查看配置存储。除非开启 failsafe_mode，无法续锁的主节点会停止写入。',
       },
@@ -36,10 +36,10 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Old primary runs without Patroni',
-        message: '{subject} has lost the lock, and its PostgreSQL runs on without Patroni. It may still take writes.',
+        message: '{subject} has lost the lock, and its PostgreSQL runs on without Patroni. It may still accept writes.',
         cause: 'Patroni was killed or hangs, so nothing has demoted its PostgreSQL.',
         advice:
-          'Start its Patroni again. If another member has been promoted, stop that PostgreSQL at once. A watchdog prevents this.',
+          'Start its Patroni again. If another member has been promoted, stop that PostgreSQL immediately. A watchdog prevents this.',
       },
       'zh-CN': {
         title: '旧主节点脱离 Patroni 运行',
@@ -57,8 +57,8 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     translations: {
       en: {
-        title: 'Patroni does not answer',
-        message: 'Patroni on {name} does not answer, but its PostgreSQL runs.',
+        title: 'Patroni is not responding',
+        message: 'Patroni on {name} is not responding, but its PostgreSQL runs.',
         cause: 'Patroni was stopped, hangs, or its REST API cannot be reached from here.',
         advice:
           'Start Patroni there, or check the route to its REST API. Leave PostgreSQL running, and resume a paused cluster only when Patroni is back.',
@@ -103,14 +103,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Commits may be blocked',
-        message: 'Commits of {name} wait for a standby, and Patroni cannot tell whether one confirms them.',
-        cause: 'Patroni does not answer on the primary or on its synchronous standby.',
+        message: 'Commits of {name} wait for a standby, and Patroni does not report whether one confirms them.',
+        cause: 'Patroni is not responding on the primary or on its synchronous standby.',
         advice:
           'Look for the wait event SyncRep in pg_stat_activity. With a database login, Quorate reads that itself.',
       },
       'zh-CN': {
         title: '提交可能被阻塞',
-        message: '{name} 的提交要等待备库，而 Patroni 无法说明是否有备库在确认。',
+        message: '{name} 的提交要等待备库，而 Patroni 未报告是否有备库在确认。',
         cause: '主节点或其同步备库上的 Patroni 没有响应。',
         advice: '在 pg_stat_activity 中查看等待事件 SyncRep。提供数据库登录后，Quorate 会自行读取。',
       },
@@ -169,8 +169,8 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Primary without the lock',
-        message: '{name} is primary, but nobody holds the lock.',
-        cause: 'The lock has expired or was removed, and Patroni has not taken it again.',
+        message: '{name} is primary, but no member holds the lock.',
+        cause: 'The lock has expired or was removed, and Patroni has not acquired it again.',
         advice: 'Read the log of Patroni on this member. Another member may be promoted beside it.',
       },
       'zh-CN': {
@@ -191,7 +191,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Replication became asynchronous',
         message: 'Synchronous mode is on, but no standby confirms the commits of {name}.',
-        cause: 'No standby is fit to confirm, and Patroni then lets commits go on without one.',
+        cause: 'No standby is able to confirm, and Patroni then lets commits proceed without one.',
         advice:
           'Bring a standby back: until then Patroni promotes none. With synchronous_mode_strict, commits wait instead.',
       },
@@ -211,8 +211,8 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     translations: {
       en: {
-        title: 'PostgreSQL does not run',
-        message: 'PostgreSQL does not answer on {name}. Patroni says: {detail}.',
+        title: 'PostgreSQL is not running',
+        message: 'PostgreSQL is not responding on {name}. Patroni reports: {detail}.',
         cause: 'PostgreSQL has crashed, cannot start, or is being copied from the primary.',
         advice: 'Read the logs of Patroni and of PostgreSQL on this member.',
       },
@@ -234,9 +234,9 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Too far behind to take over',
         message: '{name} is too far behind for Patroni to promote it ({detail}).',
-        cause: 'The standby is slow, or gets no WAL.',
+        cause: 'The standby is slow, or receives no WAL.',
         advice:
-          'Look at its link, its disk and its WAL receiver. Patroni promotes it again once it is within maximum_lag_on_failover.',
+          'Check its link, its disk and its WAL receiver. Patroni promotes it again once it is within maximum_lag_on_failover.',
       },
       'zh-CN': {
         title: '落后太多，无法接管',
@@ -341,7 +341,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Standby cluster',
-        message: '{name} leads a standby cluster: it replays another cluster, and takes no writes of clients.',
+        message: '{name} leads a standby cluster: it replays another cluster, and accepts no client writes.',
         cause: 'The configuration has a standby_cluster section.',
         advice: 'Attach the other cluster too, to see its primary.',
       },

@@ -70,7 +70,7 @@ const waitForEvent = <Value>(socket: Socket, event: 'data' | 'secureConnect'): P
       .once(event, resolve)
       .once('error', reject)
       .once('close', () => {
-        reject(new Error('the connection ended before the answer did'))
+        reject(new Error('the connection closed before the response was complete'))
       })
   })
 
@@ -103,7 +103,7 @@ const cleartextPasswordError = ({ endpoint }: MemberConnection): ConnectionError
     'auth-failed',
     'auth-failed',
     'auth',
-    `${endpoint} asks for the password in clear text, and has not proved who it is.`,
+    `${endpoint} requests the password in clear text, and has not proved its identity.`,
     `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`,
   ),
   needsPassword: true,
@@ -173,8 +173,8 @@ function authorizationError(transport: MemberConnection, serverMessage: string):
       'certificate-rejected',
       'auth-failed',
       'auth',
-      `${endpoint} says: ${serverMessage}.`,
-      'Give a client certificate that was issued to this user.',
+      `${endpoint} reports: ${serverMessage}.`,
+      'Specify a client certificate that was issued to this user.',
     )
   if (!serverMessage.includes('pg_hba.conf')) return authFailedError(endpoint, access.auth)
   const entry = `host ${quoted(databaseOf(transport))} ${quoted(userOf(transport))} ADDRESS/32 scram-sha-256`
@@ -213,7 +213,7 @@ export const poolerError = (endpoint: string, serverMessage: string): Connection
     'timeout',
     'status',
     `The server behind the pooler at ${endpoint} cannot be reached: ${serverMessage}.`,
-    'Check the pooler and its log, or give the port of the server itself.',
+    'Check the pooler and its log, or specify the port of the server itself.',
   )
 
 /** PgBouncer gives all its errors the code of a protocol violation. */
@@ -235,7 +235,7 @@ const tooManyConnectionsError = (endpoint: string, serverMessage: string, settin
     'unreachable',
     'unknown',
     'status',
-    `${endpoint} has no connection to spare: ${serverMessage}.`,
+    `${endpoint} has no free connection: ${serverMessage}.`,
     `End idle sessions, or raise ${setting}.`,
   )
 
@@ -268,7 +268,7 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
       return error.routine === 'CheckMyDatabase'
         ? missingPrivilegeError(
             endpoint,
-            'the right CONNECT',
+            'the privilege CONNECT',
             `GRANT CONNECT ON DATABASE ${quoted(databaseOf(transport))} TO ${quoted(userOf(transport))};`,
           )
         : missingPgMonitorError(transport)
@@ -283,14 +283,14 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
             'unreachable',
             'unknown',
             'status',
-            `${endpoint} is a standby that takes no connections.`,
+            `${endpoint} is a standby that accepts no connections.`,
             'Set hot_standby = on to observe it.',
           )
         : connectionError(
             'unreachable',
             'refused',
             'status',
-            `${endpoint} takes no connections now: ${serverMessage}.`,
+            `${endpoint} accepts no connections now: ${serverMessage}.`,
             'Wait until it has started, and read its log.',
           )
     case '53300':

@@ -46,7 +46,7 @@ test('a synchronous standby that hangs stops writes until the primary drops it; 
       { name: 'p3', sync: 'sync' },
     ],
   })
-  expect(after.texts[1]).toMatch(/^The slot p2 has no reader and holds back 174.* KiB of WAL on p1\.$/)
+  expect(after.texts[1]).toMatch(/^The slot p2 is inactive and retains 174.* KiB of WAL on p1\.$/)
   expect(deriveFrom(HEALTHY, onLoopback(P1_SLOT_LOST, P3)).codes).toEqual(['node-failed', 'postgres.slot-lost'])
   expect(deriveFrom(HEALTHY, onLoopback({ ...P1, senders: null }, P3_CUT_OFF))).toMatchObject({
     state: 'no-quorum',
@@ -81,7 +81,7 @@ test('replication that became asynchronous is said, whoever had the setting, unt
 
 test('the old primary takes writes again, and later waits in vain as a standby', () => {
   expect(deriveFrom(HEALTHY, onLoopback(P1, P2_PROMOTED, P3)).text).toContain(
-    'p1, p2 each take writes as primary. p1 is still in timeline 1, which timeline 2 has replaced.',
+    'p1, p2 each accept writes as primary. p1 is still in timeline 1, which timeline 2 has replaced.',
   )
   const { texts, lag, ids } = deriveFrom(HEALTHY, onLoopback(P1_DIVERGED, P2_WITH_DIVERGED))
   expect(texts).toContain('p1 is left behind in timeline 1; p2 writes in timeline 2.')
@@ -148,12 +148,12 @@ test('a primary shows the standbys that nobody can ask, and sends no password to
     strangers: [{ application: 'p2' }, { application: 'p3' }],
   })
   expect(lag).toMatchObject([{ name: 'p2', bytes: 0n }, { name: 'p3' }])
-  expect(text).toContain('It feeds p2, p3')
+  expect(text).toContain('It replicates to p2, p3')
 })
 
 test('a standby hints at its primary, and does not say that writes have stopped while it is fed', () => {
   expect(deriveFrom({ 'db2:7021': P2 })).toMatchObject({
-    text: 'Unknown. 1 standby answers, and no primary can be asked.',
+    text: 'Unknown. 1 standby responds, and no primary can be polled.',
     codes: ['postgres.upstream-unknown'],
     answers: [{ hints: ['db2:9769'] }],
   })
@@ -166,7 +166,7 @@ test('a standby hints at its primary, and does not say that writes have stopped 
 test('a standby that is found alone names the server that it waits for, and a successor is looked for on its machine', () => {
   const alone = deriveFrom(onLoopback(P3_CUT_OFF))
   expect([alone.texts.at(-1), alone.answers[0]?.hasNeighbour]).toEqual([
-    expect.stringContaining('waits for WAL from 127.0.0.1:1, which is no known member.'),
+    expect.stringContaining('waits for WAL from 127.0.0.1:1, which is not a known member.'),
     true,
   ])
   const known = deriveFrom(HEALTHY, onLoopback({ ...P3_CUT_OFF, conninfo: `host=127.0.0.1 port=${P1.port}` }))

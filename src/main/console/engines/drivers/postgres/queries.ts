@@ -258,7 +258,7 @@ export const statusSchema = v.pipe(
     counters: v.object({ transactions: number, blockReads: number }),
     notArchived: v.nullable(name),
   }),
-  v.check(({ primary, standby }) => (primary === null) !== (standby === null), 'its role changed while it answered'),
+  v.check(({ primary, standby }) => (primary === null) !== (standby === null), 'its role changed while it responded'),
 )
 
 export type Status = v.InferOutput<typeof statusSchema>

@@ -41,8 +41,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Some sessions are read-only',
         message: 'On {name}, default_transaction_read_only is on for {detail}.',
-        cause: 'ALTER DATABASE or ALTER ROLE set it for a database, or for a role that has the right to write.',
-        advice: 'Reset it there, and reconnect the clients. Switch this rule off if it is intended.',
+        cause: 'ALTER DATABASE or ALTER ROLE set it for a database, or for a role that has write privileges.',
+        advice: 'Reset it there, and reconnect the clients. Disable this rule if it is intended.',
       },
       'zh-CN': {
         title: '部分会话为只读',
@@ -63,8 +63,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Read-only roles',
         message: 'Sessions of {detail} are read-only.',
-        cause: 'ALTER ROLE set default_transaction_read_only for a role that was not seen to have the right to write.',
-        advice: 'Nothing needs doing, unless that role is meant to write.',
+        cause: 'ALTER ROLE set default_transaction_read_only for a role that was not seen to have write privileges.',
+        advice: 'No action is needed, unless that role is meant to write.',
       },
       'zh-CN': {
         title: '只读角色',
@@ -85,7 +85,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'A read-only server would go unnoticed',
         message: 'The monitoring role’s own default_transaction_read_only hides that of {name}.',
-        cause: 'A session sees only the value that holds for itself.',
+        cause: 'A session sees only the value that applies to itself.',
         advice:
           'Run ALTER ROLE … RESET default_transaction_read_only for the monitoring role. Quorate’s queries are read-only anyway.',
       },
@@ -179,7 +179,7 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'Its disk or its network is too slow, or synchronous_commit is remote_apply and its replay is delayed or held up by a query.',
         advice:
-          'Look at that standby, or take it out of synchronous_standby_names. A commit whose wait is cancelled stays committed on the primary.',
+          'Check that standby, or remove it from synchronous_standby_names. A commit whose wait is cancelled stays committed on the primary.',
       },
       'zh-CN': {
         title: '提交被阻塞',
@@ -200,8 +200,8 @@ export const RULES: readonly EngineRule[] = [
         title: 'A synchronous standby may hang',
         message: 'Commits on {name} need {detail}, whose reply is overdue.',
         cause:
-          'It hangs or is cut off, or its clock is behind, or its wal_receiver_status_interval is longer than the primary’s.',
-        advice: 'Look at that standby. Add its address to the cluster if it is not listed.',
+          'It hangs or is isolated, or its clock is behind, or its wal_receiver_status_interval is longer than the primary’s.',
+        advice: 'Check that standby. Add its address to the cluster if it is not listed.',
       },
       'zh-CN': {
         title: '同步备库可能已挂起',
@@ -223,7 +223,7 @@ export const RULES: readonly EngineRule[] = [
         message: 'Commits of {name} wait for no standby, although synchronous standbys were set (on {detail}).',
         cause: 'synchronous_standby_names is empty on the primary. A promotion does not carry it over.',
         advice:
-          'Set synchronous_standby_names on the primary. If it is meant, clear it on all members; the issue ends a day later.',
+          'Set synchronous_standby_names on the primary. If it is intended, clear it on all members; the issue ends a day later.',
       },
       'zh-CN': {
         title: '复制已变为异步',
@@ -244,7 +244,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Synchronous standbys are not waited for',
         message: '{name} names synchronous standbys, but its commits do not wait: synchronous_commit is {detail}.',
         cause: 'synchronous_commit was lowered for the whole server, or for every database.',
-        advice: 'Set synchronous_commit to on. Switch this rule off if sessions raise it themselves.',
+        advice: 'Set synchronous_commit to on. Disable this rule if sessions raise it themselves.',
       },
       'zh-CN': {
         title: '未等待同步备库',
@@ -267,7 +267,7 @@ export const RULES: readonly EngineRule[] = [
         message: 'A statement on {name} began {valueMs} ago, and its commit still waits for a standby.',
         cause: 'A synchronous standby is slow, hangs, or has paused its replay.',
         advice:
-          'Look at the standbys that commits wait for. A commit whose wait is cancelled stays committed on the primary.',
+          'Check the standbys that commits wait for. A commit whose wait is cancelled stays committed on the primary.',
       },
       'zh-CN': {
         title: '提交在等待备库',
@@ -285,15 +285,15 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     translations: {
       en: {
-        title: 'The source of a standby is not known',
-        message: '{name} gets its WAL from {subject}, which Quorate cannot ask.',
+        title: 'The source of a standby is unknown',
+        message: '{name} receives its WAL from {subject}, which Quorate cannot poll.',
         cause:
-          'That address holds only inside the network of the cluster, or pg_hba.conf there does not admit Quorate.',
+          'That address is valid only inside the network of the cluster, or pg_hba.conf there does not admit Quorate.',
         advice: 'Attach the cluster with the address of that server too, or through a host of its network.',
       },
       'zh-CN': {
         title: '备库的上游未知',
-        message: '{name} 从 {subject} 获取 WAL，而 Quorate 无法询问该地址。',
+        message: '{name} 从 {subject} 获取 WAL，而 Quorate 无法轮询该地址。',
         cause: '该地址仅在集群内部网络有效，或那里的 pg_hba.conf 不允许 Quorate 连接。',
         advice: '接入集群时一并给出该服务器的地址，或通过其网络中的主机接入。',
       },
@@ -310,7 +310,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'A standby waits for an unknown server',
         message:
-          '{name} waits for WAL from {subject}, which is no known member. If another server was promoted, give its address too.',
+          '{name} waits for WAL from {subject}, which is not a known member. If another server was promoted, specify its address too.',
         cause: 'That server is down or was replaced, or primary_conninfo is wrong.',
         advice: 'Look for a primary elsewhere before you promote this standby, and read the log of the standby.',
       },
@@ -331,15 +331,15 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A standby cannot follow',
-        message: '{subject} has been connected to {name} for {valueMs} and takes no WAL.',
-        cause: 'It holds WAL of a dead timeline, as an old primary does that was not rewound.',
-        advice: 'Run CHECKPOINT on the primary, then pg_rewind on the standby, or copy it anew.',
+        message: '{subject} has been connected to {name} for {valueMs} and receives no WAL.',
+        cause: 'It holds WAL of an abandoned timeline, as an old primary does that was not rewound.',
+        advice: 'Run CHECKPOINT on the primary, then pg_rewind on the standby, or rebuild it.',
       },
       'zh-CN': {
         title: '备库无法跟随',
         message: '{subject} 已连接 {name} {valueMs}，却未接收任何 WAL。',
         cause: '它持有已废弃时间线的 WAL，例如未经回退的旧主库。',
-        advice: '先在主库上执行 CHECKPOINT，再在该备库上运行 pg_rewind，或重新复制。',
+        advice: '先在主库上执行 CHECKPOINT，再在该备库上运行 pg_rewind，或重建。',
       },
     },
   },
@@ -396,7 +396,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'A standby replays late',
         message: '{subject} replays writes {valueMs} after they were made; the limit is {limitMs}.',
         cause: 'A query on the standby holds up the replay, or recovery_min_apply_delay is set.',
-        advice: 'Look for long queries on the standby, and at max_standby_streaming_delay.',
+        advice: 'Look for long queries on the standby, and check max_standby_streaming_delay.',
       },
       'zh-CN': {
         title: '备库重放延迟',
@@ -414,16 +414,16 @@ export const RULES: readonly EngineRule[] = [
     source: MIXIN,
     translations: {
       en: {
-        title: 'A slot has no reader',
-        message: 'The slot {subject} has no reader and holds back {detail} of WAL on {name}.',
-        cause: 'Its standby or subscriber is away, or was removed without its slot.',
-        advice: 'Start its reader again, or drop the slot with pg_drop_replication_slot() before the disk is full.',
+        title: 'A slot is inactive',
+        message: 'The slot {subject} is inactive and retains {detail} of WAL on {name}.',
+        cause: 'Its standby or subscriber is offline, or was removed without its slot.',
+        advice: 'Start its consumer again, or drop the slot with pg_drop_replication_slot() before the disk is full.',
       },
       'zh-CN': {
-        title: '复制槽没有读取者',
-        message: '复制槽 {subject} 没有读取者，在 {name} 上保留着 {detail} 的 WAL。',
+        title: '复制槽不活跃',
+        message: '复制槽 {subject} 不活跃，在 {name} 上保留着 {detail} 的 WAL。',
         cause: '其备库或订阅者已离线，或被移除时未删除复制槽。',
-        advice: '重新启动其读取者，或在磁盘写满前用 pg_drop_replication_slot() 删除该槽。',
+        advice: '重新启动其消费者，或在磁盘写满前用 pg_drop_replication_slot() 删除该槽。',
       },
     },
   },
@@ -435,16 +435,16 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     translations: {
       en: {
-        title: 'A slot holds back much WAL',
-        message: 'The slot {subject} holds back {value} of WAL on {name}; the limit is {limit}.',
-        cause: 'Its reader is away or too slow, or a long transaction holds a logical slot.',
-        advice: 'Look at its reader and at the free disk space. max_slot_wal_keep_size bounds what slots keep.',
+        title: 'A slot retains too much WAL',
+        message: 'The slot {subject} retains {value} of WAL on {name}; the limit is {limit}.',
+        cause: 'Its consumer is offline or too slow, or a long transaction holds a logical slot.',
+        advice: 'Check its consumer and the free disk space. max_slot_wal_keep_size limits what slots retain.',
       },
       'zh-CN': {
         title: '复制槽保留了大量 WAL',
         message: '复制槽 {subject} 在 {name} 上保留着 {value} 的 WAL；上限为 {limit}。',
-        cause: '其读取者离线或太慢，或长事务拖住了逻辑复制槽。',
-        advice: '查看其读取者和磁盘剩余空间。max_slot_wal_keep_size 可限制复制槽的保留量。',
+        cause: '其消费者离线或太慢，或长事务拖住了逻辑复制槽。',
+        advice: '查看其消费者和磁盘剩余空间。max_slot_wal_keep_size 可限制复制槽的保留量。',
       },
     },
   },
@@ -457,15 +457,15 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A slot is about to lose WAL',
-        message: 'The slot {subject} holds back {detail} of WAL, and {name} will soon give it up.',
+        message: 'The slot {subject} retains {detail} of WAL, and {name} will soon remove it.',
         cause: 'The slot is close to max_slot_wal_keep_size, or beyond it.',
-        advice: 'Bring its reader back now, or raise max_slot_wal_keep_size.',
+        advice: 'Bring its consumer back now, or raise max_slot_wal_keep_size.',
       },
       'zh-CN': {
         title: '复制槽即将丢失 WAL',
         message: '复制槽 {subject} 保留着 {detail} 的 WAL，{name} 即将放弃这些 WAL。',
         cause: '该槽已接近或超过 max_slot_wal_keep_size。',
-        advice: '立即恢复其读取者，或调高 max_slot_wal_keep_size。',
+        advice: '立即恢复其消费者，或调高 max_slot_wal_keep_size。',
       },
     },
   },
@@ -478,15 +478,15 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A slot has lost its WAL',
-        message: '{name} has deleted WAL that the reader of the slot {subject} still needs.',
-        cause: 'The slot held back more than max_slot_wal_keep_size.',
-        advice: 'Drop the slot. Fill its reader from the archive, or copy it anew.',
+        message: '{name} has deleted WAL that the consumer of the slot {subject} still needs.',
+        cause: 'The slot retained more than max_slot_wal_keep_size.',
+        advice: 'Drop the slot. Restore its consumer from the archive, or rebuild it.',
       },
       'zh-CN': {
         title: '复制槽已丢失 WAL',
-        message: '{name} 已删除复制槽 {subject} 的读取者仍需要的 WAL。',
+        message: '{name} 已删除复制槽 {subject} 的消费者仍需要的 WAL。',
         cause: '该槽的保留量超过了 max_slot_wal_keep_size。',
-        advice: '删除该槽。从归档补齐其读取者，或重新复制。',
+        advice: '删除该槽。从归档补齐其消费者，或重建。',
       },
     },
   },
@@ -500,15 +500,15 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'An idle slot was invalidated',
         message: '{name} has invalidated the slot {subject} ({detail}).',
-        cause: 'The slot had no reader for longer than idle_replication_slot_timeout.',
+        cause: 'The slot was inactive for longer than idle_replication_slot_timeout.',
         advice:
-          'Drop the slot. If its reader is still needed, fill it from the archive or copy it anew, and raise the timeout.',
+          'Drop the slot. If its consumer is still needed, restore it from the archive or rebuild it, and raise the timeout.',
       },
       'zh-CN': {
         title: '空闲的复制槽已失效',
         message: '{name} 已使复制槽 {subject} 失效（{detail}）。',
-        cause: '该槽没有读取者的时间超过了 idle_replication_slot_timeout。',
-        advice: '删除该槽。若仍需要其读取者，请从归档补齐或重新复制，并调高该超时。',
+        cause: '该槽不活跃的时间超过了 idle_replication_slot_timeout。',
+        advice: '删除该槽。若仍需要其消费者，请从归档补齐或重建，并调高该超时。',
       },
     },
   },
@@ -525,13 +525,13 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'Its primary removed rows that the slot needs (rows_removed), or lowered wal_level (wal_level_insufficient).',
         advice:
-          'Drop the slot and copy its subscriber anew. Use hot_standby_feedback with a physical slot, and wal_level = logical.',
+          'Drop the slot and resynchronize its subscriber. Use hot_standby_feedback with a physical slot, and wal_level = logical.',
       },
       'zh-CN': {
         title: '逻辑复制槽已失效',
         message: '{name} 已使复制槽 {subject} 失效（{detail}）。',
         cause: '其主库清除了该槽所需的数据行（rows_removed），或调低了 wal_level（wal_level_insufficient）。',
-        advice: '删除该槽并重新复制其订阅者。启用 hot_standby_feedback 并配合物理复制槽，且保持 wal_level = logical。',
+        advice: '删除该槽并重新同步其订阅者。启用 hot_standby_feedback 并配合物理复制槽，且保持 wal_level = logical。',
       },
     },
   },
@@ -543,10 +543,10 @@ export const RULES: readonly EngineRule[] = [
     source: MIXIN,
     translations: {
       en: {
-        title: 'Connections run out',
+        title: 'Connections are running out',
         message: '{value} of the connections of {name} are in use; the limit is {limit}.',
         cause: 'Clients leave connections open, or queries pile up behind a lock.',
-        advice: 'Look at pg_stat_activity. Use a pooler, or raise max_connections.',
+        advice: 'Check pg_stat_activity. Use a pooler, or raise max_connections.',
       },
       'zh-CN': {
         title: '连接即将耗尽',
@@ -566,7 +566,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'WAL is not archived',
         message: '{name} fails to archive {detail}.',
-        cause: 'archive_command fails: the archive may be full or out of reach.',
+        cause: 'archive_command fails: the archive may be full or unreachable.',
         advice: 'Read the log of the server. WAL piles up until the command works again.',
       },
       'zh-CN': {
@@ -585,7 +585,7 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     translations: {
       en: {
-        title: 'Transaction ids run out',
+        title: 'Transaction IDs are running out',
         message: 'The oldest unfrozen id of {name} is {value} transactions old; writes stop at about 2.1 billion.',
         cause: 'An old transaction, a prepared one or a slot keeps vacuum from freezing rows.',
         advice: 'End what holds vacuum back, then run VACUUM in the oldest database.',
@@ -608,7 +608,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Possible members were not contacted',
         message: 'Further members may listen at {detail}. Quorate logs in there only if you add the address.',
-        cause: 'PostgreSQL does not report at which port a standby listens, and a password is not sent to a guess.',
+        cause:
+          'PostgreSQL does not report at which port a standby listens, and a password is not sent to a guessed address.',
         advice:
           'Choose “Add a member’s address” in the cluster’s menu, or run quorate cluster add-address. quorate observe takes several: postgres://HOST:PORT,HOST:PORT.',
       },
@@ -633,7 +634,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'A pooler is in front',
         message: '{name} is reached through a connection pooler.',
         cause: 'The process ID that was announced at login is not that of the server.',
-        advice: 'Nothing needs doing. The pooler’s own limits are not observed.',
+        advice: 'No action is needed. The pooler’s own limits are not observed.',
       },
       'zh-CN': {
         title: '前端有连接池',
@@ -655,7 +656,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'A subscriber copies tables',
         message: 'A logical subscriber is copying tables from {name}.',
         cause: 'A subscription was created or refreshed.',
-        advice: 'Nothing needs doing. Each copy has a slot of its own, which is dropped when it ends.',
+        advice: 'No action is needed. Each copy has a slot of its own, which is dropped when it ends.',
       },
       'zh-CN': {
         title: '订阅者正在复制表',

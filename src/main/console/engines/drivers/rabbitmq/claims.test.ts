@@ -107,7 +107,7 @@ test.each<[string, object, Changes]>([
 ])('a classic queue %s is named', (_what, more, changes) => {
   expect(seen([classic('other'), classic('plain', { node: RB3, ...more })], changes)).toMatchObject({
     writes: 'partial',
-    sentence: saying('takes no writes (plain)'),
+    sentence: saying('accepts no writes (plain)'),
     issues: expect.arrayContaining(['rabbitmq.queue-down']) as unknown,
   })
 })

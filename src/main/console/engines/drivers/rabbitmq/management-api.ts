@@ -116,8 +116,8 @@ export class ManagementApi {
       'auth-failed',
       'auth-failed',
       'auth',
-      `${endpoint} lets this user in only from its own machine.`,
-      'Create a user with the tag monitoring, and give that one.',
+      `${endpoint} allows this user to log in only from localhost.`,
+      'Create a user with the tag monitoring, and use that one.',
     )
   }
 }

@@ -15,7 +15,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Memory alarm',
         message: '{name} has raised its memory alarm, so all nodes block publishers.',
         cause: 'Messages pile up, or there are too many connections or queues for its memory.',
-        advice: 'Run rabbitmq-diagnostics memory_breakdown on the node, and look at the longest queues.',
+        advice: 'Run rabbitmq-diagnostics memory_breakdown on the node, and check the longest queues.',
       },
       'zh-CN': {
         title: '内存告警',
@@ -36,8 +36,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Disk alarm',
         message: '{name} has too little free disk space, so all nodes block publishers.',
-        cause: 'Messages pile up, or an unacknowledged message keeps the log of a queue from being cut.',
-        advice: 'Free disk space on the node, and look at the longest queues.',
+        cause: 'Messages pile up, or an unacknowledged message keeps the log of a queue from being truncated.',
+        advice: 'Free disk space on the node, and check the longest queues.',
       },
       'zh-CN': {
         title: '磁盘告警',
@@ -56,7 +56,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Queue down',
-        message: 'Queues without a copy are down and reject publishes: {detail}.',
+        message: 'Queues without a replica are down and reject publishes: {detail}.',
         cause: 'The only node of the queue is down, its virtual host has stopped there, or the queue has crashed.',
         advice:
           'Start the node or the virtual host again. To survive this, replace a classic queue with a quorum queue.',
@@ -190,7 +190,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Queue lacks members',
         message:
           'RabbitMQ counts a bare majority or less for these queues, although more of their nodes run: {detail}.',
-        cause: 'Members are stopped on running nodes, or are not voters yet. RabbitMQ does not say which.',
+        cause: 'Members are stopped on running nodes, or are not voters yet. RabbitMQ does not report which.',
         advice: 'Run rabbitmq-queues quorum_status QUEUE, or rabbitmq-streams stream_status STREAM.',
       },
       'zh-CN': {
@@ -209,7 +209,7 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     translations: {
       en: {
-        title: 'Quorum queue without a copy',
+        title: 'Quorum queue without a replica',
         message: 'Quorum queues have only one member, although the cluster has more nodes: {detail}.',
         cause: 'The queue was declared before the other nodes joined, or with x-quorum-initial-group-size 1.',
         advice: 'For each other node, run: rabbitmq-queues grow NODE all',
@@ -233,7 +233,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Queues on one node',
         message: 'Queues that live on one node only: {value}.',
-        cause: 'A classic queue has no copy, unless it is mirrored on 3.x. It is down while its node is.',
+        cause: 'A classic queue has no replica, unless it is mirrored on 3.x. It is down while its node is.',
         advice: 'Use quorum queues for messages that must survive the failure of a node.',
       },
       'zh-CN': {
@@ -275,14 +275,14 @@ export const RULES: readonly EngineRule[] = [
     source: 'Quorate',
     translations: {
       en: {
-        title: 'The margin counts nodes',
-        message: 'The margin counts running nodes, not the members of queues.',
+        title: 'Fault tolerance counts nodes',
+        message: 'Fault tolerance counts running nodes, not the members of queues.',
         cause: 'From 3.13 only the check node-is-quorum-critical shows a stopped member, and it cannot be read.',
         advice: 'Let the user reach /api/health/checks/node-is-quorum-critical.',
       },
       'zh-CN': {
-        title: '余量按节点计算',
-        message: '余量按运行中的节点计算，而非按队列成员。',
+        title: '容错余量按节点计算',
+        message: '容错余量按运行中的节点计算，而非按队列成员。',
         cause: '自 3.13 起，只有 node-is-quorum-critical 检查能反映已停止的成员，而该检查无法读取。',
         advice: '请允许该用户访问 /api/health/checks/node-is-quorum-critical。',
       },
@@ -297,9 +297,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'File descriptor alarm',
-        message: '{name} has run out of file descriptors and takes no new connections.',
+        message: '{name} has run out of file descriptors and accepts no new connections.',
         cause: 'Clients leak connections, or the limit of open files is low.',
-        advice: 'Look at the connections of the node, and raise its limit of open files.',
+        advice: 'Check the connections of the node, and raise its limit of open files.',
       },
       'zh-CN': {
         title: '文件描述符告警',
@@ -320,7 +320,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Network partition',
         message: '{name} reports a partition from {detail}.',
         cause:
-          'The nodes lost each other for a while, and both sides went on alone with Mnesia. This cannot happen with Khepri, the only metadata store from 4.3.',
+          'The nodes were partitioned for a while, and both sides continued independently with Mnesia. This cannot happen with Khepri, the only metadata store from 4.3.',
         advice: 'Choose the side to trust, then restart the nodes of the other side.',
       },
       'zh-CN': {
@@ -365,7 +365,7 @@ export const RULES: readonly EngineRule[] = [
         message:
           'The reserve of {name} is {value} of its free disk space; the limit is {limit}. At 100 % publishers are blocked.',
         cause: 'Messages pile up, or other data fills the disk.',
-        advice: 'Free disk space on the node, and look at the longest queues.',
+        advice: 'Free disk space on the node, and check the longest queues.',
       },
       'zh-CN': {
         title: '磁盘接近告警线',
@@ -386,7 +386,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Many open files',
         message: '{name} uses {value} of its file descriptors; the limit is {limit}.',
         cause: 'Clients leak connections, or the limit of open files is low.',
-        advice: 'Look at the connections of the node, and raise its limit of open files.',
+        advice: 'Check the connections of the node, and raise its limit of open files.',
       },
       'zh-CN': {
         title: '打开的文件过多',
@@ -408,13 +408,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'Queues cannot be read',
         message: '{name} does not list its queues: {detail}',
         cause: 'Another node hangs, and this one waits for it. Or the list is too large.',
-        advice: 'Look for a node that does not answer, and end its process.',
+        advice: 'Look for a node that is not responding, and stop its process.',
       },
       'zh-CN': {
         title: '无法读取队列',
         message: '{name} 未列出其队列：{detail}',
         cause: '另一节点卡住，本节点在等待它；或列表过大。',
-        advice: '查找无应答的节点，并结束其进程。',
+        advice: '查找无响应的节点，并结束其进程。',
       },
     },
   },
@@ -427,7 +427,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Queues are hidden',
-        message: 'The user may not see {value} of the queues, so they are not watched.',
+        message: 'The user may not see {value} of the queues, so they are not monitored.',
         cause: 'The user has no permission in some virtual hosts.',
         advice: "For each virtual host, run: rabbitmqctl set_permissions -p VHOST USER '^$' '^$' '^$'",
       },
@@ -448,9 +448,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Too many queues',
-        message: 'Quorate watches the first {detail} queues and leaves out {value}.',
-        cause: 'The cluster has more durable queues than Quorate holds.',
-        advice: 'Give the user permissions only in the virtual hosts that matter most.',
+        message: 'Quorate monitors the first {detail} queues and omits {value}.',
+        cause: 'The cluster has more durable queues than Quorate can track.',
+        advice: 'Grant the user permissions only in the virtual hosts that matter most.',
       },
       'zh-CN': {
         title: '队列过多',

@@ -109,7 +109,7 @@ export class NodeSession implements Session {
     await withTimeoutOr(this.#refresh(known), endMs - performance.now(), null)
     const overview = this.#overview.latest?.value
     if (overview === undefined && this.#overview.failure !== null) throw this.#overview.failure
-    if (overview !== undefined && overview.node !== this.#self) throw new Error('the node does not keep its name')
+    if (overview !== undefined && overview.node !== this.#self) throw new Error('the node name keeps changing')
     const [self, connection] = [this.#self, this.#connection]
     const basics = { rttMs: response.rttMs, version: overview?.rabbitmq_version ?? NOT_REPORTED }
     // Only the overview names the node, and it blocks while any node hangs.
@@ -256,7 +256,7 @@ export class NodeSession implements Session {
     const reason = latest === null || isLate ? failure?.message.slice(0, DETAIL_CHARACTERS_MAX) : undefined
     return [
       ...(isLate || reason !== undefined
-        ? [{ rule: 'rabbitmq.queues-unread' as const, detail: reason ?? 'its answer has not come yet.' }]
+        ? [{ rule: 'rabbitmq.queues-unread' as const, detail: reason ?? 'its response has not arrived yet.' }]
         : []),
       ...(hidden > 0 ? [{ rule: 'rabbitmq.queues-hidden' as const, about: null, value: hidden }] : []),
       ...(leftOut > 0
@@ -377,7 +377,7 @@ export class NodeSession implements Session {
       GAUGES_TIMEOUT_MS[this.#gauges.latest === null ? 'untried' : 'least'] +
       GAUGES_TIMEOUT_MS.forEachQueue * Math.min(QUEUES_MAX, this.#queueCount ?? 0)
     const resource = parseGauges((await this.#prometheusClient.reader.get(PATHS.gauges, timeoutMs)).text)
-    if (resource.node !== this.#self) throw new Error('another node answers at the Prometheus port')
+    if (resource.node !== this.#self) throw new Error('another node responds at the Prometheus port')
     return resource
   }
 }

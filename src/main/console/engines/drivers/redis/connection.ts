@@ -106,12 +106,12 @@ function createClient(socket: Socket, fail: (error: unknown) => void): Redis {
     try {
       handle()
     } catch {
-      fail(new Error('it sends what nobody asked for'))
+      fail(new Error('it sends an unsolicited reply'))
     }
   }
   return client
     .on('error', () => {
-      fail(new Error('it sends what nobody asked for'))
+      fail(new Error('it sends an unsolicited reply'))
     })
     .once('connect', () => Object.assign(Reflect.get(client, 'dataHandler') as object, { dispatch }))
 }
@@ -135,7 +135,7 @@ export async function openRedisConnection(
     call: (...command) =>
       client.call(command[0], command.slice(1)).catch((error: unknown) => {
         if (error instanceof Error && error.name === 'ReplyError') throw new ErrorReply(command, error.message)
-        throw failure instanceof Error ? failure : new Error('the connection ended before the answer did')
+        throw failure instanceof Error ? failure : new Error('the connection closed before the response was complete')
       }),
   }
 }

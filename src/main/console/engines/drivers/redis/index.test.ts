@@ -62,7 +62,7 @@ test('a password without a user is sent as servers without ACLs take it, and the
 test('without a password nothing but questions is sent', async () => {
   expect(await ask({ info: '-NOAUTH Authentication required.\r\n' })).toMatchObject({
     commands: ['info'],
-    text: expect.stringContaining('asks for a user and a password') as string,
+    text: expect.stringContaining('requires a user and a password') as string,
   })
 })
 
@@ -132,7 +132,7 @@ test.each([
 })
 
 test.each([
-  ['-BUSY Redis is busy running a script.\r\n', 'answers with an error: BUSY'],
+  ['-BUSY Redis is busy running a script.\r\n', 'responds with an error: BUSY'],
   ['-ERR max number of clients reached\r\n', 'raise maxclients'],
   [infoOf(withFields(PRIMARY, { redis_version: '4.0.14' })), 'runs Redis 4.0.14, which is too old'],
   [infoOf(withFields(PRIMARY, { role: 'king' })), 'role is missing or malformed'],

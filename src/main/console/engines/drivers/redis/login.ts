@@ -75,13 +75,13 @@ export function classifyErrorReply({ endpoint, access }: MemberConnection, error
   const [{ code }, aclRule] = [errorReply, aclRuleFor(errorReply.command)]
   if (code === 'NOAUTH') return authFailedError(endpoint, access.auth)
   if (code === 'NOPERM')
-    return missingPrivilegeError(endpoint, `the right ${aclRule}`, aclGrantCommand(access, aclRule))
+    return missingPrivilegeError(endpoint, `the permission ${aclRule}`, aclGrantCommand(access, aclRule))
   if (code === 'DENIED') {
     return connectionError(
       'auth-failed',
       'auth-failed',
       'auth',
-      `${endpoint} is in protected mode, and takes only local clients.`,
+      `${endpoint} is in protected mode, and accepts only local clients.`,
       'Set a password there, or reach it through its own host.',
     )
   }
@@ -89,7 +89,7 @@ export function classifyErrorReply({ endpoint, access }: MemberConnection, error
     'bad-answer',
     'unknown',
     'status',
-    `${endpoint} answers with an error: ${redactedMessage(access, errorReply)}.`,
+    `${endpoint} responds with an error: ${redactedMessage(access, errorReply)}.`,
     MAX_CLIENTS_ERROR.test(errorReply.message)
       ? 'Close idle connections, or raise maxclients.'
       : 'Wait if it is loading or busy; else read its log.',

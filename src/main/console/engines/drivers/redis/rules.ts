@@ -83,7 +83,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'A script blocks the primary',
-        message: '{name} runs a long script, and answers other commands with BUSY.',
+        message: '{name} runs a long script, and rejects other commands with BUSY.',
         cause: 'A script, a function or a module command has run for longer than busy-reply-threshold.',
         advice:
           'Run SCRIPT KILL or FUNCTION KILL. If the script has written already, wait, or run SHUTDOWN NOSAVE, which loses what is not saved.',
@@ -106,9 +106,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'The primary is loading its data',
-        message: '{name} is loading its data, and answers commands with LOADING.',
+        message: '{name} is loading its data, and rejects commands with LOADING.',
         cause: 'The primary has restarted, and reads its snapshot or its AOF.',
-        advice: 'Wait. INFO persistence tells how far it is.',
+        advice: 'Wait. INFO persistence shows the progress.',
       },
       'zh-CN': {
         title: '主节点正在加载数据',
@@ -126,7 +126,7 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     translations: {
       en: {
-        title: 'The primary takes no new connection',
+        title: 'The primary accepts no new connections',
         message: '{name} has reached maxclients: only clients that are connected can write.',
         cause: 'Clients leave connections open, or maxclients is low.',
         advice: 'Close idle connections, or raise maxclients from a connection that is open.',
@@ -150,8 +150,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'The primary may lack replicas',
         message: '{name} may need more good replicas than its {value}: min-replicas-to-write cannot be read.',
-        cause: 'A replica is missing, or writes were refused with NOREPLICAS before, and none has been tried since.',
-        advice: 'Bring missing replicas back. Switch the canary on, or grant the monitoring user +config|get.',
+        cause: 'A replica is missing, or writes were rejected with NOREPLICAS before, and none has been tried since.',
+        advice: 'Bring missing replicas back. Enable the canary, or grant the monitoring user +config|get.',
       },
       'zh-CN': {
         title: '主节点的副本可能不足',
@@ -170,11 +170,11 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     translations: {
       en: {
-        title: 'A replica takes writes',
+        title: 'A replica accepts writes',
         message: '{name} is a writable replica.',
         cause:
           'replica-read-only is off. What is written there stays there, and becomes the data of all if the replica is promoted.',
-        advice: 'If that is not meant, set replica-read-only yes.',
+        advice: 'If that is not intended, set replica-read-only yes.',
       },
       'zh-CN': {
         title: '副本接受写入',
@@ -193,7 +193,8 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'The cluster is down',
-        message: 'The cluster is down, by the word of {reporting} of the {answering} members that answer: {reporters}.',
+        message:
+          'The cluster is down, as reported by {reporting} of the {answering} members that respond: {reporters}.',
         cause:
           'Slots have no working primary, or these members do not reach a majority of the primaries. One lost shard stops all slots, unless cluster-require-full-coverage is off.',
         advice:
@@ -201,9 +202,9 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: '集群已下线',
-        message: '在 {answering} 个有响应的成员中，有 {reporting} 个称集群已下线：{reporters}。',
+        message: '在 {answering} 个有响应的成员中，有 {reporting} 个报告集群已下线：{reporters}。',
         cause:
-          '部分槽位没有可用的主节点，或这些成员联系不上多数主节点。除非关闭 cluster-require-full-coverage，一个分片丢失就会使所有槽位停止服务。',
+          '部分槽位没有可用的主节点，或这些成员无法连接多数主节点。除非关闭 cluster-require-full-coverage，一个分片丢失就会使所有槽位停止服务。',
         advice: '启动故障的主节点，或用 CLUSTER FAILOVER FORCE 提升其副本。运行 redis-cli --cluster check。',
       },
     },
@@ -242,13 +243,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Slots have failed',
-        message: 'The primary of {value} slots has failed, by the word of {reporters}.',
-        cause: 'A primary is down, and no replica has taken its place.',
+        message: 'The primary of {value} slots has failed, as reported by {reporters}.',
+        cause: 'A primary is down, and no replica has replaced it.',
         advice: 'Start the primary, and read in the log of its replicas why none was promoted.',
       },
       'zh-CN': {
         title: '槽位已失效',
-        message: '据 {reporters} 所说，{value} 个槽位的主节点已失效。',
+        message: '据 {reporters} 报告，{value} 个槽位的主节点已失效。',
         cause: '某个主节点已停机，且没有副本接替。',
         advice: '启动该主节点，并在其副本的日志中查看为何没有副本被提升。',
       },
@@ -264,9 +265,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Slots may have failed',
-        message: 'The primary of {value} slots does not answer {reporters}. No majority has confirmed that yet.',
+        message: 'The primary of {value} slots is not responding to {reporters}. No majority has confirmed that yet.',
         cause: 'A primary has just failed, or the network between the members is cut.',
-        advice: 'Look at the links, and at the port of the cluster bus.',
+        advice: 'Check the links and the port of the cluster bus.',
       },
       'zh-CN': {
         title: '槽位疑似失效',
@@ -286,7 +287,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Slots are migrating',
         message: '{name} has slots that are migrating: {value}.',
-        cause: 'Slots are being moved to another shard, or such a move was broken off.',
+        cause: 'Slots are being moved to another shard, or such a move was interrupted.',
         advice: 'If nobody is resharding, run redis-cli --cluster fix.',
       },
       'zh-CN': {
@@ -308,7 +309,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'No majority of primaries',
         message: '{name} reaches too few primaries for a failover: {detail}.',
-        cause: 'A failover takes the votes of a majority of the primaries. Several are down, or the network is cut.',
+        cause: 'A failover needs the votes of a majority of the primaries. Several are down, or the network is cut.',
         advice: 'Bring primaries back. CLUSTER FAILOVER TAKEOVER needs no votes, and can lose writes.',
       },
       'zh-CN': {
@@ -333,7 +334,7 @@ export const RULES: readonly EngineRule[] = [
         advice: 'Run CLUSTER FORGET with that id on each node, all within 60 s.',
       },
       'zh-CN': {
-        title: '集群仍记得已被替换的节点',
+        title: '集群仍保留已被替换的节点',
         message: '条目 {subject} 是已被替换的节点遗留的（noaddr）。',
         cause: '某个节点丢失 nodes.conf 后重新启动，并以新的 ID 加入。',
         advice: '在 60 秒内，在每个节点上对该 ID 运行 CLUSTER FORGET。',
@@ -350,7 +351,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Votes limit failovers across shards',
-        message: 'Failovers need a majority of the {detail} primaries, so {value} of them may fail at once.',
+        message: 'Failovers need a majority of the {detail} primaries, so {value} of them may fail at the same time.',
         cause: 'Only primaries with slots vote, and one that has failed does not.',
         advice:
           'Put the primaries on different hosts. With fewer than three, only CLUSTER FAILOVER TAKEOVER replaces a failed one.',
@@ -378,7 +379,7 @@ export const RULES: readonly EngineRule[] = [
       },
       'zh-CN': {
         title: '成员已离开集群',
-        message: '{name} 不认识任何其他成员，也没有槽位。',
+        message: '{name} 未发现任何其他成员，也没有槽位。',
         cause: '该成员已被移出集群，或已被重置。',
         advice: '用 redis-cli --cluster add-node 重新加入，或将其停止并在此移除。',
       },
@@ -395,8 +396,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'A sentinel cannot start a failover',
         message: 'SENTINEL CKQUORUM fails at {reporters}: {detail}.',
-        cause: 'Sentinels are down or cut off, or SENTINEL RESET was run a moment ago.',
-        advice: 'Bring the sentinels back. After a reset, wait until CKQUORUM says OK before the next one.',
+        cause: 'Sentinels are down or isolated, or SENTINEL RESET was run a moment ago.',
+        advice: 'Bring the sentinels back. After a reset, wait until CKQUORUM returns OK before the next one.',
       },
       'zh-CN': {
         title: '哨兵无法发起故障转移',
@@ -417,7 +418,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'A sentinel is in tilt mode',
         message: '{name} is in tilt mode, and starts no failover.',
         cause: 'Its process was held up for over 2 s, or its clock jumped. The mode ends after 30 quiet seconds.',
-        advice: 'Look at the load and the clock of its host.',
+        advice: 'Check the load and the clock of its host.',
       },
       'zh-CN': {
         title: '哨兵处于 TILT 模式',
@@ -439,7 +440,7 @@ export const RULES: readonly EngineRule[] = [
         message: 'Sentinels send clients to {name}, which is a replica.',
         cause: 'The roles were changed without the sentinels, by FAILOVER or REPLICAOF.',
         advice:
-          'Run SENTINEL FAILOVER; replicas may then need a full copy. Under Sentinel, change roles only by that command.',
+          'Run SENTINEL FAILOVER; replicas may then need a full resynchronization. Under Sentinel, change roles only by that command.',
       },
       'zh-CN': {
         title: '哨兵把副本当作主节点',
@@ -459,14 +460,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Sentinels do not reach a member',
-        message: '{name} answers Quorate, but is down by the word of {reporters}.',
+        message: '{name} responds to Quorate, but is reported down by {reporters}.',
         cause:
-          'The network between them is cut, the sentinels have a wrong password, or the member answers PING with MISCONF or BUSY.',
+          'The network between them is cut, the sentinels have a wrong password, or the member replies to PING with MISCONF or BUSY.',
         advice: 'Check the route from the sentinels to the member, and their auth-pass.',
       },
       'zh-CN': {
-        title: '哨兵联系不上成员',
-        message: '{name} 能响应 Quorate，但据 {reporters} 所说它已下线。',
+        title: '哨兵无法连接成员',
+        message: '{name} 能响应 Quorate，但据 {reporters} 报告它已下线。',
         cause: '它们之间的网络中断、哨兵的密码有误，或该成员对 PING 返回 MISCONF 或 BUSY。',
         advice: '检查从哨兵到该成员的路由，以及哨兵的 auth-pass。',
       },
@@ -504,8 +505,8 @@ export const RULES: readonly EngineRule[] = [
         title: 'A replica lags beyond the backlog',
         message: 'The lag of {name} is {value} of the backlog; the limit is {limit}.',
         cause:
-          'The replica is slow, or the backlog is small for so many writes. After a break the replica needs a full copy.',
-        advice: 'Raise repl-backlog-size, and look at the load of the replica.',
+          'The replica is slow, or the backlog is small for so many writes. After a disconnection the replica needs a full resynchronization.',
+        advice: 'Raise repl-backlog-size, and check the load of the replica.',
       },
       'zh-CN': {
         title: '副本延迟超出积压缓冲区',
@@ -546,7 +547,7 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Redis is near maxmemory',
         message: '{name} uses {value} of maxmemory; the limit is {limit}.',
-        cause: 'The data grows. At maxmemory Redis refuses writes, unless it finds keys that it may evict.',
+        cause: 'The data grows. At maxmemory Redis rejects writes, unless it finds keys that it may evict.',
         advice: 'Raise maxmemory, delete keys, or choose another maxmemory-policy.',
       },
       'zh-CN': {
@@ -568,7 +569,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Too many connections',
         message: '{name} has {value} of the connections that it allows; the limit is {limit}.',
         cause: 'Clients leave connections open, or maxclients is low.',
-        advice: 'Look at CLIENT LIST, or raise maxclients.',
+        advice: 'Check CLIENT LIST, or raise maxclients.',
       },
       'zh-CN': {
         title: '连接过多',
@@ -589,9 +590,9 @@ export const RULES: readonly EngineRule[] = [
         title: 'Redis cannot save',
         message: '{name} cannot save its data ({subject} is err).',
         cause:
-          'The disk is full, the folder cannot be written, or there is no memory to fork. Writes get MISCONF after a failed AOF write, and by default after a failed snapshot.',
+          'The disk is full, the directory cannot be written, or there is no memory to fork. Writes get MISCONF after a failed AOF write, and by default after a failed snapshot.',
         advice:
-          'Read the log of the member, and look at its disk. After the repair, BGSAVE clears the error of a snapshot.',
+          'Read the log of the member, and check its disk. After the repair, BGSAVE clears the error of a snapshot.',
       },
       'zh-CN': {
         title: 'Redis 无法保存',
@@ -613,8 +614,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Redis is loading its data',
         message: '{name} is loading its data, and serves no clients.',
-        cause: 'The member has restarted, or has received a full copy.',
-        advice: 'Wait. INFO persistence tells how far it is.',
+        cause: 'The member has restarted, or is completing a full resynchronization.',
+        advice: 'Wait. INFO persistence shows the progress.',
       },
       'zh-CN': {
         title: 'Redis 正在加载数据',
@@ -632,10 +633,10 @@ export const RULES: readonly EngineRule[] = [
     source: QUORATE_SOURCE,
     translations: {
       en: {
-        title: 'The monitoring user lacks a right',
+        title: 'The monitoring user lacks a permission',
         message: 'Quorate may not read everything at {reporters}. Grant it: {detail}',
         cause:
-          'Without these rights Quorate may miss sentinels and their epoch, min-replicas-to-write, or whether a failed snapshot stops writes.',
+          'Without these permissions Quorate may miss sentinels and their epoch, min-replicas-to-write, or whether a failed snapshot stops writes.',
         advice: 'Run the command on each of these members.',
       },
       'zh-CN': {

@@ -223,7 +223,7 @@ describe('Sentinel', () => {
       )
     expect(await attached(at(27_002), plays)()).toMatchObject({ codes: [], names: { length: 6 } })
     expect((await attached(at(27_011), plays)()).said(27_011)?.reason).toBe(
-      'The sentinel 127.0.0.1:27011 watches several primaries. Add ?master=NAME to the address, with one of these: cache, shop.',
+      'The sentinel 127.0.0.1:27011 monitors several primaries. Add ?master=NAME to the address, with one of these: cache, shop.',
     )
   })
 

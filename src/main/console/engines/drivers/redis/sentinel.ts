@@ -202,10 +202,10 @@ export function selectPrimary(
     chosen !== undefined ? 'several primaries' : name === undefined ? 'no primary' : `no primary called ${name}`
   const hint =
     primaries.length === 0
-      ? 'Give it one with SENTINEL MONITOR.'
+      ? 'Add one with SENTINEL MONITOR.'
       : `Add ?master=NAME to the address, with one of these: ${names}.`
   throw new DriverError(
-    connectionError('different-clusters', 'unknown', 'status', `The sentinel ${endpoint} watches ${what}.`, hint),
+    connectionError('different-clusters', 'unknown', 'status', `The sentinel ${endpoint} monitors ${what}.`, hint),
   )
 }
 

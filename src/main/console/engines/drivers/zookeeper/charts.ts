@@ -29,8 +29,8 @@ const ENGINE_CHARTS: readonly Chart[] = [
     rule: 'zookeeper.backlog',
     of: metricValue('Outstanding'),
     translations: {
-      en: { title: 'Outstanding requests', help: 'Requests that are received and not yet answered, from srvr.' },
-      'zh-CN': { title: '未完成的请求', help: '已收到但尚未应答的请求数，来自 srvr。' },
+      en: { title: 'Outstanding requests', help: 'Requests that are received and not yet processed, from srvr.' },
+      'zh-CN': { title: '未完成的请求', help: '已收到但尚未响应的请求数，来自 srvr。' },
     },
   },
   {

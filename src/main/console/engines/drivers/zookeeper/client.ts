@@ -82,7 +82,7 @@ export class Client {
       throw new DriverError(
         missingPrivilegeError(
           this.#endpoint,
-          `the word conf, and the right to read ${CONFIGURATION_PATH}`,
+          `the command conf, and permission to read ${CONFIGURATION_PATH}`,
           '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg',
         ),
       )
@@ -103,7 +103,7 @@ export class Client {
     this.#socket.write(CONNECT)
     const connected = await this.#nextFrame()
     const timeoutMs = Math.min(SESSION_TIMEOUT_MS, connected.readInt32BE(CONNECT_RESPONSE_OFFSETS.timeout))
-    if (timeoutMs <= 0) throw new Error('it gives no session')
+    if (timeoutMs <= 0) throw new Error('it grants no session')
     const pings = setInterval(
       () => {
         if (this.#socket.writable) this.#socket.write(PING)

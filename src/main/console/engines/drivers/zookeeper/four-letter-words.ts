@@ -101,7 +101,7 @@ function parseServerLine(line: string, weights: ReadonlyMap<string, number>): Se
 export function parseEnsemble(text: string): Ensemble {
   const lines = text.split(/\r?\n/).filter((line) => line.startsWith('server.'))
   const version = /^version=([0-9a-f]{1,16})\r?$/m.exec(text)?.[1]
-  if (version === undefined || lines.length === 0) throw new Error('its configuration is not whole')
+  if (version === undefined || lines.length === 0) throw new Error('its configuration is not complete')
   if (lines.length > MEMBERS_MAX) throw new Error(`it names more than ${MEMBERS_MAX} servers`)
   const weights = parseNumbers(text, /^weight\.(\d{1,19})=(\d{1,15})\r?$/gm)
   const servers = lines

@@ -70,7 +70,7 @@ test('a follower repeats its members until another member names others, or its e
 test.each([
   [
     { srvr: FOLLOWER.replace('3.8.0', '3.4.14'), data: null },
-    { code: 'too-old', hint: 'Quorate reads ZooKeeper 3.5 and later.' },
+    { code: 'too-old', hint: 'Quorate supports ZooKeeper 3.5 and later.' },
   ],
   [
     { srvr: FOLLOWER, data: dataReply('', -102) },

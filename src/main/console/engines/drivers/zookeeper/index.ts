@@ -68,7 +68,7 @@ class ServerSession implements Session {
     if (isNotServing(srvr)) return buildResponseWithoutConfiguration(context, null)
     if (isNotWhitelisted(srvr))
       throw new DriverError(
-        missingPrivilegeError(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'),
+        missingPrivilegeError(endpoint, 'the command srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'),
       )
     const status = parseSrvr(srvr)
     if (TOO_OLD.test(status.version))
@@ -135,7 +135,7 @@ class ServerSession implements Session {
           socket.destroy()
         })
         .on('close', () => {
-          if (!socket.readableEnded) reject(new Error('the connection ended before the answer did'))
+          if (!socket.readableEnded) reject(new Error('the connection closed before the response was complete'))
         })
     })
   }

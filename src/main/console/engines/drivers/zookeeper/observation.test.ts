@@ -117,7 +117,7 @@ test('a server without a quorum answers, and knows no leader', async () => {
     codes: ['members-disagree'],
   })
   expect((await look({ 'zk1:2181': looking })).text).toBe(
-    'Writes have stopped. 1 of 3 voters answers. server.2, server.3 refuse connections.',
+    'Writes have stopped. 1 of 3 voters responds. server.2, server.3 refuse connections.',
   )
 })
 
@@ -191,7 +191,7 @@ test('a wiped ensemble at the same addresses is noticed, and a restart is not ta
   const { codes, text } = await twice('0x100000000', '0x0')
   expect(codes).toEqual(['zookeeper.went-back'])
   expect(text).toContain(
-    'The cluster was wiped or restored, or another cluster answers at its addresses: server.3 went back (zxid 0x300000000 → zxid 0x100000000)',
+    'The cluster was wiped or restored, or another cluster responds at its addresses: server.3 regressed (zxid 0x300000000 → zxid 0x100000000)',
   )
 })
 

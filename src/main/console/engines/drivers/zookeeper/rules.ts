@@ -60,7 +60,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Much time in disk flushes',
         message: '{name} spends {valueMs} of each second flushing its log; the limit is {limitMs}.',
         cause: 'The disk is slow or shared, or clients write a lot.',
-        advice: 'Give the transaction log a disk of its own (dataLogDir).',
+        advice: 'Put the transaction log on a disk of its own (dataLogDir).',
       },
       'zh-CN': {
         title: '刷盘耗时过多',
@@ -80,7 +80,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Much time in snapshots',
         message: '{name} spends {valueMs} of each second on snapshots; the limit is {limitMs}.',
         cause: 'The data is large, or snapshots are taken too often.',
-        advice: 'Look at snapCount, and at the disk of dataDir.',
+        advice: 'Check snapCount and the disk of dataDir.',
       },
       'zh-CN': {
         title: '快照耗时过多',
@@ -100,7 +100,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Slow requests',
         message: 'Requests to {name} have taken {valueMs} on average since it began to serve; the limit is {limitMs}.',
         cause: 'The disk is slow, or garbage collection stops the server.',
-        advice: 'Look at the flush times, and at the pauses in the log of the server.',
+        advice: 'Check the flush times and the pauses in the log of the server.',
       },
       'zh-CN': {
         title: '请求缓慢',
@@ -120,7 +120,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Many connections',
         message: '{name} has {value} connections; the limit is {limit}.',
         cause: 'There are many clients, or a client does not close its connections.',
-        advice: 'List them with the word cons. One address may open only maxClientCnxns.',
+        advice: 'List them with the command cons. One address may open only maxClientCnxns.',
       },
       'zh-CN': {
         title: '连接过多',
@@ -140,7 +140,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Many watches',
         message: '{name} holds {value} watches; the limit is {limit}.',
         cause: 'Clients watch many znodes, or do not remove their watches.',
-        advice: 'Count them with the word wchs.',
+        advice: 'Count them with the command wchs.',
       },
       'zh-CN': {
         title: '监听过多',
@@ -180,8 +180,8 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Requests wait',
         message: '{value} requests wait at {name}; the limit is {limit}.',
-        cause: 'The server gets more requests than it can answer.',
-        advice: 'Look at its disk, and at the clients that send most.',
+        cause: 'The server gets more requests than it can process.',
+        advice: 'Check its disk and the clients that send most.',
       },
       'zh-CN': {
         title: '请求积压',
@@ -202,7 +202,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Data differs from the leader',
         message: 'The data of {name} has not matched the digest of its leader.',
         cause: 'A disk or a defect has changed its data.',
-        advice: 'Keep a copy of its data folder, then let it fetch a snapshot from the leader.',
+        advice: 'Keep a copy of its data directory, then let it fetch a snapshot from the leader.',
       },
       'zh-CN': {
         title: '数据与领导者不一致',
@@ -222,9 +222,9 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Four-letter words are not allowed',
         message:
-          '{name} does not allow {detail}. For more figures, set 4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg.',
+          '{name} does not allow {detail}. For more metrics, set 4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg.',
         cause: 'ZooKeeper allows only srvr by default.',
-        advice: 'Allow the words and restart the servers one at a time, or switch this rule off.',
+        advice: 'Allow the commands and restart the servers one at a time, or disable this rule.',
       },
       'zh-CN': {
         title: '四字命令未被允许',
@@ -243,10 +243,10 @@ export const RULES: readonly EngineRule[] = [
     isEffect: true,
     translations: {
       en: {
-        title: 'Members are not known',
-        message: '{name} serves no requests, and does not name the other servers. They may have a quorum without it.',
-        cause: 'A server without a quorum tells nothing of its configuration.',
-        advice: 'Give the addresses of all servers.',
+        title: 'Members are unknown',
+        message: '{name} serves no requests, and does not list the other servers. They may have a quorum without it.',
+        cause: 'A server without a quorum does not report its configuration.',
+        advice: 'Specify the addresses of all servers.',
       },
       'zh-CN': {
         title: '成员未知',
@@ -264,14 +264,13 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Leader makes no progress',
-        message: 'Requests wait at {name}, which has answered none for seconds.',
+        message: 'Requests wait at {name}, which has completed none for seconds.',
         cause: 'The disk of its transaction log hangs, or no quorum acknowledges its proposals.',
-        advice:
-          'Look at the disk of dataLogDir, then at the followers. Take a thread dump before you restart the server.',
+        advice: 'Check the disk of dataLogDir, then the followers. Take a thread dump before you restart the server.',
       },
       'zh-CN': {
         title: '领导者没有进展',
-        message: '请求在 {name} 上等待，它已有数秒未应答任何请求。',
+        message: '请求在 {name} 上等待，它已有数秒未响应任何请求。',
         cause: '其事务日志所在的磁盘卡住，或没有法定人数确认它的提案。',
         advice: '先查看 dataLogDir 所在的磁盘，再查看跟随者。重启服务器之前请先保存线程转储。',
       },
@@ -285,8 +284,8 @@ export const RULES: readonly EngineRule[] = [
     ...QUORATE_RULE,
     translations: {
       en: {
-        title: 'Quota refuses writes',
-        message: 'A hard quota under {subject} refuses writes there.',
+        title: 'Quota rejects writes',
+        message: 'A hard quota under {subject} rejects writes there.',
         cause: 'The znodes or bytes under that path have reached their limit, and enforceQuota is set.',
         advice: 'Show the quota with listquota. Delete znodes there, or raise it with setquota.',
       },
@@ -306,9 +305,9 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Quota reached',
-        message: 'A quota under {subject} is used up. If it is a hard one, writes there are refused.',
+        message: 'A quota under {subject} is used up. If it is a hard one, writes there are rejected.',
         cause:
-          'With enforceQuota, ZooKeeper refuses a write that would exceed a hard quota of znodes or bytes. Other paths take writes.',
+          'With enforceQuota, ZooKeeper rejects a write that would exceed a hard quota of znodes or bytes. Other paths accept writes.',
         advice: 'Show the quota with listquota. Delete znodes there, or raise it with setquota.',
       },
       'zh-CN': {
@@ -329,7 +328,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Requests are throttled',
         message: '{name} has just refused requests that had waited too long.',
         cause: 'It is overloaded, and refuses what waits longer than zookeeper.throttled_op_wait_time.',
-        advice: 'Look at its disk, and at the clients that send most.',
+        advice: 'Check its disk and the clients that send most.',
       },
       'zh-CN': {
         title: '请求被限流',
@@ -348,7 +347,7 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Read-only mode',
-        message: '{name} is in read-only mode: it refuses writes, and its reads may be stale.',
+        message: '{name} is in read-only mode: it rejects writes, and its reads may be stale.',
         cause: 'It has lost the quorum, and readonlymode.enabled is set.',
         advice: 'Bring the other servers back, or repair its links to them.',
       },
@@ -368,13 +367,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'Quorums by groups and weights',
         message: 'The ensemble decides by groups and weights.',
         cause: 'The configuration has group and weight lines.',
-        advice: 'The margin holds for the worst choice of servers. More of the light ones may fail.',
+        advice: 'The fault tolerance holds for the worst choice of servers. More of the light ones may fail.',
       },
       'zh-CN': {
         title: '按分组和权重决定法定人数',
         message: '该集群按分组和权重决策。',
         cause: '配置中含有 group 和 weight 行。',
-        advice: '余量按最坏的服务器组合计算；权重较小的服务器可以多失去几台。',
+        advice: '容错余量按最坏的服务器组合计算；权重较小的服务器可以多失去几台。',
       },
     },
   },
@@ -386,7 +385,7 @@ export const RULES: readonly EngineRule[] = [
         title: 'Server without weight',
         message: '{name} has weight 0, so it neither votes nor leads.',
         cause: 'The configuration gives it weight 0.',
-        advice: 'To make it count, give it a weight.',
+        advice: 'To make it count, assign it a weight.',
       },
       'zh-CN': {
         title: '权重为 0 的服务器',
