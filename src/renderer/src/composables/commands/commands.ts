@@ -25,9 +25,9 @@ const textOf = ({ text, group, words = '' }: Command): string => `${text} ${grou
  * last, commands that match only by scattered letters are dropped: "theory" and Enter must not run one of those.
  */
 export function findCommands(query: string, commands: readonly Command[]): readonly Command[] {
-  const { first = [], last = [] } = Object.groupBy(fuzzyFilter(query, commands, textOf), ({ ranksLast }) =>
-    ranksLast ? 'last' : 'first',
-  )
+  const found = fuzzyFilter(query, commands, textOf)
+  const first = found.filter(({ ranksLast }) => !ranksLast)
+  const last = found.filter(({ ranksLast }) => ranksLast)
   const typed = query.trim().toLocaleLowerCase()
   const isNamed = typed.length >= NAME_CHARACTERS_MIN && last.some((command) => textOf(command).startsWith(typed))
   const hasWords = (command: Command): boolean => typed.split(/\s+/).every((word) => textOf(command).includes(word))
