@@ -8,7 +8,8 @@ const output = process.env['QUORATE_E2E_OUTPUT'] ?? path.join(import.meta.dirnam
  * What only the real window has, the first hour and one night in it, hosts over SSH, a real stack, and a group of each
  * kind. The other stories are told in a browser, which shows the same pages.
  */
-const IN_WINDOW = /\/(hosts|life|navigation|night|security|sandbox|sandbox-protocols|stack|theory-link)\.spec\.ts$/
+const IN_WINDOW =
+  /\/(guide|hosts|life|navigation|night|security|sandbox|sandbox-protocols|stack|theory-link)\.spec\.ts$/
 
 export default defineConfig<Options>({
   testDir: 'test/e2e',

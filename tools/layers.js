@@ -237,6 +237,7 @@ export const LAYERS = [
   ),
   row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/sim'], false, VUE),
   row(`${R}/features/theory`, [...FEATURE_MAY, 'src/sim', 'src/theory'], false, VUE),
+  row(`${R}/features/guide`, FEATURE_MAY, false, [...VUE, 'marked']),
   row(`${R}/features/*`, FEATURE_MAY, false, [...VUE, 'chart.js', '@tanstack/vue-virtual', 'reka-ui']),
   row(`${R}/app`, ['src/contract', 'src/core', 'src/wire', R], false, [
     ...VUE,

@@ -1,0 +1,141 @@
+<script setup lang="ts">
+/** The manual in the window: the guide's contents beside one page of the guide or the reference. */
+import type { Token } from 'marked'
+import { nextTick, onMounted, shallowRef, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink, useRoute } from 'vue-router'
+import { EmptyState, LoadingState } from '../../ui'
+import { CONTENTS_PAGE, loadContents, loadPage, type ContentsEntry } from './manual'
+import { MarkdownContent } from './MarkdownContent'
+
+const props = defineProps<{ page?: string }>()
+const { t } = useI18n()
+const route = useRoute()
+const article = useTemplateRef('article')
+const contents = shallowRef<readonly ContentsEntry[]>([])
+/** `tokens` is null if the page does not exist. */
+const shown = shallowRef<{ readonly page: string; readonly tokens: readonly Token[] | null } | null>(null)
+
+onMounted(async () => (contents.value = await loadContents()))
+watch(
+  () => [props.page || CONTENTS_PAGE, route.hash] as const,
+  async ([page, hash], _previous, onCleanup) => {
+    const superseded = new AbortController()
+    onCleanup(() => superseded.abort())
+    const tokens = await loadPage(page)
+    if (superseded.signal.aborted) return
+    shown.value = { page, tokens }
+    await nextTick()
+    // The focus follows the link, so that the keyboard scrolls the page and continues from the heading.
+    const headings = [...(article.value?.querySelectorAll<HTMLElement>('[data-anchor]') ?? [])]
+    const heading = headings.find(({ dataset }) => dataset['anchor'] === hash) ?? headings[0]
+    heading?.focus({ preventScroll: true })
+    heading?.scrollIntoView()
+  },
+  { immediate: true },
+)
+</script>
+
+<template>
+  <div class="guide">
+    <nav :aria-label="t('guide.title')">
+      <RouterLink class="title" :to="{ name: 'guide', params: { page: '' } }">{{ t('guide.title') }}</RouterLink>
+      <RouterLink
+        v-for="entry in contents"
+        :key="entry.page"
+        lang="en"
+        :to="{ name: 'guide', params: { page: entry.page } }"
+        >{{ entry.title }}</RouterLink
+      >
+    </nav>
+    <LoadingState v-if="shown === null" :rows="6" />
+    <EmptyState v-else-if="shown.tokens === null" :title="t('guide.missing')" />
+    <article v-else ref="article" lang="en"><MarkdownContent :tokens="shown.tokens" :page="shown.page" /></article>
+  </div>
+</template>
+
+<style scoped>
+.guide {
+  display: grid;
+  grid-template-columns: 210px minmax(0, 820px);
+  justify-content: center;
+  align-items: start;
+  gap: var(--space-8);
+  padding: var(--space-6) var(--space-4) var(--space-10);
+}
+nav {
+  position: sticky;
+  top: var(--space-6);
+  display: grid;
+}
+nav a {
+  padding: var(--space-1) var(--space-2);
+  border-radius: var(--radius-s);
+  color: var(--text-2);
+}
+nav .title {
+  font-weight: var(--weight-strong);
+  color: var(--text-1);
+}
+nav a[aria-current] {
+  background: var(--surface-selected);
+  color: var(--text-1);
+}
+article {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+  line-height: 1.6;
+  overflow-wrap: break-word;
+}
+article :deep([data-anchor]) {
+  scroll-margin-top: var(--space-6);
+  outline: none;
+}
+article :deep(h1) {
+  font-size: var(--figure-l);
+}
+article :deep(:is(h2, h3)) {
+  margin-top: var(--space-4);
+  font-size: var(--text-l);
+}
+article :deep(h3) {
+  font-size: var(--text-m);
+}
+article :deep(a) {
+  text-decoration: underline;
+}
+article :deep(:is(ul, ol)) {
+  padding-left: var(--space-6);
+  list-style: revert;
+}
+article :deep(:is(th, td)) {
+  padding: var(--space-1) var(--space-3) var(--space-1) 0;
+  border-bottom: 1px solid var(--line);
+  text-align: left;
+  vertical-align: top;
+}
+article :deep(.code) {
+  display: flex;
+  justify-content: space-between;
+  align-items: start;
+  gap: var(--space-2);
+  padding: var(--space-2) var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-2);
+}
+article :deep(pre) {
+  margin: 0;
+  white-space: pre-wrap;
+  overflow-wrap: anywhere;
+}
+@media (max-width: 800px) {
+  .guide {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  nav {
+    position: static;
+  }
+}
+</style>

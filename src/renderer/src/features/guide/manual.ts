@@ -1,0 +1,59 @@
+/** The pages of docs/guide and docs/reference that the window bundles, and where their links lead. */
+import { lexer, type Token, type Tokens } from 'marked'
+
+/** Loaders by path below docs/. Each page is a chunk of its own. */
+const SOURCES = import.meta.glob<string>(['./guide/*.md', './reference/**/*.md'], {
+  base: '../../../../../docs',
+  query: '?raw',
+  import: 'default',
+})
+
+/** A page is named by its path without `.md`: below docs/guide, or below docs for the reference. */
+const fileOf = (page: string): string => `./${page.startsWith('reference/') ? '' : 'guide/'}${page}.md`
+
+export const CONTENTS_PAGE = 'README'
+
+/** Returns null if there is no such page. */
+export async function loadPage(page: string): Promise<readonly Token[] | null> {
+  const load = SOURCES[fileOf(page)]
+  return load === undefined ? null : lexer(await load())
+}
+
+export interface PageLink {
+  readonly page: string
+  /** Empty, or `#` and the anchor of a heading. */
+  readonly hash: string
+}
+
+/** Returns null if the link leads out of the bundled pages, as into the source code. */
+export function resolveLink(fromPage: string, href: string): PageLink | null {
+  const { protocol, pathname, hash } = new URL(href, `manual://docs/${fileOf(fromPage)}`)
+  if (protocol !== 'manual:' || !(`.${pathname}` in SOURCES)) return null
+  return { page: pathname.replace(/^\/(guide\/)?|\.md$/g, ''), hash }
+}
+
+/** Returns the anchor that GitHub gives a heading. */
+export const anchorOf = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}_ -]/gu, '')
+    .replaceAll(' ', '-')
+
+export interface ContentsEntry {
+  readonly page: string
+  readonly title: string
+}
+
+/** Returns the pages that the guide's first page links to, in its order. */
+export async function loadContents(): Promise<readonly ContentsEntry[]> {
+  const linksIn = (tokens: readonly Token[]): Tokens.Link[] =>
+    tokens.flatMap((token) => {
+      if (token.type === 'link') return [token as Tokens.Link]
+      const { items, tokens: children } = token as Partial<Tokens.List & Tokens.Text>
+      return linksIn(items ?? children ?? [])
+    })
+  return linksIn((await loadPage(CONTENTS_PAGE)) ?? []).flatMap(({ href, text }) => {
+    const link = resolveLink(CONTENTS_PAGE, href)
+    return link === null ? [] : [{ page: link.page, title: text }]
+  })
+}

@@ -1,0 +1,1 @@
+export default { guide: { title: 'Guide', missing: 'The guide has no such page' } }

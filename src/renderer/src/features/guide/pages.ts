@@ -1,0 +1,13 @@
+import type { FeaturePages } from '../../composables'
+
+export default {
+  routes: [
+    {
+      path: '/guide/:page(.*)?',
+      name: 'guide',
+      component: () => import('./Page.vue'),
+      props: true,
+      meta: { title: 'guide.title' },
+    },
+  ],
+} satisfies FeaturePages
