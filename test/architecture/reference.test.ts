@@ -1,0 +1,39 @@
+/** The docs agree with the real program. `npm run docs` rewrites the generated pages. */
+import { execFileSync } from 'node:child_process'
+import { describe, expect, it } from 'vitest'
+import { commandsOf } from '../docs/markdown'
+import { inertProgram } from '../docs/program'
+import { alertRulesPage, commandsPage, metricsPage } from '../docs/reference-pages'
+import { files } from './project'
+
+it.each([
+  ['commands', async () => commandsPage(await inertProgram())],
+  ['alert-rules', alertRulesPage],
+  ['metrics', metricsPage],
+])('docs/reference/%s.md is up to date (run `npm run docs`)', async (name, generate) => {
+  await expect(await generate()).toMatchFileSnapshot(`../../docs/reference/${name}.md`)
+})
+
+/** Returns the error, or null if the program accepts the command. The shell splits it into arguments. */
+async function parseError(command: string): Promise<string | null> {
+  const [, ...argv] = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
+    .trim()
+    .split('\n')
+  const program = await inertProgram(argv[0])
+  return program.parseAsync(argv, { from: 'user' }).then(
+    () => null,
+    (error: Error & { exitCode?: number }) => (error.exitCode === 0 ? null : error.message),
+  )
+}
+
+describe('the program', () => {
+  const pages = files.map(({ name }) => name).filter((name) => name.endsWith('.md') && commandsOf(name).length > 0)
+
+  it.each(pages)('parses the commands of %s', async (page) => {
+    for (const command of commandsOf(page)) expect(await parseError(command), command).toBeNull()
+  })
+
+  it.each(['quorate status --jsn', 'quorate cluster atach a', 'quorate completion'])('rejects %s', async (command) => {
+    expect(await parseError(command)).not.toBeNull()
+  })
+})
