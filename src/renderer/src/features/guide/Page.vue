@@ -11,7 +11,7 @@ import { MarkdownContent } from './MarkdownContent'
 const props = defineProps<{ page?: string }>()
 const { t } = useI18n()
 const route = useRoute()
-const article = useTemplateRef('article')
+const article = useTemplateRef<HTMLElement>('article')
 const contents = shallowRef<readonly ContentsEntry[]>([])
 /** `tokens` is null if the page does not exist. */
 const shown = shallowRef<{ readonly page: string; readonly tokens: readonly Token[] | null } | null>(null)
