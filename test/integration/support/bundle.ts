@@ -41,7 +41,10 @@ export default async function setup(project: TestProject): Promise<() => void> {
       output: { dir: main, format: 'es' as const, entryFileNames: '[name].js' },
     })),
     {
-      input: { cli: path.join(root, 'src/main/cli/main.ts') },
+      input: {
+        cli: path.join(root, 'src/main/cli/main.ts'),
+        'sim-worker': path.join(root, 'src/main/cli/sim/worker.ts'),
+      },
       platform: 'node',
       external: isPackage,
       output: { dir: main, format: 'es', entryFileNames: '[name].js' },
