@@ -309,10 +309,10 @@ describe('what cannot be judged ends with 7 and says what was expected', () => {
       /Allowed choices are register, kv, queue, lock, counter, list-append/,
     ],
     [
-      'not a valid budget',
+      'no budget',
       ['-', '--model', 'register', '--budget-seconds', 'soon'],
       '',
-      /soon is no budget in seconds/,
+      /soon is not a valid budget in seconds/,
     ],
     ['no JSON', ['-', '--model', 'register'], '{"process": 0', /Line 1: expected an event as a JSON object/],
     [
