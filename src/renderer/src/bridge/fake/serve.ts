@@ -390,7 +390,7 @@ function incidentHandlers(fakeState: FakeState): PartialHandlers {
 
 function systemHandlers(fakeState: FakeState): PartialHandlers {
   const status: SystemStatus = {
-    version: '0.1.0',
+    version: '0.3.0',
     transport: 'loopback',
     dataDirectory: DIRECTORY,
     databaseBytes: 50_331_648,
