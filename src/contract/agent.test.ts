@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { parseToAgent, type ToAgent } from './agent'
+import { responding } from '../core/observe/cluster.fixture'
+import { parseFromAgent, parseToAgent, type ToAgent } from './agent'
 
 const START = {
   kind: 'start-node',
@@ -127,5 +128,12 @@ describe('what makes no sense is refused in words', () => {
     ['no number', { kind: 'observe', id: Number.NaN }],
   ])('%s', (_name, message) => {
     expect(typeof parseToAgent(message)).toBe('string')
+  })
+})
+
+test('an observation retains in which half of a joint configuration a member votes', () => {
+  const observation = responding('n1', { halves: { n2: 'outgoing', n3: 'incoming' } })
+  expect(parseFromAgent({ kind: 'observation', id: 1, observation })).toMatchObject({
+    observation: { groups: [{ members: observation.groups[0]?.members }] },
   })
 })

@@ -302,7 +302,16 @@ const group = v.object({
   ),
   leaderId: measured(v.nullable(id)),
   members: measured(
-    list(v.object({ id, name: id, address: id, voter: v.boolean(), witness: v.exactOptional(v.boolean()) })),
+    list(
+      v.object({
+        id,
+        name: id,
+        address: id,
+        voter: v.boolean(),
+        witness: v.exactOptional(v.boolean()),
+        half: v.exactOptional(v.picklist(['outgoing', 'incoming'])),
+      }),
+    ),
   ),
   log: v.object({
     firstAvailable: position,

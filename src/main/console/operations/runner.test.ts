@@ -107,3 +107,12 @@ test('a journal that a backup brought back without its mode is read; one that na
   expect(next.operation).toMatchObject({ phase: 'failed', failure: { code: 'unknown-outcome' } })
   expect(done).toEqual([])
 })
+
+test('a request that is rejected for an interrupted operation releases the cluster lock', async () => {
+  await interrupted()
+  let isLocked = false
+  const setLock = async (isHeld: boolean): Promise<null> => ((isLocked = isHeld), null)
+  const next = new OperationRunner({ folder: localFolder(folder), nowMs: Date.now, onChange: () => {}, setLock })
+  expect(await next.start(nothing)).toMatchObject({ error: { code: 'wrong-state' } })
+  expect(isLocked).toBe(false)
+})

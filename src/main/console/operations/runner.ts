@@ -118,12 +118,15 @@ export class OperationRunner {
     const conflict = (await this.options.setLock?.(true)) ?? null
     this.isStarting = false
     if (conflict !== null) return fail('wrong-state', conflict, 'Check its members, then try again.')
-    if (pending !== null && pending !== 'unreadable')
+    if (pending !== null && pending !== 'unreadable') {
+      // The interrupted operation may have been resumed meanwhile, and then it needs the lock.
+      if (!isOperationInProgress(this.current)) await this.options.setLock?.(false)
       return fail(
         'wrong-state',
         'An earlier change of this cluster was interrupted and has not finished.',
         'Start the cluster to resume it. Then try again.',
       )
+    }
     this.data = data
     this.isBegun = this.isTrackedOnly = false
     const written = await this.transition({

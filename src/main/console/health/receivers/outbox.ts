@@ -165,7 +165,7 @@ export class Outbox {
     const [resolvedAtMs, severity] = [needsFiringMessage(entry) ? null : entry.resolvedAtMs, severityOf(entry)]
     const { ok } = await this.attempt(toWebhookMessage(entry.letter, resolvedAtMs))
     entry.attempts = ok ? 0 : entry.attempts + 1
-    if (entry.attempts === OUTBOX_LIMITS.attemptsMax) this.givenUp += 1
+    if (entry.attempts === OUTBOX_LIMITS.attemptsMax && this.entries.has(entry.id)) this.givenUp += 1
     if (ok) entry.heard = severity
     if (ok && resolvedAtMs !== null) this.entries.delete(entry.id)
     return ok
@@ -186,7 +186,8 @@ export class Outbox {
     if (this.entries.size < OUTBOX_LIMITS.alertsMax) return true
     const oldest = [...this.entries.values()].find(({ resolvedAtMs }) => resolvedAtMs !== null)
     if (oldest === undefined) return false
-    this.givenUp += 1
+    // An entry without attempts left was counted when its last one failed.
+    if (isDue(oldest)) this.givenUp += 1
     return this.entries.delete(oldest.id)
   }
 }
