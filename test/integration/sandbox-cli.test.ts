@@ -130,7 +130,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   })
   await until('it is quorate', 30_000, async () => (await observed('demo')).summary.state === 'quorate')
   expect(await run('sandbox', 'recover', 'demo')).toMatchObject({
-    code: 6,
+    code: 2,
     stderr: expect.stringContaining('needs no recovery') as string,
   })
   expect(await run('sandbox', 'recover', 'demo', '--accept-loss')).toMatchObject({ code: 6 })

@@ -5,7 +5,7 @@ import { CREATE_TIMEOUT_MS, type ManagedMemberChange } from '../../contract/mana
 import type { ClusterInfo } from '../../contract/clusters'
 import { supported } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
-import { EXIT_CODES_HELP } from './exit-codes'
+import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { clusterOption, dataOption, type ClusterFlags } from './flags'
 import { failed, stripControlCharacters, printed, type Outcome, type Finish } from './outcome'
 import { showClusterStatus, withManagedCluster, checkNodesExist, waitForOperation } from './managed-clusters'
@@ -315,8 +315,12 @@ async function recover(
   name: string,
   { data, acceptLoss, restartTerms }: ClusterFlags & { acceptLoss?: boolean; restartTerms?: boolean },
 ): Promise<Outcome> {
+  if (acceptLoss !== true && restartTerms !== true) {
+    const rejected = await withManagedCluster(data, name, rejectUnconfirmedRecovery, { isReadOnly: true })
+    // The missing confirmation is a usage error, whatever else is wrong.
+    return { ...rejected, exitCode: EXIT.usage }
+  }
   return withManagedCluster(data, name, async (connection, info) => {
-    if (acceptLoss !== true && restartTerms !== true) return rejectUnconfirmedRecovery(connection, info)
     if (restartTerms === true) {
       const restarted = await connection.call('sandbox.restartTerms', { clusterId: info.id, name })
       return restarted.ok ? showClusterStatus(connection, info) : failed(restarted.error)
