@@ -63,10 +63,18 @@ export const LAYERS = [
   row('src/main', ['src/contract', 'src/core/base', 'src/main/desktop', 'src/main/installed'], true, ['electron']),
   row('src/main/installed', [], true),
   row('src/main/static-files', ['src/contract'], true),
-  row('src/main/desktop', ['src/contract', 'src/core/base', 'src/main/installed', 'src/main/static-files'], true, [
-    'electron',
-    'valibot',
-  ]),
+  row(
+    'src/main/desktop',
+    [
+      'src/contract',
+      'src/core/base',
+      'src/main/console/data-directory/format',
+      'src/main/installed',
+      'src/main/static-files',
+    ],
+    true,
+    ['electron', 'valibot'],
+  ),
   // One domain each, blind to each other: a domain declares the interface it needs, service.ts passes it in.
   row('src/main/console/*', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot']),
   row('src/main/console/system', ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory'], true, [

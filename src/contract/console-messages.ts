@@ -205,6 +205,12 @@ export const CONSOLE_MESSAGES = {
     'The system did not show a notification. {title}: {body} Allow notifications for Quorate in the system settings, or add an alert receiver. macOS shows no notifications from an unsigned app.',
   'notice.engines-set-aside':
     'The list of attached clusters could not be read. It was saved as {file}. Attach them again.',
+  'notice.file-set-aside': 'A file of the data directory could not be read. It was kept as {file}.',
+  'notice.file-unreadable': '{file} could not be read. It is ignored, and was left unchanged.',
+  'notice.entries-invalid':
+    'Invalid entries in {file} are ignored: {entries}. They stay in the file. Stop the console to correct or remove them.',
+  'notice.record-invalid':
+    '{cluster} is not monitored, because its record in {file} is invalid. The record was left unchanged.',
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left unchanged: {reason}',
   'notice.sandbox-not-started': '{cluster} could not be started: {reason}',
 } as const

@@ -66,6 +66,7 @@ test('a member dies in its silence, is told when that ends, and can be read abou
 
 test('a command tells of damaged files, and so does the next console', async () => {
   const folder = temporaryFolder()
+  await (await startConsole(folder)).service.stop()
   for (const name of ['receivers.json', 'history.db']) writeFileSync(path.join(folder, name), '{'.repeat(200))
   expect((await run('alerts', 'receivers', '--json', '--data', folder)).stderr).toMatch(
     /alert receivers could not be read.*history could not be read/s,

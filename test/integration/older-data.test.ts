@@ -3,31 +3,19 @@
  * in `data/` as a packed folder, named after the commit that wrote it: an attached etcd, and a cluster of each protocol
  * with thirty counted writes. Log files are cut after their last record.
  */
-import { execFileSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync, truncateSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import path from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { brotliDecompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { utf8Decode } from '../../src/core/base'
 import { clientOn, startConsole, untilState, value } from './support/console'
-import { temporaryFolder } from './support/folders'
+import { restoreLogSizes, unpackDataDirectory } from './support/data-directories'
 
 const WRITES = 30
-const SEGMENT_BYTES = 16 * 1024 * 1024
-const packed = (commit: string): string => fileURLToPath(new URL(`data/${commit}.tar.br`, import.meta.url))
-
-function unpack(commit: string): string {
-  const folder = temporaryFolder()
-  execFileSync('tar', ['-x', '-C', folder], { input: brotliDecompressSync(readFileSync(packed(commit))) })
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }))
-    if (/segment-\d+\.log$/.test(name)) truncateSync(path.join(folder, name), SEGMENT_BYTES)
-  return folder
-}
 
 test.each(['88e4d79', '80772ae', 'df58afe2'])('a data folder of %s', async (commit) => {
   const beforeMs = Date.now()
-  const folder = unpack(commit)
+  const folder = unpackDataDirectory(commit)
+  restoreLogSizes(folder)
   const { client } = await startConsole(folder)
   const clusters = value(await client.call('clusters.list', {}))
   expect(clusters.map(({ name }) => name).sort()).toEqual(['Orders of the shop', 'PBFT', 'Paxos', 'Raft'])

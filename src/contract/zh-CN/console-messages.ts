@@ -178,6 +178,11 @@ export default {
   'notice.notification-failed':
     '系统未能显示一条通知。{title}：{body} 请在系统设置中允许 Quorate 发送通知，或添加告警接收器。macOS 不显示未签名应用的通知。',
   'notice.engines-set-aside': '已接入集群的列表无法读取，已另存为 {file}。请重新接入。',
+  'notice.file-set-aside': '数据目录中有一个文件无法读取，已另存为 {file}。',
+  'notice.file-unreadable': '{file} 无法读取，已忽略，未作改动。',
+  'notice.entries-invalid':
+    '已忽略 {file} 中的无效条目：{entries}。它们仍保留在文件中。请先停止控制台，再修正或删除它们。',
+  'notice.record-invalid': '{cluster} 在 {file} 中的记录无效，因此未被监控。该记录未作改动。',
   'notice.sandbox-unreadable': '位于 {directory} 的集群无法读取，未作改动：{reason}',
   'notice.sandbox-not-started': '无法启动 {cluster}：{reason}',
 } satisfies Record<ConsoleMessageKey, string>

@@ -118,7 +118,7 @@ export function attachAddress(
           attached.value,
         )
       },
-      { isReadOnly: true },
+      { isReadOnly: true, savesChanges: true },
     )
   // A first connection from this process stores what these two options allow, so that it also applies to the console.
   return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true)
@@ -130,7 +130,7 @@ export function withAttachedCluster(
   dataDirectory: string,
   name: string,
   work: (client: ConsoleClient, cluster: AttachedCluster) => Promise<Outcome>,
-  { includesDetached = false } = {},
+  { includesDetached = false, savesChanges = true } = {},
 ): Promise<Outcome> {
   return withConsole(
     dataDirectory,
@@ -145,7 +145,7 @@ export function withAttachedCluster(
       )
       return found.ok ? work(client, found.value) : failed(found.error)
     },
-    { isReadOnly: true },
+    { isReadOnly: true, savesChanges },
   )
 }
 

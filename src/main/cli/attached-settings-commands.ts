@@ -60,21 +60,26 @@ async function runCanary(
   if (!read.ok) return failed(read.error)
   // The password in the environment may belong to the monitoring user, so it is used only together with --user.
   const password = read.value ?? (flags.user === undefined ? undefined : environment['QUORATE_PASSWORD'])
-  return withAttachedCluster(flags.data, name, async (client, cluster) => {
-    const [clusterId, user] = [
-      cluster.id,
-      flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind ?? '' })?.defaultUser),
-    ]
-    if (user === undefined && password !== undefined)
-      return usageError('A password requires a user.', 'Name the user with --user NAME.')
-    const auth = user === undefined ? null : { user, password: password ?? '' }
-    const status = await (requestedState === 'on'
-      ? client.call('canary.start', { clusterId, auth })
-      : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
-    return status.ok
-      ? clusterOutcome(formatCanaryStatus(cluster.name, status.value), cluster, { canary: status.value })
-      : failed(status.error)
-  })
+  return withAttachedCluster(
+    flags.data,
+    name,
+    async (client, cluster) => {
+      const [clusterId, user] = [
+        cluster.id,
+        flags.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind ?? '' })?.defaultUser),
+      ]
+      if (user === undefined && password !== undefined)
+        return usageError('A password requires a user.', 'Name the user with --user NAME.')
+      const auth = user === undefined ? null : { user, password: password ?? '' }
+      const status = await (requestedState === 'on'
+        ? client.call('canary.start', { clusterId, auth })
+        : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
+      return status.ok
+        ? clusterOutcome(formatCanaryStatus(cluster.name, status.value), cluster, { canary: status.value })
+        : failed(status.error)
+    },
+    { savesChanges: requestedState !== undefined },
+  )
 }
 
 async function runDepends(client: ConsoleClient, cluster: AttachedCluster, { on, none }: Flags): Promise<Outcome> {
@@ -143,7 +148,9 @@ export function attachedSettingCommands(
         finish(
           flags.on !== undefined && flags.none === true
             ? usageError('--on and --none are mutually exclusive.', 'Give one of them.')
-            : await withAttachedCluster(flags.data, name, (client, cluster) => runDepends(client, cluster, flags)),
+            : await withAttachedCluster(flags.data, name, (client, cluster) => runDepends(client, cluster, flags), {
+                savesChanges: flags.on !== undefined || flags.none === true,
+              }),
         ),
       ),
     command('add-address', 'observe a member whose address the others do not report')

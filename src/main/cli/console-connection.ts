@@ -9,6 +9,7 @@ import type { ClusterState } from '../../core/observe'
 import { channelPair } from '../../wire/channel'
 import { clientOver, type ConsoleClient } from '../../wire/client'
 import { connectToConsole } from '../console/command-socket'
+import { checkFormat } from '../console/data-directory/format'
 import { childProcesses } from '../console/hosts'
 import { readClusterFiles } from '../console/managed/cluster-file'
 import type { ConsoleMode, Notification } from '../console/options'
@@ -26,6 +27,7 @@ export interface ConsoleConnection {
 export interface EmbeddedConsoleOptions {
   readonly dataDirectory: string
   readonly mode: ConsoleMode
+  readonly onlyReads?: boolean
   readonly startsNoMember?: boolean
   readonly log: Log
   readonly notify: (notification: Notification) => void
@@ -97,6 +99,8 @@ export interface AcquireConsoleOptions {
    * The command changes no process, so an embedded console also records no observation and raises no alert.
    */
   readonly isReadOnly?: boolean
+  /** The command stores something, although it `isReadOnly`. An older data directory is then migrated. */
+  readonly savesChanges?: boolean
   /** Setup that runs before anything else. Without it the hosts may be unreachable. */
   readonly first?: (client: ConsoleClient) => Promise<Result<unknown>>
 }
@@ -109,6 +113,8 @@ export async function acquireConsole(
   dataDirectory: string,
   options: AcquireConsoleOptions = {},
 ): Promise<Result<ConsoleConnection> | null> {
+  const format = checkFormat(dataDirectory)
+  if (!format.ok) return format
   for (const endMs = performance.now() + READY_TIMEOUT_MS; ; await sleep(POLL_INTERVAL_MS)) {
     const connection = await tryAcquireConsole(dataDirectory, options)
     // Retries while the console of another command is starting or stopping.
@@ -119,11 +125,18 @@ export async function acquireConsole(
 /** Connects to the console of a data directory, or opens its recorded history if none runs. */
 export async function acquireConsoleOrHistory(
   dataDirectory: string,
+  onlyReads: boolean,
 ): Promise<Result<ConsoleConnection & { readonly isLive: boolean }>> {
   for (const endMs = performance.now() + SHARE_TIMEOUT_MS; ; await sleep(POLL_INTERVAL_MS)) {
     const client = await connectToConsole(dataDirectory)
     if (client !== null) return ok({ client, isLive: true, release: () => Promise.resolve(client.close()) })
-    const opened = await openEmbeddedConsole({ dataDirectory, mode: 'history', log: NO_LOG, notify: () => undefined })
+    const opened = await openEmbeddedConsole({
+      dataDirectory,
+      mode: 'history',
+      onlyReads,
+      log: NO_LOG,
+      notify: () => undefined,
+    })
     if (opened.ok) return ok({ ...opened.value, isLive: false })
     if (opened.error.code !== 'in-use' || performance.now() > endMs) return opened
   }
@@ -134,6 +147,7 @@ async function tryAcquireConsole(
   {
     isNeeded = false,
     isReadOnly = false,
+    savesChanges = false,
     startsNoMember = false,
     first = () => Promise.resolve(ok()),
   }: AcquireConsoleOptions,
@@ -161,6 +175,7 @@ async function tryAcquireConsole(
   const opened = await openEmbeddedConsole({
     dataDirectory,
     mode: isReadOnly ? 'read-only' : 'command',
+    onlyReads: isReadOnly && !savesChanges,
     startsNoMember,
     log: NO_LOG,
     notify: () => undefined,

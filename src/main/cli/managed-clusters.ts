@@ -89,6 +89,7 @@ const setNodeFile = (connection: Calls, nodeFile: string | undefined): Promise<R
 function sshSetup(name: string | undefined, ssh: SshFlags): AcquireConsoleOptions {
   const requested = sshOptions(ssh)
   return {
+    savesChanges: ssh.nodeFile !== undefined || ssh.sshConfig !== undefined,
     first: async (connection) => {
       const named = await setNodeFile(connection, ssh.nodeFile)
       if (!named.ok || Object.keys(requested).length === 0) return named

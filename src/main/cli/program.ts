@@ -1,5 +1,7 @@
 /** The command tree. Commands are imported lazily, so that running one does not load the others. */
 import { Command, CommanderError } from 'commander'
+import type { Failure } from '../../core/base'
+import { checkFormat } from '../console/data-directory/format'
 import { isPackaged } from '../installed'
 import { acceptClusterBothWays } from './cluster-argument'
 import type { ClusterCommandOptions } from './cluster-command'
@@ -118,6 +120,21 @@ function rejectLeadingOption(argv: readonly string[], { write }: ProgramOptions)
   standIn.error(`unknown option '${argv[0]?.split('=')[0] ?? ''}' before the command, as in: quorate status --json`)
 }
 
+class RefusedDataDirectory extends Error {
+  readonly failure: Failure
+  constructor(failure: Failure) {
+    super(failure.message)
+    this.failure = failure
+  }
+}
+
+/** Throws for a newer data directory. `observe` needs none for an address, and checks it when it looks up a name. */
+function checkDataDirectory(command: Command): void {
+  const { data } = command.optsWithGlobals<{ data?: string }>()
+  const format = data === undefined || command.name() === 'observe' ? null : checkFormat(data)
+  if (format?.ok === false) throw new RefusedDataDirectory(format.error)
+}
+
 export async function runProgram(argv: readonly string[], options: ProgramOptions): Promise<number> {
   let outcome: Outcome = { exitCode: EXIT.ok }
   let flags: { readonly json?: boolean; readonly watch?: boolean } = {}
@@ -125,17 +142,21 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
     rejectLeadingOption(argv, options)
     const program = await createProgram(options, (result) => void (outcome = result), argv[0])
     program.hook('preAction', (_program, command) => void (flags = command.optsWithGlobals()))
+    program.hook('preAction', (_program, command) => checkDataDirectory(command))
     await program.parseAsync([...argv], { from: 'user' })
   } catch (error) {
-    if (!(error instanceof CommanderError)) throw error
-    if (error.exitCode === 0) return EXIT.ok
-    // Commander has printed the message. Arguments after -- belong to another program.
-    flags = { json: argv.find((arg) => arg === '--json' || arg === '--') === '--json' }
-    outcome = {
-      ...failed({ code: 'usage', message: error.message.replace(/^error: /, ''), hint: 'See --help.' }),
-      stderr: '',
-      // For check and probe, exit code 2 is a verdict.
-      exitCode: argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage,
+    if (error instanceof RefusedDataDirectory) outcome = failed(error.failure)
+    else if (!(error instanceof CommanderError)) throw error
+    else if (error.exitCode === 0) return EXIT.ok
+    else {
+      // Commander has printed the message. Arguments after -- belong to another program.
+      flags = { json: argv.find((arg) => arg === '--json' || arg === '--') === '--json' }
+      outcome = {
+        ...failed({ code: 'usage', message: error.message.replace(/^error: /, ''), hint: 'See --help.' }),
+        stderr: '',
+        // For check and probe, exit code 2 is a verdict.
+        exitCode: argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage,
+      }
     }
   }
   const { stdout, stderr, exitCode } = applyOutputFormat(outcome, flags.json, flags.watch === true ? 0 : 2)

@@ -1,6 +1,9 @@
 /** Shows SSH prompts in the terminal, as the window does, and reports the progress of each host connection. */
+import path from 'node:path'
 import type { HostPrompt, HostConnectionTrace } from '../../contract/hosts'
 import type { ConsoleClient } from '../../wire/client'
+import { openDocument } from '../console/data-directory'
+import { checkFormat, FORMAT } from '../console/data-directory/format'
 import type { AllowedCommands } from '../console/hosts/allowed-commands'
 import { openAllowedCommands } from '../console/hosts/allowed-commands'
 import { NO_SAVED_SECRETS } from '../console/hosts/saved-secrets'
@@ -154,6 +157,15 @@ export function handleConsolePrompts(client: ConsoleClient, terminal = processTe
 /** Grants permission for the current command only. */
 const ALLOW_ONCE: AllowedCommands = { authorize: async ({ commands }, ask) => (await ask(commands)) !== null }
 
+/** Approvals are not saved to a data directory of another format. */
+function storedAllowedCommands(dataDirectory: string): AllowedCommands {
+  const format = checkFormat(dataDirectory)
+  const isReadOnly = !format.ok || (format.value ?? FORMAT) !== FORMAT
+  return openAllowedCommands((name, schema, fallback) =>
+    openDocument(path.join(dataDirectory, name), schema, fallback, Date.now, { isReadOnly }),
+  )
+}
+
 /**
  * Creates the prompt handler for this process's connections. Prompts are answered only in an interactive terminal.
  * Local commands of the SSH configuration are allowed by an option, or by an answer that is stored in the data
@@ -165,7 +177,7 @@ export function createTerminalPrompts(
   terminal = processTerminal(),
 ): Prompter {
   const broker: PromptBroker = createPromptBroker(
-    allowCommands || dataDirectory === null ? ALLOW_ONCE : openAllowedCommands(dataDirectory, Date.now),
+    allowCommands || dataDirectory === null ? ALLOW_ONCE : storedAllowedCommands(dataDirectory),
     NO_SAVED_SECRETS,
   )
   if (terminal.answers)

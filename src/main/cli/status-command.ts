@@ -28,22 +28,40 @@ const LABELS: Readonly<Record<Section, string>> = {
 export const requestStatus = (client: ConsoleClient): Promise<Result<StatusReport>> =>
   client.call('clusters.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
 
+/** Matches the keys of the notices about stored data that cannot be parsed. */
+const STORED_DATA_NOTICE = /(set-aside|-invalid|-unreadable)/
+
+type Status = StatusReport & { readonly warnings: readonly string[] }
+
+/** Requests the status, with warnings of stored data that may be missing from it. */
+async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status>> {
+  const report = await requestStatus(client)
+  if (!report.ok) return report
+  const system = await client.call('system.status', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
+  const notices = (system.ok ? system.value.notices : []).filter(({ sentence }) =>
+    STORED_DATA_NOTICE.test(sentence.key),
+  )
+  if (notices.length === 0) return ok({ ...report.value, warnings: [] })
+  const { formatInEnglish } = await import('../console/messages')
+  return ok({ ...report.value, warnings: notices.map(({ sentence }) => formatInEnglish(sentence)) })
+}
+
 /** Queries the running console. If there is none, a read-only console polls every cluster once. */
-async function readStatus(dataDirectory: string): Promise<Result<StatusReport>> {
+async function readStatus(dataDirectory: string): Promise<Result<Status>> {
   const running = await connectToConsole(dataDirectory)
   if (running !== null) {
-    const report = await requestStatus(running)
+    const report = await requestWithWarnings(running)
     // The console of another command may exit at any time.
     const hasExited = running.state === 'disconnected'
     running.close()
     if (report.ok || !hasExited) return report
   }
   if (!CLUSTER_RECORDS.some((name) => existsSync(path.join(dataDirectory, name))))
-    return ok({ atMs: Date.now(), isLive: false, clusters: [] })
+    return ok({ atMs: Date.now(), isLive: false, clusters: [], warnings: [] })
   const { acquireConsole, noConsoleFailure } = await import('./console-connection')
   const acquired = await acquireConsole(dataDirectory, { isNeeded: true, isReadOnly: true })
   if (acquired?.ok !== true) return acquired ?? { ok: false, error: noConsoleFailure(dataDirectory) }
-  return requestStatus(acquired.value.client).finally(acquired.value.release)
+  return requestWithWarnings(acquired.value.client).finally(acquired.value.release)
 }
 
 /** A silence mutes notifications only, so a silenced cluster counts. */
@@ -111,13 +129,14 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
     : !isLive &&
       clusters.length > 0 &&
       'No console is running: the clusters were polled once, and no alerts are raised.'
+  const warnings = [...report.value.warnings, ...(warning === false ? [] : [warning])]
   return {
     ...printed(stripControlCharacters(text), listing.exitCodeOf(clusters), {
       atMs,
       isLive,
       clusters: clusters.map(publicClusterStatus),
     }),
-    ...(warning !== false && { stderr: stripControlCharacters(`! ${warning}\n`) }),
+    ...(warnings.length > 0 && { stderr: stripControlCharacters(warnings.map((each) => `! ${each}\n`).join('')) }),
   }
 }
 

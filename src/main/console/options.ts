@@ -47,6 +47,11 @@ export interface ConsoleOptions {
   readonly firstCluster: boolean
   /** Default: `full`. */
   readonly mode?: ConsoleMode
+  /**
+   * The command has no change to save, so an older data directory is not migrated and stays as it is. Requires the mode
+   * `read-only` or `history`.
+   */
+  readonly onlyReads?: boolean
   /** Observes clusters on remote hosts without starting members that are down. */
   readonly startsNoMember?: boolean
   /**

@@ -2,17 +2,15 @@
  * The console service: the composition root of all domains. It does not depend on Electron, and is the same for the
  * desktop app and for `quorate serve`.
  */
-import * as v from 'valibot'
 import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
 import { parseFromAgent } from '../../contract/agent'
 import type { ClusterInfo } from '../../contract/clusters'
 import { consoleContract, type ConsoleContract } from '../../contract/console'
-import type { ConsoleMessageKey } from '../../contract/console-messages'
 import type { LoadState } from '../../contract/load'
 import type { ManagedClusterState } from '../../contract/managed'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
-import { thresholdsFor, type MessageKey, type Thresholds } from '../../core/observe'
+import { thresholdsFor, type Thresholds } from '../../core/observe'
 import type { Channel } from '../../wire/channel'
 import type { Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
@@ -27,21 +25,21 @@ import {
   READ_ONLY_HOLDER,
   COMMAND_HOLDER,
   openDataDirectory,
-  openDocument,
   UnreadableFile,
   type DataDirectory,
   type DataDirectoryCode,
+  type OpenDocument,
 } from './data-directory'
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
 import { groupHandlers } from './clusters/group-handlers'
 import { hostHandlers } from './hosts/handlers'
 import { restoreDeferredNotices } from './system/deferred-notices'
+import { reportingInvalidData } from './system/stored-data-notices'
 import { registerManagedClusters } from './managed/registry-sync'
 import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
 import { MetricsEndpoint } from './metrics'
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
-import { migrateLegacyRecords } from './registry/legacy-migration'
 import type { ConsistencyTests } from './consistency-test'
 import { openConsistencyTests } from './consistency-test/handlers'
 import { Prometheus, sourcesSchema } from './prometheus'
@@ -49,7 +47,7 @@ import { watchNetworkChanges, Hosts, localHost, portOwner, type Roaming } from '
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
 import { openSavedSecrets } from './hosts/saved-secrets'
 import { createPromptBroker, type PromptBroker } from './hosts/prompts'
-import { createRegistry, detachedSchema, legacyRecordsSchema, registrySchema, type Registry } from './registry'
+import { createRegistry, detachedSchema, registrySchema, type Registry } from './registry'
 import { ManagedClusters } from './managed'
 import {
   createManagedCluster,
@@ -97,9 +95,12 @@ export async function createConsole(options: ConsoleOptions): Promise<Result<Con
         : runsForCommand(options.mode)
           ? COMMAND_HOLDER
           : 'quorate serve'
-  const directory = await openDataDirectory(options.dataDirectory, holder, options.nowMs, undefined, (text) =>
-    options.log.warn(text),
-  )
+  const directory = await openDataDirectory(options.dataDirectory, {
+    holder,
+    nowMs: options.nowMs,
+    onlyReads: options.onlyReads === true,
+    report: (text) => options.log.warn(text),
+  })
   if (!directory.ok) return directory
   try {
     const service = new ConsoleService(options, directory.value)
@@ -119,6 +120,7 @@ export class ConsoleService {
   readonly metrics: MetricsEndpoint
   private readonly options: ConsoleOptions
   private readonly directory: DataDirectory
+  private readonly document: OpenDocument
   private readonly lists = createTopic<readonly ClusterInfo[]>()
   private readonly states = createTopic<ManagedClusterState>()
   private readonly loads = createTopic<LoadState>()
@@ -171,27 +173,20 @@ export class ConsoleService {
     this.dataDirectory = directory.path
     this.startedAtMs = nowMs()
     this.notices = createNotices(nowMs, () => this.publishStatus())
-    this.saveDeferredNotices = restoreDeferredNotices(directory, this.notices, runsForCommand(options.mode), nowMs)
+    this.document = reportingInvalidData(directory, this.notices)
+    this.saveDeferredNotices = restoreDeferredNotices(this.document, this.notices, runsForCommand(options.mode))
     this.updates = runsForCommand(options.mode) ? null : new UpdateChecker(options.version, this.notices)
-    this.settings = createSettings(
-      this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS, 'notice.settings-set-aside'),
-      (settings) => {
-        this.pollMembers()
-        for (const { id } of this.registry.list()) if (this.managed.has(id)) this.expectMembers(id)
-        this.recorder.setRetentionDays(settings.retentionDays)
-        options.onTheme?.(settings.theme)
-        void this.updates?.applySettings(settings)
-        this.metrics.applySettings(settings.metrics)
-      },
-    )
-    const list = this.document(
-      'clusters.json',
-      registrySchema,
-      { version: 2, clusters: [] },
-      'notice.clusters-set-aside',
-    )
+    this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS), (settings) => {
+      this.pollMembers()
+      for (const { id } of this.registry.list()) if (this.managed.has(id)) this.expectMembers(id)
+      this.recorder.setRetentionDays(settings.retentionDays)
+      options.onTheme?.(settings.theme)
+      void this.updates?.applySettings(settings)
+      this.metrics.applySettings(settings.metrics)
+    })
+    const list = this.document('clusters.json', registrySchema, { version: 2, clusters: [] })
     this.isFirstStart = list.isNew
-    const detached = this.document('detached.json', detachedSchema, [], 'notice.detached-set-aside')
+    const detached = this.document('detached.json', detachedSchema, [])
     this.registry = createRegistry(
       list,
       () => {
@@ -200,14 +195,9 @@ export class ConsoleService {
       },
       detached,
     )
-    migrateLegacyRecords(
-      this.document('engines.json', legacyRecordsSchema, { engines: [] }, 'notice.engines-set-aside'),
-      this.directory.file('engines.json'),
-      this.registry,
-    )
     this.recorder = new Recorder({
       options,
-      directory: directory.path,
+      directory,
       notices: this.notices,
       settings: () => this.settings.get(),
       thresholds: (clusterId) => this.thresholds(clusterId),
@@ -215,7 +205,7 @@ export class ConsoleService {
         this.managed
           .cluster(clusterId)
           ?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
-      openStoredList: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
+      openStoredList: (name, schema) => this.document(`${name}.json`, schema, []),
       lab: (clusterId) => this.managed.cluster(clusterId)?.state() ?? null,
       onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
       hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
@@ -231,8 +221,8 @@ export class ConsoleService {
       onUpdate: (update) => this.onClusterUpdate(update),
     })
     this.prompts = createPromptBroker(
-      openAllowedCommands(directory.path, nowMs),
-      openSavedSecrets(directory.path, options.secrets, options),
+      openAllowedCommands(this.document),
+      openSavedSecrets(this.document, options.secrets, log),
     )
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
@@ -258,13 +248,13 @@ export class ConsoleService {
       ...options,
       attached,
       viewOf: this.live.view,
-      stored: this.document('canaries.json', canariesSchema, [], 'notice.canaries-set-aside'),
+      stored: this.document('canaries.json', canariesSchema, []),
     })
     this.dependencies = new Dependencies({
       attached,
       clusters: this.registry,
       derivationOf: this.live.lastPublished,
-      stored: this.document('dependencies.json', dependenciesSchema, [], 'notice.dependencies-set-aside'),
+      stored: this.document('dependencies.json', dependenciesSchema, []),
     })
     this.metrics = new MetricsEndpoint({
       ...options,
@@ -278,7 +268,7 @@ export class ConsoleService {
     })
     this.prometheus = new Prometheus({
       ...options,
-      stored: this.document('prometheus.json', sourcesSchema, [], 'notice.prometheus-set-aside'),
+      stored: this.document('prometheus.json', sourcesSchema, []),
       tunnels: this.tunnels,
       targetOf: (clusterId) => this.engines.targetOf(clusterId),
       viewOf: this.live.lastPublishedView,
@@ -316,7 +306,8 @@ export class ConsoleService {
       ),
     )
     this.pollMembers()
-    await runInBackground(this.options.log, 'commands', () => this.listenForCommands())
+    // Other commands must not join a console that saves nothing.
+    if (!this.directory.isReadOnly) await runInBackground(this.options.log, 'commands', () => this.listenForCommands())
     removeStaleTunnels()
     void runInBackground(this.options.log, 'the attached clusters', () => this.resumeAttachedClusters())
     // Clusters on remote hosts are always resumed, because they never stopped running.
@@ -415,17 +406,6 @@ export class ConsoleService {
     else options.log.warn(`${opened.error.message} ${opened.error.hint ?? ''}`)
   }
 
-  private document<Schema extends v.GenericSchema>(
-    name: string,
-    schema: Schema,
-    fallback: v.InferOutput<Schema>,
-    noticeKey: ConsoleMessageKey | MessageKey,
-  ) {
-    const document = openDocument(this.directory.file(name), schema, fallback, this.options.nowMs)
-    if (document.setAsideAs !== null) this.notices.raise(noticeKey, 'warning', noticeKey, { file: document.setAsideAs })
-    return document
-  }
-
   private thresholds(clusterId: string): Thresholds {
     const { intervalMsMin = 0 } = engineOf({ engine: this.registry.get(clusterId)?.kind ?? '' }) ?? {}
     return this.recorder.health.thresholds(
@@ -438,6 +418,7 @@ export class ConsoleService {
     const { log, nowMs } = this.options
     return new ManagedClusters({
       directory: this.directory.file('sandboxes'),
+      isReadOnly: this.directory.isReadOnly,
       hostOf: ({ host }) => this.hosts.of(host),
       log,
       nowMs,
@@ -503,6 +484,12 @@ export class ConsoleService {
 
   private async resumeAttachedClusters(): Promise<void> {
     await this.engines.resume()
+    for (const { id, name, isManaged } of this.registry.list())
+      if (!isManaged && !this.engines.has(id))
+        this.notices.raise(`invalid-record-${id}`, 'warning', 'notice.record-invalid', {
+          cluster: name,
+          file: this.directory.file('clusters.json'),
+        })
     this.engines.pollAll()
     this.warnOfUnsavedSecrets()
   }

@@ -1,11 +1,15 @@
 /** Starts the desktop app: the ordered setup that must precede Electron's `ready`, and the lifecycle events. */
-import { chmodSync, mkdirSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { app, dialog } from 'electron'
+import type { Failure } from '../../core/base'
+import { checkFormat } from '../console/data-directory/format'
 import { Desktop } from './app'
 import { readArguments } from './arguments'
 import { openErrorLog } from './error-log'
 import type { ErrorLog } from './error-log'
+import { desktopMessagesFor } from './messages'
 import { registerAppScheme } from './scheme'
 import { hardenEverything } from './security'
 import { isPackaged, LINK_SCHEME, findDeepLink } from '../installed'
@@ -14,8 +18,7 @@ const EXIT_NO_DATA_FOLDER = 73
 const EXIT_INTERNAL_ERROR = 70
 
 /** Creates the data directory, accessible to its owner only. Chromium's caches go into a subdirectory. */
-function prepareDataDirectory(requestedDirectory: string | null): string {
-  const directory = requestedDirectory ?? app.getPath('userData')
+function prepareDataDirectory(directory: string): void {
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 })
     chmodSync(directory, 0o700)
@@ -27,10 +30,31 @@ function prepareDataDirectory(requestedDirectory: string | null): string {
     app.exit(EXIT_NO_DATA_FOLDER)
   }
   // The single-instance lock is stored here too, so one app runs per data directory.
+  setChromiumPaths(directory)
+}
+
+function setChromiumPaths(directory: string): void {
   app.setPath('userData', directory)
   app.setPath('sessionData', path.join(directory, 'chromium'))
   app.setPath('crashDumps', path.join(directory, 'crashes'))
-  return directory
+}
+
+/** Shows why the data directory is refused, and exits. A dialog needs Chromium, which must not write there. */
+async function refuseDataDirectory({ code, message, hint = '' }: Failure): Promise<void> {
+  console.error(`${message} ${hint}`)
+  const scratch = mkdtempSync(path.join(tmpdir(), 'quorate-'))
+  setChromiumPaths(scratch)
+  await app.whenReady()
+  const { newerData, unusableData, quit } = desktopMessagesFor(app.getLocale())
+  await dialog.showMessageBox({
+    type: 'error',
+    title: 'Quorate',
+    message: code === 'newer-format' ? newerData : unusableData,
+    detail: `${message}\n\n${hint}`,
+    buttons: [quit],
+  })
+  process.once('exit', () => rmSync(scratch, { recursive: true, force: true }))
+  app.exit(EXIT_NO_DATA_FOLDER)
 }
 
 /** Logs unexpected errors. An uncaught exception exits the app, so that it does not continue in an undefined state. */
@@ -57,7 +81,10 @@ function runNetworkInMain({ commandLine } = app): void {
 /** @param out the build's `out` folder */
 export function runDesktop(out: string): void {
   const { dataDirectory: requestedDirectory, firstCluster } = readArguments(process.argv.slice(1), process.cwd())
-  const dataDirectory = prepareDataDirectory(requestedDirectory)
+  const dataDirectory = requestedDirectory ?? app.getPath('userData')
+  const format = checkFormat(dataDirectory)
+  if (!format.ok) return void refuseDataDirectory(format.error)
+  prepareDataDirectory(dataDirectory)
   if (!app.requestSingleInstanceLock()) {
     app.quit()
     return

@@ -34,7 +34,14 @@ export interface HeadlessConsole {
   stop(): Promise<void>
 }
 
-export type ServeCode = 'in-use' | 'not-usable' | 'port-in-use' | 'listen-failed' | 'window-missing' | 'not-built'
+export type ServeCode =
+  | 'in-use'
+  | 'not-usable'
+  | 'newer-format'
+  | 'port-in-use'
+  | 'listen-failed'
+  | 'window-missing'
+  | 'not-built'
 
 export async function runServe(options: ServeOptions): Promise<Result<HeadlessConsole, ServeCode>> {
   const buildPaths = options.places ?? findBuildPaths()

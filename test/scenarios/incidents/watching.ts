@@ -65,7 +65,7 @@ export class Watching {
   private start(): [Recorder, Live] {
     const { directory } = this
     const recorder = new Recorder({
-      directory,
+      directory: { path: directory, historyFile: `${directory}/history.db`, isReadOnly: false },
       notices: createNotices(nowMs, quiet),
       settings: () => SETTINGS_DEFAULTS,
       thresholds: () => DEFAULT_THRESHOLDS,

@@ -36,11 +36,12 @@ export const historyCommand = (name: string, description: string, dataDirectory:
 
 async function runInDataDirectory(
   folder: string,
+  onlyReads: boolean,
   cluster: string | undefined,
   work: HistoryAction,
   warn: HistoryContext['warn'],
 ): Promise<Result<Outcome>> {
-  const acquired = await acquireConsoleOrHistory(folder)
+  const acquired = await acquireConsoleOrHistory(folder, onlyReads)
   if (!acquired.ok) return acquired
   const { client, release, isLive } = acquired.value
   try {
@@ -73,14 +74,20 @@ async function runInDataDirectory(
   }
 }
 
-/**
- * Runs `work` on the history. A missing data directory is created only if `adds` is set; other commands read an empty
- * temporary one.
- */
+interface HistoryOptions {
+  /** Creates a missing data directory. Other commands read an empty temporary one. */
+  readonly adds?: boolean
+  /** Migrates an older data directory. */
+  readonly savesChanges?: boolean
+  /** The cluster, if it was given as an argument. */
+  readonly argument?: string | undefined
+}
+
+/** Runs `work` on the history. */
 export async function withHistory(
   command: Command,
   work: HistoryAction,
-  { adds = false, argument }: { readonly adds?: boolean; readonly argument?: string | undefined } = {},
+  { adds = false, savesChanges = adds, argument }: HistoryOptions = {},
 ): Promise<Outcome> {
   // Options that a command shares with its parent are parsed by the parent.
   const { data, cluster = argument } = command.optsWithGlobals<ClusterFlags>()
@@ -88,7 +95,13 @@ export async function withHistory(
   const warnings = isMissing ? [`No data directory was found at ${data}.`] : []
   const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
   try {
-    const result = await runInDataDirectory(empty ?? data, cluster, work, (text) => void warnings.push(text))
+    const result = await runInDataDirectory(
+      empty ?? data,
+      !savesChanges,
+      cluster,
+      work,
+      (text) => void warnings.push(text),
+    )
     const outcome = result.ok ? result.value : failed(result.error)
     return { ...outcome, stderr: warnings.map((text) => `! ${oneLine(text)}\n`).join('') + (outcome.stderr ?? '') }
   } finally {

@@ -60,10 +60,14 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
       .argument('<id>', 'as `quorate alerts receivers` lists it')
       .action(async (receiverId: string, _flags: unknown, self: Command) =>
         finish(
-          await withHistory(self, async ({ client }) => {
-            const result = await client.call(`receivers.${name}`, { receiverId })
-            return result.ok ? messageOutcome(done, { receiverId }) : result
-          }),
+          await withHistory(
+            self,
+            async ({ client }) => {
+              const result = await client.call(`receivers.${name}`, { receiverId })
+              return result.ok ? messageOutcome(done, { receiverId }) : result
+            },
+            { savesChanges: name === 'remove' },
+          ),
         ),
       )
   const addSubcommand = historyCommand(

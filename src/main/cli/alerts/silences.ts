@@ -157,6 +157,6 @@ ${EXIT_CODES_HELP}`,
   historyCommand('unsilence', 'expire a silence now', dataDirectory)
     .argument('<id>', 'as `quorate alerts silences` lists it')
     .action(async (id: string, _flags: unknown, self: Command) =>
-      finish(await withHistory(self, (records) => expireSilence(id, records))),
+      finish(await withHistory(self, (records) => expireSilence(id, records), { savesChanges: true })),
     ),
 ]

@@ -29,7 +29,8 @@ import {
 import type { Handlers } from '../../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { consoleEvent, plannedEvent, recordedEvent, switchoverEvent, type NewEvent } from './events'
-import { Health, Receivers, type AlertPersistence, type AlertTransition, type StoredList } from '../health'
+import { HISTORY_FILE, type DataDirectory } from '../data-directory'
+import { Health, Receivers, type AlertPersistence, type AlertTransition, type OpenStoredList } from '../health'
 import { groupsWithMetrics, historyHandlers, openHistory, type History } from '../history'
 import { Incidents, startingMemberIds, SwitchoverTracker, type IncidentSnapshot } from '../incidents'
 import type { ClusterUpdate } from '../live'
@@ -41,11 +42,11 @@ import type { Notices } from '../system'
 
 export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
   readonly options: ConsoleOptions
-  readonly directory: string
+  readonly directory: Pick<DataDirectory, 'path' | 'historyFile' | 'isReadOnly'>
   readonly notices: Notices
   readonly settings: () => Settings
   /** Opens one of the user's stored alert settings. */
-  readonly openStoredList: (name: 'alert-rules' | 'silences' | 'receivers') => StoredList
+  readonly openStoredList: OpenStoredList
   readonly cluster: (clusterId: string) => ClusterInfo | null
   /** Returns a detached cluster whose history was retained. */
   readonly detached?: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined
@@ -61,8 +62,6 @@ const NO_ALERT_PERSISTENCE: AlertPersistence = { open: () => [], save: () => tru
 
 /** Event kinds of changes that may cause an election. */
 const PLANNED_CHANGE_KINDS = ['operation-members-changed', 'operation-options-changed', 'operation-shards-changed']
-
-const HISTORY_FILE = 'history.db'
 
 /** If the database is corrupt, full or cannot be opened, a notice is raised and the console runs without it. */
 export class Recorder {
@@ -308,7 +307,7 @@ export class Recorder {
       options: { secrets, nowMs, mode, mayRun = () => Promise.resolve(false) },
     } = this.dependencies
     const receivers = new Receivers({
-      stored: openStoredList('receivers'),
+      openStoredList,
       secrets,
       nowMs,
       mayRun,
@@ -329,7 +328,7 @@ export class Recorder {
     const { options, directory, notices } = this.dependencies
     const { nativeBinding, nowMs, log } = options
     const opened = openHistory({
-      file: path.join(directory, HISTORY_FILE),
+      file: directory.historyFile,
       nativeBinding,
       now: nowMs,
       log,
@@ -375,8 +374,13 @@ export class Recorder {
    * was moved aside can be dismissed.
    */
   private syncHistoryNotices(): void {
-    const { notices } = this.dependencies
-    const messages = this.history?.status().notices ?? []
+    const { notices, directory } = this.dependencies
+    // In a directory that is only read, it was a copy that was moved aside.
+    const messages = (this.history?.status().notices ?? []).map((each): LocalizedMessage =>
+      directory.isReadOnly && each.key === 'notice.history.set-aside-corrupt'
+        ? { key: 'notice.file-unreadable', parameters: { file: path.join(directory.path, HISTORY_FILE) } }
+        : each,
+    )
     for (const id of this.noticeIds) if (!messages.some(({ key }) => key === id)) notices.withdraw(id)
     for (const { key, parameters } of messages) {
       if (this.noticeIds.includes(key)) continue

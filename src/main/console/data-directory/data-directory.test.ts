@@ -16,7 +16,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }))
 /** Quick enough for a test; the order is that of the real limits. */
 const QUICK = { touchEveryMs: 20, silentForMs: 500, pollIntervalMs: 5 }
 const open = (nowMs: () => number = Date.now) =>
-  openDataDirectory(path.join(directory, 'data'), 'the test', nowMs, QUICK)
+  openDataDirectory(path.join(directory, 'data'), { holder: 'the test', nowMs, timing: QUICK })
 const lockFile = () => path.join(directory, 'data', 'console.lock')
 
 describe('a data directory', () => {
@@ -37,7 +37,7 @@ describe('a data directory', () => {
   })
 
   it('that a command holds is waited for by a console, and refused at once to another command', async () => {
-    const asCommand = () => openDataDirectory(path.join(directory, 'data'), COMMAND_HOLDER, Date.now)
+    const asCommand = () => openDataDirectory(path.join(directory, 'data'), { holder: COMMAND_HOLDER, nowMs: Date.now })
     const command = await asCommand()
     const waiting = open()
     expect(await asCommand()).toMatchObject({ ok: false, error: { code: 'in-use' } })
@@ -94,7 +94,7 @@ describe('a data directory', () => {
       expect(again.ok, stale).toBe(true)
       if (again.ok) again.value.close()
     }
-    expect(readdirSync(path.join(directory, 'data'))).toEqual([])
+    expect(readdirSync(path.join(directory, 'data'))).toEqual(['format.json'])
   })
 
   it('that cannot be made gives a clear failure', async () => {

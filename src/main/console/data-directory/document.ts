@@ -1,10 +1,9 @@
 /** A small JSON file that is read once and replaced atomically: a crash leaves either the old or the new content. */
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import * as v from 'valibot'
-import type { Result } from '../../../core/base'
-import { fail, fromJson, ok, toJson } from '../../../core/base'
-
-export type WriteCode = 'no-space' | 'write-failed'
+import { readFileSync, renameSync } from 'node:fs'
+import type * as v from 'valibot'
+import { fromJson, ok, toJson, type Result } from '../../../core/base'
+import { errorCode, replaceFile, type WriteCode } from './durable-files'
+import { parseStored, type StoredContent } from './stored-content'
 
 /**
  * The file exists but cannot be read: it belongs to another user, or is not a regular file. It must not be replaced.
@@ -15,8 +14,29 @@ export class UnreadableFile extends Error {
   }
 }
 
+export interface Document<Content> {
+  readonly get: () => Content
+  /** Replaces the content durably. On failure the old content stays in effect. */
+  readonly set: (next: Content) => Result<null, WriteCode>
+  /** True if the file did not exist. */
+  readonly isNew: boolean
+  /** True if the file as a whole could not be parsed. */
+  readonly isCorrupt: boolean
+  /** The path that a corrupt file was moved to, or null. */
+  readonly setAsideAs: string | null
+  /** The JSON paths of the entries that could not be parsed. They stay in the file. */
+  readonly invalid: readonly string[]
+}
+
+export interface DocumentOptions {
+  /** Changes stay in memory, and a corrupt file stays in place. */
+  readonly isReadOnly?: boolean
+  /** Used instead of the file's content. */
+  readonly text?: string | undefined
+}
+
 /**
- * Opens a document. A missing file yields `fallback`. An invalid file is renamed, never overwritten. Throws
+ * Opens a document. A missing file yields `fallback`. A corrupt file is renamed, never overwritten. Throws
  * UnreadableFile.
  */
 export function openDocument<Schema extends v.GenericSchema>(
@@ -24,71 +44,46 @@ export function openDocument<Schema extends v.GenericSchema>(
   schema: Schema,
   fallback: v.InferOutput<Schema>,
   nowMs: () => number,
-) {
-  const read = readDocument(file, schema)
-  let content = read.content ?? fallback
-  let setAsideAs: string | null = null
-  if (read.bad) {
-    setAsideAs = `${file}.bad-${new Date(nowMs()).toISOString().replace(/[:.]/g, '-')}`
-    renameSync(file, setAsideAs)
-  }
+  { isReadOnly = false, text = readText(file) }: DocumentOptions = {},
+): Document<v.InferOutput<Schema>> {
+  const stored = text === undefined ? null : parseText(text, schema, fallback)
+  const isCorrupt = text !== undefined && stored === null
+  const setAsideAs =
+    isCorrupt && !isReadOnly ? `${file}.bad-${new Date(nowMs()).toISOString().replace(/[:.]/g, '-')}` : null
+  if (setAsideAs !== null) renameSync(file, setAsideAs)
+  let content = stored?.value ?? fallback
   return {
-    get: (): v.InferOutput<Schema> => content,
-    /** Replaces the content durably. On failure the old content stays in effect. */
-    set: (next: v.InferOutput<Schema>): Result<null, WriteCode> => {
-      const written = replaceFile(file, toJson(next))
+    get: () => content,
+    set: (next) => {
+      const written = isReadOnly ? ok(null) : replaceFile(file, toJson(stored?.withRetained(next) ?? next))
       if (written.ok) content = next
       return written
     },
-    /** The path that an invalid file was moved to, or null. */
+    isNew: text === undefined,
+    isCorrupt,
     setAsideAs,
-    /** True if the file did not exist. */
-    isNew: read.content === null && !read.bad,
+    invalid: stored?.invalid ?? [],
   }
 }
 
-function readDocument<Schema extends v.GenericSchema>(
-  file: string,
+function readText(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8')
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') return undefined
+    throw new UnreadableFile(file, errorCode(error))
+  }
+}
+
+function parseText<Schema extends v.GenericSchema>(
+  text: string,
   schema: Schema,
-): { readonly content: v.InferOutput<Schema> | null; readonly bad: boolean } {
-  let text: string
+  fallback: v.InferOutput<Schema>,
+): StoredContent<v.InferOutput<Schema>> | null {
   try {
-    text = readFileSync(file, 'utf8')
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException
-    if (code === 'ENOENT') return { content: null, bad: false }
-    throw new UnreadableFile(file, code ?? 'unknown')
-  }
-  try {
-    const parsed = v.safeParse(schema, fromJson(text))
-    return parsed.success ? { content: parsed.output, bad: false } : { content: null, bad: true }
+    // Trimming removes the byte order mark that some editors add.
+    return parseStored(schema, fromJson(text.trimStart()), fallback)
   } catch {
-    return { content: null, bad: true }
-  }
-}
-
-/** Replaces a file atomically and durably, with owner-only permissions. */
-export function replaceFile(file: string, text: string): Result<null, WriteCode> {
-  const temporary = `${file}.new`
-  try {
-    const descriptor = openSync(temporary, 'w', 0o600)
-    try {
-      // Not writeSync: on a nearly full disk it writes only part of the text, without an error.
-      writeFileSync(descriptor, text)
-      fsyncSync(descriptor)
-    } finally {
-      closeSync(descriptor)
-    }
-    renameSync(temporary, file)
-    return ok(null)
-  } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code ?? 'unknown'
-    if (code === 'ENOSPC' || code === 'EDQUOT')
-      return fail('no-space', `The disk with ${file} is full.`, 'Free some space and try again.')
-    return fail(
-      'write-failed',
-      `${file} could not be written (${code}).`,
-      'Check that the directory belongs to you and is not read-only.',
-    )
+    return null
   }
 }

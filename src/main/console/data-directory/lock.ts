@@ -10,6 +10,7 @@ import path from 'node:path'
 import * as v from 'valibot'
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
+import { isDiskFull } from './durable-files'
 import { bootId, isAlive, processStartTime } from './process-identity'
 import { waitUntil } from '../time/wait'
 
@@ -104,15 +105,22 @@ export async function acquireLock(
   )
 }
 
+/** Fails if a process on this host holds the lock. Changes nothing. */
+export function checkUnlocked(directory: string): Result<null, 'in-use'> {
+  const holder = read(path.join(directory, FILE))?.holder
+  return holder && isRunningHere(holder) === true ? inUse(directory, holder) : ok(null)
+}
+
 /** Creates the lock file with its content atomically, so that no reader sees a partial file. */
 function tryCreateLock(file: string, self: Holder): boolean {
   const temporary = `${file}.${process.pid}.${randomBytes(4).toString('hex')}`
-  writeFileSync(temporary, JSON.stringify(self), { mode: 0o600 })
   try {
+    writeFileSync(temporary, JSON.stringify(self), { mode: 0o600 })
     linkSync(temporary, file)
     return true
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
+    if (isDiskFull(error)) throw error
     return tryCreateWithoutLink(file, self)
   } finally {
     rmSync(temporary, { force: true })

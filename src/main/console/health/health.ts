@@ -14,7 +14,7 @@ import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thre
 import type { CommonErrorCode } from '../../../contract/define'
 import type { Handlers } from '../../../wire/handlers'
 import { updateOpenAlerts, EMPTY_TRACKER, restoreTracker, stepAlerts, type AlertTracker } from './alerts'
-import type { StoredList } from './stored-list'
+import type { OpenStoredList } from './stored-list'
 import { noSuchRule, RuleRegistry } from './rule-registry'
 import { engineLimits, thresholdsOf } from './rules'
 import { Silences } from './silences'
@@ -34,7 +34,7 @@ export interface AlertPersistence {
 export interface HealthPorts {
   readonly alerts: AlertPersistence
   /** Opens a stored list of user settings. */
-  readonly openStoredList: (name: 'alert-rules' | 'silences') => StoredList
+  readonly openStoredList: OpenStoredList
   readonly isKnown: (clusterId: string) => boolean
   /** Returns the rules of a cluster's engine, or those of all engines for null. */
   readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
@@ -95,8 +95,8 @@ export class Health {
   /** Restores the alerts that were open when the console last ran, without notifying again. */
   constructor(ports: HealthPorts) {
     this.ports = ports
-    this.rules = new RuleRegistry(ports.openStoredList('alert-rules'), ports.engineRules)
-    this.silences = new Silences(ports.openStoredList('silences'), ports.nowMs)
+    this.rules = new RuleRegistry(ports.openStoredList, ports.engineRules)
+    this.silences = new Silences(ports.openStoredList, ports.nowMs)
     const left = ports.alerts.open()
     this.silences.migrateLegacySilences(left)
     this.activeSilences = this.silences.active()
@@ -287,19 +287,26 @@ export class Health {
 
   /** Resolves the alerts of a removed cluster. Call it before its history is deleted. */
   forget(clusterId: string): void {
+    this.rules.forget(clusterId)
+    this.silences.forget(clusterId)
+    this.resolveAll(clusterId)
+  }
+
+  private resolveAll(clusterId: string): void {
     const atMs = this.ports.nowMs()
     const ended = this.open(clusterId).map((alert): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs }))
     this.trackers.delete(clusterId)
     this.members.delete(clusterId)
-    this.rules.forget(clusterId)
-    this.silences.forget(clusterId)
     if (ended.length > 0) this.ports.alerts.save(ended, atMs)
     this.publishChange()
   }
 
-  /** Forgets all other clusters. Call it at startup, for clusters that were removed while the console was down. */
+  /**
+   * Resolves the alerts of all other clusters, at startup. Their rules and silences stay, because a cluster may be
+   * missing only until its stored entry is corrected.
+   */
   retainOnly(clusterIds: readonly string[]): void {
-    for (const clusterId of [...this.trackers.keys()]) if (!clusterIds.includes(clusterId)) this.forget(clusterId)
+    for (const clusterId of [...this.trackers.keys()]) if (!clusterIds.includes(clusterId)) this.resolveAll(clusterId)
   }
 
   /** Returns null if the cluster is known or `clusterId` is null. */

@@ -8,7 +8,7 @@ import type { CommonErrorCode } from '../../../contract/define'
 import type { EngineRule } from '../../../contract/engines'
 import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '../../../contract/health'
 import { fail, type Result } from '../../../core/base'
-import { readList, writeList, type StoredList } from './stored-list'
+import { writeList, type OpenStoredList, type StoredList } from './stored-list'
 import { RULE_SETS } from './rule-sets'
 import { asAlertRule, DEFAULT_RULES } from './rules'
 
@@ -48,15 +48,15 @@ export const noSuchRule = (code: string, rules: Iterable<AlertRule>) =>
 
 /** A `clusterId` of null stands for all clusters. */
 export class RuleRegistry {
-  private readonly stored: StoredList
+  private readonly stored: StoredList<Entry>
   private readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   private entries: readonly Entry[]
   private readonly resolved = new Map<string | null, ReadonlyMap<string, AlertRule>>()
 
-  constructor(stored: StoredList, engineRules: RuleRegistry['engineRules']) {
+  constructor(open: OpenStoredList, engineRules: RuleRegistry['engineRules']) {
     this.engineRules = engineRules
-    this.stored = stored
-    this.entries = readList(stored, entrySchema)
+    this.stored = open('alert-rules', v.array(entrySchema))
+    this.entries = this.stored.get()
   }
 
   rulesFor(clusterId: string | null): ReadonlyMap<string, AlertRule> {

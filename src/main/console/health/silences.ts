@@ -1,5 +1,6 @@
 /** The silences of all clusters, persisted across restarts. */
 import { randomBytes } from 'node:crypto'
+import * as v from 'valibot'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { AlertState } from '../../../contract/health'
 import {
@@ -10,17 +11,17 @@ import {
   type Silence,
 } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
-import { readList, writeList, type StoredList } from './stored-list'
+import { writeList, type OpenStoredList, type StoredList } from './stored-list'
 
 export class Silences {
-  private readonly stored: StoredList
+  private readonly stored: StoredList<Silence>
   private readonly nowMs: () => number
   private all: readonly Silence[]
 
-  constructor(persisted: StoredList, nowMs: () => number) {
-    this.stored = persisted
+  constructor(open: OpenStoredList, nowMs: () => number) {
+    this.stored = open('silences', v.array(silenceSchema))
     this.nowMs = nowMs
-    this.all = readList(persisted, silenceSchema)
+    this.all = this.stored.get()
   }
 
   list(): readonly Silence[] {

@@ -1,23 +1,21 @@
-import * as v from 'valibot'
+import type * as v from 'valibot'
 import { fail, type Result } from '../../../core/base'
 
-/** A list stored in a file of the data folder. */
-export interface StoredList {
+/** A list stored in a file of the data directory. */
+export interface StoredList<Entry> {
   /** True if the file did not exist yet. */
   readonly isNew: boolean
-  get(): readonly unknown[]
-  set(entries: unknown[]): Result<null>
+  get(): readonly Entry[]
+  set(entries: Entry[]): Result<null>
 }
 
-/** Skips invalid entries, so that one bad entry does not lose the others. */
-export function readList<Schema extends v.GenericSchema>(list: StoredList, schema: Schema): v.InferOutput<Schema>[] {
-  return list.get().flatMap((each) => {
-    const parsed = v.safeParse(schema, each)
-    return parsed.success ? [parsed.output] : []
-  })
-}
+/** Opens a list. Entries that do not match the schema are hidden, and stay in the file. */
+export type OpenStoredList = <Entry>(
+  name: 'alert-rules' | 'silences' | 'receivers',
+  schema: v.GenericSchema<unknown, Entry[]>,
+) => StoredList<Entry>
 
-export function writeList(list: StoredList, entries: readonly unknown[]): Result<null, 'internal'> {
+export function writeList<Entry>(list: StoredList<Entry>, entries: readonly Entry[]): Result<null, 'internal'> {
   const saved = list.set([...entries])
   return saved.ok ? saved : fail('internal', saved.error.message, saved.error.hint)
 }

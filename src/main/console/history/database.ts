@@ -1,5 +1,5 @@
 /**
- * Opens the history database: loads the native module, checks and migrates the file, and moves an unusable file aside.
+ * Opens the history database: loads the native module, checks and migrates the file, and moves a corrupt file aside.
  */
 import { chmodSync, closeSync, existsSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
@@ -67,14 +67,6 @@ export function checkNativeModule(nativeBinding: string | null): Result<null, 'n
   }
 }
 
-class NewerSchemaError extends Error {
-  readonly version: number
-  constructor(version: number) {
-    super(`written by format ${version}`)
-    this.version = version
-  }
-}
-
 class ForeignDatabaseError extends Error {}
 
 /** Returns the device and inode of the file at this path, or null if it is missing or inaccessible. */
@@ -101,7 +93,7 @@ function verifyFileFormat(db: Sqlite): void {
   const tables = Number(db.prepare('SELECT count(*) FROM sqlite_schema').pluck().get())
   if (owner !== APPLICATION_ID && (owner !== 0 || tables > 0)) throw new ForeignDatabaseError('not a Quorate history')
   const version = Number(db.pragma('user_version', { simple: true }))
-  if (version > MIGRATIONS.length) throw new NewerSchemaError(version)
+  if (version > MIGRATIONS.length) throw new Error(`a newer Quorate wrote it (version ${version})`)
 }
 
 function migrate(db: Sqlite): void {
@@ -148,10 +140,10 @@ function openChecked(file: string, nativeBinding: string | null): Sqlite {
  * Renames the file with its WAL and SHM files, so that nothing is lost and a new one can be created. Returns the new
  * name.
  */
-export function quarantineFile(file: string, reason: 'corrupt' | 'newer', nowMs: number): string {
+export function quarantineFile(file: string, nowMs: number): string {
   const stamp = new Date(nowMs).toISOString().replaceAll(':', '-').replace('Z', '')
-  let target = `${file}.${reason}-${stamp}`
-  for (let copy = 2; existsSync(target); copy += 1) target = `${file}.${reason}-${stamp}-${copy}`
+  let target = `${file}.corrupt-${stamp}`
+  for (let copy = 2; existsSync(target); copy += 1) target = `${file}.corrupt-${stamp}-${copy}`
   for (const suffix of ['-wal', '-shm', '']) if (existsSync(file + suffix)) renameSync(file + suffix, target + suffix)
   return basename(target)
 }
@@ -165,7 +157,7 @@ export interface OpenedDatabase {
 const isCorruption = (error: unknown): boolean =>
   error instanceof ForeignDatabaseError || classifyDiskError(error) === 'corrupt'
 
-/** Opens the file, or a new one if it is unusable. Disk errors are returned as failures. */
+/** Opens the file, or a new one if it is corrupt. A newer file and disk errors are returned as failures. */
 export function openDatabase(
   file: string,
   nativeBinding: string | null,
@@ -175,12 +167,8 @@ export function openDatabase(
     try {
       return ok({ db: openChecked(file, nativeBinding), notice: null })
     } catch (error) {
-      const newer = error instanceof NewerSchemaError
-      if (!newer && !isCorruption(error)) throw error
-      const movedTo = quarantineFile(file, newer ? 'newer' : 'corrupt', nowMs)
-      const notice: LocalizedMessage = newer
-        ? { key: 'notice.history.set-aside-newer', parameters: { file: movedTo, version: error.version } }
-        : { key: 'notice.history.set-aside-corrupt', parameters: { file: movedTo } }
+      if (!isCorruption(error)) throw error
+      const notice = { key: 'notice.history.set-aside-corrupt', parameters: { file: quarantineFile(file, nowMs) } }
       return ok({ db: openChecked(file, nativeBinding), notice })
     }
   } catch (error) {

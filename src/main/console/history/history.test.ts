@@ -412,17 +412,14 @@ describe('the file', () => {
     ]).toEqual([[true], 1, 1])
   })
 
-  test('of a newer version, or of something else, is set aside and never touched', () => {
+  test('of a newer version is left as it is, and one of something else is set aside', () => {
     place.open().close()
     const bytes = Buffer.from(readFile(place.file))
     bytes.writeUInt32BE(99, 60) // user_version, SQLite file format section 1.3
     writeFileSync(place.file, bytes)
     const history = place.open()
-    expect(history.status().notices).toMatchObject([
-      { key: 'notice.history.set-aside-newer', parameters: { version: 99 } },
-    ])
-    const kept = readdirSync(place.folder).find((name) => name.includes('.newer-')) ?? ''
-    expect(readFile(join(place.folder, kept)).equals(bytes)).toBe(true)
+    expect(history.status().recording).toBe(false)
+    expect(readFile(place.file).equals(bytes)).toBe(true)
     history.close()
     writeFileSync(place.file, 'this is a diary, not a database, and someone may want it back')
     expect(place.open().status().notices).toMatchObject([{ key: 'notice.history.set-aside-corrupt' }])

@@ -1,7 +1,10 @@
 /** "QRTE": distinguishes Quorate's files from other SQLite databases. */
 export const APPLICATION_ID = 0x51525445
 
-/** Entry N migrates the file from version N to N + 1. Never change a released migration. */
+/**
+ * Entry N migrates the file from version N to N + 1. Never change a released migration. A new one needs a new format of
+ * the data directory (data-directory/format.ts).
+ */
 export const MIGRATIONS: readonly string[] = [
   `
   CREATE TABLE document (scope TEXT NOT NULL, key TEXT NOT NULL, value TEXT NOT NULL, PRIMARY KEY (scope, key)) WITHOUT ROWID;

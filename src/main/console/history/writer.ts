@@ -264,7 +264,7 @@ export class HistoryWriter {
     try {
       this.replacedFileNotice = {
         key: 'notice.history.set-aside-corrupt',
-        parameters: { file: quarantineFile(file, 'corrupt', now()) },
+        parameters: { file: quarantineFile(file, now()) },
       }
     } catch (renameError) {
       log.error(`history: it could not be set aside: ${errorMessage(renameError)}`)

@@ -1,11 +1,10 @@
 /**
  * Allowlist of SSH configuration commands that may run on this machine. The user has approved the exact text of each.
  */
-import path from 'node:path'
 import * as v from 'valibot'
 import type { HostCommand } from '../../../contract/hosts'
 import type { CommandsPrompt } from '../../ssh'
-import { openDocument } from '../data-directory'
+import type { OpenDocument } from '../data-directory'
 
 const schema = v.array(v.object({ option: v.string(), text: v.string(), file: v.string() }))
 
@@ -24,8 +23,8 @@ export interface AllowedCommands {
  * Opens the allowlist in the data folder, which only the user can access. An invalid file is moved aside, and the user
  * is prompted again for every command.
  */
-export function openAllowedCommands(dataDirectory: string, nowMs: () => number): AllowedCommands {
-  const document = openDocument(path.join(dataDirectory, 'allowed-commands.json'), schema, [], nowMs)
+export function openAllowedCommands(open: OpenDocument): AllowedCommands {
+  const document = open('allowed-commands.json', schema, [])
   return {
     authorize: async ({ commands }, promptUser) => {
       // Line numbers are not compared, because a command may move within its file.

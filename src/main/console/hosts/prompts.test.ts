@@ -4,6 +4,7 @@ import path from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { HostPrompt } from '../../../contract/hosts'
 import { MEMORY_ONLY_SECRET_STORE, type SecretStore } from '../../../contract/ports'
+import { openDocument, type OpenDocument } from '../data-directory'
 import { openAllowedCommands } from './allowed-commands'
 import { openSavedSecrets } from './saved-secrets'
 import { PROMPT_TIMEOUT_MS, createPromptBroker, type PromptBroker } from './prompts'
@@ -29,15 +30,14 @@ describe('what connections ask a person', () => {
     seal: async (text) => `sealed ${[...text].reverse().join('')}`,
     unseal: async (sealed) => [...sealed.replace('sealed ', '')].reverse().join(''),
   }
+  const open: OpenDocument = (name, schema, fallback) =>
+    openDocument(path.join(folder, name), schema, fallback, Date.now)
   const openDesk = (secrets = store): PromptBroker =>
     createPromptBroker(
-      openAllowedCommands(folder, Date.now),
-      openSavedSecrets(folder, secrets, {
-        nowMs: Date.now,
-        log: {
-          warn: (text) => {
-            throw new Error(text)
-          },
+      openAllowedCommands(open),
+      openSavedSecrets(open, secrets, {
+        warn: (text) => {
+          throw new Error(text)
         },
       }),
     )

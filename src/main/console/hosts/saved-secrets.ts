@@ -2,10 +2,9 @@
  * Passwords and passphrases that the user chose to save. The system's secret store encrypts them; without one, nothing
  * is saved.
  */
-import path from 'node:path'
 import * as v from 'valibot'
 import type { Log, SecretStore } from '../../../contract/ports'
-import { openDocument } from '../data-directory'
+import type { OpenDocument } from '../data-directory'
 
 const schema = v.array(v.object({ about: v.string(), sealed: v.string() }))
 
@@ -22,12 +21,8 @@ export const NO_SAVED_SECRETS: SavedSecrets = {
   forget: () => Promise.resolve(),
 }
 
-export function openSavedSecrets(
-  dataDirectory: string,
-  store: SecretStore,
-  { nowMs, log }: { readonly nowMs: () => number; readonly log: Pick<Log, 'warn'> },
-): SavedSecrets {
-  const document = openDocument(path.join(dataDirectory, 'ssh-secrets.json'), schema, [], nowMs)
+export function openSavedSecrets(open: OpenDocument, store: SecretStore, log: Pick<Log, 'warn'>): SavedSecrets {
+  const document = open('ssh-secrets.json', schema, [])
   /**
    * Serializes changes. The system may prompt the user before it encrypts, and a secret deleted in the meantime must
    * stay deleted.

@@ -181,6 +181,15 @@ export const hostsOf = ({ nodes }: ClusterFile, hostOf: HostOf): readonly Host[]
 /** Returns the cluster's folder on the local machine. `root` is the parent of all cluster folders. */
 export const clusterFolder = (root: string, clusterId: string): Folder => localFolder(path.join(root, clusterId))
 
+/** Wraps a folder so that changes are discarded. */
+export const readOnlyFolder = (folder: Folder): Folder => ({
+  ...folder,
+  write: () => Promise.resolve(ok(null)),
+  remove: () => Promise.resolve(ok(null)),
+  makeKey: () => Promise.resolve(fail('start-failed', `${folder.path()} is open for reading only.`)),
+  protect: async (file) => ok((await folder.readPrivate(file)) === null ? 'missing' : 'private'),
+})
+
 export const memberFolder = (
   { clusterId }: Pick<ClusterFile, 'clusterId'>,
   member: PlacedMember,

@@ -13,6 +13,8 @@ type ZoneOf = (clusterId: string, member: PlacedMember) => string | null
 export interface ManagedClustersOptions {
   /** Parent directory of the cluster folders. */
   readonly directory: string
+  /** Changes to the cluster folders are discarded. */
+  readonly isReadOnly?: boolean
   readonly hostOf: HostOf
   readonly zoneOf: ZoneOf
   readonly log: Log

@@ -15,6 +15,7 @@ import {
   clusterFolder,
   hostsOf,
   readClusterFiles,
+  readOnlyFolder,
   writeClusterFile,
   type ClusterFile,
   type FoundClusters,
@@ -500,7 +501,8 @@ export class ManagedClusters {
   private register(file: ClusterFile, isNew = false): void {
     const { clusterId } = file
     const { directory, hostOf, zoneOf, log, nowMs, onObservation, onState } = this.options
-    const home = clusterFolder(directory, clusterId)
+    const folder = clusterFolder(directory, clusterId)
+    const home = this.options.isReadOnly === true ? readOnlyFolder(folder) : folder
     const cluster: Cluster = new Cluster({
       file,
       home,

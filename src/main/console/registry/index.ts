@@ -1,8 +1,1 @@
-export {
-  createRegistry,
-  detachedSchema,
-  legacyRecordsSchema,
-  registrySchema,
-  type Registry,
-  type RegistryContent,
-} from './registry'
+export { createRegistry, detachedSchema, registrySchema, type Registry, type RegistryContent } from './registry'

@@ -28,11 +28,7 @@ const clusterFields = {
 }
 
 export const registrySchema = v.object({
-  /** Version 1 had no records: those of attached clusters were in a separate file. */
-  version: v.pipe(
-    v.picklist([1, 2]),
-    v.transform(() => 2 as const),
-  ),
+  version: v.literal(2),
   clusters: v.pipe(
     v.array(
       v.object({
@@ -56,20 +52,6 @@ export const detachedSchema = v.array(
   }),
 )
 type Detached = v.InferOutput<typeof detachedSchema>[number]
-/** `engines.json` of version 0.1.0. */
-export const legacyRecordsSchema = v.object({
-  engines: v.pipe(
-    v.array(
-      v.looseObject({
-        clusterId,
-        name: clusterName,
-        engine: v.pipe(v.string(), v.maxLength(ENGINE_CHARACTERS_MAX)),
-        createdAtMs: v.number(),
-      }),
-    ),
-    v.maxLength(1_000),
-  ),
-})
 export type RegistryContent = v.InferOutput<typeof registrySchema>
 type StoredCluster = RegistryContent['clusters'][number]
 
@@ -147,8 +129,8 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
      */
     add: ({ id, name, kind, engine, critical, group, createdAtMs }: ClusterInfo, record?: unknown): Outcome => {
       const existing = find(id)
-      // The version comes from a member. An overlong one would fail validation at the next start, and the whole list
-      // would be moved aside.
+      // The version comes from a member. An overlong one would fail validation at the next start, and the cluster
+      // would be ignored.
       const updates = { engine: engine.slice(0, ENGINE_CHARACTERS_MAX), ...(record === undefined ? {} : { record }) }
       if (existing === undefined) {
         const { identity: _identity, ...former } = detached().find((each) => each.id === id) ?? { identity: null }

@@ -3,7 +3,7 @@
  * for the next console.
  */
 import * as v from 'valibot'
-import { openDocument, type DataDirectory } from '../data-directory'
+import type { OpenDocument } from '../data-directory'
 import type { Notices } from '.'
 
 const schema = v.array(
@@ -11,13 +11,8 @@ const schema = v.array(
 )
 
 /** Raises the notices that commands have saved. Returns the function to call at shutdown. */
-export function restoreDeferredNotices(
-  directory: DataDirectory,
-  notices: Notices,
-  isCommand: boolean,
-  nowMs: () => number,
-): () => void {
-  const deferred = openDocument(directory.file('notices.json'), schema, [], nowMs)
+export function restoreDeferredNotices(open: OpenDocument, notices: Notices, isCommand: boolean): () => void {
+  const deferred = open('notices.json', schema, [])
   for (const { key, parameters } of deferred.get()) notices.raise(key, 'warning', key, parameters)
   if (!isCommand && deferred.get().length > 0) deferred.set([])
   return () => {

@@ -7,7 +7,7 @@ import { ok, type Result } from '../../../core/base'
 import { channelPair, type Channel } from '../../../wire/channel'
 import { clientOver } from '../../../wire/client'
 import type { ConsoleOptions } from '../options'
-import { TheoryRuns } from '.'
+import { TheoryRuns, type OpenScratch } from '.'
 
 export type { TheoryRuns }
 
@@ -16,11 +16,11 @@ type CreateConsole = (
 ) => Promise<Result<{ connect(channel: Channel): void; stop(): Promise<void> }>>
 
 export function openTheory(
-  { version, transport, forkAgent, programs, nativeBinding, log, nowMs }: ConsoleOptions,
+  { version, transport, forkAgent, programs, nativeBinding, log, nowMs, onlyReads }: ConsoleOptions,
   dataDirectory: string,
   createConsole: CreateConsole,
 ): TheoryRuns {
-  return new TheoryRuns(dataDirectory, async () => {
+  const open: OpenScratch = async () => {
     const opened = await createConsole({
       dataDirectory,
       version,
@@ -39,5 +39,6 @@ export function openTheory(
     const [clientEnd, serverEnd] = channelPair()
     opened.value.connect(serverEnd)
     return ok({ client: clientOver(clientEnd), release: () => opened.value.stop() })
-  })
+  }
+  return new TheoryRuns(dataDirectory, open, onlyReads)
 }

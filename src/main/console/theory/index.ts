@@ -22,11 +22,11 @@ export class TheoryRuns {
   /** Resolves when the last run has been cleaned up. */
   private cleanedUp: Promise<void>
 
-  constructor(folder: string, open: OpenScratch) {
+  constructor(folder: string, open: OpenScratch, onlyReads = false) {
     this.folder = folder
     this.open = open
     // A crashed console leaves the folder behind.
-    this.cleanedUp = this.removeScratchFolder()
+    this.cleanedUp = onlyReads ? Promise.resolve() : this.removeScratchFolder()
   }
 
   close(): Promise<void> {

@@ -31,7 +31,7 @@ const membershipFields = {
 }
 const membership = v.union([
   v.object({ engineClusterId: v.nullable(text), ...membershipFields }),
-  // The format of version 0.1.0.
+  // As in data directories of format 1.
   v.pipe(
     v.object({ etcdClusterId: v.nullable(text), ...membershipFields }),
     v.transform(({ etcdClusterId, ...rest }) => ({ engineClusterId: etcdClusterId, ...rest })),

@@ -85,6 +85,15 @@ describe('an outbox', () => {
     expect(outbox.state()).toMatchObject({ waiting: 0, givenUp: 1, failure: { reason: 'No.', retryAtMs: null } })
   })
 
+  test('counts an abandoned message once, also when it is evicted', async () => {
+    const { outbox, follow } = outboxOf((line) => !line.startsWith('lost'))
+    const others = Array.from({ length: OUTBOX_LIMITS.alertsMax }, (_, i) => alert(`n${i}`))
+    await follow([alert('lost')])
+    await vi.runAllTimersAsync()
+    await follow(others)
+    expect(outbox.state()).toMatchObject({ waiting: 0, givenUp: 1 })
+  })
+
   test('a refused message holds up no other, and the next console sends it in order', async () => {
     const first = outboxOf((line) => line.startsWith('n2'))
     const open = [alert('n1', { id: 'again' }), alert('n2')]
@@ -100,7 +109,7 @@ describe('an outbox', () => {
 function receiversOf(change: Partial<ReceiversPorts> = {}) {
   const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
   const receivers = new Receivers({
-    stored: inMemoryLists(files)('receivers'),
+    openStoredList: inMemoryLists(files),
     nowMs: () => 9_000,
     nameOf: () => 'orders',
     mayRun: () => Promise.resolve(false),

@@ -15,7 +15,7 @@ import {
 import { fail, ok, type Result } from '../../../../core/base'
 import type { LocalizedMessage } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
-import { readList, writeList, type StoredList } from '../stored-list'
+import { writeList, type OpenStoredList, type StoredList } from '../stored-list'
 import { deliver, notDelivered, type Delivery } from './deliver'
 import { toAlertPayload } from './message'
 import { entrySchema, Outbox } from './outbox'
@@ -34,7 +34,7 @@ type StoredReceiver = v.InferOutput<typeof storedReceiverSchema>
 type ActiveReceiver = Omit<StoredReceiver, 'alerts'> & { readonly outbox: Outbox }
 
 export interface ReceiversPorts {
-  readonly stored: StoredList
+  readonly openStoredList: OpenStoredList
   readonly secrets: SecretStore
   readonly nowMs: () => number
   /** Null if there is no such cluster. */
@@ -58,6 +58,7 @@ const toReceiver = ({ id, clusterId, name, target, outbox }: ActiveReceiver): Re
 
 export class Receivers {
   private readonly ports: ReceiversPorts
+  private readonly stored: StoredList<StoredReceiver>
   private readonly listeners = new Set<() => void>()
   private all: readonly ActiveReceiver[]
   /** Null until `sync` is called. No alert is sent before that. */
@@ -66,7 +67,8 @@ export class Receivers {
 
   constructor(ports: ReceiversPorts) {
     this.ports = ports
-    this.all = readList(ports.stored, storedReceiverSchema).map((each) => this.open(each))
+    this.stored = ports.openStoredList('receivers', v.array(storedReceiverSchema))
+    this.all = this.stored.get().map((each) => this.open(each))
   }
 
   readonly handlers = {
@@ -194,7 +196,7 @@ export class Receivers {
 
   private save(all: readonly ActiveReceiver[]): Result<null, 'internal'> {
     const written = writeList(
-      this.ports.stored,
+      this.stored,
       all.map(({ outbox, ...receiver }) => ({ ...receiver, alerts: outbox.toStored() })),
     )
     if (written.ok) this.all = all

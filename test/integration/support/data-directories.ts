@@ -1,0 +1,35 @@
+/** Data directories that earlier releases wrote. Each is packed in `data/`, and named after the commit. */
+import { execFileSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { lstatSync, readdirSync, readFileSync, truncateSync } from 'node:fs'
+import path from 'node:path'
+import { brotliDecompressSync } from 'node:zlib'
+import { temporaryFolder } from './folders'
+
+const SEGMENT_BYTES = 16 * 1024 * 1024
+
+const filesIn = (folder: string): string[] => readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
+
+export function unpackDataDirectory(commit: string, folder = temporaryFolder()): string {
+  const packed = readFileSync(new URL(`../data/${commit}.tar.br`, import.meta.url))
+  execFileSync('tar', ['-x', '--no-same-owner', '-C', folder], { input: brotliDecompressSync(packed) })
+  return folder
+}
+
+/** Logs are packed without their preallocated space, which members need to start. */
+export function restoreLogSizes(folder: string): void {
+  for (const name of filesIn(folder))
+    if (/segment-\d+\.log$/.test(name)) truncateSync(path.join(folder, name), SEGMENT_BYTES)
+}
+
+/** Returns the content hash of each file. With `withMetadata`, even a chmod or a temporary file changes the result. */
+export function fingerprint(folder: string, withMetadata = true): Record<string, string> {
+  return Object.fromEntries(
+    ['.', ...filesIn(folder)].map((name) => {
+      const stat = lstatSync(path.join(folder, name), { bigint: true })
+      const content = stat.isFile() ? readFileSync(path.join(folder, name)) : ''
+      const metadata = withMetadata ? ` ${stat.mode} ${stat.ctimeNs}` : ''
+      return [name, createHash('sha256').update(content).digest('hex') + metadata]
+    }),
+  )
+}
