@@ -61,7 +61,7 @@ export class Canaries {
           ? fail(
               'canary-failed',
               `The canary cannot write: ${result.error}`,
-              `Check its login, and that it may write ${before.value.target}. The engine's page in docs/reference/engines has the commands that set both up.`,
+              `Check its login, and that it may write ${before.value.target}. docs/guide/privileges.md has the commands that set both up.`,
             )
           : this.#ports.attached(clusterId) === null
             ? NO_CANARY

@@ -45,7 +45,7 @@ const NO_SECRET = fail(
 const NOT_EXPORTED = fail(
   'not-found',
   'The members of this cluster export no metrics that Quorate supports.',
-  'See docs/reference/metrics.md for the engines that do.',
+  'See docs/reference/prometheus.md for the engines that do.',
 )
 
 export class Prometheus {
