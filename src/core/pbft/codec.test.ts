@@ -1,7 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { toHex, utf8Decode, utf8Encode } from '../base'
 import { decodeBatch, encodeBatch, makeItem } from './batch'
-import { decodeFrame, encodeBody, encodeGrounds, encodeStatement, encodeStatementFrame, type Unsigned } from './codec'
+import {
+  decodeFrame,
+  encodeBody,
+  encodeGrounds,
+  encodeStatement,
+  encodeStatementFrame,
+  kindOf,
+  type Unsigned,
+} from './codec'
 import { Group } from './group'
 import { NUMBER_MAX, REQUEST_WINDOW } from './limits'
 import { batchRecord, committedRecord, decodeRecord, preparedRecord, stableRecord } from './records'
@@ -167,6 +176,131 @@ describe('the message codec', () => {
   it('never believes a count that the frame cannot hold', () => {
     // entries, sender 0, 2^42 of them.
     expect(decodeFrame(Uint8Array.of(10, 0, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 1, 0))).toBeNull()
+  })
+})
+
+/** Every value that differs from `value` in one field, at any depth, with the path of that field. */
+function* changesOf(value: unknown, path = ''): Generator<readonly [path: string, changed: unknown]> {
+  if (typeof value === 'number') yield* [value + 1, value + 128].map((other) => [path, other] as const)
+  else if (typeof value === 'boolean') yield [path, !value]
+  else if (typeof value === 'string') yield [path, `${value}x`]
+  else if (value instanceof Uint8Array) {
+    for (const [at, byte] of value.entries()) yield [`${path}[${at}]`, value.with(at, byte ^ 1)]
+    if (!path.endsWith('digest')) yield [`${path}.length`, Uint8Array.of(...value, 0)]
+  } else if (Array.isArray(value)) {
+    for (const [at, item] of value.entries()) {
+      yield [`${path} without ${at}`, value.toSpliced(at, 1)]
+      for (const [inner, changed] of changesOf(item, `${path}[${at}]`)) yield [inner, value.with(at, changed)]
+    }
+  } else if (value !== null) {
+    if (path === '.stable') yield [path, null]
+    for (const [name, field] of Object.entries(value as object)) {
+      if (name === 'kind') continue
+      for (const [inner, changed] of changesOf(field, `${path}.${name}`)) yield [inner, { ...value, [name]: changed }]
+    }
+  }
+}
+
+describe('a signature', () => {
+  const IDS = ['a', 'b', 'c', 'd']
+  const KINDS = Array.from({ length: 256 }, (_, code) => kindOf(Uint8Array.of(code)) ?? []).flat()
+  /** An ideal scheme: a signature is the number of an entry in this list, and holds for exactly that entry. */
+  const made: string[] = []
+  const groupAt = (replica: number, groupId = 'group') =>
+    new Group(groupId, IDS[replica] ?? '', IDS, {
+      sign: (bytes) => utf8Encode(String(made.push(`${IDS[replica]} ${toHex(bytes)}`))),
+      verify: (id, bytes, by) =>
+        made[Number(/^[1-9]\d*$/.exec(utf8Decode(by) ?? '')?.[0]) - 1] === `${id} ${toHex(bytes)}`,
+      digest: plain,
+    })
+  const receiver = groupAt(0)
+  const isStatement = (message: Unsigned | Statement): message is Statement => 'digest' in message && 'view' in message
+  const signedPart = (sender: number, message: Unsigned | Statement) =>
+    isStatement(message) ? encodeStatement(sender, message) : encodeBody(sender, message)
+  const signatureOf = (replica: number, message: Unsigned | Statement) =>
+    groupAt(replica).sign(signedPart(replica, message))
+  const isAccepted = (frame: Uint8Array, by = receiver): boolean => {
+    const found = decodeFrame(frame)
+    return found !== null && by.isSigned(found)
+  }
+  /** The paths of the fields that can be changed without `holds` noticing. */
+  const unbound = <Value>(value: Value, holds: (value: Value) => boolean): readonly string[] => {
+    expect(holds(value)).toBe(true)
+    return [...changesOf(value)].filter(([, changed]) => holds(changed as Value)).map(([path]) => path)
+  }
+  const RUNS = { numRuns: 15 }
+
+  it('is tried below for every kind of message', () => {
+    const drawn = fc.sample(fc.oneof(body, statement), 2_000).map((each) => each.kind)
+    expect(new Set(drawn)).toEqual(new Set(KINDS))
+  })
+
+  it.each(KINDS)('of %s fails once any field, the sender, the kind or the group is changed', (of) => {
+    const messages = fc.oneof(body, statement).filter((each) => each.kind === of)
+    fc.assert(
+      fc.property(fc.nat(3), messages, (sender, message) => {
+        const by = signatureOf(sender, message)
+        const frame = (from: number, changed: typeof message) =>
+          encodeStatementFrame(signedPart(from, changed), by, isStatement(changed) ? tailOf(changed, by) : null)
+        expect(
+          unbound(
+            { sender, ...message },
+            ({ sender: from, ...changed }) => from < 256 && isAccepted(frame(from, changed)),
+          ),
+        ).toEqual([])
+        const whole = frame(sender, message)
+        expect(KINDS.filter((_, at) => isAccepted(whole.with(0, at + 1)))).toEqual([of])
+        expect(isAccepted(whole, groupAt(0, 'another group'))).toBe(false)
+      }),
+      RUNS,
+    )
+  })
+
+  // What follows the signature of a frame is bound by a digest or by signatures of its own.
+  it('binds the batch of a pre-prepare, the proposal in a prepare and the grounds of a view change', () => {
+    fc.assert(
+      fc.property(number, sequence, data, (view, at, batch) => {
+        const bound = receiver.batchDigest(at, batch)
+        expect(
+          unbound({ at, batch }, (each) => toHex(receiver.batchDigest(each.at, each.batch)) === toHex(bound)),
+        ).toEqual([])
+        const place = { view, sequence: at, digest: bound }
+        const proposed = {
+          ...place,
+          signature: signatureOf(receiver.primaryOf(view), { ...place, kind: 'pre-prepare' }),
+        }
+        expect(unbound(proposed, (each) => receiver.isProposal(each))).toEqual([])
+        const ground = { replica: 2, signature: signatureOf(2, { kind: 'suspicion', view }) }
+        expect(unbound({ view, ground }, (each) => receiver.areSuspicions(each.view, [each.ground]))).toEqual([])
+      }),
+      RUNS,
+    )
+  })
+
+  it('in a certificate fails once any field of the certificate is changed', () => {
+    fc.assert(
+      fc.property(fc.record({ view: number, sequence, digest }), (place) => {
+        const primary = receiver.primaryOf(place.view)
+        const backups = [0, 1, 2, 3].filter((replica) => replica !== primary)
+        const signed = (replicas: readonly number[], said: Statement) =>
+          replicas.map((replica) => ({ replica, signature: signatureOf(replica, said) }))
+        const certificate = {
+          ...place,
+          proposal: signatureOf(primary, { ...place, kind: 'pre-prepare' }),
+          prepares: signed(backups.slice(1), { ...place, kind: 'prepare' }),
+        }
+        expect(unbound(certificate, (each) => receiver.isPrepared(each))).toEqual([])
+        const committed = { ...place, commits: signed(backups, { ...place, kind: 'commit' }) }
+        expect(unbound(committed, (each) => receiver.isCommitted(each))).toEqual([])
+        const stable = {
+          sequence: place.sequence,
+          digest: place.digest,
+          signatures: signed(backups, { ...place, view: 0, kind: 'checkpoint' }),
+        }
+        expect(unbound(stable, (each) => receiver.isCheckpoint(each, 3))).toEqual([])
+      }),
+      RUNS,
+    )
   })
 })
 
