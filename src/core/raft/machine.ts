@@ -81,6 +81,11 @@ export class RaftMachine implements ProtocolMachine {
   #refused: RefusedProposal[] = []
   /** What was applied so far left no state: it was a witness. It stays one, or gets a snapshot with state, or stops. */
   #isStateless = false
+  /**
+   * Where a log begins that reached beyond the snapshot that replaced it. It stays on disk until the next snapshot: a
+   * restart that found only its end could not tell it from entries that follow the snapshot.
+   */
+  #replacedFrom: RecordLocation | null = null
   #lastAppend: { readonly message: AppendRequest; readonly frame: Uint8Array } | null = null
 
   constructor(config: MachineConfig, options: RaftOptions, locations: EntryLocations, recovered: RecoveredLog) {
@@ -162,11 +167,13 @@ export class RaftMachine implements ProtocolMachine {
 
   snapshotDurable(head: SnapshotHead): void {
     this.#raft.step({ kind: 'snapshot-durable', index: head.index })
+    this.#replacedFrom = null
     this.#locations.hasSnapshot(head.index)
     this.#locations.forgetBefore(this.#raft.log.firstIndex)
   }
 
   installed(head: SnapshotHead): void {
+    if (this.#raft.log.lastIndex > head.index) this.#replacedFrom = this.oldestNeeded()
     this.#raft.step({ kind: 'installed', head })
     this.#isStateless = head.chunks === 0
     this.#lose(this.#tokens.skipTo(head.index))
@@ -182,7 +189,7 @@ export class RaftMachine implements ProtocolMachine {
   }
 
   oldestNeeded(): RecordLocation | null {
-    return this.#locations.oldest()
+    return this.#replacedFrom ?? this.#locations.oldest()
   }
 
   get hasEffects(): boolean {

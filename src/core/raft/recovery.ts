@@ -138,6 +138,8 @@ export class LogRecovery {
       return corrupt(`Log entries ${this.#lastIndex + 1} to ${first.index - 1} are missing.`)
     if (first.index <= this.#hardState.commit && !isBegin)
       return corrupt(`Log entry ${first.index} was committed and is written again.`)
+    // The entries between an older snapshot and these were given back, and its term says nothing of theirs.
+    if (first.index > this.#lastIndex + 1) this.#terms = []
     this.#locations.note(first.index, record.location)
     if (this.#first === null || first.index < this.#first) this.#first = first.index
     while ((this.#terms.at(-1)?.index ?? 0) >= first.index) this.#terms.pop()
