@@ -61,4 +61,13 @@ export interface SshConnectionStep<Code extends string = SshErrorCode> {
   readonly hint: string | null
   /** The progress of a long upload to the host, from 0 to 1. */
   readonly share?: number
+  /** Set with the code `host-key-changed`. */
+  readonly keyChange?: HostKeyChange
+}
+
+/** Each key is its type and fingerprint; `where` is the known_hosts file and line of the known one. */
+export interface HostKeyChange {
+  readonly known: string
+  readonly presented: string
+  readonly where: string
 }

@@ -34,17 +34,21 @@ export interface RemoteProcess {
 
 export type Step = SshConnectionStep
 
+/** A failure with the details that its step in the connection trace shows. */
+export type TracedFailure<Code extends string> = Failure<Code> & Pick<Step, 'keyChange'>
+
 /**
  * Converts an outcome into a step of the connection trace. `text` describes a success; a failure has its own message.
  */
-export const traceStep = <Code extends string>(
+export function traceStep<Code extends string>(
   step: Step['step'],
   outcome: Result<unknown, Code>,
   text: string,
-): SshConnectionStep<Code> =>
-  outcome.ok
-    ? { step, ok: true, code: null, text, hint: null }
-    : { step, ok: false, code: outcome.error.code, text: outcome.error.message, hint: outcome.error.hint ?? null }
+): SshConnectionStep<Code> {
+  if (outcome.ok) return { step, ok: true, code: null, text, hint: null }
+  const { code, message, hint, keyChange }: TracedFailure<Code> = outcome.error
+  return { step, ok: false, code, text: message, hint: hint ?? null, ...(keyChange && { keyChange }) }
+}
 
 /** Prompts the user at the console. A secret is null if there is no response. */
 export interface Prompter {

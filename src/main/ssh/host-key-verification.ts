@@ -1,6 +1,7 @@
 /** Verifies the key that a host presents against known_hosts. */
 import { fail, ok, type Result } from '../../core/base'
 import type { SshErrorCode } from '../../contract/ssh-connection'
+import type { TracedFailure } from './connection'
 import {
   certificateAuthority,
   findKeys,
@@ -43,12 +44,15 @@ export const revokedKeyFailure = (name: string, presented: string, where: string
     'Do not connect. Ask the owner of the host.',
   )
 
-export const changedKeyFailure = (name: string, presented: string, known: string, where: string): Refused =>
-  fail(
-    'host-key-changed',
-    `The host key of ${name} has changed. Known: ${known} (${where}). Presented: ${presented}.`,
-    'Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Only if the new key is right, remove that line.',
-  )
+export function changedKeyFailure(name: string, presented: string, known: string, where: string): Refused {
+  const error: TracedFailure<SshErrorCode> = {
+    code: 'host-key-changed',
+    message: `The host key of ${name} has changed. Known: ${known} (${where}). Presented: ${presented}.`,
+    hint: 'Someone may be intercepting the connection, or the host was reinstalled. Ask its owner. Only if the new key is right, remove that line.',
+    keyChange: { known, presented, where },
+  }
+  return { ok: false, error }
+}
 
 export const acceptedKeyMessage = (presented: string): string => `The key was accepted (${presented}).`
 export const knownKeyMessage = (presented: string, where: string): string =>

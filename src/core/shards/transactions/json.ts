@@ -26,6 +26,12 @@ export class BadLine extends Error {
   }
 }
 
+/** Returns the line that a `BadLine` failure points at; null for any other failure. */
+export function badLineOf({ message }: Failure): number | null {
+  const line = /^Line (\d+):/.exec(message)?.[1]
+  return line === undefined ? null : Number(line)
+}
+
 /** Returns the start of the text in quotes, with control characters escaped. */
 export const quoted = (text: string): string =>
   JSON.stringify(text.length > QUOTED_CHARACTERS_MAX ? `${text.slice(0, QUOTED_CHARACTERS_MAX)}…` : text).replace(

@@ -2,6 +2,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { describe, expect, it, vi } from 'vitest'
+import { traceStep } from '../connection'
 import { value } from '../../../../test/integration/support/console'
 import { claimKey, makeKey, openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
 import { NON_INTERACTIVE } from '../open'
@@ -34,6 +35,11 @@ describe('no login is tried', () => {
     writeFileSync(file, `${known.split(' ')[0]} ${makeKey().public}\n`)
     expect(await connect()).toMatchObject({
       error: { code: 'host-key-changed', message: expect.stringContaining(`${file}, line 1`) as string },
+    })
+    expect(traceStep('host-key', await connect(), '').keyChange).toEqual({
+      known: expect.stringContaining('SHA256:') as string,
+      presented: expect.stringContaining('SHA256:') as string,
+      where: `${file}, line 1`,
     })
     expect(logins).toHaveLength(before)
     const stream = value(await open.dial({ host: '10.0.0.5', port: 1 }))

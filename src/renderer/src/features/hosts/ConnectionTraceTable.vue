@@ -9,7 +9,7 @@ import type { UsedHost } from '../../../../contract/hosts'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
 import { useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
 import { Button, CopyButton, TextInput } from '../../ui'
-import { changedKeyOf, failureOf, reportOf, type Hop, type HostState } from './model'
+import { failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
 const { t } = useI18n()
@@ -21,10 +21,7 @@ const failure = computed(() => {
   // The failed cell already shows the message.
   return code === null ? null : describeFailure({ code, message: '', ...(hint !== null && { hint }) })
 })
-const keys = computed(() => {
-  const failed = failureOf(props.hops)
-  return failed && changedKeyOf(failed)
-})
+const keys = computed(() => failureOf(props.hops)?.keyChange)
 /** Steps with no result on any hop are omitted. */
 const steps = computed(() =>
   (props.hops[0]?.cells ?? [])
@@ -71,7 +68,7 @@ async function retry(): Promise<void> {
               <li
                 v-for="(said, each) of hop.cells[at]?.said"
                 :key="each"
-                :lang="changedKeyOf(said) ? undefined : 'en'"
+                :lang="said.keyChange ? undefined : 'en'"
                 :class="{ warning: !said.ok && said.code === null && said.hint !== null }"
               >
                 <component
@@ -79,7 +76,7 @@ async function retry(): Promise<void> {
                   v-if="said.ok || said.code !== null || said.hint !== null"
                   :size="13"
                   aria-hidden="true"
-                />{{ changedKeyOf(said) ? t('hosts.page.keys.changed') : said.text }}
+                />{{ said.keyChange ? t('hosts.page.keys.changed') : said.text }}
                 <template v-if="said.code === null">{{ said.hint }}</template>
               </li>
             </ul>
@@ -90,7 +87,7 @@ async function retry(): Promise<void> {
     </table>
     <dl v-if="keys" class="keys">
       <dt>{{ t('hosts.page.keys.shown') }}</dt>
-      <dd class="mono shown">{{ keys.shown }}</dd>
+      <dd class="mono shown">{{ keys.presented }}</dd>
       <dt>{{ t('hosts.page.keys.known') }}</dt>
       <dd class="mono">{{ keys.known }}</dd>
       <dt>{{ t('hosts.page.keys.where') }}</dt>

@@ -95,15 +95,6 @@ export function hopsOf(names: readonly string[], ways: readonly HostConnectionTr
 export const failureOf = (hops: readonly Hop[]): SshConnectionStep<string> | null =>
   hops.flatMap(({ cells }) => cells.flatMap(({ said }) => said)).find(({ code }) => code !== null) ?? null
 
-/** Parses a step that reports a changed host key into parts for display on separate lines; null for any other step. */
-export function changedKeyOf({
-  code,
-  text,
-}: SshConnectionStep<string>): { readonly known: string; readonly where: string; readonly shown: string } | null {
-  const [, known, where = '', shown = ''] = /Known: (.+?) \((.+)\)\. Shown: (.+)\.$/.exec(text) ?? []
-  return code === 'host-key-changed' && known !== undefined ? { known, where, shown } : null
-}
-
 /** Formats the trace as text, for a ticket or a colleague. Steps contain names, addresses and paths, but no secrets. */
 export function reportOf(hops: readonly Hop[]): string {
   const lines = hops.flatMap(({ name, cells }) => [

@@ -3,6 +3,7 @@
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
+import { badLineOf } from '../../../../core/shards'
 import { useConsole, useFailureFormatter } from '../../composables'
 import CommandLine from '../../components/shards/CommandLine.vue'
 import { Button, FailureNotice, Notice, Panel, Segmented, Select, TextInput } from '../../ui'
@@ -30,7 +31,7 @@ const lastResult = shallowRef<{
   words: Record<string, unknown>
   read: readonly { readonly key: string; readonly value: string | null }[]
 } | null>(null)
-const errorLine = computed(() => Number(/\bline (\d+)/i.exec(failure.value?.message ?? '')?.[1]))
+const errorLine = computed(() => failure.value && badLineOf(failure.value))
 watch([kind, () => draft.value.text], () => (failure.value = lastResult.value = null))
 
 async function run(): Promise<void> {
