@@ -42,7 +42,7 @@ const label = computed(() =>
       class="cluster"
       :class="[displayStatus, { current, critical: cluster.critical }]"
       :to="{ name: 'topology', params: { clusterId: cluster.id } }"
-      :aria-label="label"
+      :aria-label="rail.isExpanded ? undefined : label"
       :aria-current="current ? 'page' : undefined"
       draggable="false"
     >
@@ -60,7 +60,8 @@ const label = computed(() =>
       </span>
       <span v-if="rail.isExpanded" class="names"
         ><span class="rail-name">{{ cluster.name }}</span><span class="visually-hidden">: </span
-        ><small>{{ statusText }}</small></span
+        ><small>{{ statusText }}</small
+        ><span v-if="open > 0" class="visually-hidden">, {{ t('overview.open', { n: open }, open) }}</span></span
       >
     </RouterLink>
     <template #content> <strong>{{ cluster.name }}</strong><br />{{ summary }} </template>

@@ -42,6 +42,11 @@ const title = computed(() => {
 })
 watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })
 const ready = computed(() => clusters.list !== null || route.name === 'gallery')
+// The pages share one scroll container; each opens at its top.
+watch(
+  () => route.name,
+  () => page.value && (page.value.scrollTop = 0),
+)
 const skip = (): void => page.value?.focus()
 </script>
 

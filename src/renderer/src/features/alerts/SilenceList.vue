@@ -56,6 +56,8 @@ const rows = computed(() => {
   const expired = props.withPast ? silences.of(props.clusterId).filter(({ untilMs }) => untilMs <= time.atMs) : []
   return [...unexpired.map((each) => rowOf(each, false)), ...expired.map((each) => rowOf(each, true))]
 })
+/** Without `withPast`, hidden until it has a row. It then stays, since it may hold the focus. */
+const isShown = computed<boolean>((wasShown) => wasShown === true || props.withPast || rows.value.length > 0)
 
 /** Moves the focus to the list, because the focused button has been removed. */
 async function backToList(): Promise<void> {
@@ -71,7 +73,7 @@ async function end(silenceId: string): Promise<void> {
 </script>
 
 <template>
-  <Panel :heading="t(withPast ? 'silences.all' : 'silences.standing')">
+  <Panel v-if="isShown" :heading="t(withPast ? 'silences.all' : 'silences.standing')">
     <div ref="list" tabindex="-1">
       <LoadingState v-if="silences.all === null" />
       <EmptyState

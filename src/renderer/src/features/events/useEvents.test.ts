@@ -3,8 +3,7 @@ import { expect, it } from 'vitest'
 import { createApp, effectScope, ref } from 'vue'
 import type { RecordedEvent } from '../../../../contract/history'
 import { ok } from '../../../../core/base'
-import type { ConsoleClient } from '../../../../wire/client'
-import { provideConsole } from '../../composables'
+import { provideConsole, type useConsole } from '../../composables'
 import { NO_FILTERS } from './model'
 import { useEvents } from './useEvents'
 
@@ -32,7 +31,7 @@ it.each([3, 2_500])('fetches the %i events that the live tail dropped', async (l
     },
   }
   const [app, scope] = [createApp({}), effectScope()]
-  provideConsole(app, client as unknown as ConsoleClient)
+  provideConsole(app, client as unknown as ReturnType<typeof useConsole>)
   const events = scope.run(() =>
     app.runWithContext(() =>
       useEvents(

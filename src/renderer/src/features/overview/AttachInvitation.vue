@@ -67,7 +67,6 @@ h2 {
   font-size: var(--figure-m);
 }
 p {
-  max-width: 90ch;
   color: var(--text-2);
 }
 ul,

@@ -4,7 +4,7 @@ import type en from './invitation.en'
 export default {
   invitation: {
     title: '接入你自己的集群',
-    text: '粘贴任一成员的地址，Quorate 会识别引擎并发现其他成员；监控是只读的。在此之前，可以先试用下方的集群。',
+    text: '粘贴任一成员的地址，Quorate 会识别引擎并发现其他成员。监控是只读的。',
     engines: '支持的引擎',
     guide: '指南：最初的十分钟',
     dismiss: '不再显示',

@@ -91,9 +91,6 @@ const silence = ({ id }: Incident): void => void router.push({ ...all, query: { 
 .side-column > :deep(*) {
   flex: none;
 }
-.side-column > :deep(:last-child) {
-  flex-grow: 1;
-}
 a {
   font-size: var(--text-s);
   font-weight: var(--weight-medium);
