@@ -70,9 +70,7 @@ export default {
       maintenance: 'Maintenance: {reason}',
       silence: 'Silence expires: {reason}',
       certificate: 'The certificate of {name} expires',
-      noCertificate: 'No certificate expires within a year.',
       full: 'The database of {name} is full',
-      none: 'No maintenance is scheduled.',
     },
     report: {
       fact: '{name}: {text}',

@@ -68,9 +68,7 @@ export default {
       maintenance: '维护：{reason}',
       silence: '静默结束：{reason}',
       certificate: '{name} 的证书到期',
-      noCertificate: '一年内没有证书到期。',
       full: '{name} 的数据库将写满',
-      none: '没有计划中的维护。',
     },
     report: {
       fact: '{name}：{text}',

@@ -55,7 +55,6 @@ export default {
     waits: 'writes blocked',
     critical: 'critical',
     latest: 'Latest incidents',
-    noIncidents: 'None in the last 7 days.',
     group: {
       menu: 'Set group',
       title: 'Group of {name}',

@@ -48,7 +48,6 @@ export default {
     waits: '写入阻塞',
     critical: '关键',
     latest: '最近的事故',
-    noIncidents: '最近 7 天没有记录到事故。',
     group: {
       menu: '设置分组',
       title: '{name} 的分组',
