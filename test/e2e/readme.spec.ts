@@ -1,20 +1,18 @@
 /**
- * The pictures of the README, taken of real clusters: `npm run e2e -- readme`, then copy them as
+ * The pictures of the README and the manual, taken of real clusters: `npm run e2e -- readme`, then copy them as
  * docs/internals/testing.md says.
  */
+import { writeFileSync } from 'node:fs'
+import path from 'node:path'
 import type { Page } from '@playwright/test'
+import { MONITOR, PostgresCluster, program } from '../integration/engines/support/postgres'
+import { installed } from '../integration/engines/support/servers'
 import { expect, screenshotPath, test } from './support'
-import {
-  allAgree,
-  AT_RISK,
-  goTo,
-  goToLearn,
-  leaderOf,
-  QUORATE,
-  sentence,
-  startLoad,
-  startLocalCluster,
-} from './support/story'
+import { command } from './support/command'
+import { AT_RISK, goTo, leaderOf, openCluster, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
+
+const PICTURES = { tag: '@pictures' }
+const PATIENT = { timeout: 60_000 }
 
 async function completedOn(page: Page): Promise<number> {
   const text = await page
@@ -33,76 +31,58 @@ async function pictureOf(page: Page, name: string): Promise<void> {
 // The pictures are taken in a browser, which would else ask for it on the Incidents page.
 test.beforeEach(({ quorate }) => quorate.page.context().grantPermissions(['notifications']))
 
-test('a cluster under load that lost its leader once, in pictures', { tag: '@pictures' }, async ({ quorate }) => {
-  test.setTimeout(300_000)
-  const { page } = quorate
-  const picture = (name: string): Promise<void> => pictureOf(page, name)
+test('a real PostgreSQL that lost a standby', PICTURES, async ({ quorate }) => {
+  test.skip(!installed('postgresql', program('postgres')))
+  const { page, dataDirectory } = quorate
+  const cluster = await PostgresCluster.start()
+  try {
+    const password = path.join(dataDirectory, 'password')
+    writeFileSync(password, MONITOR.password, { mode: 0o600 })
+    const address = `postgres://${cluster.target().endpoints.join()}`
+    await command(quorate, 'cluster', 'attach', address, 'ledger', '--user', MONITOR.user, '--password-file', password)
+    await openCluster(page, 'ledger')
+    await expect(sentence(page)).toContainText('Writes go on.', PATIENT)
+    await cluster.sql('p1', `insert into notes select repeat('x', 100) from generate_series(1, 20000)`)
+    await cluster.servers.kill('p2')
+    await expect(page.getByRole('article').filter({ hasText: 'p2' }).first()).toBeVisible(PATIENT)
+    await expect(sentence(page)).toContainText(/for [2-5]\d s/, PATIENT)
+    await pictureOf(page, 'incident')
+  } finally {
+    await cluster.close()
+  }
+})
+
+test('the Lab of a cluster under load that lost its leader', PICTURES, async ({ quorate: { page } }) => {
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   await goTo(page, 'Lab')
   await startLoad(page)
-  const completedNow = (): Promise<number> => completedOn(page)
-  await expect.poll(completedNow, { timeout: 60_000 }).toBeGreaterThan(3_000)
-  const leader = await leaderOf(page)
-  const actions = page.getByRole('group', { name: `Actions for ${leader}` })
+  await expect.poll(() => completedOn(page), PATIENT).toBeGreaterThan(1_500)
+  const actions = page.getByRole('group', { name: `Actions for ${await leaderOf(page)}` })
   await actions.getByRole('button', { name: 'Kill' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK)
   await page.locator('main').evaluate((main) => main.scrollTo({ top: 0 }))
-  await goTo(page, 'Incidents')
-  await expect(page.getByText(new RegExp(`^${leader} is not responding`)).first()).toBeVisible()
-  await picture('alerts')
-  await goTo(page, 'Consensus')
-  await expect
-    .poll(async () => (await page.locator('main').innerText()).includes('No election in this time range'))
-    .toBe(false)
-  await picture('consensus')
-  await goTo(page, 'Lab')
-  const before = await completedNow()
-  await expect.poll(completedNow, { timeout: 60_000 }).toBeGreaterThan(before + 1_500)
-  await picture('lab')
-  await actions.getByRole('button', { name: 'Start', exact: true }).click()
-  await expect(sentence(page)).toHaveText(QUORATE)
-  await expect.poll(completedNow, { timeout: 60_000 }).toBeGreaterThan(before + 4_000)
-  await goTo(page, 'Replication')
-  await expect(page.locator('canvas').first()).toBeVisible()
-  await picture('replication')
-  await goTo(page, 'Health')
-  await expect(page.locator('canvas')).toHaveCount(6)
-  await picture('health')
-  await goTo(page, 'Topology')
-  await page.getByRole('button', { name: 'Messages', exact: true }).click()
-  await expect(page.getByRole('region', { name: 'No open incidents' })).toBeVisible()
-  await expect(page.locator('.vitals canvas')).toHaveCount(6)
-  await picture('topology')
-  await goToLearn(page, 'Simulator')
-  await page.getByRole('button', { name: 'Play', exact: true }).click()
-  await expect(page.locator('output[aria-label="Time"]')).toHaveText(/^0:0[4-9]/, { timeout: 60_000 })
-  await page.getByRole('button', { name: 'Pause', exact: true }).last().click()
-  // At a moment at which messages are under way.
-  await expect(async () => {
-    await page.getByRole('region', { name: 'Run' }).getByRole('button', { name: 'Next event' }).click()
-    expect(await page.locator('.messages .message').count()).toBeGreaterThan(3)
-  }).toPass({ timeout: 60_000 })
-  await picture('simulator')
+  const before = await completedOn(page)
+  await expect.poll(() => completedOn(page), PATIENT).toBeGreaterThan(before + 1_500)
+  await pictureOf(page, 'lab')
 })
 
-test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, async ({ quorate }) => {
-  test.setTimeout(180_000)
-  const { page } = quorate
-  await startLocalCluster(page)
+test('the plan to add a fifth shard group', PICTURES, async ({ quorate: { page } }) => {
+  await page.getByRole('radio', { name: '5', exact: true }).click()
+  await page.getByRole('textbox', { name: 'Name' }).fill('shop')
+  await page.getByRole('combobox', { name: 'Shards' }).selectOption({ label: '4 groups' })
+  await page.getByRole('button', { name: 'Start a local 5-node cluster' }).click()
+  await expect(sentence(page)).toContainText('Each of 4 groups can lose 1.', PATIENT)
+  await goTo(page, 'Shards')
+  await page.getByRole('button', { name: 'Add a group…' }).click()
+  await expect(page.getByRole('region', { name: 'Plan: add a group' })).toContainText('Group 5 starts on', PATIENT)
+  await pictureOf(page, 'shards')
+})
+
+test('the scenario of CAP', PICTURES, async ({ quorate: { page } }) => {
   await page.evaluate(() => {
-    location.hash = '#/welcome'
+    location.hash = '#/theory/cap?half=breaks'
   })
-  await page.getByRole('radio', { name: 'PBFT' }).click()
-  await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
-  await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
-  await goTo(page, 'Lab')
-  await startLoad(page)
-  await page.getByLabel(`Behaviour of ${await leaderOf(page)}`).selectOption({ label: 'Equivocates' })
-  await expect(sentence(page)).toHaveText(/^Writes go on\. .* n\d has broken the protocol/, { timeout: 60_000 })
-  await expect.poll(() => completedOn(page), { timeout: 60_000 }).toBeGreaterThan(300)
-  await pictureOf(page, 'pbft')
-  await page.getByRole('link', { name: 'Overview', exact: true }).click()
-  await expect(page.getByRole('region', { name: 'Latest incidents' })).toContainText('Lab')
-  await pictureOf(page, 'overview')
+  await expect(page.getByRole('region', { name: 'Verdict' })).toHaveAttribute('aria-busy', 'false', PATIENT)
+  await pictureOf(page, 'theory-cap')
 })
