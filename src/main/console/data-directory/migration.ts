@@ -40,7 +40,8 @@ export function mergeClusters(directory: string): MergedClusters {
     return { content: {}, list: [] }
   }
   const { content, list: clusters } = read(CLUSTERS_FILE, 'clusters')
-  for (const entry of read(LEGACY_RECORDS_FILE, 'engines').list) {
+  const { list: records } = read(LEGACY_RECORDS_FILE, 'engines')
+  for (const entry of records) {
     const { clusterId: id, name, engine, createdAtMs, ...record } = isRecord(entry) ? entry : {}
     const listed = clusters.filter(isRecord).find((each) => each['id'] === id)
     if (typeof id !== 'string') {
@@ -58,9 +59,12 @@ export function mergeClusters(directory: string): MergedClusters {
         record,
       })
   }
-  // Without a record, an attached cluster would count as a managed one whose directory is gone, and be removed.
-  for (const each of clusters.filter(isRecord))
-    if (typeof each['kind'] === 'string' && each['kind'] !== 'sandbox') each['record'] ??= {}
+  // A cluster that lost its record would count as a managed one whose directory is gone, and be removed.
+  const hasId = (entry: unknown): boolean => isRecord(entry) && typeof entry['clusterId'] === 'string'
+  if (corrupt.includes(LEGACY_RECORDS_FILE) || !records.every(hasId))
+    for (const each of clusters.filter(isRecord))
+      if (typeof each['id'] === 'string' && !fs.existsSync(path.join(directory, 'sandboxes', each['id'])))
+        each['record'] ??= {}
   return { text: JSON.stringify({ ...content, version: 2, clusters }), corrupt }
 }
 

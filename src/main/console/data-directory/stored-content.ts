@@ -79,7 +79,7 @@ export function parseStored<Schema extends v.GenericSchema>(
         const i = indexes.get(identityOf(each)) ?? -1
         return merge(rawEntries[i], before[i], each)
       })
-      return [...merged, ...raw.filter((_, i) => !valid[i])]
+      return [...merged, ...(raw as unknown[]).filter((_, i) => !valid[i])]
     }
     if (!isRecord(raw) || !isRecord(before) || !isRecord(next)) return next
     return Object.fromEntries([

@@ -30,12 +30,12 @@ describe('what connections ask a person', () => {
     seal: async (text) => `sealed ${[...text].reverse().join('')}`,
     unseal: async (sealed) => [...sealed.replace('sealed ', '')].reverse().join(''),
   }
-  const open: OpenDocument = (name, schema, fallback) =>
+  const openStored: OpenDocument = (name, schema, fallback) =>
     openDocument(path.join(folder, name), schema, fallback, Date.now)
   const openDesk = (secrets = store): PromptBroker =>
     createPromptBroker(
-      openAllowedCommands(open),
-      openSavedSecrets(open, secrets, {
+      openAllowedCommands(openStored),
+      openSavedSecrets(openStored, secrets, {
         warn: (text) => {
           throw new Error(text)
         },
