@@ -1,5 +1,6 @@
 // Commands from their start to their exit, in turns with the same Electron, headless, with an empty entry script.
-import { HEADLESS_SWITCHES } from '../../src/main/installed/index.ts'
+import { runnerImport } from 'vite'
+import { inRoot } from '../../scripts/setup/places.mjs'
 import { judged, median, rounded } from './figures.mjs'
 
 /** Commands are short, so they get this many samples per run. */
@@ -15,6 +16,7 @@ async function timeOf(start) {
 /** @param args the options that name the data folder of a running console */
 export async function measureCommands({ trial, runs, emptyApp }, args, budgets) {
   const file = emptyApp('empty-entry.cjs')
+  const { HEADLESS_SWITCHES } = (await runnerImport(inRoot('src', 'main', 'installed', 'index.ts'))).module
   const samples = []
   for (let run = 0; run < runs * SAMPLES_PER_RUN; run++)
     samples.push([

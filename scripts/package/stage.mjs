@@ -8,16 +8,15 @@ import { manPage } from './man-page.mjs'
 
 export const manifest = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
 
-const SHARING_CHUNKS = ['index', 'console', 'cli', 'sim-worker']
-/** These are copied to hosts. */
-const SINGLE_FILES = ['agent', 'keeper', 'entrance']
+const ENTRIES = ['index', 'console', 'cli', 'sim-worker', 'agent', 'keeper', 'entrance']
 const LICENCES = 'licences.md'
 
 /**
- * Minifies the build, and bundles in the JavaScript of better-sqlite3: a package has no node_modules. Functions and
+ * Bundles one entry apart from the others, so that its process starts from few files and compiles only its own code.
+ * Minifies it, and bundles in the JavaScript of better-sqlite3: a package has no node_modules. Functions and
  * classes keep their names, for stack traces.
  */
-const bundle = (names, outDir) =>
+const bundle = (name, outDir) =>
   build({
     root: inRoot(),
     configFile: false,
@@ -31,13 +30,13 @@ const bundle = (names, outDir) =>
       emptyOutDir: false,
       target: 'node20.18',
       reportCompressedSize: false,
-      license: names.length > 1 && { fileName: LICENCES },
+      license: name === 'console' && { fileName: LICENCES },
       rolldownOptions: {
-        input: Object.fromEntries(names.map((name) => [name, inRoot('out', 'main', `${name}.js`)])),
+        input: { [name]: inRoot('out', 'main', `${name}.js`) },
         output: {
           format: 'es',
           entryFileNames: '[name].js',
-          chunkFileNames: 'chunks/[name].js',
+          chunkFileNames: `chunks/${name}-[name].js`,
           comments: false,
           minify: { mangle: { keepNames: true }, compress: { keepNames: { function: true, class: true } } },
         },
@@ -59,7 +58,7 @@ function take(file) {
 /** Fills `folder`: `app` becomes app.asar, `beside` lies next to it, and `usr` goes to /usr on Linux. */
 export async function stage(folder, electron) {
   const at = (name) => path.join(folder, name)
-  for (const names of [SHARING_CHUNKS, ...SINGLE_FILES.map((name) => [name])]) await bundle(names, at('app/out/main'))
+  for (const name of ENTRIES) await bundle(name, at('app/out/main'))
   for (const part of ['out/preload', 'out/renderer', 'resources/icons/256x256.png'])
     cpSync(inRoot(part), at(`app/${part}`), { recursive: true })
   const { name, productName, desktopName, version, description, author, homepage = '', license, type, main } = manifest

@@ -1,4 +1,4 @@
-/** The desktop app once Electron is ready. It opens the window first, then starts the console service. */
+/** The desktop app once Electron is ready. It starts the console service and opens the window. */
 import path from 'node:path'
 import { app, dialog, nativeTheme, session } from 'electron'
 import type { BrowserWindow } from 'electron'
@@ -62,17 +62,14 @@ export class Desktop {
     )
   }
 
-  /**
-   * Opens the window. The service and its nodes start after the first paint, because they would compete with it for CPU
-   * (ADR 26).
-   */
+  /** The service starts first, because its way to the first summary is longer than the window's (ADR 26). */
   start(): void {
+    this.#console.start()
     serveApp(session.defaultSession, path.join(this.#settings.out, 'renderer'))
     bindDesktop(desktopCalls(this.#settings.log), (contents) => this.#console.connect(contents), this.#settings.log)
     const window = this.#open()
-    void firstPaint(window).then(() => this.#console.start())
     if (app.commandLine.hasSwitch('report-start')) void reportStartupTiming(window.webContents)
-    setMenu(this.#messages)
+    void firstPaint(window).then(() => setMenu(this.#messages))
   }
 
   #open(): BrowserWindow {

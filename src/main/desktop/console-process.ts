@@ -1,6 +1,6 @@
 /**
- * Runs the console service as a separate process. It starts after the first paint, restarts after an unexpected exit,
- * and connects to windows through message ports that the main process only hands out.
+ * Runs the console service as a separate process. It restarts after an unexpected exit, and connects to windows through
+ * message ports that the main process only hands out.
  */
 import path from 'node:path'
 import { MessageChannelMain, utilityProcess } from 'electron'

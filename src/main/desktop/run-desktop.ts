@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { app, dialog } from 'electron'
+import { app, dialog, Menu } from 'electron'
 import type { Failure } from '../../core/base'
 import { checkFormat } from '../console/data-directory/format'
 import { Desktop } from './app'
@@ -92,6 +92,8 @@ export function runDesktop(out: string): void {
   const log = openErrorLog(dataDirectory)
   installCrashHandlers(log)
   runNetworkInMain()
+  // Otherwise Electron builds its default menu, which ours would only replace.
+  Menu.setApplicationMenu(null)
   registerAppScheme()
   hardenEverything(log)
   let firstLink = findDeepLink(process.argv)
