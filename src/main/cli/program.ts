@@ -117,7 +117,9 @@ function rejectLeadingOption(argv: readonly string[], { write }: ProgramOptions)
   ])
     standIn.option(flags)
   configureCommandTree(standIn, write).parse([...argv], { from: 'user' })
-  standIn.error(`unknown option '${argv[0]?.split('=')[0] ?? ''}' before the command, as in: quorate status --json`)
+  standIn.error(
+    `cannot use '${argv[0]?.split('=')[0] ?? ''}' before the command: write the command first, then its options`,
+  )
 }
 
 class RefusedDataDirectory extends Error {

@@ -48,7 +48,7 @@ export default {
       lag: 'Lag',
       incidents: 'Incidents',
     },
-    units: { margin: 'voters', requests: 'per second', commit: 'p99, ms', lag: 'entries', incidents: '24 h' },
+    units: { margin: 'now, of max', requests: 'per second', commit: 'p99, ms', lag: 'entries', incidents: '24 h' },
     marginOf: '{n} of {built}',
     short: '{n} short',
     noLeader: 'no leader',

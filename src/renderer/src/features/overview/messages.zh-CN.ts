@@ -41,7 +41,7 @@ export default {
       lag: '复制延迟',
       incidents: '事故',
     },
-    units: { margin: '投票成员', requests: '每秒', commit: 'p99，毫秒', lag: '条', incidents: '24 小时' },
+    units: { margin: '当前 / 最多', requests: '每秒', commit: 'p99，毫秒', lag: '条', incidents: '24 小时' },
     marginOf: '{n} / {built}',
     short: '缺 {n} 个',
     noLeader: '无领导者',
