@@ -18,7 +18,7 @@ const RESPONSE_TIMEOUT_MS = 12_000
 const CLUSTER_RECORDS = ['clusters.json', 'engines.json', 'sandboxes']
 
 const LABELS: Readonly<Record<Section, string>> = {
-  'needs-you': 'critical',
+  'needs-you': 'needs attention',
   watch: 'warning',
   silenced: 'silenced',
   well: 'healthy',
@@ -125,7 +125,7 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
   const clusters = all.filter(({ cluster }) => named === null || cluster === named.value)
   const text = clusters.length === 0 ? NO_CLUSTERS : formatColumns([listing.headings, ...clusters.map(listing.rowOf)])
   const warning = !existsSync(dataDirectory)
-    ? `No data directory was found at ${dataDirectory}.`
+    ? `No data directory was found at ${dataDirectory}. If the console uses another, add --data DIR.`
     : !isLive &&
       clusters.length > 0 &&
       'No console is running: the clusters were polled once, and no alerts are raised.'
