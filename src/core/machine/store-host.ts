@@ -103,7 +103,7 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
           return fail(
             'corrupt',
             `Record ${this.#written} of the log is missing or cannot be read.`,
-            'Refill this member from the others.',
+            'Rebuild this member from the others.',
           )
         }
         this.#durable = this.#written

@@ -20,7 +20,7 @@ import { SlotLog } from './slot-log'
 import { PaxosState } from './state'
 import type { Accepted, HardState, PaxosOptions } from './types'
 
-const HINT = 'Refill this member from the others.'
+const HINT = 'Rebuild this member from the others.'
 const corrupt = (message: string): Result<never, 'corrupt'> => fail('corrupt', message, HINT)
 
 export class PaxosRecovery implements MachineRecovery<PaxosMachine> {

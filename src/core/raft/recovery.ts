@@ -10,7 +10,7 @@ import type { EntryLocations } from '../log'
 import { decodeEntries, decodeHardState, decodeLogBase, RECORD_TYPES } from './record-codec'
 import type { Entry, HardState, LogBase, RecoveredLog } from './types'
 
-const HINT = 'Refill this member from the others.'
+const HINT = 'Rebuild this member from the others.'
 const corrupt = (message: string): Result<never, 'corrupt'> => fail('corrupt', message, HINT)
 
 export class LogRecovery {

@@ -272,7 +272,7 @@ function undo(table: ShardTable, nodes: readonly ShardNode[]): Changed {
 function resume(table: ShardTable): Changed {
   const left = table.moves.filter(({ state }) => state === 'taken-back')
   if (left.length === 0 && !isRemovalOpen(table))
-    return fail('nothing-to-do', 'No move was taken back.', 'There is nothing to continue.')
+    return fail('nothing-to-do', 'No move was rolled back.', 'There is nothing to continue.')
   return ok(
     begin(
       table,

@@ -9,5 +9,5 @@ export const inGroup = <Code extends OpenFailureCode>(group: string, failure: Fa
 /** For a log inside a folder that is known to be the node's own: another log in its place is damage. */
 export const foreignAsDamage = (failure: Failure<OpenFailureCode>): Failure<OpenFailureCode> =>
   failure.code === 'wrong-folder'
-    ? { code: 'corrupt', message: failure.message, hint: 'Put the right folder back, or refill the member.' }
+    ? { code: 'corrupt', message: failure.message, hint: 'Put the right folder back, or rebuild the member.' }
     : failure

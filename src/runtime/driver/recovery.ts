@@ -12,7 +12,7 @@ export interface Recovered<Machine> {
   readonly stateMachine: StateMachine
 }
 
-const HINT = 'Refill this member from the others.'
+const HINT = 'Rebuild this member from the others.'
 
 export function recover<Machine extends ProtocolMachine>(
   options: DriverOptions<Machine>,

@@ -27,7 +27,7 @@ export interface SnapshotReads {
   readonly bytesSent: number
 }
 
-const HINT = 'Refill this member from the others.'
+const HINT = 'Rebuild this member from the others.'
 const corrupt = (message: string): Result<never, 'corrupt'> => fail('corrupt', message, HINT)
 
 export class SnapshotStore implements SnapshotSource {

@@ -25,7 +25,7 @@ export const corrupt = (where: string, what: string): Result<never, 'corrupt'> =
   fail(
     'corrupt',
     `The log is damaged: ${what} (${where}).`,
-    'Acknowledged writes may be missing on this member. Refill it from the others (`quorate cluster member refill`), which removes its folder: copy that first if you want to look into it.',
+    'Acknowledged writes may be missing on this member. Rebuild it from the others (`quorate cluster member rebuild`), which removes its folder: copy that first if you want to look into it.',
   )
 
 /** `marks` is the folder of the marks that show it. */
@@ -33,7 +33,7 @@ export const olderCopy = (message: string, marks: string): Result<never, 'corrup
   fail(
     'corrupt',
     message,
-    `Put the newest folder back, or refill the member. To start this copy and risk acknowledged writes, remove ${marks}.`,
+    `Put the newest folder back, or rebuild the member. To start this copy and risk acknowledged writes, remove ${marks}.`,
   )
 
 export function errorCode(error: unknown): string {

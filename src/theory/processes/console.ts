@@ -176,7 +176,7 @@ export function recomputed(record: RunRecord, sight: Sight): Sheeted {
     ],
     lines,
     text(
-      'all six figures follow from the raw answers, and the position of a dead member is unknown',
+      'all six metrics follow from the raw answers, and the position of a dead member is unknown',
       '六项指标都能由原始答复重算出来，已停止的节点的位置为“未知”',
     ),
   )

@@ -8,7 +8,7 @@ export default {
   seed: 1,
   picture: 'sheet',
   takesSeconds: 7,
-  title: { en: 'Metrics: six figures, each with a source', zh: '系统指标：六个数字，各有来源' },
+  title: { en: 'Metrics: six values, each with a source', zh: '系统指标：六个数字，各有来源' },
   formula:
     'SystemMetrics = (node_count, connection_count, message_count, consensus_latency, replication_lag, availability)',
   explanation: [
@@ -21,7 +21,7 @@ export default {
       zh: '没有谁能在同一瞬间看到整个集群。每个数字都是根据某些节点片刻之前的答复算出来的，所以它有来源，也有时效。',
     },
     {
-      en: 'Here clients write, and one node is killed. The checker takes the raw answers and computes all six figures again by itself. It also looks at the dead node: how far its log has come is unknown. To show it as “0 behind” would be the most reassuring lie.',
+      en: 'Here clients write, and one node is killed. The checker takes the raw answers and computes all six metrics again by itself. It also looks at the dead node: how far its log has come is unknown. To show it as “0 behind” would be the most reassuring lie.',
       zh: '这里客户端持续写入，一个节点被终止。检查器拿到原始答复，自己把六个数字重算一遍。它还会查看那个已停止的节点：它的日志写到了哪里是未知的。把它显示成“落后 0 条”，是最让人安心的谎言。',
     },
     {
@@ -87,7 +87,7 @@ export default {
   },
   holds: {
     says: {
-      en: 'All six figures follow from the raw answers, and a dead node is unknown.',
+      en: 'All six metrics follow from the raw answers, and a dead node is unknown.',
       zh: '六个数字都能由原始答复重算出来，已停止的节点显示为未知。',
     },
   },

@@ -36,7 +36,7 @@ export abstract class KeyStore {
     if (reader) this.member.replica.load(reader)
     return reader?.finished
       ? ok()
-      : fail('corrupt', 'The snapshot of the keys cannot be read.', 'Refill this member from the others.')
+      : fail('corrupt', 'The snapshot of the keys cannot be read.', 'Rebuild this member from the others.')
   }
 
   hash(): string {

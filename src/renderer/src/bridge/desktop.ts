@@ -25,7 +25,7 @@ export function desktopConnector(api: DesktopApi): Connector {
         resolve(
           fail(
             'desktop-gone',
-            'The console service did not answer in time.',
+            'The console service did not respond in time.',
             'It is started again by itself; restart Quorate if it does not come back.',
           ),
         )

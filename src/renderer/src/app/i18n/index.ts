@@ -2,7 +2,7 @@
 import { createI18n, type I18n } from 'vue-i18n'
 import type { UiMessages } from '../../ui'
 import english from './en'
-import { escapeMessageKeys } from './sentence-keys'
+import { escapeMessageKeys } from './message-keys'
 
 export type Language = 'en' | 'zh-CN'
 
