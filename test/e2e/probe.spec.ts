@@ -11,7 +11,7 @@ test('a probe that is cancelled undoes its faults; the next one draws its verdic
   await page.getByRole('combobox', { name: 'Guarantee' }).selectOption({ label: 'causal' })
   await page.getByRole('combobox', { name: 'Duration' }).selectOption({ label: '300 s' })
   await page.getByRole('button', { name: 'Start the test' }).press('Enter')
-  await expect(page.getByRole('list', { name: 'Faults' })).toContainText(/cut n\d off/, SLOW)
+  await expect(page.getByRole('list', { name: 'Faults' })).toContainText(/isolate n\d/, SLOW)
   await expect(page.getByRole('progressbar', { name: 'Clients are reading and writing' })).toBeVisible()
   // The same button cancels, so the focus stays.
   await page.keyboard.press('Enter')

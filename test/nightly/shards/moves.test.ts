@@ -49,7 +49,7 @@ it('the leaders of the configuration group, of the source and of the target are 
   await shop.narrowLinks()
   const removed = shop.cluster('shards', 'shop', 'remove', '1')
   await shop.untilMoving()
-  expect(await shop.must('shards', 'shop', '--cancel')).toContain('taken back: it was cancelled')
+  expect(await shop.must('shards', 'shop', '--cancel')).toContain('rolled back: it was cancelled')
   expect(await removed).toMatchObject({ code: 6 })
   await shop.must('fault', 'heal')
   await shop.must('shards', 'shop', '--continue')

@@ -42,7 +42,7 @@ it('people read why a move waits or was taken back, and programs get the moves t
     ],
   }
   expect(describeShards('shop', state)).toMatch(
-    /taken back: keys changed faster than they were copied\n.*1 B of 2 B copied; waits for transaction 1-7/,
+    /rolled back: keys changed faster than they were copied\n.*1 B of 2 B copied; waits for transaction 1-7/,
   )
   expect(shardsDocument(state)).toEqual({
     tableVersion: 7,

@@ -35,13 +35,18 @@ export function formatShardDelay({ waitsFor, endingGroup }: ShardsProgress): str
     : `Group ${endingGroup} ends once it has a leader, and its transactions and sagas have ended. \`quorate data transactions\` lists them.`
 }
 
+const STATE_LABELS: Partial<Record<ShardMove['state'], string>> = {
+  'taking-back': 'rolling back',
+  'taken-back': 'rolled back',
+}
+
 function formatMoveState({ state, failure, progress }: ShardMove): string {
   const why = failure === null ? '' : `: ${ENGLISH_MESSAGES[`shards.failure.${failure}`]}`
   const copied =
     progress === null || state !== 'moving'
       ? ''
       : `, ${formatBytes(progress.copiedBytes)} of ${formatBytes(progress.totalBytes)} copied`
-  return `${state.replace('-', ' ')}${why}${copied}${progress?.waitsFor ? `; ${formatMoveWait(progress.waitsFor)}` : ''}`
+  return `${STATE_LABELS[state] ?? state.replace('-', ' ')}${why}${copied}${progress?.waitsFor ? `; ${formatMoveWait(progress.waitsFor)}` : ''}`
 }
 
 /** Returns null unless slots or replicas are moving. */
