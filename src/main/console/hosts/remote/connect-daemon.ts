@@ -76,7 +76,7 @@ const HINTS: Readonly<Record<Exclude<BootstrapErrorCode, 'start-failed'>, string
 const bootstrapScript = (bootstrap: string, mark: string): string => `
 node=$(ls "$HOME"/${REMOTE_PATHS.root}/${REMOTE_PATHS.node}/*/node 2>/dev/null | tail -n 1)
 if [ -n "$node" ] && [ "$(sha256sum < "$node" | cut -c 1-${VERSION_CHARACTERS})" != "$(basename "$(dirname "$node")")" ]; then
-  echo ${mark}; echo '{"kind":"failed","code":"agent-changed","text":"The Node in ~/${REMOTE_PATHS.root}/${REMOTE_PATHS.node} is not what Quorate put there. It was not started."}'; exit
+  echo ${mark}; echo '{"kind":"failed","code":"agent-changed","text":"The Node in ~/${REMOTE_PATHS.root}/${REMOTE_PATHS.node} differs from what Quorate installed. It was not started."}'; exit
 fi
 [ -n "$node" ] || node=$(command -v node || for each in /usr/local/bin/node /opt/homebrew/bin/node "$HOME"/.nvm/versions/node/*/bin/node; do [ -x "$each" ] && echo "$each"; done | tail -n 1)
 if [ -z "$node" ]; then echo ${mark}; echo '{"kind":"failed","code":"no-node","text":"There is no Node."}'; exit; fi
