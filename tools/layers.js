@@ -62,6 +62,8 @@ export const LAYERS = [
   row('src/theory', ['src/core', 'src/sim']),
   row('src/main', ['src/contract', 'src/core/base', 'src/main/desktop', 'src/main/installed'], true, ['electron']),
   row('src/main/installed', [], true),
+  // The one reader of users' files.
+  row('src/main/text-file', ['src/core/base'], true),
   row('src/main/static-files', ['src/contract'], true),
   row(
     'src/main/desktop',
@@ -71,6 +73,7 @@ export const LAYERS = [
       'src/main/console/data-directory/format',
       'src/main/installed',
       'src/main/static-files',
+      'src/main/text-file',
     ],
     true,
     ['electron', 'valibot'],
@@ -152,10 +155,12 @@ export const LAYERS = [
     ['valibot'],
   ),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
-  row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, [
-    'valibot',
-    ...CLIENTS,
-  ]),
+  row(
+    'src/main/console/engines',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console/time', 'src/main/text-file'],
+    true,
+    ['valibot', ...CLIENTS],
+  ),
   // It makes a certificate for its handshakes.
   row('src/main/console/handshakes', ['src/contract', 'src/runtime/trust'], true),
   // What every HTTP port has.
@@ -179,7 +184,7 @@ export const LAYERS = [
     'valibot',
   ]),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
-  row('src/main/ssh', ['src/contract', 'src/core'], true, ['ssh2', 'valibot']),
+  row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
   row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, [
     'valibot',
     'electron',
@@ -215,6 +220,7 @@ export const LAYERS = [
       'src/main/console',
       'src/main/serve',
       'src/main/installed',
+      'src/main/text-file',
     ],
     true,
     ['commander', 'ws', 'valibot'],

@@ -1,0 +1,96 @@
+/** Decodes text files as editors and shells save them. */
+import { fail, ok, type Result } from './result'
+
+/** Standard in Node and in browsers, and pure. `core` is compiled without the types of either. */
+declare const TextDecoder: new (
+  encoding: string,
+  options: { readonly fatal: boolean },
+) => { decode(bytes: Uint8Array): string }
+
+export interface DecodeOptions {
+  /** Invalid bytes become U+FFFD. For formats whose content is ASCII, and whose comments may be in any encoding. */
+  readonly isLenient?: boolean
+  readonly keepsLineEnds?: boolean
+}
+
+type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be'
+
+const SAVE_HINT = 'Save it as UTF-8 text.'
+const UNPACK_HINT = 'Unpack it first.'
+/** Files that are mistaken for text, by their first bytes. */
+const SIGNATURES: readonly (readonly [bytes: readonly number[], what: string, hint: string])[] = [
+  [[0xff, 0xfe, 0, 0], 'in UTF-32', SAVE_HINT],
+  [[0, 0, 0xfe, 0xff], 'in UTF-32', SAVE_HINT],
+  [[0x1f, 0x8b], 'compressed with gzip', UNPACK_HINT],
+  [[0x28, 0xb5, 0x2f, 0xfd], 'compressed with zstd', UNPACK_HINT],
+  [[0x50, 0x4b, 3, 4], 'a ZIP archive or an office document', SAVE_HINT],
+  [[0x7b, 0x5c, 0x72, 0x74, 0x66], 'a rich text (RTF) document', SAVE_HINT],
+]
+
+/** By the byte order mark. Without one, UTF-16 shows in the zero halves of its first two characters. */
+function encodingOf([a, b, c, d]: Uint8Array): Encoding {
+  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return 'utf-16le'
+  if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return 'utf-16be'
+  return 'utf-8'
+}
+
+/** The one-based line of a position in a text. */
+export function lineAt(text: string, position: number): number {
+  const ends = /\r\n?|\n/g
+  let line = 1
+  while ((ends.exec(text)?.index ?? Infinity) < position) line++
+  return line
+}
+
+/** The position in `text` of the first U+FFFD that stands for invalid bytes, and not for itself. */
+function firstInvalid(text: string, bytes: Uint8Array, encoding: Encoding): number {
+  if (encoding !== 'utf-8') return text.indexOf('\uFFFD')
+  let offset = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 3 : 0
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at)
+    if (code === 0xfffd && !(bytes[offset] === 0xef && bytes[offset + 1] === 0xbf && bytes[offset + 2] === 0xbd))
+      return at
+    // Each half of a surrogate pair counts two of its four bytes.
+    offset += code < 0x80 ? 1 : code < 0x800 || (code >= 0xd800 && code < 0xe000) ? 2 : 3
+  }
+  return text.length
+}
+
+function decodeStrictly(bytes: Uint8Array, encoding: Encoding): string | null {
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
+  } catch {
+    return null
+  }
+}
+
+/**
+ * Decodes UTF-8 or UTF-16 to text without byte order marks, whose lines end in LF. Other encodings are never guessed.
+ * `name` is the subject of the failure's sentence, which quotes none of the content.
+ */
+export function decodeText(
+  bytes: Uint8Array,
+  name: string,
+  { isLenient = false, keepsLineEnds = false }: DecodeOptions = {},
+): Result<string, 'not-text'> {
+  const known = SIGNATURES.find(([signature]) => signature.every((byte, at) => bytes[at] === byte))
+  if (known) return fail('not-text', `${name} is ${known[1]}.`, known[2])
+  const encoding = encodingOf(bytes)
+  const valid = decodeStrictly(bytes, encoding)
+  const text = valid ?? new TextDecoder(encoding, { fatal: false }).decode(bytes)
+  if (!isLenient) {
+    const zero = text.indexOf('\0')
+    const invalid = valid === null ? firstInvalid(text, bytes, encoding) : Infinity
+    if (zero >= 0 && zero < invalid)
+      return fail('not-text', `${name} is not text: line ${String(lineAt(text, zero))} has a zero byte.`, SAVE_HINT)
+    if (valid === null)
+      return fail(
+        'not-text',
+        `${name} is not valid ${encoding === 'utf-8' ? 'UTF-8' : 'UTF-16'} at line ${String(lineAt(text, invalid))}.`,
+        SAVE_HINT,
+      )
+  }
+  // Files that were joined with `cat` have a mark at the start of each part.
+  const unmarked = text.includes('\uFEFF') ? text.replace(/^\uFEFF+/gm, '') : text
+  return ok(keepsLineEnds ? unmarked : unmarked.replace(/\r\n?/g, '\n'))
+}
