@@ -1,11 +1,11 @@
 /** `quorate observe TARGET` */
 import { Command } from 'commander'
+import { parseDuration } from '../../core/base'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, jsonOption } from './flags'
 import { observe } from './observe'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions } from './ssh-options'
 import { failed, type Finish } from './outcome'
-import { parseInteger } from './parse-values'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 import type { Watcher } from './watch'
 import { withDetectedEngine } from './detect-address'
@@ -35,7 +35,7 @@ export function observeCommand(
       'keep polling until Ctrl-C, and print a line at each change (with --json: one document per line)',
     )
     .option('--group <name>', 'show one queue, shard or stream only, as a cluster of its own')
-    .option('--timeout <ms>', 'response timeout of a member', '1500')
+    .option('--timeout <time>', 'response timeout of a member: 5s, or milliseconds', '1500')
   return withTargetOptions(command)
     .addOption(sshConfigOption())
     .addOption(acceptNewOption())
@@ -43,7 +43,7 @@ export function observeCommand(
     .addOption(dataOption(defaultDirectory))
     .action(async (text: string, options: Options) => {
       const { acceptNew = false, allowCommands = false } = sshOptions(options)
-      const timeoutMs = parseInteger(options.timeout, 50, TIMEOUT_MS_MAX, 'time in milliseconds')
+      const timeoutMs = parseDuration(options.timeout, { bare: 'ms', minMs: 50, maxMs: TIMEOUT_MS_MAX })
       if (!timeoutMs.ok) return finish(failed(timeoutMs.error))
       const address = await withDetectedEngine(text, options, options.data)
       const target = address.ok ? await readTarget(address.value, options, environment) : address

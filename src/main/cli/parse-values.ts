@@ -1,47 +1,17 @@
-/** Parsers for option values: durations, times, fractions, bandwidths, integers and partitions. */
-import { fail, ok, type Result } from '../../core/base'
+/** Parsers for option values: delays, fractions, bandwidths, integers and partitions. */
+import { fail, ok, parseDuration, type Result } from '../../core/base'
 
 type Parsed = Result<number, 'usage'>
 const invalidValue = (what: string, text: string, example: string): Parsed =>
   fail('usage', `${text} is not a valid ${what}.`, `For example: ${example}`)
 
-/** "150", "150ms", "2s". */
-export function parseMilliseconds(text: string): Parsed {
-  const match = /^(\d+(?:\.\d+)?)(ms|s)?$/.exec(text)
-  if (match === null) return invalidValue('time', text, '150ms or 2s')
-  return ok(Number(match[1]) * (match[2] === 's' ? 1000 : 1))
-}
+/** A delay of the network: "150", "150ms", "2s". */
+export const parseMilliseconds = (text: string): Parsed => parseDuration(text, { bare: 'ms', minMs: 0, stepMs: 0.001 })
 
-const UNIT_MS: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  min: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-  w: 604_800_000,
-}
-const DURATION_PART = /(\d{1,9}(?:\.\d+)?)(ms|min|[smhdw])/gy
-
-/** Parses "90s", "30m", "1h30m" or "7d" into milliseconds. */
-export function parseDuration(text: string): Parsed {
-  const ms = Math.round(
-    [...text.matchAll(DURATION_PART)].reduce(
-      (sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0),
-      0,
-    ),
-  )
-  return ms > 0 && text.replace(DURATION_PART, '') === '' ? ok(ms) : invalidValue('duration', text, '30m, 2h or 7d')
-}
-
-/** Parses an offset from now ("3h") or a timestamp ("2030-01-31T13:00"). A timestamp without a zone is local time. */
-export function parseStartTime(text: string, nowMs: number): Parsed {
-  const span = parseDuration(text)
-  if (span.ok) return ok(nowMs + span.value)
-  const atMs = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text) ? Date.parse(text.replace(' ', 'T')) : NaN
-  // Date.parse rolls 30 February over into March.
-  const isDay = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
-  return atMs >= 0 && isDay ? ok(atMs) : invalidValue('time', text, '3h or 2030-01-31T13:00')
+/** Returns whole seconds, at least one: "20", "20s", "2m". */
+export function parseWholeSeconds(text: string, secondsMax: number): Parsed {
+  const ms = parseDuration(text, { bare: 's', maxMs: secondsMax * 1_000, stepMs: 1_000 })
+  return ms.ok ? ok(ms.value / 1_000) : ms
 }
 
 /** "0.1" or "10%". */

@@ -17,7 +17,7 @@ test.each([
   [['observe', 'ftp://x'], 'does not support ftp:// addresses'],
   [['observe', 'etcd://user:secret@host'], 'do not belong in the target'],
   [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
-  [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is not a valid time'],
+  [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is not a valid duration'],
   [['serve', '--port', '99999'], '99999 is not a valid port'],
   [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
@@ -36,7 +36,7 @@ test.each([
   [['add', 'c', 'many'], 'cannot be added'],
   [['scan', '--limit', '0'], 'not a valid number of keys'],
   [['lock', 'l'], "missing required argument 'command'"],
-  [['lock', 'l', '--wait', 'long', '--', 'true'], 'not a valid time in seconds'],
+  [['lock', 'l', '--wait', 'long', '--', 'true'], 'not a valid duration'],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stderr } = await runHere('data', ...argv)
   expect(code).toBe(2)

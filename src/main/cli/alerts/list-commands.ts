@@ -3,12 +3,11 @@ import type { Command } from 'commander'
 import { alertMembersOf, type AlertState } from '../../../contract/health'
 import type { RecordedEvent } from '../../../contract/history'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
-import { ok, type Result } from '../../../core/base'
+import { fail, ok, parseDuration, parseTime, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatInEnglish } from '../../console/messages'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Outcome, Finish } from '../outcome'
-import { parseDuration } from '../parse-values'
 import { receiversCommand } from './receivers'
 import {
   localTime,
@@ -156,8 +155,13 @@ async function list(
   { since, json }: Flags,
   records: HistoryContext,
 ): Promise<Result<Outcome>> {
-  const duration = parseDuration(since)
-  const listed = duration.ok ? await read(records, Math.max(0, Date.now() - duration.value)) : duration
+  const nowMs = Date.now()
+  const start = parseTime(since, { nowMs, direction: 'past' })
+  if (!start.ok) return start
+  if (start.value > nowMs)
+    return fail('usage', `${localTime(start.value)} is in the future.`, 'Give --since a past time, or a duration.')
+  const period = parseDuration(since).ok ? `in the last ${since}` : `since ${localTime(start.value)}`
+  const listed = await read(records, start.value)
   if (!listed.ok) return listed
   const { headings, rows, entries, truncated } = listed.value
   const { isLive } = records
@@ -166,7 +170,7 @@ async function list(
     ...(truncated ? [`Only the newest ${rows.length} are listed.`] : []),
   ]
   return ok({
-    ...tableOutcome(headings, rows, `No ${name} in the last ${since}.`, { [name]: entries, truncated, isLive }),
+    ...tableOutcome(headings, rows, `No ${name} ${period}.`, { [name]: entries, truncated, isLive }),
     stderr: json ? '' : notes.map((note) => `${note}\n`).join(''),
   })
 }
@@ -180,7 +184,7 @@ const listCommand = (
 ): Command =>
   historyCommand(name, description, dataDirectory)
     .argument('[cluster]', 'name or id; without it, all clusters')
-    .option('--since <span>', 'how far back: 30m, 2h, 7d', '24h')
+    .option('--since <time>', 'how far back (30m, 2h, 7d), or from when (10:00, "2030-01-31 13:00")', '24h')
     .action(async (cluster: string | undefined, flags: Flags, self: Command) =>
       finish(await withHistory(self, (records) => list(name, read, flags, records), { argument: cluster })),
     )

@@ -2,10 +2,9 @@
 import type { Command } from 'commander'
 import type { AlertMember } from '../../../contract/health'
 import { isSilenceActive, type Silence } from '../../../contract/silences'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, parseDuration, parseTime, type Result } from '../../../core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Outcome, Finish } from '../outcome'
-import { parseDuration, parseStartTime } from '../parse-values'
 import {
   localTime,
   withHistory,
@@ -72,7 +71,7 @@ async function add(
 ): Promise<Result<Outcome>> {
   const [duration, start, checked] = [
     parseDuration(length),
-    from === undefined ? ok(null) : parseStartTime(from, Date.now()),
+    from === undefined ? ok(null) : parseTime(from, { nowMs: Date.now(), direction: 'future' }),
     await checkMembers(records, members),
   ]
   if (!duration.ok) return duration
@@ -130,7 +129,7 @@ export const silenceCommands = (dataDirectory: string, finish: Finish): Command[
   historyCommand('silence', 'silence alerts for a time, now or in a maintenance window', dataDirectory)
     .requiredOption('--for <span>', 'how long: 30m, 2h, 7d')
     .requiredOption('--reason <text>', 'why the alerts are silenced')
-    .option('--from <time>', 'start later: after a duration (3h), or at a time (2030-01-31T13:00)')
+    .option('--from <time>', 'start later: after a duration (3h), or at a time (23:00, "2030-01-31 13:00 UTC")')
     .option('--cluster <name>', 'only this cluster')
     .option(
       '--member <id>',

@@ -100,7 +100,7 @@ async function withValue(
 const withDataOptions = (command: Command, { defaultDirectory }: DataCommandDependencies): Command =>
   command
     .addOption(clusterOption())
-    .option('--timeout <seconds>', 'response timeout of the members', TIMEOUT_SECONDS)
+    .option('--timeout <time>', 'response timeout of the members: 500ms, or seconds', TIMEOUT_SECONDS)
     .addOption(dataOption(defaultDirectory))
 
 type AddSubcommand = (name: string, description: string) => Command
@@ -357,7 +357,9 @@ function lockCommand(dependencies: DataCommandDependencies): Command {
       .usage('[options] <lock> -- <command> [arguments...]')
       .argument('<lock>')
       .argument('<command...>', 'the command and its arguments, after --')
-      .addOption(new Option('--wait <seconds>', 'how long to wait if another client holds it (default: no wait)')),
+      .addOption(
+        new Option('--wait <time>', 'how long to wait if another client holds it: 1m, or seconds (default: no wait)'),
+      ),
     dependencies,
   )
     .action(async (lock: string, command: readonly string[], options: DataOptions & { wait?: string }) => {

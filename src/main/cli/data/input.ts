@@ -1,6 +1,6 @@
 /** Parses the arguments of `quorate data`. */
 import { createReadStream } from 'node:fs'
-import { fail, ok, utf8Decode, utf8Encode, type Result } from '../../../core/base'
+import { fail, ok, parseDuration, utf8Decode, utf8Encode, type Result } from '../../../core/base'
 import { REQUEST_CHARACTERS_MAX } from '../../../core/shards'
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../core/statemachine'
 
@@ -15,14 +15,9 @@ export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'loc
   )
 }
 
-export function parseSeconds(text: string, secondsMax: number): Result<number, 'usage'> {
-  const seconds = Number(text)
-  if (/^\d+(\.\d+)?$/.test(text) && seconds <= secondsMax) return ok(seconds * 1_000)
-  return usageError(
-    `${text} is not a valid time in seconds.`,
-    `Give a number from 0 to ${String(secondsMax)}, for example 2.5.`,
-  )
-}
+/** Returns milliseconds. A bare number is seconds. */
+export const parseSeconds = (text: string, secondsMax: number): Result<number, 'usage'> =>
+  parseDuration(text, { bare: 's', minMs: 0, maxMs: secondsMax * 1_000, stepMs: 0.001 })
 
 export function parseDelta(text: string): Result<number, 'usage'> {
   const delta = Number(text)

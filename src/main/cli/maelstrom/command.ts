@@ -1,9 +1,8 @@
 /** `quorate maelstrom`: a node for the Maelstrom workbench, on this process's standard input and output. */
 import { Argument, Command, Option } from 'commander'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, parseDuration, type Result } from '../../../core/base'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { failed, type Finish } from '../outcome'
-import { parseInteger } from '../parse-values'
 import { openEcho } from './echo'
 import { openGrowOnlyCounter } from './g-counter'
 import { openLinKv, type LinKvOptions } from './lin-kv'
@@ -22,9 +21,9 @@ const WORKLOADS: Readonly<Record<string, (options: LinKvOptions) => OpenWorkload
   'unique-ids': () => openUniqueIds,
   echo: () => openEcho,
 }
-const ELECTION_MS = { low: 10, high: 60_000, default: 500 } as const
+const ELECTION_MS = { bare: 'ms', minMs: 10, maxMs: 60_000, default: 500 } as const
 /** A Maelstrom client waits at least one second. A later response is of no use to it. */
-const REQUEST_TIMEOUT_MS = { low: 10, high: 600_000, default: 900 } as const
+const REQUEST_TIMEOUT_MS = { bare: 'ms', minMs: 10, maxMs: 600_000, default: 900 } as const
 
 interface Flags {
   readonly protocol: ConsensusProtocol
@@ -33,14 +32,9 @@ interface Flags {
 }
 
 function optionsOf(flags: Flags): Result<LinKvOptions, 'usage'> {
-  const electionMs = parseInteger(flags.electionMs, ELECTION_MS.low, ELECTION_MS.high, 'election-ms')
+  const electionMs = parseDuration(flags.electionMs, ELECTION_MS)
   if (!electionMs.ok) return electionMs
-  const requestTimeoutMs = parseInteger(
-    flags.requestTimeoutMs,
-    REQUEST_TIMEOUT_MS.low,
-    REQUEST_TIMEOUT_MS.high,
-    'request-timeout-ms',
-  )
+  const requestTimeoutMs = parseDuration(flags.requestTimeoutMs, REQUEST_TIMEOUT_MS)
   if (!requestTimeoutMs.ok) return requestTimeoutMs
   return ok({ protocol: flags.protocol, electionMs: electionMs.value, requestTimeoutMs: requestTimeoutMs.value })
 }

@@ -19,7 +19,7 @@ import { EXIT } from '../exit-codes'
 import { dataOption, jsonOption } from '../flags'
 import { failed, type Outcome, type Finish } from '../outcome'
 import { processTerminal } from '../terminal-io'
-import { parseInteger } from '../parse-values'
+import { parseInteger, parseWholeSeconds } from '../parse-values'
 import { withManagedCluster } from '../managed-clusters'
 import { WATCHDOG_FLAG, runWatchdog, startWatchdog } from './watchdog'
 import { formatTestProgress, testReportOutcome } from './report'
@@ -59,7 +59,7 @@ function parseSettings(flags: Flags): Result<ConsistencyTestSettings> {
       `"${unknown}" is not a kind of fault.`,
       `Give some of ${CONSISTENCY_TEST_FAULTS.join(', ')}; or none.`,
     )
-  const seconds = parseInteger(flags.seconds, 1, CONSISTENCY_TEST_LIMITS.secondsMax, 'number of seconds')
+  const seconds = parseWholeSeconds(flags.seconds, CONSISTENCY_TEST_LIMITS.secondsMax)
   if (!seconds.ok) return seconds
   const clients = parseInteger(flags.clients, 1, CONSISTENCY_TEST_LIMITS.clientsMax, 'number of clients')
   if (!clients.ok) return clients
@@ -172,7 +172,7 @@ export function probeCommand(dataDirectory: string, finish: Finish): Command {
       'kv: single keys; list-append: transactions are strictly serializable; bank: transfers keep the sum',
       CONSISTENCY_TEST_DEFAULTS.model,
     )
-    .option('--seconds <n>', 'how long the load runs', String(CONSISTENCY_TEST_DEFAULTS.seconds))
+    .option('--seconds <time>', 'how long the load runs: 2m, or seconds', String(CONSISTENCY_TEST_DEFAULTS.seconds))
     .option('--clients <n>', 'number of concurrent clients', String(CONSISTENCY_TEST_DEFAULTS.clients))
     .option(
       '--rate <n>',

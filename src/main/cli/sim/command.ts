@@ -6,7 +6,7 @@ import { isShardProfile, possibleAims, PROFILES, PROTOCOLS, SHARD_PROFILES, type
 import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
 import { clearProgress, createProgressReporter, type ProgressTerminal } from '../progress'
-import { parseInteger } from '../parse-values'
+import { parseInteger, parseWholeSeconds } from '../parse-values'
 import type { PlantedBug } from './jobs'
 import { isClean, runNightly, type NightlyHost } from './nightly'
 import { workerCount, runCampaign, runPlanted, SIM_LIMITS, type SimOptions } from './run'
@@ -84,8 +84,7 @@ function parse(flags: Flags): Result<SimOptions, string> {
     return fail('usage', `There are no ${seeds.value} seeds from ${seed.value} on.`, `The last one is ${SEED_MAX}.`)
   const jobs = integerOption(flags.jobs, workerCount(null), 1, SIM_LIMITS.jobsMax, 'number of jobs')
   if (!jobs.ok) return jobs
-  const secondsMax =
-    flags.seconds === undefined ? ok(null) : parseInteger(flags.seconds, 1, 7 * 86_400, 'number of seconds')
+  const secondsMax = flags.seconds === undefined ? ok(null) : parseWholeSeconds(flags.seconds, 7 * 86_400)
   if (!secondsMax.ok) return secondsMax
   const protocol = flags.protocol ?? 'raft'
   const profiles = possibleAims(protocol)
@@ -117,7 +116,7 @@ export function simCommand(environment: SimEnvironment, finish: (outcome: Outcom
     .option('--seeds <count>', 'how many seeds (100; 1 where --seed is given)')
     .option('--seed <seed>', 'the first of them (1)')
     .option('--jobs <count>', 'threads', String(workerCount(null)))
-    .option('--seconds <count>', 'start no more seeds after this time')
+    .option('--seconds <time>', 'start no more seeds after this time: 10m, or seconds')
     .addOption(
       new Option('--profile <name>', 'what all plans aim at, in place of what each seed draws').choices([
         ...PROFILES,
