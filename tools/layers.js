@@ -150,7 +150,7 @@ export const LAYERS = [
   ),
   row(
     'src/main/console/operations',
-    ['src/contract', 'src/core', 'src/main/console/hosts', 'src/main/console/time'],
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory', 'src/main/console/time'],
     true,
     ['valibot'],
   ),

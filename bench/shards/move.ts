@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Cluster as RedisClient } from 'ioredis'
-import { isOperationInProgress } from '../../src/contract/operations'
+import { isOperationInProgress } from '../../src/contract/managed-change'
 import { installed, Servers } from '../../test/integration/engines/support/servers'
 import { freePorts } from '../../test/integration/support/ports'
 import { until } from '../../test/integration/support/until'

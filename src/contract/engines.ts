@@ -17,6 +17,8 @@ export type Translations<Text = string> = Readonly<Record<'en' | 'zh-CN', Text>>
 export interface EngineRule extends EngineLimit {
   readonly code: EngineRuleCode
   readonly pendingForMs: number
+  /** The verb that follows its advice. It gets the alert's member as `member`, and its subject as `slot`. */
+  readonly verb?: string
   /** Who publishes the rule, or "Quorate" if the engine's project has none. */
   readonly source: string
   /**

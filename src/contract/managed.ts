@@ -8,7 +8,7 @@ import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
 import { call, stream } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
-import { CANCELLABLE_OPERATIONS, type Operation } from './operations'
+import { CANCELLABLE_OPERATIONS, type Operation } from './managed-change'
 import { BOOTSTRAP_ERROR_CODES, SSH_ERROR_CODES, SSH_REJECTED_CODES } from './ssh-connection'
 import { COMMIT_PROTOCOLS, shardGroupId, type RecoveryLosses } from './shards'
 

@@ -1,76 +1,69 @@
-/** A rolling change of a cluster, as the UI and the CLI show it and as the console stores it. */
+/** The calls that plan and run operations on any cluster. */
 import * as v from 'valibot'
-import type { Failure } from '../core/base'
-import type { MoveProgress } from '../core/observation'
-import { nodeId, timeMs } from './fields'
+import { call, stream } from './define'
+import { clusterId } from './fields'
+import { codeSchema, planId, verbInputSchema, type Explanation, type OfferedVerb, type Plan, type Run } from './plans'
 
-/**
- * A member's current step. `awaiting-member`: its process is paused or starting. `changing`: the group swaps it for
- * another member. `later`: it is down, and gets the new options when it next starts. `failed`: the operation stopped
- * here.
- */
-const MEMBER_STEPS = [
-  'waiting',
-  'awaiting-member',
-  'awaiting-quorum',
-  'handing-over',
-  'restarting',
-  'catching-up',
-  'changing',
-  'removing',
-  'done',
-  'later',
-  'failed',
-] as const
-export type MemberStep = (typeof MEMBER_STEPS)[number]
+/** Allows for members that hang, each of which costs a timeout. */
+export const PREFLIGHT_TIMEOUT_MS = 90_000
 
-export const operationSchema = v.object({
-  /** `interrupted`: the journal of this change cannot be read, so its kind is unknown. */
-  kind: v.picklist([
-    'options',
-    'upgrade',
-    'replace',
-    'add',
-    'remove',
-    'promote',
-    'refill',
-    'recover',
-    'restart-terms',
-    'shards',
-    'interrupted',
-  ]),
-  startedAtMs: timeMs,
-  steps: v.pipe(v.array(v.object({ nodeId, step: v.picklist(MEMBER_STEPS) })), v.maxLength(64), v.readonly()),
-})
-
-/** Operations that can stop between two members, or be rolled back. */
-export const CANCELLABLE_OPERATIONS = ['options', 'upgrade', 'replace', 'shards'] as const
-export type CancellableOperation = (typeof CANCELLABLE_OPERATIONS)[number]
-
-/** The progress of a resharding. */
-export interface ShardsProgress {
-  readonly slotsMoved: number
-  readonly slots: number
-  /** The groups whose members or leader have yet to change. */
-  readonly groupsLeft: readonly number[]
-  /** A group that has handed over all its slots and is not yet removed. */
-  readonly endingGroup?: number
-  /** Null until there is enough progress to estimate it, and while the change waits. */
-  readonly leftMs: number | null
-  /** Group 0 is the configuration group. */
-  readonly waitsFor: MoveProgress['waitsFor']
+/** A request that was understood and refused. Nothing was changed. */
+export interface Refusal extends Explanation {
+  readonly code:
+    | 'not-offered'
+    | 'bad-argument'
+    | 'no-candidate'
+    | 'unreachable'
+    | 'login-rejected'
+    | 'read-only'
+    | 'expired'
+    | 'already-applied'
+    | 'busy'
+    | 'confirmation-needed'
+    | 'cluster-changed'
+    | 'conditions-not-met'
+    | 'journal-failed'
+    | 'wrong-state'
+  /** With `conditions-not-met`: the plan with the conditions as they are now. */
+  readonly plan?: Plan
 }
+/** Refusals are values, not call errors, because the window shows them in the user's language. */
+export type Refusable<Value> = Value | { readonly refusal: Refusal }
 
-export interface Operation extends v.InferOutput<typeof operationSchema> {
-  /** `cancelling`: it stops once the current member is done. */
-  readonly phase: 'running' | 'cancelling' | 'done' | 'cancelled' | 'failed'
-  /** Omitted while it is in progress. */
-  readonly endedAtMs?: number
-  /** Why it stopped early, and what to do. */
-  readonly failure: Failure | null
-  /** Set only if slots or replicas move. */
-  readonly shards?: ShardsProgress
-}
+const runCall = call<Refusable<{ readonly run: Run }>>()
+const id = v.object({ id: planId })
 
-export const isOperationInProgress = (operation: Operation | null): boolean =>
-  operation?.phase === 'running' || operation?.phase === 'cancelling'
+export const operationsContract = {
+  'operations.verbs': call<readonly OfferedVerb[]>()(v.object({ clusterId }), []),
+  /** Polls the members, makes a plan and checks its conditions. Changes nothing in the cluster. */
+  'operations.plan': call<Refusable<{ readonly plan: Plan }>>()(
+    v.object({
+      clusterId,
+      verb: codeSchema,
+      input: verbInputSchema,
+      waive: v.pipe(v.array(codeSchema), v.maxLength(32)),
+    }),
+    [],
+    PREFLIGHT_TIMEOUT_MS,
+  ),
+  /** Checks the conditions again and starts the run. `confirm` is the cluster's name. */
+  'operations.apply': runCall(
+    v.object({
+      id: planId,
+      confirm: v.exactOptional(v.pipe(v.string(), v.maxLength(256))),
+      reason: v.exactOptional(v.pipe(v.string(), v.maxLength(1_000))),
+    }),
+    [],
+    PREFLIGHT_TIMEOUT_MS,
+  ),
+  /** Rolls a run back at the next safe point. An unfinished run that is not running is abandoned as it is. */
+  'operations.cancel': runCall(id, []),
+  'operations.continue': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
+  'operations.undo': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
+  /** `run` is null if the plan was not applied. The steps of an interrupted run are checked against the members. */
+  'operations.get': call<{ readonly plan: Plan; readonly run: Run | null }>()(id, [], PREFLIGHT_TIMEOUT_MS),
+  /** Newest first. */
+  'operations.list': call<readonly Run[]>()(v.object({ clusterId: v.exactOptional(clusterId) }), []),
+  /** The latest run of each cluster, then each change of any run. */
+  'operations.watch': stream<Run>()(v.object({}), { policy: 'coalesce', itemsMax: 1_024 }),
+} as const

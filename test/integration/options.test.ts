@@ -3,7 +3,7 @@
  * acknowledged is lost, and they stay.
  */
 import { expect, test } from 'vitest'
-import { isOperationInProgress, type Operation } from '../../src/contract/operations'
+import { isOperationInProgress, type Operation } from '../../src/contract/managed-change'
 import type { ProtocolName } from '../../src/core/machine'
 import type { ClusterState } from '../../src/core/observe'
 import type { ConsoleClient } from '../../src/wire/client'

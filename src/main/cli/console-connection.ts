@@ -1,7 +1,7 @@
 /** Connects to the running console, or embeds one in this process until the command completes or the user stops it. */
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isOperationInProgress } from '../../contract/operations'
+import { isOperationInProgress } from '../../contract/managed-change'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
 import { fail, ok, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'

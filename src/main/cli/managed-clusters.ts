@@ -1,7 +1,7 @@
 /** `quorate cluster …`: commands for managed clusters, sent to the console of the data directory. */
 import type { ClusterInfo } from '../../contract/clusters'
 import type { InputOf } from '../../contract/define'
-import { isOperationInProgress, type Operation } from '../../contract/operations'
+import { isOperationInProgress, type Operation } from '../../contract/managed-change'
 import {
   CREATE_TIMEOUT_MS,
   type Fault,

@@ -1,7 +1,7 @@
 /** `quorate cluster options`: shows and changes the protocol options of a managed cluster. */
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../contract/clusters'
-import type { Operation } from '../../contract/operations'
+import type { Operation } from '../../contract/managed-change'
 import type { OptionsPlan, ManagedClusterState } from '../../contract/managed'
 import { supportedOptions } from '../../contract/shards'
 import {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { isOperationInProgress } from '../../../contract/operations'
+import { isOperationInProgress } from '../../../contract/managed-change'
 import type { ShardChange } from '../../../contract/shards'
 import { fail, ok, type Result } from '../../../core/base'
 import { isPlanRunning, parseSlots, SLOTS } from '../../../core/shards'

@@ -1,5 +1,5 @@
 /** Formats the groups, plans, progress and losses of a sharded cluster, as text and as JSON. */
-import type { Operation, ShardsProgress } from '../../../contract/operations'
+import type { Operation, ShardsProgress } from '../../../contract/managed-change'
 import type { RecoveryLosses, ShardMove, ShardsPlan, ShardsState } from '../../../contract/shards'
 import type { MoveProgress, SlotRanges } from '../../../core/observation'
 import { formatBytes, formatCount, formatDuration, ENGLISH_MESSAGES } from '../../../core/observe'

@@ -1,7 +1,7 @@
 /** Events that the console service itself adds to the event log. */
 import type { ConsoleMessageKey } from '../../../contract/console-messages'
 import type { RecordedEvent } from '../../../contract/history'
-import type { Operation } from '../../../contract/operations'
+import type { Operation } from '../../../contract/managed-change'
 import type { Fault, ManagedNode } from '../../../contract/managed'
 import type { RecoveryLosses } from '../../../contract/shards'
 import type { ClusterDerivation, ClusterEvent } from '../../../core/observe'

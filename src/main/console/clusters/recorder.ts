@@ -12,7 +12,7 @@ import {
   type ReportLanguage,
 } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
-import { isOperationInProgress } from '../../../contract/operations'
+import { isOperationInProgress } from '../../../contract/managed-change'
 import type { silencesContract } from '../../../contract/silences'
 import type { Settings } from '../../../contract/system'
 import { fail, ok, type Result } from '../../../core/base'

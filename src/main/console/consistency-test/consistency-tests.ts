@@ -1,6 +1,6 @@
 /** Holds the latest consistency test of each cluster and implements the `probe.*` calls. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isOperationInProgress } from '../../../contract/operations'
+import { isOperationInProgress } from '../../../contract/managed-change'
 import type {
   consistencyTestContract,
   ConsistencyTestErrorCode,

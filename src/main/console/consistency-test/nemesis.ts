@@ -1,6 +1,6 @@
 /** Fault injection for a consistency test: one fault at a time, with fault-free intervals in between. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isOperationInProgress } from '../../../contract/operations'
+import { isOperationInProgress } from '../../../contract/managed-change'
 import type {
   ConsistencyTestFault,
   ConsistencyTestFaultKind,

@@ -5,6 +5,8 @@
  */
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
 import type { NodeObservation } from '../../../core/observation'
+import type { Logins } from '../operations/ports'
+import type { Verb } from '../operations/verb'
 import type { PrometheusMapping } from './prometheus-series'
 import type { EngineDiscovery } from './attach/discovery'
 import type { KnownMember } from './polling/membership'
@@ -115,6 +117,8 @@ export interface EngineSpec extends EngineDescription {
   readonly synonyms?: Readonly<Record<string, string>>
   /** Loads the code that parses pasted text and finds the engine on a host. */
   loadDiscovery?(): Promise<{ readonly DISCOVERY: EngineDiscovery }>
+  /** Loads the engine's verbs. Default: only the generic restart. */
+  loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
   /** Members are polled at a management port, which may be closed while they still serve clients. */
   readonly isSidePort?: true
   /** Every user needs a password. */
@@ -164,6 +168,20 @@ export interface Driver {
    * throws.
    */
   readonly readKey?: (endpoint: string, access: ConnectionConfig, key: string) => Promise<string | null>
+}
+
+/** `auth` is the login for changes, or else the monitoring login. */
+export interface ControlConfig extends ConnectionConfig, Pick<Logins, 'replication'> {
+  readonly monitoringAuth: Target['auth']
+}
+
+export interface EngineOperations<Control extends { close(): void } = { close(): void }> {
+  /**
+   * Returns a connection for commands. It connects at its first command, and again after it broke, but never repeats a
+   * command. `close` makes the commands in flight fail.
+   */
+  openControl(endpoint: string, access: ControlConfig): Control
+  readonly verbs: readonly Verb<Control>[]
 }
 
 export interface CanaryConnection {

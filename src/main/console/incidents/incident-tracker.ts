@@ -7,7 +7,7 @@
  */
 import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
-import { isOperationInProgress } from '../../../contract/operations'
+import { isOperationInProgress } from '../../../contract/managed-change'
 import { formatGroupNames, leaderOf, WRITABLE_GROUPS_SUFFIX, type ClusterEvent } from '../../../core/observe'
 import {
   disruptsQuorum,

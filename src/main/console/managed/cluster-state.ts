@@ -2,7 +2,7 @@
 import type { NodeObservation } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
 import type { ActiveFault, ManagedNode, ManagedClusterState } from '../../../contract/managed'
-import type { OperationRunner } from '../operations'
+import type { OperationRunner } from './changes'
 import { formerHostsOf } from './cleanup'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE } from './credentials'
 import type { Node } from './node'

@@ -7,7 +7,7 @@ import { AGENT_LIMITS, type Behaviour, type GroupControl, type PeerAddress } fro
 import type { Fault, ManagedClusterState } from '../../../contract/managed'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import { type HostCode, isHostAccessError, type Host } from '../hosts'
-import { OperationRunner } from '../operations'
+import { OperationRunner } from './changes'
 import { withTimeoutOr } from '../time/with-timeout'
 import { changeBothGroups } from './two-group-membership'
 import { setOperationLock } from './locks'

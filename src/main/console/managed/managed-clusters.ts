@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { fail, ok, type Result } from '../../../core/base'
 import type { LoadSettings } from '../../../contract/load'
-import type { Operation } from '../../../contract/operations'
+import type { Operation } from '../../../contract/managed-change'
 import type { OptionsPlan, OptionsErrorCode, ManagedMemberChange, ManagedClusterState } from '../../../contract/managed'
 import type { ProtocolName } from '../../../core/machine'
 import type { ProtocolOptions } from '../../../core/protocols'

@@ -8,7 +8,7 @@ import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../core/proto
 import { CONFIGURATION_GROUP } from '../../../core/shards'
 import { acceptLoss, managedNodeId } from '../../../contract/fields'
 import type { ManagedMemberChange } from '../../../contract/managed'
-import type { OperationSpec } from '../operations'
+import type { OperationSpec } from './changes'
 import type { HostSpec } from '../hosts'
 import type { Cluster } from './cluster'
 import { hostSpecSchema } from './cluster-file'

@@ -15,7 +15,7 @@ import {
   type Sight,
 } from '../../../theory'
 import { RunAbortedError, type TestCluster } from './test-cluster'
-import { isOperationInProgress } from '../../../contract/operations'
+import { isOperationInProgress } from '../../../contract/managed-change'
 import type { Fault, LinkFault } from '../../../contract/managed'
 import { leaderOf } from '../../../core/observe'
 import { ScenarioClients } from './clients'

@@ -3,7 +3,7 @@ import { fail, ok, type Result } from '../../../../core/base'
 import type { Move, MoveFailure, PlacementObservation, ShardTable } from '../../../../core/observation'
 import { ENGLISH_MESSAGES } from '../../../../core/observe'
 import { isRemovalOpen, isUnfinished, slotsIn } from '../../../../core/shards'
-import type { ShardsProgress } from '../../../../contract/operations'
+import type { ShardsProgress } from '../../../../contract/managed-change'
 import { MANAGED_LIMITS } from '../limits'
 import { groupLabel, hasMembers, type ShardGroupState } from './groups'
 

@@ -3,7 +3,7 @@ import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure, Result } from '../../../../core/base'
 import type { Behaviour } from '../../../../contract/agent'
-import type { CancellableOperation } from '../../../../contract/operations'
+import type { CancellableOperation } from '../../../../contract/managed-change'
 import {
   CREATE_TIMEOUT_MS,
   type NodeProcessState,

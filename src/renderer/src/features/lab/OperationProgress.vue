@@ -10,7 +10,7 @@ import {
   isOperationInProgress,
   type CancellableOperation,
   type Operation,
-} from '../../../../contract/operations'
+} from '../../../../contract/managed-change'
 import type { ManagedClusterState } from '../../../../contract/managed'
 import { useFailureFormatter, useToasts } from '../../composables'
 import { Button, FailureNotice, Progress } from '../../ui'

@@ -3,7 +3,7 @@
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LoadSample } from '../../../../contract/load'
-import type { Operation } from '../../../../contract/operations'
+import type { Operation } from '../../../../contract/managed-change'
 import { useFormat, useStream } from '../../composables'
 import { clientImpactOf } from './model'
 

@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { createI18n } from 'vue-i18n'
-import type { ShardsProgress } from '../../../../contract/operations'
+import type { ShardsProgress } from '../../../../contract/managed-change'
 import { present } from '../../../../core/base'
 import type { Move } from '../../../../core/observation'
 import { derive } from '../../../../core/observe'

@@ -5,7 +5,7 @@
  */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ShardsProgress } from '../../../../contract/operations'
+import type { ShardsProgress } from '../../../../contract/managed-change'
 import type { ShardChange } from '../../../../contract/shards'
 import { isMoveFinished, waitParameters, type ShardsDerivation } from '../../../../core/observe'
 import { rangesOf, slotsIn } from '../../../../core/shards'

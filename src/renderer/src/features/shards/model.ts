@@ -1,6 +1,6 @@
 /** View model of the Shards page, computed from the derivation and a plan. Pure. */
 import type { LoadSample } from '../../../../contract/load'
-import type { Operation } from '../../../../contract/operations'
+import type { Operation } from '../../../../contract/managed-change'
 import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
 import { unknown } from '../../../../core/observation'
 import { isMoveFinished, type ShardGroup, type ShardMove, type ShardsDerivation } from '../../../../core/observe'

@@ -2,16 +2,16 @@
  * Runs operations on one cluster, one at a time. Each member's step is journaled before the member is touched. If the
  * console exits midway, the next one resumes from there or reports where the operation stopped.
  */
-import { diff, fail, ok, type Failure, type Result } from '../../../core/base'
+import { diff, fail, ok, type Failure, type Result } from '../../../../core/base'
 import {
   isOperationInProgress,
   type MemberStep,
   type Operation,
   type ShardsProgress,
-} from '../../../contract/operations'
-import type { Folder, HostCode } from '../hosts'
+} from '../../../../contract/managed-change'
+import type { Folder, HostCode } from '../../hosts'
 import { readJournal, writeJournal } from './journal'
-import { sleep } from '../time/wait'
+import { sleep } from '../../time/wait'
 
 /** The part of an operation that applies to one member. */
 export interface OperationStep {

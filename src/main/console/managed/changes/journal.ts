@@ -1,8 +1,8 @@
 /** Journal of the operation in progress on a cluster: `operation.json` in the cluster's folder. */
 import * as v from 'valibot'
-import type { Result } from '../../../core/base'
-import { operationSchema } from '../../../contract/operations'
-import type { Folder, HostCode } from '../hosts'
+import type { Result } from '../../../../core/base'
+import { operationSchema } from '../../../../contract/managed-change'
+import type { Folder, HostCode } from '../../hosts'
 
 const schema = v.object({
   version: v.literal(1),

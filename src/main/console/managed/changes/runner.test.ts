@@ -2,8 +2,8 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { fail, ok } from '../../../core/base'
-import { localFolder } from '../hosts'
+import { fail, ok } from '../../../../core/base'
+import { localFolder } from '../../hosts'
 import { OperationRunner, type OperationSpec } from './runner'
 
 let folder = ''

@@ -1,0 +1,45 @@
+/** The audit log: who changed what, in entries that are chained by hash. */
+import * as v from 'valibot'
+import { call } from './define'
+import { clusterId } from './fields'
+
+export interface AuditRecord {
+  readonly caller: string
+  /** The name of a call, or `operations.ended` for the end of a run. */
+  readonly action: string
+  readonly clusterId: string | null
+  /** What was asked, without secrets. */
+  readonly details: Readonly<Record<string, string | number | boolean>>
+  /** `ok`, the code of an error or refusal, or the state in which a run ended. */
+  readonly outcome: string
+}
+
+export interface AuditEntry extends AuditRecord {
+  /** Counts from 1. */
+  readonly sequence: number
+  readonly atMs: number
+  /** The cluster's name at that time. */
+  readonly clusterName: string | null
+  /** SHA-256 of this entry and the previous hash, in hexadecimal. */
+  readonly hash: string
+}
+
+export interface AuditVerdict {
+  readonly entries: number
+  readonly head: string | null
+  /** The first fault; null if the log is intact. */
+  readonly fault: { readonly kind: 'changed' | 'missing' | 'cut'; readonly line: number } | null
+}
+
+export const auditContract = {
+  /** Newest first. */
+  'audit.list': call<readonly AuditEntry[]>()(
+    v.object({
+      clusterId: v.exactOptional(clusterId),
+      limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000)),
+    }),
+    [],
+  ),
+  /** `head` is a hash that was noted earlier. The log must still contain it. */
+  'audit.verify': call<AuditVerdict>()(v.object({ head: v.exactOptional(v.pipe(v.string(), v.hexadecimal())) }), []),
+} as const

@@ -1,0 +1,50 @@
+/** What the user allows operations to do on a cluster: its mode, the logins for changes, and the host commands. */
+import * as v from 'valibot'
+import { call } from './define'
+import { loginSchema } from './engines'
+import { clusterId, nodeId } from './fields'
+
+export const MODES = ['read-only', 'operate'] as const
+/** Attached clusters start `read-only`, and managed ones in `operate`. */
+export type Mode = (typeof MODES)[number]
+
+const line = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(4_096))
+
+/** How a member's process is stopped and started: shell commands on an SSH host. */
+export const serviceSchema = v.object({
+  host: line,
+  sshConfig: v.exactOptional(line),
+  stop: line,
+  start: line,
+  /** PostgreSQL: the data directory, the directory of its programs, and the system user that owns the data. */
+  pgdata: v.exactOptional(line),
+  binDir: v.exactOptional(line),
+  runAs: v.exactOptional(line),
+})
+export type Service = v.InferOutput<typeof serviceSchema>
+
+export interface OperationSettings {
+  readonly mode: Mode
+  /** The user for changes. Null: the monitoring login is used. */
+  readonly operatorUser: string | null
+  /** The user that a demoted primary replicates as. */
+  readonly replicationUser: string | null
+  /** A password was not stored, and must be entered again. */
+  readonly lacksSecret: boolean
+  /** By member id. */
+  readonly services: Readonly<Record<string, Service>>
+}
+
+const settingsCall = call<OperationSettings>()
+/** Omitted: unchanged. Null: removed. */
+const login = v.exactOptional(v.nullable(loginSchema))
+
+export const operationSettingsContract = {
+  'operations.settings': settingsCall(v.object({ clusterId }), []),
+  'operations.setMode': settingsCall(v.object({ clusterId, mode: v.picklist(MODES) }), []),
+  'operations.setLogins': settingsCall(v.object({ clusterId, operator: login, replication: login }), []),
+  /** Null removes the member's commands. */
+  'operations.setService': settingsCall(v.object({ clusterId, nodeId, service: v.nullable(serviceSchema) }), [
+    'not-approved',
+  ]),
+} as const

@@ -1,0 +1,176 @@
+/** Operations as the window and the command line see them: the verbs of a cluster, a plan, and the run of a plan. */
+import * as v from 'valibot'
+import type { Translations } from './engines'
+import { groupId, nodeId } from './fields'
+
+/** A plan runs once, and only this long after it was made. */
+export const PLAN_LIFETIME_MS = 15 * 60_000
+
+const line = (charactersMax: number) => v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(charactersMax))
+/** The id of a verb or a condition. */
+export const codeSchema = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,63}$/))
+export const planId = v.pipe(v.string(), v.regex(/^[0-9a-f]{8}$/))
+
+/** The arguments of all verbs. Each verb takes some of them. */
+export const verbInputSchema = v.strictObject({
+  /** A member's id, name or address. Verbs receive its id. */
+  member: v.exactOptional(nodeId),
+  /** The new leader, like `member`. */
+  to: v.exactOptional(nodeId),
+  group: v.exactOptional(groupId),
+  all: v.exactOptional(v.boolean()),
+  /** The budget of the write pause. */
+  maxPauseMs: v.exactOptional(v.pipe(v.number(), v.minValue(1), v.maxValue(600_000))),
+  acceptLoss: v.exactOptional(v.boolean()),
+  peerUrl: v.exactOptional(line(2_048)),
+  slot: v.exactOptional(line(256)),
+  /** An absolute path on the console's machine. */
+  file: v.exactOptional(line(4_096)),
+  /** An SSH host, as `ssh` knows it. */
+  host: v.exactOptional(line(1_024)),
+})
+export type VerbInput = v.InferOutput<typeof verbInputSchema>
+export type InputName = keyof VerbInput
+
+export type Risk = 'none' | 'pauses-writes' | 'can-lose-data'
+
+/** What happened, and what to do about it. */
+export interface Explanation {
+  readonly message: Translations
+  readonly advice?: Translations
+}
+
+export interface VerbDescription {
+  readonly id: string
+  /** For a menu: "Switch over". */
+  readonly title: Translations
+  /** One sentence. */
+  readonly description: Translations
+  /** The highest risk that one of its plans can have. */
+  readonly risk: Risk
+  /** A verb that takes both `member` and `all` needs exactly one of them. */
+  readonly inputs: Readonly<Partial<Record<InputName, 'required' | 'optional'>>>
+}
+
+export interface OfferedVerb extends VerbDescription {
+  /** Null if it is offered. */
+  readonly whyNot: Explanation | null
+}
+
+export type ConditionStatus = 'met' | 'not-met' | 'unknown'
+
+export interface PlanCondition {
+  readonly code: string
+  /** What must hold. */
+  readonly text: Translations
+  readonly status: ConditionStatus
+  /** Why it is not met or unknown. */
+  readonly reason: Explanation | null
+  /** A waiver covers only the status `unknown`. A condition that guards against data loss has none. */
+  readonly canWaive: boolean
+  readonly isWaived: boolean
+}
+
+export interface PlanStep {
+  /** Unique in its plan. */
+  readonly id: string
+  readonly memberId: string | null
+  readonly title: Translations
+  /** The engine's own commands, one to a line, without secrets. Empty if the step only waits. */
+  readonly command: string
+  /** The SSH host in whose shell the command runs. */
+  readonly host?: string
+  /** Writes stop when this step is sent, until a step with `resumesWrites` is done. It may be the same step. */
+  readonly pausesWrites?: true
+  readonly resumesWrites?: true
+  /** Once it is sent, the operation only goes forward. */
+  readonly isPointOfNoReturn?: true
+}
+
+export interface Plan {
+  readonly id: string
+  readonly clusterId: string
+  readonly clusterName: string
+  readonly verb: string
+  readonly title: Translations
+  /** As requested, with members resolved to ids. */
+  readonly input: VerbInput
+  /** The names of the cluster's members, by id. */
+  readonly members: Readonly<Record<string, string>>
+  readonly author: string
+  readonly createdAtMs: number
+  readonly expiresAtMs: number
+  /** What will happen, in one sentence. */
+  readonly summary: Translations
+  /** The new leader, and why it was chosen if the user named none. */
+  readonly candidate: { readonly memberId: string; readonly why: Translations | null } | null
+  readonly risk: Risk
+  /** How many failures the cluster tolerates; null if unknown. */
+  readonly tolerates: { readonly now: number | null; readonly during: number | null; readonly after: number | null }
+  /** Null if writes do not pause. Beyond `budgetMs`, before the point of no return, the operation rolls back. */
+  readonly pause: { readonly expectedMs: number; readonly budgetMs: number } | null
+  /** The data that may be lost; null if none. */
+  readonly loss: Translations | null
+  /** How to reverse it afterwards, or why that is impossible. */
+  readonly undo: Translations
+  readonly conditions: readonly PlanCondition[]
+  readonly warnings: readonly Translations[]
+  readonly steps: readonly PlanStep[]
+  /** True if every condition is met or waived. */
+  readonly canApply: boolean
+  /** True if applying it needs the cluster's name. */
+  readonly needsConfirmation: boolean
+}
+
+/**
+ * - `interrupted`: the console that ran it has exited.
+ * - `rolled-back`: its steps were undone, after a failure or on request.
+ * - `failed`: a step failed and was not undone. Writes are not paused by it.
+ * - `halted`: it stopped half way, and writes may still be paused.
+ * - `unknown`: a step was sent, and its effect was not observed.
+ * - `abandoned`: the user closed an unfinished run, and left the cluster as it was.
+ */
+export const RUN_STATES = [
+  'running',
+  'rolling-back',
+  'interrupted',
+  'done',
+  'rolled-back',
+  'failed',
+  'halted',
+  'unknown',
+  'abandoned',
+] as const
+export type RunState = (typeof RUN_STATES)[number]
+
+/** `sent`: its effect has not been observed yet. */
+export const STEP_STATUSES = ['pending', 'sent', 'done', 'failed', 'undone'] as const
+export type StepStatus = (typeof STEP_STATUSES)[number]
+
+/** The run of a plan. It has the plan's id. */
+export interface Run {
+  readonly plan: Plan
+  readonly state: RunState
+  readonly operator: string
+  readonly reason: string | null
+  readonly startedAtMs: number
+  /** Null while it is in progress or interrupted. */
+  readonly endedAtMs: number | null
+  /** In the order of the plan's steps. */
+  readonly steps: readonly StepStatus[]
+  /** When the current write pause began; null if the operation is not pausing writes. */
+  readonly pausedSinceMs: number | null
+  /** The longest write pause that has ended, from sending its first step to observing its last; null if none has. */
+  readonly pausedForMs: number | null
+  /** Why it did not complete. */
+  readonly failure: Explanation | null
+  /** What a step reports, such as the checksum of a backup. */
+  readonly results: readonly Translations[]
+  readonly canCancel: boolean
+  readonly canContinue: boolean
+  readonly canUndo: boolean
+}
+
+export const isRunning = ({ state }: Pick<Run, 'state'>): boolean => state === 'running' || state === 'rolling-back'
+/** True if no other operation may start on the cluster until the user continues, undoes or cancels this one. */
+export const needsDecision = ({ state }: Pick<Run, 'state'>): boolean => state === 'interrupted' || state === 'halted'

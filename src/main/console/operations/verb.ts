@@ -1,0 +1,149 @@
+/**
+ * A verb describes one kind of operation: its input, a pure plan, conditions and steps. The runner, the journal, the
+ * window and the command line are the same for all verbs. `Control` is the engine's connection for commands.
+ */
+import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
+import type { Translations } from '../../../contract/engines'
+import type { Service } from '../../../contract/operation-settings'
+import type { Refusal } from '../../../contract/operations'
+import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbInput } from '../../../contract/plans'
+
+export const text = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
+
+/** A cluster when its plan is made. It is stored with the plan, so that the next console derives the same steps. */
+export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivation'> {
+  readonly info: ClusterInfo
+  /** By member id. */
+  readonly services: Readonly<Record<string, Service>>
+  /** The user that sends the commands; null without a login. */
+  readonly operatorUser: string | null
+  readonly replicationUser: string | null
+}
+
+export interface ShellResult {
+  readonly exitCode: number
+  /** The end of standard output and standard error. */
+  readonly output: string
+}
+
+/** The access of conditions and steps to the cluster. */
+export interface Context<Control> {
+  /** Returns the connection to a member of the snapshot. It is the same until an attempt times out or the run ends. */
+  control(memberId: string): Control
+  /** Polls all members. A member that hangs delays it by seconds, so it must not be used while writes are paused. */
+  observe(): Promise<ClusterView>
+  /** Runs a POSIX shell script on the member's host. Throws if the host is unreachable or the connection is lost. */
+  shell(memberId: string, script: string): Promise<ShellResult>
+  /** Journals a value for later steps, their undo and the next console. Never a secret. */
+  remember(key: string, value: string): void
+  recall(key: string): string | undefined
+  /** Adds a sentence to the run's results. */
+  report(result: Translations): void
+  /** What is left of the write pause's budget; all of it before the pause. */
+  pauseLeftMs(): number
+  /** Aborts when the attempt times out. */
+  readonly signal: AbortSignal
+}
+
+/**
+ * A definite failure. Any other error that a condition or step throws means that the answer, or the effect of a
+ * command, is unknown.
+ */
+export class OperationError extends Error {
+  readonly explanation: Explanation
+  /** The engine rejected the command, so even a point of no return was not passed. */
+  readonly hadNoEffect: boolean
+
+  constructor(explanation: Explanation, { hadNoEffect = false } = {}) {
+    super(explanation.message.en)
+    this.explanation = explanation
+    this.hadNoEffect = hadNoEffect
+  }
+}
+
+/** Asked of the members when the plan is made, and again when it is applied. All are asked at once. */
+export interface Condition<Control> {
+  readonly code: string
+  readonly text: Translations
+  /** Omitted if it guards against data loss. */
+  readonly canWaive?: true
+  /** Default: 5 s. */
+  readonly timeoutMs?: number
+  /**
+   * Resolves to null if it is met, or to the reason why not. If it throws or times out, the status is unknown; an
+   * OperationError then gives the reason. It must not change the cluster.
+   */
+  check(context: Context<Control>): Promise<Explanation | null> | Explanation | null
+}
+
+export interface Step<Control> extends PlanStep {
+  /** For sending and observing, and again for the undo. Default: 30 s. */
+  readonly timeoutMs?: number
+  /** What to do if it times out. */
+  readonly advice?: Translations
+  /** It changes the leader, epoch or membership, although it neither pauses writes nor is a point of no return. */
+  readonly changesTopology?: true
+  /**
+   * Its effect ends by itself, or with the console, like a lock. A run that is continued before its point of no return
+   * starts again at this step.
+   */
+  readonly lapses?: true
+  /** If it fails, the other steps still run, and the run ends as failed. For repairs after the point of no return. */
+  readonly isOptional?: true
+  /** The cluster is whole once it is done: no rollback goes back past it, and a cancelled run can end here. */
+  readonly isSafePoint?: true
+  /**
+   * Observes the step's effect. Asked before sending, repeatedly afterwards, and by the next console. Nothing is sent
+   * while it throws; an OperationError fails the step. If omitted, the step is done when `send` resolves, and must be
+   * safe to repeat.
+   */
+  isDone?(context: Context<Control>): Promise<boolean>
+  /** Called at most once, unless the user continues the run. Omitted if the step only waits. */
+  send?(context: Context<Control>): Promise<void>
+  /**
+   * Reverses the step, whether or not it took effect, and resolves once that is observed. It is retried until its
+   * timeout. An OperationError means that undoing is not safe, and stops the rollback.
+   */
+  undo?(context: Context<Control>): Promise<void>
+}
+
+export interface Procedure<Control> {
+  readonly summary: Translations
+  readonly candidate?: NonNullable<Plan['candidate']>
+  /** Default: the verb's. */
+  readonly risk?: Risk
+  readonly tolerates: Omit<Plan['tolerates'], 'now'>
+  /** `capMs` limits the budget to less than the engine's own failure timeout. */
+  readonly pause?: { readonly expectedMs: number; readonly capMs?: number }
+  readonly loss?: Translations
+  readonly undo: Translations
+  readonly warnings?: readonly Translations[]
+  readonly conditions: readonly Condition<Control>[]
+  readonly steps: readonly Step<Control>[]
+  /**
+   * Checks leader, epoch and membership before a step is sent, and resolves to what has changed, or null. Up to the
+   * first step that pauses writes or changes one of the three, the runner also compares a fresh poll with the plan.
+   * After that, only the verb knows what to expect, and whom it can ask without prolonging the pause.
+   */
+  guard?(context: Context<Control>, step: Step<Control>): Promise<Explanation | null>
+}
+
+export interface VerbRequest extends VerbInput {
+  /** The codes of the conditions that the user waives. */
+  readonly waive: readonly string[]
+}
+
+export interface Verb<Control, Facts = unknown> extends VerbDescription {
+  /** Returns why the cluster does not offer the verb, or null. Pure. */
+  whyNot?(cluster: ClusterSnapshot): Explanation | null
+  /**
+   * Reads what the plan needs and observations lack, such as settings. The result is stored with the plan, so it holds
+   * no secret. It may take 15 s, and should tolerate members that do not respond: the conditions report those.
+   */
+  inspect?(context: Context<Control>, cluster: ClusterSnapshot, request: VerbRequest): Promise<Facts>
+  /** Pure: the next console calls it again with the same arguments. */
+  plan(cluster: ClusterSnapshot, request: VerbRequest, facts: Facts): Procedure<Control> | Refusal
+}
+
+export const memberName = ({ moment }: Pick<ClusterSnapshot, 'moment'>, memberId: string): string =>
+  moment.expected.find(({ id }) => id === memberId)?.name ?? memberId
