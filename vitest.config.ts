@@ -125,6 +125,16 @@ export default defineConfig({
           sequence: { groupOrder: 3 },
         },
       },
+      {
+        extends: true,
+        test: {
+          name: 'switchover',
+          ...PATIENT,
+          include: ['bench/switchover/*.test.ts'],
+          maxWorkers: 1,
+          sequence: { groupOrder: 5 },
+        },
+      },
       // Real clusters share two cores with what they are asked.
       {
         extends: true,

@@ -1,6 +1,7 @@
 // npm run nightly [-- NAME ...]: what takes longer than test:full allows, all of it or the named parts. Exit code 1 if
 // any part failed.
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { ensureCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
@@ -12,10 +13,19 @@ import { say } from './setup/say.mjs'
 const vitest = (...files) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', ...files]
 
 const AGREEMENT_REPORT = inRoot('test-results', 'agreement.ndjson')
-const TABLES = readdirSync(inRoot('test', 'nightly', 'agreement')).flatMap(
-  (file) => /^(.+)\.test\.ts$/.exec(file)?.[1] ?? [],
-)
 const CURRENT = { ENGINE_VERSIONS: process.env.ENGINE_VERSIONS ?? 'current' }
+
+/** These parts have one file for each engine in `test/nightly/PART`. Engines that are named choose among them. */
+const BY_ENGINE = ['agreement', 'operations', 'verbs']
+const enginesOf = (part) =>
+  globSync('*.test.ts', { cwd: inRoot('test', 'nightly', part) }).map((file) => path.basename(file, '.test.ts'))
+const words = process.argv.slice(2)
+const chosen = words.filter((word) => BY_ENGINE.some((part) => words.includes(part) && enginesOf(part).includes(word)))
+
+function byEngine(part) {
+  const files = chosen.length > 0 ? chosen.map((engine) => `${engine}.test.ts`) : ['']
+  return vitest('--project=nightly', ...files.map((file) => `test/nightly/${part}/${file}`))
+}
 
 function printAgreement() {
   const rows = readFileSync(AGREEMENT_REPORT, 'utf8')
@@ -29,27 +39,20 @@ function printAgreement() {
   console.log(`In all: ${tally(rows)}`)
 }
 
-function agreementOn(tables) {
+function agreement() {
   const before = async () => {
     await ensureCurrentEngines()
     mkdirSync(inRoot('test-results'), { recursive: true })
     writeFileSync(AGREEMENT_REPORT, '')
   }
-  return {
-    argv: vitest('--project=nightly', ...tables.map((name) => `test/nightly/agreement/${name}.test.ts`)),
-    env: { ...CURRENT, AGREEMENT_REPORT },
-    before,
-    after: printAgreement,
-  }
+  return { argv: byEngine('agreement'), env: { ...CURRENT, AGREEMENT_REPORT }, before, after: printAgreement }
 }
-
-/** Engines that are named after `agreement` choose its tables. */
-const words = process.argv.slice(2)
-const chosen = words.includes('agreement') ? words.filter((word) => TABLES.includes(word)) : []
 
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
 const PARTS = {
-  agreement: agreementOn(chosen.length > 0 ? chosen : TABLES),
+  agreement: agreement(),
+  operations: { argv: byEngine('operations'), env: {} },
+  verbs: { argv: byEngine('verbs'), env: {} },
   'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
   damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
   properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
@@ -91,7 +94,7 @@ await runStep(async () => {
   const unknown = asked.find((name) => !(name in PARTS))
   if (unknown !== undefined) {
     console.error(
-      `There is no part "${unknown}". Parts: ${Object.keys(PARTS).join(', ')}. After agreement: ${TABLES.join(', ')}.`,
+      `There is no part "${unknown}". Parts: ${Object.keys(PARTS).join(', ')}. ${BY_ENGINE.map((part) => `After ${part}: ${enginesOf(part).join(', ')}.`).join(' ')}`,
     )
     process.exitCode = 2
     return

@@ -1,0 +1,123 @@
+/** Clients that write numbered keys during an operation. Like a pool, each keeps its connection until a write fails. */
+import { randomBytes } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { onTestFinished } from 'vitest'
+import { until } from '../../support/until'
+
+const CLIENTS = 3
+/** Between two writes of a client, and after a failure. */
+const PACE_MS = { write: 5, retry: 20 }
+const PATIENCE_MS = 90_000
+
+export interface WriteConnection {
+  /** Resolves once the engine has acknowledged the write. */
+  write(key: string): Promise<unknown>
+  /** Must make a write in flight fail. */
+  close(): unknown
+}
+
+/** An engine as an application uses it. Keys have at most 32 characters of `[0-9a-f-]`. */
+export interface Store {
+  /** Finds the leader and connects to it, or throws. */
+  connect(): Promise<WriteConnection>
+  /** Returns all keys that the current leader holds. */
+  readAll(): Promise<Iterable<string>>
+}
+
+export interface WriteReport {
+  readonly acknowledged: number
+  /** Acknowledged, and missing on the leader at the end. */
+  readonly lost: number
+  /** The longest time in which no client had a write acknowledged. */
+  readonly longestPauseMs: number
+}
+
+export class Writer {
+  readonly #store: Store
+  readonly #acknowledged: string[] = []
+  readonly #connections = new Set<WriteConnection>()
+  /** By client: when its last acknowledged write was sent. */
+  readonly #sentAtMs = Array.from({ length: CLIENTS }, () => 0)
+  readonly #clients: Promise<unknown>
+  #lastAcknowledgedAtMs = Infinity
+  #longestPauseMs = 0
+  #lastError: unknown
+  #isStopped = false
+
+  /** Resolves once every client has written. It stops with the test at the latest. */
+  static async start(store: Store): Promise<Writer> {
+    const writer = new Writer(store)
+    onTestFinished(() => writer.#stop())
+    await writer.untilWriting()
+    return writer
+  }
+
+  private constructor(store: Store) {
+    this.#store = store
+    this.#clients = Promise.all(this.#sentAtMs.map((_, client) => this.#run(client)))
+  }
+
+  /** Waits until every client has had a write acknowledged that it sent after this call. */
+  async untilWriting(): Promise<void> {
+    const sinceMs = performance.now()
+    await until('writes', PATIENCE_MS, () => this.#sentAtMs.every((atMs) => atMs > sinceMs)).catch(() => {
+      throw new Error('Not every client can write.', { cause: this.#lastError })
+    })
+  }
+
+  /** Waits until writes succeed, stops, and looks for every acknowledged key. */
+  async finish(): Promise<WriteReport> {
+    await this.untilWriting()
+    await this.#stop()
+    const held = new Set(await this.#store.readAll())
+    return {
+      acknowledged: this.#acknowledged.length,
+      lost: this.#acknowledged.filter((key) => !held.has(key)).length,
+      longestPauseMs: Math.round(this.#longestPauseMs),
+    }
+  }
+
+  async #stop(): Promise<void> {
+    this.#isStopped = true
+    await Promise.all([...this.#connections].map((connection) => this.#close(connection)))
+    await this.#clients
+  }
+
+  async #close(connection: WriteConnection): Promise<void> {
+    if (this.#connections.delete(connection)) await Promise.allSettled([connection.close()])
+  }
+
+  async #run(client: number): Promise<void> {
+    const prefix = randomBytes(4).toString('hex')
+    let connection: WriteConnection | null = null
+    for (let count = 0; !this.#isStopped; count += 1) {
+      try {
+        if (connection === null) this.#connections.add((connection = await this.#store.connect()))
+        else await this.#write(client, connection, `${prefix}-${count}`)
+        await delay(PACE_MS.write)
+      } catch (error) {
+        this.#lastError = error
+        if (connection !== null) await this.#close(connection)
+        connection = null
+        await delay(PACE_MS.retry)
+      }
+    }
+    if (connection !== null) await this.#close(connection)
+  }
+
+  async #write(client: number, connection: WriteConnection, key: string): Promise<void> {
+    const sentAtMs = performance.now()
+    await connection.write(key)
+    this.#acknowledged.push(key)
+    this.#sentAtMs[client] = sentAtMs
+    this.#longestPauseMs = Math.max(this.#longestPauseMs, performance.now() - this.#lastAcknowledgedAtMs)
+    this.#lastAcknowledgedAtMs = performance.now()
+  }
+}
+
+/** Runs `work` under a new writer. */
+export async function underWriter(store: Store, work: () => Promise<unknown>): Promise<WriteReport> {
+  const writer = await Writer.start(store)
+  await work()
+  return writer.finish()
+}
