@@ -120,10 +120,16 @@ export class Servers {
     )
   }
 
+  /** Null unless it runs. */
+  pidOf(name: string): number | null {
+    const { pid = null, exitCode, signalCode } = this.#server(name).child
+    return exitCode === null && signalCode === null ? pid : null
+  }
+
   /** SIGSTOP, also for its descendants. Returns their ids. */
   pause(name: string): number[] {
-    const { pid, exitCode, signalCode } = this.#server(name).child
-    return pid === undefined || exitCode !== null || signalCode !== null ? [] : freeze(pid)
+    const pid = this.pidOf(name)
+    return pid === null ? [] : freeze(pid)
   }
 
   resume(name: string): void {
