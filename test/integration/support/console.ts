@@ -1,4 +1,5 @@
 import path from 'node:path'
+import { inspect } from 'node:util'
 import { onTestFinished } from 'vitest'
 import { fail, ok, type Result } from '../../../src/core/base'
 import type { ClusterInfo } from '../../../src/contract/clusters'
@@ -158,6 +159,19 @@ export async function clientOn(console: ConsoleClient, clusterId: string): Promi
   return client
 }
 
+/** What the console knows of a cluster, for the message of a wait that failed. */
+async function describeCluster(client: ConsoleClient, clusterId: string): Promise<string> {
+  const { moment, derivation } = value(await client.call('clusters.view', { clusterId }))
+  const managed = await client.call('sandbox.state', { clusterId })
+  const line = (each: unknown): string => inspect(each, { depth: 4, breakLength: Infinity, compact: true })
+  return [
+    `state: ${derivation.state}`,
+    ...derivation.issues.map(({ key, sentence }) => `issue ${key}: ${line(sentence)}`),
+    `operation: ${line(managed.ok ? managed.value.operation : null)}`,
+    ...moment.observations.map(({ nodeId, reachability, groups }) => `${nodeId}: ${reachability} ${line(groups[0])}`),
+  ].join('\n')
+}
+
 /** Waits for a state of the cluster, and gives the leader. */
 export async function untilState(
   client: ConsoleClient,
@@ -165,10 +179,15 @@ export async function untilState(
   wanted: ClusterDerivation['state'],
   timeoutMs = 60_000,
 ): Promise<ClusterDerivation> {
-  return until(`cluster to be ${wanted}`, timeoutMs, async () => {
-    const derivation = await derivationOf(client, clusterId)
-    return derivation.state === wanted ? derivation : undefined
-  })
+  return until(
+    `cluster to be ${wanted}`,
+    timeoutMs,
+    async () => {
+      const derivation = await derivationOf(client, clusterId)
+      return derivation.state === wanted ? derivation : undefined
+    },
+    () => describeCluster(client, clusterId),
+  )
 }
 
 /** Waits until so many members have answered from now on, all with the same state. */
