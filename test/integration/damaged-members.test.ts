@@ -14,6 +14,7 @@ import {
   startCalmConsole,
   startConsole,
   stateOf,
+  untilLevel,
   untilState,
   value,
 } from './support/console'
@@ -230,5 +231,7 @@ test.each(['raft', 'paxos'] as const)(
     })
     value(await next.call('sandbox.member', { clusterId: id, change: { kind: 'replace', nodeId: leader } }))
     await untilState(next, id, 'quorate', 60_000)
+    // The new member has copied the others' log, not that of the member it replaced.
+    await untilLevel(next, id, 3)
   },
 )

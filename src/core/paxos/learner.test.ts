@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { MemoryDisk } from '../../../test/group/memory-disk'
 import { ABC, led, paxosGroup, type PaxosGroup } from '../../../test/group/paxos'
 
 function withOneBehind(writes: number, limits = {}): { group: PaxosGroup; leader: string; behind: string } {
@@ -147,6 +148,31 @@ describe('a member that missed slots', () => {
     expect(group.node(heir).state.valueOf('x')).toBe('2')
     expect(group.node(third).state.valueOf('x')).toBe('2')
   })
+})
+
+it('nobody learns from a member that returns with values which a majority has lost', () => {
+  const {
+    group,
+    leader: knowing,
+    others: [wiped, away],
+  } = led()
+  group.node(away).crash()
+  for (let i = 0; i < 20; i++) group.propose(knowing, `lost=${i}`)
+  group.run(10)
+  for (const id of [knowing, wiped]) group.node(id).crash()
+  group.node(wiped).disk = new MemoryDisk()
+  for (const id of [wiped, away]) group.node(id).restart()
+  group.run(60)
+  group.node(knowing).restart()
+  group.run(60)
+  group.propose(group.leader.id, 'x=1')
+  group.run(10)
+  expect([knowing, wiped, away].map((id) => group.node(id).state.valueOf('lost') !== undefined)).toEqual([
+    true,
+    false,
+    false,
+  ])
+  expect([wiped, away].map((id) => group.node(id).state.valueOf('x'))).toEqual(['1', '1'])
 })
 
 describe('the log', () => {

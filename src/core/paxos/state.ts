@@ -143,6 +143,17 @@ export class PaxosState {
     this.knownBy = from
   }
 
+  /**
+   * The leader of the latest ballot, while it is heard and has all that was reported to it. It knows every choice, so a
+   * member that claims more holds values which a majority has lost. Learning those would spread its divergence.
+   */
+  get #soleSource(): string | null {
+    const { leaderId, leaderBallot } = this.election
+    if (leaderId === null || leaderBallot < this.highestSeen) return null
+    const isUpToDate = this.reign ? !this.reign.isBehindReports : this.election.hears(leaderId, this.ticks)
+    return isUpToDate ? leaderId : null
+  }
+
   /** Asks a member that is known to have more chosen slots, the leader first. */
   askToLearn(): void {
     const { election, log, ticks } = this
@@ -154,7 +165,7 @@ export class PaxosState {
     const reportedBy = this.reign?.reportedBy ?? null
     const source =
       [election.leaderId, reportedBy, this.knownBy, ...this.peerIds].find(has) ?? reportedBy ?? this.knownBy
-    if (source === null || source === this.id) return
+    if (source === null || source === this.id || source !== (this.#soleSource ?? source)) return
     this.learnAskedTick = ticks
     this.send(source, { kind: 'learn', from: log.chosen + 1 })
   }

@@ -105,6 +105,12 @@ export async function addMember(
   { place, isResumed }: AddOptions,
 ): Promise<MemberChangeResult> {
   const isNew = cluster.node(nodeId) === undefined
+  // A new member may copy its log from any running member. If a diverged one led, an election follows its stop.
+  const diverged = cluster.file.nodes.flatMap((each) => (each.lackedBy && cluster.node(each.nodeId)) || [])
+  for (const node of diverged) {
+    const stopped = await node.stop()
+    if (!stopped.ok) return fail('wrong-state', stopped.error.message, stopped.error.hint)
+  }
   const started = await startJoiningNode(cluster, nodeId, kind, place)
   if (!started.ok) return started
   const member = kind === 'witness' ? kind : 'learner'
@@ -116,7 +122,7 @@ export async function addMember(
         { kind: 'set', id: nodeId, address: memberAddress(cluster, nodeId), member, promote: kind === 'voter' },
       ],
     })
-  const added = await (isResumed ? withRetries(request) : request())
+  const added = await (isResumed || diverged.length > 0 ? withRetries(request) : request())
   if (added.ok) return started
   // If the outcome is unknown, leave the process running: the group may depend on it.
   if (isNew && added.error.code !== 'unknown-outcome') await cluster.removeNode(nodeId)
