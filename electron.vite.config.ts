@@ -19,6 +19,7 @@ const mainEntries = {
   console: source('main/console/utility.ts'),
   serve: source('main/serve/main.ts'),
   cli: source('main/cli/main.ts'),
+  'check-worker': source('main/cli/check/worker.ts'),
   'sim-worker': source('main/cli/sim/worker.ts'),
 }
 /** Each is one file without imports of packages, because it is copied to other hosts as it is. */

@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { runHere } from './support/command-here'
 import { quorate, type Ended } from './support/quorate'
 
@@ -88,7 +88,6 @@ describe('verdicts and exit codes', () => {
       'an unknown write that is seen',
       serial([0, 'info', 'write', 1], [1, 'ok', 'read', null], [2, 'ok', 'read', 1]),
     ],
-    ['register', 'nothing', ''],
     [
       'kv',
       'keys apart, and the empty string',
@@ -172,6 +171,15 @@ describe('verdicts and exit codes', () => {
     })
     expect(interrupted.code).toBe(2)
     expect(interrupted.json()['verdict']).toBe('inconclusive')
+  })
+
+  test('a lack of memory is a verdict, not a crash', async () => {
+    const large = file('large.ndjson', `${STALE}\n`.repeat(40_000))
+    vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=32')
+    const running = run([large, '--model', 'register', '--json'])
+    vi.unstubAllEnvs()
+    const { code, json } = await running
+    expect({ code, ...json() }).toMatchObject({ code: 2, operations: null, reason: 'the memory ran out' })
   })
 
   test('standard input that never ends can be left, and what came of it is not judged', async () => {
@@ -301,6 +309,9 @@ describe('what is said', () => {
 describe('what cannot be judged ends with 7 and says what was expected', () => {
   test.each<[string, readonly string[], string, RegExp]>([
     ['no file', ['missing.ndjson', '--model', 'register'], '', /missing\.ndjson cannot be read/],
+    ['an empty file', ['-', '--model', 'register'], '', /has no operations/],
+    ['a directory', ['.', '--model', 'register'], '', /is a directory/],
+    ['no values', ['-', '--model', 'register'], STALE.replaceAll('"value"', '"x"'), /No event has a "value"/],
     ['no model', ['-'], '', /--model/],
     [
       'an unknown model',

@@ -13,7 +13,13 @@ export {
 } from './transactions/list-append'
 export type { Transaction } from './transactions/transaction'
 export { timeline } from './timeline'
-export { checkConsistency, CONSISTENCY_CHECKS, type ConsistencyName, type ConsistencyReport } from './consistency'
+export {
+  checkConsistency,
+  CONSISTENCY_CHECKS,
+  type ConsistencyName,
+  type ConsistencyReport,
+  type WeakerName,
+} from './consistency'
 export { bankExpects, checkBank } from './consistency/bank'
 export { judgeLevel, PROMISES } from './consistency/levels'
 export { checkSiblings, hasSiblings, SIBLING_CHECKS } from './consistency/siblings'

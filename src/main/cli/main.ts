@@ -73,6 +73,7 @@ const options: ProgramOptions = {
   write,
   serve: async (request) => (await import('./foreground')).serveInForeground(request, terminal),
   up: async (request) => (await import('./foreground')).upInForeground(request, terminal),
+  checkWorkerFile: path.join(import.meta.dirname, 'check-worker.js'),
   simulator: {
     workerFile: path.join(import.meta.dirname, 'sim-worker.js'),
     isTerminal: process.stderr.isTTY,

@@ -13,6 +13,8 @@ import type { ServeCommandOptions } from './serve-command'
 export interface ProgramOptions extends ClusterCommandOptions, ServeCommandOptions {
   readonly version: string
   readonly write: { readonly out: (text: string) => void; readonly err: (text: string) => void }
+  /** The script of the child process of `check`. Without it, the check runs in this process. */
+  readonly checkWorkerFile?: string
   /** The worker script of `sim`, and the signal that aborts its threads or a watch. */
   readonly simulator: { readonly workerFile: string; readonly isTerminal: boolean; readonly stop: () => AbortSignal }
 }
@@ -45,7 +47,8 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       theory: async () => (await import('./theory/command')).theoryCommand({ ...simulator, write }, finish),
       sim: async () =>
         (await import('./sim')).simCommand({ ...simulator, write, planted: null, regressions: null }, finish),
-      check: async () => (await import('./check/check-command')).checkCommand(write.err, finish),
+      check: async () =>
+        (await import('./check/check-command')).checkCommand({ workerFile: options.checkWorkerFile, write }, finish),
       maelstrom: async () => (await import('./maelstrom')).maelstromCommand(finish),
       help: () => helpCommand(program),
     },

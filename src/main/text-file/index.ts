@@ -20,6 +20,7 @@ export type ReadCode = 'not-found' | 'too-large' | 'read-failed'
 
 const KIB = 1024
 const STANDARD_INPUT = ['-', '/dev/stdin', '/dev/fd/0']
+const REASONS: Readonly<Record<string, string>> = { EACCES: 'permission denied', ABORT_ERR: 'it was interrupted' }
 
 const formatSize = (bytes: number): string =>
   bytes >= KIB * KIB ? `${String(bytes / KIB / KIB)} MiB` : `${String(bytes / KIB)} KiB`
@@ -59,7 +60,7 @@ export async function readBytes(file: string, options: ReadOptions): Promise<Res
   } catch (error) {
     const { code = 'unknown error' } = error as NodeJS.ErrnoException
     if (code === 'ENOENT' || code === 'ENOTDIR') return fail('not-found', `${name} cannot be read: it does not exist.`)
-    return fail('read-failed', `${name} cannot be read: ${code === 'EACCES' ? 'permission denied' : code}.`)
+    return fail('read-failed', `${name} cannot be read: ${REASONS[code] ?? code}.`)
   }
 }
 

@@ -123,8 +123,7 @@ function reorderedWrites(sessions: Sessions, check: ConsistencyName): Consistenc
     const place = `${String(operation.process)} ${key}`
     const before = seen.get(place) ?? []
     for (const { version: write, by } of before) {
-      const earlier = predecessors.get(write)
-      if (by.operation.completed >= operation.invoked || earlier?.has(version) !== true) continue
+      if (by.operation.completed >= operation.invoked || predecessors.get(write)?.(version) !== true) continue
       return violated(
         check,
         `${described(operation)} after ${described(by.operation)}, but ${described(version.operation)} comes before ${described(write.operation)}.`,
@@ -138,24 +137,26 @@ function reorderedWrites(sessions: Sessions, check: ConsistencyName): Consistenc
 
 /** Versions that a process remembers to have seen, of each key. */
 const SEEN_MAX = 64
-/** Earlier versions that are remembered of each write. */
-const PREDECESSORS_MAX = 64
 
-/** By write: versions of its key that its own process had written, or read, before. */
-function predecessorsOf(sessions: Sessions, check: ConsistencyName): Map<Access, ReadonlySet<Access>> {
-  const history = new Map<string, Access[]>()
-  const predecessors = new Map<Access, ReadonlySet<Access>>()
+/** By write: whether its own process had written, or read, a version of its key before. */
+function predecessorsOf(sessions: Sessions, check: ConsistencyName): Map<Access, (version: Access) => boolean> {
+  // By process and key: each version, numbered in the order in which it became known.
+  const history = new Map<string, Map<Access, number>>()
+  const predecessors = new Map<Access, (version: Access) => boolean>()
   for (const access of sessions.accesses) {
     const { operation, key, read, written } = access
     const place = `${String(operation.process)} ${key}`
-    const before = history.get(place) ?? []
-    if (written !== undefined) {
-      predecessors.set(access, new Set(before.filter((each) => each !== access).slice(-PREDECESSORS_MAX)))
-      if (check === 'monotonic-writes' && operation.outcome === 'ok') before.push(access)
+    const known = history.get(place) ?? new Map<Access, number>()
+    const { size } = known
+    history.set(place, known)
+    if (written !== undefined)
+      predecessors.set(access, (version) => version !== access && (known.get(version) ?? size) < size)
+    if (check === 'monotonic-writes') {
+      if (written !== undefined && operation.outcome === 'ok') known.set(access, size)
+    } else {
+      const version = read === undefined ? undefined : versionOf(sessions, access)
+      if (version && !known.has(version)) known.set(version, size)
     }
-    const version = read === undefined || check === 'monotonic-writes' ? undefined : versionOf(sessions, access)
-    if (version !== undefined && version !== null) before.push(version)
-    history.set(place, before)
   }
   return predecessors
 }

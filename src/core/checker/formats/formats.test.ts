@@ -63,6 +63,39 @@ describe('NDJSON', () => {
     ).toEqual(OPERATIONS)
   })
 
+  test('indented events, and lists of them, keep their lines', () => {
+    const events = EVENTS.split('\n')
+      .filter((line) => line !== '')
+      .map((line) => ({ ...(JSON.parse(line) as object), note: '}"]\\' }))
+    const indented = events.map((each) => JSON.stringify(each, null, 2)).join('\n')
+    const twoLists = JSON.stringify(events.slice(0, 3)) + JSON.stringify(events.slice(3))
+    for (const text of [indented, JSON.stringify(events, null, '\t'), twoLists]) expect(told(text)).toEqual(OPERATIONS)
+    expect(read(indented).operations[1]?.line).toBe(9)
+    expect(complaint(JSON.stringify(events).slice(0, -1))).toBe('Line 1: expected ] to end the list of events.')
+    expect(complaint(`${indented}\n{"process": 1,\n${indented}`)).toMatch(/^Line 74: expected an event/)
+  })
+
+  test('a misnamed field is refused, also in a part of the file', () => {
+    expect(complaint(EVENTS.replaceAll('"value"', '"val"'))).toBe('No event has a "value": line 2 has "val" instead.')
+    expect(complaint(EVENTS.replace('"value": 1, "time": 30', '"result": 1'))).toBe(
+      'Line 6: expected the field "value", found "result".',
+    )
+    expect(complaint(EVENTS.replaceAll('"f"', '"Key": 1, "f"'))).toMatch(/^No event has a "key"/)
+  })
+
+  test.each([
+    [EVENTS, []],
+    [EVENTS.replace('"time": 20', '"time": 11'), [/^"time" goes back at line 5/]],
+    [EVENTS.replace(/"time": (\d+)/g, '"ts": "10:$1"').replace('10:30', '09:30'), [/^"ts" goes back at line 6/]],
+    [EVENTS.replace('"value": 1, "time": 30', '"seen": 1'), [/^No completed read has a "value"/]],
+    [EVENTS.replace('"value": 9', '"new": 9'), [/^The write at line 9 has no "value"/]],
+    [EVENTS.replaceAll('"ok"', '"info"'), [/^No operation has an "ok" event/]],
+  ])('what may mislead is a warning: %#', (text, warnings) => {
+    expect(readHistory(text)).toMatchObject({
+      value: { warnings: warnings.map((each) => expect.stringMatching(each) as unknown) },
+    })
+  })
+
   test('an empty file is an empty history', () => {
     for (const empty of ['', '\n\n', '[]', ' [ ] ', '; nothing happened\n']) expect(read(empty).operations).toEqual([])
   })
@@ -108,7 +141,7 @@ describe('NDJSON', () => {
   test.each([
     [
       '{"process":0,"type":"invoke","f":"read"}\nnot json',
-      /^Line 2: expected an event as a JSON object on one line, found "not json"/,
+      /^Line 2: expected an event as a JSON object, found "not json"/,
     ],
     ['{"process":0,"type":"invoke","f":"read"}\n[1]', /^Line 2: expected an event as a JSON object, found \[1\]/],
     ['{"type":"invoke","f":"read"}', /^Line 1: expected "process" to be a whole number or a name, found null/],

@@ -1,5 +1,5 @@
 /**
- * Reads a history file: events in the order of real time, as NDJSON or as Jepsen's EDN, told apart by how the text
+ * Reads a history file: events in the order of real time, as JSON or as Jepsen's EDN, told apart by how the text
  * begins. Operations of the nemesis are left out. Where every value is a pair [key value], as Jepsen's independent
  * tests write them, and at least one is [key nil] or a cas of [key [from to]], the pairs are taken apart.
  */
@@ -8,7 +8,8 @@ import { pairEvents, type EventType, type History, type HistoryEvent } from '../
 import { isList, shown, VALUE_DEPTH_MAX, type Value } from '../values'
 import { EdnMap, EdnTagged, readEdn, type Edn } from './edn'
 import { asValue, isTooDeep } from './edn-values'
-import { parseJson } from './json-lines'
+import { parseJson, splitJson } from './json-lines'
+import { checkPlausibility, type SourceEvent } from './plausibility'
 
 const TYPES: readonly string[] = ['invoke', 'ok', 'fail', 'info']
 
@@ -39,34 +40,15 @@ export function formatOf(text: string): HistoryFormat {
 
 function jsonRaws(text: string): Read<Raw[]> {
   const raws: Raw[] = []
-  const add = (value: Value, line: number): Read<undefined> => {
+  for (const { source, line } of splitJson(text)) {
+    if (source === '') return wrong(line, '] to end the list of events')
+    const value = parseJson(source)
+    if (value === undefined) return wrong(line, 'an event as a JSON object', source.slice(0, 40).trim())
     if (isTooDeep(value)) return wrong(line, `values nested at most ${String(VALUE_DEPTH_MAX)} deep`)
     if (value === null || typeof value !== 'object' || isList(value))
       return wrong(line, 'an event as a JSON object', value)
     const event = value as Readonly<Record<string, Value>>
     raws.push({ line, field: (name) => (Object.hasOwn(event, name) ? event[name] : undefined) })
-    return ok()
-  }
-  const whole = text.trimStart().startsWith('[') ? parseJson(text) : undefined
-  if (whole !== undefined && isList(whole)) {
-    for (const [i, each] of whole.entries()) {
-      const added = add(each, i + 1)
-      if (!added.ok)
-        return fail(
-          'bad-history',
-          `Element ${String(i + 1)} of the list: ${added.error.message.replace(/^Line \d+: /, '')}`,
-        )
-    }
-    return ok(raws)
-  }
-  let line = 0
-  for (const each of text.split('\n')) {
-    line++
-    if (each.trim() === '') continue
-    const value = parseJson(each)
-    if (value === undefined) return wrong(line, 'an event as a JSON object on one line', each.trim().slice(0, 40))
-    const added = add(value, line)
-    if (!added.ok) return added
   }
   return ok(raws)
 }
@@ -149,20 +131,30 @@ function withKeys(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   return events.map((event) => (isPair(event.value) ? { ...event, key: event.value[0], value: event.value[1] } : event))
 }
 
+export interface ParsedHistory extends History {
+  /** Whether any event has the field `value`, even as null. */
+  readonly hasValues: boolean
+  readonly warnings: readonly string[]
+}
+
 /** A history, or the line at fault and what was expected there. An empty text is an empty history. */
-export function readHistory(text: string, format: HistoryFormat = formatOf(text)): Result<History, 'bad-history'> {
+export function readHistory(text: string, format: HistoryFormat = formatOf(text)): Read<ParsedHistory> {
   const bom = text.startsWith('\uFEFF') ? text.slice(1) : text
   const raws = format === 'edn' ? ednRaws(bom) : jsonRaws(bom)
   if (!raws.ok) return fail('bad-history', raws.error.message, HINT)
-  const events: HistoryEvent[] = []
+  const sources: SourceEvent[] = []
   for (const raw of raws.value) {
     const event = eventOf(raw)
     if (!event.ok) return fail('bad-history', event.error.message, HINT)
-    if (event.value !== null) events.push(event.value)
+    if (event.value !== null) sources.push({ event: event.value, field: raw.field })
   }
+  const warnings = checkPlausibility(sources)
+  if (!warnings.ok) return warnings
+  const events = sources.map(({ event }) => event)
   const keyed = withKeys(events)
   const paired = pairEvents(keyed)
-  if (!('expected' in paired)) return ok(paired)
+  if (!('expected' in paired))
+    return ok({ ...paired, hasValues: events.some(({ value }) => value !== undefined), warnings: warnings.value })
   return fail(
     'bad-history',
     complaint(keyed[paired.at]?.line ?? 0, paired.expected),

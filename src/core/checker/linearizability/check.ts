@@ -7,6 +7,7 @@ import { MODELS, type Model, type ModelName } from '../models'
 import { canonical, type Value } from '../values'
 import { decide, type Method } from './decide'
 import { explainFailure, type LinearizabilityFailure } from './smallest'
+import { sentenceOf } from './words'
 
 export type LinearizabilityVerdict = 'linearizable' | 'not-linearizable' | 'inconclusive'
 
@@ -45,6 +46,8 @@ export interface Progress {
   readonly partitionsDone: number
   readonly partitions: number
   readonly phase: 'searching' | 'explaining'
+  /** The verdict without its explanation. Given once, before the explanation begins. */
+  readonly verdict?: LinearizabilityReport
 }
 
 export function partitionByKey(history: History): { key: Value; operations: Operation[] }[] {
@@ -74,6 +77,20 @@ export function* linearizabilityCheck(
   let failure: LinearizabilityFailure | null = null
   let partitionsDone = 0
   let stopped = false
+  const count = (outcome: Operation['outcome']): number =>
+    history.operations.reduce((sum, each) => sum + Number(each.outcome === outcome), 0)
+  const report = (): LinearizabilityReport => ({
+    verdict: failure !== null ? 'not-linearizable' : undecided.length > 0 ? 'inconclusive' : 'linearizable',
+    model: modelName,
+    operations: history.operations.length,
+    unknown: count('unknown'),
+    failed: count('fail'),
+    partitions: parts.length,
+    undecided: failure === null ? undecided : [],
+    steps,
+    methods,
+    failure,
+  })
   for (const { key, operations } of parts) {
     if (stopped) {
       undecided.push(key)
@@ -93,6 +110,9 @@ export function* linearizabilityCheck(
       methods[turn.value.method]++
       if (turn.value.kind !== 'not-linearizable') continue
       const { culprit } = turn.value
+      const sentence = sentenceOf(model.name, key, null, [])
+      failure = { key, prefix: null, culprit: null, smallest: [], isMinimal: false, possible: [], sentence }
+      yield { steps, partitionsDone, partitions: parts.length, phase: 'explaining', verdict: report() }
       let explained = 0
       const explaining = explainFailure(
         model,
@@ -110,20 +130,7 @@ export function* linearizabilityCheck(
       break
     }
   }
-  const count = (outcome: Operation['outcome']): number =>
-    history.operations.reduce((sum, each) => sum + Number(each.outcome === outcome), 0)
-  return {
-    verdict: failure !== null ? 'not-linearizable' : undecided.length > 0 ? 'inconclusive' : 'linearizable',
-    model: modelName,
-    operations: history.operations.length,
-    unknown: count('unknown'),
-    failed: count('fail'),
-    partitions: parts.length,
-    undecided: failure === null ? undecided : [],
-    steps,
-    methods,
-    failure,
-  }
+  return report()
 }
 
 /** Judges a history at one go. An exhausted budget gives `inconclusive`, never `linearizable`. */

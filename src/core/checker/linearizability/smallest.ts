@@ -159,7 +159,7 @@ class Shrinking {
     for (let members = this.members; members.length > 1 && !this.#trials.isOver();) {
       const length = Math.ceil(members.length / chunks)
       let smaller = false
-      for (let from = 0; from < members.length && !smaller; from += length) {
+      for (let from = 0; from < members.length && !smaller && !this.#trials.isOver(); from += length) {
         const kept = this.kept.slice()
         for (const i of members.slice(from, from + length)) kept[i] = 0
         smaller = yield* this.try(kept)

@@ -1,36 +1,14 @@
 /** `quorate check FILE --model NAME` */
-import { readFile } from 'node:fs/promises'
-import { addAbortSignal } from 'node:stream'
-import { text as readAll } from 'node:stream/consumers'
 import { Command, Option } from 'commander'
-import { fail, ok, type Result } from '../../../core/base'
-import {
-  bankExpects,
-  checkBank,
-  checkConsistency,
-  checkSiblings,
-  CONSISTENCY_CHECKS,
-  hasSiblings,
-  ISOLATIONS,
-  MODELS,
-  parseTransactions,
-  readHistory,
-  shown,
-  SIBLING_CHECKS,
-  type ConsistencyReport,
-  type History,
-  type HistoryFormat,
-  type ModelName,
-  type Operation,
-} from '../../../core/checker'
-import { EXIT, type ExitCode } from '../exit-codes'
+import { CONSISTENCY_CHECKS, ISOLATIONS, MODELS, shown, type HistoryFormat } from '../../../core/checker'
+import { nameOf, readBytes } from '../../text-file'
 import { jsonOption } from '../flags'
-import { printed, type Outcome, type Finish } from '../outcome'
-import { runLinearizabilityCheck, runSequentialCheck, runTransactionCheck, type CheckLimits } from './run-check'
-import { guaranteeReport, reportJson, reportText, type PrintOptions } from './report'
+import type { Outcome, Finish } from '../outcome'
+import { inputError, type CheckJob } from './check-job'
+import { superviseCheck, type CheckContext } from './supervisor'
 
 interface Options {
-  readonly model: ModelName | 'list-append' | 'bank'
+  readonly model: CheckJob['model']
   readonly consistency?: string
   readonly total?: string
   readonly json?: boolean
@@ -41,13 +19,8 @@ interface Options {
 
 const BUDGET_SECONDS_MAX = 7 * 24 * 3_600
 const COLUMNS_DEFAULT = 120
-const VERDICT_CODES: Readonly<Record<'linearizable' | 'not-linearizable' | ConsistencyReport['verdict'], ExitCode>> = {
-  linearizable: EXIT.ok,
-  'not-linearizable': EXIT.notLinearizable,
-  ok: EXIT.ok,
-  violated: EXIT.notLinearizable,
-  inconclusive: EXIT.inconclusive,
-}
+/** A string holds at most 512 MiB. */
+const HISTORY_BYTES_MAX = 500 * 1024 * 1024
 const KEY_GUARANTEES = ['linearizable', ...CONSISTENCY_CHECKS]
 /** The values of `--consistency` for each model, the default first. Other models are checked for linearizability. */
 const GUARANTEES: Readonly<Partial<Record<Options['model'], readonly string[]>>> = {
@@ -57,83 +30,7 @@ const GUARANTEES: Readonly<Partial<Record<Options['model'], readonly string[]>>>
   bank: ['constant-sum'],
 }
 
-/** Exit codes 1 and 2 are verdicts here, so any error that prevents the check has its own code. */
-const inputError = (message: string, hint?: string): Outcome => ({
-  exitCode: EXIT.unreadable,
-  stderr: `✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`,
-})
-
-async function readText(file: string, interrupted: AbortSignal): Promise<Result<string, 'bad-history'>> {
-  try {
-    return ok(
-      file === '-'
-        ? await readAll(addAbortSignal(interrupted, process.stdin))
-        : await readFile(file, { encoding: 'utf8', signal: interrupted }),
-    )
-  } catch (error) {
-    return fail(
-      'bad-history',
-      `${file === '-' ? 'Standard input' : file} cannot be read: ${error instanceof Error ? error.message : String(error)}.`,
-      'Give a file with a history, or - for standard input.',
-    )
-  }
-}
-
-const unexpectedOperation = ({ line, f, input }: Operation, expected: string): Outcome =>
-  inputError(
-    `Line ${String(line)}: expected ${expected}, found ${f}${input === null ? '' : ` ${shown(input)}`}.`,
-    'Is it a history of another model? See --model.',
-  )
-
-async function checkHistory(
-  history: History,
-  { model, consistency = 'linearizable', total }: Options,
-  limits: CheckLimits,
-  printOptions: PrintOptions,
-): Promise<Outcome> {
-  const fromMs = limits.nowMs()
-  const among = <Name extends string>(names: readonly Name[]): Name | undefined =>
-    names.find((each) => each === consistency)
-  const guaranteeOutcome = (report: ConsistencyReport): Outcome =>
-    printed(
-      guaranteeReport(report, model, history, limits.nowMs() - fromMs, printOptions),
-      VERDICT_CODES[report.verdict],
-    )
-  const print = (checkRun: Parameters<typeof reportJson>[0]): Outcome =>
-    printed(
-      printOptions.json ? reportJson(checkRun) : reportText(checkRun, printOptions),
-      VERDICT_CODES[checkRun.report.verdict],
-    )
-  if (model === 'list-append') {
-    const transactions = parseTransactions(history)
-    return 'expected' in transactions
-      ? unexpectedOperation(transactions.operation, transactions.expected)
-      : print(await runTransactionCheck(transactions, limits, among(ISOLATIONS)))
-  }
-  if (model === 'kv' && hasSiblings(history)) {
-    const guarantee = among(SIBLING_CHECKS)
-    return guarantee
-      ? guaranteeOutcome(checkSiblings(history, guarantee))
-      : inputError(
-          `A history with siblings cannot be checked for ${consistency}.`,
-          `Choose one of: ${SIBLING_CHECKS.join(', ')}.`,
-        )
-  }
-  for (const operation of history.operations) {
-    const expected = model === 'bank' ? bankExpects(operation) : MODELS[model].expects(operation)
-    if (expected !== null) return unexpectedOperation(operation, expected)
-  }
-  if (model === 'bank') return guaranteeOutcome(checkBank(history, total === undefined ? undefined : BigInt(total)))
-  const weaker = among(CONSISTENCY_CHECKS)
-  if (weaker === undefined) return print(await runLinearizabilityCheck(history, model, limits))
-  return guaranteeOutcome(
-    weaker === 'sequential'
-      ? await runSequentialCheck(history, model, limits)
-      : checkConsistency(history, model, weaker),
-  )
-}
-
-async function check(file: string, options: Options, writeError: (text: string) => void): Promise<Outcome> {
+async function check(file: string, options: Options, context: CheckContext): Promise<Outcome> {
   const { model, consistency, total, json, draw, budgetSeconds, format } = options
   const guarantees = GUARANTEES[model] ?? ['linearizable']
   if (consistency !== undefined && !guarantees.includes(consistency))
@@ -153,31 +50,38 @@ async function check(file: string, options: Options, writeError: (text: string) 
   const stop = (): void => {
     controller.abort()
   }
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, stop)
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, stop)
   try {
-    const text = await readText(file, controller.signal)
-    if (!text.ok) return inputError(text.error.message, text.error.hint)
-    const history = format === undefined ? readHistory(text.value) : readHistory(text.value, format)
-    if (!history.ok) return inputError(history.error.message, history.error.hint)
-    const limits: CheckLimits = {
+    const reading = { bytesMax: HISTORY_BYTES_MAX, standardInput: () => process.stdin, signal: controller.signal }
+    const bytes = await readBytes(file, reading)
+    if (!bytes.ok)
+      return inputError(
+        bytes.error.message,
+        bytes.error.code === 'too-large'
+          ? 'Split the history by key, and check each part.'
+          : 'Give a file with a history, or - for standard input.',
+      )
+    const job: CheckJob = {
+      name: nameOf(file, reading),
+      model,
+      consistency,
+      total,
+      format,
       budgetMs: seconds * 1_000,
-      interrupted: controller.signal,
-      progress: (each) => {
-        writeError(`… ${each}\n`)
-      },
-      nowMs: () => performance.now(),
+      json: json === true,
+      draw: draw === true,
+      columns: process.stdout.isTTY ? process.stdout.columns : COLUMNS_DEFAULT,
     }
-    const columns = process.stdout.isTTY ? process.stdout.columns : COLUMNS_DEFAULT
-    return await checkHistory(history.value, options, limits, { json: json === true, draw: draw === true, columns })
+    return await superviseCheck(bytes.value, job, context, controller.signal)
   } finally {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.removeListener(signal, stop)
   }
 }
 
-export function checkCommand(writeError: (text: string) => void, finish: Finish): Command {
+export function checkCommand(context: CheckContext, finish: Finish): Command {
   return new Command('check')
     .description('check a recorded history for linearizability or another consistency model')
-    .argument('<file>', "the history, one JSON event a line or Jepsen's EDN; - for standard input")
+    .argument('<file>', "the history, JSON events or Jepsen's EDN; - for standard input")
     .addOption(
       new Option('--model <name>', 'the data model')
         .choices([...Object.keys(MODELS), 'list-append', 'bank'])
@@ -189,11 +93,15 @@ export function checkCommand(writeError: (text: string) => void, finish: Finish)
     )
     .option('--total <amount>', 'bank: the sum of all accounts; by default what most reads show')
     .addOption(jsonOption())
-    .option('--budget-seconds <seconds>', 'how long the search may take before the verdict is inconclusive', '60')
+    .option(
+      '--budget-seconds <seconds>',
+      'the time limit of the whole check; without a verdict by then, it is inconclusive',
+      '60',
+    )
     .option('--draw', 'draw the smallest failing part as a timeline')
     .addOption(new Option('--format <name>', 'the file format (default: detected)').choices(['ndjson', 'edn']))
     .action(async (file: string, options: Options) => {
-      finish(await check(file, options, writeError))
+      finish(await check(file, options, context))
     })
     .addHelpText(
       'after',

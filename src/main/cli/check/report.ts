@@ -21,9 +21,10 @@ export interface PrintOptions {
 
 type Report = LinearizabilityReport | TransactionReport
 
-const REASONS: Readonly<Record<Exclude<StopReason, null>, string>> = {
+export const REASONS: Readonly<Record<Exclude<StopReason, null> | 'memory', string>> = {
   interrupted: 'it was interrupted',
   budget: 'the time ran out (--budget-seconds)',
+  memory: 'the memory ran out',
 }
 
 function reasonOf({ report, stopped }: CheckRun<Report>): string | null {
@@ -128,7 +129,7 @@ const VERDICT_SYMBOLS = {
   inconclusive: '?',
 } as const
 
-function headline({ report, milliseconds }: CheckRun<Report>): string {
+export function headline({ report, milliseconds }: CheckRun<Report>): string {
   const { verdict, model, operations, unknown, failed } = report
   const guarantee = report.model === 'list-append' ? ISOLATION_LABELS[report.isolation] : 'linearizable'
   const labels = { linearizable: guarantee, 'not-linearizable': `not ${guarantee}`, inconclusive: 'inconclusive' }
@@ -148,6 +149,7 @@ function failureLines({ failure }: LinearizabilityReport, printOptions: PrintOpt
   const until =
     culprit === null ? '' : ` It ends where process ${String(culprit.process)} receives the outcome of ${culprit.f}.`
   const lines = ['', sentence]
+  if (smallest.length === 0) return lines
   if (prefix !== null)
     lines.push(
       `The longest linearizable prefix of this key has ${pluralize(prefix.events, 'event')}, with ${pluralize(prefix.operations, 'completed operation')}.${until}`,
@@ -211,6 +213,33 @@ export function reportText(checkRun: CheckRun<Report>, printOptions: PrintOption
 function keys(all: readonly Value[]): string {
   const names = all.slice(0, 5).map((each) => toPublicJson(each))
   return `${names.join(', ')}${all.length > names.length ? ` and ${pluralize(all.length - names.length, 'more key')}` : ''}`
+}
+
+/** Formats a check that was ended before its verdict. `operations` is null if the history was not parsed yet. */
+export function abandonedReport(
+  { model, json }: { readonly model: string; readonly json: boolean },
+  operations: number | null,
+  milliseconds: number,
+  reason: string,
+): string {
+  const seconds = Math.round(milliseconds) / 1_000
+  if (json)
+    return toPublicJson(
+      {
+        version: 1,
+        verdict: 'inconclusive',
+        model,
+        operations,
+        unknown: null,
+        failed: null,
+        seconds,
+        reason,
+        failure: null,
+      },
+      2,
+    )
+  const size = operations === null ? 'while parsing the history' : pluralize(operations, 'operation')
+  return `? inconclusive: ${model}, ${size}, ${seconds.toFixed(2)} s\n  No verdict: ${reason}.`
 }
 
 /** Formats the verdict on a guarantee other than single-object linearizability or an isolation level. */

@@ -13,12 +13,14 @@ import {
   type ModelName,
   type Transaction,
   type TransactionReport,
+  type WeakerName,
 } from '../../../core/checker'
 
 export interface CheckLimits {
-  readonly budgetMs: number
+  /** The end of the budget, on the clock of `nowMs`. */
+  readonly deadlineMs: number
   readonly interrupted: AbortSignal
-  /** Called every few seconds during a long check. */
+  /** Receives the state of a long check. */
   readonly progress: (text: string) => void
   readonly nowMs: () => number
 }
@@ -29,6 +31,7 @@ export interface CheckRun<Report> {
   readonly report: Report
   /** Why the search stopped early; null if it completed. */
   readonly stopped: StopReason
+  /** The time until the verdict. */
   readonly milliseconds: number
   /** The results for weaker guarantees, if the history is not linearizable. */
   readonly weaker: readonly ConsistencyReport[]
@@ -36,8 +39,8 @@ export interface CheckRun<Report> {
 
 /** The interval at which the check yields, so that signals are handled. */
 const SLICE_MS = 25
-const PROGRESS_EVERY_MS = 3_000
-/** The extra time for an explanation after the verdict. It is also capped by the budget. */
+const PROGRESS_EVERY_MS = 500
+/** The time for the smallest failing part after the verdict, as far as the budget allows. */
 const EXPLAIN_MS_MAX = 20_000
 
 const formatCount = (value: number): string => Math.round(value).toLocaleString('en')
@@ -53,7 +56,7 @@ class CheckTimer {
   constructor(limits: CheckLimits) {
     this.#limits = limits
     this.fromMs = limits.nowMs()
-    this.#deadlineMs = this.fromMs + limits.budgetMs
+    this.#deadlineMs = limits.deadlineMs
     this.#sliceFromMs = this.fromMs
     this.#progressMs = this.fromMs + PROGRESS_EVERY_MS
   }
@@ -71,16 +74,16 @@ class CheckTimer {
     return this.stopped !== null
   }
 
-  /** Resets the deadline for the explanation, once the verdict is certain. */
+  /** Shortens the deadline for the explanation, once the verdict is certain. */
   startExplanation(): void {
-    this.#deadlineMs = this.#limits.nowMs() + Math.min(EXPLAIN_MS_MAX, this.#limits.budgetMs)
+    this.#deadlineMs = Math.min(this.#deadlineMs, this.#limits.nowMs() + EXPLAIN_MS_MAX)
   }
 
   /** Reports progress and yields to the event loop, each when it is due. */
   async yieldIfDue(progress: () => string): Promise<void> {
     const now = this.#limits.nowMs()
     if (now > this.#progressMs) {
-      this.#limits.progress(`${progress()}, ${(this.elapsedMs / 1_000).toFixed(0)} s`)
+      this.#limits.progress(progress())
       this.#progressMs = now + PROGRESS_EVERY_MS
     }
     if (now - this.#sliceFromMs < SLICE_MS) return
@@ -89,51 +92,68 @@ class CheckTimer {
   }
 }
 
+/** For a violation, `onVerdict` is called as soon as it is certain, and again whenever the explanation has grown. */
 export async function runLinearizabilityCheck(
   history: History,
   model: ModelName,
   limits: CheckLimits,
+  onVerdict: (partial: CheckRun<LinearizabilityReport>) => void,
 ): Promise<CheckRun<LinearizabilityReport>> {
   const timer = new CheckTimer(limits)
   const checking = linearizabilityCheck(history, model, { budget: Infinity, isCancelled: () => timer.isOver() })
-  let isExplaining = false
+  let verdictMs: number | null = null
+  const runOf = (
+    report: LinearizabilityReport,
+    weaker: readonly ConsistencyReport[],
+  ): CheckRun<LinearizabilityReport> => ({
+    report,
+    stopped: timer.stopped,
+    milliseconds: (verdictMs ??= timer.elapsedMs),
+    weaker,
+  })
   let iteration = checking.next()
   for (; iteration.done !== true; iteration = checking.next()) {
-    const { steps, partitionsDone, partitions, phase } = iteration.value
-    if (phase === 'explaining' && !isExplaining) {
-      isExplaining = true
+    const { steps, partitionsDone, partitions, phase, verdict } = iteration.value
+    if (verdict) {
+      onVerdict(runOf(verdict, pendingWeakerChecks(history, model)))
+      limits.progress(EXPLAINING)
       timer.startExplanation()
     }
     await timer.yieldIfDue(() =>
-      isExplaining
-        ? 'not linearizable; looking for the smallest failing part'
+      phase === 'explaining'
+        ? EXPLAINING
         : `${formatCount(partitionsDone)} of ${formatCount(partitions)} keys decided, ${formatCount(steps)} steps`,
     )
   }
   const { value: report } = iteration
-  return {
-    report,
-    stopped: timer.stopped,
-    milliseconds: timer.elapsedMs,
-    weaker: report.verdict === 'not-linearizable' ? weakerThanLinearizable(history, model) : [],
+  const weaker = report.verdict === 'not-linearizable' ? pendingWeakerChecks(history, model) : []
+  const weakerTimer = new CheckTimer(limits)
+  for (const [at, { check }] of weaker.entries()) {
+    onVerdict(runOf(report, weaker))
+    limits.progress(`not linearizable; checking ${check}`)
+    await nextTurn()
+    if (weakerTimer.isOver()) break
+    weaker[at] = checkConsistency(history, model, check as WeakerName, SEQUENTIAL_STEPS)
   }
+  return runOf(report, weaker)
 }
 
+const EXPLAINING = 'not linearizable; looking for the smallest failing part'
 /** Longer histories are not searched for a sequential order. */
 const SEQUENTIAL_OPERATIONS_MAX = 2_000
 const SEQUENTIAL_STEPS = 500_000
 
 /**
- * Checks the weaker guarantees of a register or kv history that is not linearizable. Empty for other models. Scripts
- * depend on this exact list.
+ * The weaker guarantees to check in a register or kv history that is not linearizable, each still inconclusive. Empty
+ * for other models. Scripts depend on this exact list.
  */
-export function weakerThanLinearizable(history: History, model: ModelName): readonly ConsistencyReport[] {
+function pendingWeakerChecks(history: History, model: ModelName): ConsistencyReport[] {
   if (model !== 'register' && model !== 'kv') return []
   return CONSISTENCY_CHECKS.filter(
     (check) =>
       check !== 'causal-convergence' &&
       (check !== 'sequential' || history.operations.length <= SEQUENTIAL_OPERATIONS_MAX),
-  ).map((check) => checkConsistency(history, model, check, SEQUENTIAL_STEPS))
+  ).map((check) => ({ check, verdict: 'inconclusive', sentence: 'The check stopped before this.', evidence: [] }))
 }
 
 export async function runTransactionCheck(
