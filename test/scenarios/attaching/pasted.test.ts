@@ -61,6 +61,26 @@ test.each([
     'scope: orders\ndcs_api: etcd3://10.0.0.9\nctl:\n  cacert: /ca.pem\n',
     { engine: 'patroni', name: 'orders', store: '10.0.0.9:2379', security: 'full', ca: '/ca.pem' },
   ],
+  ['http://a:1, http://b:2', { endpoints: ['a:1', 'b:2'] }],
+  ['- http://a:1/\n- http://b:2/\n', { endpoints: ['a:1', 'b:2'] }],
+  ['http://a:1/;http://b:2/', { endpoints: ['a:1', 'b:2'] }],
+  ['["http://a:1", "http://[::1]:2"]', { endpoints: ['a:1', '[::1]:2'] }],
+  ['At 10:30 see <etcd://a:2379>, b:2379', { engine: 'etcd', endpoints: ['a:2379', 'b:2379'] }],
+  ['A=redis://a\nB=postgres://b/shop', { engine: 'redis', endpoints: ['a:6379'], ignored: ['postgres://b'] }],
+  [
+    'postgres://a/shop postgres://b/shop postgres://c/other',
+    { engine: 'postgres', endpoints: ['a:5432', 'b:5432'], options: { database: 'shop' }, ignored: ['postgres://c'] },
+  ],
+  ['etcdctl --endpoints a:1, b:2 --endpoints=c:3 get x', { engine: 'etcd', endpoints: ['a:1', 'b:2', 'c:3'] }],
+  ['ETCDCTL_ENDPOINTS=http://a:1, http://b:2', { engine: 'etcd', endpoints: ['a:1', 'b:2'] }],
+  ['psql –h db4 −p 5433\n–U\u00a0“ann b”', { engine: 'postgres', endpoints: ['db4:5433'], user: 'ann b' }],
+  ['etcdctl –endpoints=‘a:1’ —user ann', { engine: 'etcd', endpoints: ['a:1'], user: 'ann' }],
+  ['mysql –protocol=tcp –hdb4', { engine: 'mariadb', endpoints: ['db4:3306'] }],
+  ['psql.exe -h ^\r\n db4 -p `\n 1', { engine: 'postgres', endpoints: ['db4:1'] }],
+  ['psql -h a\npsql -h a -c x\npsql -h b', { engine: 'postgres', endpoints: ['a:5432'], ignored: ['line 3'] }],
+  ['redis-cli --cluster check a:7000', { engine: 'redis', endpoints: ['127.0.0.1:6379'], ignored: ['a:7000'] }],
+  ['scope: “orders”\nconsul:\n  host: a', { engine: 'patroni', name: 'orders', ignored: ['consul'] }],
+  ['2001:470:1:2::5', {}],
   ['what is this', {}],
   ['', {}],
 ])('%j', (text, draft) => {
@@ -115,11 +135,62 @@ test.each([
     'restapi:\n  listen: 0.0.0.0:8009\n  auth: *\netcd3: {hosts: [a, b], password: *',
     { endpoints: ['127.0.0.1:8009'], store: 'a:2379, b:2379' },
   ],
+  [
+    'db4:5433:shop:ann:word\n',
+    'db4:5433:shop:ann:*\n',
+    { engine: 'postgres', endpoints: ['db4:5433'], user: 'ann', password: 'word', options: { database: 'shop' } },
+  ],
+  [
+    String.raw`\:\:1:5433:shop:a\:n:w\:o\\r d`,
+    String.raw`\:\:1:5433:shop:a\:n:*`,
+    { endpoints: ['[::1]:5433'], user: 'a:n', password: String.raw`w:o\r d` },
+  ],
+  [
+    '#old:1:d:u:gone\r\na:1:d:u:word\r\nb:2:d:u:word\r\nc:3:d:v:other',
+    '#old:1:d:u:*\r\na:1:d:u:*\r\nb:2:d:u:*\r\nc:3:d:v:*',
+    { endpoints: ['a:1', 'b:2'], password: 'word', ignored: ['line 4'] },
+  ],
+  ['echo "a:1:d:u:word" >> ~/.pgpass', 'echo "a:1:d:u:*" >> ~/.pgpass', { password: 'word' }],
+  ['redis://:one@a, redis://:two@b', 'redis://:*@a, redis://:*@b', { password: 'one', ignored: ['redis://b'] }],
+  ['redis-cli –a –it’s –h a', 'redis-cli –a * –h a', { password: '–it’s', endpoints: ['a:6379'] }],
+  ['mysql –password=“two words”', 'mysql –password=“*”', { password: 'two words' }],
+  ['redis-cli -a one\nredis-cli -a two', 'redis-cli -a *\nredis-cli -a *', { password: 'one' }],
   ['some-tool --password=word\npassword: two words', 'some-tool --password=*\npassword: *', {}],
 ])('the password of %j is masked', (text, masked, draft) => {
   const reading = read(text)
   expect(reading).toMatchObject({ draft, masked: masked.replaceAll('*', MASK) })
   expect(unmaskSecrets(reading.masked, reading.secrets)).toBe(text)
+})
+
+test('a wildcard of a .pgpass line fills no field', () => {
+  expect(read('db4:*:*:ann:word').draft).toEqual({
+    engine: 'postgres',
+    endpoints: ['db4:5432'],
+    user: 'ann',
+    password: 'word',
+  })
+  expect(read('*:*:*:*:word').draft).toEqual({ engine: 'postgres', password: 'word' })
+})
+
+test('what a web page adds to a text is undone', () => {
+  expect(read('\uFEFFrestapi:\n\u00a0\u00a0listen:\u00a0a\u200b:1').draft).toEqual({
+    engine: 'patroni',
+    endpoints: ['a:1'],
+  })
+})
+
+test.each([
+  [
+    'scope: a\nrestapi:\n\tlisten: a:1\n  auth: me:word\n  password: word',
+    'YAML allows no tabs for indentation, line 3.',
+  ],
+  ['scope: a\nrestapi:\n    listen: a:1\n  password: word', 'not valid YAML, line 4'],
+  ['scope: a\npassword: word\n---\nscope: b', 'not valid YAML, line 3: multiple docs'],
+])('damaged YAML is refused, and its secrets are masked: %#', (text, cause) => {
+  const { draft, failure, masked } = read(text)
+  expect(draft).toEqual({})
+  expect(failure?.message).toContain(cause)
+  expect(masked).not.toMatch(/\bword/)
 })
 
 test('a password that is typed letter by letter stays whole, and a damaged mask stands for nothing', () => {
@@ -130,6 +201,19 @@ test('a password that is typed letter by letter stays whole, and a damaged mask 
   expect(unmaskSecrets(`PGPASSWORD=${MASK.slice(1)}`, reading.secrets)).toBe('PGPASSWORD=')
 })
 
-test.each(['A=$A$A$A$A ', '://a:', "a='", '[', '$(', 'a: &a [*a, ', 'a=b '])('a text full of %j is read', (piece) => {
+test.each([
+  'A=$A$A$A$A ',
+  '://a:',
+  "a='",
+  '[',
+  '$(',
+  'a: &a [*a, ',
+  'a=b ',
+  'http://a,',
+  '“',
+  'a:1:',
+  'psql -h a, ',
+  'a=‘b’ ',
+])('a text full of %j is read', (piece) => {
   expect(read(`A=aaaa ${piece.repeat(PASTED_CHARACTERS_MAX / piece.length)}`).failure).toBeNull()
 })

@@ -4,12 +4,13 @@
  */
 import { homedir } from 'node:os'
 import { MASK, type TargetDraft } from '../../../../contract/attaching'
-import { ok, type Failure, type Result } from '../../../../core/base'
+import { fail, ok, type Failure, type Result } from '../../../../core/base'
 import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
 import type { EngineDiscovery } from './discovery'
 import type { Engine } from '../engine'
 import { joinHostPort } from '../polling/membership'
 import {
+  joinSources,
   parseAssignment,
   parseShellCommands,
   matchGroups,
@@ -48,9 +49,18 @@ const HOSTS = /^(?:\S*:\S*@)?(?:[\w.-]+|\[[\w:.%]+\])(?::\d+)?$/
  */
 const SECRET_PATTERNS = [
   /(?:^|:\/\/)[^\s:@/]*:(?!\/\/|\d+[/?][^@\s]*=)(\S+)@/,
-  /(?:pass(?:w(?:or)?d)?|pwd|secret|token)=(?:'([^'\n]+)'|"([^"\n]+)"|([^\s&'";]+))/i,
+  /(?:pass(?:w(?:or)?d)?|pwd|secret|token)=(?:'([^'\n]+)'|"([^"\n]+)"|[“‘]([^“”‘’\n]+)[”’]|([^\s&'";]+))/i,
   /(?:pass(?:w(?:or)?d)?|secret|token)["']?:[ \t]+(\S.*)/i,
 ]
+
+/** Characters that web pages add without showing them. */
+const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g
+/** Indentation, and the space after a key, which web pages make of no-break spaces. */
+const LAYOUT_SPACES = /(?<=^|:)\p{Zs}+/gmu
+/** An address with a scheme, without the brackets and punctuation of a list or a sentence around it. */
+const ADDRESS_WORD = /^[[(<]?(?:jdbc:)?([a-z][\w+.-]*:\/\/(?:.*\[[\w:.%]+\]$|.*?))[\])>,;.，、]*$/is
+/** What separates two addresses that both have a scheme. */
+const BEFORE_SCHEME = /[,;，、][\s,]*(?=[a-z][\w+.-]*:\/\/)/gi
 
 function parserForScheme(text: string, parsers: readonly EngineParser[]): EngineParser | undefined {
   const { engine, scheme = '' } =
@@ -76,7 +86,7 @@ function extractSettings(
   const strategies = [
     ({ readFile }: EngineParser) => readFile?.(text),
     ({ tool }: EngineParser) => {
-      const called = tool && settingsFromInvocation(tool, commands)
+      const called = tool && settingsFromInvocation(tool, commands, text)
       return (
         tool &&
         called && [['host', syntheticText(LOOPBACK)] as const, ...settingsFromVariables(tool, commands), ...called]
@@ -93,21 +103,23 @@ function extractSettings(
       if (settings) return { parser, settings }
     }
   }
-  const addresses = commands
-    .flat()
-    .map((word) => parseAssignment(word)?.[1] ?? word)
-    .filter((word) => parseAddress(word.text, []) !== null)
-  if (addresses[0] !== undefined) return at(addresses[0])
-  const hosts = text.split(/[\s,;]+/).filter(Boolean)
+  const words = commands.flat().map((word) => parseAssignment(word)?.[1] ?? word)
+  const addresses = words.flatMap((word) => matchGroups(word, ADDRESS_WORD).flat())
+  // Hosts without a scheme belong to the first address.
+  const bare = words.flatMap((word) => matchGroups(word, /^((?:[a-z\d][\w.-]*:\d{2,5}(?:,|;?$))+)$/i).flat())
+  if (addresses.length > 0) {
+    const { parser, settings } = at(joinSources(addresses))
+    return { parser, settings: [...settings, ...bare.filter(isNoTime).map((each) => ['member', each] as const)] }
+  }
+  const hosts = text.split(/[\s,;，、]+/).filter(Boolean)
   const areHosts = hosts.every((each) => HOSTS.test(each) && (hosts.length === 1 || /[.:]/.test(each)))
   return areHosts && hosts.length > 0 ? at(syntheticText(`tcp://${hosts.join(',')}`)) : { settings: [] }
 }
 
+const isNoTime = ({ text }: SourceText): boolean => !/^\d+:/.test(text)
+
 /** Splits addresses and credentials into single settings. */
-function expandAddressSetting(
-  [name, value]: ParsedSetting,
-  parser: EngineParser | undefined,
-): readonly ParsedSetting[] {
+function expandSetting([name, value]: ParsedSetting, parser: EngineParser | undefined): readonly ParsedSetting[] {
   const colon = value.text.indexOf(':')
   if (name === 'credentials')
     return colon < 0
@@ -116,7 +128,38 @@ function expandAddressSetting(
           ['user', sliceSource(value, 0, colon)],
           ['password', sliceSource(value, colon + 1)],
         ]
-  if (name !== 'address') return [[name, value]]
+  return name === 'address' ? expandAddresses(value, parser) : [[name, value]]
+}
+
+/** Addresses that agree with the first in all but their hosts are members of one cluster. Others are reported. */
+function expandAddresses(list: SourceText, parser: EngineParser | undefined): readonly ParsedSetting[] {
+  const gaps = [...list.text.matchAll(BEFORE_SCHEME)]
+  const starts = [0, ...gaps.map(({ 0: gap, index }) => index + gap.length)]
+  const [hosts, merged]: [SourceText[], ParsedSetting[]] = [[], []]
+  const schemeOf = ({ text }: SourceText): string | undefined => parseAddress(text, [])?.scheme
+  const scheme = schemeOf(sliceSource(list, 0, gaps[0]?.index))
+  for (const [at, start] of starts.entries()) {
+    const address = sliceSource(list, start, gaps[at]?.index)
+    const [[, host], ...settings] = expandAddress(address, parser)
+    const differs = ([name, { text }]: ParsedSetting): boolean =>
+      name !== 'secret' && merged.some((each) => each[0] === name && each[1].text !== text)
+    if (schemeOf(address) === (scheme ?? schemeOf(address)) && (at === 0 || !settings.some(differs))) {
+      if (!hosts.some(({ text }) => text === host.text)) hosts.push(host)
+      merged.push(...settings)
+    } else
+      merged.push(
+        ['ignored', syntheticText(`${schemeOf(address) ?? ''}://${host.text}`)],
+        ...settings.filter(([name]) => name === 'secret'),
+      )
+  }
+  return [['host', joinSources(hosts)], ...merged]
+}
+
+/** The first setting is `host`. */
+function expandAddress(
+  value: SourceText,
+  parser: EngineParser | undefined,
+): readonly [ParsedSetting, ...ParsedSetting[]] {
   const address = parseAddress(value.text, [])
   if (address === null) return [['host', value]]
   const { scheme, hosts, credentials } = address
@@ -160,6 +203,9 @@ function draftFromSettings(
   settings: readonly ParsedSetting[],
   engine: Engine | undefined,
 ): Result<TargetDraft, 'usage'> {
+  const valuesOf = (wanted: string): string[] => settings.flatMap(([name, { text }]) => (name === wanted ? [text] : []))
+  const [invalid] = valuesOf('invalid')
+  if (invalid !== undefined) return fail('usage', invalid)
   const unexpanded = settings
     .filter(([name, { text }]) => text.includes(UNEXPANDED) && name !== 'unused')
     .map(([name]) => name)
@@ -180,7 +226,9 @@ function draftFromSettings(
     store,
     ...rest
   } = Object.fromEntries(
-    Object.entries(given).filter(([each, text]) => !text.includes(UNEXPANDED) && !['unused', 'secret'].includes(each)),
+    Object.entries(given).filter(
+      ([each, text]) => !text.includes(UNEXPANDED) && !['unused', 'secret', 'ignored', 'member'].includes(each),
+    ),
   )
   const { user, password } = rest
   const parsed =
@@ -192,8 +240,8 @@ function draftFromSettings(
   const hasCertificates = parsed.value.ca !== undefined || parsed.value.certificate !== undefined
   const isVerified = !isOn(insecure) && (isOn(tls) || engine === undefined || 'scheme' in engine.tls)
   const [endpoints, ignored] = [
-    endpointsOf(host, port.split(','), engine),
-    [...unexpanded, ...(parsed.value.ignored ?? [])],
+    endpointsOf([host, ...valuesOf('member')].join(',').replaceAll(';', ','), port.split(','), engine),
+    [...new Set([...unexpanded, ...(parsed.value.ignored ?? []), ...valuesOf('ignored')])],
   ]
   return ok({
     ...((isOn(tls) || hasCertificates) && { security: isVerified ? ('full' as const) : ('none' as const) }),
@@ -236,11 +284,16 @@ export function unmaskSecrets(text: string, secrets: readonly string[]): string 
     .join('')
 }
 
-export function parsePastedInput(text: string, parsers: readonly EngineParser[]): ParsedInput {
+/** Undoes what a web page did to the layout of a text. */
+const tidyPasted = (text: string): string =>
+  text.replace(INVISIBLE, '').replace(LAYOUT_SPACES, (spaces) => ' '.repeat(spaces.length))
+
+export function parsePastedInput(pasted: string, parsers: readonly EngineParser[]): ParsedInput {
+  const text = tidyPasted(pasted)
   const { parser, settings: raw } = extractSettings(text, parsers)
   const settings = raw
     .flatMap((each) => parser?.expandSetting?.(each) ?? [each])
-    .flatMap((each) => expandAddressSetting(each, parser))
+    .flatMap((each) => expandSetting(each, parser))
   const draft = draftFromSettings(settings, parser?.engine)
   const secrets = [
     ...settings.flatMap(([name, value]) => (name === 'password' || name === 'secret' ? [value] : [])),

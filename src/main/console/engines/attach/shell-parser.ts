@@ -2,6 +2,7 @@
  * Parses pasted shell text into values that retain their source offsets, so that passwords can be masked in place.
  * Nothing is ever executed.
  */
+import { lineAt } from '../../../../core/base'
 
 export interface SourceText {
   readonly text: string
@@ -10,9 +11,10 @@ export interface SourceText {
 }
 
 /**
- * A named value. The name is `address` (a URL, or hosts), `host`, `port`, `credentials` (user:password), `tls`,
- * `insecure`, `name` (of the cluster), `store` (the coordination store with the member addresses), `secret` (masked,
- * not used), `unused`, or any address parameter of the engine.
+ * A named value. The name is `address` (a URL, or hosts), `host`, `member` (one more host), `port`, `credentials`
+ * (user:password), `tls`, `insecure`, `name` (of the cluster), `store` (the coordination store with the member
+ * addresses), `secret` (masked, not used), `unused`, `ignored` (names a part that the user should know was not used),
+ * `invalid` (why the text is refused), or any address parameter of the engine.
  */
 export type ParsedSetting = readonly [name: string, value: SourceText]
 
@@ -30,6 +32,16 @@ export const sliceSource = ({ text, at }: SourceText, from: number, to?: number)
   text: text.slice(from, to),
   at: at.slice(from, to),
 })
+
+/** Joins values into a list. A comma gets the offset of the character before it. */
+export const joinSources = (values: readonly SourceText[]): SourceText => ({
+  text: values.map(({ text }) => text).join(','),
+  at: values.flatMap(({ at }) => [...at, at.at(-1) ?? 0]).slice(0, -1),
+})
+
+/** Names the line of `text` in which a part begins, without quoting it: it may hold a secret. */
+export const lineName = (text: string, part: SourceText | undefined): SourceText =>
+  syntheticText(`line ${String(lineAt(text, part?.at[0] ?? 0))}`)
 
 /** Returns the capture groups of each match. A group that did not participate is empty. */
 export const matchGroups = (source: SourceText, pattern: RegExp): SourceText[][] =>
@@ -78,9 +90,15 @@ class WordCollector {
 }
 
 const CONTINUATION = /^\\[ \t]*\r?\n/
+/** Between words: a comment, or the continuation of cmd or PowerShell. */
+const GAP = /^(?:#.*|[`^][ \t]*\r?\n)/
+/** The hyphen, and what wikis and word processors make of it. */
+const DASH = String.raw`[-\u2010-\u2015\u2212\uff0d]`
+/** Typographic quotes, which count only in pairs: a password may contain one. */
+const TYPOGRAPHIC_QUOTE = /^(?:[“„][^“”"\n]*[“”"]|[‘‚][^‘’'\n]*[‘’']|”[^”\n]*”(?!\S)|’[^’\n]*’(?!\S))/
 const SUBSTITUTION = /^(?:\$(\w+)|\$\{(\w+)\}|\$\([^)]*\)|`[^`]*`)/
 /** A line that starts with a flag continues the previous command, even without a backslash. */
-const END_OF_COMMAND = /^(?:\n(?!\s*-)|;(?=\s|$))/
+const END_OF_COMMAND = new RegExp(String.raw`^(?:\n(?!\s*${DASH})|;(?=\s|$))`)
 
 /** Returns the words of each command, as a POSIX shell would split them. */
 export function parseShellCommands(text: string): readonly (readonly SourceText[])[] {
@@ -88,8 +106,9 @@ export function parseShellCommands(text: string): readonly (readonly SourceText[
   let quote = ''
   for (let at = 0; at < text.length; at += 1) {
     const [character, rest] = [text.charAt(at), text.slice(at)]
-    const skipped = CONTINUATION.exec(rest) ?? (words.word === null ? /^#.*/.exec(rest) : null)
+    const skipped = CONTINUATION.exec(rest) ?? (words.word === null ? GAP.exec(rest) : null)
     const substitution = SUBSTITUTION.exec(rest)
+    const typographic = TYPOGRAPHIC_QUOTE.exec(rest)?.[0]
     if (character === quote) quote = ''
     else if (quote === "'") words.add(sourceTextAt(character, at))
     else if (skipped) at += skipped[0].length - 1
@@ -99,7 +118,10 @@ export function parseShellCommands(text: string): readonly (readonly SourceText[
       words.expand(sourceTextAt(substitution[0], at), substitution[1] ?? substitution[2] ?? '')
       at += substitution[0].length - 1
     } else if (quote !== '') words.add(sourceTextAt(character, at))
-    else if (character === '"' || character === "'") {
+    else if (typographic !== undefined) {
+      words.add(sourceTextAt(typographic.slice(1, -1), at + 1))
+      at += typographic.length - 1
+    } else if (character === '"' || character === "'") {
       quote = character
       words.add(syntheticText(''))
     } else if (END_OF_COMMAND.test(rest) || (words.word === null && '|&'.includes(character))) words.end(true)
@@ -126,36 +148,102 @@ export interface CliTool {
 const lookUpSetting = (table: Readonly<Record<string, string>> | undefined, name: string): string | undefined =>
   table && Object.hasOwn(table, name) ? table[name] : undefined
 
+const LIST_SETTINGS = ['address', 'host']
+const FLAG = new RegExp(`^(${DASH}{1,2})([^=]+)`)
+
+/** Takes the rest of a list with spaces after its commas, which a shell would split, from the following words. */
+function withRestOfList([name, first]: ParsedSetting, following: SourceText[]): ParsedSetting {
+  let value = first
+  while (LIST_SETTINGS.includes(name) && value.text.endsWith(',') && following[0] && !FLAG.test(following[0].text))
+    value = joinSources([sliceSource(value, 0, -1), ...following.splice(0, 1)])
+  return [name, value]
+}
+
 export const settingsFromVariables = (
   { variables }: CliTool,
   commands: readonly (readonly SourceText[])[],
 ): ParsedSetting[] =>
-  commands.flat().flatMap((word): ParsedSetting[] => {
-    const [name = '', value] = parseAssignment(word) ?? []
-    const settingName = lookUpSetting(variables, name)
-    return settingName === undefined || value === undefined ? [] : [[settingName, value]]
-  })
+  commands.flatMap((command) =>
+    command.flatMap((word, at): ParsedSetting[] => {
+      const [name = '', value] = parseAssignment(word) ?? []
+      const settingName = lookUpSetting(variables, name)
+      return settingName === undefined || value === undefined
+        ? []
+        : [withRestOfList([settingName, value], command.slice(at + 1))]
+    }),
+  )
 
-/** Returns null if no command invokes the tool. Anything before its name (sudo, docker exec) is skipped. */
-export function settingsFromInvocation(
-  tool: CliTool,
-  commands: readonly (readonly SourceText[])[],
-): ParsedSetting[] | null {
-  const isProgram = ({ text }: SourceText): boolean => tool.programs.includes(text.replace(/^[^=:]*\//, ''))
-  const command = commands.find((each) => each.some(isProgram))
-  if (command === undefined) return null
-  const [words, operands] = [command.slice(command.findIndex(isProgram) + 1), [...(tool.operands ?? [])]]
+/** Restores the hyphens of a flag. One typographic dash may stand for one hyphen or for two. */
+function withHyphens(word: SourceText, { flags, joinedFlags, switches }: CliTool): SourceText {
+  const [whole = '', dashes = '-', raw = ''] = FLAG.exec(word.text) ?? []
+  const name = raw.replace(new RegExp(DASH, 'g'), '-')
+  const isKnown = [flags, joinedFlags, switches].some((table) => lookUpSetting(table, `--${name}`) !== undefined)
+  const isLong =
+    dashes.length === 2 ||
+    (dashes !== '-' && name.length > 1 && (isKnown || dashes === '—' || /^.[a-z-]+=/.test(word.text)))
+  if (!isLong) return dashes === '-' ? word : { ...word, text: `-${word.text.slice(1)}` }
+  return {
+    text: `--${name}${word.text.slice(whole.length)}`,
+    at: dashes.length === 2 ? word.at : [...word.at.slice(0, 1), ...word.at],
+  }
+}
+
+function settingsFromArguments(tool: CliTool, words: SourceText[]): ParsedSetting[] {
+  const operands = [...(tool.operands ?? [])]
   const settings: ParsedSetting[] = []
-  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+  for (let next = words.shift(); next !== undefined; next = words.shift()) {
+    const word = withHyphens(next, tool)
     const [raw, flag] = /^(--[^=]+|-[^-])=?/.exec(word.text) ?? []
     const joined = raw === undefined || (raw === flag && raw === word.text) ? undefined : sliceSource(word, raw.length)
     const takesValue = flag === undefined ? undefined : lookUpSetting(tool.flags, flag)
     const mayTakeValue = lookUpSetting(tool.joinedFlags, flag ?? '')
-    if (flag === undefined) settings.push([operands.shift() ?? 'unused', word])
+    if (flag === undefined) settings.push(operandSetting(operands.shift(), word))
     else if (mayTakeValue !== undefined) settings.push([mayTakeValue, joined ?? syntheticText('')])
     else if (takesValue === undefined)
       settings.push([lookUpSetting(tool.switches, flag) ?? 'unused', joined ?? syntheticText('true')])
-    else settings.push([takesValue, joined ?? words.shift() ?? syntheticText('')])
+    else settings.push(withRestOfList([takesValue, joined ?? words.shift() ?? syntheticText('')], words))
   }
-  return settings
+  // A flag for addresses may be repeated.
+  const addresses = settings.flatMap(([name, value]) => (name === 'address' ? [value] : []))
+  return settings.flatMap(([name, value]): ParsedSetting[] =>
+    name !== 'address' ? [[name, value]] : value === addresses[0] ? [[name, joinSources(addresses)]] : [],
+  )
+}
+
+/** An operand without a meaning is reported if it looks like a member's address. */
+function operandSetting(name: string | undefined, word: SourceText): ParsedSetting {
+  const [, address] = /^(?:\w+:\/\/)?([\w.-]+:\d{2,5})\/?,?$/.exec(word.text) ?? []
+  return name === undefined && address !== undefined ? ['ignored', syntheticText(address)] : [name ?? 'unused', word]
+}
+
+const SECRET_SETTINGS = ['password', 'credentials']
+
+/**
+ * Returns the settings of the first command that invokes the tool, or null if none does. Anything before its name
+ * (sudo, docker exec) is skipped. Later invocations with other settings are reported, and their secrets masked.
+ */
+export function settingsFromInvocation(
+  tool: CliTool,
+  commands: readonly (readonly SourceText[])[],
+  text: string,
+): ParsedSetting[] | null {
+  const isProgram = (word: SourceText): boolean => tool.programs.includes(word.text.replace(/^[^=:]*\/|\.exe$/g, ''))
+  const [first, ...later] = commands
+    .filter((command) => command.some(isProgram))
+    .map((command) => ({
+      program: command.find(isProgram),
+      settings: settingsFromArguments(tool, command.slice(command.findIndex(isProgram) + 1)),
+    }))
+  if (first === undefined) return null
+  const isNew = ([name, value]: ParsedSetting): boolean =>
+    name !== 'unused' && !first.settings.some((each) => each[0] === name && each[1].text === value.text)
+  return [
+    ...first.settings,
+    ...later.flatMap(({ program, settings }): ParsedSetting[] => [
+      ...(settings.some(isNew) ? [['ignored', lineName(text, program)] as const] : []),
+      ...settings.flatMap(([name, value]): ParsedSetting[] =>
+        SECRET_SETTINGS.includes(name) ? [['secret', value]] : [],
+      ),
+    ]),
+  ]
 }

@@ -3,19 +3,22 @@
  * stores the address of its REST API.
  */
 import * as v from 'valibot'
-import { isScalar, isSeq, parseDocument, visit, type Document } from 'yaml'
+import { isScalar, isSeq, parseDocument, visit, type Document, type YAMLError } from 'yaml'
 import { endpointSchema, type ConnectionErrorCode } from '../../../../../contract/engines'
-import { fail, ok, type Result } from '../../../../../core/base'
+import { fail, lineAt, ok, type Result } from '../../../../../core/base'
 import { parseAddress, withPort } from '../../attach/address'
 import type { EngineDiscovery } from '../../attach/discovery'
 import { HttpClient } from '../../connection/http-client'
 import { MEMBERS_MAX, CONNECTION_TEST_TIMEOUT_MS } from '../../limits'
-import { syntheticText, type ParsedSetting } from '../../attach/shell-parser'
+import { matchGroups, sourceTextAt, syntheticText, type ParsedSetting } from '../../attach/shell-parser'
 import { loadTls } from '../../connection/tls'
 import type { Tunnels } from '../../ports'
 import { withTunnel } from '../../connection/tunnel'
 
 const SECTIONS = ['scope', 'ctl', 'restapi', 'dcs_api', 'etcd', 'etcd3']
+const SECTION_LINE = new RegExp(`^\\s*(${SECTIONS.join('|')}):(\\s|$)`, 'm')
+/** Stores in which members cannot be looked up. */
+const OTHER_STORES = ['consul', 'zookeeper', 'exhibitor', 'kubernetes', 'raft']
 const DCS_PORT = 2379
 const DCS_HOSTS_MAX = 3
 const MEMBER_ADDRESS_HINT = 'Or specify the address of one member’s REST API.'
@@ -26,7 +29,9 @@ function firstValue(file: Document, ...paths: readonly string[]): string | undef
   return nodes
     .map((node) =>
       (isSeq(node) ? node.items : [node])
-        .flatMap((each) => (isScalar(each) && each.value !== null ? [each.source ?? ''] : []))
+        .flatMap((each) =>
+          isScalar(each) && each.value !== null ? [(each.source ?? '').replace(/^[“‘](.*)[”’]$/, '$1')] : [],
+        )
         .join(','),
     )
     .find(Boolean)
@@ -59,9 +64,18 @@ function dcsConfigOf(file: Document) {
   }
 }
 
+/** The parser's own messages quote the text, which may hold a password. */
+function describeError(text: string, { code, pos }: YAMLError): string {
+  const tab = text.search(/^ *\t\s*?[^\s#]/m)
+  if (tab >= 0)
+    return `YAML allows no tabs for indentation, line ${String(lineAt(text, tab))}. Replace them with spaces.`
+  return `The text is not valid YAML, line ${String(lineAt(text, pos[0]))}: ${code.toLowerCase().replaceAll('_', ' ')}.`
+}
+
 function readFile(text: string): ParsedSetting[] | null {
   const file = parseDocument(text)
-  if (!SECTIONS.some((each) => file.has(each))) return null
+  const [error] = file.errors
+  if (!SECTIONS.some((each) => file.has(each)) && !(error && SECTION_LINE.test(text))) return null
   const secrets: ParsedSetting[] = []
   visit(file, {
     Pair: (_at, { key, value }) => {
@@ -75,6 +89,11 @@ function readFile(text: string): ParsedSetting[] | null {
         secrets.push(['secret', { text: '', at: [value.range[0], value.range[1] - 1] }])
     },
   })
+  if (error) {
+    // The damage may hide a secret from the parser.
+    const lines = matchGroups(sourceTextAt(text), /\bauth:[ \t]+(\S.*)/).flat()
+    return [['invalid', syntheticText(describeError(text, error))], ...lines.map((each) => ['secret', each] as const)]
+  }
   const parsed = {
     name: firstValue(file, 'scope'),
     host: firstValue(file, 'restapi.connect_address', 'restapi.listen')?.replace(
@@ -92,6 +111,10 @@ function readFile(text: string): ParsedSetting[] | null {
     ...Object.entries(parsed).flatMap(([name, value]): ParsedSetting[] =>
       value === undefined ? [] : [[name, syntheticText(value)]],
     ),
+    ...OTHER_STORES.filter((each) => parsed.host === undefined && file.has(each)).map((each): ParsedSetting => [
+      'ignored',
+      syntheticText(each),
+    ]),
     ...secrets,
   ]
 }

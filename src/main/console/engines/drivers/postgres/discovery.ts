@@ -1,8 +1,16 @@
 import type { EngineDiscovery } from '../../attach/discovery'
-import { matchGroups, sliceSource, sourceTextAt, type SourceText, type ParsedSetting } from '../../attach/shell-parser'
+import {
+  matchGroups,
+  sliceSource,
+  sourceTextAt,
+  syntheticText,
+  type SourceText,
+  type ParsedSetting,
+} from '../../attach/shell-parser'
+import { parsePgpass } from './pgpass'
 
 /** libpq's `keyword = value`. The value may be in single quotes, with quotes escaped by a backslash. */
-const PAIR = String.raw`(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|([^\s']\S*))`
+const PAIR = String.raw`(\w+)\s*=\s*(?:['‘]((?:\\.|[^'\\])*?)(?:'|’(?!\S))|([^\s'‘]\S*))`
 const CONNECTION_STRING = new RegExp(String.raw`^\s*(?:${PAIR}(?:\s+|$))+$`)
 /** Keywords that distinguish libpq settings from other files that have a host and a port. */
 const LIBPQ_KEYWORDS = /^(host|hostaddr|dbname|sslmode)$/
@@ -15,16 +23,21 @@ const parseKeywordValues = (piece: SourceText): ParsedSetting[] =>
 
 /** Parses the first entry of a pg_service.conf. Values extend to the end of the line, and are not quoted. */
 function parseServiceFile(text: string): ParsedSetting[] | null {
-  const [first, second] = text.matchAll(/^[ \t]*\[([^\]\n]+)\][ \t]*\r?$/gm)
+  const [first, ...later] = text.matchAll(/^[ \t]*\[([^\]\n]+)\][ \t]*\r?$/gm)
   if (first === undefined) return null
-  const entry = sliceSource(sourceTextAt(text), first.index, second?.index)
+  const entry = sliceSource(sourceTextAt(text), first.index, later[0]?.index)
   const settings = matchGroups(entry, /^[ \t]*(\w+)[ \t]*=[ \t]*(.*\S)/m).flatMap(([keyword, value]): ParsedSetting[] =>
     keyword && value ? [[keyword.text, value]] : [],
   )
   const others = matchGroups(sourceTextAt(text), /^[ \t]*password[ \t]*=[ \t]*(.*\S)/m)
     .flat()
     .map((value): ParsedSetting => ['secret', value])
-  return [['name', sourceTextAt(first[1] ?? '')], ...settings, ...others]
+  return [
+    ['name', sourceTextAt(first[1] ?? '')],
+    ...settings,
+    ...others,
+    ...later.map(([header]): ParsedSetting => ['ignored', syntheticText(header.trim())]),
+  ]
 }
 
 export const DISCOVERY: EngineDiscovery = {
@@ -73,7 +86,7 @@ export const DISCOVERY: EngineDiscovery = {
   readFile: (text) => {
     const settings =
       parseServiceFile(text) ?? (CONNECTION_STRING.test(text) ? parseKeywordValues(sourceTextAt(text)) : null)
-    return settings?.some(([keyword]) => LIBPQ_KEYWORDS.test(keyword)) === true ? settings : null
+    return settings?.some(([keyword]) => LIBPQ_KEYWORDS.test(keyword)) === true ? settings : parsePgpass(text)
   },
   // `dbname` may be a whole URI or connection string.
   expandSetting: ([name, value]) => {
