@@ -2,8 +2,10 @@
  * The files of one ssh_config, each read once. Problems are collected instead of thrown, so that the rest can still be
  * read.
  */
-import { readdir, readFile, stat } from 'node:fs/promises'
+import { readdir, stat } from 'node:fs/promises'
 import path from 'node:path'
+import { decodeText, lineAt } from '../../../core/base'
+import { readBytes } from '../../text-file'
 import { parseLines, type ConfigLine } from './lines'
 import { matchesFile } from './patterns'
 
@@ -28,6 +30,10 @@ export interface ConfigFiles {
   lines(file: string, chain: readonly string[], isNamed: boolean): Promise<readonly ConfigLine[]>
   /** Error messages, in the order in which the problems were found. */
   readonly problems: readonly string[]
+  /** The lines of all files that were read. */
+  allLines(): readonly ConfigLine[]
+  /** Describes files that are read here as they were meant, but that OpenSSH rejects or misreads. */
+  readonly foreign: readonly string[]
 }
 
 /** Cache of parsed files, because every host is resolved from the same ones. */
@@ -42,9 +48,13 @@ function parseCached(text: string, file: string): ReturnType<typeof parseLines> 
   return next
 }
 
+const markedLine = (bytes: Buffer): number => lineAt(bytes.toString(), bytes.toString().indexOf('\uFEFF'))
+
 export function configFiles(uid: number): ConfigFiles {
   const known = new Map<string, Promise<readonly ConfigLine[] | null>>()
   const problems: string[] = []
+  const foreign: string[] = []
+  const parsed: (readonly ConfigLine[])[] = []
   const reportProblem = (problem: string): readonly ConfigLine[] => {
     problems.push(problem)
     return []
@@ -58,10 +68,20 @@ export function configFiles(uid: number): ConfigFiles {
       return reportProblem(`${file} is not a regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
     if (isOwn && ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0))
       return reportProblem(`Other users can write to ${file}.`)
-    const text = await readFile(file, 'utf8').catch(() => null)
-    if (text === null) return null
+    const bytes = await readBytes(file, { bytesMax: FILE_BYTES_MAX })
+    if (!bytes.ok) return null
+    const decoded = decodeText(bytes.value, file, { isLenient: true, keepsLineEnds: true })
+    if (!decoded.ok) return reportProblem(decoded.error.message)
+    // For OpenSSH, CR is white space. It ends lines only in a file without LF.
+    const text = decoded.value.trimEnd().includes('\n') ? decoded.value : decoded.value.replace(/\r(?=\s*\S)/g, '\n')
+    if (text !== decoded.value) foreign.push(`${file}, line 1: OpenSSH does not read lines that end in CR alone.`)
+    else if (text !== bytes.value.toString())
+      foreign.push(
+        `${file}, line ${markedLine(bytes.value)}: OpenSSH does not read ${bytes.value.includes(0) ? 'UTF-16' : 'a byte order mark'}.`,
+      )
     const { lines, problem } = parseCached(text, file)
     if (problem !== null) problems.push(problem)
+    parsed.push(lines)
     return lines
   }
   return {
@@ -77,6 +97,8 @@ export function configFiles(uid: number): ConfigFiles {
       return (await lines) ?? (isIncluded || isNamed ? reportProblem(`${file} cannot be read.`) : [])
     },
     problems,
+    allLines: () => parsed.flat(),
+    foreign,
   }
 }
 

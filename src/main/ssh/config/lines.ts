@@ -12,7 +12,7 @@ export interface ConfigLine {
   readonly words: readonly string[]
 }
 
-const LINE = /^[ \t\r]*"?([^\s"=]+)"?[ \t\r]*=?[ \t\r]*(.*)$/s
+const LINE = /^[ \t\r]*"?([^ \t\r"=]+)"?[ \t\r]*=?[ \t\r]*(.*)$/s
 
 /**
  * Returns the lines that are neither blank nor comments. OpenSSH rejects a whole file for one invalid line, so the

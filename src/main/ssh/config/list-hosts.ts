@@ -1,14 +1,16 @@
 import { ok, type Result } from '../../../core/base'
 import { configFiles, type ConfigFiles } from './files'
+import { findDoubtfulLine } from './keywords'
 import { localContext as thisMachine, type LocalContext } from './local-context'
 import { isSafeName } from './name'
 import { matchesList } from './patterns'
 import { includedFiles, sourcesOf, type ConfigSource } from './parser'
 import { configUnreadable, type ConfigOptions } from './resolve'
+import { querySshOptions } from './system-ssh'
 
 /**
- * Returns the hosts that the configuration names, in file order, without duplicates or patterns. Runs and resolves
- * nothing.
+ * Returns the hosts that the configuration names, in file order, without duplicates or patterns. Runs none of its
+ * commands.
  */
 export async function listHosts({
   configFile,
@@ -17,8 +19,24 @@ export async function listHosts({
   const files = configFiles(here.uid)
   const names: string[] = []
   for (const source of sourcesOf(configFile, here)) names.push(...(await namesIn(files, source, here, source.file, [])))
-  const [problem] = files.problems
-  return problem === undefined ? ok([...new Set(names)]) : configUnreadable(problem)
+  const problem = files.problems[0] ?? (await findMisreadLine(files, configFile, here))
+  return problem === null ? ok([...new Set(names)]) : configUnreadable(problem)
+}
+
+/** Such a line would give a host the settings of another, or the defaults. */
+async function findMisreadLine(
+  files: ConfigFiles,
+  configFile: string | null,
+  here: LocalContext,
+): Promise<string | null> {
+  const lines = files.allLines()
+  const garbled = lines.find(({ words }) => words.some((word) => word.includes('\uFFFD')))
+  if (garbled) return `${garbled.file}, line ${garbled.number}: the text is not valid UTF-8.`
+  const doubt = findDoubtfulLine(lines)
+  if (doubt === null) return null
+  const query = { program: 'ssh', configFile, environment: here.environment, mayExec: false }
+  const accepted = await querySshOptions({ host: 'localhost', user: null, port: null }, query)
+  return accepted.ok && accepted.value !== null ? null : doubt
 }
 
 async function namesIn(

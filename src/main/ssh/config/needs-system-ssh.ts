@@ -1,5 +1,7 @@
 /** Detects features that the npm package ssh2 (1.17) lacks, and that therefore require the system's `ssh`. */
-import { readFile, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
+import { readTextFile } from '../../text-file'
+import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
 import type { LocalContext } from './local-context'
 import { isOptionEnabled, optionValue, type Options } from './options'
@@ -40,9 +42,6 @@ export const ALGORITHMS = {
     'rsa-sha2-256',
   ],
 } as const
-
-/** Upper bound for the size of a private key file. */
-const KEY_BYTES_MAX = 64 * 1024
 
 type Files = Pick<HostSettings, 'identityFiles' | 'certificateFiles' | 'proxyCommand'>
 
@@ -103,8 +102,7 @@ const exists = (file: string): Promise<boolean> =>
 
 /** A key file stores its type in plain text, even if it is protected by a passphrase. */
 async function isSecurityKey(file: string): Promise<boolean> {
-  const found = await stat(file).catch(() => null)
-  if (!found?.isFile() || found.size > KEY_BYTES_MAX) return false
-  const text = await readFile(file, 'latin1').catch(() => '')
-  return /sk-(ssh|ecdsa)-/.test(Buffer.from(text.replace(/^-.*$/gm, ''), 'base64').toString('latin1'))
+  const text = await readTextFile(file, { bytesMax: SSH_LIMITS.keyFileBytesMax, isLenient: true, isRegular: true })
+  if (!text.ok) return false
+  return /sk-(ssh|ecdsa)-/.test(Buffer.from(text.value.replace(/^-.*$/gm, ''), 'base64').toString('latin1'))
 }

@@ -212,6 +212,42 @@ test('what is wrong with a file is told with its line', async () => {
   }
 })
 
+test.each([
+  ['a byte order mark', (text: string) => Buffer.from(`\uFEFF${text}`)],
+  ['UTF-16', (text: string) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
+  ['lines that end in CR alone', (text: string) => Buffer.from(text.replaceAll('\n', '\r'))],
+])('an included file with %s is read, but not given to ssh', async (cause, saved) => {
+  const included = write('saved', '')
+  writeFileSync(included, saved('Host db1\n  Port 2201\nHost db2\n  Port 2202\n'))
+  const options = { configFile: write('including', `Include ${included}\n`), here: me, mayRun: never }
+  expect(await listHosts(options)).toMatchObject({ value: ['db1', 'db2'] })
+  expect(await resolveHost('db2', { ...options, program: null })).toMatchObject({ value: { port: 2202 } })
+  expect(await resolveHost('db2', options)).toMatchObject(
+    hasSsh ? { error: { message: `${included}, line 1: OpenSSH does not read ${cause}.` } } : { ok: true },
+  )
+})
+
+test.each([
+  ['Hots db2', 'hots is not a keyword'],
+  ['\u00a0Port 22', '<U+00A0>port is not a keyword'],
+  ['Port 22x', '22x is not a port'],
+  ['User ann b', 'user takes one value'],
+  ['IgnoreUnknown Fut*\nFuture yes', null],
+])('the line %j is not skipped in silence', async (line, cause) => {
+  const configFile = write('doubtful', `Host *\n${line}\n`)
+  expect(await listHosts({ configFile, here: me })).toMatchObject(
+    cause === null ? { ok: true } : { error: { message: `${configFile}, line 2: ${cause}.` } },
+  )
+})
+
+test('only comments may be in a legacy encoding', async () => {
+  const configFile = write('legacy', '')
+  writeFileSync(configFile, '# Büro\nHost db1 # Büro\n  User müller\n', 'latin1')
+  expect(await listHosts({ configFile, here: me })).toMatchObject({
+    error: { message: `${configFile}, line 3: the text is not valid UTF-8.` },
+  })
+})
+
 test('files that others can write to are not read', async () => {
   const config = write('.ssh/config', 'Host db1\n')
   chmodSync(config, 0o666)

@@ -6,6 +6,7 @@ import { connectingCommands, resolvingCommands } from './commands'
 import { configFiles } from './files'
 import { localContext as thisMachine, type LocalContext } from './local-context'
 import { hostSettings } from './host-settings'
+import { findDoubtfulLine } from './keywords'
 import { parseName } from './name'
 import type { Options } from './options'
 import { effectiveOptions } from './effective-options'
@@ -49,15 +50,26 @@ export async function resolveHost(
   const commands = resolvingCommands(config)
   // The user can approve only the commands that were found, so none runs if part of the configuration is unreadable.
   const mayExec = commands.length > 0 && files.problems.length === 0 && (await mayRun(commands))
+  const [foreign] = files.foreign
   const sshOptions =
     program === null
       ? ok(null)
-      : await querySshOptions(parsedName.value, { program, configFile, environment: here.environment, mayExec })
+      : await querySshOptions(parsedName.value, {
+          program,
+          configFile,
+          environment: here.environment,
+          mayExec: mayExec && foreign === undefined,
+        })
+  // A connection may go through `ssh`, so both must read the same configuration.
+  if (foreign !== undefined && !(sshOptions.ok && sshOptions.value === null))
+    return fail('config-unreadable', foreign, 'Save it as UTF-8 without a byte order mark, with LF or CRLF line ends.')
   if (sshOptions.ok && sshOptions.value !== null)
     return ok(await hostSettings(name, splitKnownHostsFiles(sshOptions.value, config), config))
   // The built-in parser supports fewer options than `ssh`, so its errors count only if `ssh` gives no result.
   if (files.problems[0] !== undefined) return configUnreadable(files.problems[0])
   if (!sshOptions.ok) return sshOptions
+  const doubt = program === null ? null : findDoubtfulLine(files.allLines())
+  if (doubt !== null) return configUnreadable(doubt)
   const final = mayExec ? await read((command) => runMatchExec(command, here.environment)) : config
   return ok(await hostSettings(name, effectiveOptions(final), final))
 }

@@ -25,6 +25,14 @@ it("the user's file comes before the global one, and a missing file is like an e
   })
 })
 
+it('lines that were appended in different encodings are all read', async () => {
+  const file = path.join(temporaryFolder(), 'known_hosts')
+  writeFileSync(file, `\uFEFFdb1 ${text}\r\n`, 'utf16le')
+  appendFileSync(file, `db2 ${text} Müller\n`, 'latin1')
+  appendFileSync(file, `\uFEFF@revoked db3 ${text}\n`)
+  expect(await readKnownHosts([file])).toMatchObject({ value: [{ line: 1 }, { line: 2 }, { marker: 'revoked' }] })
+})
+
 it('a line that was added since the last time is read', async () => {
   const file = path.join(temporaryFolder(), 'known_hosts')
   for (const count of [1, 2, 3]) {

@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises'
-import { fail, ok, type Result } from '../../../core/base'
+import { decodeText, fail, ok, type Result } from '../../../core/base'
 import { parseKnownHosts, type KnownHostsLine } from './parse'
 
 /** Room for 50,000 hashed lines with RSA keys. */
@@ -32,7 +32,7 @@ async function readLines(file: string): Promise<Lines> {
     const version = [status.dev, status.ino, status.size, status.mtimeMs, status.ctimeMs].join()
     const last = fileCache.get(file)
     if (last?.version === version) return await last.lines
-    const lines = readFile(file, 'utf8').then((text) => parse(text, file))
+    const lines = readFile(file, 'latin1').then((bytes) => parse(bytes, file))
     fileCache.set(file, { version, lines })
     return await lines
   } catch (error) {
@@ -42,8 +42,16 @@ async function readLines(file: string): Promise<Lines> {
   }
 }
 
-function parse(text: string, file: string): Lines {
-  const lines = parseKnownHosts(text, file)
+/**
+ * PowerShell's `>>` appends UTF-16 and `ssh` appends UTF-8, so one file can hold both. Entries are ASCII, in which the
+ * two differ only by zero bytes and a mark.
+ */
+const UTF16_BYTES = /\0|\xff\xfe|\xfe\xff/g
+
+function parse(bytes: string, file: string): Lines {
+  const text = decodeText(Buffer.from(bytes.replace(UTF16_BYTES, ''), 'latin1'), file, { isLenient: true })
+  if (!text.ok) return fail('known-hosts-unreadable', text.error.message, text.error.hint)
+  const lines = parseKnownHosts(text.value, file)
   return lines.length > LINES_MAX ? unreadable(file, `it has more than ${LINES_MAX} lines`) : ok(lines)
 }
 

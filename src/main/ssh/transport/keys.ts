@@ -1,6 +1,7 @@
 /** The keys offered to a host, in OpenSSH's order: configured keys first, and agent keys before key files. */
-import { readFile, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import ssh2, { type KnownPublicKeys, type ParsedKey, type SignCallback, type SigningRequestOptions } from 'ssh2'
+import { readTextFile } from '../../text-file'
 import type { Prompter } from '../connection'
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
@@ -108,9 +109,12 @@ function systemSshReason({ publicKey, comment }: AgentKey): string | null {
   return type.startsWith('sk-') ? `a security key in the agent (${comment})` : null
 }
 
+/** The comment of a key may be in any encoding. */
+const KEY_FILE = { bytesMax: SSH_LIMITS.keyFileBytesMax, isLenient: true }
+
 async function readKeyFile(file: string): Promise<Buffer | null> {
-  const found = await stat(file).catch(() => null)
-  return found === null || found.size > SSH_LIMITS.keyFileBytesMax ? null : readFile(file).catch(() => null)
+  const text = await readTextFile(file, KEY_FILE)
+  return text.ok ? Buffer.from(text.value) : null
 }
 
 const tryParseKey = (content: Buffer): ParsedKey | null => {
@@ -140,8 +144,9 @@ async function loadIdentityFile(
   if (found.size > SSH_LIMITS.keyFileBytesMax) return (onSkipped(`${file} is too large for a key.`), null)
   if (process.platform !== 'win32' && (found.mode & 0o077) !== 0)
     return (onSkipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
-  const content = await readFile(file).catch(() => null)
-  if (content === null) return (onSkipped(`${file} cannot be read.`), null)
+  const text = await readTextFile(file, KEY_FILE)
+  if (!text.ok) return (onSkipped(text.error.message), null)
+  const content = Buffer.from(text.value)
   let key = readPrivateKey(content)
   const open = async (): Promise<ParsedKey | KeyProblem> =>
     (key = key === 'locked' ? await decryptKey(content, file, host, prompter) : key)
