@@ -319,12 +319,7 @@ describe('what cannot be judged ends with 7 and says what was expected', () => {
       '',
       /Allowed choices are register, kv, queue, lock, counter, list-append/,
     ],
-    [
-      'no budget',
-      ['-', '--model', 'register', '--budget-seconds', 'soon'],
-      '',
-      /soon is not a valid budget in seconds/,
-    ],
+    ['no budget', ['-', '--model', 'register', '--budget-seconds', 'soon'], '', /soon is not a valid duration/],
     ['no JSON', ['-', '--model', 'register'], '{"process": 0', /Line 1: expected an event as a JSON object/],
     [
       'no type',

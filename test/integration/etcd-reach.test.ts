@@ -187,7 +187,7 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
     await engines.resume()
     const without = await engines.observeAll(attached.value.id)
     expect(without.map((each) => each.reachability)).toEqual(['auth-failed', 'auth-failed', 'auth-failed'])
-    expect(without[0]?.reason).toContain('client certificate file cannot be read')
+    expect(without[0]?.reason).toMatch(/client certificate file .* cannot be read/)
     fs.copyFileSync(files.clientCertificate, own)
     aheadMs = 61_000
     expect((await engines.observeAll(attached.value.id)).map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])

@@ -108,8 +108,7 @@ export async function createConsole(options: ConsoleOptions): Promise<Result<Con
     return ok(service)
   } catch (error) {
     directory.value.close()
-    if (error instanceof UnreadableFile)
-      return fail('not-usable', error.message, 'Check who owns this file and its permissions.')
+    if (error instanceof UnreadableFile) return fail('not-usable', error.message, error.hint)
     throw error
   }
 }

@@ -1,9 +1,10 @@
 /** The desktop calls available to a page: save a file, and read a file that the user selects. */
-import { readFile, stat, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { BrowserWindow, app, dialog } from 'electron'
 import type { WebContents } from 'electron'
 import { fail, ok } from '../../core/base'
+import { readTextFile } from '../text-file'
 import type { ErrorLog } from './error-log'
 import type { DesktopHandlers } from './ipc'
 
@@ -41,14 +42,11 @@ export function desktopCalls(log: ErrorLog): DesktopHandlers {
       const { canceled, filePaths } = await dialog.showOpenDialog(windowOf(sender), { title, properties: ['openFile'] })
       const file = filePaths[0]
       if (canceled || file === undefined) return ok(null)
-      try {
-        if ((await stat(file)).size > TEXT_FILE_BYTES_MAX)
-          return fail('too-large', 'This file is larger than 256 KiB.', 'Choose a smaller text file.')
-        return ok({ name: path.basename(file), text: await readFile(file, 'utf8') })
-      } catch (error) {
-        log.write('file not read', error)
-        return fail('read-failed', `${path.basename(file)} could not be read.`, 'Check that you may read this file.')
-      }
+      const name = path.basename(file)
+      const text = await readTextFile(file, { bytesMax: TEXT_FILE_BYTES_MAX, name, isRegular: true })
+      if (text.ok) return ok({ name, text: text.value })
+      const { code, message, hint = 'Choose another text file.' } = text.error
+      return fail(code === 'too-large' ? code : 'read-failed', message, hint)
     },
   }
 }

@@ -1,5 +1,6 @@
 /** `quorate check FILE --model NAME` */
 import { Command, Option } from 'commander'
+import { parseDuration } from '../../../core/base'
 import { CONSISTENCY_CHECKS, ISOLATIONS, MODELS, shown, type HistoryFormat } from '../../../core/checker'
 import { nameOf, readBytes } from '../../text-file'
 import { jsonOption } from '../flags'
@@ -17,7 +18,7 @@ interface Options {
   readonly format?: HistoryFormat
 }
 
-const BUDGET_SECONDS_MAX = 7 * 24 * 3_600
+const BUDGET_MS_MAX = 7 * 24 * 3_600_000
 const COLUMNS_DEFAULT = 120
 /** A string holds at most 512 MiB. */
 const HISTORY_BYTES_MAX = 500 * 1024 * 1024
@@ -40,12 +41,8 @@ async function check(file: string, options: Options, context: CheckContext): Pro
     )
   if (total !== undefined && (model !== 'bank' || !/^-?\d+$/.test(total)))
     return inputError('--total takes a whole number, and only with --model bank.')
-  const seconds = Number(budgetSeconds)
-  if (!(seconds > 0) || seconds > BUDGET_SECONDS_MAX)
-    return inputError(
-      `${budgetSeconds} is not a valid budget in seconds.`,
-      `Give a number above 0, up to ${String(BUDGET_SECONDS_MAX)}.`,
-    )
+  const budget = parseDuration(budgetSeconds, { bare: 's', maxMs: BUDGET_MS_MAX, stepMs: 0.001 })
+  if (!budget.ok) return inputError(budget.error.message, budget.error.hint)
   const controller = new AbortController()
   const stop = (): void => {
     controller.abort()
@@ -67,7 +64,7 @@ async function check(file: string, options: Options, context: CheckContext): Pro
       consistency,
       total,
       format,
-      budgetMs: seconds * 1_000,
+      budgetMs: budget.value,
       json: json === true,
       draw: draw === true,
       columns: process.stdout.isTTY ? process.stdout.columns : COLUMNS_DEFAULT,

@@ -1,8 +1,9 @@
 /** Parses the arguments of `quorate data`. */
-import { createReadStream } from 'node:fs'
-import { fail, ok, parseDuration, utf8Decode, utf8Encode, type Result } from '../../../core/base'
+import type { Readable } from 'node:stream'
+import { decodeText, fail, ok, parseDuration, utf8Decode, utf8Encode, type Result } from '../../../core/base'
 import { REQUEST_CHARACTERS_MAX } from '../../../core/shards'
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../core/statemachine'
+import { readBytes, readTextFile } from '../../text-file'
 
 const usageError = (message: string, hint: string): Result<never, 'usage'> => fail('usage', message, hint)
 
@@ -25,48 +26,32 @@ export function parseDelta(text: string): Result<number, 'usage'> {
   return usageError(`${text} cannot be added to a counter.`, 'Give a whole number, for example 5 or -5.')
 }
 
-/** Returns the argument as bytes, or standard input if it is `-`. */
-export async function readValue(
-  text: string,
-  standardInput: () => AsyncIterable<Uint8Array>,
-): Promise<Result<Uint8Array, 'usage'>> {
-  const bytes = text === '-' ? await readAtMost(standardInput(), VALUE_BYTES_MAX + 1) : utf8Encode(text)
-  if (bytes.length > VALUE_BYTES_MAX)
-    return usageError('The value is too large.', `Give at most ${String(VALUE_BYTES_MAX)} bytes.`)
-  if (text === '-' && utf8Decode(bytes) === null)
-    return usageError(
-      'Standard input is not UTF-8 text.',
-      'Values are text here; encode other bytes, for example with base64.',
-    )
-  return ok(bytes)
+/** Returns the argument as bytes, or standard input if it is `-`. UTF-8 stays exact; UTF-16 is converted to it. */
+export async function readValue(text: string, standardInput: () => Readable): Promise<Result<Uint8Array, 'usage'>> {
+  const sizeHint = `Give at most ${String(VALUE_BYTES_MAX)} bytes.`
+  const bounded = (bytes: Uint8Array): Result<Uint8Array, 'usage'> =>
+    bytes.length > VALUE_BYTES_MAX ? usageError('The value is too large.', sizeHint) : ok(bytes)
+  if (text !== '-') return bounded(utf8Encode(text))
+  const read = await readBytes(text, { bytesMax: VALUE_BYTES_MAX, name: 'The value', standardInput })
+  if (!read.ok) return usageError(read.error.message, sizeHint)
+  if (utf8Decode(read.value) !== null) return ok(Uint8Array.from(read.value))
+  const decoded = decodeText(read.value, 'Standard input', { keepsLineEnds: true })
+  return decoded.ok
+    ? bounded(utf8Encode(decoded.value))
+    : usageError(decoded.error.message, 'Values are text here; encode other bytes, for example with base64.')
 }
 
 /** Reads a transaction or a saga from a file, or from standard input if the name is `-`. */
 export async function readRequest<Value>(
   file: string,
-  standardInput: () => AsyncIterable<Uint8Array>,
+  standardInput: () => Readable,
   parse: (text: string) => Result<Value>,
 ): Promise<Result<Value>> {
-  const name = file === '-' ? 'Standard input' : file
-  try {
-    const bytes = await readAtMost(file === '-' ? standardInput() : createReadStream(file), REQUEST_CHARACTERS_MAX + 1)
-    if (bytes.length > REQUEST_CHARACTERS_MAX)
-      return fail('invalid-input', `${name} is too large.`, 'A request holds at most 1,000 keys and 256 KiB.')
-    const text = utf8Decode(bytes)
-    return text === null ? fail('invalid-input', `${name} is not UTF-8 text.`, 'Give a JSON file.') : parse(text)
-  } catch (error) {
-    if (!(error instanceof Error && 'code' in error)) throw error
-    return usageError(`${name} cannot be read (${String(error.code)}).`, 'Give a JSON file, or - for standard input.')
-  }
-}
-
-async function readAtMost(input: AsyncIterable<Uint8Array>, bytesMax: number): Promise<Uint8Array> {
-  const parts: Uint8Array[] = []
-  let bytes = 0
-  for await (const part of input) {
-    parts.push(part)
-    bytes += part.length
-    if (bytes >= bytesMax) break
-  }
-  return Uint8Array.from(Buffer.concat(parts))
+  const text = await readTextFile(file, { bytesMax: REQUEST_CHARACTERS_MAX, standardInput })
+  if (text.ok) return parse(text.value)
+  const { code, message, hint } = text.error
+  if (code === 'too-large') return fail('invalid-input', message, 'A request holds at most 1,000 keys and 256 KiB.')
+  return code === 'not-text'
+    ? fail('invalid-input', message, hint)
+    : usageError(message, 'Give a JSON file, or - for standard input.')
 }

@@ -114,6 +114,15 @@ describe('a document', () => {
     expect(statSync(path.join(directory, 'count.json')).mode & 0o777).toBe(0o600)
   })
 
+  it('is read as an editor saved it, and left alone if its encoding is unknown', () => {
+    const [file, text] = [path.join(directory, 'count.json'), '{"note": "Büro",\r\n"count": {"$bigint": "2"}}']
+    writeFileSync(file, `\uFEFF${text}`, 'utf16le')
+    expect(read().get()).toEqual({ count: 2n })
+    writeFileSync(file, text, 'latin1')
+    expect(read).toThrow('count.json is not valid UTF-8 at line 1.')
+    expect(readFileSync(file, 'latin1')).toBe(text)
+  })
+
   it('that does not parse is set aside, not overwritten', () => {
     writeFileSync(path.join(directory, 'count.json'), '{"count":')
     const document = read()

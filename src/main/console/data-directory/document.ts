@@ -1,16 +1,20 @@
 /** A small JSON file that is read once and replaced atomically: a crash leaves either the old or the new content. */
 import { readFileSync, renameSync } from 'node:fs'
 import type * as v from 'valibot'
-import { fromJson, ok, toJson, type Result } from '../../../core/base'
+import { decodeText, fromJson, ok, parseExactJson, toJson, type Result } from '../../../core/base'
 import { errorCode, replaceFile, type WriteCode } from './durable-files'
 import { parseStored, type StoredContent } from './stored-content'
 
 /**
- * The file exists but cannot be read: it belongs to another user, or is not a regular file. It must not be replaced.
+ * The file exists but cannot be read: it belongs to another user, is not a regular file, or was saved in an unknown
+ * encoding. It must not be replaced.
  */
 export class UnreadableFile extends Error {
-  constructor(file: string, code: string) {
-    super(`${file} cannot be read (${code}).`)
+  readonly hint: string
+
+  constructor(message: string, hint = 'Check who owns this file and its permissions.') {
+    super(message)
+    this.hint = hint
   }
 }
 
@@ -66,13 +70,23 @@ export function openDocument<Schema extends v.GenericSchema>(
   }
 }
 
-function readText(file: string): string | undefined {
+function readBytes(file: string): Buffer | undefined {
   try {
-    return readFileSync(file, 'utf8')
+    return readFileSync(file)
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined
-    throw new UnreadableFile(file, errorCode(error))
+    throw new UnreadableFile(`${file} cannot be read (${errorCode(error)}).`)
   }
+}
+
+function readText(file: string): string | undefined {
+  const bytes = readBytes(file)
+  if (bytes === undefined) return undefined
+  const text = decodeText(bytes, file)
+  if (text.ok) return text.value
+  // Intact JSON in a legacy encoding: loading it would replace its letters for good. Anything else is corrupt.
+  if (parseExactJson(bytes.toString()) !== undefined) throw new UnreadableFile(text.error.message, text.error.hint)
+  return ''
 }
 
 function parseText<Schema extends v.GenericSchema>(
@@ -81,8 +95,7 @@ function parseText<Schema extends v.GenericSchema>(
   fallback: v.InferOutput<Schema>,
 ): StoredContent<v.InferOutput<Schema>> | null {
   try {
-    // Trimming removes the byte order mark that some editors add.
-    return parseStored(schema, fromJson(text.trimStart()), fallback)
+    return parseStored(schema, fromJson(text), fallback)
   } catch {
     return null
   }

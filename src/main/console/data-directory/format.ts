@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
-import { fail, ok, type Result } from '../../../core/base'
+import { decodeText, fail, ok, type Result } from '../../../core/base'
 import { historySchemaVersion } from './history-header'
 
 /** Increment it, and extend migration.ts, for any change that the previous release would misread. */
@@ -41,7 +41,8 @@ export const isRecord = (value: unknown): value is Record<string, unknown> =>
 /** Returns null unless the file holds a JSON object. */
 export function readObject(file: string): Record<string, unknown> | null {
   try {
-    const content: unknown = JSON.parse(readFileSync(file, 'utf8').trimStart())
+    const text = decodeText(readFileSync(file), file, { isLenient: true })
+    const content: unknown = text.ok ? JSON.parse(text.value) : null
     return isRecord(content) ? content : null
   } catch {
     return null

@@ -3,7 +3,7 @@ import { readFile, readdir, stat } from 'node:fs/promises'
 import path from 'node:path'
 import * as v from 'valibot'
 import type { Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
+import { decodeText, fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { PROTOCOL_NAMES, type ProtocolOptions } from '../../../core/protocols'
 import { SHARDED_PROTOCOL } from '../../../core/wire'
@@ -229,7 +229,9 @@ async function readClusterFile(directory: string): Promise<Result<ClusterFile, '
   try {
     const file = path.join(directory, FILE)
     if ((await stat(file)).size > MANAGED_LIMITS.clusterFileBytesMax) return fail('unreadable', `${FILE} is too large.`)
-    const content: unknown = JSON.parse(await readFile(file, 'utf8'))
+    const text = decodeText(await readFile(file), FILE)
+    if (!text.ok) return fail('unreadable', text.error.message)
+    const content: unknown = JSON.parse(text.value)
     const parsed = parseClusterFile(content)
     return parsed === null
       ? fail('unreadable', unknownKindMessage(content) ?? `${FILE} has unexpected content.`)

@@ -5,7 +5,7 @@ import { hostname } from 'node:os'
 import type { ClusterInfo } from '../../../contract/clusters'
 import { METRICS_PATH, type MetricsAccess, type metricsContract } from '../../../contract/metrics'
 import type { Settings } from '../../../contract/system'
-import { fail, ok, type Failure, type Result } from '../../../core/base'
+import { decodeText, fail, ok, type Failure, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { createRequestGuard, listen, newToken, tokensEqual, type HttpListener } from '../../listening'
 import { replaceFile, type DataDirectory } from '../data-directory'
@@ -54,7 +54,8 @@ function reply(
 /** Returns null if the file is missing or does not hold a well-formed token, which might be guessable. */
 function readToken(file: string): string | null {
   try {
-    return TOKEN.exec(readFileSync(file, 'utf8').trim())?.[0] ?? null
+    const text = decodeText(readFileSync(file), file)
+    return text.ok ? (TOKEN.exec(text.value.trim())?.[0] ?? null) : null
   } catch {
     return null
   }

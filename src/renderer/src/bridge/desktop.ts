@@ -1,5 +1,5 @@
 /** Returns the desktop API, or null in a browser. */
-import { fail, ok, type Result } from '../../../core/base'
+import { decodeText, fail, ok, type Result } from '../../../core/base'
 import { DESKTOP_API, PORT_MESSAGE, type DesktopApi } from '../../../contract/desktop-api'
 import { portChannel } from '../../../wire/channel'
 import type { Connector } from '../../../wire/client'
@@ -77,9 +77,18 @@ export async function openTextFile(
       const file = input.files?.[0]
       if (!file) return resolve(ok(null))
       if (file.size > FILE_BYTES_MAX)
-        return resolve(fail('too-large', `${file.name} is larger than 256 KB.`, 'Choose a smaller text file.'))
-      file.text().then(
-        (text) => resolve(ok({ name: file.name, text })),
+        return resolve(
+          fail('too-large', `${file.name} is larger than the limit of 256 KiB.`, 'Choose a smaller text file.'),
+        )
+      file.arrayBuffer().then(
+        (bytes) => {
+          const text = decodeText(new Uint8Array(bytes), file.name)
+          resolve(
+            text.ok
+              ? ok({ name: file.name, text: text.value })
+              : fail('read-failed', text.error.message, text.error.hint),
+          )
+        },
         () => resolve(fail('read-failed', `${file.name} could not be read.`)),
       )
     })

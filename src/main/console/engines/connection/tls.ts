@@ -1,10 +1,10 @@
 /** Loads and validates certificates and keys, given as PEM text or as a path. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { readFile, stat } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls'
 import type { Target, Verification } from '../../../../contract/engines'
 import { fail, ok, type Result } from '../../../../core/base'
+import { readTextFile } from '../../../text-file'
 import { PEM_BYTES_MAX } from '../limits'
 
 export interface TlsMaterial {
@@ -35,31 +35,27 @@ type PemResult<Value> = Result<Value, 'bad-certificate'>
 
 export const isPemText = (textOrPath: string): boolean => textOrPath.includes('-----BEGIN')
 
+/** PEM that was copied from YAML is indented, and files joined with `cat` may lack the line end between them. */
+const unindented = (pem: string): string =>
+  pem.replace(/^[^\S\r\n]+/gm, '').replace(/-----\uFEFF?-----BEGIN/g, '-----\n-----BEGIN')
+
 async function readPem(what: string, textOrPath: string): Promise<PemResult<string>> {
-  if (isPemText(textOrPath)) return ok(textOrPath)
-  try {
-    const { size } = await stat(textOrPath)
-    if (size > PEM_BYTES_MAX)
-      return fail(
-        'bad-certificate',
-        `The ${what} file ${textOrPath} is larger than a PEM file.`,
-        'Choose the PEM file itself.',
-      )
-    const text = await readFile(textOrPath, 'utf8')
-    if (isPemText(text)) return ok(text)
+  if (isPemText(textOrPath)) return ok(unindented(textOrPath))
+  const name = `The ${what} file ${textOrPath}`
+  // Text around the PEM blocks may be in any encoding.
+  const text = await readTextFile(textOrPath, { bytesMax: PEM_BYTES_MAX, name, isLenient: true })
+  if (!text.ok)
     return fail(
       'bad-certificate',
-      `The ${what} file ${textOrPath} contains no PEM data.`,
-      'Convert it with openssl; a PEM file begins with -----BEGIN.',
+      text.error.message,
+      text.error.hint ?? 'Specify the text of the PEM file, or a path that this user may read.',
     )
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
-    return fail(
-      'bad-certificate',
-      `The ${what} file cannot be read: ${reason}.`,
-      'Specify the text of the PEM file, or a path that this user may read.',
-    )
-  }
+  if (isPemText(text.value)) return ok(unindented(text.value))
+  return fail(
+    'bad-certificate',
+    `${name} contains no PEM data.`,
+    'Convert it with openssl; a PEM file begins with -----BEGIN.',
+  )
 }
 
 function parseCertificate(what: string, pem: string): PemResult<X509Certificate> {
@@ -117,8 +113,12 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     parts[name] = text.value
   }
   if (parts.ca !== null) {
-    const ca = parseCertificate('CA', parts.ca)
-    if (!ca.ok) return ca
+    // Node drops a damaged certificate of a bundle, and all that follow it, without an error.
+    const bundle = parts.ca.match(/-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g) ?? [parts.ca]
+    for (const [at, pem] of bundle.entries()) {
+      const ca = parseCertificate(at === 0 ? 'CA' : `CA's entry ${String(at + 1)}`, pem)
+      if (!ca.ok) return ca
+    }
   }
   if (parts.certificate !== null && parts.key !== null) {
     const certificate = parseCertificate('client certificate', parts.certificate)

@@ -237,7 +237,7 @@ export default {
     'bad-start': { text: 'The node cannot start with these settings.', hint: 'Check its address and port.' },
 
     'write-failed': { text: 'Could not write the file.', hint: 'Choose another directory, or free some space.' },
-    'read-failed': { text: 'Could not read the file.', hint: 'Check that you have read permission.' },
+    'read-failed': { text: 'Could not read the file.', hint: 'Choose a UTF-8 text file that you may read.' },
 
     other: { text: 'The operation failed.', hint: 'Try again in a moment.' },
   },

@@ -128,7 +128,7 @@ export default {
     'bad-start': { text: '节点收到的启动参数无法使用。', hint: '请检查其监听地址和端口。' },
 
     'write-failed': { text: '文件未能写入。', hint: '请换一个目录，或释放一些空间。' },
-    'read-failed': { text: '文件未能读取。', hint: '请确认有权读取该文件。' },
+    'read-failed': { text: '文件未能读取。', hint: '请选择有权读取的 UTF-8 文本文件。' },
 
     other: { text: '操作未能完成。', hint: '请稍后重试。' },
   },
