@@ -154,10 +154,32 @@ export const LAYERS = [
     true,
     ['valibot'],
   ),
+  row('src/main/console/stored-secret', ['src/contract', 'src/main/text-file'], true, ['valibot']),
+  // It gives operations their logins, and runs their host commands.
+  row(
+    'src/main/console/operation-settings',
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/ssh',
+      'src/main/console/operations',
+      'src/main/console/stored-secret',
+    ],
+    true,
+    ['valibot'],
+  ),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
   row(
     'src/main/console/engines',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console/time', 'src/main/text-file'],
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/console/stored-secret',
+      'src/main/console/time',
+      'src/main/text-file',
+    ],
     true,
     ['valibot', ...CLIENTS],
   ),

@@ -12,6 +12,7 @@ import { hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
 import { metricsContract } from './metrics'
+import { operationSettingsContract } from './operation-settings'
 import { consistencyTestContract } from './consistency-test'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
@@ -35,6 +36,7 @@ export const consoleContract = {
   ...attachingContract,
   ...canaryContract,
   ...dependenciesContract,
+  ...operationSettingsContract,
   ...hostsContract,
   ...historyContract,
   ...healthContract,

@@ -8,6 +8,13 @@ import type { GenericSchema, InferOutput } from 'valibot'
 /** Errors that any call may return, in addition to its own. */
 export type CommonErrorCode = 'invalid-input' | 'cancelled' | 'internal' | 'not-found' | 'disconnected' | 'too-large'
 
+/**
+ * Each level includes those before it. `read` changes nothing. `operate` changes clusters and handles alerts. `admin`
+ * changes what Quorate connects to, stores and runs.
+ */
+export const ACCESS_LEVELS = ['read', 'operate', 'admin'] as const
+export type Access = (typeof ACCESS_LEVELS)[number]
+
 export interface CallDefinition<
   Schema extends GenericSchema = GenericSchema,
   Output = unknown,

@@ -138,6 +138,15 @@ export const endpointSchema = v.pipe(
 export const loginSchema = v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })
 export type Login = v.InferOutput<typeof loginSchema>
 
+/**
+ * The absolute path that a password was read from. A console without a secret store reads it again at its next start.
+ * It is ignored unless the caller is a terminal.
+ */
+export const passwordFile = v.exactOptional(v.pipe(v.string(), v.maxLength(4_096)))
+const passwordFilesSchema = v.object({ password: passwordFile, secondPassword: passwordFile, dbPassword: passwordFile })
+export type PasswordFiles = v.InferOutput<typeof passwordFilesSchema>
+const passwordFiles = v.exactOptional(passwordFilesSchema)
+
 /** How to connect to a cluster. Files are given as PEM text, or as a path that the console may read. */
 export const targetSchema = v.object({
   /** Default: the first engine of the list. */
@@ -223,15 +232,15 @@ export const enginesContract = {
   'engines.probe': call<ConnectionTestReport>()(v.object({ target: targetSchema, held: heldSecretsId }), [
     ...CONNECTION_ERROR_CODES,
   ]),
-  'engines.attach': call<ClusterInfo>()(v.object({ name: clusterName, target: targetSchema, held: heldSecretsId }), [
-    'name-taken',
-    'already-attached',
-    ...CONNECTION_ERROR_CODES,
-  ]),
+  'engines.attach': call<ClusterInfo>()(
+    v.object({ name: clusterName, target: targetSchema, held: heldSecretsId, passwordFiles }),
+    ['name-taken', 'already-attached', ...CONNECTION_ERROR_CODES],
+  ),
   /** Supplies the secrets again if they could not be stored. */
-  'engines.authenticate': call<null>()(v.object({ clusterId, target: targetSchema, held: heldSecretsId }), [
-    ...CONNECTION_ERROR_CODES,
-  ]),
+  'engines.authenticate': call<null>()(
+    v.object({ clusterId, target: targetSchema, held: heldSecretsId, passwordFiles }),
+    [...CONNECTION_ERROR_CODES],
+  ),
   /** Adds the address of a member that the others do not report. */
   'engines.addEndpoint': call<null>()(v.object({ clusterId, endpoint: endpointSchema }), [...CONNECTION_ERROR_CODES]),
   /** Removes a member that its engine no longer lists. Rejected while any member still lists it. */

@@ -1,8 +1,9 @@
 /** What the user allows operations to do on a cluster: its mode, the logins for changes, and the host commands. */
 import * as v from 'valibot'
 import { call } from './define'
-import { loginSchema } from './engines'
+import { loginSchema, passwordFile } from './engines'
 import { clusterId, nodeId } from './fields'
+import { RECEIVER_LIMITS } from './receivers'
 
 export const MODES = ['read-only', 'operate'] as const
 /** Attached clusters start `read-only`, and managed ones in `operate`. */
@@ -23,6 +24,15 @@ export const serviceSchema = v.object({
 })
 export type Service = v.InferOutput<typeof serviceSchema>
 
+/** Returns the flags of `quorate cluster service`, each with its value. */
+export const serviceArguments = ({ host, sshConfig, stop, start, pgdata, binDir, runAs }: Service): string[][] =>
+  Object.entries({ host, 'ssh-config': sshConfig, stop, start, pgdata, 'bin-dir': binDir, 'run-as': runAs }).flatMap(
+    ([flag, value]) => (value === undefined ? [] : [[`--${flag}`, value]]),
+  )
+
+const newLoginSchema = v.object({ ...loginSchema.entries, passwordFile })
+export type NewLogin = v.InferOutput<typeof newLoginSchema>
+
 export interface OperationSettings {
   readonly mode: Mode
   /** The user for changes. Null: the monitoring login is used. */
@@ -31,20 +41,24 @@ export interface OperationSettings {
   readonly replicationUser: string | null
   /** A password was not stored, and must be entered again. */
   readonly lacksSecret: boolean
+  /** A password is not stored, so the next console will lack it. */
+  readonly isInMemory?: boolean
   /** By member id. */
   readonly services: Readonly<Record<string, Service>>
 }
 
 const settingsCall = call<OperationSettings>()
 /** Omitted: unchanged. Null: removed. */
-const login = v.exactOptional(v.nullable(loginSchema))
+const login = v.exactOptional(v.nullable(newLoginSchema))
 
 export const operationSettingsContract = {
   'operations.settings': settingsCall(v.object({ clusterId }), []),
   'operations.setMode': settingsCall(v.object({ clusterId, mode: v.picklist(MODES) }), []),
   'operations.setLogins': settingsCall(v.object({ clusterId, operator: login, replication: login }), []),
   /** Null removes the member's commands. */
-  'operations.setService': settingsCall(v.object({ clusterId, nodeId, service: v.nullable(serviceSchema) }), [
-    'not-approved',
-  ]),
+  'operations.setService': settingsCall(
+    v.object({ clusterId, nodeId, service: v.nullable(serviceSchema) }),
+    ['not-approved'],
+    RECEIVER_LIMITS.consentTimeoutMs,
+  ),
 } as const

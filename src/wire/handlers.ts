@@ -1,6 +1,7 @@
 /** The types that handlers of a contract must have. */
 import type { Failure, Result } from '../core/base'
 import type {
+  Access,
   CallDefinition,
   CodeOf,
   CommonErrorCode,
@@ -11,7 +12,16 @@ import type {
   StreamDefinition,
 } from '../contract/define'
 
+export interface Caller {
+  /** As the audit log and the journal record it. */
+  readonly name: string
+  readonly access: Access
+  /** Only a terminal proves that the user typed the request, and not a page. */
+  readonly channel: 'window' | 'browser' | 'terminal'
+}
+
 export interface CallContext {
+  readonly caller: Caller
   /** Aborted when the caller cancels, the connection ends, or the call takes too long. */
   readonly signal: AbortSignal
 }

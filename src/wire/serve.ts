@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { fail, type Failure, type Result } from '../core/base'
 import type { CallDefinition, CommonErrorCode, Contract, StreamDefinition } from '../contract/define'
 import type { Channel } from './channel'
-import type { CallContext, Handlers, StreamSink } from './handlers'
+import type { CallContext, Caller, Handlers, StreamSink } from './handlers'
 import { fitsWithin } from './measure'
 import { clientMessageSchema, WIRE_LIMITS, type ServerMessage } from './messages'
 
@@ -23,7 +23,10 @@ export const SERVE_LIMITS: ServeLimits = { ...WIRE_LIMITS, messageItemsMax: 100_
 interface ServeOptions {
   readonly log: { error(text: string): void; warn(text: string): void }
   readonly limits?: Partial<ServeLimits>
+  readonly caller?: Caller
 }
+
+const ANONYMOUS: Caller = { name: 'anonymous', access: 'read', channel: 'browser' }
 
 type LooseCall = (input: unknown, context: CallContext) => Result<unknown> | Promise<Result<unknown>>
 type LooseStream = (input: unknown, sink: StreamSink<unknown>) => Result<() => void> | Promise<Result<() => void>>
@@ -61,6 +64,7 @@ class Connection {
   private readonly definitions: ReadonlyMap<string, CallDefinition | StreamDefinition>
   private readonly handlers: ReadonlyMap<string, unknown>
   private readonly log: ServeOptions['log']
+  private readonly caller: Caller
 
   constructor(
     channel: Channel,
@@ -72,6 +76,7 @@ class Connection {
     this.definitions = definitions
     this.handlers = handlers
     this.log = options.log
+    this.caller = options.caller ?? ANONYMOUS
     this.limits = { ...SERVE_LIMITS, ...options.limits }
   }
 
@@ -139,7 +144,7 @@ class Connection {
     this.calls.set(callId, controller)
     const timeoutMs = (parsed.value.definition as CallDefinition).timeoutMs ?? this.limits.callTimeoutMs
     const answer = await this.settle(called, input, { controller, timeoutMs }, () =>
-      (this.handlers.get(called) as LooseCall)(parsed.value.input, { signal: controller.signal }),
+      (this.handlers.get(called) as LooseCall)(parsed.value.input, { signal: controller.signal, caller: this.caller }),
     )
     if (this.calls.get(callId) !== controller) return // the connection ended
     this.calls.delete(callId)

@@ -5,14 +5,14 @@
 import path from 'node:path'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { ClusterInfo } from '../../contract/clusters'
-import type { Target } from '../../contract/engines'
+import type { PasswordFiles, Target } from '../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../contract/fields'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT } from './exit-codes'
 import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
 import { withConsole } from './managed-clusters'
-import { sshOptions, type SshFlags } from './ssh-options'
-import type { AddressTarget } from './target'
+import { sshOptions } from './ssh-options'
+import type { AddressTarget, TargetFlags } from './target'
 import { withSshTunnels } from './ssh-tunnels'
 import { findCluster } from './find-cluster'
 
@@ -31,6 +31,12 @@ function withAbsolutePaths({ tls, ...target }: Target): Target {
   const full = (file: string | null): string | null => file && path.resolve(file)
   return { ...target, tls: tls && { ...tls, ca: full(tls.ca), certificate: full(tls.certificate), key: full(tls.key) } }
 }
+
+const passwordFilesOf = ({ passwordFile, secondPasswordFile, dbPasswordFile }: TargetFlags): PasswordFiles => ({
+  ...(passwordFile !== undefined && { password: path.resolve(passwordFile) }),
+  ...(secondPasswordFile !== undefined && { secondPassword: path.resolve(secondPasswordFile) }),
+  ...(dbPasswordFile !== undefined && { dbPassword: path.resolve(dbPasswordFile) }),
+})
 
 async function requiresPassword(client: ConsoleClient, target: Target): Promise<boolean> {
   const connectionTest = await client.call('engines.probe', { target }, TUNNEL_CALL_OPTIONS)
@@ -72,7 +78,12 @@ async function dependencySuggestions(client: ConsoleClient, newId: string): Prom
  * Restores secrets that the console lost in a restart, when `attach` is repeated. Returns null if no cluster of that
  * name lacks any.
  */
-async function renewSecrets(client: ConsoleClient, name: string, target: Target): Promise<Outcome | null> {
+async function renewSecrets(
+  client: ConsoleClient,
+  name: string,
+  target: Target,
+  passwordFiles: PasswordFiles,
+): Promise<Outcome | null> {
   const listed = await client.call('clusters.list', {})
   const cluster = listed.ok ? listed.value.find((each) => each.name === name && each.kind === target.engine) : undefined
   const storedTarget = cluster && (await client.call('engines.target', { clusterId: cluster.id }))
@@ -80,7 +91,7 @@ async function renewSecrets(client: ConsoleClient, name: string, target: Target)
   const endpoints = [...new Set([...target.endpoints, ...storedTarget.value.target.endpoints])]
   const renewed = await client.call(
     'engines.authenticate',
-    { clusterId: cluster.id, target: { ...target, endpoints } },
+    { clusterId: cluster.id, target: { ...target, endpoints }, passwordFiles },
     TUNNEL_CALL_OPTIONS,
   )
   return renewed.ok ? clusterOutcome(`${cluster.name} has its credentials restored.`, cluster) : failed(renewed.error)
@@ -90,9 +101,9 @@ export function attachAddress(
   dataDirectory: string,
   { target: parsedTarget, ifAsked }: AddressTarget,
   name: string | undefined,
-  ssh: SshFlags,
+  flags: TargetFlags,
 ): Promise<Outcome> {
-  const target = withAbsolutePaths(parsedTarget)
+  const [target, passwordFiles] = [withAbsolutePaths(parsedTarget), passwordFilesOf(flags)]
   const attach = (): Promise<Outcome> =>
     withConsole(
       dataDirectory,
@@ -100,11 +111,11 @@ export function attachAddress(
         const auth = ifAsked !== undefined && (await requiresPassword(client, target)) ? ifAsked : target.auth
         const attachName =
           name ?? `${target.engine ?? ''} ${target.endpoints[0] ?? ''}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX)
-        const renewed = await renewSecrets(client, attachName, { ...target, auth })
+        const renewed = await renewSecrets(client, attachName, { ...target, auth }, passwordFiles)
         if (renewed !== null) return renewed
         const attached = await client.call(
           'engines.attach',
-          { name: attachName, target: { ...target, auth } },
+          { name: attachName, target: { ...target, auth }, passwordFiles },
           TUNNEL_CALL_OPTIONS,
         )
         if (!attached.ok) return failed(attached.error)
@@ -121,8 +132,8 @@ export function attachAddress(
       { isReadOnly: true, savesChanges: true },
     )
   // A first connection from this process stores what these two options allow, so that it also applies to the console.
-  return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true)
-    ? withSshTunnels(target.via, sshOptions(ssh), dataDirectory, attach)
+  return target.via !== undefined && (flags.acceptNew === true || flags.allowCommands === true)
+    ? withSshTunnels(target.via, sshOptions(flags), dataDirectory, attach)
     : attach()
 }
 

@@ -19,6 +19,7 @@ import { faultCommand } from './fault-command'
 import { dataOption } from './flags'
 import type { HelpGroup } from './help'
 import { memberCommands } from './member-command'
+import { operationSettingsCommands } from './operation-settings-commands'
 import { optionsCommand } from './options-command'
 import { failed, type Outcome, type Finish } from './outcome'
 import { flagOf, parseProtocolOptions, type ProtocolFlags } from './protocol-options'
@@ -57,6 +58,9 @@ const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
     'options',
     'shards',
     'recover',
+    'mode',
+    'operator',
+    'service',
   ],
   'Learn:': ['fault', 'lie', 'trust'],
   hidden: ['replace'],
@@ -299,6 +303,7 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
     upCommand(options, finish),
     ...[listCommand, faultCommand, optionsCommand, shardsCommand].map((create) => create(dataDirectory, finish)),
     ...attachedSettingCommands(dataDirectory, environment, finish),
+    ...operationSettingsCommands(dataDirectory, environment, finish),
     ...memberCommands(dataDirectory, finish),
   )
   for (const [group, names] of Object.entries(SUBCOMMANDS))

@@ -183,10 +183,10 @@ export function desktopSecrets(desktop: Desktop): SecretStore {
 }
 
 /** Returns a function that prompts in a native dialog, which no page can control. A timeout counts as refusal. */
-export function desktopConsent(desktop: Desktop): (line: string) => Promise<boolean> {
+export function desktopConsent(desktop: Desktop): (line: string, host?: string) => Promise<boolean> {
   const request = createRequester(desktop, ['consent'], RECEIVER_LIMITS.consentTimeoutMs)
-  return (line) =>
-    request((id) => ({ kind: 'may-run', id, line })).then(
+  return (line, host) =>
+    request((id) => ({ kind: 'may-run', id, line, host })).then(
       (response) => response?.kind === 'consent' && response.isGiven,
     )
 }

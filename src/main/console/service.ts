@@ -12,9 +12,10 @@ import type { ManagedClusterState } from '../../contract/managed'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
 import { thresholdsFor, type Thresholds } from '../../core/observe'
 import type { Channel } from '../../wire/channel'
-import type { Handlers } from '../../wire/handlers'
+import type { Caller, Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './hosts/allowed-commands'
+import { localCaller } from './access'
 import { runInBackground } from './background'
 import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './clusters/handlers'
@@ -39,6 +40,7 @@ import { reportingInvalidData } from './system/stored-data-notices'
 import { registerManagedClusters } from './managed/registry-sync'
 import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
 import { MetricsEndpoint } from './metrics'
+import { OperationSettingsStore, operationSettingsSchema } from './operation-settings'
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
 import type { ConsistencyTests } from './consistency-test'
 import { openConsistencyTests } from './consistency-test/handlers'
@@ -142,6 +144,7 @@ export class ConsoleService {
   private readonly engines: Engines
   private readonly canaries: Canaries
   private readonly dependencies: Dependencies
+  private readonly operationSettings: OperationSettingsStore
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sleep: SleepDetector
@@ -255,6 +258,13 @@ export class ConsoleService {
       derivationOf: this.live.lastPublished,
       stored: this.document('dependencies.json', dependenciesSchema, []),
     })
+    this.operationSettings = new OperationSettingsStore({
+      ...options,
+      stored: this.document('operation-settings.json', operationSettingsSchema, []),
+      cluster: this.registry.get,
+      members: (clusterId) => attached(clusterId)?.observed.expected ?? [],
+      network: (sshConfig) => this.hosts.network(sshConfig),
+    })
     this.metrics = new MetricsEndpoint({
       ...options,
       isDisabled: runsForCommand(options.mode),
@@ -335,7 +345,10 @@ export class ConsoleService {
   }
 
   /** Serves one window or command on this channel until it closes. */
-  connect(channel: Channel, from: 'window' | 'terminal' = 'window'): void {
+  connect(
+    channel: Channel,
+    from: Caller['channel'] = this.options.transport === 'desktop' ? 'window' : 'browser',
+  ): void {
     if (this.stopping) return channel.close()
     this.channels.add(channel)
     channel.onClose(() => this.channels.delete(channel))
@@ -343,7 +356,7 @@ export class ConsoleService {
       channel,
       consoleContract,
       { ...this.handlers, ...(from === 'terminal' && this.recorder.receivers.terminalHandlers) },
-      { log: this.options.log },
+      { log: this.options.log, caller: localCaller(from) },
     )
   }
 
@@ -445,6 +458,8 @@ export class ConsoleService {
         this.live.observe(this.dependencies.annotate(this.canaries.annotate(observation))),
       onExpected: (clusterId, expected) => this.live.expected(clusterId, expected),
       onAttached: ({ id, name }) => {
+        // It has its former id, whose settings may have outlived a crash during the detachment.
+        this.operationSettings.forget(id)
         this.warnOfUnsavedSecrets()
         this.recorder.event(
           consoleEvent(
@@ -562,7 +577,8 @@ export class ConsoleService {
     this.lastManagedStates.delete(clusterId)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
-    for (const part of [this.prometheus, this.canaries, this.dependencies]) part.forget(clusterId)
+    for (const part of [this.prometheus, this.canaries, this.dependencies, this.operationSettings])
+      part.forget(clusterId)
   }
 
   private status(): SystemStatus {
@@ -624,6 +640,7 @@ export class ConsoleService {
       ...engines.handlers,
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
+      ...this.operationSettings.handlers,
       ...recorder.handlers,
       'health.rules': (scope) => {
         const [rules, { clusterId }] = [recorder.health.handlers['health.rules'](scope), scope]

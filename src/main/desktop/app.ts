@@ -52,7 +52,7 @@ export class Desktop {
         notify: (notice) => this.#notify(notice),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
-        confirmCommand: (line) => this.#confirmCommand(line),
+        confirmCommand: (line, host) => this.#confirmCommand(line, host),
         onFatalExit: (reason) =>
           void this.#promptRestart(this.#messages.consoleGone, reason ?? this.#messages.consoleGoneDetail, () =>
             this.#console.start(),
@@ -145,13 +145,13 @@ export class Desktop {
     else app.quit()
   }
 
-  async #confirmCommand(line: string): Promise<boolean> {
-    const { mayRun, mayRunDetail, refuse, allow } = this.#messages
+  async #confirmCommand(line: string, host?: string): Promise<boolean> {
+    const { mayRun, mayRunDetail, mayRunOnHost, mayRunOnHostDetail, refuse, allow } = this.#messages
     const { response } = await dialog.showMessageBox({
       type: 'warning',
       title: 'Quorate',
-      message: mayRun,
-      detail: `${line}\n\n${mayRunDetail}`,
+      message: host === undefined ? mayRun : mayRunOnHost,
+      detail: `${line}\n\n${host === undefined ? mayRunDetail : mayRunOnHostDetail}`,
       buttons: [refuse, allow],
       defaultId: 0,
       cancelId: 0,

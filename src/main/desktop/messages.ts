@@ -28,6 +28,8 @@ const EN = {
   startAgain: 'Restart',
   mayRun: 'Run this command for each alert?',
   mayRunDetail: 'It runs on this computer with your privileges. Allow it only if you have just entered it.',
+  mayRunOnHost: 'Let operations run these commands?',
+  mayRunOnHostDetail: 'They run on that host with your SSH login. Allow them only if you have just entered them.',
   refuse: 'Do not allow',
   allow: 'Allow',
 } as const
@@ -62,6 +64,8 @@ const ZH: DesktopMessages = {
   startAgain: '重新启动',
   mayRun: '每条告警都运行此命令？',
   mayRunDetail: '它将以你的权限在本机运行。仅当这是你刚刚输入的命令时才允许。',
+  mayRunOnHost: '允许运维操作运行这些命令？',
+  mayRunOnHostDetail: '它们将以你的 SSH 登录身份在该主机上运行。仅当这是你刚刚输入的命令时才允许。',
   refuse: '不允许',
   allow: '允许',
 }

@@ -12,6 +12,8 @@ import { NODE_FAULT_PREFIX } from '../lab'
 /** How long alerts caused by a test's faults stay silenced after its load stops. */
 const SILENCE_GRACE_MS = 10_000
 
+const TEST_CALLER = { name: 'consistency test', access: 'operate', channel: 'window' } as const
+
 /**
  * Returns the test target for a cluster. Faults go through the Lab handlers, so they produce the same events and
  * incidents.
@@ -19,7 +21,10 @@ const SILENCE_GRACE_MS = 10_000
 function targetOf(clusterId: string, options: ManagedHandlersOptions, live: Live): ConsistencyTestTarget | null {
   const cluster = options.managed.cluster(clusterId)
   if (!cluster) return null
-  const [lab, context] = [managedClusterHandlers(options), { signal: new AbortController().signal }]
+  const [lab, context] = [
+    managedClusterHandlers(options),
+    { signal: new AbortController().signal, caller: TEST_CALLER },
+  ]
   const { home } = cluster.options
   return {
     state: () => cluster.state(),

@@ -24,6 +24,7 @@ export const DOCUMENTS = [
   'dependencies.json',
   'detached.json',
   'notices.json',
+  'operation-settings.json',
   'prometheus.json',
   'receivers.json',
   'settings.json',

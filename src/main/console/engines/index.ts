@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { attachingContract } from '../../../contract/attaching'
 import type { ClusterInfo } from '../../../contract/clusters'
-import type { enginesContract, ConnectionErrorCode, Target } from '../../../contract/engines'
+import type { enginesContract, ConnectionErrorCode, PasswordFiles, Target } from '../../../contract/engines'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
-import type { Handlers } from '../../../wire/handlers'
+import type { CallContext, Handlers } from '../../../wire/handlers'
 import { runStaggered } from '../time/staggered'
 import { Attachment } from './attach/attachment'
 import { attachingHandlers } from './attach/handlers'
@@ -17,7 +17,14 @@ import { MEMBERS_MAX } from './limits'
 import { newMembership } from './polling/membership'
 import { tunnelsTo, type EnginesPorts } from './ports'
 import { runConnectionTest, withAllMembers, type ConnectionTestResult } from './attach/connection-test'
-import { recordSchema, sealSecrets, secretsOf, withoutSecrets, type EngineRecord } from './attach/stored-record'
+import {
+  passwordFilesOf,
+  recordSchema,
+  sealSecrets,
+  secretsOf,
+  withoutSecrets,
+  type EngineRecord,
+} from './attach/stored-record'
 import { engineOf, KNOWN_ENGINES } from './driver-table'
 import { missingSecretError, unknownEngineError } from './connection/errors'
 
@@ -42,6 +49,10 @@ const notFound = (clusterId: string) =>
   fail('not-found', `No attached cluster has the id ${clusterId}.`, 'It may have been detached.')
 const nameTaken = (name: string) =>
   fail('name-taken', `A cluster named ${name} already exists.`, 'Choose another name.')
+
+/** A page must not make the console read a file of its choice. */
+const allowedFiles = (files: PasswordFiles | undefined, { caller }: CallContext): PasswordFiles =>
+  files !== undefined && caller.channel === 'terminal' ? files : {}
 
 interface Ports extends EnginesPorts {
   readonly clusters: EnginesPorts['clusters'] & DetachedList
@@ -89,9 +100,11 @@ export class Engines {
         : failed(tested.error)
     },
     // Serialized, so that two concurrent attachments of one cluster cannot both pass the duplicate check.
-    'engines.attach': ({ name, target, held }) => {
+    'engines.attach': ({ name, target, held, passwordFiles }, context) => {
       const attached = this.#attaching.then(() =>
-        this.#pendingSecrets.consume(target, held, (withPassword) => this.#attach(name, withPassword)),
+        this.#pendingSecrets.consume(target, held, (withPassword) =>
+          this.#attach(name, withPassword, allowedFiles(passwordFiles, context)),
+        ),
       )
       this.#attaching = attached.then(
         () => undefined,
@@ -99,8 +112,10 @@ export class Engines {
       )
       return attached
     },
-    'engines.authenticate': ({ clusterId, target, held }) =>
-      this.#pendingSecrets.consume(target, held, (withPassword) => this.#authenticate(clusterId, withPassword)),
+    'engines.authenticate': ({ clusterId, target, held, passwordFiles }, context) =>
+      this.#pendingSecrets.consume(target, held, (withPassword) =>
+        this.#authenticate(clusterId, withPassword, allowedFiles(passwordFiles, context)),
+      ),
     'engines.addEndpoint': async ({ clusterId, endpoint }) => {
       const attached = this.#attached.get(clusterId)
       if (attached === undefined) return notFound(clusterId)
@@ -115,9 +130,12 @@ export class Engines {
           `The cluster already has ${String(MEMBERS_MAX)} addresses.`,
           'Remove a member that is gone.',
         )
-      return this.#authenticate(clusterId, { ...target, endpoints: [...new Set([...membership.given, endpoint])] }, [
-        endpoint,
-      ])
+      return this.#authenticate(
+        clusterId,
+        { ...target, endpoints: [...new Set([...membership.given, endpoint])] },
+        passwordFilesOf(attached.record),
+        [endpoint],
+      )
     },
     'engines.forget': async ({ clusterId, nodeId }) => {
       const attached = this.#attached.get(clusterId)
@@ -260,6 +278,7 @@ export class Engines {
   async #attach(
     name: string,
     target: Target,
+    files: PasswordFiles,
   ): Promise<Result<ClusterInfo, 'name-taken' | 'already-attached' | 'too-large' | 'internal' | ConnectionErrorCode>> {
     const { clusters, secrets, nowMs } = this.#ports
     if (clusters.nameTaken(name)) return nameTaken(name)
@@ -306,7 +325,7 @@ export class Engines {
     const texts = secretsOf(target)
     const record: EngineRecord = {
       target: { ...withoutSecrets(target), engine: engine.id },
-      ...(await sealSecrets(secrets, texts)),
+      ...(await sealSecrets(secrets, texts, files)),
       membership: newMembership(target.endpoints),
     }
     const attached = await Attachment.open(this.#ports, engine, info, record, texts)
@@ -326,6 +345,7 @@ export class Engines {
   async #authenticate(
     clusterId: string,
     target: Target,
+    files: PasswordFiles,
     endpointsToTest = target.endpoints,
   ): Promise<Result<null, 'not-found' | 'internal' | ConnectionErrorCode>> {
     const attached = this.#attached.get(clusterId)
@@ -347,7 +367,7 @@ export class Engines {
     const secrets = secretsOf(target)
     const record: EngineRecord = {
       target: { ...withoutSecrets(target), engine: engine.id },
-      ...(await sealSecrets(this.#ports.secrets, secrets)),
+      ...(await sealSecrets(this.#ports.secrets, secrets, files)),
       membership: {
         ...attached.record.membership,
         given: [...new Set(target.endpoints)],

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Target } from '../../../../contract/engines'
+import { isUnsaved } from '../../stored-secret'
 import type { Engine } from '../engine'
 import { expectedMembersOf, type Membership } from '../polling/membership'
 import { ObservedCluster } from '../polling/observed-cluster'
@@ -92,10 +93,10 @@ export class Attachment {
    */
   get secretsHeld(): 'none' | 'kept' | 'memory' | 'missing' {
     const { password, secondPassword, dbPassword, key } = this.#record
-    const kinds = [password, secondPassword, dbPassword, key].map((secret) => secret?.kind ?? 'none')
-    if (kinds.every((kind) => kind === 'none')) return 'none'
+    const stored = [password, secondPassword, dbPassword, key]
+    if (stored.every((secret) => secret === undefined || secret.kind === 'none')) return 'none'
     if (this.#secrets === null || (dbPassword !== undefined && this.#secrets.dbPassword === null)) return 'missing'
-    return kinds.includes('memory') ? 'memory' : 'kept'
+    return stored.some(isUnsaved) ? 'memory' : 'kept'
   }
 
   /** Returns true, and counts a polling round, if the engine's minimum interval has passed. */

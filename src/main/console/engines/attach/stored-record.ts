@@ -1,18 +1,13 @@
 /** The stored record of an attached cluster. Contains no plaintext secret. */
 import * as v from 'valibot'
-import { targetSchema, type Target } from '../../../../contract/engines'
+import { targetSchema, type PasswordFiles, type Target } from '../../../../contract/engines'
 import type { SecretStore } from '../../../../contract/ports'
+import { passwordFileOf, sealSecret, storedSecretSchema, unsealSecret } from '../../stored-secret'
 import type { Membership } from '../polling/membership'
 import { isPemText } from '../connection/tls'
 
 const text = v.pipe(v.string(), v.maxLength(2_048))
 const texts = v.pipe(v.array(text), v.maxLength(1_000))
-/** How one secret of a target is stored: not needed, encrypted (`sealed`), or in memory only. */
-const storedSecret = v.variant('kind', [
-  v.object({ kind: v.literal('none') }),
-  v.object({ kind: v.literal('sealed'), sealed: v.pipe(v.string(), v.maxLength(1024 * 1024)) }),
-  v.object({ kind: v.literal('memory') }),
-])
 const membershipFields = {
   given: texts,
   members: v.array(
@@ -41,10 +36,10 @@ const membership = v.union([
 export const recordSchema = v.object({
   /** The target without its secrets: the password is '', and a key that was given as text is null. */
   target: targetSchema,
-  password: storedSecret,
-  secondPassword: v.exactOptional(storedSecret),
-  dbPassword: v.exactOptional(storedSecret),
-  key: storedSecret,
+  password: storedSecretSchema,
+  secondPassword: v.exactOptional(storedSecretSchema),
+  dbPassword: v.exactOptional(storedSecretSchema),
+  key: storedSecretSchema,
   /** The members and their addresses, stored because engines forget dead members. */
   membership,
 })
@@ -93,21 +88,26 @@ export function withSecrets(target: Target, secrets: PlaintextSecrets): Target {
   }
 }
 
-async function sealOne(store: SecretStore, secret: string | null): Promise<EngineRecord['key']> {
-  if (secret === null) return { kind: 'none' }
-  const sealed = await store.seal(secret)
-  return sealed === null ? { kind: 'memory' } : { kind: 'sealed', sealed }
-}
+export const passwordFilesOf = (record: EngineRecord): PasswordFiles =>
+  Object.fromEntries(
+    (['password', 'secondPassword', 'dbPassword'] as const).flatMap((name) => {
+      const file = passwordFileOf(record[name])
+      return file === undefined ? [] : [[name, file]]
+    }),
+  )
 
 export async function sealSecrets(
   store: SecretStore,
   secrets: PlaintextSecrets,
+  files: PasswordFiles = {},
 ): Promise<Pick<EngineRecord, keyof PlaintextSecrets>> {
   return {
-    password: await sealOne(store, secrets.password),
-    key: await sealOne(store, secrets.key),
-    ...(secrets.secondPassword !== null && { secondPassword: await sealOne(store, secrets.secondPassword) }),
-    ...(secrets.dbPassword !== null && { dbPassword: await sealOne(store, secrets.dbPassword) }),
+    password: await sealSecret(store, secrets.password, files.password),
+    key: await sealSecret(store, secrets.key),
+    ...(secrets.secondPassword !== null && {
+      secondPassword: await sealSecret(store, secrets.secondPassword, files.secondPassword),
+    }),
+    ...(secrets.dbPassword !== null && { dbPassword: await sealSecret(store, secrets.dbPassword, files.dbPassword) }),
   }
 }
 
@@ -125,7 +125,7 @@ export async function unsealSecrets(store: SecretStore, record: EngineRecord): P
   for (const name of ['password', 'secondPassword', 'dbPassword', 'key'] as const) {
     const secret = record[name]
     if (secret === undefined || secret.kind === 'none') continue
-    const plaintext = secret.kind === 'sealed' ? await store.unseal(secret.sealed).catch(() => null) : null
+    const plaintext = await unsealSecret(store, secret)
     if (plaintext === null && name !== 'dbPassword') return null
     unsealed[name] = plaintext
   }

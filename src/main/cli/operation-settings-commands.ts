@@ -1,0 +1,241 @@
+/** `quorate cluster mode`, `operator` and `service`: what operations may do on a cluster. */
+import path from 'node:path'
+import { Argument, Command } from 'commander'
+import * as v from 'valibot'
+import type { ClusterInfo } from '../../contract/clusters'
+import {
+  MODES,
+  serviceArguments,
+  serviceSchema,
+  type Mode,
+  type NewLogin,
+  type OperationSettings,
+  type Service,
+} from '../../contract/operation-settings'
+import { commandLine } from '../../contract/receivers'
+import { fail, ok, type Result } from '../../core/base'
+import type { ConsoleClient } from '../../wire/client'
+import { engineOf } from '../console/engines'
+import { clusterOutcome } from './attached-clusters'
+import { findCluster } from './find-cluster'
+import { dataOption, jsonOption } from './flags'
+import { withConsole } from './managed-clusters'
+import { failed, stripControlCharacters, type Finish, type Outcome } from './outcome'
+import { readPassword } from './password-file'
+import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
+import { useSshTunnels } from './ssh-tunnels'
+
+interface Flags {
+  readonly data: string
+  readonly none?: boolean
+}
+
+interface OperatorFlags extends Flags {
+  readonly user?: string
+  readonly passwordFile?: string
+  readonly replicationUser?: string
+  readonly replicationPasswordFile?: string
+}
+
+type ServiceFlags = Flags & SshFlags & Partial<Service>
+type Member = { readonly id: string; readonly name: string; readonly endpoint: string }
+
+const usageError = (message: string, hint: string): Outcome => failed({ code: 'usage', message, hint })
+
+function withCluster(
+  { data }: Flags,
+  name: string,
+  { kind, savesChanges }: { readonly kind?: 'attached'; readonly savesChanges: boolean },
+  work: (client: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>,
+): Promise<Outcome> {
+  return withConsole(
+    data,
+    async (client) => {
+      const listed = await client.call('clusters.list', {})
+      const found = listed.ok ? findCluster(listed.value, name, kind) : listed
+      return found.ok ? work(client, found.value) : failed(found.error)
+    },
+    { isReadOnly: true, savesChanges },
+  )
+}
+
+const runMode = (name: string, mode: Mode | undefined, flags: Flags): Promise<Outcome> =>
+  withCluster(flags, name, { savesChanges: mode !== undefined }, async (client, cluster) => {
+    const clusterId = cluster.id
+    const settings = await (mode === undefined
+      ? client.call('operations.settings', { clusterId })
+      : client.call('operations.setMode', { clusterId, mode }))
+    if (!settings.ok) return failed(settings.error)
+    const meaning = settings.value.mode === 'operate' ? 'may change it' : 'does not change it'
+    return clusterOutcome(`${cluster.name} is in mode ${settings.value.mode}: Quorate ${meaning}.`, cluster, {
+      mode: settings.value.mode,
+    })
+  })
+
+/** Returns undefined if neither a user nor a file is given. */
+async function readLogin(
+  flag: string,
+  user: string | undefined,
+  file: string | undefined,
+  defaultPassword = '',
+): Promise<Result<NewLogin | undefined>> {
+  if (user === undefined && file === undefined) return ok(undefined)
+  if (!user) return fail('usage', 'A login requires a user.', `Name the user with ${flag} NAME.`)
+  const password = await readPassword(file)
+  if (!password.ok) return password
+  return ok({
+    user,
+    password: password.value ?? defaultPassword,
+    ...(file !== undefined && { passwordFile: path.resolve(file) }),
+  })
+}
+
+function loginsOutcome(cluster: ClusterInfo, settings: OperationSettings): Outcome {
+  const { operatorUser, replicationUser, lacksSecret, isInMemory } = settings
+  const lines = [
+    `Operations on ${cluster.name} use ${operatorUser === null ? 'the monitoring login' : `the login ${operatorUser}`}.`,
+    replicationUser !== null && `A demoted primary replicates as ${replicationUser}.`,
+    lacksSecret
+      ? 'A password is unavailable. Give it again with --password-file or --replication-password-file.'
+      : isInMemory &&
+        'This console has no secret store, and loses the password when it stops. Give it in a regular file, which the next console reads again.',
+  ]
+  return clusterOutcome(lines.filter(Boolean).join('\n'), cluster, {
+    operator: { user: operatorUser, replicationUser, lacksSecret, isInMemory },
+  })
+}
+
+async function runOperator(name: string, flags: OperatorFlags, environment: NodeJS.ProcessEnv): Promise<Outcome> {
+  const { user, passwordFile, replicationUser, replicationPasswordFile, none = false } = flags
+  const setsLogin = (user ?? passwordFile ?? replicationUser ?? replicationPasswordFile) !== undefined
+  if (none && setsLogin) return usageError('--none removes both logins.', 'Give either --none or a login.')
+  return withCluster(flags, name, { kind: 'attached', savesChanges: none || setsLogin }, async (client, cluster) => {
+    const defaultUser = passwordFile === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser
+    const operator = await readLogin('--user', user ?? defaultUser, passwordFile, environment['QUORATE_PASSWORD'])
+    if (!operator.ok) return failed(operator.error)
+    const replication = await readLogin('--replication-user', replicationUser, replicationPasswordFile)
+    if (!replication.ok) return failed(replication.error)
+    const settings = await (none || setsLogin
+      ? client.call('operations.setLogins', {
+          clusterId: cluster.id,
+          ...(none && { operator: null, replication: null }),
+          ...(operator.value && { operator: operator.value }),
+          ...(replication.value && { replication: replication.value }),
+        })
+      : client.call('operations.settings', { clusterId: cluster.id }))
+    return settings.ok ? loginsOutcome(cluster, settings.value) : failed(settings.error)
+  })
+}
+
+/** Undefined: the commands stay as they are. Null: they are removed. */
+function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
+  const { host, stop, start, pgdata, binDir, runAs } = flags
+  const given = Object.entries({ host, stop, start, pgdata, binDir, runAs, sshConfig: sshOptions(flags).sshConfig })
+  const fields = Object.fromEntries(given.filter(([, value]) => value !== undefined))
+  if (Object.keys(fields).length === 0) return ok(flags.none === true ? null : undefined)
+  if (flags.none === true) return fail('usage', '--none removes the commands.', 'Give either --none or commands.')
+  const parsed = v.safeParse(serviceSchema, fields)
+  if (parsed.success) return ok(parsed.output)
+  const flag = (v.getDotPath(parsed.issues[0]) ?? '').replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)
+  return fail('usage', `--${flag} is missing, empty or too long.`, 'Give --host, --stop and --start together.')
+}
+
+function findMember(members: readonly Member[], text: string, cluster: ClusterInfo): Result<Member> {
+  const byId = members.filter(({ id }) => id === text)
+  const [found, another] = byId.length > 0 ? byId : members.filter((each) => [each.name, each.endpoint].includes(text))
+  const hint = `Name one of ${members.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
+  if (found === undefined) return fail('not-found', `${cluster.name} has no member ${text}.`, hint)
+  return another === undefined ? ok(found) : fail('usage', `Several members are called ${text}.`, hint)
+}
+
+function servicesOutcome(cluster: ClusterInfo, members: readonly Member[], { services }: OperationSettings): Outcome {
+  const lines = members.map(({ id, name }) => {
+    const service = services[id]
+    return `${name}: ${service ? commandLine(serviceArguments(service).flat()) : 'no host commands'}`
+  })
+  return clusterOutcome(lines.join('\n'), cluster, {
+    services: members.flatMap(({ id, name }) => (services[id] ? [{ member: { id, name }, ...services[id] }] : [])),
+  })
+}
+
+/** The cluster's own SSH configuration is the default. */
+async function withSshConfig(client: ConsoleClient, clusterId: string, service: Service): Promise<Service> {
+  const stored = await client.call('engines.target', { clusterId })
+  const sshConfig = service.sshConfig ?? (stored.ok ? stored.value.target.sshConfig : undefined)
+  return { ...service, ...(sshConfig !== undefined && { sshConfig }) }
+}
+
+/** Connects once, so that an unknown key or a rejected login shows now, and not in the middle of an operation. */
+async function connectionWarning({ host, sshConfig }: Service, flags: ServiceFlags): Promise<Pick<Outcome, 'stderr'>> {
+  const tried = await useSshTunnels(host, { ...flags, sshConfig }, flags.data, () => Promise.resolve(ok(null)))
+  if (tried.ok) return {}
+  const { message, hint = '' } = tried.error
+  return { stderr: stripControlCharacters(`Warning: the commands are saved, but cannot run now. ${message} ${hint}\n`) }
+}
+
+async function runService(name: string, memberName: string | undefined, flags: ServiceFlags): Promise<Outcome> {
+  const parsed = parseService(flags)
+  if (!parsed.ok) return failed(parsed.error)
+  const savesChanges = parsed.value !== undefined
+  if (savesChanges && memberName === undefined)
+    return usageError('Host commands belong to one member.', 'Name the member after the cluster.')
+  return withCluster(flags, name, { kind: 'attached', savesChanges }, async (client, cluster) => {
+    const clusterId = cluster.id
+    const view = await client.call('clusters.view', { clusterId })
+    if (!view.ok) return failed(view.error)
+    const before = await client.call('operations.settings', { clusterId })
+    if (!before.ok) return failed(before.error)
+    const { expected } = view.value.moment
+    const former = Object.keys(before.value.services).filter((id) => !expected.some((each) => each.id === id))
+    const members = [...expected, ...former.map((id) => ({ id, name: id, endpoint: 'no longer a member' }))]
+    if (memberName === undefined) return servicesOutcome(cluster, members, before.value)
+    const member = findMember(members, memberName, cluster)
+    if (!member.ok) return failed(member.error)
+    if (parsed.value === undefined) return servicesOutcome(cluster, [member.value], before.value)
+    const service = parsed.value && (await withSshConfig(client, clusterId, parsed.value))
+    const saved = await client.call('operations.setService', { clusterId, nodeId: member.value.id, service })
+    if (!saved.ok) return failed(saved.error)
+    const outcome = servicesOutcome(cluster, [member.value], saved.value)
+    return service ? { ...outcome, ...(await connectionWarning(service, flags)) } : outcome
+  })
+}
+
+export function operationSettingsCommands(
+  dataDirectory: string,
+  environment: NodeJS.ProcessEnv,
+  finish: Finish,
+): Command[] {
+  const command = (name: string, description: string, cluster = 'an attached cluster'): Command =>
+    new Command(name)
+      .description(description)
+      .argument('<cluster>', `name or id of ${cluster}`)
+      .addOption(jsonOption())
+      .addOption(dataOption(dataDirectory))
+  return [
+    command('mode', 'show or set whether Quorate may change a cluster; attached ones start read-only', 'a cluster')
+      .addArgument(new Argument('[mode]', 'default: show it').choices(MODES))
+      .action(async (name: string, mode: Mode | undefined, flags: Flags) => finish(await runMode(name, mode, flags))),
+    command('operator', 'show or set the login for changes; without one, operations use the monitoring login')
+      .option('--user <name>', 'the user that makes changes')
+      .option('--password-file <file>', 'file with its password; default: QUORATE_PASSWORD')
+      .option('--replication-user <name>', 'the user that a demoted primary replicates as')
+      .option('--replication-password-file <file>', 'file with the password of that user')
+      .option('--none', 'remove both logins')
+      .action(async (name: string, flags: OperatorFlags) => finish(await runOperator(name, flags, environment))),
+    command('service', 'show or set the shell commands that stop and start a member on its SSH host')
+      .argument('[member]', 'id, name or address; default: show all')
+      .option('--host <host>', 'the host of your SSH configuration that runs the member')
+      .option('--stop <command>', 'stops the member, and exits when it has stopped')
+      .option('--start <command>', 'starts the member in the background, and exits')
+      .option('--pgdata <directory>', 'PostgreSQL: its data directory')
+      .option('--bin-dir <directory>', 'PostgreSQL: the directory of its programs')
+      .option('--run-as <user>', 'PostgreSQL: the system user that owns the data')
+      .option('--none', "remove the member's commands")
+      .addOption(sshConfigOption())
+      .addOption(acceptNewOption())
+      .addOption(allowCommandsOption())
+      .action(async (name: string, member: string | undefined, flags: ServiceFlags) =>
+        finish(await runService(name, member, flags)),
+      ),
+  ]
+}

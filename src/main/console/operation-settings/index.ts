@@ -1,0 +1,178 @@
+/** What operations may do on each cluster: its mode, the logins for changes, and the approved host commands. */
+import { isDeepStrictEqual } from 'node:util'
+import * as v from 'valibot'
+import type { ClusterInfo } from '../../../contract/clusters'
+import { loginSchema, type Login } from '../../../contract/engines'
+import { clusterId as clusterIdSchema, nodeId as nodeIdSchema } from '../../../contract/fields'
+import {
+  MODES,
+  serviceArguments,
+  serviceSchema,
+  type NewLogin,
+  type OperationSettings,
+  type operationSettingsContract,
+  type Service,
+} from '../../../contract/operation-settings'
+import type { SecretStore } from '../../../contract/ports'
+import { commandLine } from '../../../contract/receivers'
+import { fail, ok, type Result } from '../../../core/base'
+import type { Handlers } from '../../../wire/handlers'
+import type { SshConnectionPool } from '../../ssh'
+import type { Logins, OperationsPorts } from '../operations/ports'
+import { isUnsaved, sealSecret, storedSecretSchema, unsealSecret } from '../stored-secret'
+import { runScript, sshError } from './shell'
+
+const storedLoginSchema = v.object({ user: loginSchema.entries.user, password: storedSecretSchema })
+type StoredLogin = v.InferOutput<typeof storedLoginSchema>
+
+export const operationSettingsSchema = v.array(
+  v.object({
+    clusterId: clusterIdSchema,
+    mode: v.picklist(MODES),
+    operator: v.nullable(storedLoginSchema),
+    replication: v.nullable(storedLoginSchema),
+    services: v.array(v.object({ nodeId: nodeIdSchema, service: serviceSchema })),
+  }),
+)
+type Stored = v.InferOutput<typeof operationSettingsSchema>[number]
+type Saved = Result<OperationSettings, 'not-found' | 'internal'>
+
+export interface OperationSettingsPorts {
+  readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
+  readonly secrets: SecretStore
+  readonly cluster: (clusterId: string) => Pick<ClusterInfo, 'name' | 'isManaged'> | null | undefined
+  readonly members: (clusterId: string) => readonly { readonly id: string }[]
+  readonly network: (sshConfig: string | null) => Pick<SshConnectionPool, 'connect'>
+  /** Prompts the user, outside any page, whether these commands may run on the host. */
+  readonly mayRun?: ((lines: string, host: string) => Promise<boolean>) | undefined
+}
+
+const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+const MANAGED = fail('invalid-input', 'A managed cluster needs no logins or host commands.', 'Name an attached one.')
+/** A dialog would not show the command as it runs. */
+const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u
+
+export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' | 'logins' | 'shell'> {
+  readonly #ports: OperationSettingsPorts
+  /** Null: it could not be read. */
+  readonly #passwords = new WeakMap<StoredLogin, string | null>()
+  #isPrompting = false
+
+  constructor(ports: OperationSettingsPorts) {
+    this.#ports = ports
+  }
+
+  readonly handlers = {
+    'operations.settings': async ({ clusterId }) => {
+      const { operator, replication } = this.#find(clusterId)
+      for (const login of [operator, replication]) if (login) await this.#password(login)
+      return this.#ports.cluster(clusterId) ? ok(this.settings(clusterId)) : NO_CLUSTER
+    },
+    'operations.setMode': ({ clusterId, mode }) => this.#save(clusterId, { mode }),
+    'operations.setLogins': async ({ clusterId, operator, replication }, { caller }) => {
+      if (this.#ports.cluster(clusterId)?.isManaged) return MANAGED
+      const seal = (login: NewLogin | null) => login && this.#seal(login, caller.channel === 'terminal')
+      return this.#save(clusterId, {
+        ...(operator !== undefined && { operator: await seal(operator) }),
+        ...(replication !== undefined && { replication: await seal(replication) }),
+      })
+    },
+    'operations.setService': async ({ clusterId, nodeId, service }, { caller }) => {
+      const cluster = this.#ports.cluster(clusterId)
+      if (!cluster) return NO_CLUSTER
+      if (cluster.isManaged) return MANAGED
+      if (service && !this.#ports.members(clusterId).some(({ id }) => id === nodeId))
+        return fail('not-found', 'The cluster has no such member.', 'It may have been removed.')
+      const isUnchanged = isDeepStrictEqual(service, this.settings(clusterId).services[nodeId])
+      if (service && !isUnchanged && caller.channel !== 'terminal' && !(await this.#promptForApproval(service))) {
+        const command = ['quorate', 'cluster', 'service', cluster.name, nodeId, ...serviceArguments(service).flat()]
+        return fail('not-approved', 'The commands were not approved.', `Run in a terminal: ${commandLine(command)}`)
+      }
+      const others = this.#find(clusterId).services.filter((each) => each.nodeId !== nodeId)
+      return this.#save(clusterId, { services: service ? [...others, { nodeId, service }] : others })
+    },
+  } satisfies Handlers<typeof operationSettingsContract>
+
+  readonly settings = (clusterId: string): OperationSettings => {
+    const { mode, operator, replication, services } = this.#find(clusterId)
+    const logins = [operator, replication].filter((login) => login !== null)
+    return {
+      mode,
+      operatorUser: operator?.user ?? null,
+      replicationUser: replication?.user ?? null,
+      lacksSecret: logins.some((login) =>
+        this.#passwords.has(login) ? this.#passwords.get(login) === null : isUnsaved(login.password),
+      ),
+      isInMemory: logins.some(({ password }) => isUnsaved(password)),
+      services: Object.fromEntries(services.map(({ nodeId, service }) => [nodeId, service])),
+    }
+  }
+
+  /** Throws if a password is unavailable: the monitoring login must not stand in for it. */
+  readonly logins = async (clusterId: string): Promise<Logins> => {
+    const unseal = async (login: StoredLogin | null): Promise<Login | null> => {
+      if (login === null) return null
+      const password = await this.#password(login)
+      if (password !== null) return { user: login.user, password }
+      throw new Error(`The password of ${login.user} is unavailable. Enter it again with \`quorate cluster operator\`.`)
+    }
+    const { operator, replication } = this.#find(clusterId)
+    return { operator: await unseal(operator), replication: await unseal(replication) }
+  }
+
+  readonly shell: OperationsPorts['shell'] = async ({ host, sshConfig = null }, script, signal) => {
+    const connection = await this.#ports.network(sshConfig).connect(host)
+    if (!connection.ok) throw sshError(connection.error)
+    return runScript(connection.value, script, signal)
+  }
+
+  forget(clusterId: string): void {
+    const { stored } = this.#ports
+    const others = stored.get().filter((each) => each.clusterId !== clusterId)
+    if (others.length < stored.get().length) stored.set(others)
+  }
+
+  #find(clusterId: string): Stored {
+    return (
+      this.#ports.stored.get().find((each) => each.clusterId === clusterId) ?? {
+        clusterId,
+        mode: this.#ports.cluster(clusterId)?.isManaged ? 'operate' : 'read-only',
+        operator: null,
+        replication: null,
+        services: [],
+      }
+    )
+  }
+
+  #save(clusterId: string, change: Partial<Stored>): Saved {
+    const { stored, cluster } = this.#ports
+    if (!cluster(clusterId)) return NO_CLUSTER
+    const others = stored.get().filter((each) => each.clusterId !== clusterId)
+    const written = stored.set([...others, { ...this.#find(clusterId), ...change }])
+    return written.ok ? ok(this.settings(clusterId)) : fail('internal', written.error.message, written.error.hint)
+  }
+
+  async #seal({ user, password, passwordFile }: NewLogin, mayNameFile: boolean): Promise<StoredLogin> {
+    const file = mayNameFile ? passwordFile : undefined
+    const login = { user, password: await sealSecret(this.#ports.secrets, password || null, file) }
+    this.#passwords.set(login, password)
+    return login
+  }
+
+  /** A password that could not be read is tried again each time. */
+  async #password(login: StoredLogin): Promise<string | null> {
+    if (login.password.kind === 'none') return ''
+    const password = this.#passwords.get(login) ?? (await unsealSecret(this.#ports.secrets, login.password))
+    this.#passwords.set(login, password)
+    return password
+  }
+
+  /** Allows one prompt at a time, so that a page cannot flood the screen with dialogs. */
+  async #promptForApproval(service: Service): Promise<boolean> {
+    const { mayRun } = this.#ports
+    const lines = serviceArguments(service).map(commandLine)
+    if (mayRun === undefined || this.#isPrompting || lines.some((line) => INVISIBLE.test(line))) return false
+    this.#isPrompting = true
+    return mayRun(lines.join('\n'), service.host).finally(() => (this.#isPrompting = false))
+  }
+}
