@@ -60,8 +60,15 @@ export const LAYERS = [
   row('src/runtime/agent', ['src/core', 'src/runtime', 'src/contract'], true),
   row('src/sim', ['src/core', 'src/runtime/ports', 'src/runtime/driver', 'src/runtime/shards', 'src/runtime/wal']),
   row('src/theory', ['src/core', 'src/sim']),
-  row('src/main', ['src/contract', 'src/core/base', 'src/main/desktop', 'src/main/installed'], true, ['electron']),
+  row(
+    'src/main',
+    ['src/contract', 'src/core/base', 'src/main/desktop', 'src/main/installed', 'src/main/terminal'],
+    true,
+    ['electron'],
+  ),
   row('src/main/installed', [], true),
+  // The only writer of standard output and standard error.
+  row('src/main/terminal', ['src/core/base'], true),
   // The one reader of users' files.
   row('src/main/text-file', ['src/core/base'], true),
   row('src/main/static-files', ['src/contract'], true),
@@ -73,6 +80,7 @@ export const LAYERS = [
       'src/main/console/data-directory/format',
       'src/main/installed',
       'src/main/static-files',
+      'src/main/terminal',
       'src/main/text-file',
     ],
     true,
@@ -142,6 +150,7 @@ export const LAYERS = [
       'src/wire',
       'src/main/ssh',
       'src/main/installed',
+      'src/main/terminal',
       'src/main/console/data-directory',
       'src/main/console/time',
     ],
@@ -207,10 +216,12 @@ export const LAYERS = [
   ]),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
-  row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, [
-    'valibot',
-    'electron',
-  ]),
+  row(
+    'src/main/console',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh', 'src/main/terminal'],
+    true,
+    ['valibot', 'electron'],
+  ),
   row(
     'src/main/serve',
     [
@@ -221,6 +232,7 @@ export const LAYERS = [
       'src/main/installed',
       'src/main/listening',
       'src/main/static-files',
+      'src/main/terminal',
     ],
     true,
     ['ws', 'valibot'],
@@ -234,6 +246,7 @@ export const LAYERS = [
       'src/sim',
       'src/theory',
       'src/main/ssh',
+      'src/main/terminal',
       'src/runtime/client',
       'src/runtime/driver',
       'src/runtime/ports',

@@ -121,6 +121,8 @@ export interface ManagedClusterState {
   readonly protocol: ProtocolName
   /** Set only for a sharded cluster. */
   readonly shards?: Pick<ShardTable, 'commit'>
+  /** The number of data groups that a sharded cluster was created with. */
+  readonly initialGroups?: number
   readonly phase: 'stopped' | 'starting' | 'running' | 'stopping'
   readonly nodes: readonly ManagedNode[]
   /** All active faults, including killed, stopped and paused nodes. Each can be removed by its id. */

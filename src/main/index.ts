@@ -4,12 +4,13 @@ import { app } from 'electron'
 import { DEBUG_SWITCHES } from './desktop/arguments'
 import { runInTerminal } from './desktop/terminal'
 import { isPackaged, roleOf } from './installed'
+import { output } from './terminal/output'
 
 const EXIT_USAGE = 2
 const EXIT_REFUSED = 64
 
 function exitWithError(message: string, exitCode: number): void {
-  console.error(message)
+  output.err(`${message}\n`)
   app.exit(exitCode)
 }
 

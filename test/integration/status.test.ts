@@ -31,8 +31,8 @@ async function startEtcd(members = 3): Promise<EtcdTestCluster> {
 test('status creates no data directory', async () => {
   const data = path.join(temporaryFolder(), 'none')
   expect(await run('status', '--data', data)).toMatchObject({
-    code: 0,
-    stdout: expect.stringMatching(/^There are no clusters/) as string,
+    code: 6,
+    stderr: expect.stringContaining('No data directory') as string,
   })
   expect(existsSync(data)).toBe(false)
 })

@@ -3,6 +3,7 @@
  * Used wherever structured clone is not at hand (WebSocket, standard output, SQLite).
  */
 import { fromHex, toHex } from './bytes'
+import { escapeControls } from './printable'
 
 function pack(this: unknown, _key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return { $bigint: value.toString() }
@@ -32,9 +33,7 @@ export function fromJson(text: string): unknown {
 
 /** For files and programs outside Quorate: 64-bit integers as decimal strings. See docs/reference/json.md. */
 export function toPublicJson(value: unknown, indent?: number): string {
-  return (
-    JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? each.toString() : each), indent)
-      // JSON leaves the second range of control characters as it is, and terminals obey them.
-      .replace(/[\u007f-\u009f]/g, (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`)
+  return escapeControls(
+    JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? each.toString() : each), indent),
   )
 }

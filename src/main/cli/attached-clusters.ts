@@ -3,13 +3,14 @@
  * console of the data directory.
  */
 import path from 'node:path'
+import { filterByName, isSameName } from '../../core/base'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { PasswordFiles, Target } from '../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../contract/fields'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT } from './exit-codes'
-import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
+import { failed, printed, type Outcome } from './outcome'
 import { withConsole } from './managed-clusters'
 import { sshOptions } from './ssh-options'
 import type { AddressTarget, TargetFlags } from './target'
@@ -24,7 +25,7 @@ export type AttachedCluster = Pick<ClusterInfo, 'id' | 'name' | 'engine'> & Part
 export const publicIdentity = ({ id, name, engine }: AttachedCluster): object => ({ id, name, engine })
 
 export const clusterOutcome = (text: string, cluster: AttachedCluster, fields: object = {}): Outcome =>
-  printed(stripControlCharacters(text), EXIT.ok, { cluster: publicIdentity(cluster), ...fields })
+  printed(text, EXIT.ok, { cluster: publicIdentity(cluster), ...fields })
 
 /** Resolves the TLS file paths, because the console has a different working directory. */
 function withAbsolutePaths({ tls, ...target }: Target): Target {
@@ -85,7 +86,9 @@ async function renewSecrets(
   passwordFiles: PasswordFiles,
 ): Promise<Outcome | null> {
   const listed = await client.call('clusters.list', {})
-  const cluster = listed.ok ? listed.value.find((each) => each.name === name && each.kind === target.engine) : undefined
+  const cluster = listed.ok
+    ? listed.value.find((each) => isSameName(each.name, name) && each.kind === target.engine)
+    : undefined
   const storedTarget = cluster && (await client.call('engines.target', { clusterId: cluster.id }))
   if (cluster === undefined || !storedTarget?.ok || storedTarget.value.secretsHeld !== 'missing') return null
   const endpoints = [...new Set([...target.endpoints, ...storedTarget.value.target.endpoints])]
@@ -165,7 +168,7 @@ export const forgetMember = (dataDirectory: string, name: string, member: string
     const view = await client.call('clusters.view', { clusterId: cluster.id })
     if (!view.ok) return failed(view.error)
     const { expected } = view.value.moment
-    const [found, another] = expected.filter((each) => [each.id, each.name, each.endpoint].includes(member))
+    const [found, another] = filterByName(expected, member, (each) => [each.id, each.name, each.endpoint])
     const hint = `Name one of ${expected.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
     if (found === undefined)
       return failed({ code: 'not-found', message: `${cluster.name} has no member ${member}.`, hint })

@@ -231,7 +231,7 @@ describe('output', () => {
       ...moment,
       observations: moment.observations.map((each) => ({ ...each, version: 'one\x1b[2Jtwo' })),
     }
-    expect(observationTable(identity, hostile, derive(hostile, 1_000))).toContain('one[2Jtwo')
+    expect(observationTable(identity, hostile, derive(hostile, 1_000))).toContain('one\\u001b[2Jtwo')
   })
 
   test('the table tells what is unknown as ?, never as 0', () => {

@@ -3,6 +3,7 @@
  * of the two, and its action receives the cluster there.
  */
 import type { Command } from 'commander'
+import { isSameName } from '../../core/base'
 import { clusterOption } from './flags'
 
 /** Commander has no public hook between splitting the arguments and checking their number. */
@@ -30,7 +31,8 @@ function acceptOption(command: Command, position: number): void {
   beforeArgumentsAreChecked(command, (named) => {
     const { args } = command
     if (named === undefined || args.length < position) return
-    if (args[position] === named && args.length >= declared.filter(({ required }) => required).length) return
+    if (isSameName(args[position] ?? '', named) && args.length >= declared.filter(({ required }) => required).length)
+      return
     if (args.length >= declared.length) namedTwice(command)
     command.args = args.toSpliced(position, 0, named)
   })
@@ -45,7 +47,7 @@ function acceptArgument(command: Command): void {
   beforeArgumentsAreChecked(command, (named) => {
     const [first, ...rest] = command.args
     if (first === undefined || rest.length !== declared.length) return
-    if (named !== undefined && named !== first) namedTwice(command)
+    if (named !== undefined && !isSameName(named, first)) namedTwice(command)
     command.setOptionValue('cluster', first).args = rest
   })
 }

@@ -9,7 +9,7 @@ import {
   SHARDS_MAX,
   THREE_PHASE_WARNING,
 } from '../../contract/shards'
-import { present } from '../../core/base'
+import { isSameName, present, splitAddresses } from '../../core/base'
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import { attachAddress, detach, forgetMember } from './attached-clusters'
@@ -77,7 +77,7 @@ interface Flags extends CommonOptions {
 }
 
 interface CreateFlags extends Flags, ProtocolFlags {
-  readonly protocol: ProtocolName
+  readonly protocol?: ProtocolName
   readonly nodes?: string
   readonly witnesses?: string
   readonly shards?: string
@@ -105,7 +105,7 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
       'create a managed cluster, or start an existing one; a local one keeps a console in the foreground if none is running',
     )
     .argument('[cluster]', `name of the cluster (default: "${LOCAL_CLUSTER}")`)
-    .addOption(new Option('--protocol <protocol>', 'replication protocol').choices(PROTOCOL_NAMES).default('raft'))
+    .addOption(new Option('--protocol <protocol>', 'replication protocol (default: raft)').choices(PROTOCOL_NAMES))
     .option(
       '--hosts <list>',
       'run it on these hosts of your SSH configuration, where it needs no console; db2=10.0.0.5 sets the address that the other hosts connect to',
@@ -163,15 +163,15 @@ async function createFromFlags(
   flags: CreateFlags,
   options: ClusterCommandOptions,
 ): Promise<Outcome> {
-  const { protocol, commit } = flags
-  if (nameArgument !== undefined && flags.name !== undefined && nameArgument !== flags.name)
+  const { protocol = 'raft', commit } = flags
+  if (nameArgument !== undefined && flags.name !== undefined && !isSameName(nameArgument, flags.name))
     return failed({
       code: 'usage',
       message: `The cluster is named twice: ${nameArgument} and ${flags.name}.`,
       hint: 'Name it once.',
     })
   const { title, sizes } = PROTOCOLS[protocol]
-  const hosts = flags.hosts?.split(',').map((each) => parseHostArgument(each.trim()))
+  const hosts = flags.hosts === undefined ? undefined : splitAddresses(flags.hosts).map(parseHostArgument)
   const witnesses = parseCount(flags.witnesses ?? '0')
   const nodes = flags.nodes === undefined ? defaultNodeCount(hosts?.length, witnesses, sizes) : parseCount(flags.nodes)
   const shards = flags.shards === undefined ? undefined : parseCount(flags.shards)
@@ -195,7 +195,11 @@ async function createFromFlags(
         name: nameArgument ?? flags.name ?? LOCAL_CLUSTER,
         nodes,
         protocol,
-        ...(flags.nodes !== undefined && { mustHave: nodes + witnesses }),
+        given: {
+          ...(flags.protocol && { protocol }),
+          ...(flags.nodes !== undefined && { nodes }),
+          ...(flags.witnesses !== undefined && { witnesses }),
+        },
         ...(witnesses > 0 && { witnesses }),
         ...(protocolOptions.value !== null && { options: protocolOptions.value }),
         ...(shards !== undefined && { shards }),

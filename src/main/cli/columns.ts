@@ -1,12 +1,11 @@
 /** Aligns rows of text in columns. */
-
-/** Removes newlines. Otherwise a queue name could inject lines that look like Quorate's output. */
-export const oneLine = (text: string): string => text.replaceAll('\n', ' ')
+import { oneLine } from '../../core/base'
 
 /** Pads each column to its widest cell, except the last. */
-export const formatColumns = (rows: readonly (readonly string[])[]): string => columnLines(rows).map(oneLine).join('\n')
+export const formatColumns = (rows: readonly (readonly string[])[]): string => columnLines(rows).join('\n')
 
-export function columnLines(rows: readonly (readonly string[])[]): string[] {
+export function columnLines(cells: readonly (readonly string[])[]): string[] {
+  const rows = cells.map((row) => row.map(oneLine))
   const widths: number[] = []
   for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, [...cell].length)
   return rows.map((row) =>

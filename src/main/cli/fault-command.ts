@@ -6,7 +6,7 @@ import { EXIT_CODES_HELP } from './exit-codes'
 import { failed, type Finish } from './outcome'
 import { parseBandwidth, parsePartitionGroups, parseMilliseconds, parseFraction } from './parse-values'
 import { addFault, healFaults, runNodeAction, type NodeAction } from './managed-clusters'
-import { clusterOption, dataOption, type ClusterFlags } from './flags'
+import { clusterOption, dataOption, nodeArgument, type ClusterFlags } from './flags'
 
 const NODE_ACTIONS: readonly (readonly [NodeAction, string])[] = [
   ['kill', 'kill its process with SIGKILL'],
@@ -77,14 +77,14 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
     fault.command(name).description(description).addOption(clusterOption()).addOption(dataOption(defaultDirectory))
   for (const [action, description] of NODE_ACTIONS) {
     subcommand(action, description)
-      .argument('<node>', 'for example n1')
+      .addArgument(nodeArgument('<node>', 'for example n1'))
       .action(async (node: string, options: ClusterFlags) => {
         finish(await runNodeAction(options.data, options.cluster, node, action))
       })
   }
   subcommand('cut', 'stop all traffic between two nodes')
-    .argument('<a>')
-    .argument('<b>')
+    .addArgument(nodeArgument('<a>'))
+    .addArgument(nodeArgument('<b>'))
     .option('--one-way', 'only from a to b')
     .action(async (from: string, to: string, options: ClusterFlags & { oneWay?: boolean }) => {
       finish(
@@ -108,8 +108,8 @@ export function faultCommand(defaultDirectory: string, finish: Finish): Command 
       )
     })
   subcommand('slow', 'delay, drop or duplicate messages on a link')
-    .argument('<a>')
-    .argument('<b>')
+    .addArgument(nodeArgument('<a>'))
+    .addArgument(nodeArgument('<b>'))
     .option('--latency <time>', 'added to each message, for example 150ms')
     .option('--jitter <time>', 'maximum deviation from the latency')
     .option('--loss <share>', 'share of messages lost, for example 10%')

@@ -1,5 +1,6 @@
 /** Options that many commands share. */
-import { Option } from 'commander'
+import { Argument, Option } from 'commander'
+import { nameKey } from '../../core/base'
 
 export interface ClusterFlags {
   readonly data: string
@@ -8,6 +9,10 @@ export interface ClusterFlags {
 
 export const dataOption = (defaultDirectory: string): Option =>
   new Option('--data <dir>', 'data directory of the console').default(defaultDirectory)
+
+/** A member of a managed cluster. Their ids are in lower case, so the folded name is the id. */
+export const nodeArgument = (name = '<node>', description = ''): Argument =>
+  new Argument(name, description).argParser(nameKey)
 
 export const jsonOption = (): Option => new Option('--json', 'print JSON, as described in docs/reference/json.md')
 

@@ -15,7 +15,7 @@ import {
 } from '../ssh'
 import { createTerminalPrompts } from './ssh-prompts'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
-import { exitCodeOf, failed, stripControlCharacters, printed, JSON_VERSION, type Outcome, type Finish } from './outcome'
+import { exitCodeOf, failed, printed, JSON_VERSION, type Outcome, type Finish } from './outcome'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
 import { formatColumns } from './columns'
 import { withSshTunnels } from './ssh-tunnels'
@@ -101,7 +101,7 @@ function runEngineDiscovery(host: string | undefined, flags: SshFlags): Promise<
     return printed(
       rows.length === 0
         ? `No engine was found on ${host}.`
-        : stripControlCharacters(formatColumns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice),
+        : formatColumns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice,
       EXIT.ok,
       { host, engines },
     )
@@ -168,7 +168,7 @@ async function runSshDebug(name: string, flags: SshFlags & { readonly json?: boo
     return { exitCode, stdout: `${toPublicJson({ version: JSON_VERSION, ok: channel.ok, transport, hops }, 2)}\n` }
   return {
     exitCode,
-    stdout: `${stripControlCharacters(hops.map(formatHop).join('\n\n'))}\n${flags.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await formatSkippedCommands(name, config)}`,
+    stdout: `${hops.map(formatHop).join('\n\n')}\n${flags.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await formatSkippedCommands(name, config)}`,
   }
 }
 

@@ -2,17 +2,13 @@
 import path from 'node:path'
 import { defaultDataDirectory } from '../console/data-directory/default-data-directory'
 import { readVersion } from '../serve/version'
+import { output } from '../terminal/output'
 import { EXIT } from './exit-codes'
 import type { Terminal } from './foreground'
 import type { ProgramOptions } from './program'
 
 // grpc-js passes an IP address as the TLS server name. Node warns about that, and the user cannot fix it.
 process.noDeprecation = true
-
-const write = {
-  out: (text: string): void => void process.stdout.write(text),
-  err: (text: string): void => void process.stderr.write(text),
-}
 
 /** One Ctrl-C may arrive twice, from the terminal and from a launcher. A signal after this time ends the process. */
 const REPEATED_SIGNAL_MS = 500
@@ -29,7 +25,7 @@ function onSignals(signals: readonly NodeJS.Signals[], stop: () => void): void {
 
 const terminal: Terminal = {
   version: readVersion(import.meta.dirname),
-  ...write,
+  ...output,
   untilStopped: () => new Promise((resolve) => onSignals(['SIGINT', 'SIGTERM', 'SIGHUP'], resolve)),
 }
 
@@ -41,9 +37,8 @@ let isExiting = false
  */
 function exitAfterFlush(code: number, error?: NodeJS.ErrnoException | null): void {
   const isLost = error && error.code !== 'EPIPE'
-  process.stderr.write(isLost ? `✗ The output could not be written (${error.code ?? error.message}).\n` : '', () =>
-    process.exit(isLost ? EXIT.failed : code),
-  )
+  if (isLost) output.err(`✗ The output could not be written (${error.code ?? error.message}).\n`)
+  process.stderr.write('', () => process.exit(isLost ? EXIT.failed : code))
 }
 
 function flushAndExit(code: number): void {
@@ -60,7 +55,7 @@ process.stderr.on('error', () => undefined)
 
 function onFatalError(error: unknown): void {
   const what = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  write.err(`✗ Quorate exited with an unexpected error: ${what}\n`)
+  output.err(`✗ Quorate exited with an unexpected error: ${what}\n`)
   flushAndExit(EXIT.failed)
 }
 process.on('unhandledRejection', onFatalError)
@@ -70,7 +65,7 @@ const options: ProgramOptions = {
   version: terminal.version,
   dataDirectory: defaultDataDirectory(process.platform, process.env),
   environment: process.env,
-  write,
+  write: output,
   serve: async (request) => (await import('./foreground')).serveInForeground(request, terminal),
   up: async (request) => (await import('./foreground')).upInForeground(request, terminal),
   checkWorkerFile: path.join(import.meta.dirname, 'check-worker.js'),
@@ -88,7 +83,7 @@ const options: ProgramOptions = {
 /** `--version` loads no parser. */
 async function run(argv: readonly string[]): Promise<number> {
   if (argv[0] !== '--version' && argv[0] !== '-V') return (await import('./program')).runProgram(argv, options)
-  write.out(`${options.version}\n`)
+  output.out(`${options.version}\n`)
   return EXIT.ok
 }
 

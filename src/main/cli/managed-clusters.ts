@@ -14,14 +14,15 @@ import {
 } from '../../contract/managed'
 import { THREE_PHASE_WARNING } from '../../contract/shards'
 import type { ProtocolName } from '../../core/machine'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, isSameName, ok, oneLine, type Result } from '../../core/base'
 import { withStaleness } from '../../core/observe'
 import { PROTOCOLS, toleratedBy, type ProtocolOptions } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { acquireConsole, noConsoleFailure, type AcquireConsoleOptions } from './console-connection'
+import { differingSettings, type GivenSettings } from './existing-cluster'
 import { EXIT } from './exit-codes'
 import { findCluster, lookUpCluster } from './find-cluster'
-import { failed, stripControlCharacters, printed, type Outcome } from './outcome'
+import { failed, printed, type Outcome } from './outcome'
 import { sshOptions, type SshFlags } from './ssh-options'
 import { formatColumns } from './columns'
 import { publicClusterStatus, requestStatus } from './status-command'
@@ -166,7 +167,7 @@ function describeState(info: ClusterInfo, state: ManagedClusterState): string {
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
   const phase = state.nodes.every((node) => node.state === 'unknown') ? 'unknown' : state.phase
   return [
-    `${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}${state.shards ? ', sharded' : ''}): ${phase}`,
+    `${oneLine(info.name)} (${info.id}, ${PROTOCOLS[state.protocol].title}${state.shards ? ', sharded' : ''}): ${phase}`,
     formatColumns(rows),
     ...colocationWarnings(state.protocol, state.nodes, state.options),
     ...unsafe,
@@ -219,10 +220,7 @@ async function formatUnreadableClusters(connection: Calls): Promise<string> {
     ? system.value.notices.map(({ sentence }) => sentence).filter(({ key }) => key === 'notice.sandbox-unreadable')
     : []
   return messages
-    .map(
-      ({ parameters: { directory, reason } }) =>
-        `${stripControlCharacters(`Skipped: ${String(reason)} (${String(directory)})`)}\n`,
-    )
+    .map(({ parameters: { directory, reason } }) => `Skipped: ${String(reason)} (${String(directory)})\n`)
     .join('')
 }
 
@@ -233,7 +231,7 @@ interface ClusterStatusEntry {
 
 const statusOutcome = (statuses: readonly ClusterStatusEntry[], exitCode: Outcome['exitCode'] = EXIT.ok): Outcome =>
   printed(
-    statuses.map(({ info, state }) => stripControlCharacters(describeState(info, state))).join('\n\n') ||
+    statuses.map(({ info, state }) => describeState(info, state)).join('\n\n') ||
       'There is no managed cluster. Create one with `quorate cluster up`. `quorate status` lists attached clusters too.',
     exitCode,
     statusDocument(statuses),
@@ -273,8 +271,8 @@ function statusDocument(statuses: readonly ClusterStatusEntry[]): object {
 /** The cluster that `create` requests. */
 export type ClusterSpec = NewCluster & {
   readonly protocol: ProtocolName
-  /** The explicitly requested node count. An existing cluster of that name with a different count is rejected. */
-  readonly mustHave?: number
+  /** The settings with a default that the user gave. */
+  readonly given?: Pick<GivenSettings, 'protocol' | 'nodes' | 'witnesses'>
   readonly nodeFile?: string | undefined
 }
 
@@ -284,49 +282,36 @@ export interface UpRequest extends ClusterSpec {
 
 /** Creates the cluster, or starts the existing one of that name. */
 export async function bringClusterUp(connection: Calls, requested: ClusterSpec): Promise<Outcome> {
-  const { name } = requested
   const listed = await listManagedClusters(connection)
   if (!listed.ok) return failed(listed.error)
-  const known = listed.value.find((each) => each.name === name)
-  const { mustHave, nodeFile, ...cluster } = requested
+  const known = listed.value.find((each) => isSameName(each.name, requested.name))
+  const { given, nodeFile, ...cluster } = requested
   const named = await setNodeFile(connection, nodeFile)
   if (!named.ok) return failed(named.error)
   if (known === undefined) {
     const created = await connection.call('sandbox.create', cluster, { timeoutMs: CREATE_TIMEOUT_MS })
     return created.ok ? waitForStartup(connection, created.value) : failed(created.error)
   }
+  const state = await connection.call('sandbox.state', { clusterId: known.id })
+  if (!state.ok) return failed(state.error)
+  const table = state.value.shards && (await connection.call('shards.state', { clusterId: known.id }))
+  const groups = table?.ok === true ? table.value.groups.length : state.value.initialGroups
+  const { protocol: _protocol, nodes: _nodes, ...withoutDefaults } = cluster
+  const differing = differingSettings({ ...withoutDefaults, ...given }, state.value, groups)
+  if (differing.length > 0)
+    return failed({
+      code: 'usage',
+      message: `${known.name} already exists, with ${differing.join(', ')}.`,
+      hint: 'Give the new cluster another name, or change this one with `quorate cluster member`, `options` or `shards`.',
+    })
   if (requested.hosts !== undefined || requested.port !== undefined)
     return failed({
       code: 'name-taken',
-      message: `${name} already exists, and cannot be moved.`,
+      message: `${known.name} already exists, and cannot be moved.`,
       hint: 'Start it with `quorate cluster start`, or give the new cluster another name.',
     })
-  const state = await connection.call('sandbox.state', { clusterId: known.id })
-  if (state.ok && mustHave !== undefined && state.value.nodes.length !== mustHave) {
-    return failed({
-      code: 'usage',
-      message: `${name} already exists, with ${String(state.value.nodes.length)} nodes.`,
-      hint: 'Give the new cluster another name, or change this one with `quorate cluster member add`.',
-    })
-  }
-  if (
-    state.ok &&
-    requested.shards !== undefined &&
-    state.value.shards?.commit !== (requested.commit ?? state.value.shards?.commit ?? null)
-  ) {
-    return failed({
-      code: 'usage',
-      message: `${name} already exists, ${state.value.shards ? `with ${state.value.shards.commit} commit` : 'without shards'}.`,
-      hint: 'Give the new cluster another name.',
-    })
-  }
   const started = await connection.call('sandbox.start', { clusterId: known.id })
-  if (!started.ok) return failed(started.error)
-  const outcome = await waitForStartup(connection, known)
-  const existingGroupsNote = `${name} already exists, and keeps the groups that it has. \`quorate cluster shards ${name} add\` adds one.`
-  return requested.shards === undefined || outcome.stdout === undefined
-    ? outcome
-    : { ...outcome, stdout: `${stripControlCharacters(existingGroupsNote)}\n${outcome.stdout}` }
+  return started.ok ? waitForStartup(connection, known) : failed(started.error)
 }
 
 /** Adopts a cluster that another console left running on its hosts. */

@@ -1,13 +1,14 @@
 /** `quorate cluster lie`, `trust`, `member`, `transfer` and `recover`: member behaviour, membership and leadership. */
 import { Command, Argument, Option } from 'commander'
+import { nameKey } from '../../core/base'
 import { BEHAVIOURS, type Behaviour } from '../../contract/agent'
 import { CREATE_TIMEOUT_MS, type ManagedMemberChange } from '../../contract/managed'
 import type { ClusterInfo } from '../../contract/clusters'
 import { supported } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
-import { clusterOption, dataOption, type ClusterFlags } from './flags'
-import { failed, stripControlCharacters, printed, type Outcome, type Finish } from './outcome'
+import { clusterOption, dataOption, nodeArgument, type ClusterFlags } from './flags'
+import { failed, printed, type Outcome, type Finish } from './outcome'
 import { showClusterStatus, withManagedCluster, checkNodesExist, waitForOperation } from './managed-clusters'
 import { parseGroup } from './shards/command'
 import { describeLosses } from './shards/format'
@@ -29,7 +30,7 @@ function lieCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('lie')
     .description('make a member of a PBFT cluster Byzantine, or honest again')
     .argument('<cluster>', 'name or id')
-    .argument('<node>', 'for example n1')
+    .addArgument(nodeArgument('<node>', 'for example n1'))
     .addArgument(new Argument('<behaviour>', 'what it does').choices(BEHAVIOURS))
     .addOption(dataOption(defaultDirectory))
     .action(async (cluster: string, node: string, behaviour: Behaviour, options: ClusterFlags) => {
@@ -65,7 +66,7 @@ function trustCommand(defaultDirectory: string, finish: Finish): Command {
   return new Command('trust')
     .description('trust a PBFT member again that was proven Byzantine')
     .argument('<cluster>', 'name or id')
-    .argument('<node>', 'for example n3')
+    .addArgument(nodeArgument('<node>', 'for example n3'))
     .addOption(dataOption(defaultDirectory))
     .action(async (cluster: string, node: string, options: ClusterFlags) => {
       finish(await trustMember(options.data, cluster, node))
@@ -111,7 +112,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
       }),
     )
   subcommand('remove', 'remove a member, stop its process and delete its directory')
-    .argument('<node>')
+    .addArgument(nodeArgument())
     .addOption(lossOption())
     .action((nodeId: string, options: MemberOptions) =>
       change(options, { kind: 'remove', nodeId, ...acceptLossField(options) }),
@@ -120,7 +121,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
     'replace',
     'replace a member, which may be down: a new node catches up, then the two are swapped atomically',
   )
-    .argument('<node>')
+    .addArgument(nodeArgument())
     .addOption(lossOption())
     .addOption(hostOption())
     .action((nodeId: string, options: HostFlags) =>
@@ -131,7 +132,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
     'rebuild a damaged member from a quorum of the others: on a new node, or in place if membership is fixed',
   )
     .alias('refill')
-    .argument('<node>')
+    .addArgument(nodeArgument())
     .addOption(lossOption())
     .action((nodeId: string, options: MemberOptions) =>
       change(options, { kind: 'refill', nodeId, ...acceptLossField(options) }),
@@ -140,7 +141,7 @@ function memberCommand(defaultDirectory: string, finish: Finish): Command {
     (options: MemberOptions) => change(options, { kind: 'cancel' }),
   )
   subcommand('promote', 'make a learner a voter')
-    .argument('<node>')
+    .addArgument(nodeArgument())
     .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'promote', nodeId }))
   return member.addHelpText(
     'after',
@@ -180,7 +181,7 @@ function replaceCommand(defaultDirectory: string, finish: Finish): Command {
   const command = new Command('replace')
     .description('replace a member, which may be down; the same as `member replace`')
     .argument('<cluster>', 'name or id')
-    .argument('<node>', 'for example n2')
+    .addArgument(nodeArgument('<node>', 'for example n2'))
     .addOption(lossOption())
     .addOption(hostOption())
   return withCommonOptions(command)
@@ -262,12 +263,12 @@ ${EXIT_CODES_HELP}`,
 async function transfer(options: TransferOptions, argument: string | undefined): Promise<Outcome> {
   const group = options.group === undefined ? null : parseGroup(options.group)
   if (group?.ok === false) return failed(group.error)
-  const orNamed = options.cluster === undefined && !/^n\d+$/.test(argument ?? '') ? argument : undefined
+  const orNamed = options.cluster === undefined && !/^n\d+$/.test(nameKey(argument ?? '')) ? argument : undefined
   return withManagedCluster(
     options.data,
     options.cluster,
     async (connection, info) => {
-      const to = lookUpCluster([info], orNamed) ? null : (argument ?? null)
+      const to = argument === undefined || lookUpCluster([info], orNamed) ? null : nameKey(argument)
       const done = await connection.call('sandbox.transfer', {
         clusterId: info.id,
         to,
@@ -337,9 +338,7 @@ async function recover(
       'The cluster continues without the lost members. Replace them with `quorate cluster member add`.'
     return {
       ...after,
-      stdout: stripControlCharacters(
-        [...(losses === undefined ? [] : describeLosses(losses)), recoveryMessage, after.stdout].join('\n'),
-      ),
+      stdout: [...(losses === undefined ? [] : describeLosses(losses)), recoveryMessage, after.stdout].join('\n'),
     }
   })
 }

@@ -9,6 +9,8 @@ export interface Outcome {
   /** One of `EXIT`, unless the command passes on the exit code of a child process. */
   readonly exitCode: number
   readonly stdout?: string
+  /** Standard output is a stored value, which reaches a file or a pipe unchanged. */
+  readonly isData?: boolean
   readonly stderr?: string
   /** The machine-readable result, as described in docs/reference/json.md. */
   readonly document?: object
@@ -66,16 +68,10 @@ export function exitCodeOf(code: string): ExitCode {
   return EXIT.failed
 }
 
-/**
- * Removes control characters other than newlines. Remote hosts and servers could use them to move the cursor and
- * overwrite Quorate's output.
- */
-export const stripControlCharacters = (text: string): string => text.replace(/[^\P{C}\n]/gu, '')
-
 export function failed({ code, message, hint }: Failure): Outcome {
   return {
     exitCode: exitCodeOf(code),
-    stderr: stripControlCharacters(`✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`),
+    stderr: `✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`,
     document: { error: { code, message, hint: hint ?? null } },
   }
 }

@@ -1,5 +1,5 @@
 /** Parsers for option values: delays, fractions, bandwidths, integers and partitions. */
-import { fail, ok, parseDuration, type Result } from '../../core/base'
+import { fail, nameKey, ok, parseDuration, type Result } from '../../core/base'
 
 type Parsed = Result<number, 'usage'>
 const invalidValue = (what: string, text: string, example: string): Parsed =>
@@ -39,7 +39,7 @@ export function parsePartitionGroups(text: string): Result<string[][], 'usage'> 
   const groups = text.split('/').map((group) =>
     group
       .split(',')
-      .map((each) => each.trim())
+      .map(nameKey)
       .filter((each) => each !== ''),
   )
   const all = groups.flat()

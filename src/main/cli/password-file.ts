@@ -1,7 +1,7 @@
 /** Passwords are read from files, never from arguments, which other users of the machine can see. */
 import { fail, ok, type Result } from '../../core/base'
 import { readTextFile } from '../text-file'
-import { processTerminal } from './terminal-io'
+import { processTerminal } from '../terminal/prompts'
 
 const FILE_BYTES_MAX = 64 * 1024
 const HINT = 'Give a file that holds the password on one line.'

@@ -131,3 +131,17 @@ test('status without a data directory reports no clusters', async () => {
   expect([code, JSON.parse(stdout)]).toMatchObject([0, { version: 1, isLive: false, clusters: [] }])
   expect(stderr).toContain('No data directory')
 })
+
+test('status fails for a given data directory that does not exist', async () => {
+  const { code, stderr } = await runHere('status', '--data', '/nonexistent/quorate')
+  expect([code, stderr]).toEqual([6, expect.stringContaining('No data directory')])
+})
+
+test.each([
+  [['alerts', 'silense', '--for', '2h'], '`quorate alerts silence`'],
+  [['alerts', 'recievers', 'add'], '`quorate alerts receivers`'],
+  [['incidents', 'shwo', '3'], '`quorate incidents show`'],
+])('%j suggests the subcommand', async (argv, words) => {
+  const { code, stderr } = await runHere(...argv)
+  expect([code, stderr]).toEqual([2, expect.stringContaining(words)])
+})

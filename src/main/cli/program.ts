@@ -3,18 +3,20 @@ import { Command, CommanderError } from 'commander'
 import type { Failure } from '../../core/base'
 import { checkFormat } from '../console/data-directory/format'
 import { isPackaged } from '../installed'
+import type { Output } from '../terminal/output'
 import { acceptClusterBothWays } from './cluster-argument'
 import type { ClusterCommandOptions } from './cluster-command'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { HELP_LAYOUT, helpCommand, type HelpGroup } from './help'
-import { applyOutputFormat, failed, stripControlCharacters, type Finish, type Outcome } from './outcome'
+import { applyOutputFormat, failed, type Finish, type Outcome } from './outcome'
 import type { ServeCommandOptions } from './serve-command'
+import { suggestSubcommand } from './suggest-subcommand'
 
 export interface ProgramOptions extends ClusterCommandOptions, ServeCommandOptions {
   readonly version: string
-  readonly write: { readonly out: (text: string) => void; readonly err: (text: string) => void }
   /** The script of the child process of `check`. Without it, the check runs in this process. */
   readonly checkWorkerFile?: string
+  readonly write: Output
   /** The worker script of `sim`, and the signal that aborts its threads or a watch. */
   readonly simulator: { readonly workerFile: string; readonly isTerminal: boolean; readonly stop: () => AbortSignal }
 }
@@ -69,7 +71,10 @@ function configureCommandTree(command: Command, write: ProgramOptions['write']):
     .configureOutput({
       writeOut: write.out,
       writeErr: write.err,
-      outputError: (text, writeError) => writeError(stripControlCharacters(`✗ ${text.replace(/^error: /, '')}`)),
+      outputError: (text, writeError) => {
+        const suggestion = suggestSubcommand(command)
+        writeError(`✗ ${text.replace(/^error: /, '')}${suggestion === null ? '' : `  ${suggestion}\n`}`)
+      },
     })
 }
 
@@ -164,8 +169,8 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
       }
     }
   }
-  const { stdout, stderr, exitCode } = applyOutputFormat(outcome, flags.json, flags.watch === true ? 0 : 2)
-  if (stdout !== undefined) options.write.out(stdout)
+  const { stdout, isData, stderr, exitCode } = applyOutputFormat(outcome, flags.json, flags.watch === true ? 0 : 2)
+  if (stdout !== undefined) options.write.out(stdout, isData)
   if (stderr !== undefined) options.write.err(stderr)
   return exitCode
 }

@@ -2,7 +2,7 @@
 import { Option } from 'commander'
 import * as v from 'valibot'
 import { optionSchema } from '../../contract/fields'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, nameKey, ok, type Result } from '../../core/base'
 import type { OptionDescription, OptionValue, ProtocolName } from '../../core/machine'
 import {
   countsMembers,
@@ -110,7 +110,7 @@ function parseValue(option: OptionDescription, text: string, nodes?: number): Re
   if (option.kind === 'number' && countsMembers(option))
     return parseInteger(text, 1, nodes ?? option.max, `number of members for --${option.notation}`)
   if (option.kind === 'number') return parseInteger(text, option.min, option.max, `number of ${option.unit}`)
-  const names = text.trim() === '' ? [] : text.split(',').map((name) => name.trim())
+  const names = text.trim() === '' ? [] : text.split(',').map(nameKey)
   const value =
     option.kind === 'members' ? names : option.kind === 'switch' ? ({ on: true, off: false }[text] ?? text) : text
   const parsed = v.safeParse(optionSchema(option), value)

@@ -9,7 +9,7 @@ import { openAllowedCommands } from '../console/hosts/allowed-commands'
 import { NO_SAVED_SECRETS } from '../console/hosts/saved-secrets'
 import { createPromptBroker, type PromptBroker } from '../console/hosts/prompts'
 import type { Prompter } from '../ssh'
-import { processTerminal, type TerminalIo } from './terminal-io'
+import { processTerminal, type TerminalIo } from '../terminal/prompts'
 
 type SecretPrompt = Extract<HostPrompt, { isRepeated: boolean }>
 

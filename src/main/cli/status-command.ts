@@ -10,7 +10,7 @@ import { formatColumns } from './columns'
 import { dataOption, jsonOption } from './flags'
 import { EXIT, type ExitCode } from './exit-codes'
 import { findCluster, NO_CLUSTERS } from './find-cluster'
-import { failed, printed, stripControlCharacters, type Finish, type Outcome } from './outcome'
+import { failed, printed, type Finish, type Outcome } from './outcome'
 
 /** Longer than a console waits for its first polls. A suspended console accepts the connection but never responds. */
 const RESPONSE_TIMEOUT_MS = 12_000
@@ -131,12 +131,8 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
       'No console is running: the clusters were polled once, and no alerts are raised.'
   const warnings = [...report.value.warnings, ...(warning === false ? [] : [warning])]
   return {
-    ...printed(stripControlCharacters(text), listing.exitCodeOf(clusters), {
-      atMs,
-      isLive,
-      clusters: clusters.map(publicClusterStatus),
-    }),
-    ...(warnings.length > 0 && { stderr: stripControlCharacters(warnings.map((each) => `! ${each}\n`).join('')) }),
+    ...printed(text, listing.exitCodeOf(clusters), { atMs, isLive, clusters: clusters.map(publicClusterStatus) }),
+    ...(warnings.length > 0 && { stderr: warnings.map((each) => `! ${each}\n`).join('') }),
   }
 }
 
@@ -153,8 +149,17 @@ export const statusCommand = (defaultDirectory: string, finish: Finish): Command
     .argument('[cluster]', 'name or id (default: all clusters)')
     .addOption(jsonOption())
     .addOption(dataOption(defaultDirectory))
-    .action(async (name: string | undefined, { data }: { data: string }) =>
-      finish(await listClusters(STATUS, data, name)),
+    .action(async (name: string | undefined, { data }: { data: string }, command: Command) =>
+      finish(
+        // A mistyped directory must not pass for healthy clusters.
+        command.getOptionValueSource('data') === 'cli' && !existsSync(data)
+          ? failed({
+              code: 'not-found',
+              message: `No data directory was found at ${data}.`,
+              hint: 'Check the path after --data.',
+            })
+          : await listClusters(STATUS, data, name),
+      ),
     )
     .addHelpText(
       'after',
@@ -172,5 +177,5 @@ Exit codes:
   2  usage error
   3  the console does not respond
   4  a cluster rejects writes
-  6  no such cluster, or the data directory cannot be read`,
+  6  no such cluster, or the data directory is missing or cannot be read`,
     )

@@ -1,4 +1,5 @@
 /** Formats one round of observations as text tables. */
+import { oneLine } from '../../core/base'
 import type { EngineMetric } from '../../contract/engines'
 import {
   isUnknown,
@@ -22,9 +23,8 @@ import {
 } from '../../core/observe'
 import { ENGINES } from '../console/engines'
 import { formatInEnglish } from '../console/messages'
-import { stripControlCharacters } from './outcome'
 import type { ClusterIdentity } from './public-json'
-import { columnLines, oneLine } from './columns'
+import { columnLines } from './columns'
 
 /** The placeholder for an unknown value. */
 const UNKNOWN = '?'
@@ -343,5 +343,5 @@ export function observationTable(
     }
   }
   if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.flatMap(issueLines))
-  return stripControlCharacters(lines.map(oneLine).join('\n'))
+  return lines.map(oneLine).join('\n')
 }

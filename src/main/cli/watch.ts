@@ -1,11 +1,11 @@
 /** `quorate observe --watch`: prints a line for each change. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Failure, Result } from '../../core/base'
+import { oneLine, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
 import { formatTimeOfDay, type ClusterDerivation } from '../../core/observe'
 import { formatInEnglish } from '../console/messages'
 import { EXIT } from './exit-codes'
-import { exitCodeOf, failed, stripControlCharacters, type Outcome } from './outcome'
+import { exitCodeOf, failed, type Outcome } from './outcome'
 import { observationJson, type ClusterIdentity } from './public-json'
 
 const POLL_INTERVAL_MS = 500
@@ -46,7 +46,7 @@ const changeKey = ({ state, writes, need, margin, sentence, totals }: ClusterDer
 const lineOf = ({ cluster, moment, derivation }: Observed, isJson: boolean): string =>
   isJson
     ? observationJson(cluster, moment, derivation, 0)
-    : `${formatTimeOfDay(derivation.atMs)} ${stripControlCharacters(formatInEnglish(derivation.sentence)).replaceAll('\n', ' ')}`
+    : `${formatTimeOfDay(derivation.atMs)} ${oneLine(formatInEnglish(derivation.sentence))}`
 
 /**
  * Keeps polling while members are unreachable. Returns when it is stopped, the first observation is rejected, or the

@@ -5,6 +5,7 @@
 import type { FromHost } from '../../contract/host'
 import type { Log } from '../../contract/ports'
 import { portChannel } from '../../wire/channel'
+import { output } from '../terminal/output'
 import { desktopConsent, desktopOver, desktopSecrets, utilityProcesses, type Desktop, type ParentPort } from './desktop'
 import { createConsole, type ConsoleService } from './service'
 
@@ -12,7 +13,7 @@ type Configuration = Extract<FromHost, { kind: 'configure' }>
 
 const EXIT = { stopped: 0, failed: 1 } as const
 
-const write = (text: string): void => void process.stderr.write(`[console] ${text}\n`)
+const write = (text: string): void => output.err(`[console] ${text}\n`)
 const log: Log = { info: () => {}, warn: write, error: write }
 
 const fatal = (error: unknown): never => {

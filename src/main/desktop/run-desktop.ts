@@ -13,6 +13,7 @@ import { desktopMessagesFor } from './messages'
 import { registerAppScheme } from './scheme'
 import { hardenEverything } from './security'
 import { isPackaged, LINK_SCHEME, findDeepLink } from '../installed'
+import { output } from '../terminal/output'
 
 const EXIT_NO_DATA_FOLDER = 73
 const EXIT_INTERNAL_ERROR = 70
@@ -41,7 +42,7 @@ function setChromiumPaths(directory: string): void {
 
 /** Shows why the data directory is refused, and exits. A dialog needs Chromium, which must not write there. */
 async function refuseDataDirectory({ code, message, hint = '' }: Failure): Promise<void> {
-  console.error(`${message} ${hint}`)
+  output.err(`${message} ${hint}\n`)
   const scratch = mkdtempSync(path.join(tmpdir(), 'quorate-'))
   setChromiumPaths(scratch)
   await app.whenReady()
@@ -61,7 +62,7 @@ async function refuseDataDirectory({ code, message, hint = '' }: Failure): Promi
 function installCrashHandlers(log: ErrorLog): void {
   process.on('uncaughtException', (error) => {
     log.write('uncaught exception', error)
-    console.error(error)
+    output.err(`${error.stack ?? String(error)}\n`)
     app.exit(EXIT_INTERNAL_ERROR)
   })
   process.on('unhandledRejection', (reason) => log.write('unhandled rejection', reason))

@@ -1,5 +1,6 @@
 /** `--report-start`: a packaged app allows no debugger, so it prints its own startup times as one line of JSON. */
 import type { WebContents } from 'electron'
+import { output } from '../terminal/output'
 
 /**
  * Runs in the page, on the page's clock. The app counts as usable once the overview has drawn a quorate cluster, whose
@@ -18,5 +19,6 @@ const TIMING_SCRIPT = `new Promise((resolve) => {
 
 export async function reportStartupTiming(contents: WebContents): Promise<void> {
   const times: unknown = await contents.executeJavaScript(TIMING_SCRIPT)
-  process.stdout.on('error', () => undefined).write(`${JSON.stringify(times)}\n`)
+  process.stdout.on('error', () => undefined)
+  output.out(`${JSON.stringify(times)}\n`)
 }

@@ -2,6 +2,7 @@
 import { parseArgs } from 'node:util'
 import { defaultDataDirectory } from '../console/data-directory/default-data-directory'
 import { nativeBinding } from '../installed'
+import { output } from '../terminal/output'
 import { runServe, type ServeOptions } from './run-serve'
 import { readVersion } from './version'
 
@@ -38,11 +39,7 @@ function readOptions(): ServeOptions | null {
     port: Number(values.port),
     host: values.ipv6 ? '::1' : '127.0.0.1',
     firstCluster: !values['no-sandbox-cluster'],
-    log: {
-      info: () => {},
-      warn: (text) => process.stderr.write(`${text}\n`),
-      error: (text) => process.stderr.write(`${text}\n`),
-    },
+    log: { info: () => {}, warn: (text) => output.err(`${text}\n`), error: (text) => output.err(`${text}\n`) },
     nativeBinding: nativeBinding(),
   }
 }
@@ -52,16 +49,16 @@ async function main(): Promise<number | null> {
   try {
     options = readOptions()
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n--help lists the options.\n`)
+    output.err(`${error instanceof Error ? error.message : String(error)}\n--help lists the options.\n`)
     return EXIT.usage
   }
   if (!options) {
-    process.stdout.write(`${HELP}\n`)
+    output.out(`${HELP}\n`)
     return EXIT.stopped
   }
   const started = await runServe(options)
   if (!started.ok) {
-    process.stderr.write(`${started.error.message}\n${started.error.hint ?? ''}\n`)
+    output.err(`${started.error.message}\n${started.error.hint ?? ''}\n`)
     return EXIT.failed
   }
   const stop = (): void => void started.value.stop().then(() => process.exit(EXIT.stopped))
@@ -69,7 +66,7 @@ async function main(): Promise<number | null> {
   process.once('SIGTERM', stop)
   process.once('SIGHUP', stop)
   // Printed last, because a reader may send a stop signal immediately.
-  process.stdout.write(started.value.greeting)
+  output.out(started.value.greeting)
   return null
 }
 
@@ -77,7 +74,7 @@ async function main(): Promise<number | null> {
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
 
 process.on('unhandledRejection', (reason) => {
-  process.stderr.write(
+  output.err(
     `Quorate exited because of an unexpected error: ${reason instanceof Error ? (reason.stack ?? reason.message) : String(reason)}\n`,
   )
   process.exit(EXIT.failed)

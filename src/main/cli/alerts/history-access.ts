@@ -5,15 +5,16 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { Command } from 'commander'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, oneLine, type Result } from '../../../core/base'
 import { formatInEnglish } from '../../console/messages'
 import type { ConsoleClient } from '../../../wire/client'
 import { acquireConsoleOrHistory } from '../console-connection'
 import { EXIT } from '../exit-codes'
 import { dataOption, type ClusterFlags, jsonOption } from '../flags'
-import { failed, stripControlCharacters, printed, type Outcome } from '../outcome'
+import { failed, printed, type Outcome } from '../outcome'
 import { formatColumns } from '../columns'
 import { findCluster } from '../find-cluster'
+import { suggestSubcommand } from '../suggest-subcommand'
 
 /** A suspended console accepts the connection but never responds. */
 const RESPONSE_TIMEOUT_MS = 10_000
@@ -102,7 +103,18 @@ export async function withHistory(
       work,
       (text) => void warnings.push(text),
     )
-    const outcome = result.ok ? result.value : failed(result.error)
+    const suggestion = !result.ok && result.error.code === 'not-found' ? suggestSubcommand(command) : null
+    const outcome = result.ok
+      ? result.value
+      : failed(
+          suggestion === null
+            ? result.error
+            : {
+                code: 'usage',
+                message: `There is no subcommand or cluster called ${cluster ?? ''}.`,
+                hint: suggestion,
+              },
+        )
     return { ...outcome, stderr: warnings.map((text) => `! ${oneLine(text)}\n`).join('') + (outcome.stderr ?? '') }
   } finally {
     if (empty !== null) rmSync(empty, { recursive: true, force: true })
@@ -110,9 +122,6 @@ export async function withHistory(
 }
 
 export const formatMessageKey = (key: string): string => formatInEnglish({ key, parameters: {} })
-
-/** Collapses whitespace. A line break in text from a member could look like another row. */
-export const oneLine = (text: string): string => stripControlCharacters(text.replace(/\s+/g, ' '))
 
 export const messageOutcome = (text: string, document: object): Result<Outcome, never> =>
   ok(printed(oneLine(text), EXIT.ok, document))
@@ -122,12 +131,7 @@ export const tableOutcome = (
   rows: readonly (readonly string[])[],
   none: string,
   document: object,
-): Outcome =>
-  printed(
-    rows.length === 0 ? none : formatColumns([headings, ...rows.map((row) => row.map(oneLine))]),
-    EXIT.ok,
-    document,
-  )
+): Outcome => printed(rows.length === 0 ? none : formatColumns([headings, ...rows]), EXIT.ok, document)
 
 /** Formats a time as 2026-03-01 03:12:08, in the local time zone. */
 export const localTime = (atMs: number): string =>

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { Option, type Command } from 'commander'
 import { REPORT_LANGUAGES, type Incident, type ReportLanguage } from '../../../contract/incidents'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, ok, oneLine, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatInEnglish } from '../../console/messages'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
@@ -11,7 +11,6 @@ import { printed, type Outcome, type Finish } from '../outcome'
 import { formatColumns } from '../columns'
 import {
   localTime,
-  oneLine,
   withHistory,
   historyCommand,
   messageOutcome,

@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { AlertMember } from '../../../contract/health'
 import { isSilenceActive, type Silence } from '../../../contract/silences'
-import { fail, ok, parseDuration, parseTime, type Result } from '../../../core/base'
+import { fail, filterByName, ok, parseDuration, parseTime, type Result } from '../../../core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Outcome, Finish } from '../outcome'
 import {
@@ -39,22 +39,23 @@ async function membersIn({ client, isLive }: HistoryContext, clusterId: string):
 }
 
 /**
- * Validates member names, because a mistyped one would silence nothing and go unnoticed until an alert fires. Rejects
- * it only if the member list is certain, and warns otherwise.
+ * Returns the names as the members spell them. A mistyped one would silence nothing and go unnoticed until an alert
+ * fires, so it is rejected if the member list is certain, and warned of otherwise.
  */
-async function checkMembers(records: HistoryContext, members: readonly string[]): Promise<Result<null>> {
+async function checkMembers(records: HistoryContext, members: readonly string[]): Promise<Result<readonly string[]>> {
   const { client, clusterId, isLive, warn } = records
-  if (members.length === 0) return ok(null)
+  if (members.length === 0) return ok([])
   if (members.some((member) => member.trim() === ''))
     return fail('usage', '--member needs the id or name of a member.', 'For example: --member n2')
   const listed = await client.call('clusters.list', {})
   if (!listed.ok) return listed
   const known: AlertMember[] = []
   for (const { id } of listed.value) if (id === (clusterId ?? id)) known.push(...(await membersIn(records, id)))
-  const unknownMembers = members
-    .filter((member) => !known.some(({ id, name }) => [id, name].includes(member.trim())))
-    .join(', ')
-  if (unknownMembers === '') return ok(null)
+  const names = known.flatMap(({ id, name }) => [id, name])
+  const spellingsOf = (member: string): string[] => filterByName(names, member.trim(), (name) => [name])
+  const resolved = members.flatMap((member) => (spellingsOf(member).length > 0 ? spellingsOf(member) : [member]))
+  const unknownMembers = resolved.filter((member) => !names.includes(member)).join(', ')
+  if (unknownMembers === '') return ok([...new Set(resolved)])
   if (isLive && clusterId !== null && known.length > 0)
     return fail(
       'not-found',
@@ -62,7 +63,7 @@ async function checkMembers(records: HistoryContext, members: readonly string[])
       `There are: ${known.map(({ name }) => name).join(', ')}.`,
     )
   warn(`No member called ${unknownMembers} is known. Check the spelling.`)
-  return ok(null)
+  return ok([...new Set(resolved)])
 }
 
 async function add(
@@ -80,7 +81,7 @@ async function add(
   if (reason.trim() === '') return fail('usage', 'A silence needs a reason.', 'For example: --reason "new disk"')
   const added = await records.client.call('silences.add', {
     clusterId: records.clusterId,
-    members,
+    members: checked.value,
     rule: rule ?? null,
     reason,
     fromMs: start.value,

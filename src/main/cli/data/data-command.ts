@@ -1,6 +1,6 @@
 /** `quorate data …`: the commands and their help. */
 import { Command, Option } from 'commander'
-import type { Result } from '../../../core/base'
+import { nameKey, type Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
 import { parseSaga, parseTransaction } from '../../../core/shards'
 import { clusterOption, dataOption, jsonOption } from '../flags'
@@ -414,7 +414,7 @@ export function dataCommand(
         ).choices(LEVELS),
       )
       .option('--session <name>', 'commands with the same session name share causal and read-your-writes guarantees')
-      .option('--member <id>', 'query this member only, for example n3')
+      .option('--member <id>', 'query this member only, for example n3', nameKey)
       .addHelpText('after', DATA_EXIT_CODES_HELP)
   keyValueCommands(subcommand, dependencies)
   dataStructureCommands(subcommand, dependencies)

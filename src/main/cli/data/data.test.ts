@@ -212,6 +212,7 @@ describe('what is printed', () => {
     expect(responseOutcome(asked, { outcome: 'done', text: 'hello' }, false)).toEqual({
       exitCode: 0,
       stdout: 'hello\n',
+      isData: true,
     })
     expect(responseOutcome(asked, { outcome: 'not-found', text: 'k holds nothing.' }, false)).toEqual({
       exitCode: 1,

@@ -1,7 +1,7 @@
 /** The response of a data command, as text and as JSON. */
-import { toPublicJson, utf8Decode, type Failure } from '../../../core/base'
+import { escapeControls, toPublicJson, utf8Decode, type Failure } from '../../../core/base'
 import { EXIT, type ExitCode } from '../exit-codes'
-import { stripControlCharacters, printed, JSON_VERSION, type Outcome } from '../outcome'
+import { printed, JSON_VERSION, type Outcome } from '../outcome'
 
 export interface DataResponse {
   /**
@@ -36,6 +36,9 @@ export interface DataRequestInfo {
   readonly cluster: { readonly id: string; readonly name: string }
 }
 
+/** These print one value as it is stored. */
+const VALUE_COMMANDS = ['get', 'dequeue']
+
 function exitCodeOf({ outcome }: DataResponse): ExitCode {
   if (outcome === 'done') return EXIT.ok
   if (outcome === 'partial') return EXIT.unreachable
@@ -52,9 +55,7 @@ export function responseOutcome(request: DataRequestInfo, response: DataResponse
 function formatResponse({ command, cluster }: DataRequestInfo, response: DataResponse, isJson: boolean): Outcome {
   const { outcome, text, hint, fields = {}, remark } = response
   const exitCode = exitCodeOf(response)
-  const errorOutput = {
-    stderr: stripControlCharacters(`✗ ${text}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`),
-  }
+  const errorOutput = { stderr: `✗ ${text}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n` }
   if (isJson) {
     const output = {
       version: JSON_VERSION,
@@ -69,7 +70,11 @@ function formatResponse({ command, cluster }: DataRequestInfo, response: DataRes
   }
   if (outcome !== 'done')
     return { ...(response.found !== undefined && printed(response.found)), exitCode, ...errorOutput }
-  return { ...printed(text), ...(remark === undefined ? {} : { stderr: `${remark}\n` }) }
+  return {
+    ...printed(text),
+    isData: VALUE_COMMANDS.includes(command),
+    ...(remark === undefined ? {} : { stderr: `${remark}\n` }),
+  }
 }
 
 export const lockedResponse = (what: string, id: string): DataResponse => ({
@@ -83,7 +88,7 @@ export const lockedResponse = (what: string, id: string): DataResponse => ({
 export const NO_EFFECT_ERRORS: Readonly<Record<string, Omit<Failure, 'message'>>> = {
   'no-leader': {
     code: 'unreachable',
-    hint: 'Check the cluster with `quorate observe NAME`; allow more time with --timeout SECONDS.',
+    hint: 'Check the cluster with `quorate observe NAME`; allow more time with --timeout.',
   },
   'too-large': { code: 'too-large', hint: 'Give a smaller value.' },
   'member-down': { code: 'member-down', hint: 'Leave out --member, or use another member.' },
@@ -106,12 +111,6 @@ export function valueFields(value: Uint8Array): { readonly value: string | null;
 export const valueText = (value: Uint8Array): string =>
   utf8Decode(value) ?? `<${String(value.length)} bytes that are not text; --json prints them as base64>`
 
-/** Escapes control characters and line separators as in JSON, so that the text stays on one line. */
-export function escapeControlCharacters(text: string): string {
-  return Array.from(text, (each) => (/\p{Cc}|\u2028|\u2029/u.test(each) ? escapeCharacter(each) : each)).join('')
-}
-
-function escapeCharacter(character: string): string {
-  const json = JSON.stringify(character).slice(1, -1)
-  return json === character ? `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}` : json
-}
+/** Also escapes tabs and line ends as in JSON, so that a key or value stays on one line. */
+export const escapeControlCharacters = (text: string): string =>
+  escapeControls(text.replace(/\p{Cc}/gu, (each) => JSON.stringify(each).slice(1, -1)))

@@ -2,7 +2,7 @@
 import { Command } from 'commander'
 import { dataOption, jsonOption } from '../flags'
 import { EXIT } from '../exit-codes'
-import { failed, stripControlCharacters, printed, type Outcome, type Finish } from '../outcome'
+import { failed, printed, type Outcome, type Finish } from '../outcome'
 import { formatColumns } from '../columns'
 import { positionJson, SessionStore } from './session-store'
 
@@ -25,9 +25,7 @@ async function list(sessionStore: SessionStore): Promise<Outcome> {
       })
   }
   const rows = sessions.map(({ name, cluster, usedAtMs }) =>
-    cluster === null
-      ? [name, '(damaged)', '']
-      : [name, stripControlCharacters(cluster.name), new Date(usedAtMs).toISOString()],
+    cluster === null ? [name, '(damaged)', ''] : [name, cluster.name, new Date(usedAtMs).toISOString()],
   )
   return printed(
     rows.length === 0

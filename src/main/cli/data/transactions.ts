@@ -4,7 +4,6 @@ import type { SagaStepSummary } from '../../../core/observation'
 import { SAGA_NEEDS_SHARDS, type Saga, type SagaProgress } from '../../../core/shards'
 import type { Transaction } from '../../../core/statemachine'
 import { runSaga, transact, type SagaEnd } from '../../../runtime/client'
-import { stripControlCharacters } from '../outcome'
 import { formatColumns } from '../columns'
 import { lockedResponse, escapeControlCharacters, valueFields, valueText } from './response'
 import { dataFailure, type DataResult } from './operations'
@@ -99,7 +98,7 @@ export async function executeSaga(
     ]
     for (const line of lines.filter((each) => !reportedLines.has(each))) {
       reportedLines.add(line)
-      writeProgress?.(stripControlCharacters(`${line}\n`))
+      writeProgress?.(`${line}\n`)
     }
   }
   const outcome = await runSaga(client.shards, saga, client.nowMs() + timeoutMs, ({ steps }: SagaProgress) => {

@@ -3,6 +3,7 @@ import { Argument, Command, Option } from 'commander'
 import { fail, ok, parseDuration, type Result } from '../../../core/base'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { failed, type Finish } from '../outcome'
+import { output } from '../../terminal/output'
 import { openEcho } from './echo'
 import { openGrowOnlyCounter } from './g-counter'
 import { openLinKv, type LinKvOptions } from './lin-kv'
@@ -44,8 +45,8 @@ async function runNode(open: OpenWorkload): Promise<Result<undefined, 'invalid-i
   const node = new MaelstromNode({
     open,
     nowMs: () => performance.now(),
-    writeLine: (line) => void process.stdout.write(`${line}\n`),
-    log: (text) => void process.stderr.write(`${text}\n`),
+    writeLine: (line) => output.out(`${line}\n`),
+    log: (text) => output.err(`${text}\n`),
   })
   const isComplete = await readLines(process.stdin, (line) => {
     node.receiveLine(line)

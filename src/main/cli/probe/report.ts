@@ -7,7 +7,7 @@ import {
   type ConsistencyTestRun,
 } from '../../../contract/consistency-test'
 import { EXIT } from '../exit-codes'
-import { stripControlCharacters, printed, type Outcome } from '../outcome'
+import { printed, type Outcome } from '../outcome'
 
 const EXIT_CODES = { kept: EXIT.ok, broken: EXIT.notLinearizable, undecided: EXIT.inconclusive } as const
 const PHASES = {
@@ -81,11 +81,9 @@ function linesOf(name: string, run: ConsistencyTestRun): readonly (string | fals
 export function testReportOutcome({ id, name }: ClusterInfo, run: ConsistencyTestRun): Outcome {
   const { settings, counts, finding, faults, files, prefix, keysLeft } = run
   return printed(
-    stripControlCharacters(
-      linesOf(name, run)
-        .filter((line) => line !== false)
-        .join('\n'),
-    ),
+    linesOf(name, run)
+      .filter((line) => line !== false)
+      .join('\n'),
     EXIT_CODES[verdictOf(run)],
     {
       cluster: { id, name },

@@ -9,8 +9,8 @@ import { isPlanRunning, parseSlots, SLOTS } from '../../../core/shards'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { dataOption } from '../flags'
-import { failed, stripControlCharacters, printed, type Outcome, type Finish } from '../outcome'
-import { processTerminal } from '../terminal-io'
+import { failed, printed, type Outcome, type Finish } from '../outcome'
+import { processTerminal } from '../../terminal/prompts'
 import { withManagedCluster } from '../managed-clusters'
 import { withCommonOptions, type CommonOptions } from '../ssh-options'
 import {
@@ -163,13 +163,11 @@ async function showShards(
   if (!shards.ok) return failed(shards.error)
   const operation = state.ok && isOperationInProgress(state.value.operation) ? state.value.operation : null
   return printed(
-    stripControlCharacters(
-      [
-        ...heading,
-        describeShards(name, shards.value),
-        ...[operation && formatShardProgress(operation)].filter(Boolean),
-      ].join('\n'),
-    ),
+    [
+      ...heading,
+      describeShards(name, shards.value),
+      ...[operation && formatShardProgress(operation)].filter(Boolean),
+    ].join('\n'),
     EXIT.ok,
     shardsDocument(shards.value),
   )

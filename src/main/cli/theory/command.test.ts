@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { SCENARIOS } from '../../../theory'
+import { processTerminal } from '../../terminal/prompts'
 import type { Outcome } from '../outcome'
 import { theoryCommand } from './command'
 
@@ -61,9 +62,10 @@ describe('quorate theory', () => {
 
   it('shows the progress of a search on a terminal, and clears it, but not beside JSON', async () => {
     const terminal: string[] = []
+    const showStatus = vi.spyOn(processTerminal(), 'showStatus')
     await run('run cap --breaks --json', AbortSignal.abort(), terminal)
     await run('run cap --breaks', AbortSignal.abort(), terminal)
-    expect(terminal).toEqual(['\r\x1b[KNo counterexample in 1 of 1000 runs. Ctrl-C stops the search.', '\r\x1b[K'])
+    expect(showStatus.mock.calls).toEqual([['No counterexample in 1 of 1000 runs. Ctrl-C stops the search.'], [null]])
   })
 
   it.each([

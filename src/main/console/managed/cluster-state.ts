@@ -59,7 +59,10 @@ export function describeCluster(
   return {
     ...(sshConfig !== undefined && { sshConfig }),
     ...(file.recoveries !== undefined && { recoveries: file.recoveries }),
-    ...(file.shards && { shards: { commit: file.shards.firstTable.commit } }),
+    ...(file.shards && {
+      shards: { commit: file.shards.firstTable.commit },
+      initialGroups: file.shards.firstTable.groups.length,
+    }),
     ...(formerHostsOf(file).length > 0 && { formerHosts: formerHostsOf(file).map(({ name }) => name) }),
     clusterId,
     protocol,

@@ -7,7 +7,7 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import { combine, split } from 'shamir-secret-sharing'
 import * as v from 'valibot'
-import { fail, ok, type Result } from '../../../core/base'
+import { fail, filterByName, ok, type Result } from '../../../core/base'
 import { clusterId, clusterName } from '../../../contract/fields'
 import type { Folder, Host, HostCode, HostSpec } from '../hosts'
 import { withTimeoutOr } from '../time/with-timeout'
@@ -231,9 +231,8 @@ export async function findAdoptable(
   const lookup = await readManifests(hostForSpec(hostOf, place))
   if (!lookup.ok) return lookup
   const names = lookup.value.copies.map((copy) => copy.name).join(', ')
-  const [chosen, another] = lookup.value.copies.filter(
-    (copy) => name === null || copy.name === name || copy.clusterId === name,
-  )
+  const [chosen, another] =
+    name === null ? lookup.value.copies : filterByName(lookup.value.copies, name, (copy) => [copy.name, copy.clusterId])
   if (chosen === undefined)
     return fail(
       'not-found',

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
-import type { Result } from '../../../core/base'
+import { isSameName, type Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { ClusterInfo } from '../../../contract/clusters'
 import { clusterId, clusterName, nodeId } from '../../../contract/fields'
@@ -79,10 +79,8 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
     isManaged: record === undefined,
     paused: paused.has(stored.id),
   })
-  const normalizeName = (name: string): string => name.normalize('NFC').trim().toLowerCase()
-  /** Names are compared case-insensitively. */
   const nameTaken = (name: string, exceptId?: string): boolean =>
-    storedClusters().some((each) => each.id !== exceptId && normalizeName(each.name) === normalizeName(name))
+    storedClusters().some((each) => each.id !== exceptId && isSameName(each.name, name))
 
   const save = (clusters: readonly StoredCluster[]): Outcome => {
     const written = document.set({ version: 2, clusters: [...clusters] })

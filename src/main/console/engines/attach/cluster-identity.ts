@@ -1,6 +1,6 @@
 /** Recognises a cluster that is attached a second time. */
 import type { ClusterInfo } from '../../../../contract/clusters'
-import type { Result } from '../../../../core/base'
+import { isSameName, type Result } from '../../../../core/base'
 import type { EngineRecord } from './stored-record'
 
 /** Identifies a cluster. Contains no login and no secret. */
@@ -53,6 +53,6 @@ export function findPreviousClusterId(
     .filter((each) => each.kind === kind && each.identity.engineClusterId === identity.engineClusterId)
   const found =
     candidates.findLast((each) => isSameCluster(each.identity, identity)) ??
-    candidates.findLast((each) => identity.engineClusterId !== null && each.name === name)
+    candidates.findLast((each) => identity.engineClusterId !== null && isSameName(each.name, name))
   return found?.id
 }

@@ -13,6 +13,7 @@ import { serveChannel } from '../../../../wire/serve'
 import { childProcesses } from '../local/child-process'
 import { localHost } from '../local/local-host'
 import { freePort } from '../local/ports'
+import { output } from '../../../terminal/output'
 import { checkProgram } from './integrity'
 import { HostDaemon } from './daemon'
 import { REMOTE_PATHS } from './paths'
@@ -23,7 +24,7 @@ const CHECK_INTERVAL_MS = 5_000
 /** Long enough to flush the last response. */
 const EXIT_DELAY_MS = 100
 
-const write = (text: string): void => void process.stderr.write(`${new Date().toISOString()} ${text}\n`)
+const write = (text: string): void => output.err(`${new Date().toISOString()} ${text}\n`)
 const log = { info: write, warn: write, error: write }
 
 const bootId = (): string => {

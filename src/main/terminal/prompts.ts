@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { stripControlCharacters } from './outcome'
+import { escapeControls, oneLine } from '../../core/base'
 
 export interface TerminalIo {
   /** Whether the terminal is interactive, so that prompts can be answered. */
@@ -36,18 +36,14 @@ export function createTerminalIo({ input, output, interrupt }: TerminalStreams):
   const show = (text: string | null): void => {
     if (!output.isTTY || isPrompting || (text === null && !isShown)) return
     isShown = text !== null
-    output.write(
-      `${CLEAR_LINE}${stripControlCharacters(text ?? '')
-        .replaceAll('\n', ' ')
-        .slice(0, (output.columns || DEFAULT_COLUMNS) - 1)}`,
-    )
+    output.write(`${CLEAR_LINE}${oneLine(text ?? '').slice(0, (output.columns || DEFAULT_COLUMNS) - 1)}`)
   }
   const read = (text: string, { isVisible, signal }: Parameters<TerminalIo['prompt']>[1]): Promise<string | null> =>
     new Promise((resolve) => {
       if (signal.aborted) return resolve(null)
       show(null)
       isPrompting = true
-      const shown = stripControlCharacters(text)
+      const shown = escapeControls(text)
       const nullOutput = new Writable({ write: (_chunk, _encoding, done) => done() })
       const reader = createInterface({
         input,
@@ -84,7 +80,7 @@ export function createTerminalIo({ input, output, interrupt }: TerminalStreams):
     },
     printLine: (text) => {
       show(null)
-      output.write(`${stripControlCharacters(text)}\n`)
+      output.write(`${escapeControls(text)}\n`)
     },
   }
 }

@@ -1,0 +1,12 @@
+/** The splitter of address lists, for the command line and the window. */
+
+/** A pattern for what separates addresses: white space, commas and semicolons, also the Chinese ones. */
+export const ADDRESS_SEPARATOR = String.raw`[\s,;，；、]`
+const SEPARATORS = new RegExp(`${ADDRESS_SEPARATOR}+`)
+
+/** Splits "a:1/, [::1]:2," into its addresses, without trailing slashes. */
+export const splitAddresses = (text: string): string[] =>
+  text
+    .split(SEPARATORS)
+    .map((each) => each.replace(/(?<=[^:/])\/+$/, ''))
+    .filter((each) => each !== '')
