@@ -11,7 +11,7 @@ export interface ReadOptions extends DecodeOptions {
   readonly name?: string
   /** If given, `-` and /dev/stdin mean this stream. */
   readonly standardInput?: () => Readable
-  /** Fails instead of waiting for a pipe or a device. For files that are read repeatedly, or by the console. */
+  /** Fails instead of waiting for a pipe or a device. */
   readonly isRegular?: boolean
   readonly signal?: AbortSignal
 }

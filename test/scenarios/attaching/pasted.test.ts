@@ -80,6 +80,11 @@ test.each([
   ['psql -h a\npsql -h a -c x\npsql -h b', { engine: 'postgres', endpoints: ['a:5432'], ignored: ['line 3'] }],
   ['redis-cli --cluster check a:7000', { engine: 'redis', endpoints: ['127.0.0.1:6379'], ignored: ['a:7000'] }],
   ['scope: “orders”\nconsul:\n  host: a', { engine: 'patroni', name: 'orders', ignored: ['consul'] }],
+  ['a:1, http://b:2, c', { endpoints: ['b:2', 'a:1', 'c'] }],
+  ['["a:1", "[::1]:2"]', { endpoints: ['a:1', '[::1]:2'] }],
+  ['[::1]', { endpoints: ['[::1]'] }],
+  ['psql postgres://a postgres://b', { engine: 'postgres', endpoints: ['a:5432'], ignored: ['b'] }],
+  ['$env:PGHOST="a,b"; psql -p 1, 2', { engine: 'postgres', endpoints: ['a:1', 'b:2'] }],
   ['2001:470:1:2::5', {}],
   ['what is this', {}],
   ['', {}],
@@ -155,6 +160,12 @@ test.each([
   ['redis-cli –a –it’s –h a', 'redis-cli –a * –h a', { password: '–it’s', endpoints: ['a:6379'] }],
   ['mysql –password=“two words”', 'mysql –password=“*”', { password: 'two words' }],
   ['redis-cli -a one\nredis-cli -a two', 'redis-cli -a *\nredis-cli -a *', { password: 'one' }],
+  ['[::1]:1:d:u:word', '[::1]:1:d:u:*', { endpoints: ['[::1]:1'], password: 'word' }],
+  [
+    '[client]\nhost = a # main\npassword = "w #d"\n[mysqldump]\nuser=b\npassword = other',
+    '[client]\nhost = a # main\npassword = "*"\n[mysqldump]\nuser=b\npassword = *',
+    { engine: 'mariadb', endpoints: ['a:3306'], password: 'w #d' },
+  ],
   ['some-tool --password=word\npassword: two words', 'some-tool --password=*\npassword: *', {}],
 ])('the password of %j is masked', (text, masked, draft) => {
   const reading = read(text)
@@ -172,8 +183,12 @@ test('a wildcard of a .pgpass line fills no field', () => {
   expect(read('*:*:*:*:word').draft).toEqual({ engine: 'postgres', password: 'word' })
 })
 
+test('a dash that stands alone is named', () => {
+  expect(read('psql – h a').failure?.message).toContain('"–"')
+})
+
 test('what a web page adds to a text is undone', () => {
-  expect(read('\uFEFFrestapi:\n\u00a0\u00a0listen:\u00a0a\u200b:1').draft).toEqual({
+  expect(read('```yaml\n\uFEFFrestapi:\n\u00a0\u00a0listen:\u00a0a\u200b:1').draft).toEqual({
     engine: 'patroni',
     endpoints: ['a:1'],
   })

@@ -44,6 +44,7 @@ export const loadEngineParsers = (engines: readonly Engine[]): Promise<EnginePar
 
 const LOOPBACK = '127.0.0.1'
 const HOSTS = /^(?:\S*:\S*@)?(?:[\w.-]+|\[[\w:.%]+\])(?::\d+)?$/
+const EVIDENT_HOST = /^(?:\d+(?:\.\d+){3}(?::\d+)?|(?:[a-z][\w.-]*|\[[\w:.%]+\]):\d+)$/i
 /**
  * Secrets that are masked anywhere, even in text that cannot be parsed: in an address, after `name=`, after `name: `.
  */
@@ -53,8 +54,8 @@ const SECRET_PATTERNS = [
   /(?:pass(?:w(?:or)?d)?|secret|token)["']?:[ \t]+(\S.*)/i,
 ]
 
-/** Characters that web pages add without showing them. */
-const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g
+/** What is not shown on a web page: some characters, and the fences of a Markdown code block. */
+const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]|^```\w*$/gm
 /** Indentation, and the space after a key, which web pages make of no-break spaces. */
 const LAYOUT_SPACES = /(?<=^|:)\p{Zs}+/gmu
 /** An address with a scheme, without the brackets and punctuation of a list or a sentence around it. */
@@ -105,18 +106,25 @@ function extractSettings(
   }
   const words = commands.flat().map((word) => parseAssignment(word)?.[1] ?? word)
   const addresses = words.flatMap((word) => matchGroups(word, ADDRESS_WORD).flat())
-  // Hosts without a scheme belong to the first address.
-  const bare = words.flatMap((word) => matchGroups(word, /^((?:[a-z\d][\w.-]*:\d{2,5}(?:,|;?$))+)$/i).flat())
+  // The quotes and brackets of a JSON list are dropped, but not those of an IPv6 address or a password.
+  const list = text.includes('@')
+    ? text
+    : text.replace(/["'“”‘’]/g, '').replace(/^\s*\[(?![\da-f]*:[\da-f]*:)(.*)\]\s*$/is, '$1')
+  const items = list.split(/[\s,;，、]+/).filter(Boolean)
   if (addresses.length > 0) {
     const { parser, settings } = at(joinSources(addresses))
-    return { parser, settings: [...settings, ...bare.filter(isNoTime).map((each) => ['member', each] as const)] }
+    // Hosts without a scheme belong to the first address. Among other words, only their port or IP address shows them.
+    const isList =
+      /[,;，、]/.test(text) &&
+      list.split(/[,;，、\n]/).every((each) => HOSTS.test(each.trim()) || /^(\S+:\/\/\S*)?$/.test(each.trim()))
+    const members = words
+      .flatMap((word) => (word.text.includes('://') ? [] : word.text.split(/[,;，、]/)))
+      .filter((each) => !each.includes('@') && (isList ? HOSTS : EVIDENT_HOST).test(each))
+    return { parser, settings: [...settings, ...members.map((each) => ['member', syntheticText(each)] as const)] }
   }
-  const hosts = text.split(/[\s,;，、]+/).filter(Boolean)
-  const areHosts = hosts.every((each) => HOSTS.test(each) && (hosts.length === 1 || /[.:]/.test(each)))
-  return areHosts && hosts.length > 0 ? at(syntheticText(`tcp://${hosts.join(',')}`)) : { settings: [] }
+  const areHosts = items.every((each) => HOSTS.test(each) && (items.length === 1 || /[.:]/.test(each)))
+  return areHosts && items.length > 0 ? at(syntheticText(`tcp://${items.join(',')}`)) : { settings: [] }
 }
-
-const isNoTime = ({ text }: SourceText): boolean => !/^\d+:/.test(text)
 
 /** Splits addresses and credentials into single settings. */
 function expandSetting([name, value]: ParsedSetting, parser: EngineParser | undefined): readonly ParsedSetting[] {

@@ -90,8 +90,8 @@ class WordCollector {
 }
 
 const CONTINUATION = /^\\[ \t]*\r?\n/
-/** Between words: a comment, or the continuation of cmd or PowerShell. */
-const GAP = /^(?:#.*|[`^][ \t]*\r?\n)/
+/** Between words: a comment, the continuation of cmd or PowerShell, or the latter's prefix of a variable. */
+const GAP = /^(?:#.*|\$[Ee]nv:|[`^][ \t]*\r?\n)/
 /** The hyphen, and what wikis and word processors make of it. */
 const DASH = String.raw`[-\u2010-\u2015\u2212\uff0d]`
 /** Typographic quotes, which count only in pairs: a password may contain one. */
@@ -148,7 +148,7 @@ export interface CliTool {
 const lookUpSetting = (table: Readonly<Record<string, string>> | undefined, name: string): string | undefined =>
   table && Object.hasOwn(table, name) ? table[name] : undefined
 
-const LIST_SETTINGS = ['address', 'host']
+const LIST_SETTINGS = ['address', 'host', 'port']
 const FLAG = new RegExp(`^(${DASH}{1,2})([^=]+)`)
 
 /** Takes the rest of a list with spaces after its commas, which a shell would split, from the following words. */
@@ -210,10 +210,13 @@ function settingsFromArguments(tool: CliTool, words: SourceText[]): ParsedSettin
   )
 }
 
-/** An operand without a meaning is reported if it looks like a member's address. */
+/** An operand that looks like a member's address is reported, unless it stands where the tool takes one. */
 function operandSetting(name: string | undefined, word: SourceText): ParsedSetting {
-  const [, address] = /^(?:\w+:\/\/)?([\w.-]+:\d{2,5})\/?,?$/.exec(word.text) ?? []
-  return name === undefined && address !== undefined ? ['ignored', syntheticText(address)] : [name ?? 'unused', word]
+  if (/^[–—]$/.test(word.text))
+    return ['invalid', syntheticText(`The dash "${word.text}" is not joined to the name of an option.`)]
+  const [, address] = /^(?:\w+:\/\/(?:.*@)?|(?=[\w.-]+:\d{2,5},?$))([^/?,]+)/.exec(word.text) ?? []
+  const isUnexpected = address !== undefined && (name === undefined || name === 'user')
+  return isUnexpected ? ['ignored', syntheticText(address)] : [name ?? 'unused', word]
 }
 
 const SECRET_SETTINGS = ['password', 'credentials']

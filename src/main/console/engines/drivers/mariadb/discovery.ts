@@ -1,4 +1,32 @@
 import type { EngineDiscovery } from '../../attach/discovery'
+import { matchGroups, sourceTextAt, syntheticText, type ParsedSetting } from '../../attach/shell-parser'
+
+const CLIENT_GROUPS = ['client', 'client-server', 'client-mariadb', 'mariadb-client', 'mysql']
+const OPTIONS: Readonly<Record<string, string>> = {
+  'ssl-ca': 'ca',
+  'ssl-cert': 'certificate',
+  'ssl-key': 'key',
+  'ssl-mode': 'sslMode',
+  ssl: 'tls',
+}
+/** A group, or an option whose value is quoted, ends at a comment, or is absent. */
+const OPTION_LINE = /^[ \t]*(?:\[([^\]\n]+)\]|([\w-]+)(?:[ \t]*=[ \t]*(?:"(.*)"|'(.*)'|([^#\n]*[^#\s])))?)/m
+
+/** Parses the client groups of an option file, such as ~/.my.cnf. */
+function readFile(text: string): ParsedSetting[] | null {
+  if (/dbname|sslmode/.test(text)) return null
+  const settings: ParsedSetting[] = [['host', syntheticText('127.0.0.1')]]
+  let [isClient, hasClient] = [false, false]
+  for (const [group, option, ...values] of matchGroups(sourceTextAt(text), OPTION_LINE)) {
+    const name = option?.text.replaceAll('_', '-') ?? ''
+    const value = values.find((each) => each.text !== '') ?? syntheticText(name === 'ssl' ? 'true' : '')
+    if (group?.text) isClient = CLIENT_GROUPS.includes(group.text.toLowerCase())
+    else if (isClient) settings.push([Object.hasOwn(OPTIONS, name) ? (OPTIONS[name] ?? name) : name, value])
+    else if (name === 'password') settings.push(['secret', value])
+    hasClient ||= isClient
+  }
+  return hasClient ? settings : null
+}
 
 export const DISCOVERY: EngineDiscovery = {
   traces: {
@@ -6,6 +34,7 @@ export const DISCOVERY: EngineDiscovery = {
     files: ['/etc/mysql/mariadb.conf.d/*server.cnf', '/etc/my.cnf.d/*server.cnf', '/etc/my.cnf'],
     port: /(?:^\s*|--)port\s*=\s*(\d+)/,
   },
+  readFile,
   tool: {
     programs: ['mariadb', 'mysql'],
     flags: {

@@ -24,7 +24,9 @@ const parseKeywordValues = (piece: SourceText): ParsedSetting[] =>
 /** Parses the first entry of a pg_service.conf. Values extend to the end of the line, and are not quoted. */
 function parseServiceFile(text: string): ParsedSetting[] | null {
   const [first, ...later] = text.matchAll(/^[ \t]*\[([^\]\n]+)\][ \t]*\r?$/gm)
-  if (first === undefined) return null
+  // MariaDB's option files look the same.
+  if (first === undefined || (/^(client|mysql|mariadb)\b/.test(first[1] ?? '') && !/dbname|sslmode/.test(text)))
+    return null
   const entry = sliceSource(sourceTextAt(text), first.index, later[0]?.index)
   const settings = matchGroups(entry, /^[ \t]*(\w+)[ \t]*=[ \t]*(.*\S)/m).flatMap(([keyword, value]): ParsedSetting[] =>
     keyword && value ? [[keyword.text, value]] : [],

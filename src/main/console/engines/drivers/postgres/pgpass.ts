@@ -11,7 +11,7 @@ import {
 } from '../../attach/shell-parser'
 
 const FIELD = String.raw`(?! )((?:\\.|[^:\\])+)`
-const ENTRY = new RegExp(String.raw`^#?\s*((?:\\.|[^\s:\\[,=])+):(\d+|\*):${FIELD}:${FIELD}:(.*)$`)
+const ENTRY = new RegExp(String.raw`^#?\s*((?:\\.|[^\s:\\[,=])+|\[[\w:.%]+\]):(\d\w*|\*):${FIELD}:${FIELD}:(.*)$`)
 /** A line without its outer white space, or the quoted text of `echo "…" >> ~/.pgpass`. */
 const LINE = /^(?:\$ )?echo (["'])(.*)\1 *>.*|(\S(?:.*\S)?)/m
 const DEFAULT_PORT = '5432'
