@@ -261,7 +261,7 @@ export const LAYERS = [
     ['commander', 'ws', 'valibot'],
   ),
   row('src/preload', ['src/contract'], false, ['electron']),
-  row(`${R}/ui`, [], false, ['vue', 'reka-ui', 'lucide-vue-next']),
+  row(`${R}/ui`, ['src/core/base'], false, ['vue', 'reka-ui', 'lucide-vue-next']),
   // Ambient types only; every folder below has a row of its own.
   row(R, [], false, ['vue']),
   row(`${R}/bridge`, ['src/contract', 'src/core/base', 'src/wire'], false, []),

@@ -15,7 +15,7 @@ import type { LoadSample } from '../../../contract/load'
 import { isOperationInProgress } from '../../../contract/managed-change'
 import type { silencesContract } from '../../../contract/silences'
 import type { Settings } from '../../../contract/system'
-import { fail, ok, type Result } from '../../../core/base'
+import { escapeControls, fail, ok, oneLine, type Result } from '../../../core/base'
 import { shareOf, type HostFigures } from '../../../core/host'
 import { isUnknown, type ClusterMoment, type Measured } from '../../../core/observation'
 import {
@@ -359,8 +359,8 @@ export class Recorder {
     const { settings, cluster, options } = this.dependencies
     if (!settings().notifications) return
     const notification = {
-      title: cluster(clusterId)?.name ?? clusterId,
-      body: notificationText(messages, settings().language, options.locale),
+      title: oneLine(cluster(clusterId)?.name ?? clusterId),
+      body: escapeControls(notificationText(messages, settings().language, options.locale)),
       clusterId,
       incidentId: id,
       critical: untilMs === null,

@@ -10,6 +10,7 @@ import { provideConsole, useTime } from '../composables'
 import App from './App.vue'
 import { applyTheme, loadAppearance } from './appearance'
 import { reportErrors } from './errors'
+import { escapeControlsBelow } from './escape-controls'
 import { createAppI18n, setLanguage, systemLanguage } from './i18n'
 import { createAppRouter } from './router'
 
@@ -47,6 +48,7 @@ async function start(): Promise<void> {
     .use(i18n as unknown as Plugin)
     .use(router)
   reportErrors(app)
+  escapeControlsBelow(document.documentElement)
   app.mount('#app')
   const show = (clusterId: string, incident: string | null): void => {
     useTime().goLive()

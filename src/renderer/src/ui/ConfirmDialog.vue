@@ -11,6 +11,7 @@ import {
   AlertDialogRoot,
   AlertDialogTitle,
 } from 'reka-ui'
+import { isSameName } from '../../../core/base'
 import Button from './Button.vue'
 import Field from './Field.vue'
 import TextInput from './TextInput.vue'
@@ -30,7 +31,7 @@ const emit = defineEmits<{ confirm: []; cancel: [] }>()
 const uiMessages = useUiMessages()
 const typed = ref('')
 watch(open, () => (typed.value = ''))
-const allowed = computed(() => !props.held && (props.typeName === undefined || typed.value.trim() === props.typeName))
+const allowed = computed(() => !props.held && (props.typeName === undefined || isSameName(typed.value, props.typeName)))
 const confirmed = (): void => {
   if (allowed.value && !props.busy) emit('confirm')
 }

@@ -1,18 +1,21 @@
 <script setup lang="ts">
 /** A number input with unit and limits; arrow keys step it. An empty field retains the last value. */
-import { computed } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { NumberFieldDecrement, NumberFieldIncrement, NumberFieldInput, NumberFieldRoot } from 'reka-ui'
 import { Minus, Plus } from 'lucide-vue-next'
+import { parseDuration, UNIT_MS, type DurationUnit } from '../../../core/base'
 import { useField } from './field-context'
-import { useUiMessages } from './messages'
+import { interpolate, spanText, useUiMessages } from './messages'
 
 const model = defineModel<number>({ required: true })
-defineProps<{
+const props = defineProps<{
   label?: string
   min?: number
   max?: number
   step?: number
   unit?: string
+  /** The value is a duration in this unit, and may be typed in any: "1m 30s". */
+  timeUnit?: DurationUnit | undefined
   disabled?: boolean
   ungrouped?: boolean
 }>()
@@ -25,6 +28,33 @@ const shown = computed({
     if (value !== undefined && !Number.isNaN(value)) model.value = value
   },
 })
+
+const error = ref<string | null>(null)
+watch(model, () => (error.value = null))
+const COMMIT_KEYS = ['Enter', 'ArrowUp', 'ArrowDown', 'PageUp', 'PageDown']
+
+/** Takes a duration with units before the number field sees the event, since that would read only its digits. */
+function commitDuration(event: Event): void {
+  const { timeUnit, min = 0, max = Infinity } = props
+  const input = event.target
+  if (timeUnit === undefined || !(input instanceof HTMLInputElement)) return
+  if (event instanceof KeyboardEvent && (event.isComposing || !COMMIT_KEYS.includes(event.key))) return
+  error.value = null
+  if (/^[\d.,\s]*$/.test(input.value)) return
+  event.stopPropagation()
+  const ms = parseDuration(input.value, { bare: timeUnit, minMs: 0 })
+  const value = ms.ok ? ms.value / UNIT_MS[timeUnit] : Number.NaN
+  if (value >= min && value <= max) {
+    input.value = String(value)
+    input.dispatchEvent(new Event('input'))
+    model.value = value
+    return
+  }
+  event.preventDefault()
+  const { notDuration, outOfRange, units } = uiMessages.value
+  const span = (count: number): string => spanText(count * UNIT_MS[timeUnit], units)
+  error.value = ms.ok ? interpolate(outOfRange, { min: span(min), max: span(max) }) : notDuration
+}
 </script>
 
 <template>
@@ -39,12 +69,16 @@ const shown = computed({
     :locale="uiMessages.locale"
     :step-snapping="false"
     :format-options="ungrouped ? UNGROUPED : undefined"
+    @beforeinput.capture="timeUnit && $event.stopPropagation()"
+    @keydown.capture="commitDuration"
+    @change.capture="commitDuration"
+    @blur.capture="commitDuration"
   >
     <NumberFieldInput
       class="input"
       :aria-label="label"
       :aria-describedby="field?.describedBy.value"
-      :aria-invalid="field?.invalid.value || undefined"
+      :aria-invalid="error !== null || field?.invalid.value || undefined"
     />
     <span v-if="unit" class="unit">{{ unit }}</span>
     <NumberFieldDecrement class="step" :aria-label="uiMessages.less"
@@ -53,11 +87,13 @@ const shown = computed({
     <NumberFieldIncrement class="step" :aria-label="uiMessages.more"
       ><Plus :size="12" aria-hidden="true"
     /></NumberFieldIncrement>
+    <span v-if="error" class="error" role="alert">{{ error }}</span>
   </NumberFieldRoot>
 </template>
 
 <style scoped>
 .number {
+  position: relative;
   padding-right: 2px;
   gap: 2px;
 }
@@ -78,6 +114,18 @@ const shown = computed({
 }
 .input:focus-visible {
   outline: none;
+}
+.error {
+  position: absolute;
+  top: calc(100% + 2px);
+  right: 0;
+  z-index: 1;
+  padding: 0 var(--space-1);
+  border-radius: var(--radius-s);
+  background: var(--surface-1);
+  color: var(--state-lost);
+  font-size: var(--text-s);
+  white-space: nowrap;
 }
 .unit {
   color: var(--text-3);

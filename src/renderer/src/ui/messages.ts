@@ -32,6 +32,8 @@ export const ENGLISH_UI_MESSAGES = {
   required: 'required',
   more: 'Increase',
   less: 'Decrease',
+  notDuration: 'Type a duration, such as 90 s or 5 min.',
+  outOfRange: 'Type {min} to {max}.',
   retry: 'Try again',
   notifications: 'Notifications',
   ago: '{age} ago',

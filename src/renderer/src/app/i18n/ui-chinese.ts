@@ -29,6 +29,8 @@ export default {
   required: '必填',
   more: '增加',
   less: '减少',
+  notDuration: '请输入时长，例如 90 秒或 5 分钟。',
+  outOfRange: '请输入 {min} 到 {max}。',
   retry: '重试',
   notifications: '通知',
   ago: '{age}前',

@@ -17,7 +17,14 @@ const { t } = useI18n()
   <div class="tools">
     <slot />
     <Field v-if="secondsMax !== null" class="lasts" :label="t('simulator.fork.lasts')"
-      ><NumberInput v-model="seconds" :min="0.1" :max="secondsMax" :step="1" unit="s" :disabled="disabled"
+      ><NumberInput
+        v-model="seconds"
+        :min="0.1"
+        :max="secondsMax"
+        :step="1"
+        unit="s"
+        time-unit="s"
+        :disabled="disabled"
     /></Field>
     <Button :disabled="disabled" @press="emit('inject')"
       ><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ t('simulator.fork.inject') }}</Button

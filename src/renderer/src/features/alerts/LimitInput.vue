@@ -12,6 +12,7 @@ const { t } = useI18n()
 const scale = computed<ReturnType<typeof scaleOf>>((before) =>
   before !== undefined && Number.isInteger(props.limit.value / before.size) ? before : scaleOf(props.limit),
 )
+const timeUnit = computed(() => (['min', 's', 'ms'] as const).find((unit) => unit === scale.value.name))
 </script>
 
 <template>
@@ -21,6 +22,7 @@ const scale = computed<ReturnType<typeof scaleOf>>((before) =>
     :min="0"
     :max="limit.unit === 'share' ? 100 : undefined"
     :unit="t(`rules.units.${scale.name}`)"
+    :time-unit="timeUnit"
     :disabled="disabled"
     @update:model-value="emit('set', Number(($event * scale.size).toPrecision(15)))"
   />

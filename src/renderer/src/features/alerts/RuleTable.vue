@@ -90,6 +90,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
                 :min="0"
                 :max="DURATION_SECONDS_MAX"
                 :unit="t('ui.units.s')"
+                time-unit="s"
                 :disabled="disabled"
                 @update:model-value="change(rule.code, { [field]: Math.round($event * 1000) })"
               />

@@ -6,6 +6,7 @@
 import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff, X } from 'lucide-vue-next'
+import { parseTime } from '../../../../core/base'
 import {
   isSilenceActive,
   silenceEndMs,
@@ -62,10 +63,14 @@ const from = ref(toDateTimeInput(props.replaces?.fromMs ?? fullHourAfter(time.no
 const until = ref(toDateTimeInput(props.replaces?.untilMs ?? fullHourAfter(time.nowMs) + HOUR_MS))
 const end = ref<number | 'morning' | 'chosen'>(props.replaces ? 'chosen' : HOUR_MS)
 
-const fromMs = computed(() => Math.max(time.nowMs, props.planned ? Date.parse(from.value) : 0))
+function timeOf(text: string): number {
+  const atMs = parseTime(text, { nowMs: time.nowMs, direction: 'future' })
+  return atMs.ok ? atMs.value : Number.NaN
+}
+const fromMs = computed(() => Math.max(time.nowMs, props.planned ? timeOf(from.value) : 0))
 const untilMs = computed(() =>
   end.value === 'chosen'
-    ? Date.parse(until.value)
+    ? timeOf(until.value)
     : end.value === 'morning'
       ? morningAfter(fromMs.value)
       : fromMs.value + end.value,

@@ -6,7 +6,7 @@ import { useRoute, useRouter } from 'vue-router'
 import { PASTED_CHARACTERS_MAX, VIA_SSH_TIMEOUT_MS } from '../../../../contract/attaching'
 import { addressOf, type ConnectionTestReport, type ConnectionTestStep } from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
-import type { Failure, Result } from '../../../../core/base'
+import { isSameName, type Failure, type Result } from '../../../../core/base'
 import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter, useToasts } from '../../composables'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
@@ -43,7 +43,7 @@ watch(
   },
 )
 const name = computed(() => {
-  const isFree = !clusters.list?.some((each) => each.name === reportedName.value)
+  const isFree = !clusters.list?.some((each) => isSameName(each.name, reportedName.value ?? ''))
   return (
     (isFree && reportedName.value) ||
     (draft.value?.name?.slice(0, CLUSTER_NAME_CHARACTERS_MAX) ?? defaultClusterName(form))

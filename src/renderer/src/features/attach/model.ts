@@ -1,4 +1,5 @@
 /** The attach form, and its conversion to and from a target. Pure. */
+import { splitAddresses } from '../../../../core/base'
 import { targetOfDraft, type ParsedConnectionText } from '../../../../contract/attaching'
 import type { EngineDescription, Target, Verification } from '../../../../contract/engines'
 import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
@@ -82,14 +83,7 @@ export type FormErrors = Partial<Record<'endpoints' | 'ca' | 'certificate' | 'ke
 
 const ENDPOINTS_MAX = 64
 
-export const endpointsOf = (text: string): readonly string[] => [
-  ...new Set(
-    text
-      .split(/[\s,;]+/)
-      .map((each) => each.trim())
-      .filter(Boolean),
-  ),
-]
+export const endpointsOf = (text: string): readonly string[] => [...new Set(splitAddresses(text))]
 
 const withPort = (endpoint: string, port: number): string =>
   isEndpoint(`${endpoint}:${port}`) ? `${endpoint}:${port}` : endpoint

@@ -71,10 +71,17 @@ watchPostEffect(() => {
     <Panel :heading="t('settings.recording')">
       <div class="fields">
         <Field inline :label="t('settings.retention')" :hint="t('settings.retentionHint')"
-          ><NumberInput v-model="retention" class="number" :min="1" :max="730" :unit="t('settings.days')"
+          ><NumberInput v-model="retention" class="number" :min="1" :max="730" :unit="t('settings.days')" time-unit="d"
         /></Field>
         <Field inline :label="t('settings.poll')" :hint="t('settings.pollHint')"
-          ><NumberInput v-model="poll" class="number" :min="200" :max="60000" :step="100" :unit="t('ui.units.ms')"
+          ><NumberInput
+            v-model="poll"
+            class="number"
+            :min="200"
+            :max="60000"
+            :step="100"
+            :unit="t('ui.units.ms')"
+            time-unit="ms"
         /></Field>
       </div>
     </Panel>

@@ -1,4 +1,5 @@
 /** The hosts of a new cluster, as the form holds them. Pure. */
+import { splitAddresses } from '../../../../core/base'
 import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
 
 export interface ChosenHost {
@@ -9,13 +10,10 @@ export interface ChosenHost {
 
 /** Parses `db1, db2=10.0.0.6` and appends the hosts that are not selected yet. */
 export function withHosts(chosen: readonly ChosenHost[], typed: string): readonly ChosenHost[] {
-  const added = typed
-    .split(/[\s,，]+/)
-    .filter(Boolean)
-    .map((each) => {
-      const [name = '', address = ''] = each.split('=')
-      return { name, address }
-    })
+  const added = splitAddresses(typed).map((each) => {
+    const [name = '', address = ''] = each.split('=')
+    return { name, address }
+  })
   return [...new Map([...added, ...chosen].map((host) => [host.name, host])).values()].sort(
     (one, other) => indexOfHost(chosen, one) - indexOfHost(chosen, other),
   )
