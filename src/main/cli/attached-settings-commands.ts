@@ -1,6 +1,7 @@
 /** `quorate cluster canary`, `depends` and `add-address`: settings of an attached cluster. */
 import { Command } from 'commander'
 import * as v from 'valibot'
+import { splitAddresses } from '../../core/base'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { CanaryStatus } from '../../contract/canary'
 import { endpointSchema } from '../../contract/engines'
@@ -105,7 +106,9 @@ async function runDepends(client: ConsoleClient, cluster: AttachedCluster, { on,
   })
 }
 
-async function addAddress(client: ConsoleClient, cluster: AttachedCluster, endpoint: string): Promise<Outcome> {
+async function addAddress(client: ConsoleClient, cluster: AttachedCluster, text: string): Promise<Outcome> {
+  const [endpoint, another] = splitAddresses(text)
+  if (another !== undefined) return usageError('Several addresses are given.', 'Add one at a time.')
   if (!v.is(endpointSchema, endpoint))
     return usageError('The address is not host:port.', 'For example: db2.example.com:5432')
   const added = await client.call(

@@ -1,7 +1,7 @@
 /** Completes HOST:PORT to an address by detecting its engine, as the window does. Detection sends no password. */
 import * as v from 'valibot'
 import { addressOf, endpointSchema } from '../../contract/engines'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, ok, splitAddresses, type Result } from '../../core/base'
 import { connectToConsole } from '../console/command-socket'
 import { detectEngineAtHost, engineOf, type Tunnels } from '../console/engines'
 import { lookUpCluster } from './find-cluster'
@@ -51,9 +51,10 @@ export async function withDetectedEngine(
   flags: TargetFlags,
   dataDirectory: string,
 ): Promise<Result<string>> {
-  const endpoints = text.split(',').map((each) => each.trim())
-  const isEndpoint = (each: string): boolean => !/[\s/@]/.test(each) && v.is(endpointSchema, each)
-  if (!endpoints.every(isEndpoint) || (await isClusterName(text, dataDirectory))) return ok(text)
+  const endpoints = splitAddresses(text)
+  const isEndpoint = (each: string): boolean => v.is(endpointSchema, each)
+  if (endpoints.length === 0 || !endpoints.every(isEndpoint) || (await isClusterName(text, dataDirectory)))
+    return ok(text)
   return flags.via === undefined
     ? detect(endpoints, flags, null)
     : useSshTunnels(flags.via, sshOptions(flags), dataDirectory, (tunnels) => detect(endpoints, flags, tunnels))

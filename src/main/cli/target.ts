@@ -13,6 +13,7 @@ import {
   type Address,
   type Engine,
 } from '../console/engines'
+import { processTerminal } from '../terminal/prompts'
 import { readPassword } from './password-file'
 import { sshOptions, type SshFlags } from './ssh-options'
 import { formatColumns } from './columns'
@@ -25,6 +26,8 @@ export interface AddressTarget {
    * another cluster, so it is sent only after a member has required authentication.
    */
   readonly ifAsked?: Target['auth']
+  /** The parameters of the address that Quorate has no use for. */
+  readonly ignored?: readonly string[]
 }
 /** `named`: the name or id of a cluster that a running console knows. */
 export type ObserveTarget = AddressTarget | { readonly kind: 'named'; readonly name: string }
@@ -47,7 +50,7 @@ const usageError = (message: string, hint: string) => fail('usage', message, hin
 export const EXAMPLE_ADDRESS = exampleAddress(ENGINES[0])
 const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
 const CREDENTIALS_IN_TARGET_ERROR = usageError(
-  'User and password do not belong in the target, where other users can read them.',
+  'Passwords and tokens do not belong in the target, where other users can read them.',
   'Use --user with --password-file or QUORATE_PASSWORD.',
 )
 
@@ -83,15 +86,15 @@ export function parseTarget(
       ? ok({ kind: 'named', name: text.trim() })
       : usageError(`--${given} requires an address; ${text} is the name of a cluster.`, EXAMPLE)
   }
-  if (address.credentials !== null || address.parameters.some(([name]) => /pass|token/i.test(name)))
+  if (/:./s.test(address.credentials ?? '') || address.parameters.some(([name]) => /pass|token/i.test(name)))
     return CREDENTIALS_IN_TARGET_ERROR
   const engine = ENGINES.find((each) => each === address.engine)
   if (engine === undefined) return unknownScheme(address)
   const addressDraft = draftFromAddress(engine, address)
   if (!addressDraft.ok) return addressDraft
-  const [unknown] = addressDraft.value.ignored ?? []
-  if (unknown !== undefined)
-    return usageError(`An address of ${engine.name} takes no ?${unknown}.`, `Write ${describeAddressFormats(engine)}`)
+  const { ignored, user } = addressDraft.value
+  if (address.credentials !== null && (options.user ?? user) !== user)
+    return usageError('The address and --user name different users.', 'Name the user once.')
   const { cert, via, sshConfig, ...given } = options
   if (sshConfig !== undefined && via === undefined)
     return usageError('--ssh-config requires an SSH host.', 'Name the host with --via HOST.')
@@ -108,7 +111,7 @@ export function parseTarget(
     built.value.auth === null && environmentPassword !== undefined
       ? targetOfDraft({ password: environmentPassword }, engine.defaultUser).auth
       : null
-  return ok({ kind: 'address', target: built.value, ...(ifAsked && { ifAsked }) })
+  return ok({ kind: 'address', target: built.value, ...(ifAsked && { ifAsked }), ...(ignored && { ignored }) })
 }
 
 function targetOf(
@@ -180,6 +183,14 @@ export const withTargetOptions = (command: Command): Command =>
       'reach all members through this host of your SSH configuration; their addresses are resolved there',
     )
 
+/** For some engines, a single word before the @ is a password or a token, not a user. */
+async function hasLonePassword(text: string): Promise<boolean> {
+  const address = parseAddress(text, ENGINES)
+  if (!address?.credentials || address.credentials.includes(':')) return false
+  const discovery = await ENGINES.find((each) => each === address.engine)?.loadDiscovery?.()
+  return discovery?.DISCOVERY.hasLonePassword === true
+}
+
 /**
  * Parses the target with its passwords. The password comes from a file or from QUORATE_PASSWORD, never from an
  * argument, which other users of the machine can see.
@@ -190,6 +201,7 @@ export async function readTarget(
   environment: NodeJS.ProcessEnv,
 ): Promise<Result<ObserveTarget, 'usage'>> {
   const { ca, cert, key, serverName, user, dbUser, via, passwordFile, secondPasswordFile, dbPasswordFile } = options
+  if (await hasLonePassword(text)) return CREDENTIALS_IN_TARGET_ERROR
   const read: (string | undefined)[] = []
   for (const file of [passwordFile, secondPasswordFile, dbPasswordFile]) {
     const password = await readPassword(file)
@@ -209,9 +221,12 @@ export async function readTarget(
     via,
     sshConfig: sshOptions(options).sshConfig,
   }
-  return parseTarget(
+  const target = parseTarget(
     text,
     Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
     environment['QUORATE_PASSWORD'],
   )
+  if (target.ok && target.value.kind === 'address' && target.value.ignored)
+    processTerminal().printLine(`! Ignored in the address: ${target.value.ignored.join(', ')}.`)
+  return target
 }

@@ -1,7 +1,8 @@
 /** The address format of all engines: `scheme://[user[:password]@]host[:port][,host[:port]…][/path][?name=value&…]`. */
+import { isIPv6 } from 'node:net'
 import type { TargetDraft } from '../../../../contract/attaching'
 import { addressOf, type EngineDescription, type TargetField } from '../../../../contract/engines'
-import { fail, ok, type Result } from '../../../../core/base'
+import { ADDRESS_SEPARATOR, fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
 import type { EngineSpec } from '../engine'
 
 export interface Address {
@@ -13,14 +14,25 @@ export interface Address {
   readonly hosts: readonly string[]
   readonly path: string
   readonly parameters: readonly (readonly [name: string, value: string])[]
+  /** Set if the addresses of a list disagree. The other fields then describe the first one, with all hosts. */
+  readonly conflict?: Failure<'usage'>
 }
 
 /**
  * Users leave @, / and ? in passwords unescaped, so the credentials extend to the last @, unless that @ is in a
  * parameter value.
  */
-const ADDRESS =
-  /^([a-z][a-z0-9+.-]*):\/\/(?:(?![^@]*\?[\w-]+=)(.*)@(?=[^@]*$|[^@?]*\?[\w-]+=))?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/is
+const ADDRESS = /^([a-z][a-z0-9+.-]*):\/\/(?:(?![^@]*\?[\w-]+=)(.*)@(?=[^@]*$|[^@?]*\?[\w-]+=))?([^?]*)(?:\?(.*))?$/is
+
+const SEPARATORS = `${ADDRESS_SEPARATOR}+`
+const TRAILING_SEPARATORS = new RegExp(`(?<!${ADDRESS_SEPARATOR})${SEPARATORS}$`)
+/** Some tools repeat the scheme before each host. */
+const BEFORE_SCHEME = new RegExp(`(?<!${ADDRESS_SEPARATOR})${SEPARATORS}(?=[a-z][a-z0-9+.-]*://)`, 'i')
+/** A path may contain a separator, so there it starts a host only after a slash, or before a dot, colon or slash. */
+const BEFORE_HOST = new RegExp(`(?<=/)${SEPARATORS}|(?<!${ADDRESS_SEPARATOR})${SEPARATORS}(?=\\[|[\\w-]*[.:/])`)
+
+/** What all addresses of a list have in common. One that leaves a field out takes it from the others. */
+const SHARED_FIELDS = ['scheme', 'credentials', 'path', 'query'] as const
 
 function decodeOrKeep(text: string): string {
   try {
@@ -37,7 +49,7 @@ export function splitAt(text: string, separator: string): readonly [string, stri
 }
 
 export const withPort = (host: string, port: number | string): string =>
-  /^(\[[^\]]*\]|[^:]*)$/.test(host) ? `${host}:${String(port)}` : host
+  isIPv6(host) ? `[${host}]:${String(port)}` : /^(\[[^\]]*\]|[^:]*)$/.test(host) ? `${host}:${String(port)}` : host
 
 export const exampleAddress = ({ id, defaultPort }: EngineDescription): string =>
   `${id}://10.0.0.1:${String(defaultPort)}`
@@ -46,31 +58,56 @@ export const exampleAddress = ({ id, defaultPort }: EngineDescription): string =
 export const isTlsScheme = ({ id, tls, otherSchemes = [] }: EngineSpec, scheme: string): boolean =>
   'scheme' in tls && [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
 
-/** Returns null if the text has no scheme. */
+/** Splits a list into runs of hosts that share the rest of their address. Empty if the text has no scheme. */
+const splitIntoParts = (text: string) =>
+  text
+    .trim()
+    .replace(TRAILING_SEPARATORS, '')
+    .split(BEFORE_SCHEME)
+    .map((each) => ADDRESS.exec(each))
+    .flatMap((match, _index, [first]) => {
+      const [, scheme = '', credentials = '', list = '', query = ''] = match ?? []
+      return (first ? list.split(BEFORE_HOST) : []).map((each) => {
+        const [hosts, path = ''] = splitAt(each, '/')
+        return {
+          scheme: scheme.toLowerCase(),
+          credentials,
+          hosts: splitAddresses(hosts),
+          path: decodeOrKeep(path.replace(/(?<=[^/])\/+$/, '')),
+          query,
+        }
+      })
+    })
+
+/** Parses an address, or a list of them. Returns null if the text has no scheme. */
 export function parseAddress(text: string, engines: readonly EngineSpec[]): Address | null {
-  const [, raw, credentials = null, hosts = '', path = '', query = ''] = ADDRESS.exec(text.trim()) ?? []
-  if (raw === undefined) return null
-  const scheme = raw.toLowerCase()
+  const parts = splitIntoParts(text)
+  if (parts.length === 0) return null
+  const valuesOf = (field: (typeof SHARED_FIELDS)[number]): string[] => [
+    ...new Set(parts.map((part) => part[field]).filter(Boolean)),
+  ]
+  const [scheme = '', credentials = null, path = '', query = ''] = SHARED_FIELDS.map((field) => valuesOf(field)[0])
+  const differing = SHARED_FIELDS.find((field) => valuesOf(field).length > 1)
   return {
     engine:
       engines.find((each) => each.id === scheme || isTlsScheme(each, scheme) || each.otherSchemes?.includes(scheme)) ??
       null,
     scheme,
     credentials,
-    path: decodeOrKeep(path),
-    // Some tools repeat the scheme before each host.
-    hosts: (hosts.endsWith(':') && path.startsWith('/')
-      ? text
-          .trim()
-          .split(',')
-          .map((each) => ADDRESS.exec(each.trim())?.[3] ?? each)
-      : hosts.split(',')
-    ).map((each) => each.trim()),
+    path,
+    hosts: parts.flatMap(({ hosts }) => hosts),
     parameters: query
       .split('&')
       .filter(Boolean)
       .map((each) => splitAt(each, '='))
       .map(([name, value = '']) => [decodeOrKeep(name), decodeOrKeep(value)]),
+    ...(differing && {
+      conflict: {
+        code: 'usage',
+        message: `The addresses differ in their ${differing}.`,
+        hint: 'List the members of one cluster: they may differ only in host and port.',
+      },
+    }),
   }
 }
 
@@ -129,6 +166,7 @@ export function addressParameters(
 
 /** Builds the draft for a cluster of this engine from an address. */
 export function draftFromAddress(engine: EngineSpec, address: Address): Result<TargetDraft, 'usage'> {
+  if (address.conflict) return { ok: false, error: address.conflict }
   const parsed = draftFromParameters(engine, addressParameters(engine, address))
   const endpoints = address.hosts.map((host) => withPort(host, engine.defaultPort))
   return parsed.ok
