@@ -20,7 +20,7 @@ import { clusterOutcome } from './attached-clusters'
 import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { withConsole } from './managed-clusters'
-import { failed, stripControlCharacters, type Finish, type Outcome } from './outcome'
+import { failed, type Finish, type Outcome } from './outcome'
 import { readPassword } from './password-file'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
 import { useSshTunnels } from './ssh-tunnels'
@@ -170,7 +170,7 @@ async function connectionWarning({ host, sshConfig }: Service, flags: ServiceFla
   const tried = await useSshTunnels(host, { ...flags, sshConfig }, flags.data, () => Promise.resolve(ok(null)))
   if (tried.ok) return {}
   const { message, hint = '' } = tried.error
-  return { stderr: stripControlCharacters(`Warning: the commands are saved, but cannot run now. ${message} ${hint}\n`) }
+  return { stderr: `Warning: the commands are saved, but cannot run now. ${message} ${hint}\n` }
 }
 
 async function runService(name: string, memberName: string | undefined, flags: ServiceFlags): Promise<Outcome> {
