@@ -209,6 +209,8 @@ export const CONSOLE_MESSAGES = {
   'notice.file-unreadable': '{file} could not be read. It is ignored, and was left unchanged.',
   'notice.entries-invalid':
     'Invalid entries in {file} are ignored: {entries}. They stay in the file. Stop the console to correct or remove them.',
+  'notice.operation-interrupted':
+    'Operation {id} on {cluster} was interrupted, and writes may be paused. Continue or undo it.',
   'notice.record-invalid':
     '{cluster} is not monitored, because its record in {file} is invalid. The record was left unchanged.',
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left unchanged: {reason}',

@@ -13,6 +13,7 @@ import { incidentsContract } from './incidents'
 import { loadContract } from './load'
 import { metricsContract } from './metrics'
 import { operationSettingsContract } from './operation-settings'
+import { operationsContract } from './operations'
 import { consistencyTestContract } from './consistency-test'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
@@ -27,6 +28,7 @@ export const consoleContract = {
   ...clustersContract,
   ...groupsContract,
   ...conflictsContract,
+  ...operationsContract,
   ...managedContract,
   ...shardsContract,
   ...transactionsContract,

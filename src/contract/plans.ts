@@ -63,6 +63,8 @@ export interface PlanCondition {
   readonly code: string
   /** What must hold. */
   readonly text: Translations
+  /** The shell command with which it is checked, if any. */
+  readonly command?: string
   readonly status: ConditionStatus
   /** Why it is not met or unknown. */
   readonly reason: Explanation | null

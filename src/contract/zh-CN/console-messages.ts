@@ -182,6 +182,7 @@ export default {
   'notice.file-unreadable': '{file} 无法读取，已忽略，未作改动。',
   'notice.entries-invalid':
     '已忽略 {file} 中的无效条目：{entries}。它们仍保留在文件中。请先停止控制台，再修正或删除它们。',
+  'notice.operation-interrupted': '{cluster} 上的操作 {id} 已中断，写入可能仍处于暂停状态。请继续或撤销该操作。',
   'notice.record-invalid': '{cluster} 在 {file} 中的记录无效，因此未被监控。该记录未作改动。',
   'notice.sandbox-unreadable': '位于 {directory} 的集群无法读取，未作改动：{reason}',
   'notice.sandbox-not-started': '无法启动 {cluster}：{reason}',

@@ -22,6 +22,8 @@ export interface ConsoleConnection {
   readonly client: ConsoleClient
   /** Closes the connection, and stops the console if it was started for this command. */
   readonly release: () => Promise<void>
+  /** The console runs in this process. */
+  readonly isEmbedded?: boolean
 }
 
 export interface EmbeddedConsoleOptions {
@@ -62,6 +64,7 @@ export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Prom
   return ok(
     withSshPrompts({
       client: clientOver(clientEnd),
+      isEmbedded: true,
       release: async () => {
         clientEnd.close()
         // Another command may have connected to this console.
@@ -210,13 +213,13 @@ async function runSetup(
 }
 
 /** Shows the console's SSH prompts in the terminal until the connection is released. */
-export function withSshPrompts({ client, release }: ConsoleConnection): ConsoleConnection {
-  const stopPrompts = handleConsolePrompts(client)
+export function withSshPrompts(connection: ConsoleConnection): ConsoleConnection {
+  const stopPrompts = handleConsolePrompts(connection.client)
   return {
-    client,
+    ...connection,
     release: () => {
       stopPrompts()
-      return release()
+      return connection.release()
     },
   }
 }

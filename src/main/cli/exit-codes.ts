@@ -22,6 +22,8 @@ export const EXIT = {
   unreachable: 3,
   /** observe: writes have stopped: no-quorum, stopped, or refused by the engine. */
   noQuorum: 4,
+  /** apply: the operation stopped half way, with writes stopped. */
+  writesStopped: 4,
   /** A certificate, key, user or password was rejected, or the endpoint is not the expected service. */
   rejected: 5,
   /** The console rejected the command or could not execute it. */
@@ -44,4 +46,4 @@ Exit codes:
   4  status, observe: writes are rejected: no quorum, stopped, full or read-only
   5  a certificate, key, user or password was rejected, or another engine responds
   6  the console could not execute the command
-  check, data and probe have their own: see their --help`
+  plan, apply, check, data and probe have their own: see their --help`

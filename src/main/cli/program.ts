@@ -37,6 +37,9 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       serve: async () => (await import('./serve-command')).serveCommand(options, finish),
     },
     'Operate:': {
+      plan: async () => (await import('./operations/commands')).planCommand(dataDirectory, finish),
+      apply: async () => (await import('./operations/commands')).applyCommand(dataDirectory, finish),
+      operations: async () => (await import('./operations/commands')).operationsCommand(dataDirectory, finish),
       cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),

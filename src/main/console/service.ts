@@ -40,6 +40,7 @@ import { reportingInvalidData } from './system/stored-data-notices'
 import { registerManagedClusters } from './managed/registry-sync'
 import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
 import { MetricsEndpoint } from './metrics'
+import { Operations } from './operations'
 import { OperationSettingsStore, operationSettingsSchema } from './operation-settings'
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
 import type { ConsistencyTests } from './consistency-test'
@@ -145,6 +146,7 @@ export class ConsoleService {
   private readonly canaries: Canaries
   private readonly dependencies: Dependencies
   private readonly operationSettings: OperationSettingsStore
+  private readonly operations: Operations
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sleep: SleepDetector
@@ -165,6 +167,8 @@ export class ConsoleService {
   )
   private commandSocket: CommandSocket | null = null
   private secretStore: SystemStatus['secretStore'] = 'system'
+  /** Resolves once the attached clusters are loaded. */
+  private resumed: Promise<unknown> = Promise.resolve()
   private stopping: Promise<void> | null = null
   private pollTimer: NodeJS.Timeout | undefined
 
@@ -265,6 +269,7 @@ export class ConsoleService {
       members: (clusterId) => attached(clusterId)?.observed.expected ?? [],
       network: (sshConfig) => this.hosts.network(sshConfig),
     })
+    this.operations = this.openOperations()
     this.metrics = new MetricsEndpoint({
       ...options,
       isDisabled: runsForCommand(options.mode),
@@ -315,10 +320,12 @@ export class ConsoleService {
       ),
     )
     this.pollMembers()
+    this.resumed = runInBackground(this.options.log, 'the attached clusters', () => this.resumeAttachedClusters())
     // Other commands must not join a console that saves nothing.
     if (!this.directory.isReadOnly) await runInBackground(this.options.log, 'commands', () => this.listenForCommands())
     removeStaleTunnels()
-    void runInBackground(this.options.log, 'the attached clusters', () => this.resumeAttachedClusters())
+    if (!runsForCommand(this.options.mode))
+      void runInBackground(this.options.log, 'the interrupted operations', () => this.warnOfInterruptedOperations())
     // Clusters on remote hosts are always resumed, because they never stopped running.
     const resumesLocal = this.settings.get().resumeSandboxes && !runsForCommand(this.options.mode)
     void runInBackground(this.options.log, 'the clusters that ran', () =>
@@ -369,6 +376,8 @@ export class ConsoleService {
   private async shutDown(): Promise<void> {
     const { recorder, options } = this
     clearTimeout(this.pollTimer)
+    // First, because a rollback needs the engines and the hosts.
+    await this.operations.close()
     for (const part of [
       this.sleep,
       this.roaming,
@@ -472,6 +481,33 @@ export class ConsoleService {
       },
       onDetached: (clusterId, keepsHistory) => this.forget(clusterId, keepsHistory),
     })
+  }
+
+  private openOperations(): Operations {
+    const { directory, operationSettings: settings } = this
+    const operations = new Operations({
+      ...this.options,
+      directory: directory.isReadOnly ? null : directory.file('operations'),
+      cluster: async (clusterId) => {
+        await this.resumed
+        const info = this.registry.get(clusterId)
+        return info && this.engines.operable(info, () => this.live.view(clusterId))
+      },
+      settings: (clusterId) => settings.settings(clusterId),
+      logins: (clusterId) => settings.logins(clusterId),
+      shell: (...args) => settings.shell(...args),
+      audit: (record) => this.options.log.info(JSON.stringify(record)),
+    })
+    operations.subscribe(({ plan }) => this.notices.withdraw(`interrupted-${plan.id}`))
+    return operations
+  }
+
+  private async warnOfInterruptedOperations(): Promise<void> {
+    for (const { plan } of await this.operations.interrupted()) {
+      const { id, clusterName: cluster } = plan
+      this.options.log.warn(`An operation on ${cluster} was interrupted. See: quorate operations show ${id}`)
+      this.notices.raise(`interrupted-${id}`, 'warning', 'notice.operation-interrupted', { id, cluster })
+    }
   }
 
   private openUsedHosts(): UsedHosts {
@@ -641,6 +677,7 @@ export class ConsoleService {
       ...this.canaries.handlers,
       ...this.dependencies.handlers,
       ...this.operationSettings.handlers,
+      ...this.operations.handlers,
       ...recorder.handlers,
       'health.rules': (scope) => {
         const [rules, { clusterId }] = [recorder.health.handlers['health.rules'](scope), scope]

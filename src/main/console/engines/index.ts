@@ -2,11 +2,12 @@
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { attachingContract } from '../../../contract/attaching'
-import type { ClusterInfo } from '../../../contract/clusters'
+import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { enginesContract, ConnectionErrorCode, PasswordFiles, Target } from '../../../contract/engines'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { CallContext, Handlers } from '../../../wire/handlers'
+import type { OperableCluster } from '../operations/ports'
 import { runStaggered } from '../time/staggered'
 import { Attachment } from './attach/attachment'
 import { attachingHandlers } from './attach/handlers'
@@ -14,6 +15,7 @@ import { findPreviousClusterId, identityOf, isSameCluster, type DetachedList } f
 import type { Engine } from './engine'
 import { PendingSecrets } from './attach/pending-secrets'
 import { MEMBERS_MAX } from './limits'
+import { operableCluster } from './operable'
 import { newMembership } from './polling/membership'
 import { tunnelsTo, type EnginesPorts } from './ports'
 import { runConnectionTest, withAllMembers, type ConnectionTestResult } from './attach/connection-test'
@@ -210,6 +212,14 @@ export class Engines {
   readonly attached = (clusterId: string): AttachedCluster | null => {
     const found = this.#attached.get(clusterId)
     return found === undefined ? null : { engine: found.engine, observed: found.observed, target: found.record.target }
+  }
+
+  /** Returns null unless the cluster is attached. `view` derives its view from the observations so far. */
+  async operable(info: ClusterInfo, view: () => ClusterView): Promise<OperableCluster | null> {
+    const first = this.#attached.get(info.id)
+    if (first === undefined) return null
+    const current = (): Attachment => this.#attached.get(info.id) ?? first
+    return operableCluster(current, { info, view, pollAll: () => this.observeAll(info.id) })
   }
 
   /** Returns a cluster's connection target, without its secrets. */

@@ -34,7 +34,7 @@ export interface OperationsPorts {
   readonly directory: string | null
   readonly nowMs: () => number
   readonly log: Log
-  readonly cluster: (clusterId: string) => OperableCluster | null
+  readonly cluster: (clusterId: string) => Promise<OperableCluster | null>
   readonly settings: (clusterId: string) => OperationSettings
   readonly logins: (clusterId: string) => Promise<Logins>
   /** Throws if the host is unreachable or the connection is lost. An abort ends the script, if possible. */

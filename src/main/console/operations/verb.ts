@@ -65,6 +65,8 @@ export class OperationError extends Error {
 export interface Condition<Control> {
   readonly code: string
   readonly text: Translations
+  /** The shell command that it runs on a host, so that the plan shows it. It may only read. */
+  readonly command?: string
   /** Omitted if it guards against data loss. */
   readonly canWaive?: true
   /** Default: 5 s. */
@@ -85,7 +87,7 @@ export interface Step<Control> extends PlanStep {
   readonly changesTopology?: true
   /**
    * Its effect ends by itself, or with the console, like a lock. A run that is continued before its point of no return
-   * starts again at this step.
+   * has taken effect starts again at this step.
    */
   readonly lapses?: true
   /** If it fails, the other steps still run, and the run ends as failed. For repairs after the point of no return. */

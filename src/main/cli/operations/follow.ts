@@ -1,0 +1,113 @@
+/** Follows a run to its end, and maps runs and refusals to exit codes. */
+import type { Refusal } from '../../../contract/operations'
+import { isRunning, type Run, type RunState } from '../../../contract/plans'
+import type { Failure } from '../../../core/base'
+import type { ConsoleClient } from '../../../wire/client'
+import { EXIT, type ExitCode } from '../exit-codes'
+import { failed, printed, type Outcome } from '../outcome'
+import { processTerminal } from '../../terminal/prompts'
+import { formatConditions, formatOutcome, formatStep, inEnglish, publicRun } from './format'
+
+export const OPERATION_EXIT_CODES_HELP = `
+Exit codes:
+  0  done and observed; plan: it can be applied
+  1  refused, nothing was changed
+  2  usage error
+  3  no response from any member, or no console is running
+  4  stopped half way, with writes stopped
+  5  the members reject the login
+  6  failed or rolled back; writes go on
+  8  sent, and its effect is unknown`
+
+const REFUSAL_EXIT_CODES: Partial<Record<Refusal['code'], ExitCode>> = {
+  'bad-argument': EXIT.usage,
+  unreachable: EXIT.unreachable,
+  'login-rejected': EXIT.rejected,
+}
+
+export function refused({ code, message, advice, plan }: Refusal): Outcome {
+  const outcome = failed({ code, message: message.en, ...(advice && { hint: advice.en }) })
+  return {
+    ...outcome,
+    exitCode: REFUSAL_EXIT_CODES[code] ?? EXIT.refused,
+    ...(plan && {
+      stdout: `${formatConditions(plan.conditions)}\n`,
+      document: { ...outcome.document, plan: inEnglish(plan) },
+    }),
+  }
+}
+
+/** Here, exit code 6 would claim that an operation has failed. */
+export const callFailed = (error: Failure): Outcome => ({
+  ...failed(error),
+  ...(error.code === 'not-found' && { exitCode: EXIT.usage }),
+})
+
+/** For a request that the console may have begun to execute. */
+export const contactLost = (id: string): Outcome => ({
+  ...failed({
+    code: 'unknown-outcome',
+    message: `The console stopped responding during operation ${id}.`,
+    hint: `See how far it got: quorate operations show ${id}`,
+  }),
+  exitCode: EXIT.unknownOutcome,
+})
+
+function exitCodeOfRun({ state, pausedSinceMs }: Run, wanted: readonly RunState[]): ExitCode {
+  if (wanted.includes(state)) return EXIT.ok
+  if (state === 'halted' || (state === 'interrupted' && pausedSinceMs !== null)) return EXIT.writesStopped
+  return state === 'unknown' || state === 'interrupted' ? EXIT.unknownOutcome : EXIT.failed
+}
+
+export interface FollowOptions {
+  /** The states that count as success. */
+  readonly wanted: readonly RunState[]
+  /** The signals that cancel the run. */
+  readonly cancelOn: readonly NodeJS.Signals[]
+  readonly isQuiet: boolean
+}
+
+/** Prints each step as it ends, on standard error. */
+export async function follow(client: ConsoleClient, first: Run, options: FollowOptions): Promise<Outcome> {
+  const { id } = first.plan
+  const terminal = processTerminal()
+  const cancel = (): void => {
+    terminal.printLine('Cancelling at the next safe point.')
+    void client.call('operations.cancel', { id })
+  }
+  for (const signal of options.cancelOn) process.once(signal, cancel)
+  let shown: Run['steps'] = []
+  const show = ({ plan, steps }: Run): void => {
+    for (const [i, status] of options.isQuiet ? [] : steps.entries()) {
+      if (status === shown[i] || status === 'pending') continue
+      if (status === 'sent') terminal.showStatus(formatStep(plan, i, status))
+      else terminal.printLine(formatStep(plan, i, status))
+    }
+    shown = steps
+  }
+  const last = isRunning(first) ? await untilEnded(client, id, show) : first
+  for (const signal of options.cancelOn) process.off(signal, cancel)
+  terminal.showStatus(null)
+  return last === null
+    ? contactLost(id)
+    : printed(formatOutcome(last), exitCodeOfRun(last, options.wanted), { run: publicRun(last) })
+}
+
+/** Resolves to null if the connection ends first. */
+const untilEnded = (client: ConsoleClient, id: string, onChange: (run: Run) => void): Promise<Run | null> =>
+  new Promise((resolve) => {
+    const take = (run: Run | null): void => {
+      if (run?.plan.id !== id) return
+      onChange(run)
+      if (isRunning(run)) return
+      resolve(run)
+      close()
+    }
+    const close = client.open('operations.watch', {}, take, () => resolve(null))
+    client.onState((state) => state !== 'connected' && resolve(null))
+    // The stream begins with each cluster's latest run only, and a later one may have started.
+    void client.call('operations.list', {}).then((runs) => {
+      const run = runs.ok ? runs.value.find(({ plan }) => plan.id === id) : undefined
+      if (run !== undefined && !isRunning(run)) take(run)
+    })
+  })

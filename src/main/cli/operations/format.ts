@@ -1,0 +1,161 @@
+/** Plans and runs as text and as JSON, in English. */
+import type { Translations } from '../../../contract/engines'
+import type { Explanation, OfferedVerb, Plan, PlanCondition, Run, RunState, StepStatus } from '../../../contract/plans'
+import { oneLine } from '../../../core/base'
+import { formatDuration } from '../../../core/observe'
+import { formatArguments } from '../../console/operations/arguments'
+import { localTime } from '../alerts/history-access'
+import { formatColumns } from '../columns'
+
+const isTranslations = (value: object): value is Translations => 'en' in value && 'zh-CN' in value
+
+/** Replaces each pair of translations by its English text. */
+export function inEnglish(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(inEnglish)
+  if (isTranslations(value)) return value.en
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, inEnglish(each)]))
+}
+
+export const publicRun = ({ plan, steps, ...run }: Run): unknown =>
+  inEnglish({
+    id: plan.id,
+    clusterId: plan.clusterId,
+    clusterName: plan.clusterName,
+    verb: plan.verb,
+    summary: plan.summary,
+    ...run,
+    steps: plan.steps.map((step, i) => ({ ...step, status: steps[i] })),
+  })
+
+const indented = (text: string, by: number): string[] =>
+  text === '' ? [] : text.split('\n').map((line) => ' '.repeat(by) + line)
+const section = (title: string, lines: readonly string[]): string[] => (lines.length === 0 ? [] : ['', title, ...lines])
+
+const explanationLines = ({ message, advice }: Explanation): string[] => [
+  oneLine(message.en),
+  ...(advice === undefined ? [] : [`What to do: ${advice.en}`]),
+]
+
+export const formatVerbs = (verbs: readonly OfferedVerb[]): string =>
+  verbs
+    .flatMap((verb) => [
+      `${verb.id} ${formatArguments(verb)}`.trimEnd(),
+      `    ${verb.description.en}`,
+      ...indented(verb.whyNot === null ? '' : `Not offered: ${explanationLines(verb.whyNot).join('\n')}`, 4),
+    ])
+    .join('\n')
+
+function conditionLines({ code, text, command = '', status, reason, canWaive, isWaived }: PlanCondition): string[] {
+  const mark = isWaived ? '~ waived ' : { met: '✓ met    ', 'not-met': '✗ not met', unknown: '? unknown' }[status]
+  const waiver = status === 'unknown' && canWaive && !isWaived ? [`To go on without it: --waive ${code}`] : []
+  return [
+    `  ${mark}  ${oneLine(text.en)} (${code})`,
+    ...indented(command && `$ ${command}`, 13),
+    ...indented([...(reason === null ? [] : explanationLines(reason)), ...waiver].join('\n'), 13),
+  ]
+}
+
+export const formatConditions = (conditions: readonly PlanCondition[]): string =>
+  conditions.flatMap(conditionLines).join('\n')
+
+const STEP_MARKS: Readonly<Record<StepStatus, string>> = {
+  pending: '· pending',
+  sent: '… sent   ',
+  done: '✓ done   ',
+  failed: '✗ failed ',
+  undone: '↩ undone ',
+}
+
+export const formatStep = ({ steps }: Plan, index: number, status: StepStatus): string =>
+  `  ${STEP_MARKS[status]}  ${index + 1}. ${oneLine(steps[index]?.title.en ?? '')}`
+
+const stepLines = ({ steps, members }: Plan): string[] =>
+  steps.flatMap(({ title, memberId, command, host, pausesWrites, resumesWrites, isPointOfNoReturn }, i) => {
+    const notes = [
+      ...(pausesWrites ? ['writes pause'] : []),
+      ...(isPointOfNoReturn ? ['point of no return'] : []),
+      ...(resumesWrites ? ['writes resume'] : []),
+    ]
+    const place = host === undefined ? (members[memberId ?? ''] ?? '') : `shell on ${host}`
+    return [
+      `  ${String(i + 1).padStart(2)}. ${oneLine(title.en)}${notes.length === 0 ? '' : ` [${notes.join(', ')}]`}`,
+      ...indented(command && place && `${oneLine(place)}:`, 6),
+      ...indented(command, 8),
+    ]
+  })
+
+export function formatPlan(plan: Plan): string {
+  const { candidate, tolerates, pause } = plan
+  const count = (failures: number | null): string => String(failures ?? 'unknown')
+  const facts = [
+    ...(candidate?.why ? [['  Candidate', candidate.why.en]] : []),
+    [
+      '  Failures tolerated',
+      `${count(tolerates.now)} now, ${count(tolerates.during)} during, ${count(tolerates.after)} after`,
+    ],
+    [
+      '  Write pause',
+      pause === null ? 'none' : `about ${formatDuration(pause.expectedMs)}; budget ${formatDuration(pause.budgetMs)}`,
+    ],
+    ['  Data loss', plan.loss?.en ?? 'none'],
+    ['  Undo', plan.undo.en],
+  ]
+  return [
+    oneLine(`Plan ${plan.id} for ${plan.clusterName}: ${plan.summary.en}`),
+    '',
+    formatColumns(facts),
+    ...section('Conditions', plan.conditions.flatMap(conditionLines)),
+    ...section(
+      'Warnings',
+      plan.warnings.map(({ en }) => `  ! ${oneLine(en)}`),
+    ),
+    ...section('Steps', stepLines(plan)),
+  ].join('\n')
+}
+
+export const formatNextCommand = ({ id, canApply, expiresAtMs, needsConfirmation }: Plan): string =>
+  canApply
+    ? `Nothing was changed. To run it, until ${localTime(expiresAtMs)}: quorate apply ${id}${needsConfirmation ? ' --confirm CLUSTER' : ''}`
+    : '✗ This plan cannot be applied. Nothing was changed.'
+
+const STATE_SENTENCES: Readonly<Record<RunState, string>> = {
+  running: 'is running',
+  'rolling-back': 'is rolling back',
+  interrupted: 'was interrupted: its console exited',
+  done: 'is done',
+  'rolled-back': 'was rolled back',
+  failed: 'has failed',
+  halted: 'stopped half way',
+  unknown: 'was sent, and its effect is unknown',
+  abandoned: 'was cancelled, and the cluster was left as it was',
+}
+
+/** The state of a run, and what the user can do next. */
+export function formatOutcome(run: Run): string {
+  const { plan, state, pausedSinceMs, pausedForMs, failure, results } = run
+  const choices = [...(run.canContinue ? ['continue'] : []), ...(run.canUndo ? ['undo'] : [])]
+  return [
+    oneLine(`Operation ${plan.id} (${plan.verb} on ${plan.clusterName}) ${STATE_SENTENCES[state]}.`),
+    ...(pausedSinceMs === null ? [] : [`It paused writes at ${localTime(pausedSinceMs)}, and has not resumed them.`]),
+    ...(pausedSinceMs !== null || pausedForMs === null
+      ? []
+      : [`Writes paused for at most ${formatDuration(pausedForMs)}.`]),
+    ...results.map(({ en }) => oneLine(en)),
+    ...(failure === null ? [] : explanationLines(failure)),
+    ...choices.map((choice) => `To ${choice} it: quorate operations ${choice} ${plan.id}`),
+    ...(run.canContinue ? [`To leave the cluster as it is: quorate operations cancel ${plan.id}`] : []),
+  ].join('\n')
+}
+
+export const formatRun = (run: Run): string =>
+  [
+    oneLine(run.plan.summary.en),
+    oneLine(
+      `Applied by ${run.operator} at ${localTime(run.startedAtMs)}${run.reason === null ? '.' : `: ${run.reason}`}`,
+    ),
+    '',
+    ...run.steps.map((status, i) => formatStep(run.plan, i, status)),
+    '',
+    formatOutcome(run),
+  ].join('\n')

@@ -1,0 +1,45 @@
+/** Gives operations their handle on an attached cluster. */
+import type { ClusterView } from '../../../contract/clusters'
+import type { OperableCluster } from '../operations/ports'
+import type { Attachment } from './attach/attachment'
+import { untrustedHostError } from './connection/errors'
+
+export interface ViewSource {
+  readonly info: OperableCluster['info']
+  readonly view: () => ClusterView
+  readonly pollAll: () => Promise<unknown>
+}
+
+/** `current` returns the cluster's attachment, which is replaced when its login changes. */
+export async function operableCluster(current: () => Attachment, source: ViewSource): Promise<OperableCluster> {
+  const { engine, record } = current()
+  const operations = (await engine.loadOperations?.())?.OPERATIONS
+  return {
+    info: source.info,
+    monitoringUser: record.target.auth?.user ?? null,
+    verbs: () => Promise.resolve(operations?.verbs ?? []),
+    view: source.view,
+    observe: () => source.pollAll().then(source.view),
+    openControl: (memberId, { operator, replication }) => {
+      const { observed, target } = current()
+      const endpoint = observed.expected.find(({ id }) => id === memberId)?.endpoint
+      if (operations === undefined || !endpoint) throw new Error('The member has no address for commands.')
+      const monitoringAuth = target?.auth ?? null
+      const access = observed.connectionConfigFor(endpoint, operator ?? monitoringAuth)
+      if (access === null) throw new Error(untrustedHostError(endpoint).message)
+      const control = operations.openControl(endpoint, {
+        ...access,
+        dbAuth: target?.dbAuth,
+        monitoringAuth,
+        replication,
+      })
+      const close = control.close.bind(control)
+      return Object.assign(control, {
+        close: () => {
+          close()
+          access.tunnel?.close()
+        },
+      })
+    },
+  }
+}

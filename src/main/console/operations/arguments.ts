@@ -1,0 +1,71 @@
+/** Checks the arguments of a verb, and resolves the members that they name. Pure. */
+import type { Translations } from '../../../contract/engines'
+import type { Refusal } from '../../../contract/operations'
+import type { InputName, VerbDescription, VerbInput } from '../../../contract/plans'
+import { filterByName } from '../../../core/base'
+import type { ExpectedMember } from '../../../core/observation'
+import { text } from './verb'
+
+/** As the command line spells them. */
+const SPELLINGS: Readonly<Record<InputName, string>> = {
+  member: 'MEMBER',
+  to: '--to',
+  group: '--group',
+  all: '--all',
+  maxPauseMs: '--max-pause',
+  acceptLoss: '--accept-loss',
+  peerUrl: '--peer-url',
+  slot: '--slot',
+  file: '--file',
+  host: '--host',
+}
+
+const badArgument = (message: Translations, advice?: Translations): Refusal => ({
+  code: 'bad-argument',
+  message,
+  ...(advice && { advice }),
+})
+
+export const formatArguments = ({ inputs }: Pick<VerbDescription, 'inputs'>): string =>
+  Object.entries(inputs)
+    .map(([name, need]) => (need === 'required' ? SPELLINGS[name as InputName] : `[${SPELLINGS[name as InputName]}]`))
+    .join(' ')
+
+export function resolveArguments(
+  verb: VerbDescription,
+  input: VerbInput,
+  members: readonly ExpectedMember[],
+): { readonly input: VerbInput } | Refusal {
+  const { id, inputs } = verb
+  const usage = `${id} ${formatArguments(verb)}`.trim()
+  const advice = text(`Usage: ${usage}`, `用法：${usage}`)
+  const isGiven = (name: InputName): boolean => input[name] !== undefined && input[name] !== false
+  for (const [name, spelling] of Object.entries(SPELLINGS) as [InputName, string][]) {
+    if (isGiven(name) && inputs[name] === undefined)
+      return badArgument(text(`${id} does not take ${spelling}.`, `${id} 不接受 ${spelling}。`), advice)
+    // The plan must show the loss before the user can accept it.
+    if (!isGiven(name) && inputs[name] === 'required' && name !== 'acceptLoss')
+      return badArgument(text(`${id} needs ${spelling}.`, `${id} 需要 ${spelling}。`), advice)
+  }
+  if (inputs.member !== undefined && inputs.all !== undefined && isGiven('member') === isGiven('all'))
+    return badArgument(
+      text(`${id} needs either a member or --all.`, `${id} 需要指定一个成员或 --all，二者择一。`),
+      advice,
+    )
+  const resolved = { ...input }
+  for (const name of ['member', 'to'] as const) {
+    const given = input[name]
+    if (given === undefined) continue
+    const [found, another] = filterByName(members, given, (each) => [each.id, each.name, each.endpoint])
+    const names = members.map((each) => `${each.name} (${each.endpoint})`).join(', ')
+    if (found === undefined || another !== undefined)
+      return badArgument(
+        found === undefined
+          ? text(`There is no member ${given}.`, `没有成员 ${given}。`)
+          : text(`Several members are called ${given}.`, `有多个成员名为 ${given}。`),
+        text(`Name one of: ${names}.`, `请指定其中之一：${names}。`),
+      )
+    resolved[name] = found.id
+  }
+  return { input: resolved }
+}

@@ -1,0 +1,301 @@
+/** The operations domain: the one path on which a cluster is changed. It runs one operation per cluster at a time. */
+import { isDeepStrictEqual } from 'node:util'
+import type { operationsContract, Refusable, Refusal } from '../../../contract/operations'
+import { isRunning, type Explanation, type Plan, type Run } from '../../../contract/plans'
+import { fail, isSameName, ok, type Result } from '../../../core/base'
+import type { Handlers } from '../../../wire/handlers'
+import { withTimeoutOr } from '../time/with-timeout'
+import type { PlanBasis } from './journal'
+import { allConditions, describeStep, freshSnapshot, makePlan, snapshotOf, whyNotAllowed } from './planner'
+import type { OperableCluster, OperationsPorts } from './ports'
+import { checkConditions, isSatisfied, topologyChange } from './preflight'
+import * as refusals from './refusals'
+import { JOURNAL_FAILED, Runner } from './runner'
+import { Session } from './session'
+import { OperationStore, type StoredOperation } from './store'
+import type { Procedure, Verb } from './verb'
+
+export type { Logins, OperableCluster, OperationsPorts } from './ports'
+
+/** How long a console that stops waits for a rollback, or for writes to resume. */
+const CLOSE_TIMEOUT_MS = 3_000
+
+const NO_CLUSTER = fail('not-found', 'There is no such cluster.', 'It may have been detached or deleted.')
+const NO_OPERATION = fail(
+  'not-found',
+  'There is no plan or operation with this id.',
+  'List them with `quorate operations`.',
+)
+const NO_JOURNAL: Refusal = { code: 'journal-failed', ...JOURNAL_FAILED }
+
+/** A stored plan with its steps derived again. */
+interface Restored {
+  readonly operation: StoredOperation
+  readonly basis: PlanBasis
+  readonly verb: Verb<unknown>
+  readonly procedure: Procedure<unknown>
+  readonly session: Session
+  readonly runner: Runner
+}
+type RunResult = Result<Refusable<{ readonly run: Run }>, 'not-found'>
+
+export class Operations {
+  readonly #ports: OperationsPorts
+  readonly #store: OperationStore
+  /** By cluster id: the request that is being checked. */
+  readonly #starting = new Map<string, Promise<unknown>>()
+  /** By plan id. */
+  readonly #running = new Map<string, Restored & { readonly ended: Promise<void> }>()
+  #isClosed = false
+
+  constructor(ports: OperationsPorts) {
+    this.#ports = ports
+    this.#store = new OperationStore(ports)
+  }
+
+  readonly handlers: Handlers<typeof operationsContract> = {
+    'operations.verbs': async ({ clusterId }) => {
+      const cluster = await this.#ports.cluster(clusterId)
+      if (cluster === null) return NO_CLUSTER
+      // A console that was opened for this request has polled nothing yet.
+      const isObserved = cluster.view().derivation.state !== 'starting'
+      const fresh = isObserved ? null : await freshSnapshot(cluster, this.#ports)
+      const snapshot = fresh === null || 'code' in fresh ? snapshotOf(cluster, this.#ports) : fresh
+      return ok(
+        (await cluster.verbs()).map((verb) => {
+          const { id, title, description, risk, inputs } = verb
+          return { id, title, description, risk, inputs, whyNot: verb.whyNot?.(snapshot) ?? null }
+        }),
+      )
+    },
+    'operations.plan': async ({ clusterId, verb: verbId, input, waive }, { caller }) => {
+      const cluster = await this.#ports.cluster(clusterId)
+      if (cluster === null) return NO_CLUSTER
+      const verbs = await cluster.verbs()
+      const verb = verbs.find(({ id }) => id === verbId)
+      if (verb === undefined)
+        return ok({
+          refusal: refusals.noSuchVerb(
+            verbId,
+            verbs.map(({ id }) => id),
+          ),
+        })
+      const whyBusy = (): Explanation | null => this.#whyBusy(cluster)
+      const made = await makePlan({ cluster, verb, input, waive, author: caller.name, whyBusy }, this.#ports)
+      if ('code' in made) return ok({ refusal: made })
+      return ok(this.#store.add(made.header, made.basis) ? { plan: made.header.plan } : { refusal: NO_JOURNAL })
+    },
+    'operations.apply': ({ id, confirm, reason }, { caller }) =>
+      this.#start(
+        id,
+        ({ progress: { plan } }, run, cluster) =>
+          run !== null ? refusals.ALREADY_APPLIED : this.#whyNotApply(plan, cluster, confirm),
+        async (restored) => {
+          const refusal = await this.#preflight(restored)
+          if (refusal !== null) return refusal
+          const change = { type: 'applied', operator: caller.name, reason: reason ?? null } as const
+          return this.#store.begin(restored.operation, change) ? () => restored.runner.forward() : NO_JOURNAL
+        },
+      ),
+    'operations.continue': ({ id }) => this.#resume(id, 'continue'),
+    'operations.undo': ({ id }) => this.#resume(id, 'undo'),
+    'operations.cancel': ({ id }) => {
+      const operation = this.#store.get(id)
+      if (operation === undefined) return NO_OPERATION
+      const run = this.#store.runOf(operation)
+      if (!run?.canCancel) return ok({ refusal: refusals.wrongState(run) })
+      if (isRunning(run)) this.#running.get(id)?.runner.cancel()
+      else if (this.#starting.has(run.plan.clusterId)) return ok({ refusal: { code: 'busy', ...refusals.STARTING } })
+      else this.#store.record(operation, { type: 'state', state: 'abandoned', failure: run.failure })
+      return ok({ run: this.#store.runOf(operation) ?? run })
+    },
+    'operations.get': async ({ id }) => {
+      const operation = this.#store.get(id)
+      if (operation === undefined) return NO_OPERATION
+      await this.#reconcile(operation)
+      return ok({ plan: operation.progress.plan, run: this.#store.runOf(operation) })
+    },
+    'operations.list': ({ clusterId }) =>
+      ok(this.#store.runs().filter(({ plan }) => clusterId === undefined || plan.clusterId === clusterId)),
+    'operations.watch': (_input, sink) => {
+      for (const run of this.#store.latestRuns()) sink.push(run, run.plan.id)
+      return ok(this.subscribe((run) => sink.push(run, run.plan.id)))
+    },
+  }
+
+  /** Calls the listener with each change of a run. Returns the unsubscribe function. */
+  subscribe(listener: (run: Run) => void): () => void {
+    return this.#store.changes.subscribe(listener)
+  }
+
+  latestRun(clusterId: string): Run | null {
+    return this.#store.latestRun(clusterId)
+  }
+
+  /** Returns the cluster of a plan, or null if there is no such plan. */
+  clusterOf(id: string): string | null {
+    return this.#store.get(id)?.progress.plan.clusterId ?? null
+  }
+
+  /** Returns the runs that an earlier console left interrupted, after checking them against their members. */
+  async interrupted(): Promise<readonly Run[]> {
+    const ids = this.#store.latestRuns().flatMap(({ state, plan }) => (state === 'interrupted' ? [plan.id] : []))
+    const operations = ids.flatMap((id) => this.#store.get(id) ?? [])
+    await Promise.all(operations.map((each) => this.#reconcile(each)))
+    return operations.flatMap((each) => this.#store.runOf(each) ?? []).filter(({ state }) => state === 'interrupted')
+  }
+
+  /** Rolls back what can be rolled back, and waits briefly for that. What is left is interrupted. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    const running = [...this.#running.values()]
+    const awaited = running.filter(
+      ({ operation: { progress } }) => progress.isPaused || !progress.isPastPointOfNoReturn,
+    )
+    for (const { runner } of awaited) runner.cancel()
+    await withTimeoutOr<unknown>(Promise.all(awaited.map(({ ended }) => ended)), CLOSE_TIMEOUT_MS, null)
+    for (const { runner } of running) runner.detach()
+  }
+
+  #whyBusy(cluster: OperableCluster): Explanation | null {
+    return refusals.whyBlocking(this.latestRun(cluster.info.id)) ?? cluster.whyBusy?.() ?? null
+  }
+
+  #whyNotApply(plan: Plan, cluster: OperableCluster, confirm: string | undefined): Refusal | null {
+    const { name, critical } = cluster.info
+    if (this.#ports.nowMs() > plan.expiresAtMs) return refusals.EXPIRED
+    const busy = this.#whyBusy(cluster)
+    if (busy !== null) return { code: 'busy', ...busy }
+    if (confirm !== undefined) return isSameName(confirm, name) ? null : refusals.wrongConfirmation(name)
+    return critical && plan.risk !== 'none' ? refusals.confirmationNeeded(name) : null
+  }
+
+  async #preflight({ operation, basis, verb, procedure, session }: Restored): Promise<Refusal | null> {
+    const { snapshot, request } = basis
+    const now = await freshSnapshot(session.cluster, this.#ports)
+    if ('code' in now) return now
+    const change = topologyChange(snapshot.moment, now.moment, request.group)
+    if (change !== null) return { code: 'cluster-changed', ...change }
+    if (
+      !(['services', 'operatorUser', 'replicationUser'] as const).every((key) =>
+        isDeepStrictEqual(now[key], snapshot[key]),
+      )
+    )
+      return refusals.SETTINGS_CHANGED
+    const asked = allConditions(verb, procedure, request, { allowed: null, idle: this.#whyBusy(session.cluster) })
+    const conditions = await checkConditions(session, asked, request.waive)
+    // A condition that timed out may still occupy a connection.
+    session.close()
+    return conditions.every(isSatisfied)
+      ? null
+      : refusals.conditionsNotMet({ ...operation.progress.plan, conditions, canApply: false })
+  }
+
+  async #resume(id: string, direction: 'continue' | 'undo'): Promise<RunResult> {
+    // The check of an interrupted run holds the cluster for a moment.
+    await this.#starting.get(this.clusterOf(id) ?? '')
+    return this.#start(
+      id,
+      (_operation, run) => (run?.[direction === 'undo' ? 'canUndo' : 'canContinue'] ? null : refusals.wrongState(run)),
+      async ({ operation, runner }) => {
+        await runner.reconcile()
+        // Writes may be paused, so the run goes on even if this cannot be journaled.
+        const change = { type: 'state', state: 'running', failure: null } as const
+        if (!this.#store.begin(operation, change)) this.#store.record(operation, change)
+        return direction === 'undo' ? () => runner.rollBack(null) : () => runner.forward()
+      },
+    )
+  }
+
+  /** Checks a request while it holds the cluster, then runs in the background what `prepare` returns. */
+  async #start(
+    id: string,
+    whyNot: (operation: StoredOperation, run: Run | null, cluster: OperableCluster) => Refusal | null,
+    prepare: (restored: Restored) => Promise<Refusal | (() => Promise<void>)>,
+  ): Promise<RunResult> {
+    const operation = this.#store.get(id)
+    if (operation === undefined) return NO_OPERATION
+    const cluster = await this.#ports.cluster(operation.progress.plan.clusterId)
+    if (cluster === null) return NO_CLUSTER
+    const notAllowed = whyNotAllowed(cluster.info, this.#ports)
+    const refusal =
+      (notAllowed && { code: 'read-only' as const, ...notAllowed }) ??
+      whyNot(operation, this.#store.runOf(operation), cluster) ??
+      (this.#starting.has(cluster.info.id) ? { code: 'busy' as const, ...refusals.STARTING } : null) ??
+      (await this.#holding(cluster, async () => {
+        const restored = await this.#restore(operation, cluster)
+        const work = restored === null ? refusals.NOT_REPRODUCIBLE : await prepare(restored)
+        if (typeof work !== 'function') return work
+        if (restored !== null && !this.#isClosed)
+          this.#running.set(id, { ...restored, ended: this.#run(operation, work) })
+        return null
+      }))
+    const run = this.#store.runOf(operation)
+    return ok(refusal === null && run !== null ? { run } : { refusal: refusal ?? refusals.wrongState(run) })
+  }
+
+  async #run(operation: StoredOperation, work: () => Promise<void>): Promise<void> {
+    await work()
+    const { id, clusterId, verb } = operation.progress.plan
+    this.#running.delete(id)
+    const run = this.#store.runOf(operation)
+    if (run === null || isRunning(run)) return
+    const { operator, state, pausedForMs, failure } = run
+    this.#ports.audit({
+      caller: operator,
+      action: 'operations.ended',
+      clusterId,
+      details: {
+        id,
+        verb,
+        summary: run.plan.summary.en,
+        ...(pausedForMs !== null && { pausedForMs }),
+        ...(failure && { failure: failure.message.en }),
+      },
+      outcome: state,
+    })
+  }
+
+  async #holding<Value>({ info }: OperableCluster, work: () => Promise<Value>): Promise<Value> {
+    const working = work().finally(() => this.#starting.delete(info.id))
+    this.#starting.set(
+      info.id,
+      working.catch(() => null),
+    )
+    return working
+  }
+
+  async #reconcile(operation: StoredOperation): Promise<void> {
+    const { clusterId } = operation.progress.plan
+    const isInterrupted = (): boolean => this.#store.runOf(operation)?.state === 'interrupted'
+    const cluster = isInterrupted() ? await this.#ports.cluster(clusterId) : null
+    if (cluster === null) return
+    if (this.#starting.has(clusterId)) await this.#starting.get(clusterId)
+    else if (isInterrupted())
+      await this.#holding(cluster, async () => {
+        const restored = await this.#restore(operation, cluster)
+        await restored?.runner.reconcile()
+        restored?.session.close()
+      })
+  }
+
+  /** Returns null unless the verb derives exactly the steps that the user saw. */
+  async #restore(operation: StoredOperation, cluster: OperableCluster): Promise<Restored | null> {
+    const { journal, progress } = operation
+    const verb = (await cluster.verbs()).find(({ id }) => id === progress.plan.verb)
+    const logins = await this.#ports.logins(cluster.info.id)
+    try {
+      const basis = journal.readBasis()
+      const procedure = verb?.plan(basis.snapshot, basis.request, basis.facts)
+      if (verb === undefined || procedure === undefined || 'code' in procedure) return null
+      const untitled = (steps: Plan['steps']): object[] => steps.map(({ title: _title, ...step }) => step)
+      if (!isDeepStrictEqual(untitled(procedure.steps.map(describeStep)), untitled(progress.plan.steps))) return null
+      const session = new Session(cluster, basis.snapshot, logins, this.#ports.shell)
+      const runner = new Runner(procedure, progress, session, (change) => this.#store.record(operation, change))
+      return { operation, basis, verb, procedure, session, runner }
+    } catch (error) {
+      this.#ports.log.warn(`Operation ${progress.plan.id} cannot be restored: ${String(error)}`)
+      return null
+    }
+  }
+}

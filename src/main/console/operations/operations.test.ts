@@ -1,0 +1,315 @@
+import fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { afterEach, expect, test, vi } from 'vitest'
+import { isRunning, PLAN_LIFETIME_MS } from '../../../contract/plans'
+import { derive, thresholdsFor } from '../../../core/observe'
+import { expectedMembers, leader, NOW, responding } from '../../../core/observe/cluster.fixture'
+import { Operations } from '.'
+import { OperationError, text } from './verb'
+
+const t = (en) => text(en, en)
+const CONTEXT = { caller: { name: 'tester' } }
+const folders = []
+afterEach(() => {
+  vi.restoreAllMocks()
+  for (const folder of folders.splice(0)) fs.rmSync(folder, { recursive: true })
+})
+
+/** A cluster whose switchover is: pause, catch up, promote, resume, and repoint a bystander. */
+function setUp() {
+  const directory = fs.mkdtempSync(path.join(tmpdir(), 'quorate-operations-'))
+  folders.push(directory)
+  const cluster = { leader: 'n1', paused: false, caughtUp: true, repointed: false, sent: [], overrides: {} }
+  const settings = { mode: 'operate', operatorUser: null, replicationUser: null, lacksSecret: false, services: {} }
+  const world = { cluster, settings, directory, nowMs: NOW, critical: false, conditions: [], audit: [] }
+  const step = (id, fields) => {
+    const { send, ...rest } = { id, memberId: 'n1', title: t(id), command: id, ...fields, ...cluster.overrides[id] }
+    return { ...rest, ...(send && { send: async (context) => (cluster.sent.push(id), send(context)) }) }
+  }
+  const verb = {
+    id: 'switchover',
+    title: t('Switch over'),
+    description: t('Moves the leader.'),
+    risk: 'pauses-writes',
+    inputs: { to: 'required', maxPauseMs: 'optional' },
+    plan: (_snapshot, { to }) => ({
+      summary: t(`To ${to}.`),
+      tolerates: { during: 1, after: 1 },
+      pause: { expectedMs: 10, capMs: 60_000 },
+      undo: t('Switch back.'),
+      conditions: world.conditions,
+      steps: [
+        step('pause', {
+          pausesWrites: true,
+          lapses: true,
+          isDone: async () => cluster.paused,
+          send: () => void (cluster.paused = true),
+          undo: async () => void (cluster.paused = false),
+        }),
+        step('catch-up', { isDone: async () => cluster.caughtUp }),
+        step('promote', {
+          isPointOfNoReturn: true,
+          isDone: async () => cluster.leader === to,
+          send: () => {
+            if (!cluster.paused) cluster.sent.push('LOST WRITES')
+            cluster.leader = to
+          },
+        }),
+        step('repoint', {
+          isOptional: true,
+          isDone: async () => cluster.repointed,
+          send: () => void (cluster.repointed = true),
+        }),
+        step('resume', {
+          resumesWrites: true,
+          isSafePoint: true,
+          isDone: async () => !cluster.paused,
+          send: () => void (cluster.paused = false),
+        }),
+      ],
+    }),
+  }
+  const view = () => {
+    const ids = ['n1', 'n2', 'n3']
+    const observations = ids.map((id) => (id === cluster.leader ? leader : responding)(id, { leader: cluster.leader }))
+    const moment = { clusterId: 'c', atMs: NOW, expected: expectedMembers(ids), observations }
+    return { moment, derivation: derive(moment, NOW, thresholdsFor(1_000)) }
+  }
+  const startConsole = () => {
+    const operations = new Operations({
+      directory,
+      nowMs: () => world.nowMs,
+      log: { info() {}, warn() {}, error() {} },
+      cluster: async () => ({
+        info: { id: 'c', name: 'Shop', critical: world.critical, isManaged: false },
+        monitoringUser: null,
+        verbs: async () => [verb],
+        view,
+        observe: async () => view(),
+      }),
+      settings: () => settings,
+      logins: async () => ({ operator: { user: 'op', password: 'hunter22' }, replication: null }),
+      audit: (record) => world.audit.push(record),
+    })
+    const call = async (name, input) => (await operations.handlers[`operations.${name}`](input, CONTEXT)).value
+    const request = (input = {}, waive = []) =>
+      call('plan', { clusterId: 'c', verb: 'switchover', input: { to: 'n2', ...input }, waive })
+    const plan = async (...args) => (await request(...args)).plan
+    const ended = () => vi.waitUntil(() => !isRunning(operations.latestRun('c')) && operations.latestRun('c'), 20_000)
+    const finish = async (name, input) => (await call(name, input)).refusal ?? ended()
+    return {
+      operations,
+      call,
+      request,
+      plan,
+      finish,
+      ended,
+      perform: async (input) => finish('apply', await plan(input)),
+    }
+  }
+  return Object.assign(world, { startConsole, console: startConsole() })
+}
+
+/** Applies a plan, and leaves what a console leaves that is killed at this point. */
+async function crashAt(world, phase, stepId) {
+  const { id } = await world.console.plan()
+  const copy = `${world.directory}-copy`
+  let state
+  const listener = (event) => {
+    if (event.phase !== phase || event.stepId !== stepId) return
+    fs.cpSync(world.directory, copy, { recursive: true })
+    state = structuredClone(world.cluster)
+  }
+  subscribe('quorate:operation:step', listener)
+  await world.console.finish('apply', { id })
+  unsubscribe('quorate:operation:step', listener)
+  fs.rmSync(world.directory, { recursive: true })
+  fs.renameSync(copy, world.directory)
+  Object.assign(world.cluster, state)
+  return { id, next: world.startConsole() }
+}
+
+test('a plan changes nothing, runs once, and its end is audited', async () => {
+  const { console, cluster, audit } = setUp()
+  const plan = await console.plan({ to: 'N2' })
+  expect(plan).toMatchObject({ canApply: true, input: { to: 'n2' }, tolerates: { now: 1 }, pause: { budgetMs: 5_000 } })
+  expect(cluster.sent).toEqual([])
+  expect(await console.finish('apply', plan)).toMatchObject({ state: 'done', pausedSinceMs: null, canUndo: false })
+  expect(cluster.sent).toEqual(['pause', 'promote', 'repoint', 'resume'])
+  expect(await console.finish('apply', plan)).toMatchObject({ code: 'already-applied' })
+  expect(audit).toMatchObject([{ action: 'operations.ended', caller: 'tester', outcome: 'done' }])
+})
+
+test.each([
+  [{ to: 'n9' }, 'There is no member n9.'],
+  [{ to: undefined }, 'switchover needs --to.'],
+  [{ slot: 's' }, 'switchover does not take --slot.'],
+])('the arguments %o are refused', async (input, en) => {
+  expect((await setUp().console.request(input)).refusal).toMatchObject({ code: 'bad-argument', message: { en } })
+})
+
+test.each([
+  ['expired', (world) => (world.nowMs += PLAN_LIFETIME_MS + 1)],
+  ['read-only', (world) => (world.settings.mode = 'read-only')],
+  ['confirmation-needed', (world) => (world.critical = true)],
+  ['cluster-changed', (world) => (world.cluster.leader = 'n3')],
+  ['cluster-changed', (world) => (world.settings.services = { n1: { host: 'h', stop: 'a', start: 'b' } })],
+  [
+    'conditions-not-met',
+    (world) => world.conditions.push({ code: 'c', text: t('c'), check: () => ({ message: t('no') }) }),
+  ],
+  ['wrong-state', (world) => (world.cluster.overrides.pause = { command: 'another command' })],
+  [
+    'journal-failed',
+    () =>
+      vi.spyOn(fs, 'writeSync').mockImplementation(() => {
+        throw new Error('ENOSPC')
+      }),
+  ],
+])('apply is refused as %s, and sends nothing', async (code, change) => {
+  const world = setUp()
+  const { id } = await world.console.plan()
+  change(world)
+  expect(await world.console.finish('apply', { id })).toMatchObject({ code })
+  expect(world.cluster.sent).toEqual([])
+})
+
+test('a critical cluster takes its name, and no other', async () => {
+  const world = Object.assign(setUp(), { critical: true })
+  const { id, needsConfirmation } = await world.console.plan()
+  expect(needsConfirmation).toBe(true)
+  expect(await world.console.finish('apply', { id, confirm: 'other' })).toMatchObject({ code: 'confirmation-needed' })
+  expect(await world.console.finish('apply', { id, confirm: 'shop' })).toMatchObject({ state: 'done' })
+})
+
+test('a waiver covers only an unknown condition that guards no data', async () => {
+  const world = setUp()
+  const unknown = () => Promise.reject(new Error('login hunter22 failed'))
+  const canApply = async (condition, waive) => {
+    world.conditions = [{ code: 'c', text: t('c'), ...condition }]
+    const plan = await world.console.plan({}, waive)
+    expect(JSON.stringify(plan)).not.toContain('hunter22')
+    return plan.canApply
+  }
+  expect(await canApply({ check: unknown, canWaive: true }, [])).toBe(false)
+  expect(await canApply({ check: unknown, canWaive: true }, ['c'])).toBe(true)
+  expect(await canApply({ check: () => new Promise(() => {}), timeoutMs: 1 }, ['c'])).toBe(false)
+  expect(await canApply({ check: () => ({ message: t('no') }), canWaive: true }, ['c'])).toBe(false)
+})
+
+test('of two applies at once, one runs', async () => {
+  const { console, cluster } = setUp()
+  const plans = [await console.plan(), await console.plan({ to: 'n3' })]
+  const answers = await Promise.all(plans.map(({ id }) => console.call('apply', { id })))
+  expect(answers.map(({ refusal }) => refusal?.code)).toEqual([undefined, 'busy'])
+  await console.ended()
+  expect(cluster.leader).toBe('n2')
+})
+
+test.each([
+  ['never catches up', { 'catch-up': { isDone: async () => false } }],
+  ['hangs', { 'catch-up': { isDone: () => new Promise(() => {}) } }],
+])('writes resume by themselves if the candidate %s', async (_name, overrides) => {
+  const { console, cluster } = setUp()
+  cluster.overrides = overrides
+  const run = await console.perform({ maxPauseMs: 50 })
+  expect(run).toMatchObject({ state: 'rolled-back', pausedSinceMs: null })
+  expect(run.failure.message.en).toContain('exceeded its budget')
+  expect(cluster).toMatchObject({ leader: 'n1', paused: false, sent: ['pause'] })
+})
+
+test('a cancelled run rolls back, as does one whose console stops', async () => {
+  for (const stop of [(console, id) => console.call('cancel', { id }), (console) => console.operations.close()]) {
+    const { console, cluster } = setUp()
+    cluster.caughtUp = false
+    const { id } = await console.plan({ maxPauseMs: 60_000 })
+    await console.call('apply', { id })
+    await vi.waitUntil(() => cluster.paused)
+    await stop(console, id)
+    expect(await console.ended()).toMatchObject({ state: 'rolled-back' })
+    expect(cluster.paused).toBe(false)
+  }
+})
+
+test('a rejected promotion is rolled back; an unobserved one is not, and is not sent again', async () => {
+  const rejected = setUp()
+  rejected.cluster.overrides.promote = {
+    send: () => Promise.reject(new OperationError({ message: t('denied') }, { hadNoEffect: true })),
+  }
+  expect(await rejected.console.perform()).toMatchObject({ state: 'rolled-back' })
+  expect(rejected.cluster.paused).toBe(false)
+
+  const { console, cluster } = setUp()
+  cluster.overrides.promote = { send: () => Promise.reject(new Error('reset')), timeoutMs: 200 }
+  const run = await console.perform()
+  expect(run).toMatchObject({ state: 'halted', canUndo: false, canContinue: true })
+  expect(cluster).toMatchObject({ paused: true, sent: ['pause', 'promote'] })
+  expect((await console.plan()).canApply).toBe(false)
+  cluster.leader = 'n2'
+  expect(await console.finish('continue', run.plan)).toMatchObject({ state: 'done' })
+  expect(cluster.sent).toEqual(['pause', 'promote', 'repoint', 'resume'])
+})
+
+test('a bystander that fails does not keep writes paused', async () => {
+  const { console, cluster } = setUp()
+  cluster.overrides.repoint = { send: () => Promise.reject(new OperationError({ message: t('down') })) }
+  const run = await console.perform()
+  expect(run).toMatchObject({ state: 'failed', steps: ['done', 'done', 'done', 'failed', 'done'], canUndo: false })
+  expect(cluster.paused).toBe(false)
+  cluster.overrides = {}
+  expect(await console.finish('continue', run.plan)).toMatchObject({ state: 'done' })
+  expect(cluster).toMatchObject({ repointed: true, paused: false })
+})
+
+test('once writes are paused, the steps go on without a journal', async () => {
+  const { console, cluster } = setUp()
+  const send = () => {
+    cluster.paused = true
+    vi.spyOn(fs, 'writeSync').mockImplementation(() => {
+      throw new Error('EIO')
+    })
+  }
+  cluster.overrides.pause = { send }
+  expect(await console.perform()).toMatchObject({ state: 'done' })
+  expect(cluster).toMatchObject({ leader: 'n2', paused: false })
+})
+
+const CUTS = ['pause', 'promote', 'repoint', 'resume'].flatMap((id) =>
+  ['before', 'sent', 'after'].map((phase) => [phase, id]),
+)
+
+test.each(CUTS)(
+  'after a crash (%s %s), the next console continues, although the pause has lapsed',
+  async (phase, stepId) => {
+    const world = setUp()
+    const { id, next } = await crashAt(world, phase, stepId)
+    if (world.cluster.leader === 'n1') world.cluster.paused = false
+    expect(await next.operations.interrupted()).toMatchObject([{ state: 'interrupted', canContinue: true }])
+    expect(await next.finish('continue', { id })).toMatchObject({ state: 'done' })
+    expect(world.cluster).toMatchObject({ leader: 'n2', paused: false, repointed: true })
+    expect(world.cluster.sent.filter((each) => each !== 'pause')).toEqual(['promote', 'repoint', 'resume'])
+    expect((await world.startConsole().call('get', { id })).run.state).toBe('done')
+  },
+)
+
+test.each(CUTS)('after a crash (%s %s), undo works only before the point of no return', async (phase, stepId) => {
+  const world = setUp()
+  const { id, next } = await crashAt(world, phase, stepId)
+  const outcome = await next.finish('undo', { id })
+  if (stepId !== 'pause') return expect(outcome).toMatchObject({ code: 'wrong-state' })
+  expect(outcome).toMatchObject({ state: 'rolled-back' })
+  expect(world.cluster).toMatchObject({ leader: 'n1', paused: false })
+})
+
+test('a record that a crash has cut is ignored, and the journal goes on after it', async () => {
+  const world = setUp()
+  const { id } = await crashAt(world, 'after', 'pause')
+  const file = path.join(world.directory, `${id}.journal`)
+  fs.writeFileSync(file, fs.readFileSync(file, 'utf8').trimEnd().slice(0, -10))
+  const next = world.startConsole()
+  expect((await next.call('get', { id })).run.steps[0]).toBe('done')
+  expect(await next.finish('continue', { id })).toMatchObject({ state: 'done' })
+  expect((await world.startConsole().call('get', { id })).run.state).toBe('done')
+})

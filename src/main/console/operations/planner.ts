@@ -1,0 +1,222 @@
+/** Makes the plan of a verb: polls the members, derives the procedure, and checks its conditions. */
+import { randomBytes } from 'node:crypto'
+import type { Refusal } from '../../../contract/operations'
+import { PLAN_LIFETIME_MS, type Explanation, type Plan, type PlanStep, type VerbInput } from '../../../contract/plans'
+import { retry } from '../time/wait'
+import { resolveArguments } from './arguments'
+import type { JournalHeader, PlanBasis } from './journal'
+import type { OperableCluster, OperationsPorts } from './ports'
+import { checkConditions, isSatisfied } from './preflight'
+import { Session } from './session'
+import {
+  text,
+  type ClusterSnapshot,
+  type Condition,
+  type Procedure,
+  type Step,
+  type Verb,
+  type VerbRequest,
+} from './verb'
+
+const PAUSE_BUDGET_MS = 5_000
+const INSPECT_TIMEOUT_MS = 15_000
+/** A console that has just started needs a few polls before it knows the state. */
+const FIRST_POLLS = { timeoutMs: 3_000, intervalMs: 100 }
+
+export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, view = cluster.view()): ClusterSnapshot {
+  const { services, operatorUser, replicationUser } = ports.settings(cluster.info.id)
+  const { moment, derivation } = view
+  return {
+    info: cluster.info,
+    moment,
+    derivation,
+    services,
+    operatorUser: operatorUser ?? cluster.monitoringUser,
+    replicationUser,
+  }
+}
+
+/** Polls all members. Refuses if an attached cluster does not respond at all. */
+export async function freshSnapshot(
+  cluster: OperableCluster,
+  ports: OperationsPorts,
+): Promise<ClusterSnapshot | Refusal> {
+  const view = await retry(
+    () => cluster.observe(),
+    ({ derivation }) => derivation.state === 'starting' || derivation.state === 'behind',
+    FIRST_POLLS,
+  )
+  const { observations } = view.moment
+  if (cluster.info.isManaged || observations.some(({ reachability }) => reachability === 'ok'))
+    return snapshotOf(cluster, ports, view)
+  const rejected = observations.find(({ reachability }) => reachability === 'auth-failed')
+  const reason = (rejected ?? observations[0])?.reason ?? ''
+  const { name } = cluster.info
+  return {
+    code: rejected === undefined ? 'unreachable' : 'login-rejected',
+    message: text(`No member of ${name} can be polled.`, `无法轮询 ${name} 的任何成员。`),
+    ...(reason !== '' && { advice: text(reason, reason) }),
+  }
+}
+
+/** Returns why the settings of a cluster allow no run now, or null. */
+export function whyNotAllowed({ id, name }: ClusterSnapshot['info'], ports: OperationsPorts): Explanation | null {
+  const { mode, lacksSecret } = ports.settings(id)
+  const quoted = /^[\w.-]+$/.test(name) ? name : id
+  if (mode === 'read-only')
+    return {
+      message: text(`${name} is read-only in Quorate.`, `${name} 在 Quorate 中为只读模式。`),
+      advice: text(
+        `Allow operations in its Operations tab, or with: quorate cluster mode ${quoted} operate`,
+        `请在其“操作”页中允许操作，或运行：quorate cluster mode ${quoted} operate`,
+      ),
+    }
+  if (!lacksSecret) return null
+  return {
+    message: text('The password for changes was not stored.', '用于变更的密码未被保存。'),
+    advice: text(
+      `Enter it again in the Operations tab, or with: quorate cluster operator ${quoted}`,
+      `请在“操作”页中重新输入，或运行：quorate cluster operator ${quoted}`,
+    ),
+  }
+}
+
+/** Returns the verb's conditions, after those that every operation has. */
+export function allConditions(
+  verb: Verb<unknown>,
+  procedure: Procedure<unknown>,
+  { acceptLoss }: VerbRequest,
+  whyNot: { readonly allowed: Explanation | null; readonly idle: Explanation | null },
+): readonly Condition<unknown>[] {
+  const lossAccepted: Condition<unknown> = {
+    code: 'loss-accepted',
+    text: text('The possible loss of data is accepted', '已接受可能的数据丢失'),
+    check: () =>
+      acceptLoss === true
+        ? null
+        : {
+            message: text('This operation can lose acknowledged writes.', '此操作可能丢失已确认的写入。'),
+            advice: text(
+              'To accept that, plan it with --accept-loss.',
+              '如接受，请在生成计划时选择接受丢失（--accept-loss）。',
+            ),
+          },
+  }
+  const canLose = verb.inputs.acceptLoss !== undefined && (procedure.risk ?? verb.risk) === 'can-lose-data'
+  return [
+    { code: 'operate-mode', text: text('Operations are allowed', '已允许操作'), check: () => whyNot.allowed },
+    {
+      code: 'no-other-operation',
+      text: text('No other operation is in progress', '没有其他进行中的操作'),
+      check: () => whyNot.idle,
+    },
+    ...(canLose ? [lossAccepted] : []),
+    ...procedure.conditions,
+  ]
+}
+
+export const describeStep = (step: Step<unknown>): PlanStep => ({
+  id: step.id,
+  memberId: step.memberId,
+  title: step.title,
+  command: step.command,
+  ...(step.host !== undefined && { host: step.host }),
+  ...(step.pausesWrites && { pausesWrites: true }),
+  ...(step.resumesWrites && { resumesWrites: true }),
+  ...(step.isPointOfNoReturn && { isPointOfNoReturn: true }),
+})
+
+export interface PlanRequest {
+  readonly cluster: OperableCluster
+  readonly verb: Verb<unknown>
+  readonly input: VerbInput
+  readonly waive: readonly string[]
+  readonly author: string
+  readonly whyBusy: () => Explanation | null
+}
+
+export async function makePlan(
+  { cluster, verb, input: given, waive, author, whyBusy }: PlanRequest,
+  ports: OperationsPorts,
+): Promise<{ readonly header: JournalHeader; readonly basis: PlanBasis } | Refusal> {
+  const snapshot = await freshSnapshot(cluster, ports)
+  if ('code' in snapshot) return snapshot
+  const resolved = resolveArguments(verb, given, snapshot.moment.expected)
+  if ('code' in resolved) return resolved
+  const whyNot = verb.whyNot?.(snapshot) ?? null
+  if (whyNot !== null) return { code: 'not-offered', ...whyNot }
+  const { info } = cluster
+  const request = { ...resolved.input, waive }
+  const session = new Session(cluster, snapshot, await ports.logins(info.id), ports.shell)
+  try {
+    let facts: unknown
+    try {
+      facts = await session.attempt((context) => verb.inspect?.(context, snapshot, request), INSPECT_TIMEOUT_MS)
+    } catch (error) {
+      return { code: 'conditions-not-met', ...session.explain(error) }
+    }
+    const procedure = verb.plan(snapshot, request, facts)
+    if ('code' in procedure) return procedure
+    const asked = allConditions(verb, procedure, request, { allowed: whyNotAllowed(info, ports), idle: whyBusy() })
+    const unknownCode = waive.find((code) => !asked.some((each) => each.code === code))
+    if (unknownCode !== undefined) {
+      const codes = asked.flatMap(({ code, canWaive }) => (canWaive ? [code] : [])).join(', ')
+      return {
+        code: 'bad-argument',
+        message: text(`This plan has no condition ${unknownCode}.`, `此计划没有条件 ${unknownCode}。`),
+        advice: text(`Conditions that can be waived: ${codes || 'none'}.`, `可豁免的条件：${codes || '无'}。`),
+      }
+    }
+    const conditions = await checkConditions(session, asked, waive)
+    const plan = describePlan({ snapshot, request, facts }, verb, procedure, {
+      conditions,
+      author,
+      createdAtMs: ports.nowMs(),
+    })
+    const safePoints = procedure.steps.flatMap(({ isSafePoint }, i) => (isSafePoint ? [i] : []))
+    return { header: { version: 1, plan, safePoints }, basis: { snapshot, request, facts } }
+  } finally {
+    session.close()
+  }
+}
+
+function describePlan(
+  { snapshot: { info, moment, derivation }, request: { waive: _waive, ...input } }: PlanBasis,
+  verb: Verb<unknown>,
+  procedure: Procedure<unknown>,
+  made: Pick<Plan, 'conditions' | 'author' | 'createdAtMs'>,
+): Plan {
+  const { summary, candidate = null, risk = verb.risk, pause, loss = null, undo, warnings = [] } = procedure
+  const budgetMs = Math.min(input.maxPauseMs ?? PAUSE_BUDGET_MS, pause?.capMs ?? Infinity)
+  const capped = text(
+    `The write pause is limited to ${budgetMs} ms, below the engine's own failure timeout.`,
+    `写入暂停上限为 ${budgetMs} ms，低于引擎自身的故障超时。`,
+  )
+  const atLeastZero = (count: number | null): number | null => count && Math.max(0, count)
+  return {
+    id: randomBytes(4).toString('hex'),
+    clusterId: info.id,
+    clusterName: info.name,
+    verb: verb.id,
+    title: verb.title,
+    input,
+    members: Object.fromEntries(moment.expected.map(({ id, name }) => [id, name])),
+    ...made,
+    expiresAtMs: made.createdAtMs + PLAN_LIFETIME_MS,
+    summary,
+    candidate,
+    risk,
+    tolerates: {
+      now: atLeastZero(derivation.margin.canLose),
+      during: atLeastZero(procedure.tolerates.during),
+      after: atLeastZero(procedure.tolerates.after),
+    },
+    pause: pause === undefined ? null : { expectedMs: pause.expectedMs, budgetMs },
+    loss,
+    undo,
+    warnings: budgetMs < (input.maxPauseMs ?? 0) ? [...warnings, capped] : warnings,
+    steps: procedure.steps.map(describeStep),
+    canApply: made.conditions.every(isSatisfied),
+    needsConfirmation: info.critical && risk !== 'none',
+  }
+}

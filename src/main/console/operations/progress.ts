@@ -1,0 +1,104 @@
+/** The progress of a run, as a fold over its journal's records. The live runner and the next console share it. Pure. */
+import type { Translations } from '../../../contract/engines'
+import {
+  isRunning,
+  type Explanation,
+  type Plan,
+  type Run,
+  type RunState,
+  type StepStatus,
+} from '../../../contract/plans'
+
+export type JournalRecord = { readonly atMs: number } & Change
+export type Change =
+  | { readonly type: 'applied'; readonly operator: string; readonly reason: string | null }
+  | { readonly type: 'state'; readonly state: RunState; readonly failure: Explanation | null }
+  /** `rejected`: it failed without any effect. */
+  | { readonly type: 'step'; readonly index: number; readonly status: StepStatus | 'rejected' }
+  | { readonly type: 'remembered'; readonly key: string; readonly value: string }
+  | { readonly type: 'reported'; readonly result: Translations }
+
+export class Progress {
+  readonly plan: Plan
+  readonly memory = new Map<string, string>()
+  /** The steps that were sent and not undone. A step that was found done is not among them. */
+  readonly sent = new Set<number>()
+  readonly #safePoints: readonly number[]
+  readonly #statuses: (StepStatus | 'rejected')[]
+  #run: Omit<Run, 'plan' | 'steps' | 'canCancel' | 'canContinue' | 'canUndo'> | null = null
+
+  /** `safePoints`: the indexes of the steps that are safe points. */
+  constructor(plan: Plan, safePoints: readonly number[]) {
+    this.plan = plan
+    // The end of a plan is not a place to roll back to.
+    this.#safePoints = safePoints.filter((index) => index < plan.steps.length - 1)
+    this.#statuses = plan.steps.map(() => 'pending')
+  }
+
+  apply(record: JournalRecord): void {
+    const { atMs } = record
+    if (record.type === 'applied') {
+      const { operator, reason } = record
+      const times = { startedAtMs: atMs, endedAtMs: null, pausedSinceMs: null, pausedForMs: null }
+      this.#run = { state: 'running', operator, reason, ...times, failure: null, results: [] }
+    }
+    if (this.#run === null) return
+    if (record.type === 'remembered') this.memory.set(record.key, record.value)
+    else if (record.type === 'reported') this.#run = { ...this.#run, results: [...this.#run.results, record.result] }
+    else if (record.type === 'state') {
+      const { state, failure } = record
+      const endedAtMs = isRunning(record) || state === 'interrupted' ? null : atMs
+      this.#run = { ...this.#run, state, failure, endedAtMs, ...(state === 'abandoned' && { pausedSinceMs: null }) }
+    } else if (record.type === 'step') {
+      this.#statuses[record.index] = record.status
+      if (record.status === 'sent') this.sent.add(record.index)
+      if (record.status === 'undone') this.sent.delete(record.index)
+      const { pausedSinceMs, pausedForMs } = this.#run
+      if (this.isPaused) this.#run = { ...this.#run, pausedSinceMs: pausedSinceMs ?? atMs }
+      else if (pausedSinceMs !== null)
+        this.#run = { ...this.#run, pausedSinceMs: null, pausedForMs: Math.max(pausedForMs ?? 0, atMs - pausedSinceMs) }
+    }
+  }
+
+  isDone(index: number): boolean {
+    return this.#statuses[index] === 'done'
+  }
+
+  /** True if the step has taken effect, or may have. */
+  mayBeInEffect(index: number): boolean {
+    return this.isDone(index) || (this.sent.has(index) && this.#statuses[index] !== 'rejected')
+  }
+
+  /** The first step after the last safe point that was reached. */
+  get rollbackLimit(): number {
+    const reached = this.#safePoints.findLast((point) =>
+      this.#statuses.slice(0, point + 1).every((each) => each === 'done'),
+    )
+    return (reached ?? -1) + 1
+  }
+
+  get isPastPointOfNoReturn(): boolean {
+    const { rollbackLimit } = this
+    return this.plan.steps.some((step, i) => i >= rollbackLimit && step.isPointOfNoReturn && this.mayBeInEffect(i))
+  }
+
+  get isPaused(): boolean {
+    const paused = this.plan.steps.findLastIndex((step, i) => step.pausesWrites && this.mayBeInEffect(i))
+    return paused >= 0 && !this.plan.steps.some((step, i) => i >= paused && step.resumesWrites && this.isDone(i))
+  }
+
+  /** Null until the plan is applied. Only the latest run of a cluster can be continued or undone. */
+  toRun(isLatest: boolean): Run | null {
+    if (this.#run === null) return null
+    const { state } = this.#run
+    const canContinue = isLatest && ['interrupted', 'failed', 'halted', 'unknown'].includes(state)
+    return {
+      plan: this.plan,
+      ...this.#run,
+      steps: this.#statuses.map((status) => (status === 'rejected' ? 'failed' : status)),
+      canCancel: canContinue || state === 'running',
+      canContinue,
+      canUndo: canContinue && !this.isPastPointOfNoReturn,
+    }
+  }
+}

@@ -1,0 +1,106 @@
+/** Why a plan is not applied, or a run not continued, undone or cancelled. Pure. */
+import type { Refusal } from '../../../contract/operations'
+import { isRunning, needsDecision, type Explanation, type Plan, type Run } from '../../../contract/plans'
+import { text } from './verb'
+
+const PLAN_AGAIN = text('Make a new plan.', '请重新生成计划。')
+
+export const EXPIRED: Refusal = {
+  code: 'expired',
+  message: text('The plan has expired: it is older than 15 minutes.', '计划已过期：生成已超过 15 分钟。'),
+  advice: PLAN_AGAIN,
+}
+export const ALREADY_APPLIED: Refusal = {
+  code: 'already-applied',
+  message: text('The plan was already applied, and a plan runs once.', '此计划已执行过，每个计划只能执行一次。'),
+  advice: PLAN_AGAIN,
+}
+export const SETTINGS_CHANGED: Refusal = {
+  code: 'cluster-changed',
+  message: text(
+    'The host commands or logins have changed since the plan was made.',
+    '生成计划之后，主机命令或登录账号已更改。',
+  ),
+  advice: PLAN_AGAIN,
+}
+export const NOT_REPRODUCIBLE: Refusal = {
+  code: 'wrong-state',
+  message: text(
+    'The steps of this plan cannot be restored: another version of Quorate made it, or its files are damaged.',
+    '无法恢复此计划的步骤：它由其他版本的 Quorate 生成，或其文件已损坏。',
+  ),
+  advice: text(
+    'Check the cluster, cancel the operation if it has started, and make a new plan.',
+    '请检查集群；如操作已开始则将其取消，然后重新生成计划。',
+  ),
+}
+export const STARTING: Explanation = {
+  message: text('Another operation is starting on this cluster.', '此集群上有另一个操作正在启动。'),
+  advice: text('Wait until it has finished.', '请等待其完成。'),
+}
+
+export const noSuchVerb = (verb: string, offered: readonly string[]): Refusal => ({
+  code: 'bad-argument',
+  message: text(`This cluster has no verb ${verb}.`, `此集群没有操作 ${verb}。`),
+  advice: text(`Its verbs: ${offered.join(', ')}.`, `可用的操作：${offered.join('、')}。`),
+})
+
+export const confirmationNeeded = (name: string): Refusal => ({
+  code: 'confirmation-needed',
+  message: text(
+    `${name} is marked critical, and this operation pauses writes or can lose data.`,
+    `${name} 已标记为关键集群，而此操作会暂停写入或可能丢失数据。`,
+  ),
+  advice: text("Confirm it with the cluster's name: --confirm NAME.", '请输入集群名称以确认（--confirm 名称）。'),
+})
+
+export const wrongConfirmation = (name: string): Refusal => ({
+  code: 'confirmation-needed',
+  message: text(
+    `This plan is for ${name}, and another name was confirmed.`,
+    `此计划针对 ${name}，但确认的是其他名称。`,
+  ),
+  advice: text('Check that it is the plan that you mean.', '请确认这是你要执行的计划。'),
+})
+
+export function conditionsNotMet(plan: Plan): Refusal {
+  const blocking = plan.conditions.find(({ status, isWaived }) => status !== 'met' && !isWaived)
+  return {
+    code: blocking?.code === 'operate-mode' ? 'read-only' : 'conditions-not-met',
+    message: text('A condition is not met.', '有条件未满足。'),
+    ...blocking?.reason,
+    plan,
+  }
+}
+
+/** Returns why the latest run of a cluster keeps another from starting, or null. */
+export function whyBlocking(run: Run | null): Explanation | null {
+  if (run === null || !(isRunning(run) || needsDecision(run))) return null
+  const { id, verb } = run.plan
+  return isRunning(run)
+    ? { ...STARTING, message: text(`Operation ${id} (${verb}) is in progress.`, `操作 ${id}（${verb}）正在进行。`) }
+    : {
+        message: text(`Operation ${id} (${verb}) stopped half way.`, `操作 ${id}（${verb}）中途停止。`),
+        advice: text(
+          `Continue, undo or cancel it first: quorate operations show ${id}`,
+          `请先继续、撤销或取消它：quorate operations show ${id}`,
+        ),
+      }
+}
+
+/** Explains why a run is not in the state that a request needs. `run` is null if the plan was not applied. */
+export function wrongState(run: Run | null): Refusal {
+  const refusal = (explanation: Explanation): Refusal => ({ code: 'wrong-state', ...explanation })
+  if (run === null) return refusal({ message: text('This plan has not been applied.', '此计划尚未执行。') })
+  if (isRunning(run)) return refusal({ ...STARTING, message: text('The operation is in progress.', '操作正在进行。') })
+  if (run.state === 'done')
+    return refusal({ message: text('The operation is done.', '操作已完成。'), advice: run.plan.undo })
+  if (!run.canContinue) return refusal({ message: text('The operation is over.', '操作已结束。'), advice: PLAN_AGAIN })
+  return refusal({
+    message: text('The operation is past its point of no return.', '操作已越过不可回退点。'),
+    advice: text(
+      `Continue it: quorate operations continue ${run.plan.id}`,
+      `请继续执行：quorate operations continue ${run.plan.id}`,
+    ),
+  })
+}

@@ -1,0 +1,117 @@
+/** The connections of one preflight or run, and the attempts that use them. */
+import type { Translations } from '../../../contract/engines'
+import type { Explanation } from '../../../contract/plans'
+import type { Logins, OperableCluster, OperationsPorts } from './ports'
+import { memberName, OperationError, text, type ClusterSnapshot, type Context } from './verb'
+
+const ERROR_CHARACTERS_MAX = 1_000
+/** A shorter password would also match ordinary words. */
+const REDACTED_CHARACTERS_MIN = 4
+
+export class AttemptTimeout extends Error {}
+
+/** What only a run gives to its steps. */
+export type RunServices = Pick<Context<unknown>, 'remember' | 'recall' | 'report' | 'pauseLeftMs'>
+
+export class Session {
+  readonly cluster: OperableCluster
+  readonly snapshot: ClusterSnapshot
+  readonly #logins: Logins
+  readonly #shell: OperationsPorts['shell']
+  readonly #controls = new Map<string, { close(): void }>()
+
+  constructor(cluster: OperableCluster, snapshot: ClusterSnapshot, logins: Logins, shell: OperationsPorts['shell']) {
+    this.cluster = cluster
+    this.snapshot = snapshot
+    this.#logins = logins
+    this.#shell = shell
+  }
+
+  /** Runs `work`. After `timeoutMs` it throws AttemptTimeout, and `work` gets no further connection or shell. */
+  async attempt<Value>(
+    work: (context: Context<unknown>) => Value | Promise<Value>,
+    timeoutMs: number,
+    services: RunServices = preflightServices(),
+  ): Promise<Value> {
+    const controller = new AbortController()
+    const { signal } = controller
+    const context: Context<unknown> = {
+      ...services,
+      signal,
+      observe: () => this.cluster.observe(),
+      control: (memberId) => {
+        signal.throwIfAborted()
+        return this.#control(memberId)
+      },
+      shell: async (memberId, script) => {
+        signal.throwIfAborted()
+        const service = this.snapshot.services[memberId]
+        if (service === undefined) throw new Error(`${memberName(this.snapshot, memberId)} has no host commands.`)
+        return this.#shell(service, script, signal)
+      },
+    }
+    let timer: NodeJS.Timeout | undefined
+    const timeout = new Promise<never>((_resolve, reject) => {
+      timer = setTimeout(
+        () => {
+          reject(new AttemptTimeout())
+          controller.abort()
+        },
+        Math.max(0, timeoutMs),
+      )
+    })
+    try {
+      return await Promise.race([(async () => work(context))(), timeout])
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  /** Describes an error of an attempt. An engine may quote a command, so passwords are removed. */
+  explain(error: unknown): Explanation {
+    if (error instanceof AttemptTimeout)
+      return { message: text('There was no response in time.', '未在限定时间内收到响应。') }
+    if (error instanceof OperationError) return this.redact(error.explanation)
+    const quoted = this.#redact(error instanceof Error ? error.message : String(error))
+    const sentence = quoted.trim().slice(0, ERROR_CHARACTERS_MAX).replace(/\.?$/, '.')
+    return { message: text(sentence, sentence) }
+  }
+
+  redact({ message, advice }: Explanation): Explanation {
+    const both = (each: Translations): Translations => text(this.#redact(each.en), this.#redact(each['zh-CN']))
+    return { message: both(message), ...(advice && { advice }) }
+  }
+
+  /** Closes the connection to one member, or all. The next use opens a new one. */
+  close(memberId?: string): void {
+    for (const [id, control] of this.#controls) {
+      if (memberId !== undefined && id !== memberId) continue
+      control.close()
+      this.#controls.delete(id)
+    }
+  }
+
+  #control(memberId: string): unknown {
+    // The login for changes goes only to the members that the plan names.
+    if (!this.snapshot.moment.expected.some(({ id }) => id === memberId))
+      throw new Error(`${memberId} is not a member in this plan.`)
+    const control = this.#controls.get(memberId) ?? this.cluster.openControl(memberId, this.#logins)
+    this.#controls.set(memberId, control)
+    return control
+  }
+
+  #redact(quoted: string): string {
+    return [this.#logins.operator?.password, this.#logins.replication?.password].reduce<string>(
+      (clean, password = '') => (password.length < REDACTED_CHARACTERS_MIN ? clean : clean.replaceAll(password, '***')),
+      quoted,
+    )
+  }
+}
+
+/** A preflight has no journal. */
+const preflightServices = (): RunServices => ({
+  remember: () => undefined,
+  recall: () => undefined,
+  report: () => undefined,
+  pauseLeftMs: () => 0,
+})

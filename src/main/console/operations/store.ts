@@ -1,0 +1,155 @@
+/** All stored plans and runs. They are read at the first use. */
+import fs from 'node:fs'
+import path from 'node:path'
+import { isRunning, type Run } from '../../../contract/plans'
+import { createTopic } from '../../../wire/topic'
+import { Journal, type JournalHeader, type PlanBasis } from './journal'
+import type { OperationsPorts } from './ports'
+import { Progress, type Change } from './progress'
+
+/** Older ones are deleted. The audit log retains their outcome. */
+const RETAINED = { runs: 1_000, plans: 100 }
+
+export interface StoredOperation {
+  readonly journal: Journal
+  readonly progress: Progress
+}
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+
+export class OperationStore {
+  /** Each change of a run. */
+  readonly changes = createTopic<Run>()
+  readonly #ports: Pick<OperationsPorts, 'directory' | 'log' | 'nowMs'>
+  /** By id: plans in the order in which they were made, runs in the order in which they were applied. */
+  #loaded: Map<string, StoredOperation> | null = null
+  /** By cluster id. */
+  readonly #latest = new Map<string, StoredOperation>()
+
+  constructor(ports: Pick<OperationsPorts, 'directory' | 'log' | 'nowMs'>) {
+    this.#ports = ports
+  }
+
+  get(id: string): StoredOperation | undefined {
+    return this.#all.get(id)
+  }
+
+  runOf(operation: StoredOperation): Run | null {
+    return operation.progress.toRun(this.#latest.get(operation.progress.plan.clusterId) === operation)
+  }
+
+  /** Newest first. */
+  runs(): Run[] {
+    return [...this.#all.values()].flatMap((each) => this.runOf(each) ?? []).reverse()
+  }
+
+  /** The latest run of each cluster. */
+  latestRuns(): Run[] {
+    return this.#all.size === 0 ? [] : [...this.#latest.values()].flatMap((each) => this.runOf(each) ?? [])
+  }
+
+  latestRun(clusterId: string): Run | null {
+    const latest = this.#all.size === 0 ? undefined : this.#latest.get(clusterId)
+    return latest === undefined ? null : this.runOf(latest)
+  }
+
+  /** Returns false if the plan could not be stored. */
+  add(header: JournalHeader, basis: PlanBasis): boolean {
+    const [{ directory }, all] = [this.#ports, this.#all]
+    if (directory === null) return false
+    return this.#tryToWrite(header.plan.id, () => {
+      this.#prune()
+      const journal = Journal.create(directory, header, basis)
+      all.set(header.plan.id, { journal, progress: new Progress(header.plan, header.safePoints) })
+    })
+  }
+
+  /** Reserves the journal's space and records the start of a run. Returns false, and changes nothing, if that fails. */
+  begin(operation: StoredOperation, change: Change): boolean {
+    const { journal, progress } = operation
+    const record = { ...change, atMs: this.#ports.nowMs() }
+    if (!this.#tryToWrite(progress.plan.id, () => (journal.reserve(), journal.append(record)))) return false
+    progress.apply(record)
+    this.#markLatest(this.#all, operation)
+    this.#publish(operation)
+    return true
+  }
+
+  /** Applies the change even if it cannot be journaled, and then returns false. */
+  record(operation: StoredOperation, change: Change): boolean {
+    const { journal, progress } = operation
+    const record = { ...change, atMs: this.#ports.nowMs() }
+    const isWritten = this.#tryToWrite(progress.plan.id, () => {
+      journal.append(record)
+      if (change.type === 'state' && ['done', 'rolled-back', 'abandoned'].includes(change.state)) journal.seal()
+    })
+    progress.apply(record)
+    this.#publish(operation)
+    return isWritten
+  }
+
+  get #all(): Map<string, StoredOperation> {
+    if (this.#loaded !== null) return this.#loaded
+    const all = (this.#loaded = new Map<string, StoredOperation>())
+    const { directory } = this.#ports
+    const names = directory !== null && fs.existsSync(directory) ? fs.readdirSync(directory) : []
+    const found = names.flatMap((name) =>
+      name.endsWith('.journal') ? this.#read(path.join(directory ?? '', name)) : [],
+    )
+    const timeOf = ({ progress }: StoredOperation): number =>
+      progress.toRun(false)?.startedAtMs ?? progress.plan.createdAtMs
+    for (const operation of found.sort((one, other) => timeOf(one) - timeOf(other))) {
+      all.set(operation.progress.plan.id, operation)
+      if (this.runOf(operation) !== null) this.#markLatest(all, operation)
+    }
+    return all
+  }
+
+  #read(file: string): StoredOperation[] {
+    try {
+      const { journal, records } = Journal.read(file)
+      const progress = new Progress(journal.header.plan, journal.header.safePoints)
+      for (const record of records) progress.apply(record)
+      const run = progress.toRun(false)
+      if (run !== null && isRunning(run))
+        progress.apply({ type: 'state', state: 'interrupted', failure: run.failure, atMs: this.#ports.nowMs() })
+      return [{ journal, progress }]
+    } catch (error) {
+      this.#ports.log.warn(`The operation in ${file} is ignored: ${messageOf(error)}.`)
+      return []
+    }
+  }
+
+  #markLatest(all: Map<string, StoredOperation>, operation: StoredOperation): void {
+    const { id, clusterId } = operation.progress.plan
+    const before = this.#latest.get(clusterId)
+    all.delete(id)
+    all.set(id, operation)
+    this.#latest.set(clusterId, operation)
+    if (before !== undefined && before !== operation) this.#publish(before)
+  }
+
+  #publish(operation: StoredOperation): void {
+    const run = this.runOf(operation)
+    if (run !== null) this.changes.publish(run)
+  }
+
+  #prune(): void {
+    const all = [...this.#all.values()].filter((each) => this.#latest.get(each.progress.plan.clusterId) !== each)
+    const [plans, runs] = [all.filter((each) => !this.runOf(each)), all.filter((each) => this.runOf(each))]
+    for (const { journal } of [...plans.slice(0, -RETAINED.plans), ...runs.slice(0, -RETAINED.runs)]) {
+      journal.delete()
+      this.#all.delete(journal.header.plan.id)
+    }
+  }
+
+  #tryToWrite(id: string, write: () => void): boolean {
+    try {
+      write()
+      return true
+    } catch (error) {
+      this.#ports.log.error(`The journal of operation ${id} cannot be written: ${messageOf(error)}`)
+      return false
+    }
+  }
+}
