@@ -6,16 +6,17 @@ export class RedisSentinel extends RedisServers {
   data: readonly string[] = []
   sentinels: readonly string[] = []
 
-  static async start(programs?: string | null): Promise<RedisSentinel> {
+  /** `isPlain`: without passwords, and with the sentinels' default timers. */
+  static async start(programs?: string | null, { isPlain = false } = {}): Promise<RedisSentinel> {
     const [redis, names] = [new RedisSentinel(programs), await freeNames(6)]
     redis.data = names.slice(0, 3)
     redis.sentinels = names.slice(3)
-    await redis.replicate(redis.data)
+    await redis.replicate(redis.data, isPlain ? ['requirepass ""', 'masterauth ""'] : [])
     for (const name of redis.sentinels) {
       redis.launch(name, 'redis-sentinel', [
         monitorOf('Sentinel'),
         `sentinel monitor shop 127.0.0.1 ${portOf(names[0] ?? '')} 2`,
-        `sentinel auth-pass shop ${ADMIN_PASSWORD}`,
+        isPlain ? 'requirepass ""' : `sentinel auth-pass shop ${ADMIN_PASSWORD}`,
         `sentinel down-after-milliseconds shop ${LENIENT_MS}`,
         'sentinel failover-timeout shop 5000',
         'sentinel parallel-syncs shop 2',
@@ -28,10 +29,7 @@ export class RedisSentinel extends RedisServers {
       'debug',
       'tilt-trigger',
       String(LENIENT_MS),
-      'info-period',
-      '1000',
-      'publish-period',
-      '500',
+      ...(isPlain ? [] : ['info-period', '1000', 'publish-period', '500']),
     )
     await redis.untilAll(redis.sentinels, /slaves=2,sentinels=3/, 'info', 'sentinel')
     return redis

@@ -28,7 +28,7 @@ const EXTRAS = [
   'cluster_current_epoch',
 ]
 
-interface ClusterNode {
+export interface ClusterNode {
   readonly id: string
   readonly addresses: readonly string[]
   readonly flags: readonly string[]
@@ -65,8 +65,17 @@ function parseNodeLine(line: string, prefersNames: boolean): ClusterNode {
   }
 }
 
-const isFailing = ({ flags }: ClusterNode): boolean => flags.includes('fail') || flags.includes('fail?')
-const slotOwners = (nodes: readonly ClusterNode[]): ClusterNode[] => nodes.filter(({ slots }) => slots.length > 0)
+/** Parses CLUSTER NODES, without the nodes in a handshake, which have temporary IDs. */
+export const parseNodes = (text: string, prefersNames = false): ClusterNode[] =>
+  text
+    .trim()
+    .split('\n', NODES_MAX)
+    .map((line) => parseNodeLine(line, prefersNames))
+    .filter(({ flags }) => !flags.includes('handshake'))
+
+export const isFailing = ({ flags }: ClusterNode): boolean => flags.includes('fail') || flags.includes('fail?')
+export const slotOwners = (nodes: readonly ClusterNode[]): ClusterNode[] =>
+  nodes.filter(({ slots }) => slots.length > 0)
 const firstSlot = ({ slots }: ClusterNode): number => Number.parseInt(slots[0] ?? String(SLOTS))
 
 /**
@@ -223,13 +232,7 @@ export function buildClusterNodeResponse(
     endpoint,
     info: { value: info },
   } = context
-  // During a handshake a node has a temporary ID.
-  const listed = nodesText
-    .trim()
-    .split('\n', NODES_MAX)
-    .map((line) => parseNodeLine(line, prefersNames))
-    .filter(({ flags }) => !flags.includes('handshake'))
-    .sort((one, other) => (one.id < other.id ? -1 : 1))
+  const listed = parseNodes(nodesText, prefersNames).sort((one, other) => (one.id < other.id ? -1 : 1))
   const myself = listed.find(({ flags }) => flags.includes('myself'))
   if (myself === undefined) throw new Error('CLUSTER NODES does not name the node itself')
   const shards = assignShards(listed, known)

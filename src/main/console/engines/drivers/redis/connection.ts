@@ -63,6 +63,7 @@ export const errorReplyOf = (reply: Promise<unknown>): Promise<ErrorReply | null
 export interface RedisConnection {
   /** Rejects with an `ErrorReply` if the server returns an error. */
   call(...command: readonly [string, ...string[]]): Promise<unknown>
+  isOpen(): boolean
 }
 
 function createClient(socket: Socket, fail: (error: unknown) => void): Redis {
@@ -132,6 +133,7 @@ export async function openRedisConnection(
     onMessage(message)
   })
   return {
+    isOpen: () => socket.readyState === 'open',
     call: (...command) =>
       client.call(command[0], command.slice(1)).catch((error: unknown) => {
         if (error instanceof Error && error.name === 'ReplyError') throw new ErrorReply(command, error.message)

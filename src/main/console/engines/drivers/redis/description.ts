@@ -44,4 +44,5 @@ export const REDIS: EngineSpec = {
     'clock-offset',
   ],
   loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
 }

@@ -186,6 +186,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'redis.cluster-down',
+    verb: 'failover',
     severity: 'critical',
     limit: null,
     pendingForMs: 2_000,
@@ -198,14 +199,15 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'Slots have no working primary, or these members do not reach a majority of the primaries. One lost shard stops all slots, unless cluster-require-full-coverage is off.',
         advice:
-          'Start the failed primary, or promote its replica with CLUSTER FAILOVER FORCE. Run redis-cli --cluster check.',
+          'Start the failed primary. If it cannot return, plan a failover, which shows what may be lost. Run redis-cli --cluster check.',
       },
       'zh-CN': {
         title: '集群已下线',
         message: '在 {answering} 个有响应的成员中，有 {reporting} 个报告集群已下线：{reporters}。',
         cause:
           '部分槽位没有可用的主节点，或这些成员无法连接多数主节点。除非关闭 cluster-require-full-coverage，一个分片丢失就会使所有槽位停止服务。',
-        advice: '启动故障的主节点，或用 CLUSTER FAILOVER FORCE 提升其副本。运行 redis-cli --cluster check。',
+        advice:
+          '启动故障的主节点。如果它无法恢复，请生成故障转移计划，计划会列出可能丢失的数据。运行 redis-cli --cluster check。',
       },
     },
   },
@@ -310,13 +312,13 @@ export const RULES: readonly EngineRule[] = [
         title: 'No majority of primaries',
         message: '{name} reaches too few primaries for a failover: {detail}.',
         cause: 'A failover needs the votes of a majority of the primaries. Several are down, or the network is cut.',
-        advice: 'Bring primaries back. CLUSTER FAILOVER TAKEOVER needs no votes, and can lose writes.',
+        advice: 'Bring the primaries back, or repair the network between them.',
       },
       'zh-CN': {
         title: '主节点不足多数',
         message: '{name} 能联系上的主节点太少，无法故障转移：{detail}。',
         cause: '故障转移需要多数主节点投票。多个主节点已停机，或网络中断。',
-        advice: '恢复主节点。CLUSTER FAILOVER TAKEOVER 无需投票，但可能丢失写入。',
+        advice: '恢复主节点，或修复它们之间的网络。',
       },
     },
   },
@@ -354,13 +356,13 @@ export const RULES: readonly EngineRule[] = [
         message: 'Failovers need a majority of the {detail} primaries, so {value} of them may fail at the same time.',
         cause: 'Only primaries with slots vote, and one that has failed does not.',
         advice:
-          'Put the primaries on different hosts. With fewer than three, only CLUSTER FAILOVER TAKEOVER replaces a failed one.',
+          'Put the primaries on different hosts. With fewer than three, no replica can be elected in place of a failed one.',
       },
       'zh-CN': {
         title: '投票限制了跨分片的故障转移',
         message: '故障转移需要 {detail} 个主节点中的多数，因此可同时失效的主节点为 {value} 个。',
         cause: '只有持有槽位的主节点才能投票，已失效的不能。',
-        advice: '把主节点放在不同的主机上。少于三个时，只有 CLUSTER FAILOVER TAKEOVER 能替换失效的主节点。',
+        advice: '把主节点放在不同的主机上。少于三个时，无法选出副本来替换失效的主节点。',
       },
     },
   },
@@ -440,13 +442,14 @@ export const RULES: readonly EngineRule[] = [
         message: 'Sentinels send clients to {name}, which is a replica.',
         cause: 'The roles were changed without the sentinels, by FAILOVER or REPLICAOF.',
         advice:
-          'Run SENTINEL FAILOVER; replicas may then need a full resynchronization. Under Sentinel, change roles only by that command.',
+          'If another server is the primary, hand the role back with FAILOVER TO on it. If none is, the sentinels elect one. Under Sentinel, change roles with a switchover in Quorate.',
       },
       'zh-CN': {
         title: '哨兵把副本当作主节点',
         message: '哨兵把客户端引向 {name}，而它是副本。',
         cause: '有人绕过哨兵，用 FAILOVER 或 REPLICAOF 更改了角色。',
-        advice: '运行 SENTINEL FAILOVER；副本随后可能需要全量复制。使用哨兵时，只用该命令更改角色。',
+        advice:
+          '如果另一台服务器是主节点，请在其上用 FAILOVER TO 交还角色；如果没有主节点，哨兵会自行选举。使用哨兵时，请用 Quorate 的切换来更改角色。',
       },
     },
   },

@@ -220,7 +220,15 @@ export interface SentinelReplies {
   readonly noQuorum: string | null
 }
 
-const hasFlag = (fields: Fields, flag: string): boolean => fields.get('flags')?.split(',').includes(flag) === true
+export const hasFlag = (fields: Fields, flag: string): boolean =>
+  fields.get('flags')?.split(',').includes(flag) === true
+
+/**
+ * The sentinel that leads a failover has the new epoch as soon as a replica is promoted, and lists the old primary
+ * until the end.
+ */
+export const isSwitchingPrimary = (primary: Fields): boolean =>
+  ['reconf_slaves', 'update_config'].includes(primary.get('failover-state') ?? '')
 
 function statusOf(fields: Fields): PeerLiveness {
   if (hasFlag(fields, 's_down')) return 'down'
@@ -252,9 +260,7 @@ export function buildSentinelResponse(
         ]
   })
   const members = [self, ...listed.map(({ member }) => member)]
-  // The sentinel that leads a failover has the new epoch as soon as a replica is promoted, and lists the old primary
-  // until the end.
-  const isSwitching = ['reconf_slaves', 'update_config'].includes(primary.get('failover-state') ?? '')
+  const isSwitching = isSwitchingPrimary(primary)
   const reportedPrimary = listed.find(({ fields }) => (isSwitching ? hasFlag(fields, 'promoted') : fields === primary))
   const isTilted = info.get('sentinel_tilt') === '1'
   const down = listed.filter(({ fields }) => hasFlag(fields, 's_down'))

@@ -1,0 +1,171 @@
+/** The connections of an operation to one server: one for commands, and one that reads with the monitoring login. */
+import type { Explanation } from '../../../../../../contract/plans'
+import { OperationError, text, type Context } from '../../../../operations/verb'
+import { MemberConnection } from '../../../connection/member-connection'
+import { DriverError } from '../../../connection/errors'
+import type { ConnectionConfig, ControlConfig } from '../../../engine'
+import { ErrorReply, errorReplyOf, type RedisConnection } from '../connection'
+import { REDIS } from '../description'
+import { parseFields, parsePairs, parseString, type Fields } from '../fields'
+import { aclGrantCommand, aclRuleFor, logIn, redactedMessage } from '../login'
+
+export type Command = Parameters<RedisConnection['call']>
+export type RedisContext = Context<RedisControl>
+
+/** Commands without an argument that could be invalid. */
+const ALWAYS_VALID = ['+client|unpause', '+config|rewrite']
+const UNKNOWN_COMMAND = /^ERR unknown (sub)?command/i
+
+/** Connects on demand, and again after the connection broke: a failover disconnects all clients. */
+class Link {
+  readonly #transport: MemberConnection
+  #connection: Promise<RedisConnection> | null = null
+  #isClosed = false
+
+  constructor(endpoint: string, access: ConnectionConfig) {
+    this.#transport = new MemberConnection(endpoint, access)
+  }
+
+  async call(...command: Command): Promise<unknown> {
+    const previous = this.#connection
+    const isOpen = await previous?.then((connection) => connection.isOpen()).catch(() => false)
+    if (this.#isClosed) throw new Error('the connection is closed')
+    if (this.#connection === null || (this.#connection === previous && !isOpen))
+      this.#connection = logIn(this.#transport)
+    const connection = await this.#connection
+    this.#transport.resetByteCount()
+    return connection.call(...command)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#transport.close()
+  }
+}
+
+export class RedisControl {
+  readonly #endpoint: string
+  readonly #access: ControlConfig
+  readonly #commands: Link
+  readonly #reads: Link
+
+  constructor(endpoint: string, access: ControlConfig) {
+    this.#endpoint = endpoint
+    this.#access = access
+    this.#commands = new Link(endpoint, access)
+    this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth })
+  }
+
+  /** Repeats the command once if the connection breaks. */
+  read(...command: Command): Promise<unknown> {
+    return this.#reads.call(...command).catch((error: unknown) => {
+      if (error instanceof ErrorReply || error instanceof DriverError) throw error
+      return this.#reads.call(...command)
+    })
+  }
+
+  async info(): Promise<Fields> {
+    return parseFields(parseString(await this.read('info')))
+  }
+
+  /** Throws an OperationError if the server rejects the command or the login. */
+  async send(...command: Command): Promise<unknown> {
+    return this.#commands.call(...command).catch((error: unknown) => {
+      const refusal = this.#explain(error)
+      throw refusal === null ? error : new OperationError(refusal, { hadNoEffect: true })
+    })
+  }
+
+  /** Null if the user may not read it. */
+  async setting(name: string): Promise<string | null> {
+    try {
+      return [...parsePairs(await this.send('config', 'get', name)).values()][0] ?? null
+    } catch (error) {
+      if (error instanceof OperationError) return null
+      throw error
+    }
+  }
+
+  /**
+   * Returns why the user cannot run all of the commands, or null, without running any. Each must have an invalid
+   * argument, which the server checks after the permission. `ALWAYS_VALID` ones are tested only by ACL DRYRUN.
+   */
+  async whyDenied(commands: readonly Command[]): Promise<Explanation | null> {
+    const missing = []
+    try {
+      for (const command of commands) if (await this.#isDenied(command)) missing.push(aclRuleFor(command))
+    } catch (error) {
+      const refusal = this.#explain(error)
+      if (refusal === null) throw error
+      return refusal
+    }
+    return missing.length === 0 ? null : this.#explainMissing(missing.join(' '))
+  }
+
+  close(): void {
+    this.#commands.close()
+    this.#reads.close()
+  }
+
+  get #user(): string {
+    return this.#access.auth?.user ?? REDIS.defaultUser ?? ''
+  }
+
+  async #isDenied(command: Command): Promise<boolean> {
+    if (ALWAYS_VALID.includes(aclRuleFor(command))) {
+      const verdict = this.#commands.call('acl', 'dryrun', this.#user, ...command)
+      return (await errorReplyOf(verdict)) === null && (await verdict) !== 'OK'
+    }
+    const reply = await errorReplyOf(this.#commands.call(...command))
+    if (reply !== null && (reply.code === 'NOAUTH' || UNKNOWN_COMMAND.test(reply.message))) throw reply
+    return reply?.code === 'NOPERM'
+  }
+
+  #explainMissing(rules: string): Explanation {
+    const grant = aclGrantCommand(this.#access, rules)
+    return {
+      message: text(
+        `The user ${this.#user} lacks ${rules} on ${this.#endpoint}.`,
+        `用户 ${this.#user} 在 ${this.#endpoint} 上缺少权限 ${rules}。`,
+      ),
+      advice: text(
+        `Run there: ${grant}. Or set another login for changes with: quorate cluster operator`,
+        `请在该成员上运行：${grant}。或用 quorate cluster operator 设置另一个用于变更的账号。`,
+      ),
+    }
+  }
+
+  /** Returns null unless the error proves that the command was not run. */
+  #explain(error: unknown): Explanation | null {
+    const isRejected =
+      error instanceof DriverError
+        ? error.connectionError.step === 'auth'
+        : error instanceof ErrorReply && error.code === 'NOAUTH'
+    if (isRejected)
+      return {
+        message: text(
+          `${this.#endpoint} rejects the login of ${this.#user}.`,
+          `${this.#endpoint} 拒绝了 ${this.#user} 的登录。`,
+        ),
+        advice: text(
+          'Create the user there, or correct the login with: quorate cluster operator',
+          '请在该成员上创建此用户，或用 quorate cluster operator 更正账号。',
+        ),
+      }
+    if (!(error instanceof ErrorReply)) return null
+    if (error.code === 'NOPERM') return this.#explainMissing(aclRuleFor(error.command))
+    const [name, reply] = [aclRuleFor(error.command).slice(1).replace('|', ' '), redactedMessage(this.#access, error)]
+    return {
+      message: text(
+        `${this.#endpoint} rejects ${name.toUpperCase()}: ${reply}.`,
+        `${this.#endpoint} 拒绝了 ${name.toUpperCase()}：${reply}。`,
+      ),
+      advice: UNKNOWN_COMMAND.test(error.message)
+        ? text(
+            'Remove the rename-command line for it, or upgrade the server.',
+            '请删除该命令的 rename-command 配置，或升级服务器。',
+          )
+        : text('Check its log, and make a new plan.', '请检查其日志，然后重新生成计划。'),
+    }
+  }
+}

@@ -1,0 +1,9 @@
+import type { EngineOperations } from '../../../engine'
+import { RedisControl } from './control'
+import { FAILOVER } from './failover'
+import { SWITCHOVER } from './switchover'
+
+export const OPERATIONS: EngineOperations<RedisControl> = {
+  openControl: (endpoint, access) => new RedisControl(endpoint, access),
+  verbs: [SWITCHOVER, FAILOVER],
+}

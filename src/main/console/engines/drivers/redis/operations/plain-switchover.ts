@@ -1,0 +1,143 @@
+/** A switchover without Sentinel. FAILOVER pauses, drains and swaps the roles by itself, so it outlives the console. */
+import { OperationError, text, type Step, type VerbRequest } from '../../../../operations/verb'
+import { retry } from '../../../../time/wait'
+import { splitEndpoint } from '../../../connection/transport'
+import { addressOf } from '../fields'
+import { isPrimary } from '../info'
+import { isFailingOver } from '../switchover'
+import { follows, redirectClients, saveConfiguration, SETTLE_TIMEOUT_MS, unsavedWarnings } from './aftermath'
+import {
+  candidateReady,
+  catchUp,
+  CHOOSE_ANOTHER,
+  primaryCanFollow,
+  readBoth,
+  whyNotReady,
+  type Handover,
+  type Roles,
+  type Server,
+} from './candidate'
+import type { RedisControl } from './control'
+import { bystandersRespond, holdsForAll, mayBystandersHang, permitted, PROBES } from './members'
+
+/** The primary waits for the replica's next acknowledgement, which comes every second. */
+const PAUSE = { expectedMs: 1_000, capMs: 30_000 }
+const WATCH = { timeoutMs: PAUSE.capMs + 5_000, intervalMs: 10 }
+
+function handOver(roles: Roles, host: string, port: string, { maxPauseMs = 0 }: VerbRequest): Step<RedisControl> {
+  const { primary, candidate } = roles
+  return {
+    id: 'hand-over',
+    memberId: primary.id,
+    title: text(`Pause writes, and hand over to ${candidate.name}`, `暂停写入，并移交给 ${candidate.name}`),
+    command: `FAILOVER TO ${host} ${port} TIMEOUT <pause budget>`,
+    pausesWrites: true,
+    resumesWrites: true,
+    isPointOfNoReturn: true,
+    timeoutMs: Math.min(maxPauseMs, PAUSE.capMs) + 15_000,
+    advice: text(
+      `Check ${candidate.name}. If it is down for good, FAILOVER ABORT on ${primary.name} resumes writes there.`,
+      `请检查 ${candidate.name}。如果它已彻底停止，可在 ${primary.name} 上运行 FAILOVER ABORT 以恢复写入。`,
+    ),
+    async send(context) {
+      const control = context.control(primary.id)
+      if (isFailingOver(await control.info())) return
+      const budgetMs = Math.max(1, Math.floor(context.pauseLeftMs()))
+      await control.send('failover', 'to', host, port, 'timeout', String(budgetMs))
+      const info = await retry(() => control.info(), isFailingOver, WATCH)
+      if (!isPrimary(info) || isFailingOver(info)) return
+      const message = text(
+        `${candidate.name} did not take over within ${budgetMs} ms, and ${primary.name} has resumed writes.`,
+        `${candidate.name} 未能在 ${budgetMs} ms 内接管，${primary.name} 已恢复写入。`,
+      )
+      throw new OperationError({ message, advice: CHOOSE_ANOTHER }, { hadNoEffect: true })
+    },
+    async isDone(context) {
+      const [was, is] = await readBoth(context, roles)
+      return !isPrimary(was) && !isFailingOver(was) && isPrimary(is)
+    },
+  }
+}
+
+export function plainSwitchover(roles: Roles, request: VerbRequest): Handover {
+  const { primary, candidate, bystanders } = roles
+  const { host, port: portNumber } = splitEndpoint(candidate.address ?? candidate.name)
+  const port = String(portNumber)
+  /** Any other replica goes on replicating from where it does, in a chain. */
+  const repointed = bystanders.filter(({ runId, address }) => runId !== '' && address !== null)
+  const changed = [primary, candidate, ...repointed]
+  const repoint = (replica: Server, index: number): Step<RedisControl> => ({
+    id: `repoint-${index + 1}`,
+    memberId: replica.id,
+    title: text(`Point ${replica.name} at ${candidate.name}`, `让 ${replica.name} 从 ${candidate.name} 复制`),
+    command: `REPLICAOF ${host} ${port}`,
+    isOptional: true,
+    timeoutMs: 10_000,
+    send: async (context) => void (await context.control(replica.id).send('replicaof', host, port)),
+    isDone: (context) =>
+      holdsForAll(context, request, [replica], async (control) => {
+        const info = await control.info()
+        return addressOf(info.get('master_host'), info.get('master_port')) === candidate.address
+      }),
+  })
+  const settle: Step<RedisControl> = {
+    id: 'settle',
+    memberId: null,
+    title: text(`Wait until the replicas follow ${candidate.name}`, `等待各副本跟随 ${candidate.name}`),
+    command: '',
+    timeoutMs: SETTLE_TIMEOUT_MS,
+    isSafePoint: true,
+    async isDone(context) {
+      const [was, is] = await readBoth(context, roles)
+      return (
+        follows(was, is) &&
+        holdsForAll(context, request, repointed, async (control) => follows(await control.info(), is))
+      )
+    },
+  }
+  const rewrite = ({ hasConfigFile }: Server) => (hasConfigFile ? [PROBES.configRewrite] : [])
+  return {
+    pause: PAUSE,
+    warnings: [
+      text(
+        `Nothing tells clients about the change. Point them at ${candidate.name}: ${primary.name} will reject their writes.`,
+        `客户端不会得到变更通知。请让它们连接 ${candidate.name}：${primary.name} 将拒绝写入。`,
+      ),
+      ...unsavedWarnings(changed),
+      ...bystanders.flatMap(({ name, runId }) =>
+        runId === ''
+          ? [
+              text(
+                `${name} is left as it is, and is not pointed at the new primary.`,
+                `${name} 将保持原样，不会被指向新的主节点。`,
+              ),
+            ]
+          : [],
+      ),
+    ],
+    conditions: [
+      candidateReady(roles),
+      primaryCanFollow(roles),
+      permitted([
+        [primary, PROBES.failover, PROBES.kill, ...rewrite(primary)],
+        [candidate, ...rewrite(candidate)],
+        ...(mayBystandersHang(request)
+          ? []
+          : repointed.map((each) => [each, PROBES.replicaOf, ...rewrite(each)] as const)),
+      ]),
+      bystandersRespond(bystanders),
+    ],
+    steps: [
+      catchUp(roles),
+      handOver(roles, host, port, request),
+      redirectClients(roles),
+      ...repointed.map(repoint),
+      ...saveConfiguration(changed),
+      settle,
+    ],
+    guard: async (context, { id }) =>
+      id === 'hand-over' && !isFailingOver(await context.control(primary.id).info())
+        ? whyNotReady(context, roles)
+        : null,
+  }
+}

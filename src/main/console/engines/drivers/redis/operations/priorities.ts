@@ -1,0 +1,99 @@
+/** SENTINEL FAILOVER takes no target, so the candidate gets the lowest replica-priority for the duration. */
+import { text, type Condition, type Step, type VerbRequest } from '../../../../operations/verb'
+import { numericField } from '../fields'
+import type { Roles, Server } from './candidate'
+import type { RedisContext, RedisControl } from './control'
+import { askOrFail, holdsForAll } from './members'
+import { prefers, readView, type Sentinels } from './sentinels'
+
+/** Sentinels read the priorities every 10 s. */
+const NOTICE_TIMEOUT_MS = 25_000
+
+interface PriorityChange {
+  readonly server: Server
+  readonly from: number
+  readonly to: number
+}
+
+/** Priority 0 excludes a replica, so 1 is the best. */
+export function priorityChanges({ candidate, bystanders }: Roles): PriorityChange[] {
+  const own = candidate.priority
+  if (!own || bystanders.every(({ priority }) => priority === 0 || (priority !== null && priority > own))) return []
+  return [
+    ...(own === 1 ? [] : [{ server: candidate, from: own, to: 1 }]),
+    ...bystanders.filter(({ priority }) => priority === 1).map((server) => ({ server, from: 1, to: 2 })),
+  ]
+}
+
+async function setAll(context: RedisContext, changes: readonly PriorityChange[], end: 'from' | 'to'): Promise<void> {
+  await Promise.all(
+    changes.map((change) =>
+      context.control(change.server.id).send('config', 'set', 'replica-priority', String(change[end])),
+    ),
+  )
+}
+
+const commandsOf = (changes: readonly PriorityChange[], end: 'from' | 'to'): string =>
+  changes.map((change) => `CONFIG SET replica-priority ${change[end]}  # on ${change.server.name}`).join('\n')
+
+/** The plan restores the priorities that it has read. */
+export const prioritiesUnchanged = (changes: readonly PriorityChange[]): Condition<RedisControl> => ({
+  code: 'priorities-unchanged',
+  text: text('The replica priorities are as planned', '副本优先级与计划一致'),
+  async check(context) {
+    for (const { server, from } of changes)
+      if (numericField(await askOrFail(context, server, (control) => control.info()), 'slave_priority') !== from)
+        return {
+          message: text(
+            `The replica-priority of ${server.name} has changed.`,
+            `${server.name} 的 replica-priority 已改变。`,
+          ),
+          advice: text('Make a new plan.', '请重新生成计划。'),
+        }
+    return null
+  },
+})
+
+/** Waits for all sentinels, because any of them may lead the failover if the console exits. */
+export const preferCandidate = (
+  changes: readonly PriorityChange[],
+  candidate: Server,
+  { all, master }: Sentinels,
+  request: VerbRequest,
+): Step<RedisControl> => ({
+  id: 'prefer',
+  memberId: candidate.id,
+  title: text(
+    `Make ${candidate.name} the sentinels' first choice (up to 10 s)`,
+    `让 ${candidate.name} 成为哨兵的首选（最多 10 秒）`,
+  ),
+  command: commandsOf(changes, 'to'),
+  timeoutMs: NOTICE_TIMEOUT_MS,
+  advice: text(
+    `Check the candidate, and SENTINEL REPLICAS ${master} on each sentinel: no other replica may have as low a priority.`,
+    `请检查候选者，并在每个哨兵上查看 SENTINEL REPLICAS ${master}：其他副本的优先级数值必须更大。`,
+  ),
+  send: (context) => setAll(context, changes, 'to'),
+  async isDone(context) {
+    // A sentinel may still show the priority that an earlier operation has since restored.
+    for (const { server, to } of changes)
+      if (numericField(await context.control(server.id).info(), 'slave_priority') !== to) return false
+    return holdsForAll(context, request, all, async (control, each) =>
+      prefers(await readView(control, each, master), candidate),
+    )
+  },
+  undo: (context) => setAll(context, changes, 'from'),
+})
+
+export function restorePriorities(changes: readonly PriorityChange[]): Step<RedisControl>[] {
+  const step: Step<RedisControl> = {
+    id: 'restore-priorities',
+    memberId: null,
+    title: text('Restore the replica priorities', '恢复副本优先级'),
+    command: commandsOf(changes, 'from'),
+    isOptional: true,
+    // The sentinel disconnects the clients of each server that it reconfigures, and setting a value twice is harmless.
+    send: (context) => setAll(context, changes, 'from').catch(() => setAll(context, changes, 'from')),
+  }
+  return changes.length === 0 ? [] : [step]
+}

@@ -1,0 +1,94 @@
+/** What the switchover and the failover of a Redis Cluster shard share. */
+import { OperationError, text, type Condition, type Step, type VerbRequest } from '../../../../operations/verb'
+import { retry } from '../../../../time/wait'
+import { isFailing, parseNodes, slotOwners, type ClusterNode } from '../cluster'
+import { parseString } from '../fields'
+import { isPrimary } from '../info'
+import { follows, SETTLE_TIMEOUT_MS } from './aftermath'
+import type { RedisContext, RedisControl } from './control'
+import type { Member } from './group'
+import { askOrFail, askOrNull, holdsForAll } from './members'
+
+/** Redis gives up a manual failover after this time. */
+export const MANUAL_FAILOVER_MS = 5_000
+const WATCH = { timeoutMs: MANUAL_FAILOVER_MS + 1_000, intervalMs: 10 }
+
+export const readNodes = async (control: RedisControl): Promise<ClusterNode[]> =>
+  parseNodes(parseString(await control.read('cluster', 'nodes')))
+
+export const primariesVote = (candidate: Member, primary: Member, all: readonly Member[]): Condition<RedisControl> => ({
+  code: 'primaries-vote',
+  text: text('A majority of the primaries can vote for the candidate', '多数主节点可以为候选者投票'),
+  timeoutMs: 10_000,
+  async check(context) {
+    const owners = slotOwners(await askOrFail(context, candidate, readNodes))
+    const voters = all.filter(({ id }) => owners.some((node) => node.id === id && !isFailing(node)))
+    const views = await Promise.all(voters.map((voter) => askOrNull(context, voter, readNodes)))
+    const votes = views.filter((nodes) =>
+      nodes?.some((node) => node.id === candidate.id && node.primaryId === primary.id && !isFailing(node)),
+    ).length
+    if (votes > owners.length / 2) return null
+    return {
+      message: text(
+        `Only ${votes} of the ${owners.length} primaries respond and know ${candidate.name} as a working replica of ${primary.name}.`,
+        `${owners.length} 个主节点中，只有 ${votes} 个有响应且认为 ${candidate.name} 是 ${primary.name} 的正常副本。`,
+      ),
+      advice: text('Bring the primaries back, and check the cluster bus.', '请恢复主节点，并检查集群总线。'),
+    }
+  },
+})
+
+/** OK means only that the failover has begun. Throws an OperationError if Redis gives it up. */
+export async function failOver(context: RedisContext, candidate: Member, ...options: readonly string[]): Promise<void> {
+  const control = context.control(candidate.id)
+  await control.send('cluster', 'failover', ...options)
+  if (
+    isPrimary(
+      await retry(
+        () => control.info(),
+        (info) => !isPrimary(info),
+        WATCH,
+      ),
+    )
+  )
+    return
+  throw new OperationError(
+    {
+      message: text(
+        `${candidate.name} was not elected within 5 s, and Redis has given up.`,
+        `${candidate.name} 未能在 5 秒内当选，Redis 已放弃。`,
+      ),
+      advice: text(
+        'Check its log. After an election, a shard may have to wait four times cluster-node-timeout for the next.',
+        '请检查其日志。一次选举之后，分片可能要等待四倍的 cluster-node-timeout 才能再次选举。',
+      ),
+    },
+    { hadNoEffect: true },
+  )
+}
+
+export const isPromoted = async (context: RedisContext, { id }: Member): Promise<boolean> =>
+  isPrimary(await context.control(id).info())
+
+export const settleShard = (
+  candidate: Member,
+  { replicas, others }: { readonly replicas: readonly Member[]; readonly others: readonly Member[] },
+  request: VerbRequest,
+): Step<RedisControl> => ({
+  id: 'settle',
+  memberId: null,
+  title: text(`Wait until the nodes assign the slots to ${candidate.name}`, `等待各节点把槽位分配给 ${candidate.name}`),
+  command: '',
+  timeoutMs: SETTLE_TIMEOUT_MS,
+  isSafePoint: true,
+  async isDone(context) {
+    const info = await context.control(candidate.id).info()
+    const results = await Promise.all([
+      holdsForAll(context, request, [...replicas, ...others], async (control) =>
+        slotOwners(await readNodes(control)).some(({ id }) => id === candidate.id),
+      ),
+      holdsForAll(context, request, replicas, async (control) => follows(await control.info(), info)),
+    ])
+    return results.every(Boolean)
+  },
+})
