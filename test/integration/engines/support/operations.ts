@@ -52,14 +52,13 @@ export class OperatedConsole {
   readonly dataDirectory = path.join(this.#folder, 'data')
   readonly #setup: Setup
   #console: Running | null = null
-  #isAttached = false
 
   /** The console ends with the test. */
   static async start(setup: Setup): Promise<OperatedConsole> {
     const operated = new OperatedConsole(setup)
     onTestFinished(() => operated.#stop())
     await operated.restart()
-    if (setup.target) await operated.succeed('cluster', 'mode', CLUSTER, 'operate')
+    await operated.#configure()
     return operated
   }
 
@@ -67,9 +66,9 @@ export class OperatedConsole {
     this.#setup = setup
   }
 
-  /** Starts a new console on the same data directory, and enters the passwords, which `serve` does not store. */
+  /** Starts a new console on the same data directory. */
   async restart(): Promise<void> {
-    const { target, attachFlags = [], operator, replication, env } = this.#setup
+    const { env } = this.#setup
     await this.#stop()
     const { told, child } = (this.#console = quorate(
       ['serve', '--no-sandbox-cluster', '--data', this.dataDirectory],
@@ -81,7 +80,11 @@ export class OperatedConsole {
       if (child.exitCode !== null) throw new Error(`The console did not start: ${told.stderr}`)
       return (told.stdout + told.stderr).includes('http://')
     })
-    if (target && (!this.#isAttached || target.auth || target.dbAuth)) {
+  }
+
+  async #configure(): Promise<void> {
+    const { target, attachFlags = [], operator, replication } = this.#setup
+    if (target) {
       const query = new URLSearchParams(target.options).toString()
       const secondPassword = target.auth?.secondPassword
       await this.succeed(
@@ -94,7 +97,7 @@ export class OperatedConsole {
         ...(secondPassword === undefined ? [] : ['--second-password-file', this.file(secondPassword)]),
         ...attachFlags,
       )
-      this.#isAttached = true
+      await this.succeed('cluster', 'mode', CLUSTER, 'operate')
     }
     const logins = [...this.#loginFlags('', operator), ...this.#loginFlags('replication-', replication)]
     if (logins.length > 0) await this.succeed('cluster', 'operator', CLUSTER, ...logins)
