@@ -44,6 +44,7 @@ test.each([
   ['postgresql://a/x,postgresql://b/y', 'differ in their path'],
   ['postgresql://ann@a,postgresql://ann:secret@b', 'differ in their credentials'],
   ['postgresql://ann:se,cret@a', 'do not belong in the target'],
+  ['postgresql://a?connect_timeout=5,b:5432', 'A host follows the parameters'],
   ['redis://secret@a', 'do not belong in the target'],
   ['nats://secret@a', 'do not belong in the target'],
 ])('%s is refused', async (text, words) => {

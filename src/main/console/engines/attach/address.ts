@@ -14,7 +14,7 @@ export interface Address {
   readonly hosts: readonly string[]
   readonly path: string
   readonly parameters: readonly (readonly [name: string, value: string])[]
-  /** Set if the addresses of a list disagree. The other fields then describe the first one, with all hosts. */
+  /** Set if the list is not one cluster's address. The other fields then describe the first one, with all hosts. */
   readonly conflict?: Failure<'usage'>
 }
 
@@ -30,6 +30,9 @@ const TRAILING_SEPARATORS = new RegExp(`(?<!${ADDRESS_SEPARATOR})${SEPARATORS}$`
 const BEFORE_SCHEME = new RegExp(`(?<!${ADDRESS_SEPARATOR})${SEPARATORS}(?=[a-z][a-z0-9+.-]*://)`, 'i')
 /** A path may contain a separator, so there it starts a host only after a slash, or before a dot, colon or slash. */
 const BEFORE_HOST = new RegExp(`(?<=/)${SEPARATORS}|(?<!${ADDRESS_SEPARATOR})${SEPARATORS}(?=\\[|[\\w-]*[.:/])`)
+
+/** `?a=b,db2:5432`. A value that is itself a list of HOST:PORT does not match. */
+const HOST_AFTER_QUERY = new RegExp(`=[\\w.-]*${SEPARATORS}[\\w.:[\\]-]+:\\d`)
 
 /** What all addresses of a list have in common. One that leaves a field out takes it from the others. */
 const SHARED_FIELDS = ['scheme', 'credentials', 'path', 'query'] as const
@@ -101,6 +104,13 @@ export function parseAddress(text: string, engines: readonly EngineSpec[]): Addr
       .filter(Boolean)
       .map((each) => splitAt(each, '='))
       .map(([name, value = '']) => [decodeOrKeep(name), decodeOrKeep(value)]),
+    ...(HOST_AFTER_QUERY.test(query) && {
+      conflict: {
+        code: 'usage',
+        message: 'A host follows the parameters of the address.',
+        hint: 'List all hosts before the ?.',
+      },
+    }),
     ...(differing && {
       conflict: {
         code: 'usage',
