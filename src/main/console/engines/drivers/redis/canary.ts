@@ -3,7 +3,7 @@ import type { Driver } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import { DriverError } from '../../connection/errors'
 import { ErrorReply, errorReplyOf } from './connection'
-import { CANARY } from './description'
+import { CANARY } from './constants'
 import { logIn, classifyErrorReply, redactedMessage } from './login'
 
 /** The key expires this long after the canary is disabled. */

@@ -1,9 +1,7 @@
 import type { EngineSpec } from '../../engine'
+import { CANARY, DEFAULT_USER } from './constants'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
-
-/** The canary's key, and its hash slot in a cluster. */
-export const CANARY = { key: 'quorate:canary', slot: 6_534 } as const
 
 export const REDIS: EngineSpec = {
   id: 'redis',
@@ -11,7 +9,7 @@ export const REDIS: EngineSpec = {
   tls: { scheme: 'rediss' },
   defaultPort: 6379,
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
-  defaultUser: 'default',
+  defaultUser: DEFAULT_USER,
   otherSchemes: ['valkey'],
   options: [
     {

@@ -9,7 +9,7 @@ import {
   type ConnectionError,
 } from '../../connection/errors'
 import { openRedisConnection, errorReplyOf, type RedisConnection, type ErrorReply } from './connection'
-import { REDIS } from './description'
+import { DEFAULT_USER } from './constants'
 import { parseFields, parseString } from './fields'
 import { modeOf } from './info'
 
@@ -24,7 +24,7 @@ const MAX_CLIENTS_ERROR = /^ERR max number of clients/
  * sentinels' password may belong to the user or to no user.
  */
 function authAttempts({ user, password, secondPassword }: NonNullable<ConnectionConfig['auth']>): string[][] {
-  const named = user === REDIS.defaultUser ? [] : [user]
+  const named = user === DEFAULT_USER ? [] : [user]
   const second =
     secondPassword === undefined ? [] : [...(named.length > 0 ? [[user, secondPassword]] : []), [secondPassword]]
   return [[...named, password], ...second]
@@ -42,8 +42,7 @@ export async function logIn(
   if (auth === null) return connection
   for (const login of authAttempts(auth)) {
     const errorReply = await errorReplyOf(connection.call('auth', ...login))
-    if (errorReply === null || (NO_PASSWORD.test(errorReply.message) && auth.user === REDIS.defaultUser))
-      return connection
+    if (errorReply === null || (NO_PASSWORD.test(errorReply.message) && auth.user === DEFAULT_USER)) return connection
     if (errorReply.code === 'DENIED' || MAX_CLIENTS_ERROR.test(errorReply.message)) throw errorReply
   }
   // Sentinels often need no authentication although the data nodes do.
@@ -60,7 +59,7 @@ export function aclRuleFor([name = '', first = '']: readonly string[]): string {
 }
 
 export const aclGrantCommand = ({ auth }: ConnectionConfig, aclRules: string): string =>
-  `ACL SETUSER ${auth?.user ?? 'default'} ${aclRules}`
+  `ACL SETUSER ${auth?.user ?? DEFAULT_USER} ${aclRules}`
 
 /** Returns the error text without passwords: an error reply may echo the command's arguments. */
 export function redactedMessage({ auth }: ConnectionConfig, { message }: ErrorReply): string {

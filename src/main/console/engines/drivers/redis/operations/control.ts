@@ -5,7 +5,7 @@ import { MemberConnection } from '../../../connection/member-connection'
 import { DriverError } from '../../../connection/errors'
 import type { ConnectionConfig, ControlConfig } from '../../../engine'
 import { ErrorReply, errorReplyOf, type RedisConnection } from '../connection'
-import { REDIS } from '../description'
+import { DEFAULT_USER } from '../constants'
 import { parseFields, parsePairs, parseString, type Fields } from '../fields'
 import { aclGrantCommand, aclRuleFor, logIn, redactedMessage } from '../login'
 
@@ -108,7 +108,7 @@ export class RedisControl {
   }
 
   get #user(): string {
-    return this.#access.auth?.user ?? REDIS.defaultUser ?? ''
+    return this.#access.auth?.user ?? DEFAULT_USER
   }
 
   async #isDenied(command: Command): Promise<boolean> {
