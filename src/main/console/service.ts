@@ -491,7 +491,8 @@ export class ConsoleService {
       cluster: async (clusterId) => {
         await this.resumed
         const info = this.registry.get(clusterId)
-        return info && this.engines.operable(info, () => this.live.view(clusterId))
+        const cluster = info && (await this.engines.operable(info, () => this.live.view(clusterId)))
+        return cluster && { ...cluster, lastResponses: () => this.live.lastResponses(clusterId) }
       },
       settings: (clusterId) => settings.settings(clusterId),
       logins: (clusterId) => settings.logins(clusterId),

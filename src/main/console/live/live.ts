@@ -298,6 +298,10 @@ export function createLive(options: LiveOptions) {
     lastPublished: (clusterId: string): ClusterDerivation | null => entries.get(clusterId)?.view?.derivation ?? null,
     /** Returns the last published view, including its observations, or null if there is none. */
     lastPublishedView: (clusterId: string): ClusterView | null => entries.get(clusterId)?.view ?? null,
+    /** Returns each member's last successful observation, however old. */
+    lastResponses: (clusterId: string): NodeObservation[] => [
+      ...(entries.get(clusterId)?.prior.metricIssues.responses.values() ?? []),
+    ],
     /** Notes that the user is changing the cluster through Quorate, or has just done so. */
     markPlannedChange: (clusterId: string): void => {
       const entry = entries.get(clusterId)

@@ -33,6 +33,10 @@ export function snapshotOf(cluster: OperableCluster, ports: OperationsPorts, vie
     services,
     operatorUser: operatorUser ?? cluster.monitoringUser,
     replicationUser,
+    lastResponses: (cluster.lastResponses?.() ?? []).filter(
+      (last) =>
+        !moment.observations.some(({ nodeId, reachability }) => nodeId === last.nodeId && reachability === 'ok'),
+    ),
   }
 }
 

@@ -5,6 +5,7 @@ import type { Login } from '../../../contract/engines'
 import type { OperationSettings, Service } from '../../../contract/operation-settings'
 import type { Explanation } from '../../../contract/plans'
 import type { Log } from '../../../contract/ports'
+import type { NodeObservation } from '../../../core/observation'
 import type { ShellResult, Verb } from './verb'
 
 export interface Logins {
@@ -23,6 +24,8 @@ export interface OperableCluster {
   view(): ClusterView
   /** Polls all members, and returns the view. */
   observe(): Promise<ClusterView>
+  /** Returns each member's last successful observation. */
+  lastResponses?(): readonly NodeObservation[]
   /** Returns what `Context.control` gives to the verbs, without connecting. Throws if it may not get the logins. */
   openControl(memberId: string, logins: Logins): { close(): void }
   /** Returns why no operation can start now, apart from other runs, or null. */

@@ -7,6 +7,7 @@ import type { Translations } from '../../../contract/engines'
 import type { Service } from '../../../contract/operation-settings'
 import type { Refusal } from '../../../contract/operations'
 import type { Explanation, Plan, PlanStep, Risk, VerbDescription, VerbInput } from '../../../contract/plans'
+import type { NodeObservation } from '../../../core/observation'
 
 export const text = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
 
@@ -18,6 +19,8 @@ export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivatio
   /** The user that sends the commands; null without a login. */
   readonly operatorUser: string | null
   readonly replicationUser: string | null
+  /** The last successful observation of each member that does not respond now, if this console has one. */
+  readonly lastResponses?: readonly NodeObservation[]
 }
 
 export interface ShellResult {
