@@ -163,6 +163,9 @@ export const LAYERS = [
     true,
     ['valibot'],
   ),
+  row('src/main/console/audit', ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory'], true, [
+    'valibot',
+  ]),
   row('src/main/console/stored-secret', ['src/contract', 'src/main/text-file'], true, ['valibot']),
   // It gives operations their logins, and runs their host commands.
   row(

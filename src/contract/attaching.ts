@@ -120,21 +120,21 @@ export const attachingContract = {
    * Parses an address, a command line, environment variables or a configuration file. Runs nothing and opens no
    * connection.
    */
-  'engines.understand': call<ParsedConnectionText>()(v.object({ text, held: heldSecretsId }), []),
+  'engines.understand': call<ParsedConnectionText>('read')(v.object({ text, held: heldSecretsId }), []),
   /** Looks up the member endpoints in the `store` that a text names. */
-  'engines.locate': call<readonly string[]>()(
+  'engines.locate': call<readonly string[]>('admin')(
     v.object({ text, held: heldSecretsId, via, sshConfig }),
     [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
   /** Detects the engine behind a port. Sends no password. */
-  'engines.recognise': call<DetectedEngine>()(
+  'engines.recognise': call<DetectedEngine>('admin')(
     v.object({ endpoint: hostOrEndpoint, tls, via, sshConfig }),
     [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
   /** Lists the engines on a host, responding ones first. */
-  'engines.survey': call<readonly DiscoveredEngine[]>()(
+  'engines.survey': call<readonly DiscoveredEngine[]>('admin')(
     v.object({ via: via.wrapped, sshConfig }),
     [...SSH_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,

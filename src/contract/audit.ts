@@ -27,13 +27,13 @@ export interface AuditEntry extends AuditRecord {
 export interface AuditVerdict {
   readonly entries: number
   readonly head: string | null
-  /** The first fault; null if the log is intact. */
+  /** The first fault; null if the log is intact. `cut`: it does not reach a head, or the kept head is unreadable. */
   readonly fault: { readonly kind: 'changed' | 'missing' | 'cut'; readonly line: number } | null
 }
 
 export const auditContract = {
   /** Newest first. */
-  'audit.list': call<readonly AuditEntry[]>()(
+  'audit.list': call<readonly AuditEntry[]>('read')(
     v.object({
       clusterId: v.exactOptional(clusterId),
       limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000)),
@@ -41,5 +41,8 @@ export const auditContract = {
     [],
   ),
   /** `head` is a hash that was noted earlier. The log must still contain it. */
-  'audit.verify': call<AuditVerdict>()(v.object({ head: v.exactOptional(v.pipe(v.string(), v.hexadecimal())) }), []),
+  'audit.verify': call<AuditVerdict>('read')(
+    v.object({ head: v.exactOptional(v.pipe(v.string(), v.hexadecimal())) }),
+    [],
+  ),
 } as const

@@ -20,12 +20,12 @@ export interface CanaryStatus {
 export const CANARY_TIMEOUT_MS = 30_000
 
 export const canaryContract = {
-  'canary.status': call<CanaryStatus>()(v.object({ clusterId }), ['no-canary']),
+  'canary.status': call<CanaryStatus>('read')(v.object({ clusterId }), ['no-canary']),
   /** Writes once immediately, if there is a leader. If the login or grant fails, nothing changes. */
-  'canary.start': call<CanaryStatus>()(
+  'canary.start': call<CanaryStatus>('admin')(
     v.object({ clusterId, auth: v.nullable(loginSchema) }),
     ['no-canary', 'canary-failed'],
     CANARY_TIMEOUT_MS,
   ),
-  'canary.stop': call<CanaryStatus>()(v.object({ clusterId }), ['no-canary']),
+  'canary.stop': call<CanaryStatus>('admin')(v.object({ clusterId }), ['no-canary']),
 } as const

@@ -78,26 +78,30 @@ export function viewChanges(before: ClusterView | null, after: ClusterView): rea
 }
 
 export const clustersContract = {
-  'clusters.list': call<readonly ClusterInfo[]>()(v.object({}), []),
-  'clusters.rename': call<null>()(v.object({ clusterId, name: clusterName }), ['name-taken']),
-  'clusters.mark': call<null>()(v.object({ clusterId, critical: v.boolean() }), []),
+  'clusters.list': call<readonly ClusterInfo[]>('read')(v.object({}), []),
+  'clusters.rename': call<null>('admin')(v.object({ clusterId, name: clusterName }), ['name-taken']),
+  'clusters.mark': call<null>('admin')(v.object({ clusterId, critical: v.boolean() }), []),
   /** Sets a member's failure zone manually. Null: the zone of its host, if any. */
-  'clusters.zone': call<null>()(
+  'clusters.zone': call<null>('admin')(
     v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }),
     [],
   ),
   /** Null removes the cluster from its group. */
-  'clusters.group': call<null>()(v.object({ clusterId, group: v.nullable(clusterName) }), []),
+  'clusters.group': call<null>('admin')(v.object({ clusterId, group: v.nullable(clusterName) }), []),
   /** Sorts clusters in the given order. Omitted ids follow, in their existing order. */
-  'clusters.order': call<null>()(v.object({ clusterIds: v.array(clusterId) }), []),
+  'clusters.order': call<null>('admin')(v.object({ clusterIds: v.array(clusterId) }), []),
   /** Returns the current view once. */
-  'clusters.view': call<ClusterView>()(v.object({ clusterId }), []),
+  'clusters.view': call<ClusterView>('read')(v.object({ clusterId }), []),
   /** A console that has just started responds once it has polled every cluster. */
-  'clusters.status': call<StatusReport>()(v.object({}), []),
-  'clusters.watch': stream<readonly ClusterInfo[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'clusters.status': call<StatusReport>('read')(v.object({}), []),
+  'clusters.watch': stream<readonly ClusterInfo[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /**
    * Streams the views of all clusters: a snapshot, then changes. A subscriber that misses a change must reopen the
    * stream.
    */
-  'clusters.views': stream<ViewChange>()(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096, inFlightMax: 128 }),
+  'clusters.views': stream<ViewChange>('read')(v.object({}), {
+    policy: 'drop-oldest',
+    itemsMax: 4_096,
+    inFlightMax: 128,
+  }),
 } as const

@@ -1,5 +1,6 @@
 /** All calls and streams that the console service offers to a window. */
 import { attachingContract } from './attaching'
+import { auditContract } from './audit'
 import { canaryContract } from './canary'
 import { clustersContract } from './clusters'
 import { conflictsContract } from './conflicts'
@@ -39,6 +40,7 @@ export const consoleContract = {
   ...canaryContract,
   ...dependenciesContract,
   ...operationSettingsContract,
+  ...auditContract,
   ...hostsContract,
   ...historyContract,
   ...healthContract,

@@ -6,7 +6,15 @@
 import type { GenericSchema, InferOutput } from 'valibot'
 
 /** Errors that any call may return, in addition to its own. */
-export type CommonErrorCode = 'invalid-input' | 'cancelled' | 'internal' | 'not-found' | 'disconnected' | 'too-large'
+export type CommonErrorCode =
+  | 'invalid-input'
+  | 'cancelled'
+  | 'internal'
+  | 'not-found'
+  | 'disconnected'
+  | 'too-large'
+  | 'forbidden'
+  | 'read-only'
 
 /**
  * Each level includes those before it. `read` changes nothing. `operate` changes clusters and handles alerts. `admin`
@@ -21,6 +29,9 @@ export interface CallDefinition<
   Code extends string = string,
 > {
   readonly kind: 'call'
+  readonly access: Access
+  /** It changes the cluster of its `clusterId`, which the mode `read-only` forbids. */
+  readonly changesCluster: boolean
   readonly input: Schema
   readonly errors: readonly Code[]
   /** The timeout of a long-running call. Default: that of the contract's server. */
@@ -31,6 +42,7 @@ export interface CallDefinition<
 
 export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, Payload = unknown> {
   readonly kind: 'stream'
+  readonly access: Access
   readonly input: Schema
   readonly queue: {
     /**
@@ -48,27 +60,31 @@ export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, 
 
 export type Contract = Readonly<Record<string, CallDefinition | StreamDefinition>>
 
-/** `call<Output>()(schema, ['code', ...], timeoutMs)` */
+export const CHANGES_CLUSTER = { changesCluster: true } as const
+
+/** `call<Output>(access)(schema, ['code', ...], timeoutMs)` */
 export const call =
-  <Output>() =>
+  <Output>(access: Access, { changesCluster = false } = {}) =>
   <Schema extends GenericSchema, const Codes extends readonly string[]>(
     input: Schema,
     errors: Codes,
     timeoutMs?: number,
   ): CallDefinition<Schema, Output, Codes[number]> => ({
     kind: 'call',
+    access,
+    changesCluster,
     input,
     errors,
     ...(timeoutMs !== undefined && { timeoutMs }),
   })
 
-/** `stream<Payload>()(schema, { policy, itemsMax })` */
+/** `stream<Payload>(access)(schema, { policy, itemsMax })` */
 export const stream =
-  <Payload>() =>
+  <Payload>(access: Access) =>
   <Schema extends GenericSchema>(
     input: Schema,
     queue: StreamDefinition['queue'],
-  ): StreamDefinition<Schema, Payload> => ({ kind: 'stream', input, queue })
+  ): StreamDefinition<Schema, Payload> => ({ kind: 'stream', access, input, queue })
 
 export type CallName<C extends Contract> = {
   [Name in keyof C]: C[Name] extends CallDefinition ? Name : never

@@ -11,6 +11,6 @@ export interface Dependency {
 }
 
 export const dependenciesContract = {
-  'dependencies.get': call<Dependency>()(v.object({ clusterId }), []),
-  'dependencies.set': call<null>()(v.object({ clusterId, on: v.nullable(clusterId) }), ['circular-dependency']),
+  'dependencies.get': call<Dependency>('read')(v.object({ clusterId }), []),
+  'dependencies.set': call<null>('admin')(v.object({ clusterId, on: v.nullable(clusterId) }), ['circular-dependency']),
 } as const

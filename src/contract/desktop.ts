@@ -13,12 +13,12 @@ const fileContent = v.union([
 
 export const desktopContract = {
   /** Prompts for a path and writes the file. */
-  'desktop.saveFile': call<{ readonly path: string | null }>()(
+  'desktop.saveFile': call<{ readonly path: string | null }>('admin')(
     v.object({ suggestedName: v.pipe(v.string(), v.maxLength(120)), content: fileContent }),
     ['write-failed'],
   ),
   /** A PEM file chosen by the user. */
-  'desktop.openTextFile': call<{ readonly name: string; readonly text: string } | null>()(
+  'desktop.openTextFile': call<{ readonly name: string; readonly text: string } | null>('admin')(
     v.object({ title: v.pipe(v.string(), v.maxLength(120)) }),
     ['read-failed', 'too-large'],
   ),

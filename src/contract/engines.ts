@@ -227,34 +227,35 @@ export interface ConnectionTestReport {
 }
 
 export const enginesContract = {
-  'engines.known': call<readonly EngineDescription[]>()(v.object({}), []),
+  'engines.known': call<readonly EngineDescription[]>('read')(v.object({}), []),
   /** Runs a connection test and reports each step. Changes nothing. */
-  'engines.probe': call<ConnectionTestReport>()(v.object({ target: targetSchema, held: heldSecretsId }), [
+  'engines.probe': call<ConnectionTestReport>('admin')(v.object({ target: targetSchema, held: heldSecretsId }), [
     ...CONNECTION_ERROR_CODES,
   ]),
-  'engines.attach': call<ClusterInfo>()(
+  'engines.attach': call<ClusterInfo>('admin')(
     v.object({ name: clusterName, target: targetSchema, held: heldSecretsId, passwordFiles }),
     ['name-taken', 'already-attached', ...CONNECTION_ERROR_CODES],
   ),
   /** Supplies the secrets again if they could not be stored. */
-  'engines.authenticate': call<null>()(
+  'engines.authenticate': call<null>('admin')(
     v.object({ clusterId, target: targetSchema, held: heldSecretsId, passwordFiles }),
     [...CONNECTION_ERROR_CODES],
   ),
   /** Adds the address of a member that the others do not report. */
-  'engines.addEndpoint': call<null>()(v.object({ clusterId, endpoint: endpointSchema }), [...CONNECTION_ERROR_CODES]),
+  'engines.addEndpoint': call<null>('admin')(v.object({ clusterId, endpoint: endpointSchema }), [
+    ...CONNECTION_ERROR_CODES,
+  ]),
   /** Removes a member that its engine no longer lists. Rejected while any member still lists it. */
-  'engines.forget': call<null>()(v.object({ clusterId, nodeId }), ['still-a-member']),
+  'engines.forget': call<null>('admin')(v.object({ clusterId, nodeId }), ['still-a-member']),
   /**
    * History, incidents and rules are retained unless `deleteHistory` is set, which also works on an already detached
    * cluster.
    */
-  'engines.detach': call<null>()(v.object({ clusterId, deleteHistory: v.exactOptional(v.boolean()) }), []),
+  'engines.detach': call<null>('admin')(v.object({ clusterId, deleteHistory: v.exactOptional(v.boolean()) }), []),
   /** Lists the detached clusters whose history was retained, oldest first. */
-  'engines.detached': call<readonly Pick<ClusterInfo, 'id' | 'name' | 'engine'>[]>()(v.object({}), []),
+  'engines.detached': call<readonly Pick<ClusterInfo, 'id' | 'name' | 'engine'>[]>('read')(v.object({}), []),
   /** Returns the target without its secrets, for the edit form. */
-  'engines.target': call<{ readonly target: Target; readonly secretsHeld: 'none' | 'kept' | 'memory' | 'missing' }>()(
-    v.object({ clusterId }),
-    [],
-  ),
+  'engines.target': call<{ readonly target: Target; readonly secretsHeld: 'none' | 'kept' | 'memory' | 'missing' }>(
+    'read',
+  )(v.object({ clusterId }), []),
 } as const

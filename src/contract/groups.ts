@@ -24,7 +24,7 @@ const count = v.pipe(v.number(), v.integer(), v.minValue(0))
 const atMs = v.nullable(timeMs)
 
 export const groupsContract = {
-  'groups.list': call<GroupPage>()(
+  'groups.list': call<GroupPage>('read')(
     v.object({
       clusterId,
       atMs,
@@ -38,7 +38,9 @@ export const groupsContract = {
     ['unavailable'],
   ),
   /** Returns the view of one group, as if it were its own cluster. With `groupId` null, that of the whole cluster. */
-  'groups.view': call<ClusterView>()(v.object({ clusterId, atMs, groupId: v.nullable(groupId) }), ['unavailable']),
+  'groups.view': call<ClusterView>('read')(v.object({ clusterId, atMs, groupId: v.nullable(groupId) }), [
+    'unavailable',
+  ]),
 } as const
 
 /** A moment with all of its groups, and the other inputs needed to derive from it. */

@@ -86,7 +86,7 @@ const ruleCode = v.pipe(v.string(), v.maxLength(64))
 
 export const healthContract = {
   /** Lists pending and firing alerts, and those resolved in the requested range, newest first. */
-  'health.list': call<readonly AlertState[]>()(
+  'health.list': call<readonly AlertState[]>('read')(
     v.object({
       clusterId: v.nullable(clusterId),
       resolvedSinceMs: v.nullable(v.number()),
@@ -95,18 +95,24 @@ export const healthContract = {
     [],
   ),
   /** Returns the alerts as they were at a past time. */
-  'health.at': call<readonly AlertState[]>()(v.object({ clusterId: v.nullable(clusterId), atMs: v.number() }), []),
-  'health.acknowledge': call<null>()(v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }), []),
-  'health.rules': call<readonly AlertRule[]>()(v.object(ruleScope), []),
+  'health.at': call<readonly AlertState[]>('read')(
+    v.object({ clusterId: v.nullable(clusterId), atMs: v.number() }),
+    [],
+  ),
+  'health.acknowledge': call<null>('operate')(
+    v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }),
+    [],
+  ),
+  'health.rules': call<readonly AlertRule[]>('read')(v.object(ruleScope), []),
   /** Omitted fields are unchanged. */
-  'health.setRule': call<null>()(
+  'health.setRule': call<null>('admin')(
     v.object({ ...ruleScope, code: ruleCode, ...v.partial(v.object(ruleFields)).entries }),
     [],
   ),
-  'health.resetRule': call<null>()(v.object({ ...ruleScope, code: ruleCode }), []),
+  'health.resetRule': call<null>('admin')(v.object({ ...ruleScope, code: ruleCode }), []),
   /** Returns the cluster's rule preset; null if it uses the defaults. */
-  'health.ruleSet': call<RuleSetName | null>()(v.object({ clusterId }), []),
-  'health.useRuleSet': call<null>()(v.object({ clusterId, set: v.nullable(v.picklist(RULE_SET_NAMES)) }), []),
+  'health.ruleSet': call<RuleSetName | null>('read')(v.object({ clusterId }), []),
+  'health.useRuleSet': call<null>('admin')(v.object({ clusterId, set: v.nullable(v.picklist(RULE_SET_NAMES)) }), []),
   /** Publishes all pending and firing alerts of all clusters, whenever one changes. */
-  'health.watch': stream<readonly AlertState[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'health.watch': stream<readonly AlertState[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

@@ -72,14 +72,14 @@ export interface HistoryExtent {
 }
 
 export const historyContract = {
-  'history.extent': call<HistoryExtent>()(v.object({ clusterId: v.nullable(clusterId) }), ['unavailable']),
+  'history.extent': call<HistoryExtent>('read')(v.object({ clusterId: v.nullable(clusterId) }), ['unavailable']),
   /**
    * Returns every series of the requested metrics, with at most `pointsMax` points each (min, max and last of each
    * bucket).
    */
-  'history.series': call<{ readonly series: readonly SeriesPoints[] }>()(seriesQuerySchema, ['unavailable']),
+  'history.series': call<{ readonly series: readonly SeriesPoints[] }>('read')(seriesQuerySchema, ['unavailable']),
   /** Returns the cluster at a past time: each member's latest observation up to then. */
-  'history.moment': call<ClusterMoment>()(v.object({ clusterId, atMs: timeMs }), ['unavailable']),
+  'history.moment': call<ClusterMoment>('read')(v.object({ clusterId, atMs: timeMs }), ['unavailable']),
   /**
    * Returns a time range for playback: the moment at its start, then every change in time order. With `groupId`,
    * observations contain only that group.
@@ -88,7 +88,7 @@ export const historyContract = {
     readonly base: ClusterMoment
     readonly changes: readonly NodeObservation[]
     readonly completeUntilMs: number
-  }>()(
+  }>('read')(
     v.object({
       clusterId,
       fromMs: timeMs,
@@ -99,7 +99,7 @@ export const historyContract = {
     ['unavailable'],
   ),
   /** Newest first. `beforeId` is the paging cursor. */
-  'history.events': call<{ readonly events: readonly RecordedEvent[]; readonly more: boolean }>()(
+  'history.events': call<{ readonly events: readonly RecordedEvent[]; readonly more: boolean }>('read')(
     v.object({
       filter: eventFilterSchema,
       beforeId: v.nullable(v.number()),
@@ -107,11 +107,11 @@ export const historyContract = {
     }),
     ['unavailable'],
   ),
-  'history.exportEvents': call<{ readonly text: string; readonly rows: number; readonly truncated: boolean }>()(
+  'history.exportEvents': call<{ readonly text: string; readonly rows: number; readonly truncated: boolean }>('read')(
     v.object({ filter: eventFilterSchema, format: v.picklist(['csv', 'ndjson']) }),
     ['unavailable'],
   ),
-  'history.tail': stream<RecordedEvent>()(v.object({ filter: eventFilterSchema }), {
+  'history.tail': stream<RecordedEvent>('read')(v.object({ filter: eventFilterSchema }), {
     policy: 'drop-oldest',
     itemsMax: 1000,
   }),

@@ -64,47 +64,50 @@ export interface BacklogPage {
 
 export const hostDaemonContract = {
   /** Lists the clusters that have a folder on this host. */
-  'folders.list': call<readonly string[]>()(v.object({}), HOST_ERRORS),
-  'folder.readPrivate': call<string | null>()(v.object({ folder, file }), []),
-  'folder.write': call<null>()(
+  'folders.list': call<readonly string[]>('admin')(v.object({}), HOST_ERRORS),
+  'folder.readPrivate': call<string | null>('admin')(v.object({ folder, file }), []),
+  'folder.write': call<null>('admin')(
     v.object({ folder, file, text: v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX)) }),
     HOST_ERRORS,
   ),
-  'folder.makeKey': call<string>()(v.object({ folder, file, type: v.picklist(['ed25519', 'p256']) }), HOST_ERRORS),
-  'folder.protect': call<'missing' | 'private' | 'open'>()(v.object({ folder, file }), HOST_ERRORS),
-  'folder.remove': call<null>()(v.object({ folder, kept: v.pipe(v.array(file), v.maxLength(64)) }), HOST_ERRORS),
+  'folder.makeKey': call<string>('admin')(
+    v.object({ folder, file, type: v.picklist(['ed25519', 'p256']) }),
+    HOST_ERRORS,
+  ),
+  'folder.protect': call<'missing' | 'private' | 'open'>('admin')(v.object({ folder, file }), HOST_ERRORS),
+  'folder.remove': call<null>('admin')(v.object({ folder, kept: v.pipe(v.array(file), v.maxLength(64)) }), HOST_ERRORS),
   /**
    * Locks a cluster, so that one console at a time changes it. Returns false if another console holds the lock. The
    * lock is released when the connection closes.
    */
-  'folder.claim': call<boolean>()(v.object({ folder, isHeld: v.boolean() }), []),
-  'port.free': call<number>()(
+  'folder.claim': call<boolean>('admin')(v.object({ folder, isHeld: v.boolean() }), []),
+  'port.free': call<number>('admin')(
     v.object({ address: v.pipe(v.string(), v.maxLength(255)), taken: v.pipe(v.array(port), v.maxLength(4_096)) }),
     HOST_ERRORS,
   ),
   /** Tests a connection from this host to the address, and measures how long it takes. */
-  'port.try': call<{ readonly why: string | null; readonly tookMs: number }>()(
+  'port.try': call<{ readonly why: string | null; readonly tookMs: number }>('admin')(
     v.object({ address: v.pipe(v.string(), v.maxLength(255)), port }),
     [],
   ),
-  'port.hold': call<null>()(
+  'port.hold': call<null>('admin')(
     v.object({ address: v.pipe(v.string(), v.maxLength(255)), port, isHeld: v.boolean() }),
     HOST_ERRORS,
   ),
-  'port.owner': call<string | null>()(v.object({ port }), []),
+  'port.owner': call<string | null>('admin')(v.object({ port }), []),
   /**
    * Starts an agent, or adopts the one running under this name. `program` selects the version (default: the daemon's
    * own). `onlyLooks`: start and resume nothing.
    */
-  'agent.start': call<StartedAgent>()(
+  'agent.start': call<StartedAgent>('admin')(
     v.object({ name: folder, program: v.exactOptional(program), onlyLooks: v.exactOptional(v.boolean()) }),
     HOST_ERRORS,
   ),
   /** Sends a message of contract/agent.ts. Returns the agent's reply, or immediately if the message has none. */
-  'agent.tell': call<unknown>()(v.object({ ...agent, message: v.unknown() }), ['wrong-state']),
+  'agent.tell': call<unknown>('admin')(v.object({ ...agent, message: v.unknown() }), ['wrong-state']),
   /** Reads a member's observations of the last hour: the oldest page with any newer than `afterMs`. */
-  'agent.backlog': call<BacklogPage>()(v.object({ name: folder, afterMs: v.number() }), []),
-  'agent.signal': call<null>()(v.object({ ...agent, signal: v.picklist(['SIGKILL', 'SIGSTOP', 'SIGCONT']) }), [
+  'agent.backlog': call<BacklogPage>('admin')(v.object({ name: folder, afterMs: v.number() }), []),
+  'agent.signal': call<null>('admin')(v.object({ ...agent, signal: v.picklist(['SIGKILL', 'SIGSTOP', 'SIGCONT']) }), [
     'wrong-state',
     'unsupported',
   ]),
@@ -112,7 +115,7 @@ export const hostDaemonContract = {
    * Uninstalls Quorate from a host that no cluster needs any longer, unless another console has a cluster there.
    * Returns whether it does so.
    */
-  'keeper.leave': call<boolean>()(v.object({}), []),
-  'agents.watch': stream<HostDaemonEvent>()(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096 }),
+  'keeper.leave': call<boolean>('admin')(v.object({}), []),
+  'agents.watch': stream<HostDaemonEvent>('admin')(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096 }),
 } as const
 export type HostDaemonContract = typeof hostDaemonContract

@@ -97,20 +97,20 @@ const hostText = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
 const sshConfig = v.exactOptional(hostText)
 
 export const hostsContract = {
-  'hosts.list': call<readonly KnownHost[]>()(v.object({ sshConfig }), ['config-unreadable']),
+  'hosts.list': call<readonly KnownHost[]>('read')(v.object({ sshConfig }), ['config-unreadable']),
   /** Publishes the connection trace of every host that this console has tried to reach. */
-  'hosts.watch': stream<readonly HostConnectionTrace[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'hosts.watch': stream<readonly HostConnectionTrace[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /** Publishes all hosts in use, whenever one of them reports. */
-  'hosts.used': stream<readonly UsedHost[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'hosts.used': stream<readonly UsedHost[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /** Reconnects immediately. `hosts.watch` reports the progress. */
-  'hosts.retry': call<null>()(v.object({ name: hostText, sshConfig }), []),
+  'hosts.retry': call<null>('operate')(v.object({ name: hostText, sshConfig }), []),
   /** Publishes all pending prompts, oldest first. While no window is subscribed, every prompt is declined. */
-  'hosts.questions': stream<readonly HostPrompt[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'hosts.questions': stream<readonly HostPrompt[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /**
    * The first answer wins; null declines. `keep`: save it in the system's secret store, if there is one, until a host
    * rejects it.
    */
-  'hosts.answer': call<null>()(
+  'hosts.answer': call<null>('admin')(
     v.object({
       questionId: v.string(),
       answer: v.nullable(v.pipe(v.string(), v.maxLength(RESPONSE_CHARACTERS_MAX))),

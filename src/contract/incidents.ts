@@ -129,7 +129,7 @@ const incidentId = v.pipe(v.string(), v.maxLength(256))
 
 export const incidentsContract = {
   /** Lists incidents that were open at some time between `fromMs` and `toMs` (null: now), newest first. */
-  'incidents.list': call<readonly Incident[]>()(
+  'incidents.list': call<readonly Incident[]>('read')(
     v.object({
       clusterId: v.nullable(clusterId),
       fromMs: timeMs,
@@ -138,16 +138,16 @@ export const incidentsContract = {
     }),
     [],
   ),
-  'incidents.get': call<Incident>()(v.object({ incidentId }), []),
+  'incidents.get': call<Incident>('read')(v.object({ incidentId }), []),
   /** One self-contained file with summary, timeline, topology and charts. */
-  'incidents.report': call<{ readonly html: string }>()(
+  'incidents.report': call<{ readonly html: string }>('read')(
     v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }),
     [],
   ),
   /** For all clusters: publishes each open incident, then each one that opens, changes or resolves. */
-  'incidents.watch': stream<Incident>()(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
+  'incidents.watch': stream<Incident>('read')(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
   /** Publishes each new notification, for a browser to show. */
-  'incidents.notifications': stream<IncidentNotification>()(v.object({}), {
+  'incidents.notifications': stream<IncidentNotification>('read')(v.object({}), {
     policy: 'drop-oldest',
     itemsMax: NOTIFICATIONS_QUEUED_MAX,
   }),

@@ -1,6 +1,6 @@
 /** The load generator: a separate process that reads from and writes to a managed cluster, as clients would. */
 import * as v from 'valibot'
-import { call, stream } from './define'
+import { call, CHANGES_CLUSTER, stream } from './define'
 import { clusterId } from './fields'
 
 export const loadSettingsSchema = v.object({
@@ -61,12 +61,14 @@ export interface LoadState {
 }
 
 export const loadContract = {
-  'load.start': call<null>()(v.object({ clusterId, settings: loadSettingsSchema }), [
+  'load.start': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, settings: loadSettingsSchema }), [
     'not-a-sandbox',
     'not-running',
     'start-failed',
   ]),
-  'load.adjust': call<null>()(v.object({ clusterId, settings: loadSettingsSchema }), ['not-running']),
-  'load.stop': call<null>()(v.object({ clusterId }), []),
-  'load.watch': stream<LoadState>()(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
+  'load.adjust': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, settings: loadSettingsSchema }), [
+    'not-running',
+  ]),
+  'load.stop': call<null>('operate')(v.object({ clusterId }), []),
+  'load.watch': stream<LoadState>('read')(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
 } as const

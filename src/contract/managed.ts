@@ -6,7 +6,7 @@ import type { ShardTable } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../core/protocols'
 import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
-import { call, stream } from './define'
+import { call, CHANGES_CLUSTER, stream } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
 import { CANCELLABLE_OPERATIONS, type Operation } from './managed-change'
 import { BOOTSTRAP_ERROR_CODES, SSH_ERROR_CODES, SSH_REJECTED_CODES } from './ssh-connection'
@@ -265,7 +265,7 @@ export type NewCluster = v.InferOutput<typeof newClusterSchema>
 export const CREATE_TIMEOUT_MS = 10 * 60_000
 
 export const managedContract = {
-  'sandbox.create': call<ClusterInfo>()(
+  'sandbox.create': call<ClusterInfo>('admin')(
     newClusterSchema,
     ['name-taken', 'too-many', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
@@ -273,7 +273,7 @@ export const managedContract = {
   /**
    * Adopts a cluster that runs on remote hosts, through any one of them. `name` is required if the host has several.
    */
-  'sandbox.attach': call<ClusterInfo>()(
+  'sandbox.attach': call<ClusterInfo>('admin')(
     v.object({ host: hostText, name: v.exactOptional(v.string()), ...sshEntries }),
     ['name-taken', 'name-needed', 'too-few-hosts', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
@@ -282,35 +282,40 @@ export const managedContract = {
    * Connects to all hosts of a cluster with the given approvals. `sshConfig` becomes the cluster's SSH configuration
    * from now on. Fails if no host is reachable.
    */
-  'sandbox.reach': call<null>()(
+  'sandbox.reach': call<null>('admin')(
     v.object({ clusterId, ...sshEntries }),
     ['not-a-sandbox', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
   /** For a sharded cluster, returns once its groups accept writes, like `sandbox.create`. */
-  'sandbox.start': call<null>()(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.start': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), LIFECYCLE_ERRORS),
   /** Checks on its hosts whether another console has started the cluster. Starts no member. */
-  'sandbox.look': call<null>()(v.object({ clusterId }), ['not-a-sandbox']),
-  'sandbox.stop': call<null>()(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.look': call<null>('read')(v.object({ clusterId }), ['not-a-sandbox']),
+  'sandbox.stop': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), LIFECYCLE_ERRORS),
   /** Stops the cluster and deletes its folder and history. `name` must match the cluster's name. */
-  'sandbox.delete': call<null>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', ...LIFECYCLE_ERRORS]),
-  'sandbox.state': call<ManagedClusterState>()(v.object({ clusterId }), ['not-a-sandbox']),
-  'sandbox.node': call<null>()(
+  'sandbox.delete': call<null>('admin', CHANGES_CLUSTER)(v.object({ clusterId, name: v.string() }), [
+    'name-mismatch',
+    ...LIFECYCLE_ERRORS,
+  ]),
+  'sandbox.state': call<ManagedClusterState>('read')(v.object({ clusterId }), ['not-a-sandbox']),
+  'sandbox.node': call<null>('operate', CHANGES_CLUSTER)(
     v.object({ clusterId, nodeId, action: v.picklist(['kill', 'stop', 'start', 'restart', 'pause', 'resume']) }),
     ['wrong-state', 'unsupported', ...LIFECYCLE_ERRORS],
   ),
   /** Sets or clears the Byzantine behaviour of a PBFT member. */
-  'sandbox.lie': call<null>()(v.object({ clusterId, nodeId, behaviour: v.picklist(BEHAVIOURS) }), [
+  'sandbox.lie': call<null>('operate', CHANGES_CLUSTER)(
+    v.object({ clusterId, nodeId, behaviour: v.picklist(BEHAVIOURS) }),
+    ['wrong-state', 'protocol-unsupported', 'not-a-sandbox'],
+  ),
+  /** Clears the proofs of misbehaviour against a PBFT member, so that it counts towards the margin again. */
+  'sandbox.trust': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, nodeId }), [
     'wrong-state',
-    'protocol-unsupported',
     'not-a-sandbox',
   ]),
-  /** Clears the proofs of misbehaviour against a PBFT member, so that it counts towards the margin again. */
-  'sandbox.trust': call<null>()(v.object({ clusterId, nodeId }), ['wrong-state', 'not-a-sandbox']),
   /**
    * Only `sandbox.watch` reports `not-caught-up`. A host that is new to the cluster is set up as in `sandbox.create`.
    */
-  'sandbox.member': call<MemberChanged>()(
+  'sandbox.member': call<MemberChanged>('operate', CHANGES_CLUSTER)(
     v.object({ clusterId, change: memberChangeSchema, ...sshEntries }),
     [
       'too-many',
@@ -327,7 +332,7 @@ export const managedContract = {
    * Transfers leadership, to the most up-to-date voter if `to` is null. Returns once another member leads. `group`
    * applies to a sharded cluster; 0 or omitted is its configuration group.
    */
-  'sandbox.transfer': call<null>()(
+  'sandbox.transfer': call<null>('operate', CHANGES_CLUSTER)(
     v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }),
     CONTROL_ERRORS,
   ),
@@ -335,7 +340,7 @@ export const managedContract = {
    * Forces recovery after a permanent loss of the majority, led by the most up-to-date node. Data that only the lost
    * members held is lost. `name` must match the cluster's name.
    */
-  'sandbox.recover': call<ClusterRecovered>()(
+  'sandbox.recover': call<ClusterRecovered>('operate', CHANGES_CLUSTER)(
     v.object({ clusterId, name: v.string() }),
     ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
@@ -344,7 +349,7 @@ export const managedContract = {
    * Recovers a cluster that cannot elect a leader because its terms or ballots are exhausted. All members must respond.
    * `name` must match the cluster's name.
    */
-  'sandbox.restartTerms': call<null>()(v.object({ clusterId, name: v.string() }), [
+  'sandbox.restartTerms': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId, name: v.string() }), [
     'name-mismatch',
     'nothing-to-do',
     'wrong-state',
@@ -353,7 +358,7 @@ export const managedContract = {
     ...LIFECYCLE_ERRORS,
   ]),
   /** A dry run of `sandbox.setOptions`. Omitted options keep their values. */
-  'sandbox.planOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [
+  'sandbox.planOptions': call<OptionsPlan>('read')(v.object({ clusterId, options: protocolOptions }), [
     'protocol-unsupported',
     'not-a-sandbox',
   ]),
@@ -361,30 +366,35 @@ export const managedContract = {
    * Saves the options. In a running cluster it then starts a rolling restart and returns; `sandbox.watch` reports the
    * progress. If no option changes, it resumes with the members that still run with older values.
    */
-  'sandbox.setOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [
-    ...OPTIONS_ERRORS,
-    'protocol-unsupported',
-    ...LIFECYCLE_ERRORS,
-  ]),
+  'sandbox.setOptions': call<OptionsPlan>('operate', CHANGES_CLUSTER)(
+    v.object({ clusterId, options: protocolOptions }),
+    [...OPTIONS_ERRORS, 'protocol-unsupported', ...LIFECYCLE_ERRORS],
+  ),
   /**
    * Cancels a change of options or a replacement at the next safe point. Restarted members keep the new options, and so
    * does any member started later. A new node that is still catching up is rolled back, as are unfinished slot moves.
    */
-  'sandbox.cancel': call<null>()(v.object({ clusterId, kind: v.picklist(CANCELLABLE_OPERATIONS) }), [
-    'wrong-state',
-    'not-a-sandbox',
-  ]),
+  'sandbox.cancel': call<null>('operate', CHANGES_CLUSTER)(
+    v.object({ clusterId, kind: v.picklist(CANCELLABLE_OPERATIONS) }),
+    ['wrong-state', 'not-a-sandbox'],
+  ),
   /**
    * Starts a rolling restart of the members whose program is older than this console's, and returns. Rejected if any
    * member is newer.
    */
-  'sandbox.upgrade': call<null>()(v.object({ clusterId }), [...OPTIONS_ERRORS, ...LIFECYCLE_ERRORS]),
-  'sandbox.addFault': call<{ readonly faultId: string }>()(v.object({ clusterId, fault: faultSchema }), [
-    'not-a-sandbox',
-    'too-many',
+  'sandbox.upgrade': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), [
+    ...OPTIONS_ERRORS,
+    ...LIFECYCLE_ERRORS,
   ]),
+  'sandbox.addFault': call<{ readonly faultId: string }>('operate', CHANGES_CLUSTER)(
+    v.object({ clusterId, fault: faultSchema }),
+    ['not-a-sandbox', 'too-many'],
+  ),
   /** Removes one fault: restores a link, starts a killed or stopped node, or resumes a paused one. */
-  'sandbox.removeFault': call<null>()(v.object({ clusterId, faultId: v.string() }), LIFECYCLE_ERRORS),
-  'sandbox.healAll': call<null>()(v.object({ clusterId }), LIFECYCLE_ERRORS),
-  'sandbox.watch': stream<ManagedClusterState>()(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
+  'sandbox.removeFault': call<null>('operate', CHANGES_CLUSTER)(
+    v.object({ clusterId, faultId: v.string() }),
+    LIFECYCLE_ERRORS,
+  ),
+  'sandbox.healAll': call<null>('operate', CHANGES_CLUSTER)(v.object({ clusterId }), LIFECYCLE_ERRORS),
+  'sandbox.watch': stream<ManagedClusterState>('read')(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
 } as const

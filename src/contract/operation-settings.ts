@@ -47,12 +47,12 @@ export interface OperationSettings {
   readonly services: Readonly<Record<string, Service>>
 }
 
-const settingsCall = call<OperationSettings>()
+const settingsCall = call<OperationSettings>('admin')
 /** Omitted: unchanged. Null: removed. */
 const login = v.exactOptional(v.nullable(newLoginSchema))
 
 export const operationSettingsContract = {
-  'operations.settings': settingsCall(v.object({ clusterId }), []),
+  'operations.settings': call<OperationSettings>('read')(v.object({ clusterId }), []),
   'operations.setMode': settingsCall(v.object({ clusterId, mode: v.picklist(MODES) }), []),
   'operations.setLogins': settingsCall(v.object({ clusterId, operator: login, replication: login }), []),
   /** Null removes the member's commands. */

@@ -30,13 +30,13 @@ export interface Refusal extends Explanation {
 /** Refusals are values, not call errors, because the window shows them in the user's language. */
 export type Refusable<Value> = Value | { readonly refusal: Refusal }
 
-const runCall = call<Refusable<{ readonly run: Run }>>()
+const runCall = call<Refusable<{ readonly run: Run }>>('operate')
 const id = v.object({ id: planId })
 
 export const operationsContract = {
-  'operations.verbs': call<readonly OfferedVerb[]>()(v.object({ clusterId }), []),
+  'operations.verbs': call<readonly OfferedVerb[]>('read')(v.object({ clusterId }), []),
   /** Polls the members, makes a plan and checks its conditions. Changes nothing in the cluster. */
-  'operations.plan': call<Refusable<{ readonly plan: Plan }>>()(
+  'operations.plan': call<Refusable<{ readonly plan: Plan }>>('operate')(
     v.object({
       clusterId,
       verb: codeSchema,
@@ -61,9 +61,9 @@ export const operationsContract = {
   'operations.continue': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
   'operations.undo': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
   /** `run` is null if the plan was not applied. The steps of an interrupted run are checked against the members. */
-  'operations.get': call<{ readonly plan: Plan; readonly run: Run | null }>()(id, [], PREFLIGHT_TIMEOUT_MS),
+  'operations.get': call<{ readonly plan: Plan; readonly run: Run | null }>('read')(id, [], PREFLIGHT_TIMEOUT_MS),
   /** Newest first. */
-  'operations.list': call<readonly Run[]>()(v.object({ clusterId: v.exactOptional(clusterId) }), []),
+  'operations.list': call<readonly Run[]>('read')(v.object({ clusterId: v.exactOptional(clusterId) }), []),
   /** The latest run of each cluster, then each change of any run. */
-  'operations.watch': stream<Run>()(v.object({}), { policy: 'coalesce', itemsMax: 1_024 }),
+  'operations.watch': stream<Run>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1_024 }),
 } as const

@@ -66,16 +66,19 @@ export const prometheusContract = {
   'prometheus.watch': stream<{
     readonly sources: readonly ConfiguredPrometheusSource[]
     readonly engines: readonly string[]
-  }>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  }>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /** Reports what was found for each member. Changes nothing. */
-  'prometheus.check': call<readonly PrometheusMemberMatch[]>()(
+  'prometheus.check': call<readonly PrometheusMemberMatch[]>('admin')(
     v.object({ clusterId, source: prometheusSourceSchema, secret }),
     PROMETHEUS_ERRORS,
   ),
-  'prometheus.set': call<null>()(v.object({ clusterId, source: prometheusSourceSchema, secret }), PROMETHEUS_ERRORS),
-  'prometheus.remove': call<null>()(v.object({ clusterId }), []),
+  'prometheus.set': call<null>('admin')(
+    v.object({ clusterId, source: prometheusSourceSchema, secret }),
+    PROMETHEUS_ERRORS,
+  ),
+  'prometheus.remove': call<null>('admin')(v.object({ clusterId }), []),
   /**
    * Returns the points that `history.series` lacks. It is a separate call, so that a slow Prometheus delays no chart.
    */
-  'prometheus.series': call<PrometheusBackfill>()(seriesQuerySchema, []),
+  'prometheus.series': call<PrometheusBackfill>('read')(seriesQuerySchema, []),
 } as const

@@ -54,11 +54,11 @@ export interface Receiver {
 const receiverIdInput = v.object({ receiverId: v.pipe(v.string(), v.maxLength(64)) })
 
 export const receiversContract = {
-  'receivers.list': call<readonly Receiver[]>()(v.object({}), []),
+  'receivers.list': call<readonly Receiver[]>('read')(v.object({}), []),
   /** A command needs consent that no page can give: from a desktop dialog, or by being added through the CLI. */
-  'receivers.add': call<Receiver>()(newReceiverSchema, ['needs-consent'], RECEIVER_LIMITS.consentTimeoutMs),
-  'receivers.remove': call<null>()(receiverIdInput, []),
+  'receivers.add': call<Receiver>('admin')(newReceiverSchema, ['needs-consent'], RECEIVER_LIMITS.consentTimeoutMs),
+  'receivers.remove': call<null>('admin')(receiverIdInput, []),
   /** Sends a test alert. If it is delivered, queued alerts follow immediately. */
-  'receivers.test': call<null>()(receiverIdInput, ['not-delivered']),
-  'receivers.watch': stream<readonly Receiver[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'receivers.test': call<null>('admin')(receiverIdInput, ['not-delivered']),
+  'receivers.watch': stream<readonly Receiver[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

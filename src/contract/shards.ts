@@ -5,7 +5,7 @@ import type { ProtocolName } from '../core/machine'
 import type { Move, MoveProgress, ShardTable, SlotRanges } from '../core/observation'
 import { optionNames, PROTOCOLS, type OptionName, type ProtocolOptions } from '../core/protocols'
 import { GROUPS_MAX, REPLICAS } from '../core/shards'
-import { call } from './define'
+import { call, CHANGES_CLUSTER } from './define'
 import { clusterId } from './fields'
 import { SSH_REJECTED_CODES } from './ssh-connection'
 
@@ -180,14 +180,14 @@ export interface RecoveryLosses {
 const ERRORS = ['not-sharded', 'no-table', 'not-a-sandbox'] as const
 
 export const shardsContract = {
-  'shards.state': call<ShardsState>()(v.object({ clusterId }), ERRORS),
+  'shards.state': call<ShardsState>('read')(v.object({ clusterId }), ERRORS),
   /** A dry run of `shards.change`. */
-  'shards.plan': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), ERRORS),
+  'shards.plan': call<ShardsPlan>('read')(v.object({ clusterId, change: shardChangeSchema }), ERRORS),
   /**
    * Returns once the change is in the table. The members execute it, and `sandbox.watch` reports the progress.
    * `sandbox.cancel` rolls it back.
    */
-  'shards.change': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), [
+  'shards.change': call<ShardsPlan>('operate', CHANGES_CLUSTER)(v.object({ clusterId, change: shardChangeSchema }), [
     ...ERRORS,
     ...PLAN_ERRORS,
     'group-refused',
@@ -200,5 +200,5 @@ export const shardsContract = {
     ...SSH_REJECTED_CODES,
   ]),
   /** Returns what `sandbox.recover` would lose. Changes nothing. */
-  'shards.losses': call<RecoveryLosses>()(v.object({ clusterId }), ERRORS),
+  'shards.losses': call<RecoveryLosses>('read')(v.object({ clusterId }), ERRORS),
 } as const

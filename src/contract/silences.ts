@@ -74,9 +74,9 @@ export function silenceEndMs(
 
 export const silencesContract = {
   /** Lists scheduled, active and recently expired silences, latest start first. */
-  'silences.list': call<readonly Silence[]>()(v.object({}), []),
-  'silences.add': call<Silence>()(newSilenceSchema, []),
+  'silences.list': call<readonly Silence[]>('read')(v.object({}), []),
+  'silences.add': call<Silence>('operate')(newSilenceSchema, []),
   /** Expires a silence now. A scheduled one is removed. */
-  'silences.end': call<null>()(v.object({ silenceId: nonEmptyText(64) }), []),
-  'silences.watch': stream<readonly Silence[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'silences.end': call<null>('operate')(v.object({ silenceId: nonEmptyText(64) }), []),
+  'silences.watch': stream<readonly Silence[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

@@ -83,10 +83,10 @@ export type Handshake = { readonly group: string } & (
 )
 
 export const systemContract = {
-  'system.handshakes': call<readonly Handshake[]>()(v.object({}), []),
-  'system.status': call<SystemStatus>()(v.object({}), []),
-  'system.dismiss': call<null>()(v.object({ noticeId: v.string() }), []),
-  'system.settings': call<Settings>()(v.object({}), []),
-  'system.setSettings': call<Settings>()(v.partial(settingsSchema), []),
-  'system.watch': stream<SystemStatus>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'system.handshakes': call<readonly Handshake[]>('read')(v.object({}), []),
+  'system.status': call<SystemStatus>('read')(v.object({}), []),
+  'system.dismiss': call<null>('operate')(v.object({ noticeId: v.string() }), []),
+  'system.settings': call<Settings>('read')(v.object({}), []),
+  'system.setSettings': call<Settings>('admin')(v.partial(settingsSchema), []),
+  'system.watch': stream<SystemStatus>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

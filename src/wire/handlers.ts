@@ -26,6 +26,17 @@ export interface CallContext {
   readonly signal: AbortSignal
 }
 
+/** A call, or the opening of a stream, whose input is valid. */
+export interface Request {
+  readonly name: string
+  readonly definition: CallDefinition | StreamDefinition
+  readonly input: unknown
+  readonly caller: Caller
+}
+
+/** Stands before every handler. It refuses the request, or returns the result of `run`, which never throws. */
+export type Guard = <Value>(request: Request, run: () => Promise<Result<Value>>) => Promise<Result<Value>>
+
 export type CallHandler<D> = (
   input: InputOf<D>,
   context: CallContext,

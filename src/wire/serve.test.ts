@@ -8,11 +8,11 @@ import type { ClientMessage, ServerMessage } from './messages'
 import { serveChannel } from './serve'
 
 const contract = {
-  'note.add': call<{ length: number }>()(v.object({ text: v.pipe(v.string(), v.maxLength(100)) }), ['full']),
-  'note.hang': call<null>()(v.object({}), []),
-  'note.burst': call<null>()(v.object({ password: v.string() }), []),
-  'note.latest': stream<number>()(v.object({}), { policy: 'coalesce', itemsMax: 2 }),
-  'note.lines': stream<number>()(v.object({}), { policy: 'drop-oldest', itemsMax: 3 }),
+  'note.add': call<{ length: number }>('read')(v.object({ text: v.pipe(v.string(), v.maxLength(100)) }), ['full']),
+  'note.hang': call<null>('read')(v.object({}), []),
+  'note.burst': call<null>('read')(v.object({ password: v.string() }), []),
+  'note.latest': stream<number>('read')(v.object({}), { policy: 'coalesce', itemsMax: 2 }),
+  'note.lines': stream<number>('read')(v.object({}), { policy: 'drop-oldest', itemsMax: 3 }),
 } as const
 
 let client: Channel

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { fail, type Failure, type Result } from '../core/base'
 import type { CallDefinition, CommonErrorCode, Contract, StreamDefinition } from '../contract/define'
 import type { Channel } from './channel'
-import type { CallContext, Caller, Handlers, StreamSink } from './handlers'
+import type { CallContext, Caller, Guard, Handlers, Request, StreamSink } from './handlers'
 import { fitsWithin } from './measure'
 import { clientMessageSchema, WIRE_LIMITS, type ServerMessage } from './messages'
 
@@ -24,6 +24,8 @@ interface ServeOptions {
   readonly log: { error(text: string): void; warn(text: string): void }
   readonly limits?: Partial<ServeLimits>
   readonly caller?: Caller
+  /** Without one, every request is allowed. */
+  readonly guard?: Guard
 }
 
 const ANONYMOUS: Caller = { name: 'anonymous', access: 'read', channel: 'browser' }
@@ -65,6 +67,7 @@ class Connection {
   private readonly handlers: ReadonlyMap<string, unknown>
   private readonly log: ServeOptions['log']
   private readonly caller: Caller
+  private readonly guard: Guard
 
   constructor(
     channel: Channel,
@@ -77,6 +80,7 @@ class Connection {
     this.handlers = handlers
     this.log = options.log
     this.caller = options.caller ?? ANONYMOUS
+    this.guard = options.guard ?? ((_request, run) => run())
     this.limits = { ...SERVE_LIMITS, ...options.limits }
   }
 
@@ -114,17 +118,13 @@ class Connection {
     this.channel.post(message)
   }
 
-  private parse(
-    kind: 'call' | 'stream',
-    called: string,
-    input: unknown,
-    fits: boolean,
-  ): Result<{ definition: CallDefinition | StreamDefinition; input: unknown }> {
+  private parse(kind: 'call' | 'stream', called: string, input: unknown, fits: boolean): Result<Request> {
     const definition = this.definitions.get(called)
     if (definition?.kind !== kind) return failure('not-found', `There is no ${kind} of this name.`)
     if (!fits) return failure('too-large', `The input of ${called} is too large.`)
     const parsed = v.safeParse(definition.input, input, { abortEarly: true })
-    if (parsed.success) return { ok: true, value: { definition, input: parsed.output } }
+    if (parsed.success)
+      return { ok: true, value: { name: called, definition, input: parsed.output, caller: this.caller } }
     // Only the place is told: what stood there may be a secret.
     const place = v.getDotPath(parsed.issues[0])
     return failure('invalid-input', `The input of ${called} is not valid${place ? ` at "${place.slice(0, 80)}"` : ''}.`)
@@ -143,8 +143,13 @@ class Connection {
     const controller = new AbortController()
     this.calls.set(callId, controller)
     const timeoutMs = (parsed.value.definition as CallDefinition).timeoutMs ?? this.limits.callTimeoutMs
-    const answer = await this.settle(called, input, { controller, timeoutMs }, () =>
-      (this.handlers.get(called) as LooseCall)(parsed.value.input, { signal: controller.signal, caller: this.caller }),
+    const answer = await this.settle(called, { controller, timeoutMs }, () =>
+      this.dispatch(parsed.value, input, () =>
+        (this.handlers.get(called) as LooseCall)(parsed.value.input, {
+          signal: controller.signal,
+          caller: this.caller,
+        }),
+      ),
     )
     if (this.calls.get(callId) !== controller) return // the connection ended
     this.calls.delete(callId)
@@ -152,12 +157,27 @@ class Connection {
     else this.send({ t: 'error', id: callId, error: answer.error })
   }
 
+  /** The only way to a handler. The guard sees its real result, even if the caller no longer waits for it. */
+  private dispatch<Value>(
+    request: Request,
+    sent: unknown,
+    handler: () => Result<Value> | Promise<Result<Value>>,
+  ): Promise<Result<Value>> {
+    const caught = async (run: typeof handler): Promise<Result<Value>> => {
+      try {
+        return await run()
+      } catch (error) {
+        return this.internal(request.name, error, sent)
+      }
+    }
+    return caught(() => this.guard(request, () => caught(handler)))
+  }
+
   /** The handler's Result; or `cancelled` as soon as the call is aborted, whether the handler notices or not. */
   private async settle(
     called: string,
-    input: unknown,
     { controller, timeoutMs }: { readonly controller: AbortController; readonly timeoutMs: number },
-    run: () => Result<unknown> | Promise<Result<unknown>>,
+    run: () => Promise<Result<unknown>>,
   ): Promise<Result<unknown>> {
     let tooLong = false
     const timer = setTimeout(() => {
@@ -179,9 +199,8 @@ class Connection {
         { once: true },
       )
     })
-    const running = async (): Promise<Result<unknown>> => run()
     try {
-      return await Promise.race([aborted, running().catch((error: unknown) => this.internal(called, error, input))])
+      return await Promise.race([aborted, run()])
     } finally {
       clearTimeout(timer)
     }
@@ -218,9 +237,9 @@ class Connection {
       push: (payload, key = '') => queue.push(payload, key),
       end: (error) => this.endStream(streamId, stream, error),
     }
-    const run = async (): Promise<Result<() => void>> =>
-      (this.handlers.get(called) as LooseStream)(parsed.value.input, sink)
-    const opened = await run().catch((error: unknown) => this.internal(called, error, input))
+    const opened = await this.dispatch(parsed.value, input, () =>
+      (this.handlers.get(called) as LooseStream)(parsed.value.input, sink),
+    )
     if (!opened.ok) return this.endStream(streamId, stream, opened.error)
     if (stream.ended) this.release(called, opened.value)
     else stream.release = () => this.release(called, opened.value)

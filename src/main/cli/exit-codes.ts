@@ -14,6 +14,8 @@ export const EXIT = {
   refused: 1,
   /** check: the history is not linearizable. */
   notLinearizable: 1,
+  /** audit verify: the log was changed or cut. */
+  notIntact: 1,
   /** check: the time budget ran out before a verdict. */
   inconclusive: 2,
   /** Usage error: unknown command, option or argument. check uses `unreadable` instead. */

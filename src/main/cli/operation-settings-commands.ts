@@ -13,7 +13,7 @@ import {
   type Service,
 } from '../../contract/operation-settings'
 import { commandLine } from '../../contract/receivers'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, filterByName, ok, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
 import { engineOf } from '../console/engines'
 import { clusterOutcome } from './attached-clusters'
@@ -142,7 +142,8 @@ function parseService(flags: ServiceFlags): Result<Service | null | undefined> {
 
 function findMember(members: readonly Member[], text: string, cluster: ClusterInfo): Result<Member> {
   const byId = members.filter(({ id }) => id === text)
-  const [found, another] = byId.length > 0 ? byId : members.filter((each) => [each.name, each.endpoint].includes(text))
+  const [found, another] =
+    byId.length > 0 ? byId : filterByName(members, text, (each) => [each.id, each.name, each.endpoint])
   const hint = `Name one of ${members.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
   if (found === undefined) return fail('not-found', `${cluster.name} has no member ${text}.`, hint)
   return another === undefined ? ok(found) : fail('usage', `Several members are called ${text}.`, hint)
@@ -227,9 +228,9 @@ export function operationSettingsCommands(
       .option('--host <host>', 'the host of your SSH configuration that runs the member')
       .option('--stop <command>', 'stops the member, and exits when it has stopped')
       .option('--start <command>', 'starts the member in the background, and exits')
-      .option('--pgdata <directory>', 'PostgreSQL: its data directory')
-      .option('--bin-dir <directory>', 'PostgreSQL: the directory of its programs')
-      .option('--run-as <user>', 'PostgreSQL: the system user that owns the data')
+      .option('--pgdata <directory>', 'its data directory, for verbs that run the programs of its engine')
+      .option('--bin-dir <directory>', 'the directory of those programs')
+      .option('--run-as <user>', 'the system user that owns the data')
       .option('--none', "remove the member's commands")
       .addOption(sshConfigOption())
       .addOption(acceptNewOption())

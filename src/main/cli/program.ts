@@ -43,6 +43,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
+      audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
       probe: async () => (await import('./probe/probe-command')).probeCommand(dataDirectory, finish),
       hosts: async () => (await import('./hosts-command')).hostsCommand(finish),
       'ssh-debug': async () => (await import('./hosts-command')).sshDebugCommand(finish),

@@ -12,10 +12,11 @@ import type { ManagedClusterState } from '../../contract/managed'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
 import { thresholdsFor, type Thresholds } from '../../core/observe'
 import type { Channel } from '../../wire/channel'
-import type { Caller, Handlers } from '../../wire/handlers'
+import type { Caller, Guard, Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './hosts/allowed-commands'
-import { localCaller } from './access'
+import { createGuard, localCaller } from './access'
+import { AuditLog } from './audit'
 import { runInBackground } from './background'
 import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './clusters/handlers'
@@ -147,6 +148,8 @@ export class ConsoleService {
   private readonly dependencies: Dependencies
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
+  private readonly audit: AuditLog
+  private readonly guard: Guard
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sleep: SleepDetector
@@ -269,7 +272,22 @@ export class ConsoleService {
       members: (clusterId) => attached(clusterId)?.observed.expected ?? [],
       network: (sshConfig) => this.hosts.network(sshConfig),
     })
+    this.audit = new AuditLog({
+      directory,
+      nowMs,
+      nameOf: (clusterId) => this.registry.get(clusterId)?.name ?? null,
+      onFailure: (reason) =>
+        reason === null
+          ? this.notices.withdraw('audit-failed')
+          : this.notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
+    })
     this.operations = this.openOperations()
+    this.guard = createGuard({
+      clusterOfPlan: (id) => this.operations.clusterOf(id),
+      cluster: this.registry.get,
+      modeOf: (clusterId) => this.operationSettings.settings(clusterId).mode,
+      audit: this.audit.record,
+    })
     this.metrics = new MetricsEndpoint({
       ...options,
       isDisabled: runsForCommand(options.mode),
@@ -359,12 +377,11 @@ export class ConsoleService {
     if (this.stopping) return channel.close()
     this.channels.add(channel)
     channel.onClose(() => this.channels.delete(channel))
-    serveChannel(
-      channel,
-      consoleContract,
-      { ...this.handlers, ...(from === 'terminal' && this.recorder.receivers.terminalHandlers) },
-      { log: this.options.log, caller: localCaller(from) },
-    )
+    serveChannel(channel, consoleContract, this.handlers, {
+      log: this.options.log,
+      caller: localCaller(from),
+      guard: this.guard,
+    })
   }
 
   /** Stops every process that it started and closes the database, within five seconds. Idempotent. */
@@ -402,6 +419,7 @@ export class ConsoleService {
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
     recorder.close()
+    this.audit.close()
     this.saveDeferredNotices()
     this.directory.close()
   }
@@ -497,7 +515,7 @@ export class ConsoleService {
       settings: (clusterId) => settings.settings(clusterId),
       logins: (clusterId) => settings.logins(clusterId),
       shell: (...args) => settings.shell(...args),
-      audit: (record) => this.options.log.info(JSON.stringify(record)),
+      audit: this.audit.record,
     })
     operations.subscribe(({ plan }) => this.notices.withdraw(`interrupted-${plan.id}`))
     return operations
@@ -679,6 +697,7 @@ export class ConsoleService {
       ...this.dependencies.handlers,
       ...this.operationSettings.handlers,
       ...this.operations.handlers,
+      ...this.audit.handlers,
       ...recorder.handlers,
       'health.rules': (scope) => {
         const [rules, { clusterId }] = [recorder.health.handlers['health.rules'](scope), scope]

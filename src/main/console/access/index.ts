@@ -1,19 +1,2 @@
-/** Who calls the console. */
-import { userInfo } from 'node:os'
-import type { Caller } from '../../../wire/handlers'
-
-function systemUser(): string {
-  try {
-    return userInfo().username
-  } catch {
-    // In a container, the user may have no entry in the password database.
-    return `uid ${String(process.getuid?.())}`
-  }
-}
-
-/** Only the user that runs the console can open its channels, so each of them has full access. */
-export const localCaller = (channel: Caller['channel']): Caller => ({
-  name: `${systemUser()} (${channel})`,
-  access: 'admin',
-  channel,
-})
+export { localCaller } from './caller'
+export { createGuard } from './guard'

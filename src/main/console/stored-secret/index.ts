@@ -16,11 +16,12 @@ const PASSWORD_FILE_BYTES_MAX = 64 * 1024
 /** These paths name a different file in each process. */
 const PER_PROCESS_PATH = /^\/(dev\/(stdin$|fd\/)|proc\/)/
 
-/** Null unless it is a regular file that any process can find again. */
+/** Null unless it is a regular file of one line, which any process can find again. */
 async function readPasswordFile(file: string): Promise<string | null> {
   if (!path.isAbsolute(file) || PER_PROCESS_PATH.test(file)) return null
-  const read = await readTextFile(file, { bytesMax: PASSWORD_FILE_BYTES_MAX, isRegular: true, keepsLineEnds: true })
-  return read.ok ? read.value.replace(/[\r\n]+$/, '') : null
+  const read = await readTextFile(file, { bytesMax: PASSWORD_FILE_BYTES_MAX, isRegular: true })
+  const [password = null, ...others] = read.ok ? read.value.split('\n').filter((line) => line.trim() !== '') : []
+  return others.length === 0 ? password : null
 }
 
 /** `file` is where the secret was read from. It is stored only if it yields the same secret again. */

@@ -106,6 +106,11 @@ describe('an outbox', () => {
   })
 })
 
+const FROM_WINDOW = {
+  signal: new AbortController().signal,
+  caller: { name: 'user', access: 'admin', channel: 'window' },
+} as const
+
 function receiversOf(change: Partial<ReceiversPorts> = {}) {
   const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
   const receivers = new Receivers({
@@ -146,7 +151,7 @@ describe('a webhook', () => {
   test('gets the alerts of its cluster as Alertmanager writes them, though its answers never end', async () => {
     const { got, target } = await serve((response) => response.write('and so on'))
     const { receivers } = receiversOf()
-    await receivers.handlers['receivers.add']({ clusterId: 'c1', target })
+    await receivers.handlers['receivers.add']({ clusterId: 'c1', target }, FROM_WINDOW)
     receivers.sync([alert('n2', { clusterId: 'c2' }), alert('n1')])
     receivers.sync([])
     await expect.poll(() => got.length, PATIENT).toBe(2)
@@ -191,7 +196,7 @@ describe('a webhook', () => {
         secrets: { seal: () => Promise.resolve(null), unseal: () => Promise.resolve(null) },
       })
       expect(
-        await receivers.handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url } }),
+        await receivers.handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url } }, FROM_WINDOW),
       ).toMatchObject({ error: { code: 'invalid-input' } })
       expect(JSON.stringify([...files])).not.toContain('s3cret')
     },
@@ -204,12 +209,17 @@ describe('a webhook', () => {
       files,
       failures,
     } = receiversOf()
-    const added = await handlers['receivers.add']({ clusterId: null, target })
+    const added = await handlers['receivers.add']({ clusterId: null, target }, FROM_WINDOW)
     const tested = await handlers['receivers.test']({ receiverId: added.ok ? added.value.id : '' })
     expect([got.map(({ path }) => path), failures]).toEqual([['/s3cret'], ['The server responded with status 307.']])
     expect(JSON.stringify([tested, [...files], handlers['receivers.list']()])).not.toContain('s3cret')
     expect(
-      (await handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url: 'file:///etc/passwd' } })).ok,
+      (
+        await handlers['receivers.add'](
+          { clusterId: null, target: { kind: 'webhook', url: 'file:///etc/passwd' } },
+          FROM_WINDOW,
+        )
+      ).ok,
     ).toBe(false)
   })
 })
@@ -223,12 +233,12 @@ describe('a command', () => {
   test('is added by a page only after a person has said yes', async () => {
     const wanted = { clusterId: null, target: { kind: 'command' as const, command: ['page', 'the boss'] } }
     const { receivers, files } = receiversOf()
-    expect([await receivers.handlers['receivers.add'](wanted), files.size]).toMatchObject([
+    expect([await receivers.handlers['receivers.add'](wanted, FROM_WINDOW), files.size]).toMatchObject([
       { error: { code: 'needs-consent' } },
       0,
     ])
     const asking = receiversOf({ mayRun: (line) => Promise.resolve(line === "page 'the boss'") }).receivers
-    expect((await asking.handlers['receivers.add'](wanted)).ok).toBe(true)
+    expect((await asking.handlers['receivers.add'](wanted, FROM_WINDOW)).ok).toBe(true)
   })
 
   test('reads the message as data, and no shell reads its arguments', async () => {

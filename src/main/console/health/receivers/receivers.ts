@@ -73,8 +73,10 @@ export class Receivers {
 
   readonly handlers = {
     'receivers.list': () => ok(this.all.map(toReceiver)),
-    'receivers.add': async (requested) => {
-      if (requested.target.kind === 'webhook' || (await this.promptForConsent(requested.target.command)))
+    'receivers.add': async (requested, { caller }) => {
+      const { target } = requested
+      // A user who types a command needs no consent prompt.
+      if (target.kind === 'webhook' || caller.channel === 'terminal' || (await this.promptForConsent(target.command)))
         return this.add(requested)
       return fail(
         'needs-consent',
@@ -97,9 +99,6 @@ export class Receivers {
       return ok(() => void this.listeners.delete(push))
     },
   } satisfies Handlers<typeof receiversContract>
-
-  /** Overrides `handlers` for the CLI: a user who types a command needs no consent prompt. */
-  readonly terminalHandlers = { 'receivers.add': (requested: NewReceiver) => this.add(requested) }
 
   /** Updates the outboxes from the full list of open alerts. */
   sync(alerts: readonly AlertState[]): void {

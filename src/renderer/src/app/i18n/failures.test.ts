@@ -14,6 +14,8 @@ const COMMON: Readonly<Record<CommonErrorCode, true>> = {
   'not-found': true,
   disconnected: true,
   'too-large': true,
+  forbidden: true,
+  'read-only': true,
 }
 const AGENT: Readonly<Record<AgentFailureCode, true>> = {
   'port-in-use': true,

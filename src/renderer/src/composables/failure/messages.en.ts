@@ -12,6 +12,11 @@ export default {
       text: 'The connection to the console service was lost.',
       hint: 'The request may or may not have taken effect. Check the result before you retry.',
     },
+    forbidden: { text: 'You do not have the access that this needs.', hint: 'Ask an administrator of this console.' },
+    'not-approved': {
+      text: 'The host commands were not approved.',
+      hint: 'Allow them in the system dialog, or set them in a terminal with quorate cluster service.',
+    },
     'too-large': {
       text: 'The content is too large, or too many requests are in progress.',
       hint: 'Reduce its size, or try again shortly.',

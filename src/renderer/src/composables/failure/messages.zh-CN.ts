@@ -11,6 +11,11 @@ export default {
       text: '与控制台服务的连接已断开。',
       hint: '连接恢复后请先查看结果再重试：尚不清楚操作是否已生效。',
     },
+    forbidden: { text: '你没有执行此操作所需的权限。', hint: '请联系此控制台的管理员。' },
+    'not-approved': {
+      text: '主机命令未获批准。',
+      hint: '请在系统对话框中允许，或在终端中用 quorate cluster service 设置。',
+    },
     'too-large': { text: '内容过大，或同时进行的请求过多。', hint: '请缩小内容，或稍后重试。' },
 
     'name-taken': { text: '已有同名的集群。', hint: '请换一个名称。' },

@@ -1,0 +1,51 @@
+/** What the audit log records of a request's input. */
+import type { AuditRecord } from '../../../contract/audit'
+
+/**
+ * The recorded paths, each with all below it. A new field is omitted until it is listed here. Never list one that may
+ * hold a secret, a stored value, a URL or a shell command.
+ */
+const RECORDED = [
+  // Clusters, members and operations.
+  'name nodeId to group zone critical on host endpoint via deleteHistory mode id verb waive reason',
+  'input.member input.to input.group input.all input.slot input.file input.maxPauseMs input.acceptLoss',
+  // Logins and host commands.
+  'auth.user operator.user replication.user service.host service.runAs',
+  'target.engine target.endpoints target.via target.auth.user target.dbAuth.user',
+  // Managed clusters.
+  'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings',
+  // Alerts and settings.
+  'alertId code enabled limit notify pendingForMs resolveAfterMs members rule untilMs set silenceId receiverId target.kind noticeId',
+  'pollIntervalMs retentionDays resumeSandboxes notifications theme language metrics',
+].flatMap((paths) => paths.split(' '))
+
+const DETAILS_MAX = 32
+const CHARACTERS_MAX = 1_000
+
+type Detail = [path: string, value: AuditRecord['details'][string]]
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null
+
+export function textAt(value: unknown, path: string): string | undefined {
+  const found = path.split('.').reduce((parent, key) => (isObject(parent) ? parent[key] : undefined), value)
+  return typeof found === 'string' ? found : undefined
+}
+
+function collect(path: string, value: unknown): Detail[] {
+  const isRecorded = RECORDED.some((each) => `${path}.`.startsWith(`${each}.`))
+  if (!isRecorded && !RECORDED.some((each) => each.startsWith(`${path}.`))) return []
+  if (value === null) return [[path, 'none']]
+  if (isObject(value) && !(Array.isArray(value) && !value.some(isObject)))
+    return Object.entries(value).flatMap(([key, each]) => collect(`${path}.${key}`, each))
+  if (!isRecorded) return []
+  if (typeof value === 'number' || typeof value === 'boolean') return [[path, value]]
+  const text = Array.isArray(value) ? value.join(',') : value
+  return typeof text === 'string' && text !== '' ? [[path, text.slice(0, CHARACTERS_MAX)]] : []
+}
+
+export const detailsOf = (input: unknown): AuditRecord['details'] =>
+  Object.fromEntries(
+    Object.entries(isObject(input) ? input : {})
+      .flatMap(([key, value]) => collect(key, value))
+      .slice(0, DETAILS_MAX),
+  )
