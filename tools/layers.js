@@ -188,6 +188,8 @@ export const LAYERS = [
       'src/contract',
       'src/core',
       'src/wire',
+      'src/main/ssh/shell',
+      'src/main/console/operations',
       'src/main/console/stored-secret',
       'src/main/console/time',
       'src/main/text-file',

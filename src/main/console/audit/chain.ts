@@ -1,4 +1,4 @@
-/** The format of the audit log and of its head (docs/reference/data-directory.md). */
+/** The format of the audit log and of its head (docs/reference/audit.md). */
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import path from 'node:path'

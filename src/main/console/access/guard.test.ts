@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest'
+import { consoleContract } from '../../../contract/console'
+import { ok } from '../../../core/base'
+import { createGuard } from './guard'
+
+async function request(name, input, { access = 'admin', mode = 'operate', value = null } = {}) {
+  const records = []
+  let hasRun = false
+  const guard = createGuard({
+    cluster: (id) => (id === 'c1' ? { name: 'orders', isManaged: true } : null),
+    modeOf: () => mode,
+    clusterOfPlan: () => 'c1',
+    audit: (record) => records.push(record),
+  })
+  const result = await guard(
+    { name, definition: consoleContract[name], input, caller: { name: 'me', access, channel: 'terminal' } },
+    async () => ((hasRun = true), ok(value)),
+  )
+  return { code: result.ok ? 'ok' : result.error.code, hasRun, records }
+}
+
+test.each([
+  ['clusters.list', 'read', 'ok'],
+  ['sandbox.transfer', 'read', 'forbidden'],
+  ['sandbox.transfer', 'operate', 'ok'],
+  ['operations.setMode', 'operate', 'forbidden'],
+  ['operations.setMode', 'admin', 'ok'],
+])('%s with %s access: %s', async (name, access, expected) => {
+  const { code, hasRun, records } = await request(name, { clusterId: 'c1' }, { access })
+  expect([code, hasRun]).toEqual([expected, expected === 'ok'])
+  expect(records.map(({ outcome }) => outcome)).toEqual(name === 'clusters.list' ? [] : [expected])
+})
+
+test('a read-only managed cluster allows only the calls that do not change it', async () => {
+  const allowed = []
+  for (const [name, { access }] of Object.entries(consoleContract))
+    if (/^(sandbox|shards)\./.test(name) && access !== 'read')
+      if ((await request(name, { clusterId: 'c1' }, { mode: 'read-only' })).hasRun) allowed.push(name)
+  expect(allowed).toEqual(['sandbox.create', 'sandbox.attach', 'sandbox.reach'])
+})
+
+test('records a refused apply under the cluster of its plan', async () => {
+  const value = { refusal: { code: 'expired' } }
+  expect((await request('operations.apply', { id: '0123abcd', reason: 'patching' }, { value })).records).toEqual([
+    {
+      caller: 'me',
+      action: 'operations.apply',
+      clusterId: 'c1',
+      details: { id: '0123abcd', reason: 'patching' },
+      outcome: 'expired',
+    },
+  ])
+})
+
+test('records no secret', async () => {
+  const { records } = await request('operations.setLogins', {
+    clusterId: 'c1',
+    operator: { user: 'ops', password: 's3cret' },
+    service: { host: 'db1', stop: 'stop --password s3cret' },
+    target: { kind: 'webhook', url: 'https://example.com/s3cret' },
+    unknownField: 's3cret',
+  })
+  expect(records[0].details).toEqual({ 'operator.user': 'ops', 'service.host': 'db1', 'target.kind': 'webhook' })
+})
