@@ -78,7 +78,11 @@ export class HttpClient {
   async get(
     path: string,
     timeoutMs: number,
-    post?: { readonly body: string; readonly headers: Readonly<Record<string, string>> },
+    post?: {
+      readonly body: string
+      readonly headers: Readonly<Record<string, string>>
+      readonly method?: 'POST' | 'PATCH'
+    },
   ): Promise<HttpResponse> {
     const { auth, token, bytesMax = POLL_RESPONSE_BYTES_MAX } = this.#options
     const options = {
@@ -86,7 +90,7 @@ export class HttpClient {
       path,
       agent: this.#agent,
       socketPath: this.#socketPath,
-      method: post ? 'POST' : 'GET',
+      method: post ? (post.method ?? 'POST') : 'GET',
       headers: {
         'accept-encoding': 'gzip',
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
