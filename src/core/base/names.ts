@@ -7,6 +7,12 @@ export const nameKey = (name: string): string =>
 
 export const isSameName = (one: string, other: string): boolean => one === other || nameKey(one) === nameKey(other)
 
+/**
+ * Whether `typed` confirms a destructive action. Stricter than a look-up: only Unicode composition may differ, which
+ * nobody can see.
+ */
+export const confirmsName = (typed: string, name: string): boolean => typed.normalize('NFC') === name.normalize('NFC')
+
 /** Returns the items that have the typed name. Exact matches hide the others, since engines tell `a` from `A`. */
 export function filterByName<Item>(
   items: readonly Item[],

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { splitAddresses } from './addresses'
-import { filterByName, isSameName } from './names'
+import { confirmsName, filterByName, isSameName } from './names'
 import { escapeControls, oneLine } from './printable'
 
 test('controls are shown as escapes, and ordinary text stays', () => {
@@ -34,3 +34,8 @@ test('an exact name wins, and accents count', () => {
 
 test('a list of addresses is split at every separator', () =>
   expect(splitAddresses(' a:1/, [::1]:2;\r\nhttp://c/ d，e,')).toEqual(['a:1', '[::1]:2', 'http://c', 'd', 'e']))
+
+test('a confirmation may differ from the name in Unicode composition only', () => {
+  expect(confirmsName('Cafe\u0301', 'Caf\u00e9')).toBe(true)
+  for (const typed of ['caf\u00e9', 'Caf\u00e9 ', 'Cafe', '']) expect(confirmsName(typed, 'Caf\u00e9')).toBe(false)
+})

@@ -1,5 +1,5 @@
 /** Handlers of contract/managed.ts and contract/load.ts. */
-import { isSameName, type Result } from '../../../core/base'
+import { confirmsName, type Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { InputOf } from '../../../contract/define'
@@ -264,7 +264,7 @@ function lifecycleHandlers(options: ManagedHandlersOptions): LifecycleHandlers {
     'sandbox.delete': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
       if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
-      if (!isSameName(known.name, name))
+      if (!confirmsName(name, known.name))
         return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
       const removed = await managed.remove(clusterId)
       if (!removed.ok) return removed
@@ -440,7 +440,7 @@ function memberHandlers({
       return done
     },
     'sandbox.restartTerms': async ({ clusterId, name }) => {
-      if (!isSameName(registry.get(clusterId)?.name ?? '', name))
+      if (!confirmsName(name, registry.get(clusterId)?.name ?? ''))
         return fail('name-mismatch', 'The name given is not the name of this cluster.')
       const done = await managed.restartTerms(clusterId)
       recordOutcome(clusterId, null, 'event.terms-restarted', done)
@@ -449,7 +449,7 @@ function memberHandlers({
     'sandbox.recover': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
       if (!known || !managed.has(clusterId)) return managed.notManaged(clusterId)
-      if (!isSameName(known.name, name))
+      if (!confirmsName(name, known.name))
         return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
       const done = await managed.recover(clusterId)
       if (!done.ok) {

@@ -11,7 +11,7 @@ import {
   AlertDialogRoot,
   AlertDialogTitle,
 } from 'reka-ui'
-import { isSameName } from '../../../core/base'
+import { confirmsName } from '../../../core/base'
 import Button from './Button.vue'
 import Field from './Field.vue'
 import TextInput from './TextInput.vue'
@@ -31,7 +31,9 @@ const emit = defineEmits<{ confirm: []; cancel: [] }>()
 const uiMessages = useUiMessages()
 const typed = ref('')
 watch(open, () => (typed.value = ''))
-const allowed = computed(() => !props.held && (props.typeName === undefined || isSameName(typed.value, props.typeName)))
+const allowed = computed(
+  () => !props.held && (props.typeName === undefined || confirmsName(typed.value.trim(), props.typeName)),
+)
 const confirmed = (): void => {
   if (allowed.value && !props.busy) emit('confirm')
 }
