@@ -98,7 +98,8 @@ export function parseTime(text: string, rule: TimeRule): Result<number, 'usage'>
   if (/^\d\d?[-/.]\d\d?[-/.]\d/.test(typed)) return refuse('write the year first, then month and day')
   const [past, future] = [/^(?:now ?)?- ?| ago$/, /^(?:now ?)?\+ ?|^in /]
   const isPast = past.test(typed) || (rule.direction === 'past' && !future.test(typed))
-  const duration = parseDuration(typed.replace(isPast ? past : future, ''))
+  // Any length reaches into the past, since the result stops at the epoch.
+  const duration = parseDuration(typed.replace(isPast ? past : future, ''), isPast ? { maxMs: Number.MAX_VALUE } : {})
   if (duration.ok) return ok(Math.max(0, rule.nowMs + (isPast ? -duration.value : duration.value)))
   return refuse(/duration: (.*)\.$/.exec(duration.error.message)?.[1] ?? '')
 }
