@@ -11,7 +11,7 @@ import type { Target } from '../../src/contract/engines'
 import { engineOf, runConnectionTest } from '../../src/main/console/engines'
 import { present } from '../../src/core/base'
 import { MEMORY_ONLY_SECRET_STORE } from '../../src/contract/ports'
-import { TEST_SECRET_STORE, testDomain } from './support/engines-domain'
+import { CONTEXT, TEST_SECRET_STORE, testDomain } from './support/engines-domain'
 import { EtcdTestCluster, etcdInstalled, makeCertificates, type EtcdFiles } from './support/etcd-cluster'
 import { freePorts } from './support/ports'
 import { until } from './support/until'
@@ -103,7 +103,7 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
 
   test('with the right CA and certificate every member answers, and the leader tells its followers', async () => {
     const { engines, disk } = testDomain()
-    const attached = await engines.handlers['engines.attach']({ name: 'secure', target: target() })
+    const attached = await engines.handlers['engines.attach']({ name: 'secure', target: target() }, CONTEXT)
     if (!attached.ok) throw new Error(attached.error.message)
     const observations = await engines.observeAll(attached.value.id)
     expect(observations.map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
@@ -120,7 +120,7 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
       ),
     )
     expect(JSON.stringify(disk.content)).not.toContain('PRIVATE KEY')
-    const again = await engines.handlers['engines.attach']({ name: 'the same', target: target() })
+    const again = await engines.handlers['engines.attach']({ name: 'the same', target: target() }, CONTEXT)
     expect(again).toMatchObject({ ok: false, error: { code: 'already-attached' } })
     const told = await engines.handlers['engines.target']({ clusterId: attached.value.id })
     expect(told).toMatchObject({ ok: true, value: { secretsHeld: 'kept', target: { tls: { key: null } } } })
@@ -175,10 +175,10 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
     const own = path.join(scratch, 'renewed.pem')
     fs.copyFileSync(files.clientCertificate, own)
     const first = testDomain()
-    const attached = await first.engines.handlers['engines.attach']({
-      name: 'secure',
-      target: target({ ca: files.ca, certificate: own, key: files.clientKey }),
-    })
+    const attached = await first.engines.handlers['engines.attach'](
+      { name: 'secure', target: target({ ca: files.ca, certificate: own, key: files.clientKey }) },
+      CONTEXT,
+    )
     if (!attached.ok) throw new Error(attached.error.message)
     first.engines.close()
     fs.rmSync(own)
@@ -197,7 +197,7 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
   test('two attachments of one cluster at the same time make one', async () => {
     const { engines, disk } = testDomain()
     const both = await Promise.all(
-      ['one', 'two'].map((name) => engines.handlers['engines.attach']({ name, target: target() })),
+      ['one', 'two'].map((name) => engines.handlers['engines.attach']({ name, target: target() }, CONTEXT)),
     )
     expect(both.map((each) => each.ok)).toEqual([true, false])
     expect(disk.content.clusters).toHaveLength(1)
@@ -316,7 +316,10 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
 
   test('kept in the secret store, the password survives a restart and is nowhere in clear', async () => {
     const first = testDomain(TEST_SECRET_STORE)
-    const attached = await first.engines.handlers['engines.attach']({ name: 'guarded', target: target('s3cret-root') })
+    const attached = await first.engines.handlers['engines.attach'](
+      { name: 'guarded', target: target('s3cret-root') },
+      CONTEXT,
+    )
     if (!attached.ok) throw new Error(attached.error.message)
     first.engines.close()
     expect(JSON.stringify(first.disk.content)).not.toContain('s3cret-root')
@@ -333,7 +336,10 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
 
   test('without a secret store it has to be given again after a restart, and the members are known all the while', async () => {
     const first = testDomain(MEMORY_ONLY_SECRET_STORE)
-    const attached = await first.engines.handlers['engines.attach']({ name: 'guarded', target: target('s3cret-root') })
+    const attached = await first.engines.handlers['engines.attach'](
+      { name: 'guarded', target: target('s3cret-root') },
+      CONTEXT,
+    )
     if (!attached.ok) throw new Error(attached.error.message)
     const clusterId = attached.value.id
     expect(await first.engines.handlers['engines.target']({ clusterId })).toMatchObject({
@@ -345,13 +351,12 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
     const silent = await second.engines.observeAll(clusterId)
     expect(silent.map((each) => each.reachability)).toEqual(['auth-failed', 'auth-failed', 'auth-failed'])
     expect(silent[0]?.reason).toContain('Enter it again')
-    expect(await second.engines.handlers['engines.authenticate']({ clusterId, target: target('no') })).toMatchObject({
-      ok: false,
-      error: { code: 'auth-failed' },
-    })
-    expect(await second.engines.handlers['engines.authenticate']({ clusterId, target: target('s3cret-root') })).toEqual(
-      { ok: true, value: null },
-    )
+    expect(
+      await second.engines.handlers['engines.authenticate']({ clusterId, target: target('no') }, CONTEXT),
+    ).toMatchObject({ ok: false, error: { code: 'auth-failed' } })
+    expect(
+      await second.engines.handlers['engines.authenticate']({ clusterId, target: target('s3cret-root') }, CONTEXT),
+    ).toEqual({ ok: true, value: null })
     expect((await second.engines.observeAll(clusterId)).map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
     second.engines.close()
   })

@@ -2,6 +2,7 @@
 import { ok } from '../../../src/core/base'
 import type { SecretStore } from '../../../src/contract/ports'
 import type { NodeObservation } from '../../../src/core/observation'
+import { localCaller } from '../../../src/main/console/access'
 import { Engines } from '../../../src/main/console/engines'
 import { createRegistry, type RegistryContent } from '../../../src/main/console/registry'
 
@@ -12,6 +13,9 @@ export interface TestDomain {
   readonly observations: NodeObservation[]
   readonly logged: string[]
 }
+
+/** What a handler is told of its call. */
+export const CONTEXT = { signal: new AbortController().signal, caller: localCaller('window') }
 
 /** Not a cipher: tests look for the clear text of a secret, and must not find it. */
 export const TEST_SECRET_STORE: SecretStore = {

@@ -23,7 +23,7 @@ import { Relays } from '../../integration/engines/support/relays'
 import { watch } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
 import { value } from '../../integration/support/console'
-import { TEST_SECRET_STORE, testDomain } from '../../integration/support/engines-domain'
+import { CONTEXT, TEST_SECRET_STORE, testDomain } from '../../integration/support/engines-domain'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
 
 function closing<Redis extends RedisServers>(redis: Redis): Redis {
@@ -40,7 +40,7 @@ async function replicated() {
 /** What the dialog says to a target. */
 async function refusalOf(target: Target): Promise<string> {
   const { engines } = testDomain()
-  const attached = await engines.handlers['engines.attach']({ name: 'Tried', target })
+  const attached = await engines.handlers['engines.attach']({ name: 'Tried', target }, CONTEXT)
   engines.close()
   return attached.ok ? 'attached' : `${attached.error.message} ${attached.error.hint ?? ''}`
 }
@@ -325,16 +325,16 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     const auth = { ...MONITOR, secondPassword: ADMIN_PASSWORD }
     const { engines, disk } = testDomain()
     const { id } = value(
-      await engines.handlers['engines.attach']({
-        name: 'Shop',
-        target: targetAt(sentinel, { auth, options: { master: 'shop' } }),
-      }),
+      await engines.handlers['engines.attach'](
+        { name: 'Shop', target: targetAt(sentinel, { auth, options: { master: 'shop' } }) },
+        CONTEXT,
+      ),
     )
     value(
-      await engines.handlers['engines.attach']({
-        name: 'Cache',
-        target: targetAt(sentinel, { auth, options: { master: 'cache' } }),
-      }),
+      await engines.handlers['engines.attach'](
+        { name: 'Cache', target: targetAt(sentinel, { auth, options: { master: 'cache' } }) },
+        CONTEXT,
+      ),
     )
     engines.close()
     expect(JSON.stringify(disk)).not.toContain(ADMIN_PASSWORD)
