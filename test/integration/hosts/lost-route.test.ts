@@ -49,6 +49,8 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
       }),
     )
     await untilState(client, clusterId, 'quorate')
+    // A slow start may have raised the same alert. It would last into the cut, with the text that it fired with.
+    await until('no alert', TIMEOUT_MS, async () => (await alertsOf(client, clusterId)).length === 0)
 
     for (const [cut, mend] of [
       ['freeze', 'thaw'],
@@ -72,7 +74,7 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
         code,
         JSON.stringify(sentence),
       ])
-      expect(alerts, cut).toEqual([['not-observed', saying('jump1')]])
+      expect(alerts, `${cut}: ${alerts.join()}`).toEqual([['not-observed', saying('jump1')]])
       expect(
         new Set((await changesOf(client, clusterId, fromMs)).map(({ reachability }) => reachability)),
         cut,

@@ -115,6 +115,17 @@ const list = (health: Health, resolvedSinceMs: number | null = null): string[] =
 }
 
 describe('alerts of a console', () => {
+  test('members that are still starting on their hosts raise no alert for not being observed', () => {
+    const here = world()
+    const health = here.start()
+    const { nodeId: _, ...issue } = { ...failed('n1'), key: 'not-observed', code: 'not-observed' } as const
+    for (let second = 0; second < 20; second += 1)
+      health.observe(derivation((here.clock.nowMs += 1_000), [issue]), ['n1'])
+    expect(here.told).toEqual([])
+    watch(here, health, 5, [issue])
+    expect(here.told).toEqual(['not-observed'])
+  })
+
   test('fire, are told once, are kept, resolve', () => {
     const here = world()
     const health = here.start()

@@ -54,7 +54,7 @@ export type AlertTransition =
   | 'alert-unsilenced'
 
 /** Issues that are expected while members are still starting. */
-const EXPECTED_WHILE_STARTING = ['quorum-at-risk', 'low-availability', 'no-leader']
+const EXPECTED_WHILE_STARTING = ['quorum-at-risk', 'low-availability', 'no-leader', 'not-observed']
 /**
  * Each listener iterates over all open alerts, and a window receives all of them. From this many alerts on, publishing
  * is throttled.
