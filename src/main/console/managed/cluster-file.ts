@@ -14,16 +14,19 @@ import { localFolder, type Folder, type Host, type HostCode } from '../hosts'
 import type { MemberFolder } from './credentials'
 import { MANAGED_LIMITS } from './limits'
 
+/** An object that keeps unknown fields, so that a save does not drop them. They are not part of its type. */
+const retaining = v.looseObject as unknown as typeof v.object
+
 const text = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
 /** `address` is used for traffic between hosts. */
-export const hostSpecSchema = v.object({ name: text, address: text, directory: text, config: v.exactOptional(text) })
-const node = v.object({
+export const hostSpecSchema = retaining({ name: text, address: text, directory: text, config: v.exactOptional(text) })
+const node = retaining({
   nodeId: managedNodeId,
   port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535)),
   /** Absent if it runs on the local machine. */
   host: v.exactOptional(hostSpecSchema),
 })
-const member = v.object({ ...node.entries, member: v.picklist(MEMBER_KINDS) })
+const member = retaining({ ...node.entries, member: v.picklist(MEMBER_KINDS) })
 const NODES_MAX = 64
 const members = v.pipe(v.array(member), v.minLength(1), v.maxLength(NODES_MAX))
 const common = {
@@ -34,7 +37,7 @@ const common = {
   /** True if it was running when the file was written, so it starts with the console. */
   running: v.boolean(),
 }
-const schema = v.object({
+const schema = retaining({
   ...common,
   version: v.literal(2),
   /** Change counter of a cluster on remote hosts, which several consoles may manage. */
@@ -52,12 +55,12 @@ const schema = v.object({
   recoveries: v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
   /** Present only if it is sharded. Its nodes are then the voters and learners of the configuration group. */
   shards: v.exactOptional(
-    v.object({
+    retaining({
       /** The initial shard table. The members hold the current one. */
       firstTable: shardTableSchema,
       /** Number of forced recoveries started, for each group that has had any. */
       recoveries: v.exactOptional(
-        v.array(v.object({ group: shardGroupId, count: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) })),
+        v.array(retaining({ group: shardGroupId, count: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) })),
       ),
     }),
   ),
@@ -65,7 +68,7 @@ const schema = v.object({
   founders: members,
   nodes: v.pipe(
     v.array(
-      v.object({
+      retaining({
         ...member.entries,
         /** Set once the node has run. Without it, a wiped folder would be mistaken for a new node's. */
         lived: v.exactOptional(v.literal(true)),
@@ -96,7 +99,7 @@ const schema = v.object({
   /** PBFT: every member's public key. */
   publicKeys: v.exactOptional(
     v.pipe(
-      v.array(v.object({ nodeId: node.entries.nodeId, key: v.pipe(v.string(), v.maxLength(256)) })),
+      v.array(retaining({ nodeId: node.entries.nodeId, key: v.pipe(v.string(), v.maxLength(256)) })),
       v.maxLength(NODES_MAX),
     ),
   ),
@@ -106,7 +109,7 @@ const schema = v.object({
   proofs: v.exactOptional(
     v.pipe(
       v.array(
-        v.object({
+        retaining({
           nodeId: node.entries.nodeId,
           text: v.pipe(v.string(), v.maxLength(1024)),
           proof: v.pipe(v.string(), v.maxLength(1024)),
@@ -121,7 +124,7 @@ export type ClusterFileMember = v.InferOutput<typeof member>
 
 /** Version 1 files: always Raft, with static membership. */
 const firstVersion = v.pipe(
-  v.object({ ...common, version: v.literal(1), nodes: v.pipe(v.array(node), v.minLength(1), v.maxLength(NODES_MAX)) }),
+  retaining({ ...common, version: v.literal(1), nodes: v.pipe(v.array(node), v.minLength(1), v.maxLength(NODES_MAX)) }),
   v.transform(({ nodes, ...rest }): ClusterFile => {
     const voters = nodes.map((each) => ({ ...each, member: 'voter' as const }))
     return { ...rest, version: 2, protocol: 'raft', founders: voters, nodes: voters, nextNode: nodes.length + 1 }
@@ -132,7 +135,7 @@ const firstVersion = v.pipe(
  * single Raft group.
  */
 const sharded = v.pipe(
-  v.object({ ...schema.entries, protocol: v.literal(SHARDED_PROTOCOL), shards: v.unwrap(schema.entries.shards) }),
+  retaining({ ...schema.entries, protocol: v.literal(SHARDED_PROTOCOL), shards: v.unwrap(schema.entries.shards) }),
   v.transform((file): ClusterFile => ({ ...file, protocol: 'raft' })),
 )
 export const asStored = (file: ClusterFile): object =>
