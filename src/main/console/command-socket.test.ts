@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { fail, ok, type Result } from '../../core/base'
 import type { Channel } from '../../wire/channel'
 import type { ClientMessage } from '../../wire/messages'
+import { serveChannel } from '../../wire/serve'
 import { connectToConsole, openCommandSocket, type CommandSocket } from './command-socket'
 
 let directory: string
@@ -35,8 +36,8 @@ function serve(channel: Channel): void {
   })
 }
 
-async function start(dataDirectory = directory): Promise<CommandSocket> {
-  const listening = await openCommandSocket({ dataDirectory, version: '1.2.3', serve })
+async function start(dataDirectory = directory, serveCalls = serve): Promise<CommandSocket> {
+  const listening = await openCommandSocket({ dataDirectory, version: '1.2.3', serve: serveCalls })
   if (!listening.ok) throw new Error(listening.error.message)
   servers.push(listening.value)
   return listening.value
@@ -55,6 +56,15 @@ describe('a console on a data directory', () => {
     expect(await connection?.call('clusters.view', { clusterId: 'x' })).toEqual(
       fail('not-found', 'No such cluster.', 'Look again.'),
     )
+    connection?.close()
+  })
+
+  test('that lacks a call is named with its version', async () => {
+    await start(directory, (channel) => serveChannel(channel, {}, {}, { log: console }))
+    const connection = await connectToConsole(directory)
+    expect(await connection?.call('clusters.list', {})).toMatchObject({
+      error: { code: 'outdated-console', message: expect.stringContaining('Quorate 1.2.3') as string },
+    })
     connection?.close()
   })
 
