@@ -1,6 +1,6 @@
 /** Three real members of Patroni on loopback, each with its PostgreSQL, and one etcd as their store. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import type { Target } from '../../../../src/contract/engines'
+import type { Login, Target } from '../../../../src/contract/engines'
 import { present } from '../../../../src/core/base'
 import { withTimeoutOr } from '../../../../src/main/console/time/with-timeout'
 import { EtcdTestCluster, type EtcdFiles } from '../../support/etcd-cluster'
@@ -42,6 +42,8 @@ export interface PatroniOptions {
   readonly tls?: EtcdFiles
   /** The target has a database login. */
   readonly hasLogin?: boolean
+  /** The REST API accepts changes only with this login. */
+  readonly restLogin?: Login
   /** Where a member reaches the port of the store. Left out: directly. */
   readonly through?: (name: string, port: number) => Promise<number>
 }
@@ -116,8 +118,12 @@ export class PatroniCluster {
     return [...this.#ports.keys()].filter((name) => name !== leader)
   }
 
+  patronictl(...argv: readonly string[]): Promise<string> {
+    return this.servers.run(['patronictl', '-c', 'p1.yml', ...argv])
+  }
+
   async list(): Promise<Row[]> {
-    return JSON.parse(await this.servers.run(['patronictl', '-c', 'p1.yml', 'list', '-f', 'json'])) as Row[]
+    return JSON.parse(await this.patronictl('list', '-f', 'json')) as Row[]
   }
 
   sql(name: string, query: string): Promise<string> {
@@ -184,7 +190,7 @@ export class PatroniCluster {
     return present(this.#ports.get(name), `there is a ${name}`)
   }
 
-  async #start(name: string, { tls, through }: PatroniOptions): Promise<void> {
+  async #start(name: string, { tls, through, restLogin }: PatroniOptions): Promise<void> {
     const [api = 0, database = 0] = await freePorts(2)
     this.#ports.set(name, { api, database })
     const [folder, { clientPort }] = [this.servers.folder(name), this.store.member('n1')]
@@ -206,7 +212,12 @@ export class PatroniCluster {
           scope: SCOPE,
           name,
           watchdog: { mode: 'off' },
-          restapi: { listen: `127.0.0.1:${api}`, connect_address: `127.0.0.1:${api}`, ...secure },
+          restapi: {
+            listen: `127.0.0.1:${api}`,
+            connect_address: `127.0.0.1:${api}`,
+            ...secure,
+            ...(restLogin && { authentication: { username: restLogin.user, password: restLogin.password } }),
+          },
           etcd3: { hosts: [`127.0.0.1:${(await through?.(name, clientPort)) ?? clientPort}`], use_proxies: true },
           bootstrap: {
             // Patroni asks for loop_wait + 2 * retry_timeout <= ttl, and for a retry_timeout of 3 s.

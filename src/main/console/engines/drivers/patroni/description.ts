@@ -56,4 +56,5 @@ export const PATRONI: EngineSpec = {
   ],
   canaryTarget: CANARY_TABLE,
   loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
 }

@@ -60,6 +60,7 @@ const memberStatusSchema = v.object({
   role: text,
   database_system_identifier: v.nullish(text),
   server_version: v.nullish(count),
+  postmaster_start_time: v.nullish(text),
   timeline: v.nullish(uint64),
   xlog: v.nullish(
     v.object({

@@ -226,6 +226,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'patroni.too-far-behind',
+    verb: 'reinitialize',
     severity: 'warning',
     limit: null,
     pendingForMs: 10_000,
@@ -236,13 +237,14 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} is too far behind for Patroni to promote it ({detail}).',
         cause: 'The standby is slow, or receives no WAL.',
         advice:
-          'Check its link, its disk and its WAL receiver. Patroni promotes it again once it is within maximum_lag_on_failover.',
+          'Check its link, its disk and its WAL receiver. Patroni promotes it again once it is within maximum_lag_on_failover. If the WAL that it needs is gone, reinitialize it.',
       },
       'zh-CN': {
         title: '落后太多，无法接管',
         message: '{name} 落后太多，Patroni 不会提升它（{detail}）。',
         cause: '备库较慢，或收不到 WAL。',
-        advice: '查看它的链路、磁盘和 WAL 接收进程。落后量回到 maximum_lag_on_failover 以内后，Patroni 才会再提升它。',
+        advice:
+          '查看它的链路、磁盘和 WAL 接收进程。落后量回到 maximum_lag_on_failover 以内后，Patroni 才会再提升它。如果它需要的 WAL 已不存在，请将其重新初始化。',
       },
     },
   },
@@ -269,6 +271,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'patroni.paused',
+    verb: 'resume',
     severity: 'info',
     limit: null,
     pendingForMs: 3_600_000,
@@ -277,14 +280,14 @@ export const RULES: readonly EngineRule[] = [
       en: {
         title: 'Patroni is paused',
         message: 'Patroni is paused: it promotes no standby and restarts nothing.',
-        cause: 'Somebody ran patronictl pause.',
-        advice: 'Run patronictl resume when the maintenance is over.',
+        cause: 'Somebody has paused it, with Quorate or patronictl.',
+        advice: 'Resume Patroni when the maintenance is over: quorate plan CLUSTER resume.',
       },
       'zh-CN': {
         title: 'Patroni 已暂停',
         message: 'Patroni 已暂停：不会提升备库，也不会重启任何进程。',
-        cause: '有人执行了 patronictl pause。',
-        advice: '维护结束后执行 patronictl resume。',
+        cause: '有人通过 Quorate 或 patronictl 暂停了它。',
+        advice: '维护结束后恢复 Patroni：quorate plan CLUSTER resume。',
       },
     },
   },
@@ -300,18 +303,20 @@ export const RULES: readonly EngineRule[] = [
         message: 'A switchover is scheduled: {detail}.',
         cause: 'Somebody has scheduled it with patronictl switchover.',
         advice:
-          'Clients lose their connections then. To cancel it, run patronictl flush with the name of the cluster and switchover.',
+          'Clients lose their connections then, and writes are lost if the candidate has stopped streaming. To cancel it, run patronictl flush with the name of the cluster and switchover.',
       },
       'zh-CN': {
         title: '已计划主备切换',
         message: '已计划主备切换：{detail}。',
         cause: '有人用 patronictl switchover 做了计划。',
-        advice: '届时客户端连接会断开。如需取消，执行 patronictl flush，并给出集群名称和 switchover。',
+        advice:
+          '届时客户端连接会断开；如果候选成员已停止流复制，还会丢失写入。如需取消，执行 patronictl flush，并给出集群名称和 switchover。',
       },
     },
   },
   {
     code: 'patroni.pending-restart',
+    verb: 'restart',
     severity: 'info',
     limit: null,
     pendingForMs: 60_000,
@@ -321,13 +326,14 @@ export const RULES: readonly EngineRule[] = [
         title: 'Restart is pending',
         message: '{name} needs a restart for changed settings.',
         cause: 'A setting was changed that PostgreSQL reads only when it starts.',
-        advice: 'Run patronictl restart with --pending, the standbys first.',
+        advice:
+          'Restart it, the standbys first: quorate plan CLUSTER restart MEMBER, or --all. The primary hands over before.',
       },
       'zh-CN': {
         title: '等待重启',
         message: '{name} 需要重启才能应用更改的设置。',
         cause: '更改了 PostgreSQL 只在启动时读取的设置。',
-        advice: '执行 patronictl restart 并加上 --pending，先重启备库。',
+        advice: '请重启它，先重启备库：quorate plan CLUSTER restart MEMBER，或使用 --all。主节点会先执行主备切换。',
       },
     },
   },

@@ -1,0 +1,155 @@
+/** The connection of an operation to one member's REST API. Only changes carry the operator login. */
+import type { Explanation } from '../../../../../../contract/plans'
+import { OperationError, text, type Condition, type Context } from '../../../../operations/verb'
+import type { HttpClient } from '../../../connection/http-client'
+import { MemberConnection } from '../../../connection/member-connection'
+import type { ConnectionConfig } from '../../../engine'
+import { parseCluster, parseHistory, parseMemberStatus, parseSettings } from '../responses'
+import type { Cluster, History, MemberStatus, Settings } from '../responses'
+
+const READ_TIMEOUT_MS = 4_000
+/** Patroni answers a restart only once it is over. The step's own timeout ends the wait earlier. */
+const CHANGE_TIMEOUT_MS = 3_600_000
+const ANSWER_CHARACTERS_MAX = 200
+
+export interface Member {
+  readonly id: string
+  readonly name: string
+}
+
+export interface Change {
+  readonly method: 'POST' | 'PATCH'
+  readonly path: string
+  readonly body: Readonly<Record<string, string | boolean | null>>
+}
+
+export interface Answer {
+  readonly status: number
+  /** One bounded line. Empty if the request succeeded: `/config` answers with its passwords. */
+  readonly reason: string
+}
+
+export interface PatroniControl {
+  status(): Promise<MemberStatus>
+  /** Makes the member read the DCS. */
+  cluster(): Promise<Cluster>
+  settings(): Promise<Settings>
+  history(): Promise<History>
+  send(change: Change): Promise<Answer>
+  close(): void
+}
+export type PatroniContext = Context<PatroniControl>
+
+export function openControl(endpoint: string, access: ConnectionConfig): PatroniControl {
+  const connection = new MemberConnection(endpoint, access)
+  const clients = { reads: connection.httpClient(), changes: connection.httpClient({ auth: access.auth }) }
+  let isClosed = false
+  // A closed HTTP client would connect again.
+  const client = (name: keyof typeof clients): HttpClient => {
+    if (isClosed) throw new Error('the connection is closed')
+    return clients[name]
+  }
+  const read = async <Value>(path: string, parse: (body: string) => Value): Promise<Value> => {
+    const { status, text: body } = await client('reads')
+      .get(path, READ_TIMEOUT_MS)
+      .catch((cause: NodeJS.ErrnoException) => {
+        const why = cause.code === 'ABORT_ERR' ? 'timeout' : cause.message
+        throw new Error(`${endpoint} does not answer GET ${path} (${why})`, { cause })
+      })
+    if (status !== 200) throw new Error(`${endpoint} answers GET ${path} with the status ${status}`)
+    return parse(body)
+  }
+  return {
+    status: () => read('/patroni', parseMemberStatus),
+    cluster: () => read('/cluster', parseCluster),
+    settings: () => read('/config', parseSettings),
+    history: () => read('/history', parseHistory),
+    async send({ method, path, body }) {
+      const request = { method, body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }
+      const { status, text: answer } = await client('changes').get(path, CHANGE_TIMEOUT_MS, request)
+      const isPlain = status >= 300 && !answer.trimStart().startsWith('<')
+      return { status, reason: isPlain ? answer.slice(0, ANSWER_CHARACTERS_MAX).replace(/\s+/g, ' ').trim() : '' }
+    },
+    close() {
+      isClosed = true
+      connection.close()
+    },
+  }
+}
+
+export const formatChange = ({ method, path, body }: Change): string => `${method} ${path} ${JSON.stringify(body)}`
+
+export const readLog = ({ name }: Member) =>
+  text(
+    `Read the log of Patroni on ${name}, and make a new plan.`,
+    `请查看 ${name} 上 Patroni 的日志，然后重新生成计划。`,
+  )
+
+function whyDenied({ name }: Member, { status, reason }: Answer): Explanation | null {
+  if (status === 401)
+    return {
+      message: text(
+        `${name} accepts changes only with the login of restapi.authentication (${reason || status}).`,
+        `${name} 只接受使用 restapi.authentication 账号的变更（${reason || status}）。`,
+      ),
+      advice: text(
+        'Enter that login in the Operations tab, or with: quorate cluster operator CLUSTER --user USER --password-file FILE',
+        '请在“操作”页中输入该账号，或运行：quorate cluster operator CLUSTER --user USER --password-file FILE',
+      ),
+    }
+  if (status !== 403 && status !== 405) return null
+  return {
+    message: text(
+      `${name} accepts no changes from here (${reason || status}).`,
+      `${name} 不接受来自本机的变更（${reason || status}）。`,
+    ),
+    advice: text(
+      'Add this machine to restapi.allowlist. With restapi.verify_client, attach with a client certificate. A proxy must pass POST and PATCH.',
+      '请把本机加入 restapi.allowlist。如设置了 restapi.verify_client，请使用客户端证书接入。代理必须放行 POST 和 PATCH。',
+    ),
+  }
+}
+
+/** Returns the error for a change that Patroni has declined, or that has failed. */
+export function rejection(member: Member, answer: Answer, hadNoEffect = true): OperationError {
+  const quoted = `${answer.status} ${answer.reason}`.trim()
+  const explanation = whyDenied(member, answer) ?? {
+    message: text(`Patroni on ${member.name} answered: ${quoted}.`, `${member.name} 上的 Patroni 回应：${quoted}。`),
+    advice: readLog(member),
+  }
+  return new OperationError(explanation, { hadNoEffect })
+}
+
+/** Runs reads that involve a member. If one fails, the error names that member and says what to do. */
+export async function ask<Value>({ name }: Member, read: () => Promise<Value>): Promise<Value> {
+  try {
+    return await read()
+  } catch (error) {
+    if (error instanceof OperationError || !(error instanceof Error)) throw error
+    throw new OperationError({
+      message: text(`${name} cannot be checked: ${error.message}.`, `无法检查 ${name}：${error.message}。`),
+      advice: text(
+        `Check Patroni on ${name}, and its connection to the store.`,
+        `请检查 ${name} 上的 Patroni 及其与配置存储的连接。`,
+      ),
+    })
+  }
+}
+
+export const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
+
+/** Patroni checks access first, and then rejects an empty patch, which could change nothing anyway. */
+const ACCESS_PROBE: Change = { method: 'PATCH', path: '/config', body: {} }
+
+export const mayChange = (members: readonly Member[]): Condition<PatroniControl> => ({
+  code: 'privileges',
+  text: text(`The REST API of ${namesOf(members)} accepts changes`, `${namesOf(members)} 的 REST API 接受变更`),
+  async check(context) {
+    const denials = await Promise.all(
+      members.map(async (member) =>
+        whyDenied(member, await ask(member, () => context.control(member.id).send(ACCESS_PROBE))),
+      ),
+    )
+    return denials.find((each) => each !== null) ?? null
+  },
+})

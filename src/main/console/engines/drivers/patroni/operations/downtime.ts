@@ -1,0 +1,119 @@
+/** What `restart` and `reinitialize` share: whether a standby can be spared, and the wait until it is back. */
+import type { Translations } from '../../../../../../contract/engines'
+import type { Explanation } from '../../../../../../contract/plans'
+import { text, type Condition, type Step } from '../../../../operations/verb'
+import { sleep } from '../../../../time/wait'
+import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
+import { allOf, CHECK_TIMEOUT_MS, haveCaughtUp, isStreaming, leads, readStatuses, remainingLag } from './members'
+import { without, type Standby, type Topology } from './members'
+
+const DOWN_POLL_INTERVAL_MS = 250
+
+/** Returns the members that lead, or that stream and catch up with the leader now. */
+export async function workingMembers(context: PatroniContext, topology: Topology, leader: Member): Promise<Member[]> {
+  const members = allOf(topology)
+  const statuses = await readStatuses(context, members)
+  const leading = statuses.get(leader.id)
+  if (leading === undefined || !leads(leading)) return []
+  const keepsUp = async (member: Member): Promise<boolean> =>
+    isStreaming(statuses, member) && (await remainingLag(context, leading, member).catch(() => 1n)) <= 0n
+  const works = await Promise.all(members.map(async (each) => each.id === leader.id || keepsUp(each)))
+  return members.filter((_, i) => works[i])
+}
+
+export const notWorking = (members: readonly Member[]): Explanation => ({
+  message: text(
+    `Not responding, not streaming or lagging: ${namesOf(members)}.`,
+    `没有响应、未在流复制或落后：${namesOf(members)}。`,
+  ),
+  advice: text('Repair, restart or reinitialize that first.', '请先修复、重启或重新初始化。'),
+})
+
+/** A member can be spared if it does not work anyway, or if a majority works without it. Of two members, one must. */
+export async function whyNotSpare(
+  context: PatroniContext,
+  topology: Topology,
+  leader: Member,
+  member: Member,
+): Promise<Explanation | null> {
+  const [members, working] = [allOf(topology), await workingMembers(context, topology, leader)]
+  const [broken, left] = [members.filter((each) => !working.includes(each)), without(working, member).length]
+  if (broken.length === 0 || (left > 0 && left === working.length) || 2 * left > members.length) return null
+  const { message, advice } = notWorking(broken)
+  return {
+    message: text(
+      `Without ${member.name}, no majority of the members would work. ${message.en}`,
+      `缺少 ${member.name} 时，正常工作的成员将不足多数。${message['zh-CN']}`,
+    ),
+    ...(advice && { advice }),
+  }
+}
+
+export const canBeSpared = (topology: Topology, member: Member): Condition<PatroniControl> => ({
+  code: 'majority-remains',
+  text: text(`The cluster can spare ${member.name}`, `集群可以暂时缺少 ${member.name}`),
+  timeoutMs: CHECK_TIMEOUT_MS,
+  check: (context) => whyNotSpare(context, topology, topology.leader, member),
+})
+
+/** True if commits wait for as long as the standby is away. */
+export const blocksCommits = ({ synchronousMode, standbys }: Topology, member: Member): boolean =>
+  synchronousMode === 'strict' && !without(standbys, member).some((each) => each.isStreaming)
+
+export function downtimeWarnings(topology: Topology, standby: Standby): Translations[] {
+  const { name } = standby
+  if (blocksCommits(topology, standby))
+    return [
+      text(
+        `With synchronous_mode_strict and no other standby, commits wait until ${name} is back.`,
+        `开启了 synchronous_mode_strict 且没有其他备库，因此提交会一直等到 ${name} 恢复。`,
+      ),
+    ]
+  return standby.isSynchronous
+    ? [
+        text(
+          `${name} is a synchronous standby. Commits may wait until Patroni has replaced it.`,
+          `${name} 是同步备库。在 Patroni 替换它之前，提交可能需要等待。`,
+        ),
+      ]
+    : []
+}
+
+const startKey = ({ id }: Member): string => `started-${id}`
+
+/** Journals when the member's PostgreSQL has started. A run that is continued keeps the first value. */
+export async function rememberStart(context: PatroniContext, member: Member): Promise<void> {
+  if (context.recall(startKey(member)) !== undefined) return
+  const { postmaster_start_time } = await ask(member, () => context.control(member.id).status())
+  context.remember(startKey(member), postmaster_start_time ?? '')
+}
+
+/** True if the member's PostgreSQL runs, and has started since `rememberStart`. */
+export async function hasRestarted(context: PatroniContext, member: Member): Promise<boolean> {
+  const before = context.recall(startKey(member))
+  if (before === undefined) return false
+  const { postmaster_start_time: started, state } = await context.control(member.id).status()
+  if (state === 'running' && started && started !== before) return true
+  await sleep(DOWN_POLL_INTERVAL_MS, context.signal)
+  return false
+}
+
+export const rejoinStep = (
+  topology: Topology,
+  member: Member,
+  leaderOf: (context: PatroniContext) => Member,
+  timeoutMs: number,
+): Step<PatroniControl> => ({
+  id: `rejoin-${member.id}`,
+  memberId: member.id,
+  title: text(`Wait until ${member.name} streams and has caught up`, `等待 ${member.name} 恢复流复制并追上`),
+  command: '',
+  isSafePoint: true,
+  timeoutMs,
+  advice: text(
+    `Read the logs of Patroni and PostgreSQL on ${member.name}. If it only needs more time, continue the operation.`,
+    `请查看 ${member.name} 上 Patroni 和 PostgreSQL 的日志。如果它只是需要更多时间，请继续该操作。`,
+  ),
+  isDone: async (context) =>
+    (await hasRestarted(context, member)) && haveCaughtUp(context, topology, leaderOf(context), [member]),
+})

@@ -1,0 +1,207 @@
+/**
+ * What all verbs read from the members: who leads, and who streams. The DCS is never taken as evidence of streaming.
+ */
+import type { Explanation } from '../../../../../../contract/plans'
+import { OperationError, text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
+import { retry } from '../../../../time/wait'
+import { isNeverSynchronous } from '../promotion'
+import { acceptsWrites, lockHolderOf, walEndOf, type Cluster, type MemberStatus } from '../responses'
+import { ask, namesOf, type Member, type PatroniContext, type PatroniControl } from './control'
+
+/** PostgreSQL truncates application_name. */
+const APPLICATION_NAME_MAX = 63
+export const CATCH_UP = { timeoutMs: 3_000, intervalMs: 50 }
+/** Covers the timeouts of the reads in one check. */
+export const CHECK_TIMEOUT_MS = 15_000
+export const PLAN_AGAIN = text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。')
+
+export interface Leader extends Member {
+  /** Null if any timeline will do. */
+  readonly timeline: string | null
+}
+
+export interface Standby extends Member {
+  readonly isStreaming: boolean
+  readonly isSynchronous: boolean
+}
+
+/** The cluster when the plan is made. */
+export interface Topology {
+  readonly leader: Leader
+  readonly standbys: readonly Standby[]
+  readonly synchronousMode: 'off' | 'on' | 'strict'
+  readonly hasScheduledSwitchover: boolean
+}
+
+/** By member id. A member that does not respond is missing. */
+export type Statuses = ReadonlyMap<string, MemberStatus>
+
+export const membersOf = ({ moment }: ClusterSnapshot): Member[] =>
+  moment.expected.map(({ id, name }) => ({ id, name }))
+export const allOf = ({ leader, standbys }: Topology): Member[] => [leader, ...standbys]
+export const without = <Each extends Member>(members: readonly Each[], { id }: Member): Each[] =>
+  members.filter((each) => each.id !== id)
+
+/** `role` alone stays as it was after PostgreSQL has stopped. */
+export const leads = (status: MemberStatus): boolean =>
+  acceptsWrites(status) || (status.role === 'standby_leader' && Boolean(status.xlog))
+
+export const streamsFrom = (upstream: MemberStatus, { name }: Member): boolean =>
+  upstream.replication.some(
+    ({ application_name, state }) => application_name === name.slice(0, APPLICATION_NAME_MAX) && state === 'streaming',
+  )
+
+/** From the leader, or from another standby. */
+export const isStreaming = (statuses: Statuses, member: Member): boolean =>
+  Boolean(statuses.get(member.id)?.xlog) && [...statuses.values()].some((each) => streamsFrom(each, member))
+
+export const isSynchronousIn = ({ members }: Cluster, { name }: Member): boolean =>
+  members.some((each) => each.name === name && ['sync_standby', 'quorum_standby'].includes(each.role))
+
+export async function readStatuses(context: PatroniContext, members: readonly Member[]): Promise<Statuses> {
+  const results = await Promise.allSettled(
+    members.map(async ({ id }) => [id, await context.control(id).status()] as const),
+  )
+  return new Map(results.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : [])))
+}
+
+/** Reads the DCS through whichever member answers first. */
+export const readCluster = (context: PatroniContext, members: readonly Member[]): Promise<Cluster> =>
+  Promise.any(members.map(async ({ id }) => context.control(id).cluster())).catch((cause: unknown) => {
+    throw new Error('no member can read the store', { cause })
+  })
+
+export async function inspectTopology(
+  context: PatroniContext,
+  snapshot: ClusterSnapshot,
+): Promise<{ readonly topology: Topology; readonly statuses: Statuses }> {
+  const members = membersOf(snapshot)
+  const [statuses, cluster] = await Promise.all([
+    readStatuses(context, members),
+    readCluster(context, members).catch(() => null),
+  ])
+  const leader = members.find(({ name }) => cluster !== null && name === lockHolderOf(cluster)?.name)
+  const status = leader && statuses.get(leader.id)
+  if (cluster === null || leader === undefined || status === undefined || !leads(status))
+    throw new OperationError({
+      message: text(
+        'No member that responds holds the lock and runs as the primary.',
+        '在有响应的成员中，没有持有锁且作为主节点运行的成员。',
+      ),
+      advice: text(
+        'Check the store and the leader, and wait until Patroni has a leader again.',
+        '请检查配置存储和领导者，并等待 Patroni 重新选出领导者。',
+      ),
+    })
+  const settings = await ask(leader, () => context.control(leader.id).settings())
+  const isStandbyCluster = !acceptsWrites(status)
+  const mode = settings.synchronous_mode_strict ? 'strict' : 'on'
+  const topology: Topology = {
+    leader: { ...leader, timeline: isStandbyCluster ? null : (status.timeline?.toString() ?? null) },
+    standbys: without(members, leader).map((member) => ({
+      ...member,
+      isStreaming: isStreaming(statuses, member),
+      isSynchronous: isSynchronousIn(cluster, member),
+    })),
+    synchronousMode: settings.synchronous_mode === false || isStandbyCluster ? 'off' : mode,
+    hasScheduledSwitchover: Boolean(cluster.scheduled_switchover),
+  }
+  return { topology, statuses }
+}
+
+export const isOnTimeline = ({ timeline }: Leader, status: MemberStatus): boolean =>
+  timeline === null || status.timeline?.toString() === timeline
+
+/** Returns how leader, timeline or membership differ from the plan, or null. */
+export async function whyChanged(
+  context: PatroniContext,
+  topology: Topology,
+  leader = topology.leader,
+): Promise<Explanation | null> {
+  const control = context.control(leader.id)
+  const [status, cluster] = await ask(leader, () => Promise.all([control.status(), control.cluster()]))
+  if (!leads(status) || lockHolderOf(cluster)?.name !== leader.name || !isOnTimeline(leader, status))
+    return {
+      message: text(
+        `${leader.name} no longer leads, or is on another timeline.`,
+        `${leader.name} 已不再是领导者，或已处于另一条时间线。`,
+      ),
+      advice: PLAN_AGAIN,
+    }
+  const joined = cluster.members.find(({ name }) => allOf(topology).every((each) => each.name !== name))?.name
+  return joined === undefined
+    ? null
+    : { message: text(`${joined} has joined the cluster.`, `${joined} 已加入集群。`), advice: PLAN_AGAIN }
+}
+
+export const leaderUnchanged = (topology: Topology): Condition<PatroniControl> => ({
+  code: 'leader-unchanged',
+  text: text(`${topology.leader.name} is the primary, and holds the lock`, `${topology.leader.name} 是主节点且持有锁`),
+  check: (context) => whyChanged(context, topology),
+})
+
+/** Returns how many bytes the standby has not replayed, after a short wait, of the WAL that `leading` reports. */
+export async function remainingLag(context: PatroniContext, leading: MemberStatus, { id }: Member): Promise<bigint> {
+  const position = walEndOf(leading)
+  if (position === null) throw new Error('the leader reports no WAL position')
+  return retry(
+    async () => position - ((await context.control(id).status()).xlog?.replayed_location ?? 0n),
+    (lag) => lag > 0n,
+    { ...CATCH_UP, signal: context.signal },
+  )
+}
+
+/**
+ * True if the standbys stream and have replayed the leader's current position, and, in synchronous mode, a standby
+ * confirms commits again. Only members that streamed at the time of the plan are asked: others may hang.
+ */
+export async function haveCaughtUp(
+  context: PatroniContext,
+  topology: Topology,
+  leader: Member,
+  standbys: readonly Member[],
+): Promise<boolean> {
+  const asked = [topology.leader, ...topology.standbys.filter((each) => each.isStreaming), ...standbys]
+  const statuses = await readStatuses(context, [...new Map(asked.map((each) => [each.id, each])).values()])
+  const leading = statuses.get(leader.id)
+  if (leading === undefined || !leads(leading)) throw new Error(`${leader.name} does not respond as the leader`)
+  if (!standbys.every((each) => isStreaming(statuses, each))) return false
+  const lags = await Promise.all(standbys.map((each) => remainingLag(context, leading, each)))
+  if (lags.some((lag) => lag > 0n)) return false
+  const mayConfirm = standbys.some((each) => {
+    const status = statuses.get(each.id)
+    return status && streamsFrom(leading, each) && !status.tags.nofailover && !isNeverSynchronous(status, status.tags)
+  })
+  if (topology.synchronousMode === 'off' || !mayConfirm) return true
+  const cluster = await context.control(leader.id).cluster()
+  return allOf(topology).some((each) => isSynchronousIn(cluster, each))
+}
+
+/** Unknown, and waivable, while one of the members does not respond. `consequence` says what a waiver means. */
+export const othersRespond = (
+  members: readonly Member[],
+  consequence: Explanation['message'],
+): Condition<PatroniControl> => ({
+  code: 'bystanders-respond',
+  text: text('The other members respond', '其他成员有响应'),
+  canWaive: true,
+  timeoutMs: CHECK_TIMEOUT_MS,
+  async check(context) {
+    const statuses = await readStatuses(context, members)
+    const names = namesOf(members.filter(({ id }) => !statuses.has(id)))
+    if (names === '') return null
+    throw new OperationError({
+      message: text(`No response from ${names}.`, `${names} 没有响应。`),
+      advice: text(
+        `Repair that first, or waive this condition. ${consequence.en}`,
+        `请先修复，或豁免此条件。${consequence['zh-CN']}`,
+      ),
+    })
+  },
+})
+
+/** The failures that the cluster tolerates while one working member is away, and afterwards. */
+export function toleranceWithoutOne({ derivation }: ClusterSnapshot): { during: number | null; after: number | null } {
+  const { canLose } = derivation.margin
+  return { during: canLose === null ? null : canLose - 1, after: canLose }
+}

@@ -1,0 +1,63 @@
+import { text, type Verb } from '../../../../operations/verb'
+import { chooseCandidate, type Choice } from './candidate'
+import { mayChange, type PatroniControl } from './control'
+import { EXPECTED_PAUSE_MS, guardHandOver, handOverConditions, handOverSteps } from './hand-over'
+import { handOverWarnings, PROMOTE_STEP, type HandOver } from './hand-over'
+import { inspectTopology, leaderUnchanged, othersRespond, toleranceWithoutOne, without, type Topology } from './members'
+
+export const SLOW_BYSTANDER = text(
+  'Patroni waits for a member that hangs, which prolongs the write pause by seconds, at worst by wal_sender_timeout.',
+  'Patroni 会等待挂起的成员，这会使写入暂停延长数秒，最坏情况下延长 wal_sender_timeout。',
+)
+
+export const SWITCHOVER: Verb<PatroniControl, { readonly topology: Topology; readonly choice: Choice | null }> = {
+  id: 'switchover',
+  title: text('Switch over', '主备切换'),
+  description: text(
+    'Has Patroni promote a standby that streams and has caught up.',
+    '由 Patroni 提升一个正在流复制且已追上的备库。',
+  ),
+  risk: 'pauses-writes',
+  inputs: { to: 'optional', maxPauseMs: 'optional' },
+  whyNot: ({ moment }) =>
+    moment.expected.length > 1
+      ? null
+      : {
+          message: text('The cluster has no standby.', '集群没有备库。'),
+          advice: text('Add one first.', '请先添加备库。'),
+        },
+  async inspect(context, snapshot, { to }) {
+    const inspected = await inspectTopology(context, snapshot)
+    return { topology: inspected.topology, choice: await chooseCandidate(context, snapshot, inspected, to) }
+  },
+  plan(snapshot, request, { topology, choice }) {
+    const { leader, standbys } = topology
+    if (choice === null)
+      return {
+        code: 'no-candidate',
+        message: text(`${leader.name} is already the primary.`, `${leader.name} 已经是主节点。`),
+        advice: text('Choose a standby.', '请选择一个备库。'),
+      }
+    const { candidate, why } = choice
+    const handOver: HandOver = { topology, candidates: [candidate] }
+    return {
+      summary: text(
+        `${candidate.name} becomes the primary, and ${leader.name} restarts as its standby.`,
+        `${candidate.name} 成为主节点，${leader.name} 重启为其备库。`,
+      ),
+      candidate: { memberId: candidate.id, why },
+      tolerates: toleranceWithoutOne(snapshot),
+      pause: { expectedMs: EXPECTED_PAUSE_MS },
+      undo: text(`Switch over to ${leader.name}.`, `再切换回 ${leader.name}。`),
+      warnings: handOverWarnings(topology),
+      conditions: [
+        mayChange([leader]),
+        leaderUnchanged(topology),
+        ...handOverConditions(snapshot, handOver, request),
+        othersRespond(without(standbys, candidate), SLOW_BYSTANDER),
+      ],
+      steps: handOverSteps(handOver),
+      guard: async (context, { id }) => (id === PROMOTE_STEP ? guardHandOver(context, handOver) : null),
+    }
+  },
+}

@@ -1,0 +1,29 @@
+/** The switchover of Patroni, under a writer. The nightly part `verbs` has the rest. */
+import { expect, test } from 'vitest'
+import { blockersOf, CLUSTER, outputOf } from './support/operations'
+import { Writer } from './support/operations-writer'
+import { patroniInstalled } from './support/patroni'
+import { operatedPatroni, REST_LOGIN } from './support/patroni-operated'
+
+test.skipIf(!patroniInstalled())('a candidate that is cut off is refused, and a switchover loses nothing', async () => {
+  const { cluster, quorate, store, leader, second, cutOff, dropSender } = await operatedPatroni({
+    restLogin: REST_LOGIN,
+  })
+  const writer = await Writer.start(store)
+  const login = ['--user', REST_LOGIN.user, '--password-file', quorate.file(REST_LOGIN.password)]
+  await quorate.succeed('cluster', 'operator', CLUSTER, ...login)
+  const plan = await quorate.readyPlan('switchover', '--to', second)
+
+  const reconnect = await cutOff(second)
+  await dropSender(second)
+  const refused = await quorate.apply(plan)
+  expect(refused.code, outputOf(refused)).toBe(1)
+  expect(outputOf(refused)).toContain(`${second} is not streaming from ${leader}`)
+  expect(blockersOf((await quorate.plan('switchover', '--to', second)).plan)).toEqual(['candidate-ready: not-met'])
+  expect(await cluster.leader()).toBe(leader)
+
+  reconnect()
+  await quorate.perform('switchover', '--to', second)
+  expect(await cluster.leader()).toBe(second)
+  expect(await writer.finish()).toMatchObject({ lost: 0 })
+})
