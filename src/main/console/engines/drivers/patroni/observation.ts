@@ -208,7 +208,7 @@ function readingsOf(result: ApiPollResult, { peers, writesRefused, writesInDoubt
     !own.xlog && { rule: 'patroni.not-running', detail: own.state },
     isTooFarBehind(result) && {
       rule: 'patroni.too-far-behind',
-      detail: `${formatBytes(Number(lag))} > ${formatBytes(settings?.maximum_lag_on_failover ?? 0)}`,
+      detail: `(${formatBytes(Number(lag))} > ${formatBytes(settings?.maximum_lag_on_failover ?? 0)})`,
     },
     own.watchdog_failed && { rule: 'patroni.watchdog' },
     own.pause && { rule: 'patroni.paused', about: null },

@@ -234,14 +234,14 @@ export const RULES: readonly EngineRule[] = [
     translations: {
       en: {
         title: 'Too far behind to take over',
-        message: '{name} is too far behind for Patroni to promote it ({detail}).',
+        message: '{name} is too far behind for Patroni to promote it {detail}.',
         cause: 'The standby is slow, or receives no WAL.',
         advice:
           'Check its link, its disk and its WAL receiver. Patroni promotes it again once it is within maximum_lag_on_failover. If the WAL that it needs is gone, reinitialize it.',
       },
       'zh-CN': {
         title: '落后太多，无法接管',
-        message: '{name} 落后太多，Patroni 不会提升它（{detail}）。',
+        message: '{name} 落后太多，Patroni 不会提升它{detail}。',
         cause: '备库较慢，或收不到 WAL。',
         advice:
           '查看它的链路、磁盘和 WAL 接收进程。落后量回到 maximum_lag_on_failover 以内后，Patroni 才会再提升它。如果它需要的 WAL 已不存在，请将其重新初始化。',
