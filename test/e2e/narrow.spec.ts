@@ -7,7 +7,16 @@ import { visit } from './support/visit'
 const WIDTH = 480
 /** Tall enough for the longest page as a whole, so that a picture shows all of it. */
 const HEIGHT = 3_200
-const CLUSTER_PAGES = ['topology', 'health', 'consensus', 'replication', 'alerts', 'events', 'lab'] as const
+const CLUSTER_PAGES = [
+  'topology',
+  'health',
+  'consensus',
+  'replication',
+  'alerts',
+  'events',
+  'lab',
+  'operations',
+] as const
 
 /** Controls that reach beyond the window, and are in no part of the page that scrolls sideways by itself. */
 const cutOff = (page: Page): Promise<string[]> =>

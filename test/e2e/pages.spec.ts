@@ -10,7 +10,16 @@ import {
 } from './support/story'
 import { visit } from './support/visit'
 
-const CLUSTER_PAGES = ['topology', 'health', 'consensus', 'replication', 'alerts', 'events', 'lab'] as const
+const CLUSTER_PAGES = [
+  'topology',
+  'health',
+  'consensus',
+  'replication',
+  'alerts',
+  'events',
+  'lab',
+  'operations',
+] as const
 /** Colours are those of the theme, names those of the language: no need to look at each pair. */
 const LOOKS = [
   ['en', 'light'],

@@ -16,6 +16,7 @@ export type ClusterPage =
   | 'Incidents'
   | 'Events'
   | 'Lab'
+  | 'Operations'
 
 /** The state of the open cluster, in words. */
 export const sentence = (page: Page): Locator => page.locator('header p[role="status"] > span').last()

@@ -108,7 +108,7 @@ describe('the window', () => {
   it('selects tabs by digit, and keeps the tab selected in each of its views', async () => {
     await open('one', '/clusters/local/events')
     const links = (selector: string): string[] => wrapper.findAll(selector).map((link) => link.text())
-    expect(links('nav.tabs a')).toEqual(['Topology', 'Health', 'Replication', 'Alerts', 'Lab'])
+    expect(links('nav.tabs a')).toEqual(['Topology', 'Health', 'Replication', 'Alerts', 'Lab', 'Operations'])
     expect(links('main nav [aria-current]')).toEqual(['Alerts', 'Events'])
     press('3')
     await pass(500)

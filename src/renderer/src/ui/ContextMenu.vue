@@ -30,7 +30,7 @@ defineEmits<{ choose: [id: string] }>()
             @select="$emit('choose', entry.id)"
           >
             <component :is="entry.icon" v-if="entry.icon" :size="14" aria-hidden="true" />
-            <span>{{ entry.text }}</span>
+            <span>{{ entry.text }}<small v-if="entry.note" class="q-menu-note">{{ entry.note }}</small></span>
             <span v-if="entry.hint" class="q-menu-hint">{{ entry.hint }}</span>
           </ContextMenuItem>
         </template>

@@ -5,6 +5,8 @@ export interface MenuEntry {
   readonly id: string
   readonly text: string
   readonly hint?: string
+  /** Why the action is not available, on a line of its own. */
+  readonly note?: string
   readonly icon?: Component
   readonly danger?: boolean
   readonly disabled?: boolean

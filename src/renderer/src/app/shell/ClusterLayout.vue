@@ -3,6 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import { isRunning } from '../../../../contract/plans'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
 import {
   useClusterMoment,
@@ -10,10 +11,14 @@ import {
   useDerivation,
   useRanking,
   useHistorySubscription,
+  useOperations,
   useTime,
+  useTranslation,
 } from '../../composables'
+import { stepsDone } from '../../composables/operations/runs'
 import GroupScope from '../../components/groups/GroupScope.vue'
 import PageLinks from '../../components/navigation/PageLinks.vue'
+import OperateMenu from '../../components/operations/OperateMenu.vue'
 import UrgencyMark from '../../components/ranking/UrgencyMark.vue'
 import StateSummary from '../../components/ranking/StateSummary.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
@@ -59,6 +64,9 @@ const stale = computed(
     status.value?.state !== 'behind',
 )
 const derivation = useDerivation(() => props.clusterId)
+const operations = useOperations()
+const translate = useTranslation()
+const run = computed(() => operations.of(props.clusterId)[0])
 const route = router.currentRoute
 const tabs = useClusterTabs(() => props.clusterId)
 const tab = computed(() => tabs.value.find(({ isCurrent }) => isCurrent))
@@ -83,7 +91,16 @@ const group = computed({
         }}</span>
         <Badge v-if="cluster.critical" tone="lost" outline>{{ t('shell.header.critical') }}</Badge>
         <StaleBadge v-if="stale" :at-ms="lastSeenAtMs" :now-ms="time.viewMs" />
-        <ClusterMenu :cluster="cluster" />
+        <div class="menus">
+          <Button v-if="run && isRunning(run)" size="s" variant="quiet" @press="operations.show(run)">
+            <template #icon><Spinner /></template>
+            {{
+              t('operate.inProgress', { title: translate(run.plan.title), done: stepsDone(run), all: run.steps.length })
+            }}
+          </Button>
+          <OperateMenu :cluster-id="clusterId" />
+          <ClusterMenu :cluster="cluster" />
+        </div>
       </div>
       <p class="state" role="status" aria-live="polite" aria-atomic="true">
         <Spinner v-if="ranking.isLoading(clusterId)" />
@@ -146,6 +163,12 @@ const group = computed({
   flex-wrap: wrap;
   align-items: center;
   gap: 2px var(--space-2);
+}
+.menus {
+  display: flex;
+  align-items: center;
+  gap: var(--space-1);
+  margin-left: auto;
 }
 h1 {
   min-width: 0;

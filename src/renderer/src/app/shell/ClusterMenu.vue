@@ -212,7 +212,6 @@ const setOpen = (open: boolean): void => {
   place-items: center;
   width: var(--control-m);
   height: var(--control-m);
-  margin-left: auto;
   padding: 0;
   border: 0;
   border-radius: var(--radius-m);

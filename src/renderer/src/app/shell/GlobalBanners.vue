@@ -1,18 +1,25 @@
 <script setup lang="ts">
-/** Window-wide banners: lost console connection, history playback, the console's notices and uncaught errors. */
+/**
+ * Window-wide banners: lost console connection, history playback, unfinished runs, the console's notices and uncaught
+ * errors.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { History } from 'lucide-vue-next'
+import { needsDecision } from '../../../../contract/plans'
 import type { SystemNotice } from '../../../../contract/system'
 import {
+  useClusters,
   useConnection,
   useFailureFormatter,
   useFormat,
   useMessageFormatter,
+  useOperations,
   useSystem,
   useTime,
   useToasts,
 } from '../../composables'
+import UnfinishedRun from '../../components/operations/UnfinishedRun.vue'
 import { Button, Notice } from '../../ui'
 import { errorText, uncaughtError } from '../errors'
 
@@ -41,6 +48,18 @@ const disconnectMessage = computed(() => {
 })
 const viewing = computed(() =>
   t('shell.past.viewing', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }),
+)
+const clusters = useClusters()
+const operations = useOperations()
+const unfinished = computed(() =>
+  (clusters.list ?? []).flatMap(({ id, name }) => {
+    const [run] = operations.of(id)
+    return run && needsDecision(run) ? [{ name, run }] : []
+  }),
+)
+/** An interrupted run has its own banner, with buttons. */
+const notices = computed(() =>
+  system.status?.notices.filter(({ sentence }) => sentence.key !== 'notice.operation-interrupted'),
 )
 const uncaughtErrorText = computed(() => errorText(uncaughtError.value).split('\n')[0])
 const linkOf = ({ sentence }: SystemNotice): string | undefined =>
@@ -72,8 +91,9 @@ async function dismiss(id: string): Promise<void> {
       <span v-if="time.playing" class="speed">{{ t('shell.past.playing', { speed: time.speed }) }}</span>
       <button type="button" class="to-live" @click="time.goLive()">{{ t('shell.past.toLive') }}</button>
     </div>
+    <UnfinishedRun v-for="{ name, run } of unfinished" :key="run.plan.id" :run="run" :cluster-name="name" />
     <Notice
-      v-for="notice in system.status?.notices ?? []"
+      v-for="notice in notices"
       :key="notice.id"
       band
       :severity="notice.severity"

@@ -15,6 +15,7 @@ import ErrorBoundary from './ErrorBoundary.vue'
 import ShortcutsDialog from './ShortcutsDialog.vue'
 import CommandPalette from './CommandPalette.vue'
 import NavigationRail from './NavigationRail.vue'
+import Operations from './Operations.vue'
 import ConsoleStatusBar from './ConsoleStatusBar.vue'
 import TimeBar from './TimeBar.vue'
 import { useKeyDispatch } from './useKeyDispatch'
@@ -72,6 +73,7 @@ const skip = (): void => page.value?.focus()
     <aside id="tooltips" class="tooltips" :aria-label="t('shell.tooltips')" />
     <CommandPalette v-model:open="paletteOpen" />
     <ShortcutsDialog v-model:open="keysOpen" />
+    <Operations />
     <HostPrompts />
   </div>
 </template>

@@ -26,6 +26,7 @@ export default {
       conflicts: 'Conflicts',
       alerts: 'Incidents',
       events: 'Events',
+      operations: 'Operations',
       lab: 'Lab',
     },
     header: {
@@ -139,7 +140,7 @@ export default {
       back: 'Back or forward 1 second',
       farBack: 'Back or forward 30 seconds',
       live: 'Live',
-      tabs: 'Page 1 to 6 of the cluster',
+      tabs: 'Page 1 to 7 of the cluster',
       drawer: 'Close details',
     },
     error: {

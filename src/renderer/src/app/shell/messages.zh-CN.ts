@@ -29,6 +29,7 @@ export default {
       conflicts: '冲突',
       alerts: '事故',
       events: '事件',
+      operations: '操作',
       lab: '实验室',
     },
     header: {
@@ -125,7 +126,7 @@ export default {
       back: '后退或前进一秒',
       farBack: '后退或前进半分钟',
       live: '实时',
-      tabs: '集群的第 1 至 6 个页面',
+      tabs: '集群的第 1 至 7 个页面',
       drawer: '关闭详情',
     },
     error: {

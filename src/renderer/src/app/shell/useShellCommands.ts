@@ -47,7 +47,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       { keys: 'Mod+K', text: '', everywhere: true, run: open.openPalette },
       { keys: '?', text: t('shell.keys.list'), run: open.openKeys },
       { keys: 'Mod+1', shown: 'Mod+1–9', text: t('shell.keys.cluster'), shownOnly: true, run: () => undefined },
-      { keys: '1', shown: '1–6', text: t('shell.keys.tabs'), shownOnly: true, run: () => undefined },
+      { keys: '1', shown: '1–7', text: t('shell.keys.tabs'), shownOnly: true, run: () => undefined },
       { keys: '/', text: t('shell.keys.filter'), run: focusFilter },
       { keys: 'Mod+,', text: t('shell.keys.settings'), run: () => go('settings') },
       { keys: 'G', text: t('shell.keys.overview'), run: () => go('overview') },

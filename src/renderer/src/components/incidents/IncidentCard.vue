@@ -13,11 +13,14 @@ import {
   useAlerts,
   useClusters,
   useConsole,
+  useEngines,
   useFormat,
   useMessageFormatter,
   useTime,
   useToasts,
 } from '../../composables/index'
+import { adviceByCluster } from '../../composables/operations/advice'
+import AdviceButtons from '../operations/AdviceButtons.vue'
 import IncidentMark from './IncidentMark.vue'
 import IncidentEntries from './IncidentEntries.vue'
 import { isNewPrimary, omittedPartCount, incidentStatusAt, visibleAtMs } from '../../composables/incidents/model'
@@ -64,6 +67,13 @@ const silenceEndsAtMs = computed(() =>
 )
 const damaged = computed(() =>
   incidentAlerts.value.flatMap(({ code, nodeId }) => (code === 'member-damaged' && nodeId !== null ? [nodeId] : [])),
+)
+const engines = useEngines()
+const advice = computed(() =>
+  adviceByCluster(
+    incidentAlerts.value,
+    engines.value.flatMap(({ rules }) => rules),
+  ),
 )
 
 const expandedOverride = ref<boolean | null>(null)
@@ -201,6 +211,13 @@ async function acknowledge(): Promise<void> {
           <Button v-if="!brief && unacknowledged.length > 0 && note === null" size="s" @press="editNote('')">{{
             t('incidents.acknowledge')
           }}</Button>
+          <AdviceButtons
+            v-for="[clusterId, own] of advice"
+            :key="clusterId"
+            :cluster-id="clusterId"
+            :advice="own"
+            :name-of="nameOf"
+          />
           <Button v-for="nodeId of damaged" :key="nodeId" size="s" @press="emit('refill', nodeId)"
             >{{ damaged.length > 1 ? `${nameOf(nodeId)}: ` : '' }}{{ t('lab.members.refill') }}</Button
           >

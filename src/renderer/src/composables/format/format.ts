@@ -80,6 +80,11 @@ export function createFormat(locale: string, unit: (name: 'ms' | 's' | 'min' | '
             : value < SECOND_MS
               ? `${number(value)} ${unit('ms')}`
               : `${number(value / SECOND_MS, 2)} ${unit('s')}`,
+    /** Formats a configured duration without padding: 250 ms, 2.5 s, 5 s. */
+    exact: (ms: number): string =>
+      ms < SECOND_MS
+        ? `${number(ms)} ${unit('ms')}`
+        : `${numberFormat(locale, { maximumFractionDigits: 3 }).format(ms / SECOND_MS)} ${unit('s')}`,
     /** 12:04:07 */
     clock: (atMs: number): string => clockFormat.format(atMs),
     /** Formats a time, with the date unless it is today. */

@@ -10,12 +10,14 @@ import { glyphOf, kindText, ratesOf, roleTextOf, rttText } from '../../composabl
 import { actionsFor, isDestructive, type NodeAction } from '../../composables/managed/actions'
 import { AgeText, Badge, Button, ReportedValue, CopyButton, StaleBadge } from '../../ui'
 import LeaderEpoch from '../../components/epoch/LeaderEpoch.vue'
+import OperateMenu from '../../components/operations/OperateMenu.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import AttachedMember from './AttachedMember.vue'
 import { extraName, reportedFieldsOf } from './model'
 import ZoneField from './ZoneField.vue'
 
 const props = defineProps<{
+  clusterId: string
   node: TopologyNode
   observation: NodeObservation | null
   links: readonly TopologyLink[]
@@ -124,6 +126,7 @@ const extras = computed(() => [
       }}<span v-if="observation.reason" class="said" lang="en">{{ observation.reason }}</span>
     </p>
     <p v-if="!observation" class="reason">{{ t('topology.neverHeard') }}</p>
+    <OperateMenu v-if="viewMs === null" :cluster-id="clusterId" :member="node" />
     <AttachedMember v-if="observation && viewMs === null" :key="node.id" :observation="observation" />
     <div
       v-if="actions.length"

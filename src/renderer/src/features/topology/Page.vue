@@ -112,7 +112,7 @@ const drawerTitle = computed(() => {
 })
 useDrawerContent(drawerTitle, clear)
 
-const actions = useTopologyActions(managed, nameOf, () => topology.value.nodes)
+const actions = useTopologyActions(props.clusterId, managed, nameOf, () => topology.value.nodes)
 const drawing = useTemplateRef<{ zoomBy(factor: number): void; fit(): void }>('drawing')
 useKeys(
   () => t('topology.title'),
@@ -286,6 +286,7 @@ useKeys(
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
       <NodeDetail
         v-if="chosen"
+        :cluster-id="clusterId"
         :node="chosen"
         :observation="observation"
         :links="linksOfChosen"

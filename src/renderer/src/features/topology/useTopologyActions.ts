@@ -1,9 +1,10 @@
 /**
- * The context menu of a member or a link, and its actions. It is empty if the cluster is not managed or the past is
- * shown.
+ * The context menu of a member or a link, and its actions. It is empty while the past is shown. The members of
+ * an attached cluster have only its verbs.
  */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useTime } from '../../composables'
 import { actionsFor, isDestructive, isNodeAction, type NodeAction } from '../../composables/managed/actions'
 import {
   membershipRequestOf,
@@ -13,6 +14,7 @@ import {
 } from '../../composables/managed/membership'
 import type { TopologyNode } from '../../../../core/observe/types'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
+import { useVerbMenu } from '../../composables/operations/useVerbs'
 import { BEHAVIOURS, type Behaviour } from '../../../../contract/agent'
 import type { MenuEntry } from '../../ui'
 
@@ -40,6 +42,7 @@ function byzantineEntriesFor(
 }
 
 export function useTopologyActions(
+  clusterId: string,
   managed: ManagedClusterHandle,
   nameOf: (id: string) => string,
   nodes: () => readonly TopologyNode[],
@@ -49,6 +52,11 @@ export function useTopologyActions(
   /** The membership action that a dialog must confirm. */
   const asking = shallowRef<MembershipRequest | null>(null)
 
+  const time = useTime()
+  const targetNodeId = (): string | null =>
+    menuTarget.value && 'node' in menuTarget.value ? menuTarget.value.node : null
+  const verbs = useVerbMenu(clusterId, targetNodeId)
+
   const { cut } = managed
   const heading = computed(() => {
     if (!menuTarget.value) return ''
@@ -56,7 +64,7 @@ export function useTopologyActions(
       ? nameOf(menuTarget.value.node)
       : t('drawing.linkTitle', { from: nameOf(menuTarget.value.from), to: nameOf(menuTarget.value.to) })
   })
-  const entries = computed<readonly MenuEntry[]>(() => {
+  const managedEntries = computed<readonly MenuEntry[]>(() => {
     const target = menuTarget.value
     if (!target || !managed.canAct.value) return []
     if ('node' in target) {
@@ -96,6 +104,9 @@ export function useTopologyActions(
       { id: 'lossy', text: t('sandbox.actions.lossy') },
     ]
   })
+  const entries = computed<readonly MenuEntry[]>(() =>
+    !managed.isManaged.value && time.isLive && targetNodeId() !== null ? verbs.entries.value : managedEntries.value,
+  )
 
   const actOnNode = (nodeId: string, action: NodeAction): void => void managed.node(nodeId, action)
   const cutLink = (from: string, to: string, bothWays: boolean): void =>
@@ -116,6 +127,7 @@ export function useTopologyActions(
       else if (id.startsWith(BEHAVIOUR_PREFIX))
         void managed.lie(target.node, id.slice(BEHAVIOUR_PREFIX.length) as Behaviour)
       else if (isMemberAction(id)) asking.value = membershipRequestOf(id, target.node)
+      else verbs.choose(id)
       return
     }
     const { from, to } = target

@@ -1,0 +1,128 @@
+<script setup lang="ts">
+/** The foot of the dialog while planning: what stands in the way, the reason and confirmation, and the buttons. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useFailureFormatter, useFormat } from '../../composables'
+import { useOperationSettings } from '../../composables/operations/useOperationSettings'
+import type { Planning } from '../../composables/operations/usePlanning'
+import { Button, FailureNotice, Field, Notice, TextInput } from '../../ui'
+import ExplanationNotice from './ExplanationNotice.vue'
+
+const props = defineProps<{ clusterId: string; planning: Planning }>()
+const emit = defineEmits<{ close: []; settings: [] }>()
+const REASON_CHARACTERS_MAX = 1_000
+const { t } = useI18n()
+const format = useFormat()
+const formatFailure = useFailureFormatter()
+const { settings, busy, failure: modeFailure, reload, setMode } = useOperationSettings(props.clusterId)
+void reload()
+const reason = ref('')
+const typedName = ref('')
+
+const plan = computed(() => props.planning.plan)
+const failure = computed(() => props.planning.failure ?? modeFailure.value)
+const isReadOnly = computed(() => settings.value?.mode === 'read-only')
+const isConfirmed = computed(() => !plan.value?.needsConfirmation || typedName.value.trim() === plan.value.clusterName)
+const isApplicable = computed(() => props.planning.isCurrent && plan.value?.canApply === true)
+const canApply = computed(() => isApplicable.value && !isReadOnly.value && isConfirmed.value)
+const status = computed(() => {
+  const { isPlanning, isApplying, isExpired, isCurrent } = props.planning
+  if (isPlanning || isApplying) return t(isPlanning ? 'operate.apply.planning' : 'operate.apply.applying')
+  if (plan.value === null) return ''
+  if (!isCurrent) return t(isExpired ? 'operate.apply.expired' : 'operate.apply.outdated')
+  return plan.value.canApply
+    ? t('operate.apply.validUntil', { when: format.value.clock(plan.value.expiresAtMs) })
+    : t('operate.apply.blocked')
+})
+
+async function allow(): Promise<void> {
+  if (await setMode('operate')) await props.planning.makePlan()
+}
+async function apply(): Promise<void> {
+  if (!canApply.value) return
+  await props.planning.apply(typedName.value.trim(), reason.value.trim())
+  if (props.planning.refusal?.code === 'read-only') await reload()
+}
+</script>
+
+<template>
+  <div class="bar">
+    <ExplanationNotice v-if="planning.refusal && !(plan && isReadOnly)" :explanation="planning.refusal" />
+    <FailureNotice v-if="failure" :words="formatFailure(failure)" />
+    <Notice v-if="plan && isReadOnly" :title="t('operate.readOnly.title')">
+      {{ t('operate.readOnly.text') }}
+      <template #actions
+        ><Button size="s" :busy="busy" @press="allow">{{ t('operate.readOnly.allow') }}</Button></template
+      >
+    </Notice>
+    <div v-else-if="plan?.canApply" class="fields">
+      <Field :label="t('operate.apply.reason')">
+        <TextInput v-model="reason" :maxlength="REASON_CHARACTERS_MAX" :placeholder="t('operate.apply.reasonHint')" />
+      </Field>
+      <Field v-if="plan.needsConfirmation" :label="t('ui.typeToConfirm', { name: plan.clusterName })">
+        <TextInput v-model="typedName" mono @enter="apply" />
+      </Field>
+    </div>
+    <div class="buttons">
+      <span class="status" :class="{ blocked: plan && !isApplicable && !planning.isPlanning }" role="status">{{
+        status
+      }}</span>
+      <Button v-if="plan?.canApply === false" variant="quiet" @press="emit('settings')">{{
+        t('operate.openSettings')
+      }}</Button>
+      <Button @press="emit('close')">{{ t('ui.close') }}</Button>
+      <Button
+        :variant="isApplicable || planning.isPlanning ? 'default' : 'primary'"
+        :disabled="!planning.canPlan"
+        :busy="planning.isPlanning"
+        @press="planning.makePlan()"
+        >{{ t(plan ? 'operate.apply.planAgain' : 'operate.apply.plan') }}</Button
+      >
+      <Button
+        :variant="plan?.risk === 'can-lose-data' ? 'danger' : 'primary'"
+        :disabled="!canApply"
+        :busy="planning.isApplying"
+        @press="apply"
+        >{{ t('operate.apply.apply') }}</Button
+      >
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.bar {
+  display: grid;
+  flex: 1;
+  gap: var(--space-3);
+  min-width: 0;
+}
+.fields,
+.buttons {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  justify-content: flex-end;
+  gap: var(--space-2);
+}
+.fields {
+  align-items: flex-end;
+  gap: var(--space-3);
+}
+.fields > *,
+.status {
+  flex: 1 1 200px;
+}
+.status {
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+@media (max-width: 640px) {
+  .status {
+    flex-basis: 100%;
+  }
+}
+.blocked {
+  color: var(--state-risk);
+  font-weight: var(--weight-medium);
+}
+</style>

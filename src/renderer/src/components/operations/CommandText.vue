@@ -1,0 +1,47 @@
+<script setup lang="ts">
+/** A command of a plan, with the member that gets it. A shell command is marked, with its SSH host if that is known. */
+import { useI18n } from 'vue-i18n'
+import { SquareTerminal } from 'lucide-vue-next'
+
+defineProps<{ command: string; member?: string; isShell?: boolean; host?: string }>()
+const { t } = useI18n()
+</script>
+
+<template>
+  <div class="command">
+    <span v-if="isShell" class="shell"
+      ><SquareTerminal :size="13" aria-hidden="true" />{{
+        host === undefined ? t('operate.plan.probe') : t('operate.plan.shell', { host })
+      }}</span
+    >
+    <small v-else-if="member !== undefined">{{ member }}</small>
+    <pre>{{ command }}</pre>
+  </div>
+</template>
+
+<style scoped>
+.command {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: baseline;
+  gap: 0 var(--space-3);
+  padding: 3px var(--space-2);
+  border-radius: var(--radius-s);
+  background: var(--surface-1);
+  color: var(--text-2);
+}
+pre {
+  flex: 1 1 60%;
+  margin: 0;
+  white-space: pre-wrap;
+}
+.shell {
+  display: flex;
+  flex-basis: 100%;
+  align-items: center;
+  gap: var(--space-1);
+  color: var(--state-risk);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+</style>

@@ -1,0 +1,63 @@
+<script setup lang="ts">
+/** The menu of a cluster's verbs, or of one member's. Its entries are in the command palette too. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { ChevronDown, Wrench } from 'lucide-vue-next'
+import { useClusters, useCommands } from '../../composables'
+import { useVerbMenu } from '../../composables/operations/useVerbs'
+import { Button, DropdownMenu, type MenuEntry } from '../../ui'
+
+const props = defineProps<{ clusterId: string; member?: { readonly id: string; readonly name: string } }>()
+const SETTINGS = 'settings'
+const { t } = useI18n()
+const router = useRouter()
+const clusters = useClusters()
+const verbs = useVerbMenu(props.clusterId, () => props.member?.id ?? null)
+const entries = computed<readonly MenuEntry[]>(() => [
+  ...verbs.entries.value,
+  ...(props.member
+    ? []
+    : [{ id: SETTINGS, text: t('operate.openSettings'), separatorBefore: verbs.entries.value.length > 0 }]),
+])
+
+function choose(id: string): void {
+  if (id === SETTINGS)
+    void router.push({ name: 'operations', params: { clusterId: props.clusterId }, query: { view: 'settings' } })
+  else verbs.choose(id)
+}
+useCommands(() =>
+  entries.value.map(({ id, text, danger = false }) => ({
+    id: `operate.${props.member?.id ?? ''}.${id}`,
+    text,
+    group: props.member?.name ?? clusters.byId(props.clusterId)?.name ?? '',
+    words: t('operate.menu'),
+    danger,
+    run: () => choose(id),
+  })),
+)
+</script>
+
+<template>
+  <div v-if="entries.length > 0">
+    <DropdownMenu :entries="entries" :align="member ? 'start' : 'end'" @choose="choose">
+      <template #trigger>
+        <Button size="s">
+          <template #icon><Wrench :size="13" aria-hidden="true" /></template>
+          <span class="label"
+            >{{ member ? t('operate.memberMenu', { name: member.name }) : t('operate.menu')
+            }}<ChevronDown :size="13" aria-hidden="true"
+          /></span>
+        </Button>
+      </template>
+    </DropdownMenu>
+  </div>
+</template>
+
+<style scoped>
+.label {
+  display: inline-flex;
+  align-items: center;
+  gap: var(--space-1);
+}
+</style>

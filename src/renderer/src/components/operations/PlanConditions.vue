@@ -1,0 +1,105 @@
+<script setup lang="ts">
+/**
+ * The conditions of a plan. Those that are not met come first, with their reason; the others are folded, unless one ran
+ * a shell command.
+ */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { PlanCondition } from '../../../../contract/plans'
+import { useTranslation } from '../../composables'
+import { Badge, Checkbox } from '../../ui'
+import CommandText from './CommandText.vue'
+import StatusMark from './StatusMark.vue'
+
+/** Without `waived`, the waivers cannot be changed. */
+const props = defineProps<{ conditions: readonly PlanCondition[]; waived?: readonly string[] }>()
+const emit = defineEmits<{ waive: [code: string, isWaived: boolean] }>()
+const { t } = useI18n()
+const translate = useTranslation()
+const met = computed(() => props.conditions.filter(({ status }) => status === 'met'))
+const open = computed(() =>
+  props.conditions
+    .filter(({ status }) => status !== 'met')
+    .map((each) => ({
+      ...each,
+      shown: each.isWaived && each.status === 'unknown' ? ('waived' as const) : each.status,
+    })),
+)
+const TONES = { met: 'ok', 'not-met': 'lost', unknown: 'risk', waived: 'unknown' } as const
+</script>
+
+<template>
+  <section v-if="conditions.length > 0" class="conditions">
+    <h3>{{ t('operate.plan.conditions') }}</h3>
+    <ul v-if="open.length > 0" class="open">
+      <li v-for="({ code, text, status, shown, reason, canWaive, command }, at) of open" :key="`${code} ${at}`">
+        <StatusMark :status="shown" />
+        <div>
+          <p>
+            <b>{{ translate(text) }}</b>
+            <Badge :tone="TONES[shown]" aria-hidden="true">{{ t(`operate.statuses.${shown}`) }}</Badge>
+          </p>
+          <p v-if="reason">{{ translate(reason.message) }}</p>
+          <p v-if="reason?.advice" class="advice">{{ translate(reason.advice) }}</p>
+          <CommandText v-if="command" is-shell :command="command" />
+          <template v-if="waived && status === 'unknown'">
+            <Checkbox
+              v-if="canWaive"
+              :model-value="waived.includes(code)"
+              :label="t('operate.plan.waive', { code })"
+              @update:model-value="emit('waive', code, $event)"
+            />
+            <p v-else class="faint">{{ t('operate.plan.cannotWaive') }}</p>
+          </template>
+        </div>
+      </li>
+    </ul>
+    <details v-if="met.length > 0" :open="met.some(({ command }) => command)">
+      <summary>{{ t('operate.plan.met', { met: met.length, all: conditions.length }) }}</summary>
+      <ul>
+        <li v-for="({ code, text, command }, at) of met" :key="`${code} ${at}`">
+          <StatusMark status="met" />
+          <div>
+            <p>{{ translate(text) }}</p>
+            <CommandText v-if="command" is-shell :command="command" />
+          </div>
+        </li>
+      </ul>
+    </details>
+  </section>
+</template>
+
+<style scoped>
+.conditions,
+ul,
+li > div {
+  display: grid;
+  gap: var(--space-1);
+  min-width: 0;
+}
+.open {
+  gap: var(--space-2);
+}
+li {
+  display: flex;
+  gap: var(--space-2);
+  overflow-wrap: anywhere;
+}
+li > div {
+  flex: 1;
+}
+b {
+  margin-right: var(--space-2);
+  font-weight: var(--weight-medium);
+}
+.advice {
+  color: var(--text-2);
+  white-space: pre-wrap;
+}
+summary {
+  width: fit-content;
+}
+details > ul {
+  margin-top: var(--space-1);
+}
+</style>

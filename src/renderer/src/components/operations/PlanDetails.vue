@@ -1,0 +1,57 @@
+<script setup lang="ts">
+/** A plan, as the user reviews it before applying it. */
+import { useI18n } from 'vue-i18n'
+import type { Plan } from '../../../../contract/plans'
+import { useTranslation } from '../../composables'
+import { memberNameIn } from '../../composables/operations/runs'
+import PlanConditions from './PlanConditions.vue'
+import PlanImpact from './PlanImpact.vue'
+import PlanSteps from './PlanSteps.vue'
+
+defineProps<{ plan: Plan; waived: readonly string[] }>()
+const emit = defineEmits<{ waive: [code: string, isWaived: boolean] }>()
+const { t } = useI18n()
+const translate = useTranslation()
+</script>
+
+<template>
+  <div class="plan">
+    <div>
+      <p class="summary">{{ translate(plan.summary) }}</p>
+      <p v-if="plan.candidate?.why" class="why">
+        {{
+          t('operate.plan.why', {
+            name: memberNameIn(plan, plan.candidate.memberId),
+            why: translate(plan.candidate.why),
+          })
+        }}
+      </p>
+    </div>
+    <PlanImpact :plan="plan" />
+    <PlanConditions
+      :conditions="plan.conditions"
+      :waived="waived"
+      @waive="(code, isWaived) => emit('waive', code, isWaived)"
+    />
+    <PlanSteps :plan="plan" />
+    <section>
+      <h3>{{ t('operate.plan.undo') }}</h3>
+      <p>{{ translate(plan.undo) }}</p>
+    </section>
+  </div>
+</template>
+
+<style scoped>
+.plan {
+  display: grid;
+  gap: var(--space-3);
+  overflow-wrap: anywhere;
+}
+.summary {
+  font-size: var(--text-l);
+  font-weight: var(--weight-medium);
+}
+.why {
+  color: var(--text-2);
+}
+</style>

@@ -1,0 +1,81 @@
+<script setup lang="ts">
+/** What a plan costs: write pause, data loss and fault tolerance, and its warnings. */
+import { useI18n } from 'vue-i18n'
+import type { Plan } from '../../../../contract/plans'
+import { useFormat, useTranslation } from '../../composables'
+import { Notice } from '../../ui'
+
+defineProps<{ plan: Plan }>()
+const PHASES = ['now', 'during', 'after'] as const
+const { t } = useI18n()
+const translate = useTranslation()
+const format = useFormat()
+</script>
+
+<template>
+  <dl class="impact">
+    <div>
+      <dt>{{ t('operate.plan.pause') }}</dt>
+      <dd v-if="plan.pause">
+        <b>{{ t('operate.plan.about', { span: format.exact(plan.pause.expectedMs) }) }}</b>
+        <small>{{ t('operate.plan.budget', { span: format.exact(plan.pause.budgetMs) }) }}</small>
+      </dd>
+      <dd v-else><b>{{ t('operate.plan.none') }}</b></dd>
+    </div>
+    <div>
+      <dt>{{ t('operate.plan.loss') }}</dt>
+      <dd><b :class="{ lost: plan.loss }">{{ t(plan.loss ? 'operate.plan.possible' : 'operate.plan.none') }}</b></dd>
+    </div>
+    <div>
+      <dt>{{ t('operate.plan.tolerates') }}</dt>
+      <dd class="phases">
+        <span v-for="phase of PHASES" :key="phase">
+          <b :class="{ risk: (plan.tolerates[phase] ?? 1) <= 0 }">{{ plan.tolerates[phase] ?? t('ui.unknown') }}</b>
+          <small>{{ t(`operate.plan.phases.${phase}`) }}</small>
+        </span>
+      </dd>
+    </div>
+  </dl>
+  <Notice v-if="plan.loss" severity="critical">{{ translate(plan.loss) }}</Notice>
+  <Notice v-if="plan.warnings.length > 0" severity="warning">
+    <ul class="warnings" :aria-label="t('operate.plan.warnings')">
+      <li v-for="warning of plan.warnings" :key="warning.en">{{ translate(warning) }}</li>
+    </ul>
+  </Notice>
+</template>
+
+<style scoped>
+.impact {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(180px, 1fr));
+  gap: var(--space-2) var(--space-4);
+  padding: var(--space-2) var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-1);
+}
+dt {
+  color: var(--text-2);
+  font-size: var(--text-s);
+}
+b {
+  display: block;
+  font-size: var(--text-l);
+  font-weight: var(--weight-medium);
+  font-variant-numeric: tabular-nums;
+}
+.phases {
+  display: flex;
+  gap: var(--space-5);
+}
+.lost {
+  color: var(--state-lost);
+}
+.risk {
+  color: var(--state-risk);
+}
+.warnings {
+  display: grid;
+  gap: var(--space-1);
+}
+</style>

@@ -1,0 +1,91 @@
+<script setup lang="ts">
+/** The steps of a plan with their commands; with `statuses`, those of its run. */
+import { useI18n } from 'vue-i18n'
+import type { Plan, StepStatus } from '../../../../contract/plans'
+import { useTranslation } from '../../composables'
+import { memberNameIn } from '../../composables/operations/runs'
+import { Badge } from '../../ui'
+import CommandText from './CommandText.vue'
+import StatusMark from './StatusMark.vue'
+
+defineProps<{ plan: Plan; statuses?: readonly StepStatus[] }>()
+const { t } = useI18n()
+const translate = useTranslation()
+</script>
+
+<template>
+  <section class="steps">
+    <h3>{{ t('operate.plan.steps') }}</h3>
+    <ol>
+      <li
+        v-for="(step, at) of plan.steps"
+        :key="step.id"
+        :aria-current="statuses?.[at] === 'sent' ? 'step' : undefined"
+      >
+        <p v-if="step.isPointOfNoReturn" class="no-return">{{ t('operate.plan.noReturn') }}</p>
+        <StatusMark v-if="statuses" :status="statuses[at] ?? 'pending'" />
+        <span v-else class="number tabular" aria-hidden="true">{{ at + 1 }}</span>
+        <div class="step">
+          <p class="title">
+            <span>{{ translate(step.title) }}</span>
+            <Badge v-if="step.pausesWrites" tone="risk">{{ t('operate.plan.pausesWrites') }}</Badge>
+            <Badge v-if="step.resumesWrites" tone="ok">{{ t('operate.plan.resumesWrites') }}</Badge>
+          </p>
+          <CommandText
+            v-if="step.command !== ''"
+            :command="step.command"
+            :is-shell="step.host !== undefined"
+            :host="step.host"
+            :member="step.memberId === null ? undefined : memberNameIn(plan, step.memberId)"
+          />
+        </div>
+      </li>
+    </ol>
+  </section>
+</template>
+
+<style scoped>
+.steps,
+.step {
+  display: grid;
+  gap: var(--space-1);
+}
+ol {
+  display: grid;
+  gap: var(--space-2);
+}
+li {
+  display: grid;
+  grid-template-columns: 15px minmax(0, 1fr);
+  gap: var(--space-1) var(--space-2);
+  overflow-wrap: anywhere;
+}
+li[aria-current] .title {
+  font-weight: var(--weight-strong);
+}
+.number {
+  color: var(--text-3);
+  text-align: center;
+  white-space: nowrap;
+}
+.title {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 0 var(--space-2);
+}
+.no-return {
+  display: flex;
+  grid-column: 1 / -1;
+  align-items: center;
+  gap: var(--space-2);
+  color: var(--state-risk);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+.no-return::after {
+  flex: 1;
+  border-top: 1px dashed;
+  content: '';
+}
+</style>

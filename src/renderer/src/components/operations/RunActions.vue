@@ -1,0 +1,112 @@
+<script setup lang="ts">
+/** The buttons that cancel, continue, undo or abandon a run. The slot holds further ones. */
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Refusal } from '../../../../contract/operations'
+import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
+import { useConnection, useConsole, useFailureFormatter, useOperations, useRequest } from '../../composables'
+import type { RunAction } from '../../composables/operations/operations'
+import { isPastPointOfNoReturn } from '../../composables/operations/runs'
+import { PREFLIGHT } from '../../composables/operations/usePlanning'
+import { Button, ConfirmDialog, FailureNotice } from '../../ui'
+import ExplanationNotice from './ExplanationNotice.vue'
+
+const props = defineProps<{ run: Run; suggested?: RunAction }>()
+const { t } = useI18n()
+const client = useConsole()
+const connection = useConnection()
+const operations = useOperations()
+const formatFailure = useFailureFormatter()
+const refusal = shallowRef<Refusal | null>(null)
+const pending = ref<RunAction | null>(null)
+const isAbandoning = ref(false)
+const isCancelled = ref(false)
+
+const { run: act, failure } = useRequest(async (_signal, action: RunAction) => {
+  const store = operations.expectRuns()
+  pending.value = action
+  refusal.value = null
+  const result = await client.call(`operations.${action}`, { id: props.run.plan.id }, PREFLIGHT)
+  pending.value = null
+  isAbandoning.value = false
+  isCancelled.value = action === 'cancel' && result.ok && 'run' in result.value
+  if (result.ok && 'refusal' in result.value) refusal.value = result.value.refusal
+  else if (result.ok && 'run' in result.value) store([result.value.run])
+  return result
+})
+
+// The journal of an interrupted run may lag behind the members, which this call asks.
+const { run: check, busy: isChecking } = useRequest(async (signal) => {
+  const store = operations.expectRuns()
+  const result = await client.call('operations.get', { id: props.run.plan.id }, { signal, ...PREFLIGHT })
+  if (result.ok && result.value.run) store([result.value.run])
+  return result
+})
+watch(
+  () => props.run.state === 'interrupted' && connection.state === 'connected',
+  (isDue) => {
+    if (isDue) void check()
+  },
+  { immediate: true },
+)
+
+const buttonOf = (action: RunAction) => ({
+  busy: pending.value === action,
+  disabled: connection.state !== 'connected' || (pending.value !== null && pending.value !== action),
+  'data-first': props.suggested === action ? '' : undefined,
+})
+const note = computed(() => {
+  if (isChecking.value) return t('operate.run.checking')
+  if (!isRunning(props.run) || connection.state !== 'connected') return ''
+  return t(isCancelled.value ? 'operate.run.cancelling' : 'operate.run.goesOn')
+})
+</script>
+
+<template>
+  <div class="actions">
+    <ExplanationNotice v-if="refusal" class="whole" :explanation="refusal" />
+    <FailureNotice v-if="failure" class="whole" :words="formatFailure(failure)" />
+    <!-- At the far end, so that a double click on Apply or Continue cannot cancel the run. -->
+    <template v-if="run.canCancel">
+      <Button v-if="isRunning(run)" v-bind="buttonOf('cancel')" @press="act('cancel')">{{
+        t(isPastPointOfNoReturn(run) ? 'operate.run.stop' : 'operate.run.cancel')
+      }}</Button>
+      <Button v-else :disabled="pending !== null" @press="isAbandoning = true">{{ t('operate.run.abandon') }}…</Button>
+    </template>
+    <span class="note faint">{{ note }}</span>
+    <Button v-if="run.canUndo" v-bind="buttonOf('undo')" @press="act('undo')">{{ t('operate.run.undo') }}</Button>
+    <Button
+      v-if="run.canContinue"
+      v-bind="buttonOf('continue')"
+      :variant="needsDecision(run) ? 'primary' : 'default'"
+      @press="act('continue')"
+      >{{ t('operate.run.continue') }}</Button
+    >
+    <slot />
+    <ConfirmDialog
+      v-model:open="isAbandoning"
+      :title="t('operate.run.abandonTitle')"
+      :description="t('operate.run.abandonText')"
+      :confirm="t('operate.run.abandon')"
+      :busy="pending === 'cancel'"
+      @confirm="act('cancel')"
+    />
+  </div>
+</template>
+
+<style scoped>
+.actions {
+  display: flex;
+  flex: 1;
+  flex-wrap: wrap;
+  align-items: center;
+  justify-content: flex-end;
+  gap: var(--space-2);
+}
+.whole {
+  flex-basis: 100%;
+}
+.note {
+  flex: 1;
+}
+</style>

@@ -1,0 +1,103 @@
+<script setup lang="ts">
+/** A run: its state, write pause, results and steps. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
+import { useConnection, useFormat, useTranslation } from '../../composables'
+import { RUN_TONES, stepsDone } from '../../composables/operations/runs'
+import { Badge, Notice } from '../../ui'
+import ExplanationNotice from './ExplanationNotice.vue'
+import PlanConditions from './PlanConditions.vue'
+import PlanImpact from './PlanImpact.vue'
+import PlanSteps from './PlanSteps.vue'
+import WritePause from './WritePause.vue'
+
+const props = defineProps<{ run: Run }>()
+const { t } = useI18n()
+const translate = useTranslation()
+const format = useFormat()
+const connection = useConnection()
+/** The run may have ended or been interrupted since its last update. */
+const isStale = computed(() => isRunning(props.run) && connection.state !== 'connected')
+const plan = computed(() => props.run.plan)
+const facts = computed(() => {
+  const { operator, startedAtMs, endedAtMs, reason } = props.run
+  return [
+    t('operate.run.started', { operator, when: format.value.when(startedAtMs) }),
+    endedAtMs !== null && t('operate.run.took', { span: format.value.span(endedAtMs - startedAtMs) }),
+    reason !== null && t('operate.run.reason', { reason }),
+    `ID ${plan.value.id}`,
+  ]
+    .filter(Boolean)
+    .join(' · ')
+})
+</script>
+
+<template>
+  <div class="run">
+    <div class="head">
+      <p class="summary">{{ translate(plan.summary) }}</p>
+      <p v-if="isStale" class="state" role="status">
+        <Badge tone="unknown">{{ t('ui.unknown') }}</Badge>
+        {{ t('operate.run.stale') }}
+      </p>
+      <p v-else class="state" role="status">
+        <Badge :tone="RUN_TONES[run.state]">{{ t(`operate.states.${run.state}`) }}</Badge>
+        {{ t(`operate.outcomes.${run.state}`, { done: stepsDone(run), all: plan.steps.length }) }}
+      </p>
+    </div>
+    <ExplanationNotice
+      v-if="run.failure"
+      :explanation="run.failure"
+      :severity="needsDecision(run) ? 'critical' : 'warning'"
+    />
+    <Notice v-for="result of run.results" :key="result.en">{{ translate(result) }}</Notice>
+    <WritePause
+      v-if="plan.pause && ((isRunning(run) && !isStale) || (run.pausedSinceMs ?? run.pausedForMs) !== null)"
+      :run="run"
+      :is-observed="isRunning(run) && !isStale"
+      :budget-ms="plan.pause.budgetMs"
+    />
+    <PlanSteps :plan="plan" :statuses="run.steps" />
+    <section v-if="run.state === 'done'">
+      <h3>{{ t('operate.plan.undo') }}</h3>
+      <p>{{ translate(plan.undo) }}</p>
+    </section>
+    <details>
+      <summary>{{ t('operate.run.plan') }}</summary>
+      <div class="run planned">
+        <PlanImpact :plan="plan" />
+        <PlanConditions :conditions="plan.conditions" />
+      </div>
+    </details>
+    <p class="faint">{{ facts }}</p>
+  </div>
+</template>
+
+<style scoped>
+.run {
+  display: grid;
+  gap: var(--space-3);
+  overflow-wrap: anywhere;
+}
+.head {
+  display: grid;
+  gap: var(--space-1);
+}
+.summary {
+  font-size: var(--text-l);
+  font-weight: var(--weight-medium);
+}
+.state {
+  display: flex;
+  align-items: baseline;
+  gap: var(--space-2);
+}
+summary {
+  width: fit-content;
+  color: var(--text-2);
+}
+.planned {
+  margin-top: var(--space-2);
+}
+</style>

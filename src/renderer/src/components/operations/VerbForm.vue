@@ -1,0 +1,137 @@
+<script setup lang="ts">
+/** The fields of a verb's inputs. `commit` is emitted when the user picks a value, or presses Enter in a text field. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ClusterView } from '../../../../contract/clusters'
+import type { VerbDescription } from '../../../../contract/plans'
+import type { TopologyNode } from '../../../../core/observe/types'
+import { roleTextOf } from '../../composables/drawing/drawing'
+import {
+  holdsData,
+  isRequired,
+  parsePause,
+  SWITCHES,
+  TEXTS,
+  type Draft,
+  type TextName,
+} from '../../composables/operations/form'
+import { Checkbox, Field, Select, TextInput } from '../../ui'
+
+const draft = defineModel<Draft>({ required: true })
+const props = defineProps<{
+  inputs: VerbDescription['inputs']
+  /** Without it, members and groups are typed. */
+  view: ClusterView | null
+  disabled: boolean
+}>()
+const emit = defineEmits<{ commit: [] }>()
+/** The option for `all` among the members. No member has this id. */
+const ALL = '\n'
+const { t } = useI18n()
+
+const members = computed(() => props.view?.derivation.topology.nodes)
+const optionOf = (node: TopologyNode) => ({ value: node.id, text: `${node.name} · ${roleTextOf(node, new Map(), t)}` })
+/** The groups that hold data; undefined if the view lacks some of them. */
+const groups = computed(() => {
+  const observations = props.view?.moment.observations
+  if (!observations || observations.some(({ hasMoreGroups }) => hasMoreGroups)) return undefined
+  const withData = observations.flatMap((each) => each.groups).filter(({ role }) => role !== 'watcher')
+  const ids = new Set(withData.map(({ groupId }) => groupId))
+  return [...ids].sort().map((id) => ({ value: id, text: id }))
+})
+
+function optionsOf(name: TextName) {
+  const nodes = name === 'member' ? members.value : name === 'to' ? members.value?.filter(holdsData) : undefined
+  const choices = name === 'group' ? groups.value : nodes?.map(optionOf)
+  if (!choices) return undefined
+  const value = draft.value[name] ?? ''
+  const isNeeded = isRequired(props.inputs, name)
+  return [
+    { value: '', text: t(isNeeded ? 'operate.form.choose' : `operate.form.any.${name}`), disabled: isNeeded },
+    ...(name === 'member' && props.inputs.all ? [{ value: ALL, text: t('operate.form.all') }] : []),
+    ...(value === '' || choices.some((each) => each.value === value) ? [] : [{ value, text: value }]),
+    ...choices,
+  ]
+}
+const hasOneGroup = computed(() => props.inputs.group === 'optional' && (groups.value?.length ?? Infinity) <= 1)
+const fields = computed(() =>
+  TEXTS.filter((name) => props.inputs[name] && !(name === 'group' && hasOneGroup.value)).map((name) => ({
+    name,
+    options: optionsOf(name),
+  })),
+)
+const switches = computed(() =>
+  SWITCHES.filter((name) => props.inputs[name] && !(name === 'all' && props.inputs.member && members.value)),
+)
+const isPauseInvalid = computed(() => {
+  const text = draft.value.maxPauseMs?.trim() ?? ''
+  return text !== '' && parsePause(text) === null
+})
+
+function pick(change: Draft): void {
+  draft.value = { ...draft.value, ...change }
+  emit('commit')
+}
+const select = (name: TextName, value: string): void =>
+  pick(name === 'member' ? { member: value === ALL ? '' : value, all: value === ALL } : { [name]: value })
+</script>
+
+<template>
+  <fieldset v-if="fields.length + switches.length > 0" class="form" :disabled="disabled">
+    <Field
+      v-for="{ name, options } of fields"
+      :key="name"
+      :class="name"
+      :label="t(`operate.form.labels.${name}`)"
+      :required="isRequired(inputs, name)"
+      :error="name === 'maxPauseMs' && isPauseInvalid ? t('operate.form.invalidPause') : null"
+    >
+      <Select
+        v-if="options"
+        :model-value="name === 'member' && draft.all ? ALL : (draft[name] ?? '')"
+        :options="options"
+        @update:model-value="select(name, $event)"
+      />
+      <TextInput
+        v-else
+        :model-value="draft[name] ?? ''"
+        :placeholder="t(`operate.form.placeholders.${name}`)"
+        @update:model-value="draft = { ...draft, [name]: $event }"
+        @enter="emit('commit')"
+      />
+    </Field>
+    <Checkbox
+      v-for="name of switches"
+      :key="name"
+      class="switch"
+      :model-value="draft[name] === true"
+      :label="t(`operate.form.${name}`)"
+      @update:model-value="pick({ [name]: $event })"
+    />
+  </fieldset>
+</template>
+
+<style scoped>
+.form {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: flex-start;
+  gap: var(--space-3);
+  min-width: 0;
+  margin: 0;
+  padding: 0;
+  border: 0;
+}
+.form > * {
+  flex: 1 1 200px;
+}
+.form > .maxPauseMs {
+  flex: 0 1 200px;
+}
+.form > .switch {
+  flex-basis: 100%;
+}
+.form :deep(.select) {
+  width: 100%;
+}
+</style>

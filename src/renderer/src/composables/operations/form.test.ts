@@ -1,0 +1,55 @@
+import { describe, expect, it } from 'vitest'
+import { advisedInput } from './advice'
+import { draftOf, inputOf, presetForMember } from './form'
+
+describe('the form of a verb', () => {
+  it('sends only what the verb takes, trimmed, and omits empty fields', () =>
+    expect(inputOf({ slot: 'required', to: 'optional' }, { slot: ' s1 ', to: '', member: 'a', all: true })).toEqual({
+      slot: 's1',
+    }))
+
+  it('is incomplete without a required field', () => expect(inputOf({ file: 'required' }, { file: ' ' })).toBeNull())
+
+  it('needs exactly one of a member and all', () => {
+    const inputs = { member: 'optional', all: 'optional' } as const
+    expect([{}, { member: 'a' }, { member: 'a', all: true }].map((draft) => inputOf(inputs, draft))).toEqual([
+      null,
+      { member: 'a' },
+      { all: true },
+    ])
+  })
+
+  it('plans before the loss is accepted', () => expect(inputOf({ acceptLoss: 'required' }, {})).toEqual({}))
+
+  it.each([
+    ['1.5s', { maxPauseMs: 1_500 }],
+    ['2秒', { maxPauseMs: 2_000 }],
+    ['5', null],
+    ['0s', null],
+    ['11m', null],
+  ])('reads the budget %s', (maxPauseMs, input) =>
+    expect(inputOf({ maxPauseMs: 'optional' }, { maxPauseMs })).toEqual(input),
+  )
+
+  it('restores a preset', () => {
+    const preset = { to: 'b', maxPauseMs: 250 }
+    expect(inputOf({ to: 'optional', maxPauseMs: 'optional' }, draftOf(preset))).toEqual(preset)
+  })
+})
+
+describe('presets', () => {
+  it('name a member as the subject, or as the successor unless it leads', () =>
+    expect([
+      presetForMember({ member: 'required' }, { id: 'a', role: 'leader' }),
+      presetForMember({ to: 'optional' }, { id: 'a', role: 'replica' }),
+      presetForMember({ to: 'optional' }, { id: 'a', role: 'primary' }),
+      presetForMember({ to: 'optional' }, { id: 'a', role: 'watcher' }),
+      presetForMember({ file: 'required' }, { id: 'a', role: 'replica' }),
+    ]).toEqual([{ member: 'a' }, { to: 'a' }, {}, null, null]))
+
+  it('take from an alert what the verb needs', () => {
+    const alert = { nodeId: 'a', sentence: { key: 'issue', parameters: { subject: 's1' } } }
+    expect(advisedInput({ member: 'optional', slot: 'required' }, alert)).toEqual({ member: 'a', slot: 's1' })
+    expect(advisedInput({ to: 'optional' }, alert)).toEqual({})
+  })
+})

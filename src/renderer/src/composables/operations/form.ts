@@ -1,0 +1,65 @@
+/** The form of a verb, which is generated from its inputs. */
+import type { InputName, VerbDescription, VerbInput } from '../../../../contract/plans'
+import { parseDuration } from '../../../../core/base'
+import type { TopologyNode } from '../../../../core/observe/types'
+
+type Inputs = VerbDescription['inputs']
+const PAUSE_MS_MAX = 600_000
+/** In the order of the form. */
+export const TEXTS = ['member', 'to', 'group', 'slot', 'peerUrl', 'file', 'host', 'maxPauseMs'] as const
+export const SWITCHES = ['all', 'acceptLoss'] as const
+export type TextName = (typeof TEXTS)[number]
+
+/** The fields as typed. An empty one is omitted from the input. */
+export type Draft = Readonly<Partial<Record<TextName, string> & Record<(typeof SWITCHES)[number], boolean>>>
+
+export const draftOf = ({ maxPauseMs, ...others }: VerbInput): Draft =>
+  maxPauseMs === undefined ? others : { ...others, maxPauseMs: `${maxPauseMs}ms` }
+
+export function isRequired(inputs: Inputs, name: InputName): boolean {
+  // The plan must show the loss before the user can accept it.
+  if (name === 'acceptLoss') return false
+  // A verb that takes both needs one of them, and the form offers them as one choice.
+  if (inputs.member && inputs.all && (name === 'member' || name === 'all')) return name === 'member'
+  return inputs[name] === 'required'
+}
+
+/** Returns null if the text is not a valid budget. */
+export function parsePause(text: string): number | null {
+  const parsed = parseDuration(text, { maxMs: PAUSE_MS_MAX })
+  return parsed.ok ? parsed.value : null
+}
+
+/** Returns the fields that the verb takes, or null while one is missing or invalid. */
+export function inputOf(inputs: Inputs, draft: Draft): VerbInput | null {
+  const input: Record<string, string | number | boolean> = {}
+  for (const name of [...TEXTS, ...SWITCHES]) {
+    if (!inputs[name] || (name === 'member' && inputs.all && draft.all === true)) continue
+    const typed = draft[name] ?? ''
+    const value = typeof typed === 'string' ? typed.trim() : typed
+    if (value === '' || value === false) {
+      if (isRequired(inputs, name)) return null
+      continue
+    }
+    const parsed = name === 'maxPauseMs' ? parsePause(String(value)) : value
+    if (parsed === null) return null
+    input[name] = parsed
+  }
+  return input
+}
+
+interface Member {
+  readonly id: string
+  readonly role: TopologyNode['role'] | undefined
+}
+
+export const holdsData = ({ role }: Member): boolean => role !== 'watcher' && role !== 'witness'
+
+/**
+ * Returns the preset for a member's menu, or null if the verb does not concern it. A leader is not its own successor.
+ */
+export function presetForMember(inputs: Inputs, member: Member): VerbInput | null {
+  if (inputs.member) return { member: member.id }
+  if (!inputs.to || !holdsData(member)) return null
+  return member.role === 'leader' || member.role === 'primary' ? {} : { to: member.id }
+}

@@ -1,0 +1,64 @@
+import { computed, watch, type ComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { OfferedVerb } from '../../../../contract/plans'
+import type { MenuEntry } from '../../ui'
+import { useConnection } from '../connection/connection'
+import { useConsole } from '../connection/console'
+import { useRequest } from '../connection/useRequest'
+import { useTranslation } from '../message/useTranslation'
+import { useDerivation } from '../moments/moments'
+import { presetForMember } from './form'
+import { useOperations } from './operations'
+
+/** The verbs of a cluster. They are reloaded when its state or its settings change. */
+export function useVerbs(clusterId: string): ComputedRef<readonly OfferedVerb[]> {
+  const client = useConsole()
+  const connection = useConnection()
+  const operations = useOperations()
+  const derivation = useDerivation(() => clusterId)
+  const { run, value } = useRequest((signal) => client.call('operations.verbs', { clusterId }, { signal }))
+  watch(
+    [() => connection.state, () => derivation.value?.state, () => operations.settings.get(clusterId)],
+    ([state]) => {
+      if (state === 'connected') void run()
+    },
+    { immediate: true },
+  )
+  return computed(() => value.value ?? [])
+}
+
+const PREFIX = 'verb:'
+
+/**
+ * Menu entries for the verbs of a cluster, or for those that concern one member. A verb that is not offered stays
+ * enabled, so that the keyboard reaches its reason, and the dialog can give the advice.
+ */
+export function useVerbMenu(clusterId: string, memberId: () => string | null) {
+  const { t } = useI18n({ useScope: 'global' })
+  const translate = useTranslation()
+  const operations = useOperations()
+  const derivation = useDerivation(() => clusterId)
+  const verbs = useVerbs(clusterId)
+  const role = computed(() => derivation.value?.topology.nodes.find(({ id }) => id === memberId())?.role)
+  const choices = computed(() => {
+    const id = memberId()
+    return verbs.value.flatMap((verb) => {
+      const preset = id === null ? {} : presetForMember(verb.inputs, { id, role: role.value })
+      return preset === null ? [] : [{ verb, preset }]
+    })
+  })
+  const entries = computed<readonly MenuEntry[]>(() =>
+    choices.value.map(({ verb, preset }) => ({
+      id: PREFIX + verb.id,
+      text: `${translate(verb.title)}…`,
+      ...(preset.to !== undefined && !verb.whyNot && { hint: t('operate.toThisMember') }),
+      ...(verb.whyNot ? { note: translate(verb.whyNot.message) } : { danger: verb.risk === 'can-lose-data' }),
+    })),
+  )
+  /** Opens the dialog. Ignores the ids of other entries. */
+  function choose(id: string): void {
+    const choice = choices.value.find(({ verb }) => PREFIX + verb.id === id)
+    if (choice) operations.plan(clusterId, choice.verb.id, choice.preset)
+  }
+  return { entries, choose }
+}

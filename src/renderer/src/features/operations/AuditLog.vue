@@ -1,0 +1,106 @@
+<script setup lang="ts">
+/** The audit log, of this cluster or of the whole console. */
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { AuditEntry } from '../../../../contract/audit'
+import { useConnection, useConsole, useFailureFormatter, useFormat, useOperations, useRequest } from '../../composables'
+import { Button, Checkbox, DataTable, EmptyState, FailureNotice, LoadingState, Panel, type Column } from '../../ui'
+import AuditCheck from './AuditCheck.vue'
+
+const props = defineProps<{ clusterId: string }>()
+const PAGE_ENTRIES = 100
+const ENTRIES_MAX = 10_000
+const { t } = useI18n()
+const format = useFormat()
+const formatFailure = useFailureFormatter()
+const client = useConsole()
+const connection = useConnection()
+const operations = useOperations()
+const isWhole = ref(false)
+const limit = ref(PAGE_ENTRIES)
+
+const {
+  run: load,
+  value: entries,
+  busy,
+  failure,
+} = useRequest((signal) =>
+  client.call('audit.list', { limit: limit.value, ...(!isWhole.value && { clusterId: props.clusterId }) }, { signal }),
+)
+watch(
+  [
+    () => connection.state,
+    isWhole,
+    limit,
+    () => operations.of(props.clusterId)[0]?.state,
+    () => operations.settings.get(props.clusterId)?.mode,
+  ],
+  ([state]) => {
+    if (state === 'connected') void load()
+  },
+  { immediate: true },
+)
+const columns = computed<readonly Column<AuditEntry>[]>(() => [
+  { id: 'sequence', text: t('operations.audit.sequence'), align: 'end', minor: true, width: '56px' },
+  { id: 'at', text: t('operations.audit.at') },
+  { id: 'caller', text: t('operations.who'), minor: true },
+  ...(isWhole.value ? [{ id: 'cluster', text: t('operations.audit.cluster') }] : []),
+  { id: 'action', text: t('operations.audit.action') },
+  { id: 'details', text: t('operate.details') },
+  { id: 'outcome', text: t('operations.outcome') },
+])
+const detailsOf = ({ details }: AuditEntry): string =>
+  Object.entries(details)
+    .map(([name, value]) => `${name}: ${String(value)}`)
+    .join(' · ')
+</script>
+
+<template>
+  <AuditCheck />
+  <FailureNotice v-if="failure" :words="formatFailure(failure)" />
+  <Panel flush :heading="t('operations.views.audit')" :aria-busy="busy">
+    <template #tools>
+      <Checkbox v-model="isWhole" :label="t('operations.audit.whole')" />
+      <Button size="s" variant="quiet" @press="load()">{{ t('operations.audit.refresh') }}</Button>
+    </template>
+    <DataTable
+      v-if="entries?.length"
+      :label="t('operations.views.audit')"
+      :rows="entries"
+      :columns="columns"
+      :row-key="(entry) => `${entry.sequence} ${entry.hash}`"
+    >
+      <template #cell-sequence="{ row }"><span :title="row.hash">{{ row.sequence }}</span></template>
+      <template #cell-at="{ row }"><time>{{ format.when(row.atMs) }}</time></template>
+      <template #cell-caller="{ row }"><span class="caller">{{ row.caller }}</span></template>
+      <template #cell-cluster="{ row }">{{ row.clusterName ?? '–' }}</template>
+      <template #cell-action="{ row }"><code>{{ row.action }}</code></template>
+      <template #cell-details="{ row }"><span class="details">{{ detailsOf(row) }}</span></template>
+      <template #cell-outcome="{ row }"><code>{{ row.outcome }}</code></template>
+    </DataTable>
+    <EmptyState v-else-if="entries" :title="t('operations.audit.none')" />
+    <LoadingState v-else-if="!failure" />
+    <Button
+      v-if="entries?.length === limit && limit < ENTRIES_MAX"
+      class="more"
+      size="s"
+      @press="limit = Math.min(2 * limit, ENTRIES_MAX)"
+      >{{ t('operations.audit.more') }}</Button
+    >
+  </Panel>
+</template>
+
+<style scoped>
+time,
+.caller {
+  white-space: nowrap;
+}
+.details {
+  color: var(--text-2);
+  overflow-wrap: anywhere;
+  white-space: normal;
+}
+.more {
+  margin: var(--space-2) var(--space-3);
+}
+</style>

@@ -1,0 +1,59 @@
+<script setup lang="ts">
+/** Sets or removes the operator login or the replication login. */
+import { reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Login } from '../../../../contract/engines'
+import { useClusters, useConsole, useEngines, useFailureFormatter } from '../../composables'
+import { useOperationSettings } from '../../composables/operations/useOperationSettings'
+import { Button, Dialog, FailureNotice, Field, TextInput } from '../../ui'
+
+const props = defineProps<{ clusterId: string; login: 'operator' | 'replication'; user: string | null }>()
+const emit = defineEmits<{ close: [] }>()
+const { t } = useI18n()
+const formatFailure = useFailureFormatter()
+const client = useConsole()
+const kind = useClusters().byId(props.clusterId)?.kind
+const defaultUser = useEngines().value.find(({ id }) => id === kind)?.defaultUser
+const { save, busy, failure } = useOperationSettings(props.clusterId)
+const form = reactive({ user: props.user ?? defaultUser ?? '', password: '' })
+
+async function set(value: Login | null): Promise<void> {
+  if (value?.user === '') return
+  if (await save(client.call('operations.setLogins', { clusterId: props.clusterId, [props.login]: value })))
+    emit('close')
+}
+const submit = (): Promise<void> => set({ user: form.user.trim(), password: form.password })
+</script>
+
+<template>
+  <Dialog
+    :open="true"
+    :title="t(`operations.logins.${login}.title`)"
+    :description="t(`operations.logins.${login}.hint`)"
+    @update:open="emit('close')"
+  >
+    <div class="fields">
+      <Field required :label="t('operations.logins.user')"
+        ><TextInput v-model="form.user" :maxlength="256" @enter="submit"
+      /></Field>
+      <Field :label="t('operations.logins.password')" :hint="user === null ? undefined : t('operations.logins.again')"
+        ><TextInput v-model="form.password" type="password" @enter="submit"
+      /></Field>
+      <FailureNotice v-if="failure" :words="formatFailure(failure)" />
+    </div>
+    <template #foot>
+      <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
+      <Button v-if="user !== null" :disabled="busy" @press="set(null)">{{ t('operations.remove') }}</Button>
+      <Button variant="primary" :disabled="form.user.trim() === ''" :busy="busy" @press="submit">{{
+        t('operations.save')
+      }}</Button>
+    </template>
+  </Dialog>
+</template>
+
+<style scoped>
+.fields {
+  display: grid;
+  gap: var(--space-3);
+}
+</style>

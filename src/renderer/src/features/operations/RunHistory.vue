@@ -1,0 +1,103 @@
+<script setup lang="ts">
+/** The run that is in progress or unfinished, and all runs of a cluster, newest first. */
+import { computed, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isRunning, type Run } from '../../../../contract/plans'
+import {
+  useConnection,
+  useConsole,
+  useFailureFormatter,
+  useFormat,
+  useOperations,
+  useRequest,
+  useTranslation,
+} from '../../composables'
+import RunActions from '../../components/operations/RunActions.vue'
+import RunProgress from '../../components/operations/RunProgress.vue'
+import { RUN_TONES } from '../../composables/operations/runs'
+import { Badge, Button, DataTable, EmptyState, FailureNotice, LoadingState, Panel, type Column } from '../../ui'
+
+const props = defineProps<{ clusterId: string }>()
+const { t } = useI18n()
+const translate = useTranslation()
+const format = useFormat()
+const formatFailure = useFailureFormatter()
+const client = useConsole()
+const connection = useConnection()
+const operations = useOperations()
+
+const {
+  run: load,
+  busy,
+  failure,
+} = useRequest(async (signal) => {
+  const store = operations.expectRuns()
+  const result = await client.call('operations.list', { clusterId: props.clusterId }, { signal })
+  if (result.ok) store(result.value)
+  return result
+})
+watch(
+  () => connection.state === 'connected',
+  (isConnected) => {
+    if (isConnected) void load()
+  },
+  { immediate: true },
+)
+const runs = computed(() => operations.of(props.clusterId))
+const current = computed(() => runs.value.slice(0, 1).find((run) => isRunning(run) || run.canContinue))
+const columns = computed<readonly Column<Run>[]>(() => [
+  { id: 'started', text: t('operations.runs.started'), sortBy: (run) => run.startedAtMs },
+  { id: 'summary', text: t('operations.runs.operation') },
+  { id: 'state', text: t('operations.outcome'), sortBy: (run) => run.state },
+  { id: 'pause', text: t('operate.plan.pause'), align: 'end', minor: true, sortBy: (run) => run.pausedForMs },
+  { id: 'operator', text: t('operations.who'), minor: true, sortBy: (run) => run.operator },
+  { id: 'reason', text: t('operate.apply.reason'), minor: true },
+])
+</script>
+
+<template>
+  <Panel v-if="current" :key="current.plan.id" :heading="translate(current.plan.title)">
+    <RunProgress :run="current" />
+    <RunActions class="actions" :run="current" />
+  </Panel>
+  <FailureNotice v-if="failure" :words="formatFailure(failure)">
+    <template #actions><Button size="s" @press="load()">{{ t('ui.retry') }}</Button></template>
+  </FailureNotice>
+  <Panel flush :heading="t('operations.views.runs')" :aria-busy="busy">
+    <DataTable
+      v-if="runs.length > 0"
+      openable
+      :label="t('operations.views.runs')"
+      :rows="runs"
+      :columns="columns"
+      :row-key="(run) => run.plan.id"
+      @open="operations.show($event)"
+    >
+      <template #cell-started="{ row }"><time>{{ format.when(row.startedAtMs) }}</time></template>
+      <template #cell-summary="{ row }"><span class="text">{{ translate(row.plan.summary) }}</span></template>
+      <template #cell-state="{ row }"
+        ><Badge :tone="RUN_TONES[row.state]">{{ t(`operate.states.${row.state}`) }}</Badge></template
+      >
+      <template #cell-pause="{ row }">{{
+        row.pausedForMs === null ? '–' : format.milliseconds(row.pausedForMs)
+      }}</template>
+      <template #cell-operator="{ row }">{{ row.operator }}</template>
+      <template #cell-reason="{ row }"><span class="text">{{ row.reason }}</span></template>
+    </DataTable>
+    <LoadingState v-else-if="busy" />
+    <EmptyState v-else-if="!failure" :title="t('operations.runs.none')" :text="t('operations.runs.noneHint')" />
+  </Panel>
+</template>
+
+<style scoped>
+.actions {
+  margin-top: var(--space-3);
+}
+time {
+  white-space: nowrap;
+}
+.text {
+  overflow-wrap: anywhere;
+  white-space: normal;
+}
+</style>

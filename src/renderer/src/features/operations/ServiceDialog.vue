@@ -1,0 +1,106 @@
+<script setup lang="ts">
+/** Sets or removes the host commands of a member. */
+import { computed, reactive } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { serviceArguments, type Service } from '../../../../contract/operation-settings'
+import { RECEIVER_LIMITS } from '../../../../contract/receivers'
+import { useClusters, useConsole, useFailureFormatter } from '../../composables'
+import { useOperationSettings } from '../../composables/operations/useOperationSettings'
+import CommandLine from '../../components/shards/CommandLine.vue'
+import { Button, Dialog, FailureNotice, Field, Notice, TextInput } from '../../ui'
+
+const props = defineProps<{
+  clusterId: string
+  member: { readonly id: string; readonly name: string }
+  service?: Service
+}>()
+const emit = defineEmits<{ close: [] }>()
+const REQUIRED = ['host', 'stop', 'start'] as const
+const OPTIONAL = ['sshConfig', 'pgdata', 'binDir', 'runAs'] as const
+const { t } = useI18n()
+const formatFailure = useFailureFormatter()
+const client = useConsole()
+const { save, busy, failure } = useOperationSettings(props.clusterId)
+const form = reactive({
+  host: '',
+  stop: '',
+  start: '',
+  sshConfig: '',
+  pgdata: '',
+  binDir: '',
+  runAs: '',
+  ...props.service,
+})
+const hasOptional = OPTIONAL.some((name) => form[name] !== '')
+const isComplete = computed(() => REQUIRED.every((name) => form[name].trim() !== ''))
+const entered = computed((): Service => {
+  const optional = OPTIONAL.filter((name) => form[name].trim() !== '').map((name) => [name, form[name]] as const)
+  return { host: form.host, stop: form.stop, start: form.start, ...Object.fromEntries(optional) }
+})
+const clusterName = useClusters().byId(props.clusterId)?.name ?? props.clusterId
+
+async function set(service: Service | null): Promise<void> {
+  const input = { clusterId: props.clusterId, nodeId: props.member.id, service }
+  // The desktop asks for approval in a dialog of its own, which a page cannot answer.
+  if (await save(client.call('operations.setService', input, { timeoutMs: RECEIVER_LIMITS.consentTimeoutMs })))
+    emit('close')
+}
+function submit(): void {
+  if (isComplete.value) void set(entered.value)
+}
+</script>
+
+<template>
+  <Dialog
+    :open="true"
+    stays
+    :width-px="600"
+    :title="t('operations.services.title', { name: member.name })"
+    :description="t('operations.services.text')"
+    @update:open="emit('close')"
+  >
+    <div class="fields">
+      <Field
+        v-for="name of REQUIRED"
+        :key="name"
+        required
+        :label="t(`operations.services.${name}`)"
+        :hint="t(`operations.services.hints.${name}`)"
+        ><TextInput v-model="form[name]" mono @enter="submit"
+      /></Field>
+      <details :open="hasOptional">
+        <summary>{{ t('operations.services.more') }}</summary>
+        <div class="fields">
+          <p class="faint">{{ t('operations.services.moreHint') }}</p>
+          <Field v-for="name of OPTIONAL" :key="name" :label="t(`operations.services.${name}`)"
+            ><TextInput v-model="form[name]" mono @enter="submit"
+          /></Field>
+        </div>
+      </details>
+      <template v-if="failure?.code === 'not-approved'">
+        <Notice severity="warning" :title="t('operations.services.notApproved')">{{
+          t('operations.services.inTerminal')
+        }}</Notice>
+        <CommandLine :words="['cluster', 'service', clusterName, member.id, ...serviceArguments(entered).flat()]" />
+      </template>
+      <FailureNotice v-else-if="failure" :words="formatFailure(failure)" />
+    </div>
+    <template #foot>
+      <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
+      <Button v-if="service" :disabled="busy" @press="set(null)">{{ t('operations.remove') }}</Button>
+      <Button variant="primary" :disabled="!isComplete" :busy="busy" @press="submit">{{
+        t('operations.services.approve')
+      }}</Button>
+    </template>
+  </Dialog>
+</template>
+
+<style scoped>
+.fields {
+  display: grid;
+  gap: var(--space-3);
+}
+summary {
+  width: fit-content;
+}
+</style>

@@ -1,0 +1,85 @@
+<script setup lang="ts">
+/** What operations may do on a cluster. A managed cluster needs neither logins nor host commands. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useClusters, useFailureFormatter } from '../../composables'
+import { useOperationSettings } from '../../composables/operations/useOperationSettings'
+import { Button, FailureNotice, Field, LoadingState, Notice, Panel, Switch } from '../../ui'
+import HostCommands from './HostCommands.vue'
+import LoginDialog from './LoginDialog.vue'
+
+const props = defineProps<{ clusterId: string }>()
+const LOGINS = ['operator', 'replication'] as const
+const { t } = useI18n()
+const formatFailure = useFailureFormatter()
+const clusters = useClusters()
+const { settings, failure, reload, setMode } = useOperationSettings(props.clusterId)
+void reload()
+const isAttached = computed(() => clusters.byId(props.clusterId)?.isManaged === false)
+const edited = ref<(typeof LOGINS)[number] | null>(null)
+</script>
+
+<template>
+  <div class="settings">
+    <FailureNotice v-if="failure" :words="formatFailure(failure)" />
+    <LoadingState v-else-if="!settings" />
+    <Panel v-if="settings" :heading="t('operations.mode.heading')">
+      <Field inline :label="t('operate.readOnly.allow')" :hint="t('operations.mode.hint')">
+        <Switch
+          :model-value="settings.mode === 'operate'"
+          @update:model-value="setMode($event ? 'operate' : 'read-only')"
+        />
+      </Field>
+    </Panel>
+    <template v-if="settings && isAttached">
+      <Panel :heading="t('operations.logins.heading')">
+        <div class="logins">
+          <Notice v-if="settings.lacksSecret" severity="warning">{{ t('operations.logins.lacksSecret') }}</Notice>
+          <Notice v-else-if="settings.isInMemory">{{ t('operations.logins.inMemory') }}</Notice>
+          <div v-for="login of LOGINS" :key="login" class="login">
+            <div>
+              <b>{{ t(`operations.logins.${login}.title`) }}</b>
+              <p class="faint">{{ t(`operations.logins.${login}.hint`) }}</p>
+            </div>
+            <code v-if="settings[`${login}User`] !== null">{{ settings[`${login}User`] }}</code>
+            <span v-else class="faint">{{ t('operations.notSet') }}</span>
+            <Button
+              size="s"
+              :aria-label="t('operations.editOf', { name: t(`operations.logins.${login}.title`) })"
+              @press="edited = login"
+              >{{ t('operations.edit') }}</Button
+            >
+          </div>
+        </div>
+      </Panel>
+      <HostCommands :cluster-id="clusterId" :services="settings.services" />
+      <LoginDialog
+        v-if="edited"
+        :cluster-id="clusterId"
+        :login="edited"
+        :user="settings[`${edited}User`]"
+        @close="edited = null"
+      />
+    </template>
+  </div>
+</template>
+
+<style scoped>
+.settings,
+.logins {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+  max-width: 960px;
+}
+.login {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) auto max-content;
+  align-items: center;
+  gap: var(--space-4);
+  overflow-wrap: anywhere;
+}
+b {
+  font-weight: var(--weight-medium);
+}
+</style>
