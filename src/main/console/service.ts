@@ -517,7 +517,10 @@ export class ConsoleService {
       shell: (...args) => settings.shell(...args),
       audit: this.audit.record,
     })
-    operations.subscribe(({ plan }) => this.notices.withdraw(`interrupted-${plan.id}`))
+    operations.subscribe((run) => {
+      this.notices.withdraw(`interrupted-${run.plan.id}`)
+      this.activeRecorder?.onRun(run)
+    })
     return operations
   }
 

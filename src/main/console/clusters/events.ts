@@ -3,6 +3,7 @@ import type { ConsoleMessageKey } from '../../../contract/console-messages'
 import type { RecordedEvent } from '../../../contract/history'
 import type { Operation } from '../../../contract/managed-change'
 import type { Fault, ManagedNode } from '../../../contract/managed'
+import type { Run } from '../../../contract/plans'
 import type { RecoveryLosses } from '../../../contract/shards'
 import type { ClusterDerivation, ClusterEvent } from '../../../core/observe'
 import { CONFIGURATION_GROUP } from '../../../core/shards'
@@ -45,6 +46,10 @@ export const recordedEvent = (event: ClusterEvent): NewEvent => ({ ...event, nod
 export const plannedEvent = (event: ClusterEvent): NewEvent =>
   recordedEvent(SWITCHOVER_EVENT_KINDS.includes(event.kind) ? { ...event, severity: 'info' } : event)
 
+/** An operation also stops members, but it never explains lost data or misbehaviour. */
+export const operatedEvent = (event: ClusterEvent): NewEvent =>
+  recordedEvent(['data-lost', 'misbehaviour'].includes(event.kind) ? event : { ...event, severity: 'info' })
+
 export function switchoverEvent(
   { fromIds, toIds, tookMs }: CompletedSwitchover,
   { clusterId, atMs, topology }: ClusterDerivation,
@@ -57,6 +62,29 @@ export function switchoverEvent(
     to: names(toIds),
     forMs: Math.round(tookMs),
   })
+}
+
+/** The one event of an operation, at its end. */
+export function runEvent({ plan, state, operator }: Run, atMs: number): NewEvent {
+  const { clusterId, verb, id, input, candidate, members } = plan
+  const nameOf = (memberId: string): string => members[memberId] ?? memberId
+  const command = [
+    verb,
+    input.member && nameOf(input.member),
+    input.all && '--all',
+    candidate && `--to ${nameOf(candidate.memberId)}`,
+  ]
+  const isDone = state === 'done'
+  return consoleEvent(
+    'operation-ended',
+    isDone
+      ? 'event.operation-done'
+      : state === 'rolled-back'
+        ? 'event.operation-rolled-back'
+        : 'event.operation-failed',
+    { atMs, clusterId, severity: isDone ? 'info' : 'warning' },
+    { command: command.filter(Boolean).join(' '), id, operator },
+  )
 }
 
 export function faultEvent(fault: Fault, context: EventContext): NewEvent {

@@ -13,6 +13,7 @@ import {
 } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
 import { isOperationInProgress } from '../../../contract/managed-change'
+import { isRunning, type Run } from '../../../contract/plans'
 import type { silencesContract } from '../../../contract/silences'
 import type { Settings } from '../../../contract/system'
 import { escapeControls, fail, ok, oneLine, type Result } from '../../../core/base'
@@ -28,11 +29,27 @@ import {
 } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
-import { consoleEvent, plannedEvent, recordedEvent, switchoverEvent, type NewEvent } from './events'
+import {
+  consoleEvent,
+  operatedEvent,
+  plannedEvent,
+  recordedEvent,
+  runEvent,
+  switchoverEvent,
+  type NewEvent,
+} from './events'
 import { HISTORY_FILE, type DataDirectory } from '../data-directory'
 import { Health, Receivers, type AlertPersistence, type AlertTransition, type OpenStoredList } from '../health'
 import { groupsWithMetrics, historyHandlers, openHistory, type History } from '../history'
-import { Incidents, startingMemberIds, SwitchoverTracker, type IncidentSnapshot } from '../incidents'
+import {
+  explainsIssues,
+  Incidents,
+  startingMemberIds,
+  SwitchoverTracker,
+  unexpectedIssues,
+  type IncidentSnapshot,
+  type RunProgress,
+} from '../incidents'
 import type { ClusterUpdate } from '../live'
 import { formatInEnglish, notificationText } from '../messages'
 import { type ConsoleOptions, isReadOnly } from '../options'
@@ -77,6 +94,7 @@ export class Recorder {
   /** The latest summary, by cluster ID. */
   private readonly summaries = new Map<string, LocalizedMessage>()
   private readonly switchovers = new Map<string, SwitchoverTracker>()
+  private readonly runs = new Map<string, RunProgress>()
   private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
   private noticeIds: readonly string[] = []
 
@@ -145,10 +163,14 @@ export class Recorder {
     const switchovers = this.switchovers.get(clusterId) ?? new SwitchoverTracker()
     this.switchovers.set(clusterId, switchovers)
     const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)
+    const [progress, firing] = [this.runs.get(clusterId), () => this.firingKeys(clusterId)]
+    const isOperating = progress !== undefined && explainsIssues(progress, derivation, firing())
     // Members are expected to go down while their cluster is deliberately stopped, so no events are recorded.
     if (!this.dependencies.cluster(clusterId)?.paused)
-      this.history?.recordEvents(events.map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent))
-    if (completed !== null) this.event(switchoverEvent(completed, derivation))
+      this.history?.recordEvents(
+        events.map(isOperating ? operatedEvent : switchovers.phase === 'on-time' ? plannedEvent : recordedEvent),
+      )
+    if (completed !== null && !isOperating) this.event(switchoverEvent(completed, derivation))
     // While the console lags behind it has no new information, so no alert fires or resolves.
     if (derivation.state === 'behind') return
     const withHosts = {
@@ -161,13 +183,14 @@ export class Recorder {
       ),
     }
     const lab = this.dependencies.lab(clusterId)
-    if (completed !== null || (lab !== null && isOperationInProgress(lab.operation)))
+    if (isOperating) this.incidents.recordPlannedChange(clusterId, derivation.atMs)
+    if (isOperating || completed !== null || (lab !== null && isOperationInProgress(lab.operation)))
       this.dependencies.onPlanned(clusterId)
     this.summaries.set(clusterId, derivation.sentence)
-    this.health.observe(
-      { ...withHosts, issues: switchovers.unsuppressedIssues(withHosts.issues, () => this.health.open(clusterId)) },
-      startingMemberIds(lab),
-    )
+    const issues = isOperating
+      ? unexpectedIssues(withHosts.issues, firing())
+      : switchovers.unsuppressedIssues(withHosts.issues, () => this.health.open(clusterId))
+    this.health.observe({ ...withHosts, issues }, startingMemberIds(lab))
     this.incidents.observe({
       moment,
       derivation: withHosts,
@@ -176,6 +199,18 @@ export class Recorder {
       lab,
       switchover: switchovers.phase,
     })
+  }
+
+  private firingKeys(clusterId: string): ReadonlySet<string> {
+    return new Set(this.health.open(clusterId).flatMap(({ phase, issueKey }) => (phase === 'firing' ? [issueKey] : [])))
+  }
+
+  /** Call it with each change of an operation's run. */
+  onRun(run: Run): void {
+    const [{ clusterId }, nowMs] = [run.plan, this.dependencies.options.nowMs()]
+    const before = this.runs.get(clusterId)?.run
+    this.runs.set(clusterId, { run, changedAtMs: nowMs })
+    if (before !== undefined && isRunning(before) && !isRunning(run)) this.event(runEvent(run, nowMs))
   }
 
   /** Returns a recorded moment with all of its groups. */
@@ -217,6 +252,7 @@ export class Recorder {
     })
     this.summaries.delete(clusterId)
     this.switchovers.delete(clusterId)
+    this.runs.delete(clusterId)
     this.history?.closeSegments(clusterId)
   }
 
@@ -225,6 +261,7 @@ export class Recorder {
     this.health.forget(clusterId)
     this.incidents.forget(clusterId, this.dependencies.options.nowMs())
     this.switchovers.delete(clusterId)
+    this.runs.delete(clusterId)
     this.receivers.forget(clusterId)
     this.summaries.delete(clusterId)
     this.backfill?.forget(clusterId)

@@ -22,6 +22,8 @@ export const INCIDENT_LIMITS = {
   plannedMaxMs: 15_000,
   /** The time a planned switchover has until writes resume. The other members get the same time again to follow. */
   switchoverMs: 30_000,
+  /** The effects of an operation raise alerts once it has made no progress for this long. */
+  stepMs: 60_000,
   /** A new primary normally reports its fork point within the first of these times, and never after the second. */
   forkExpectedMs: 5_000,
   forkWaitMs: 55_000,

@@ -84,6 +84,7 @@ export default {
       'operation-load-started': 'load started',
       'operation-load-stopped': 'load stopped',
       'operation-probe': 'consistency test',
+      'operation-ended': 'operation',
       'groups-changed': 'groups',
       'slots-moved': 'migration',
       'console-started': 'console started',

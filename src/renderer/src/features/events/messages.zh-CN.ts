@@ -87,6 +87,7 @@ export default {
       'operation-load-started': '负载开始',
       'operation-load-stopped': '负载停止',
       'operation-probe': '一致性测试',
+      'operation-ended': '操作',
       'groups-changed': '组',
       'slots-moved': '迁移',
       'console-started': '控制台启动',

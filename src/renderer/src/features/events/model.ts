@@ -118,6 +118,7 @@ export const KIND_GROUPS = {
     'operation-shards-changed',
     'operation-member-trusted',
     'operation-probe',
+    'operation-ended',
     'console-started',
     'console-stopped',
     'console-gap',

@@ -1,0 +1,39 @@
+/** Keeps the expected effects of an operation from raising alerts, and so from opening an incident. Pure. */
+import { isRunning, type Run } from '../../../contract/plans'
+import type { HealthIssue } from '../../../core/observe'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import { NEVER_SUPPRESSED } from './switchover'
+
+/** A cluster's latest run, and when it last made progress. */
+export interface RunProgress {
+  readonly run: Run
+  readonly changedAtMs: number
+}
+
+const isDisruptive = ({ risk, tolerates, steps }: Run['plan']): boolean =>
+  risk !== 'none' || tolerates.during !== tolerates.now || steps.some(({ host }) => host !== undefined)
+
+/**
+ * True if the run accounts for the cluster's state. It does not if it disrupts nothing, is stuck, has failed or is long
+ * over, or if a member that it has not touched fails meanwhile.
+ */
+export function explainsIssues(
+  { run, changedAtMs }: RunProgress,
+  { atMs, issues }: { readonly atMs: number; readonly issues: readonly HealthIssue[] },
+  firingKeys: ReadonlySet<string>,
+): boolean {
+  const graceMs = isRunning(run) ? LIMITS.stepMs : ['done', 'rolled-back'].includes(run.state) ? LIMITS.aftermathMs : -1
+  if (atMs - changedAtMs > graceMs || graceMs < 0 || !isDisruptive(run.plan)) return false
+  const touched = run.plan.steps.flatMap(({ memberId }, i) =>
+    memberId === null || run.steps[i] === 'pending' ? [] : memberId,
+  )
+  return !issues.some(
+    ({ code, key, nodeId = '' }) => code === 'node-failed' && !touched.includes(nodeId) && !firingKeys.has(key),
+  )
+}
+
+/** Alerts that already fire are not suppressed. */
+export const unexpectedIssues = (
+  issues: readonly HealthIssue[],
+  firingKeys: ReadonlySet<string>,
+): readonly HealthIssue[] => issues.filter(({ key, code }) => firingKeys.has(key) || NEVER_SUPPRESSED.includes(code))
