@@ -50,14 +50,14 @@ describe.skipIf(!redisInstalled()).each(VERSIONS)('$name', ({ programs }) => {
     expect(await writer.finish()).toMatchObject({ lost: 0 })
     expect((await quorate.plan('switchover')).code).toBe(2)
 
-    const failover = ['failover', '--accept-loss', '--waive', 'primary-fenced']
+    const failover = ['failover', '--accept-loss', '--waive', 'old-primary-fenced']
     expect(blockersOf((await quorate.plan(...failover, '--to', primary)).plan)).toEqual(['primary-failed: not-met'])
     await underWriter(store, async () => {
       await redis.kill(replica)
       await quorate.readyPlan(...failover)
       expect(blockersOf((await quorate.plan('failover')).plan)).toEqual([
         'loss-accepted: not-met',
-        'primary-fenced: unknown',
+        'old-primary-fenced: unknown',
       ])
       await quorate.perform(...failover)
     })

@@ -6,6 +6,7 @@
 import type { EngineDescription, ConnectionTestStep, Target } from '../../../contract/engines'
 import type { NodeObservation } from '../../../core/observation'
 import type { Logins } from '../operations/ports'
+import type { RestartHook } from '../operations/restart'
 import type { Verb } from '../operations/verb'
 import type { PrometheusMapping } from './prometheus-series'
 import type { EngineDiscovery } from './attach/discovery'
@@ -181,7 +182,9 @@ export interface EngineOperations<Control extends { close(): void } = { close():
    * command. `close` makes the commands in flight fail.
    */
   openControl(endpoint: string, access: ControlConfig): Control
+  /** Without a `restart` of its own, the engine gets the one through the host commands. */
   readonly verbs: readonly Verb<Control>[]
+  readonly restartHook?: RestartHook<Control>
 }
 
 export interface CanaryConnection {

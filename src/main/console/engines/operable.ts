@@ -1,6 +1,7 @@
 /** Gives operations their handle on an attached cluster. */
 import type { ClusterView } from '../../../contract/clusters'
 import type { OperableCluster } from '../operations/ports'
+import { restartVerb } from '../operations/restart'
 import type { Attachment } from './attach/attachment'
 import { untrustedHostError } from './connection/errors'
 
@@ -14,10 +15,13 @@ export interface ViewSource {
 export async function operableCluster(current: () => Attachment, source: ViewSource): Promise<OperableCluster> {
   const { engine, record } = current()
   const operations = (await engine.loadOperations?.())?.OPERATIONS
+  const own = operations?.verbs ?? []
+  const find = (verbId: string) => own.find(({ id }) => id === verbId)
+  const verbs = find('restart') ? own : [...own, restartVerb(find('switchover'), operations?.restartHook)]
   return {
     info: source.info,
     monitoringUser: record.target.auth?.user ?? null,
-    verbs: () => Promise.resolve(operations?.verbs ?? []),
+    verbs: () => Promise.resolve(verbs),
     view: source.view,
     observe: () => source.pollAll().then(source.view),
     openControl: (memberId, { operator, replication }) => {

@@ -20,7 +20,7 @@ import { groupsOf, noCandidate, selectGroup, type Group, type Member } from './g
 import { askOrFail, askOrNull, bystandersRespond, permitted, PROBES } from './members'
 import { failOver, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
 
-const FENCED = 'primary-fenced'
+const FENCED = 'old-primary-fenced'
 /** By default, an idle primary pings its replicas every 10 s. */
 const SILENCE_SECONDS_MIN = 11
 const STOP_TIMEOUT_MS = 60_000

@@ -1,0 +1,267 @@
+/** The verb `restart` for any engine, through the members' host commands. It judges by observations alone. */
+import type { Translations } from '../../../../contract/engines'
+import type { Refusal } from '../../../../contract/operations'
+import type { Explanation } from '../../../../contract/plans'
+import { retry } from '../../time/wait'
+import {
+  memberName,
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Condition,
+  type Context,
+  type Procedure,
+  type Step,
+  type Verb,
+  type VerbRequest,
+} from '../verb'
+import { embed, handOverRequest, leaderChanged, mergeConditions, type HandOver, type Switchover } from './hand-over'
+import { catchUp, stopAndStart } from './member-steps'
+import { costOfStopping, groupsLedBy, responds } from './readiness'
+
+/** What an engine adds to the restart of one member, for state that does not survive it. */
+export type RestartHook<Control> = (
+  cluster: ClusterSnapshot,
+  memberId: string,
+  /** True if it leads nothing when it is stopped, also because it has just handed over. */
+  isFollower: boolean,
+) => {
+  readonly warnings?: readonly Translations[]
+  readonly conditions?: readonly Condition<Control>[]
+  /** Sent as soon as the member responds again, also when a rollback starts it. */
+  readonly afterStart?: readonly Step<Control>[]
+}
+
+/** The switchover's facts, by the member that hands over. */
+type Facts = Readonly<Record<string, unknown>>
+
+/** A cluster takes a moment to settle after the previous step. */
+const SETTLING = { timeoutMs: 20_000, intervalMs: 200 }
+const PAUSE_EXPECTED_MS = 10_000
+
+/** The members that lead nothing come first. */
+const restartOrder = ({ moment }: ClusterSnapshot, { member }: VerbRequest): string[] =>
+  member === undefined
+    ? moment.expected.map(({ id }) => id).sort((a, b) => rank(moment, a) - rank(moment, b))
+    : [member]
+
+const rank = (moment: ClusterSnapshot['moment'], id: string): number =>
+  handOverRequest({ moment }, id, { waive: [] }) === null ? groupsLedBy(moment, id).length : Number.MAX_SAFE_INTEGER
+
+const lacksCommands = (names: string): Explanation => ({
+  message: text(`There are no stop and start commands for ${names}.`, `${names} 没有停止和启动命令。`),
+  advice: text(
+    'Set them in the Operations tab, or with: quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
+    '请在“操作”页中设置，或运行：quorate cluster service CLUSTER MEMBER --host H --stop COMMAND --start COMMAND',
+  ),
+})
+
+function whyNotStop(cost: ReturnType<typeof costOfStopping>, name: string): Explanation | null {
+  if (cost === 'none' || cost === 'pause') return null
+  return {
+    message:
+      cost === 'outage'
+        ? text(
+            `Writes would stop without ${name}, since other members have failed.`,
+            `其他成员已故障，停止 ${name} 将导致写入中断。`,
+          )
+        : text(`It is not known whether writes go on without ${name}.`, `无法确定停止 ${name} 后写入能否继续。`),
+    advice: text('Bring the other members back first.', '请先恢复其他成员。'),
+  }
+}
+
+function sharedConditions<Control>(cluster: ClusterSnapshot, order: readonly string[]): Condition<Control>[] {
+  const nameOf = (id: string): string => memberName(cluster, id)
+  const allRespond: Condition<Control> = {
+    code: 'members-respond',
+    text: text('All members respond', '所有成员均有响应'),
+    async check(context) {
+      const { moment } = await context.observe()
+      const silent = order.flatMap((id) => (responds(moment, id) ? [] : nameOf(id))).join(', ')
+      if (silent === '') return null
+      return {
+        message: text(`No response from ${silent}.`, `${silent} 没有响应。`),
+        advice: text('Bring them back, or restart single members.', '请先恢复这些成员，或单独重启某个成员。'),
+      }
+    },
+  }
+  return [
+    ...(order.length > 1 ? [allRespond] : []),
+    {
+      code: 'member-can-be-spared',
+      text: text('No other failure makes the member indispensable', '没有其他故障使该成员不可或缺'),
+      timeoutMs: 15_000,
+      async check(context) {
+        const view = await context.observe()
+        for (const id of order) {
+          const cost = costOfStopping(view, id)
+          const reason = whyNotStop(cost, nameOf(id))
+          if (reason !== null && cost === 'unknown') throw new OperationError(reason)
+          if (reason !== null) return reason
+        }
+        return null
+      },
+    },
+    {
+      code: 'hosts-reachable',
+      text: text('The hosts accept commands over SSH', '主机可通过 SSH 执行命令'),
+      command: 'true',
+      timeoutMs: 20_000,
+      check: async (context) => (await Promise.all(order.map((id) => context.shell(id, 'true'))), null),
+    },
+  ]
+}
+
+/** One member's share of the procedure. */
+interface Part<Control> extends Pick<Procedure<Control>, 'steps' | 'conditions'> {
+  readonly warnings: readonly Translations[]
+  readonly handOver: HandOver<Control> | null
+  readonly pausesWrites: boolean
+  guard(context: Context<Control>, step: Step<Control>): Promise<Explanation | null>
+}
+
+export function restartVerb<Control>(
+  switchover?: Switchover<Control>,
+  hook?: RestartHook<Control>,
+): Verb<Control, Facts> {
+  const requestFor = (cluster: Pick<ClusterSnapshot, 'moment'>, id: string, request: VerbRequest): VerbRequest | null =>
+    switchover === undefined ? null : handOverRequest(cluster, id, request)
+
+  function planHandOver(
+    cluster: ClusterSnapshot,
+    id: string,
+    request: VerbRequest,
+    facts: Facts,
+    prefix: string,
+  ): HandOver<Control> | Refusal | null {
+    const own = requestFor(cluster, id, request)
+    if (switchover === undefined || own === null) return null
+    const whyNot = switchover.whyNot?.(cluster) ?? null
+    const procedure =
+      whyNot === null ? switchover.plan(cluster, own, facts[id]) : { code: 'not-offered' as const, ...whyNot }
+    if (!('code' in procedure)) return embed(procedure, cluster, id, { prefix: `${prefix}hand-over.`, request: own })
+    const [name, { message }] = [memberName(cluster, id), procedure]
+    return {
+      ...procedure,
+      message: text(
+        `${name} leads, and cannot hand over. ${message.en}`,
+        `${name} 是领导者，但无法交接。${message['zh-CN']}`,
+      ),
+    }
+  }
+
+  function planMember(
+    cluster: ClusterSnapshot,
+    memberId: string,
+    request: VerbRequest,
+    facts: Facts,
+    prefix: string,
+  ): Part<Control> | Refusal {
+    const [name, service] = [memberName(cluster, memberId), cluster.services[memberId]]
+    if (service === undefined) return { code: 'not-offered', ...lacksCommands(name) }
+    const handOver = planHandOver(cluster, memberId, request, facts, prefix)
+    if (handOver !== null && 'code' in handOver) return handOver
+    const leads = handOver === null && groupsLedBy(cluster.moment, memberId).length > 0
+    const { warnings = [], conditions = [], afterStart = [] } = hook?.(cluster, memberId, !leads) ?? {}
+    // After a hand-over it has the place that its successor has now.
+    const pausesWrites = costOfStopping(cluster, handOver?.candidate?.memberId ?? memberId) === 'pause'
+    // A switchover through the host commands has restarted it already.
+    const isRestarted = handOver?.steps.some(
+      (step) => step.memberId === memberId && step.command.includes(service.stop),
+    )
+    const own = isRestarted ? [] : stopAndStart(cluster, { memberId, service, prefix, pausesWrites, afterStart })
+    const warning = pausesWrites
+      ? text(
+          `Writes that need ${name} stop until it is back, and what it holds only in memory is lost.`,
+          `在 ${name} 恢复之前，依赖它的写入将停止；仅保存在其内存中的数据会丢失。`,
+        )
+      : text(`Writes to what ${name} leads wait for an election.`, `${name} 所领导部分的写入将等待选举完成。`)
+    return {
+      handOver,
+      pausesWrites: (pausesWrites && !isRestarted) || leads,
+      steps: [...(handOver?.steps ?? []), ...own, catchUp(cluster, memberId, prefix)],
+      conditions: [...(handOver?.conditions ?? []), ...conditions],
+      warnings: [
+        ...(handOver?.warnings ?? []),
+        ...((pausesWrites && !isRestarted) || leads ? [warning] : []),
+        ...warnings,
+      ],
+      async guard(context, step) {
+        if (step !== own[0]) return (await handOver?.guard(context, step)) ?? null
+        const whyNot = async (): Promise<Explanation | null> => {
+          const view = await context.observe()
+          if (requestFor(view, memberId, request) !== null) return leaderChanged(name)
+          const cost = costOfStopping(view, memberId)
+          return whyNotStop(cost === 'pause' && !pausesWrites ? 'outage' : cost, name)
+        }
+        return retry(whyNot, (reason) => reason !== null, { ...SETTLING, signal: context.signal })
+      },
+    }
+  }
+
+  return {
+    id: 'restart',
+    title: text('Restart', '重启'),
+    description: text(
+      'Restarts one member, or all in turn: followers first, each caught up before the next.',
+      '重启一个成员，或依次重启全部成员：先跟随者，每个追上后再重启下一个。',
+    ),
+    risk: 'pauses-writes',
+    inputs: { member: 'optional', all: 'optional', maxPauseMs: 'optional' },
+    whyNot: ({ services, moment }) =>
+      Object.keys(services).length > 0 ? null : lacksCommands(moment.expected.map(({ name }) => name).join(', ')),
+    async inspect(context, cluster, request) {
+      if ((switchover?.whyNot?.(cluster) ?? null) !== null) return {}
+      const entries = restartOrder(cluster, request).map(async (id): Promise<[string, unknown]> => {
+        const own = requestFor(cluster, id, request)
+        return [id, own && (await switchover?.inspect?.(context, cluster, own))]
+      })
+      return Object.fromEntries(await Promise.all(entries))
+    },
+    plan(cluster, request, facts) {
+      const order = restartOrder(cluster, request)
+      const namesOf = (ids: readonly string[]): string => ids.map((id) => memberName(cluster, id)).join(', ')
+      const lacking = order.filter((id) => cluster.services[id] === undefined)
+      if (lacking.length > 0) return { code: 'not-offered', ...lacksCommands(namesOf(lacking)) }
+      const parts: Part<Control>[] = []
+      for (const [index, id] of order.entries()) {
+        const part = planMember(cluster, id, request, facts, `${index + 1}.`)
+        if ('code' in part) return part
+        parts.push(part)
+      }
+      const pauses = parts.flatMap(({ handOver, pausesWrites }) => [
+        ...(handOver?.pause ? [handOver.pause] : []),
+        ...(pausesWrites ? [{ expectedMs: PAUSE_EXPECTED_MS }] : []),
+      ])
+      const capMs = Math.min(...pauses.map((each) => ('capMs' in each ? (each.capMs ?? Infinity) : Infinity)))
+      const [{ canLose }, names] = [cluster.derivation.margin, namesOf(order)]
+      const isStopping = order.some((id) => responds(cluster.moment, id))
+      return {
+        summary:
+          order.length === 1
+            ? text(`${names} is restarted.`, `将重启 ${names}。`)
+            : text(`${names} are restarted in this order.`, `将依次重启 ${names}。`),
+        risk: pauses.length > 0 ? 'pauses-writes' : 'none',
+        tolerates: { during: canLose && canLose - Number(isStopping), after: canLose },
+        ...(pauses.length > 0 && {
+          pause: {
+            expectedMs: Math.max(...pauses.map(({ expectedMs }) => expectedMs)),
+            ...(capMs < Infinity && { capMs }),
+          },
+        }),
+        undo: text(
+          'A rollback starts the member that is stopped, and leaves the rest as they are.',
+          '回滚会启动已停止的成员，其余成员保持不变。',
+        ),
+        warnings: [...new Map(parts.flatMap(({ warnings }) => warnings.map((each) => [each.en, each]))).values()],
+        conditions: mergeConditions([
+          ...sharedConditions<Control>(cluster, order),
+          ...parts.flatMap(({ conditions }) => conditions),
+        ]),
+        steps: parts.flatMap(({ steps }) => steps),
+        guard: async (context, step) =>
+          (await parts.find(({ steps }) => steps.includes(step))?.guard(context, step)) ?? null,
+      }
+    },
+  }
+}

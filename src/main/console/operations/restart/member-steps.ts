@@ -1,0 +1,143 @@
+/** The steps that stop one member, start it, and wait until it has caught up. */
+import type { Service } from '../../../../contract/operation-settings'
+import type { Explanation } from '../../../../contract/plans'
+import { isDown } from '../../../../core/observation'
+import { waitUntil } from '../../time/wait'
+import {
+  memberName,
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Context,
+  type ShellResult,
+  type Step,
+} from '../verb'
+import { CatchUp, observationOf, responds } from './readiness'
+
+/** systemd waits as long before it kills a service. */
+const STOP_TIMEOUT_MS = 90_000
+/** Allows for crash recovery, and for loading the data. */
+const START_TIMEOUT_MS = 120_000
+const CATCH_UP_TIMEOUT_MS = 600_000
+const POLL_INTERVAL_MS = 100
+/** Behind a proxy, a stopped member does not refuse connections. It counts as stopped after this long a silence. */
+const SILENCE_MS = 5_000
+const OUTPUT_CHARACTERS_MAX = 400
+
+const CHECK_COMMANDS = text(
+  'Check the member’s log, and its host commands: quorate cluster service.',
+  '请检查该成员的日志及其主机命令（quorate cluster service）。',
+)
+
+function commandFailure(command: string, host: string, { exitCode, output }: ShellResult): Explanation {
+  const tail = output.trim().slice(-OUTPUT_CHARACTERS_MAX).replace(/\s+/g, ' ')
+  return {
+    message: text(
+      `On ${host}, \`${command}\` exited with ${exitCode}${tail ? `: ${tail}` : '.'}`,
+      `在 ${host} 上，\`${command}\` 的退出码为 ${exitCode}${tail ? `：${tail}` : '。'}`,
+    ),
+    advice: CHECK_COMMANDS,
+  }
+}
+
+export interface MemberRestart<Control> {
+  readonly memberId: string
+  readonly service: Service
+  /** Makes the ids of its steps unique. */
+  readonly prefix: string
+  readonly pausesWrites: boolean
+  /** The engine's own steps, once the member responds again. */
+  readonly afterStart: readonly Step<Control>[]
+}
+
+export function stopAndStart<Control>(
+  cluster: ClusterSnapshot,
+  { memberId, service, prefix, pausesWrites, afterStart }: MemberRestart<Control>,
+): Step<Control>[] {
+  const [name, { host }, stoppedAt] = [memberName(cluster, memberId), service, `${prefix}stopped-at`]
+  const isUp = async (context: Context<Control>): Promise<boolean> =>
+    responds((await context.observe()).moment, memberId)
+  const isRefusing = async (context: Context<Control>): Promise<boolean> =>
+    isDown(observationOf((await context.observe()).moment, memberId)?.reachability)
+
+  /** A start command may stay in the foreground, so it is awaited only until the member responds. */
+  async function start(context: Context<Control>): Promise<void> {
+    let failure: Error | null = null
+    context.shell(memberId, service.start).then(
+      (result) =>
+        (failure = result.exitCode === 0 ? null : new OperationError(commandFailure(service.start, host, result))),
+      (error: Error) => (failure = error),
+    )
+    const wait = { timeoutMs: START_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, signal: context.signal }
+    await waitUntil(async () => (await isUp(context)) || failure !== null, wait)
+    if (!(await isUp(context))) throw failure ?? new Error(`${name} does not respond.`)
+  }
+
+  return [
+    {
+      id: `${prefix}stop`,
+      memberId,
+      host,
+      title: text(`Stop ${name}`, `停止 ${name}`),
+      command: service.stop,
+      timeoutMs: STOP_TIMEOUT_MS,
+      advice: CHECK_COMMANDS,
+      changesTopology: true,
+      // No budget can shorten this pause: the way back is to start the member, like the way forward.
+      ...(pausesWrites && { pausesWrites, isPointOfNoReturn: true }),
+      async isDone(context) {
+        const sinceMs = Number(context.recall(stoppedAt) ?? NaN)
+        if (Number.isNaN(sinceMs)) return false
+        return Date.now() - sinceMs < SILENCE_MS ? isRefusing(context) : !(await isUp(context))
+      },
+      async send(context) {
+        const result = await context.shell(memberId, service.stop)
+        // Some commands fail if the member is not running.
+        if (result.exitCode !== 0 && !(await isRefusing(context)))
+          throw new OperationError(commandFailure(service.stop, host, result), { hadNoEffect: await isUp(context) })
+        context.remember(stoppedAt, String(Date.now()))
+      },
+      async undo(context) {
+        if (!responds(cluster.moment, memberId) || (await isUp(context))) return
+        await start(context)
+        for (const step of afterStart) await step.send?.(context)
+      },
+    },
+    {
+      id: `${prefix}start`,
+      memberId,
+      host,
+      title: text(`Start ${name}`, `启动 ${name}`),
+      command: service.start,
+      timeoutMs: START_TIMEOUT_MS,
+      advice: CHECK_COMMANDS,
+      ...(pausesWrites && { resumesWrites: true }),
+      isDone: isUp,
+      send: start,
+    },
+    ...afterStart.map((step) => ({ ...step, id: prefix + step.id })),
+  ]
+}
+
+export function catchUp<Control>(cluster: ClusterSnapshot, memberId: string, prefix: string): Step<Control> {
+  const [name, progress, before] = [memberName(cluster, memberId), new CatchUp(memberId), cluster.derivation]
+  return {
+    id: `${prefix}catch-up`,
+    memberId,
+    title: text(`Wait until ${name} has caught up`, `等待 ${name} 追上`),
+    command: '',
+    timeoutMs: CATCH_UP_TIMEOUT_MS,
+    advice: text(
+      'Check that it came back in its role and replicates. No further member was stopped.',
+      '请确认它以原有角色恢复并正在复制。未再停止其他成员。',
+    ),
+    isSafePoint: true,
+    async isDone(context) {
+      const view = await context.observe()
+      const { state, margin } = view.derivation
+      const isAsBefore =
+        state === 'quorate' || (before.state !== 'quorate' && (margin.canLose ?? -1) >= (before.margin.canLose ?? -1))
+      return progress.isComplete(view) && isAsBefore
+    },
+  }
+}
