@@ -40,4 +40,5 @@ export const ETCD: EngineSpec = {
   metrics: CHARTS,
   canaryTarget: CANARY_KEY,
   loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
 }

@@ -22,6 +22,7 @@ import {
   memberListSchema,
   METHODS,
   rangeSchema,
+  snapshotSchema,
   statusSchema,
   type EtcdStatus,
   type MemberList,
@@ -30,6 +31,13 @@ import {
 export type CallOutcome<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: ServiceError }
+
+/** True if a new token may help. */
+export const isStaleToken = ({ details }: ServiceError): boolean =>
+  /invalid auth token|revision (?:of auth store|in header) is old/.test(details)
+export const isAuthDisabled = ({ details }: ServiceError): boolean => details.includes('authentication is not enabled')
+
+export const isLearnerRejection = ({ details }: ServiceError): boolean => details.includes('not supported for learner')
 
 const CHANNEL_OPTIONS: ChannelOptions = {
   // Connect directly: no proxy from the environment, no shared subchannels, no implicit retries.
@@ -49,6 +57,12 @@ function channelCredentials(tls: TlsMaterial | null) {
   if (tls === null) return credentials.createInsecure()
   const buffer = (pem: string | null): Buffer | null => (pem === null ? null : Buffer.from(pem))
   return credentials.createSsl(buffer(tls.ca), buffer(tls.key), buffer(tls.certificate))
+}
+
+function metadataOf(token: string | null): Metadata {
+  const metadata = new Metadata()
+  if (token !== null) metadata.set('token', token)
+  return metadata
 }
 
 export class EtcdEndpoint {
@@ -90,17 +104,17 @@ export class EtcdEndpoint {
   }
 
   async status(token: string | null, deadlineMs: number): Promise<CallOutcome<EtcdStatus>> {
-    return this.#call(METHODS.status, {}, statusSchema, token, deadlineMs)
+    return this.call(METHODS.status, {}, statusSchema, token, deadlineMs)
   }
 
   /** Returns the member's local view of the member list. The read is serializable, so it needs no quorum. */
   async memberList(token: string | null, deadlineMs: number): Promise<CallOutcome<MemberList>> {
-    return this.#call(METHODS.memberList, { linearizable: false }, memberListSchema, token, deadlineMs)
+    return this.call(METHODS.memberList, { linearizable: false }, memberListSchema, token, deadlineMs)
   }
 
   /** Returns an auth token for later calls. */
   async authenticate(user: string, password: string, deadlineMs: number): Promise<CallOutcome<string>> {
-    const response = await this.#call(
+    const response = await this.call(
       METHODS.authenticate,
       { name: user, password },
       authenticateSchema,
@@ -113,13 +127,30 @@ export class EtcdEndpoint {
   /** Returns the member's local value of a key, or null if the key does not exist. Needs no quorum. */
   async get(key: string, token: string | null, deadlineMs: number): Promise<CallOutcome<string | null>> {
     const request = { key: Buffer.from(key), serializable: true }
-    const response = await this.#call(METHODS.range, request, rangeSchema, token, deadlineMs)
+    const response = await this.call(METHODS.range, request, rangeSchema, token, deadlineMs)
     return response.ok ? { ok: true, value: response.value.kvs[0]?.value.toString() ?? null } : response
   }
 
   /** Has no deadline: etcd itself aborts the wait for a commit after its request timeout. */
   put(key: string, value: string, token: string | null): Promise<CallOutcome<unknown>> {
-    return this.#call(METHODS.put, { key: Buffer.from(key), value: Buffer.from(value) }, v.unknown(), token, Infinity)
+    return this.call(METHODS.put, { key: Buffer.from(key), value: Buffer.from(value) }, v.unknown(), token, Infinity)
+  }
+
+  /** Streams the member's database, followed by its SHA-256. Throws a ServiceError if the call fails. */
+  async *snapshot(token: string | null): AsyncGenerator<Buffer> {
+    const { path, requestSerialize, responseDeserialize } = METHODS.snapshot
+    const stream = this.#client.makeServerStreamRequest(
+      path,
+      requestSerialize,
+      responseDeserialize,
+      {},
+      metadataOf(token),
+    )
+    try {
+      for await (const message of stream) yield v.parse(snapshotSchema, message).blob
+    } finally {
+      stream.on('error', () => undefined).cancel()
+    }
   }
 
   /** Replaces the connection, because a half-open one would block calls for minutes. Calls in flight are cancelled. */
@@ -133,15 +164,14 @@ export class EtcdEndpoint {
     this.#client.close()
   }
 
-  async #call<Schema extends v.GenericSchema>(
+  async call<Schema extends v.GenericSchema>(
     method: MethodDefinition<object, object>,
     request: object,
     schema: Schema,
     token: string | null,
     deadlineMs: number,
   ): Promise<CallOutcome<v.InferOutput<Schema>>> {
-    const metadata = new Metadata()
-    if (token !== null) metadata.set('token', token)
+    const metadata = metadataOf(token)
     // With this header, a member without a leader fails the call immediately instead of waiting for an election.
     if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
     const outcome = await new Promise<CallOutcome<object>>((resolve) => {

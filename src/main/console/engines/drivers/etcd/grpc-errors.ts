@@ -8,15 +8,9 @@ import {
   wrongEngineError,
   type ConnectionError,
 } from '../../connection/errors'
+import { isAuthDisabled, isStaleToken } from './endpoint'
 import type { StatusAuthFailure } from './response'
 import { ETCD, HTTP_PORT } from './description'
-
-/** True if a new token may help. */
-export const isStaleToken = ({ details }: ServiceError): boolean =>
-  /invalid auth token|revision (?:of auth store|in header) is old/.test(details)
-export const isAuthDisabled = ({ details }: ServiceError): boolean => details.includes('authentication is not enabled')
-
-export const isLearnerRejection = ({ details }: ServiceError): boolean => details.includes('not supported for learner')
 
 /** Returns null unless authentication rejected Status for a reason that does not imply a wrong password. */
 export function statusAuthFailureOf(error: ServiceError, hasPassword: boolean): StatusAuthFailure | null {

@@ -1,8 +1,7 @@
 /** Reads and writes single keys, each on a dedicated connection. */
 import type { ConnectionConfig, CanaryConnection, Driver } from '../../engine'
 import { CANARY_KEY } from './description'
-import { EtcdEndpoint } from './endpoint'
-import { isAuthDisabled, isStaleToken } from './grpc-errors'
+import { EtcdEndpoint, isAuthDisabled, isStaleToken } from './endpoint'
 import { AUTHENTICATE_TIMEOUT_MS } from './limits'
 
 /**

@@ -20,7 +20,7 @@ import type { EtcdResponse } from './response'
 import { availabilityOf, isUnstarted, backendQuotaOf } from './availability'
 import { chartValues } from './charts'
 import type { PeerStatus } from './metrics-parser'
-import { NO_LEADER, type EtcdMember } from './protocol'
+import { NO_LEADER, parseAlarm, type EtcdMember } from './protocol'
 import { metricReadings } from './rules'
 
 const GROUP_ID = 'raft'
@@ -40,18 +40,16 @@ const ALARM_TEXTS: Readonly<Record<string, string>> = {
   CORRUPT: 'The data of this member differs from that of the others. Stop it and replace it.',
 }
 
-/**
- * Parses the errors of Status: alarms are protobuf text ("memberID:123 alarm:NOSPACE "), other conditions are plain
- * messages.
- */
+/** Converts the errors of Status: alarms, and other conditions as plain messages. */
 export function alarmsOf(errors: readonly string[], nameOf: (memberId: string) => string): readonly Alarm[] {
   return errors
     .filter((text) => !text.includes('etcdserver: no leader'))
     .map((text): Alarm => {
-      const match = /^\s*(?:memberID:(\d+)\s+)?alarm:([A-Z_]+)\s*$/.exec(text)
-      if (match?.[2] === undefined) return { code: 'ENGINE', text }
-      const raisedBy = match[1] === undefined ? '' : ` Raised by ${nameOf(BigInt(match[1]).toString(16))}.`
-      return { code: match[2], text: `${ALARM_TEXTS[match[2]] ?? `etcd raised ${match[2]}.`}${raisedBy}` }
+      const alarm = parseAlarm(text)
+      if (alarm === null) return { code: 'ENGINE', text }
+      const { code, memberId } = alarm
+      const raisedBy = memberId === null ? '' : ` Raised by ${nameOf(memberId)}.`
+      return { code, text: `${ALARM_TEXTS[code] ?? `etcd raised ${code}.`}${raisedBy}` }
     })
 }
 

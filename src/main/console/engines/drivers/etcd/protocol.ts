@@ -56,13 +56,50 @@ const DESCRIPTOR: Parameters<typeof fromJSON>[0] = {
         AuthenticateResponse: { fields: { header: field('ResponseHeader', 1), token: field('string', 2) } },
         RangeRequest: { fields: { key: field('bytes', 1), serializable: field('bool', 7) } },
         KeyValue: { fields: { value: field('bytes', 5) } },
-        RangeResponse: { fields: { kvs: repeated('KeyValue', 2) } },
+        RangeResponse: { fields: { header: field('ResponseHeader', 1), kvs: repeated('KeyValue', 2) } },
         PutRequest: { fields: { key: field('bytes', 1), value: field('bytes', 2) } },
-        PutResponse: { fields: {} },
-        KV: { methods: { Range: unary('RangeRequest', 'RangeResponse'), Put: unary('PutRequest', 'PutResponse') } },
-        Maintenance: { methods: { Status: unary('StatusRequest', 'StatusResponse') } },
-        Cluster: { methods: { MemberList: unary('MemberListRequest', 'MemberListResponse') } },
-        Auth: { methods: { Authenticate: unary('AuthenticateRequest', 'AuthenticateResponse') } },
+        /** Stands for every message whose fields are not used. */
+        Empty: { fields: {} },
+        CompactionRequest: { fields: { revision: field('int64', 1), physical: field('bool', 2) } },
+        MoveLeaderRequest: { fields: { targetID: field('uint64', 1) } },
+        MemberAddRequest: { fields: { peerURLs: repeated('string', 1), isLearner: field('bool', 2) } },
+        MemberRequest: { fields: { ID: field('uint64', 1) } },
+        AlarmAction: { values: { GET: 0, ACTIVATE: 1, DEACTIVATE: 2 } },
+        AlarmType: { values: { NONE: 0, NOSPACE: 1, CORRUPT: 2 } },
+        AlarmRequest: {
+          fields: { action: field('AlarmAction', 1), memberID: field('uint64', 2), alarm: field('AlarmType', 3) },
+        },
+        SnapshotResponse: { fields: { blob: field('bytes', 3) } },
+        KV: {
+          methods: {
+            Range: unary('RangeRequest', 'RangeResponse'),
+            Put: unary('PutRequest', 'Empty'),
+            Compact: unary('CompactionRequest', 'Empty'),
+          },
+        },
+        Maintenance: {
+          methods: {
+            Status: unary('StatusRequest', 'StatusResponse'),
+            MoveLeader: unary('MoveLeaderRequest', 'Empty'),
+            Defragment: unary('Empty', 'Empty'),
+            Alarm: unary('AlarmRequest', 'Empty'),
+            Snapshot: { ...unary('Empty', 'SnapshotResponse'), responseStream: true },
+          },
+        },
+        Cluster: {
+          methods: {
+            MemberList: unary('MemberListRequest', 'MemberListResponse'),
+            MemberAdd: unary('MemberAddRequest', 'Empty'),
+            MemberPromote: unary('MemberRequest', 'Empty'),
+            MemberRemove: unary('MemberRequest', 'Empty'),
+          },
+        },
+        Auth: {
+          methods: {
+            Authenticate: unary('AuthenticateRequest', 'AuthenticateResponse'),
+            RoleList: unary('Empty', 'Empty'),
+          },
+        },
       },
     },
   },
@@ -81,6 +118,15 @@ export const METHODS = {
   authenticate: method('Auth', 'Authenticate'),
   range: method('KV', 'Range'),
   put: method('KV', 'Put'),
+  compact: method('KV', 'Compact'),
+  moveLeader: method('Maintenance', 'MoveLeader'),
+  defragment: method('Maintenance', 'Defragment'),
+  alarm: method('Maintenance', 'Alarm'),
+  snapshot: method('Maintenance', 'Snapshot'),
+  memberAdd: method('Cluster', 'MemberAdd'),
+  memberPromote: method('Cluster', 'MemberPromote'),
+  memberRemove: method('Cluster', 'MemberRemove'),
+  roleList: method('Auth', 'RoleList'),
 } as const
 
 /** Service definitions for mock servers in tests. */
@@ -137,6 +183,25 @@ export type EtcdMember = MemberList['members'][number]
 export const authenticateSchema = v.object({ token: v.string() })
 
 export const rangeSchema = v.object({ kvs: v.array(v.object({ value: v.instance(Buffer) })) })
+
+export const snapshotSchema = v.object({ blob: v.instance(Buffer) })
+
+export const revisionSchema = v.object({ header: v.object({ revision: u64 }) })
+
+/** Returns a member ID as requests take it. */
+export const decimalId = (id: string): string => BigInt(`0x${id}`).toString()
+
+export interface RaisedAlarm {
+  readonly code: string
+  /** Null if the alarm names no member. */
+  readonly memberId: string | null
+}
+
+/** Parses an error of Status. Alarms are protobuf text: "memberID:123 alarm:NOSPACE ". Null for any other error. */
+export function parseAlarm(error: string): RaisedAlarm | null {
+  const [, id, code] = /^\s*(?:memberID:(\d+)\s+)?alarm:([A-Z_]+)\s*$/.exec(error) ?? []
+  return code === undefined ? null : { code, memberId: id === undefined ? null : BigInt(id).toString(16) }
+}
 
 /** The leader ID in Status when there is no leader. */
 export const NO_LEADER = '0'

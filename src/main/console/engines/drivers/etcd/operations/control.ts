@@ -1,0 +1,157 @@
+/** The connection of an operation to one voter. A learner rejects all of these calls but Status. */
+import { status as Code, type ServiceError } from '@grpc/grpc-js'
+import * as v from 'valibot'
+import type { Explanation } from '../../../../../../contract/plans'
+import { OperationError, text, type Context } from '../../../../operations/verb'
+import type { ConnectionConfig } from '../../../engine'
+import { EtcdEndpoint, isAuthDisabled, isStaleToken, type CallOutcome } from '../endpoint'
+import { AUTHENTICATE_TIMEOUT_MS } from '../limits'
+import { METHODS, revisionSchema, type EtcdMember, type EtcdStatus } from '../protocol'
+
+export type EtcdContext = Context<EtcdControl>
+
+const READ_TIMEOUT_MS = 2_000
+/** Longer than etcd's own request timeout at the default election timeout. */
+const COMMAND_TIMEOUT_MS = 10_000
+const ANY_KEY = { key: Buffer.from('quorate') }
+const DENIED = /permission denied|user name is empty/
+/** Errors with which etcd declines a request, as opposed to losing track of it. */
+const DECLINED = [
+  Code.INVALID_ARGUMENT,
+  Code.FAILED_PRECONDITION,
+  Code.NOT_FOUND,
+  Code.OUT_OF_RANGE,
+  Code.UNIMPLEMENTED,
+]
+const DECLINED_CHANGE = /unhealthy cluster|not enough started members/
+
+/** etcd declined a request, which had no effect. */
+export class Rejection extends OperationError {
+  /** etcd's own message. */
+  readonly details: string
+
+  constructor(details: string, explanation: Explanation) {
+    super(explanation, { hadNoEffect: true })
+    this.details = details
+  }
+}
+
+export const isRejection = (error: unknown, pattern: RegExp): error is Rejection =>
+  error instanceof Rejection && pattern.test(error.details)
+
+export class EtcdControl {
+  readonly #channel: EtcdEndpoint
+  readonly #auth: ConnectionConfig['auth']
+  readonly #closed = new AbortController()
+  #token: Promise<string | null> | null = null
+
+  constructor(endpoint: string, access: ConnectionConfig) {
+    this.#channel = new EtcdEndpoint(endpoint, access)
+    this.#auth = access.auth
+  }
+
+  status(): Promise<EtcdStatus> {
+    return this.#call((token) => this.#channel.status(token, Date.now() + READ_TIMEOUT_MS))
+  }
+
+  async members(): Promise<readonly EtcdMember[]> {
+    return (await this.#call((token) => this.#channel.memberList(token, Date.now() + READ_TIMEOUT_MS))).members
+  }
+
+  /**
+   * Makes a linearizable read, and returns the revision. The member answers only once a majority has confirmed the
+   * leader's commit index, and it has applied that index itself.
+   */
+  async revision(): Promise<bigint> {
+    const read = (token: string | null) =>
+      this.#channel.call(METHODS.range, ANY_KEY, revisionSchema, token, Date.now() + READ_TIMEOUT_MS)
+    return (await this.#call(read)).header.revision
+  }
+
+  /** Resolves once the member has applied all that was committed before this call. */
+  async catchUp(): Promise<void> {
+    await this.revision().catch((error: unknown) => {
+      // etcd checks for these only after the wait.
+      if (!isRejection(error, DENIED) && !isRejection(error, /corrupt cluster/)) throw error
+    })
+  }
+
+  /** Throws a Rejection if etcd declines the command. After any other error its effect is unknown. */
+  async send(method: keyof typeof METHODS, request: object = {}, timeoutMs = COMMAND_TIMEOUT_MS): Promise<void> {
+    await this.#call((token) =>
+      this.#channel.call(METHODS[method], request, v.unknown(), token, Date.now() + timeoutMs),
+    )
+  }
+
+  async *snapshot(): AsyncGenerator<Buffer> {
+    // Renews the token if it has expired.
+    await this.catchUp()
+    for await (const chunk of this.#channel.snapshot(await this.#token)) {
+      this.#closed.signal.throwIfAborted()
+      yield chunk
+    }
+  }
+
+  close(): void {
+    this.#closed.abort(new Error('the connection is closed'))
+    this.#channel.close()
+  }
+
+  /** Repeats the call only if its token was stale, which etcd checks before it does anything. */
+  async #call<Value>(call: (token: string | null) => Promise<CallOutcome<Value>>): Promise<Value> {
+    const attempt = async (): Promise<CallOutcome<Value>> => {
+      this.#token ??= this.#logIn().catch((error: unknown) => {
+        this.#token = null
+        throw error
+      })
+      return call(await this.#token)
+    }
+    let outcome = await attempt()
+    if (!outcome.ok && isStaleToken(outcome.error)) {
+      this.#token = null
+      outcome = await attempt()
+    }
+    if (!outcome.ok) throw this.#explain(outcome.error)
+    return outcome.value
+  }
+
+  async #logIn(): Promise<string | null> {
+    if (this.#auth === null) return null
+    const { user, password } = this.#auth
+    const response = await this.#channel.authenticate(user, password, Date.now() + AUTHENTICATE_TIMEOUT_MS)
+    if (response.ok) return response.value
+    if (isAuthDisabled(response.error)) return null
+    throw this.#explain(response.error)
+  }
+
+  #explain({ code, details }: ServiceError): Error {
+    const [{ endpoint }, user] = [this.#channel, this.#auth?.user]
+    if (details.includes('authentication failed'))
+      return new Rejection(details, {
+        message: text(`${endpoint} rejects the login of ${user}.`, `${endpoint} 拒绝了 ${user} 的登录。`),
+        advice: text('Correct it with: quorate cluster operator', '请用 quorate cluster operator 更正账号。'),
+      })
+    if (DENIED.test(details)) return new Rejection(details, lacksRoot(user))
+    if (!DECLINED.includes(code) && !DECLINED_CHANGE.test(details) && !details.includes('corrupt cluster'))
+      return new Error(`${endpoint}: ${details}`)
+    return new Rejection(details, {
+      message: text(`${endpoint} rejects the request: ${details}.`, `${endpoint} 拒绝了该请求：${details}。`),
+      advice: text('Check the members and its log, and make a new plan.', '请检查各成员及其日志，然后重新生成计划。'),
+    })
+  }
+}
+
+/** Without a login, the user is the common name of the client certificate, if there is one. */
+function lacksRoot(user: string | undefined): Explanation {
+  const grant = `etcdctl user grant-role ${user !== undefined && /^[\w.@-]+$/.test(user) ? user : 'USER'} root`
+  return {
+    message:
+      user === undefined
+        ? text('Changes need a user with the role root.', '变更需要具有 root 角色的用户。')
+        : text(`The user ${user} lacks the role root.`, `用户 ${user} 没有 root 角色。`),
+    advice: text(
+      `Run: ${grant}. Or set another login for changes with: quorate cluster operator`,
+      `请运行：${grant}。或用 quorate cluster operator 设置另一个用于变更的账号。`,
+    ),
+  }
+}

@@ -1,0 +1,163 @@
+/** The members as a plan sees them, the questions that all verbs ask them, and the conditions that they share. */
+import type { Refusal } from '../../../../../../contract/operations'
+import type { Explanation } from '../../../../../../contract/plans'
+import { isUnknown, type ExpectedMember } from '../../../../../../core/observation'
+import {
+  OperationError,
+  text,
+  type ClusterSnapshot,
+  type Condition,
+  type Step,
+  type VerbRequest,
+} from '../../../../operations/verb'
+import { NO_LEADER, parseAlarm, type EtcdStatus, type RaisedAlarm } from '../protocol'
+import { Rejection, type EtcdContext, type EtcdControl } from './control'
+
+export type Member = ExpectedMember
+export type EtcdStep = Step<EtcdControl>
+export type EtcdCondition = Condition<EtcdControl>
+
+const BYSTANDERS = 'bystanders-respond'
+/** Allows for a login and two reads that each time out. */
+export const CHECK_TIMEOUT_MS = 10_000
+
+export const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
+export const without = (members: readonly Member[], ...excluded: readonly Member[]): Member[] =>
+  members.filter(({ id }) => !excluded.some((each) => each.id === id))
+export const votersOf = ({ moment }: ClusterSnapshot): Member[] => moment.expected.filter(({ voter }) => voter)
+export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
+export const alarmsOf = ({ errors }: EtcdStatus): RaisedAlarm[] => errors.flatMap((error) => parseAlarm(error) ?? [])
+export const noCandidate = (message: Explanation['message'], advice: Explanation['message']): Refusal => ({
+  code: 'no-candidate',
+  message,
+  advice,
+})
+
+export const LEADERLESS = noCandidate(
+  text('No leader responds.', '没有领导者响应。'),
+  text('Wait for the election, or bring a majority of the members back.', '请等待选举完成，或恢复多数成员。'),
+)
+
+/** Of the members that claim to lead, returns the one with the latest term. */
+export function leaderOf({ moment }: ClusterSnapshot): Member | undefined {
+  const [claim] = moment.observations
+    .flatMap(({ nodeId, groups }) =>
+      groups.flatMap(({ role, fence }) =>
+        role === 'leader' ? { nodeId, term: isUnknown(fence) ? 0n : fence.value } : [],
+      ),
+    )
+    .sort((a, b) => Number(b.term - a.term))
+  return moment.expected.find(({ id }) => id === claim?.nodeId)
+}
+
+/** Returns the connection to the voter that leads now, without waiting for any that hang. */
+export const findLeader = (context: EtcdContext, voters: readonly Member[]): Promise<EtcdControl> =>
+  Promise.any(
+    voters.map(async ({ id }) => {
+      const control = context.control(id)
+      if ((await control.status()).leader !== id) throw new Error('not the leader')
+      return control
+    }),
+  ).catch(({ errors }: AggregateError) => {
+    throw errors.find((error): error is Rejection => error instanceof Rejection) ?? new Error(LEADERLESS.message.en)
+  })
+
+/** Returns why a voter is not caught up, or null. Throws an OperationError if that is unknown. */
+export async function whyBehind(context: EtcdContext, { id, name }: Member): Promise<Explanation | null> {
+  const status = await (async () => context.control(id).status())().catch((error: unknown) => {
+    if (error instanceof OperationError) throw error
+    throw new OperationError({
+      message: text(`${name} does not respond.`, `${name} 没有响应。`),
+      advice: text('Check that it runs and can be reached, and try again.', '请确认它正在运行且可以连接，然后重试。'),
+    })
+  })
+  if (status.header.member_id !== id)
+    return {
+      message: text(`Another member responds at the address of ${name}.`, `${name} 的地址上响应的是另一个成员。`),
+      advice: text(
+        'Attach the cluster with the addresses of its members, not of a load balancer.',
+        '请用各成员自己的地址接入集群，而不是负载均衡器的地址。',
+      ),
+    }
+  if (alarmsOf(status).some(({ code, memberId }) => code === 'CORRUPT' && memberId === id))
+    return {
+      message: text(`${name} has the alarm CORRUPT.`, `${name} 有 CORRUPT 告警。`),
+      advice: text('Remove it, and add a new member.', '请移除它，再添加新成员。'),
+    }
+  const catchUp = () =>
+    context
+      .control(id)
+      .catchUp()
+      .then(
+        () => true,
+        () => false,
+      )
+  if (status.leader !== NO_LEADER && (await catchUp())) return null
+  return {
+    message: text(
+      `${name} does not catch up: it lags, or is cut off from the majority.`,
+      `${name} 未能追上：它已落后，或与多数派隔离。`,
+    ),
+    advice: text('Check its disk and its links to the other members.', '请检查它的磁盘，以及它与其他成员之间的链路。'),
+  }
+}
+
+export const isCaughtUp = (context: EtcdContext, member: Member): Promise<boolean> =>
+  whyBehind(context, member).then(
+    (reason) => reason === null,
+    () => false,
+  )
+
+/** Returns those of the voters that are caught up. */
+export async function caughtUp(context: EtcdContext, voters: readonly Member[]): Promise<Member[]> {
+  const results = await Promise.all(voters.map((each) => isCaughtUp(context, each)))
+  return voters.filter((_, i) => results[i])
+}
+
+/** Returns the bystanders whose state a step must observe. */
+export const awaited = (bystanders: readonly Member[], { waive }: VerbRequest): readonly Member[] =>
+  waive.includes(BYSTANDERS) ? [] : bystanders
+
+export const catchUp = (member: Member, id = 'catch-up'): EtcdStep => ({
+  id,
+  memberId: member.id,
+  title: text(`Wait until ${member.name} has caught up`, `等待 ${member.name} 追上`),
+  command: '',
+  advice: text(`Check the disk and the links of ${member.name}.`, `请检查 ${member.name} 的磁盘和链路。`),
+  isDone: (context) => isCaughtUp(context, member),
+})
+
+/** Listing the roles needs root in every version, and changes nothing. */
+export const permitted = (leader: Member): EtcdCondition => ({
+  code: 'privileges',
+  text: text('The login for changes has the role root, if one is needed', '如有需要，用于变更的账号具有 root 角色'),
+  check: (context) =>
+    context
+      .control(leader.id)
+      .send('roleList')
+      .then(
+        () => null,
+        (error: unknown) => {
+          if (error instanceof Rejection) return error.explanation
+          throw error
+        },
+      ),
+})
+
+export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition => ({
+  code: BYSTANDERS,
+  text: text('The other voters respond, and are caught up', '其他投票成员均有响应且已追上'),
+  canWaive: true,
+  timeoutMs: CHECK_TIMEOUT_MS,
+  async check(context) {
+    const missing = namesOf(without(bystanders, ...(await caughtUp(context, bystanders))))
+    if (missing === '') return null
+    throw new OperationError({
+      message: text(`Not responding, or behind: ${missing}.`, `以下成员没有响应或已落后：${missing}。`),
+      advice: text(
+        `Bring them back, or go on without them: --waive ${BYSTANDERS}`,
+        `请恢复这些成员，或在没有它们的情况下继续：--waive ${BYSTANDERS}`,
+      ),
+    })
+  },
+})
