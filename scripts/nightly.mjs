@@ -14,6 +14,10 @@ const vitest = (...files) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'r
 
 const AGREEMENT_REPORT = inRoot('test-results', 'agreement.ndjson')
 const CURRENT = { ENGINE_VERSIONS: process.env.ENGINE_VERSIONS ?? 'current' }
+/** See test/variants.ts. */
+const VARIANTS = { VARIANTS: 'all' }
+const withVariants = (pattern) =>
+  globSync(pattern, { cwd: inRoot() }).filter((file) => readFileSync(inRoot(file), 'utf8').includes("/variants'"))
 
 /** These parts have one file for each engine in `test/nightly/PART`. Engines that are named choose among them. */
 const BY_ENGINE = ['agreement', 'operations', 'verbs']
@@ -64,7 +68,7 @@ const PARTS = {
     argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'),
     env: { KILLS: '100' },
   },
-  histories: { argv: vitest('test/integration/histories.test.ts'), env: { HISTORY_ROUNDS: '3' } },
+  histories: { argv: vitest('test/integration/histories.test.ts'), env: { ...VARIANTS, HISTORY_ROUNDS: '3' } },
   probes: {
     argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'),
     env: { PROBE_SECONDS: '60' },
@@ -72,10 +76,12 @@ const PARTS = {
   'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '60' } },
   strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
   hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
-  kinds: {
-    argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'),
-    env: { KINDS: 'all' },
+  kinds: { argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'), env: VARIANTS },
+  variants: {
+    argv: vitest(...withVariants('test/integration/**/*.test.ts').filter((file) => !file.endsWith('kinds.test.ts'))),
+    env: VARIANTS,
   },
+  'simulation-variants': { argv: vitest(...withVariants('test/simulation/*.test.ts')), env: VARIANTS },
   'known-hosts': { argv: vitest('src/main/ssh/known-hosts/add-key.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
   keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
@@ -84,7 +90,8 @@ const PARTS = {
     argv: vitest('test/simulation/theory', 'test/integration/theory'),
     env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' },
   },
-  explore: { argv: vitest('test/simulation/explore.test.ts'), env: { EXPLORE: 'whole' } },
+  explore: { argv: vitest('test/simulation/explore.test.ts'), env: { ...VARIANTS, EXPLORE: 'whole' } },
+  'window-variants': { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@variant'], env: {} },
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
 }

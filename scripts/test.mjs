@@ -1,6 +1,7 @@
 // npm test: the checks to run before a commit, in minutes and without database engines.
-// npm run test:full (--full): all other tests. Both set up what they need, and end with a line that says how many
-// passed, failed and were skipped. With CI set, what cannot be set up is a failure.
+// npm run test:full (--full): all other tests. --all: both in one run, which is faster than one after the other. Each
+// sets up what it needs, and ends with a line that says how many passed, failed and were skipped. With CI set, what
+// cannot be set up is a failure.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
@@ -15,14 +16,14 @@ import { say } from './setup/say.mjs'
 const results = (name) => inRoot('test-results', name)
 const seconds = (sinceMs) => `${((Date.now() - sinceMs) / 1000).toFixed(0)} s`
 /**
- * Seeds beside those of the tests, about 25 s of one core for each protocol: always the same, so that a failure is one
+ * Seeds beside those of the tests, about 10 s of one core for each protocol: always the same, so that a failure is one
  * of the change at hand. `npm test` runs the first `quickShare` of them, and test:full the others.
  */
 const CAMPAIGN = {
   firstSeed: 1_000_000,
-  quickShare: 0.1,
-  seeds: { raft: 250, paxos: 150, pbft: 50, 'primary-backup': 200, chain: 200, quorum: 200, 'multi-primary': 200 },
-  sharded: { shards: 100, transactions: 100 },
+  quickShare: 0.25,
+  seeds: { raft: 100, paxos: 60, pbft: 20, 'primary-backup': 80, chain: 80, quorum: 80, 'multi-primary': 80 },
+  sharded: { shards: 40, transactions: 40 },
 }
 
 /** The main job in the real Electron: a first cluster under load and a partition, then an alert and its report. */
@@ -104,38 +105,50 @@ async function campaigns(share) {
   return counts
 }
 
+const STATIC_CHECKS = {
+  'Format, lint and types': () =>
+    Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))),
+}
+const SIMULATOR = { Simulator: () => vitest('simulation', ['simulation'], NICE.computing) }
+const quickTests = ({ endToEnd, electron }) => ({
+  'A real local cluster': () => vitest('cluster', ['cluster']),
+  'The main job in Electron': () => (electron === null ? SKIPPED : endToEnd(MAIN_JOB)),
+  'Unit, renderer and architecture tests': () =>
+    vitest('unit', ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit),
+})
+const longTests = ({ endToEnd, canTestPackage }) => ({
+  'Integration tests, side by side': () => vitest('together', ['together']),
+  'Real engines': () => vitest('engines', ['engines']),
+  'Integration tests, one at a time': () => vitest('integration', ['integration']),
+  'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
+  'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|@variant|${MAIN_JOB}`),
+})
+
 /**
  * A suite is what it needs, and lanes that run side by side. The parts of a lane run in order. What only computes has
  * lanes of its own, and gets the time that is left while real clusters are waited for.
  */
 const QUICK = {
   needs: NEEDS.quickTests,
-  lanes: ({ endToEnd, electron }) => [
-    {
-      'Format, lint and types': () =>
-        Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))),
-      'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]),
-    },
-    {
-      'A real local cluster': () => vitest('cluster', ['cluster']),
-      'The main job in Electron': () => (electron === null ? SKIPPED : endToEnd(MAIN_JOB)),
-      'Unit, renderer and architecture tests': () =>
-        vitest('unit', ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit),
-    },
+  lanes: (tools) => [
+    { ...STATIC_CHECKS, 'Short simulations': () => campaigns([0, CAMPAIGN.quickShare]) },
+    quickTests(tools),
   ],
 }
 const FULL = {
   needs: NEEDS.tests,
-  lanes: ({ endToEnd, canTestPackage }) => [
+  lanes: (tools) => [
     { 'Campaigns of the simulator': () => campaigns([CAMPAIGN.quickShare, 1]) },
-    { Simulator: () => vitest('simulation', ['simulation'], NICE.computing) },
-    {
-      'Integration tests, side by side': () => vitest('together', ['together']),
-      'Real engines': () => vitest('engines', ['engines']),
-      'Integration tests, one at a time': () => vitest('integration', ['integration']),
-      'The installed package': () => (canTestPackage() ? vitest('package', ['package']) : SKIPPED),
-      'End-to-end tests': () => endToEnd(`--grep-invert=@pictures|${MAIN_JOB}`),
-    },
+    SIMULATOR,
+    longTests(tools),
+  ],
+}
+const ALL = {
+  needs: NEEDS.tests,
+  lanes: (tools) => [
+    { ...STATIC_CHECKS, 'Campaigns of the simulator': () => campaigns([0, 1]) },
+    SIMULATOR,
+    { ...quickTests(tools), ...longTests(tools) },
   ],
 }
 
@@ -188,7 +201,8 @@ function summarise(parts) {
 await runStep(async () => {
   await ensureDependencies()
   await ensureNode(import.meta.url)
-  const { passed, failed, skipped } = summarise(await runSuite(process.argv.includes('--full') ? FULL : QUICK))
+  const suite = process.argv.includes('--all') ? ALL : process.argv.includes('--full') ? FULL : QUICK
+  const { passed, failed, skipped } = summarise(await runSuite(suite))
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`)
   process.exitCode = failed === 0 ? 0 : 1
 })

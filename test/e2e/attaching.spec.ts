@@ -86,26 +86,30 @@ test('what runs on a host is offered, and attached through that host', async ({ 
   }
 })
 
-test('Patroni is attached with a database login, under the name of its scope', async ({ quorate: { page } }) => {
-  test.skip(!patroniInstalled())
-  const patroni = await PatroniCluster.start()
-  try {
-    await page.getByRole('main').getByRole('button', { name: 'Attach a cluster' }).click()
-    await page.getByLabel('Paste connection details').fill(`patroni://${patroni.endpointOf('p1')}`)
-    await page.getByLabel('Database user').fill(MONITOR.user)
-    await page.getByLabel('Database password').fill('wrong')
-    await page.getByRole('button', { name: 'Test connection' }).click()
-    await expect(page.getByText(`${patroni.databaseOf('p1')} does not accept`)).toBeVisible()
-    await expect(page.getByRole('row', { name: /Standby/ })).toHaveCount(2)
-    await page.screenshot({ path: screenshotPath('attach-database-login') })
-    await page.getByLabel('Database password').fill(MONITOR.password)
-    await page.getByRole('button', { name: 'Test connection' }).click()
-    await expect(page.getByText('User and password are accepted.')).toBeVisible()
-    await expect(page.getByLabel('Name', { exact: true })).toHaveAttribute('placeholder', 'shop')
-    await page.getByRole('button', { name: 'Attach', exact: true }).click()
-    await expect(page.getByText('shop is attached').first()).toBeVisible()
-    await expect(sentence(page)).toContainText('can lose 2')
-  } finally {
-    await patroni.close()
-  }
-})
+test(
+  'Patroni is attached with a database login, under the name of its scope',
+  { tag: '@variant' },
+  async ({ quorate: { page } }) => {
+    test.skip(!patroniInstalled())
+    const patroni = await PatroniCluster.start()
+    try {
+      await page.getByRole('main').getByRole('button', { name: 'Attach a cluster' }).click()
+      await page.getByLabel('Paste connection details').fill(`patroni://${patroni.endpointOf('p1')}`)
+      await page.getByLabel('Database user').fill(MONITOR.user)
+      await page.getByLabel('Database password').fill('wrong')
+      await page.getByRole('button', { name: 'Test connection' }).click()
+      await expect(page.getByText(`${patroni.databaseOf('p1')} does not accept`)).toBeVisible()
+      await expect(page.getByRole('row', { name: /Standby/ })).toHaveCount(2)
+      await page.screenshot({ path: screenshotPath('attach-database-login') })
+      await page.getByLabel('Database password').fill(MONITOR.password)
+      await page.getByRole('button', { name: 'Test connection' }).click()
+      await expect(page.getByText('User and password are accepted.')).toBeVisible()
+      await expect(page.getByLabel('Name', { exact: true })).toHaveAttribute('placeholder', 'shop')
+      await page.getByRole('button', { name: 'Attach', exact: true }).click()
+      await expect(page.getByText('shop is attached').first()).toBeVisible()
+      await expect(sentence(page)).toContainText('can lose 2')
+    } finally {
+      await patroni.close()
+    }
+  },
+)

@@ -7,7 +7,7 @@ const WHOLE =
   /^Writes go on\. n\d leads as head, n\d is the tail .*Can lose 1 more: 2 of 3 must agree on the membership\./
 const PATIENT = { timeout: 60_000 }
 
-test('a chain loses its head, and goes on in a new configuration', async ({ quorate }) => {
+test('a chain loses its head, and goes on in a new configuration', { tag: '@variant' }, async ({ quorate }) => {
   test.setTimeout(240_000)
   const { page } = quorate
   page.setDefaultTimeout(PATIENT.timeout)

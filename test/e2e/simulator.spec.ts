@@ -90,7 +90,7 @@ test('the keyboard alone plays, steps and scrubs the run, and leaves the time of
   await expect(page.getByRole('dialog')).not.toContainText('Pause or play')
 })
 
-test('one liar too many breaks PBFT, and the shortest run says how', async ({ quorate }) => {
+test('one liar too many breaks PBFT, and the shortest run says how', { tag: '@variant' }, async ({ quorate }) => {
   test.setTimeout(240_000)
   const { page, transport } = quorate
   await openSimulator(page)

@@ -27,72 +27,76 @@ async function picturesOf(page: Page, when: string): Promise<void> {
   }
 }
 
-test('a stack is one cluster, with one margin and one incident', async ({ quorate: { page, complaints } }) => {
-  test.skip(!patroniInstalled())
-  test.setTimeout(3 * PATIENCE_MS)
-  const cluster = await PatroniCluster.start()
-  try {
-    const leader = await cluster.leader()
-    await paste(page, `etcd://${cluster.store.endpoints.join()}`)
-    await page.getByLabel('Name', { exact: true }).fill('dcs')
-    await page.getByRole('button', { name: 'Attach', exact: true }).click()
-    await expect(sentence(page)).toContainText('Writes go on.')
+test(
+  'a stack is one cluster, with one margin and one incident',
+  { tag: '@variant' },
+  async ({ quorate: { page, complaints } }) => {
+    test.skip(!patroniInstalled())
+    test.setTimeout(3 * PATIENCE_MS)
+    const cluster = await PatroniCluster.start()
+    try {
+      const leader = await cluster.leader()
+      await paste(page, `etcd://${cluster.store.endpoints.join()}`)
+      await page.getByLabel('Name', { exact: true }).fill('dcs')
+      await page.getByRole('button', { name: 'Attach', exact: true }).click()
+      await expect(sentence(page)).toContainText('Writes go on.')
 
-    await paste(page, `patroni://${cluster.endpointOf('p2')}`)
-    await page.getByLabel('Database user').fill(MONITOR.user)
-    await page.getByLabel('Database password').fill(MONITOR.password)
-    await page.getByRole('button', { name: 'Test connection' }).click()
-    await expect(page.getByText(/Members found: 3/)).toBeVisible()
-    await inBothThemes(page, 'stack-attach')
-    await page.getByRole('button', { name: 'Attach', exact: true }).click()
-    await expect(page.getByRole('heading', { level: 1 })).toHaveText('shop')
-    await expect(sentence(page)).toContainText('2 standbys follow; can lose 2.', PATIENT)
-    await expect(page.locator('header').getByText(cluster.databaseOf(leader))).toBeVisible()
-    await inBothThemes(page, 'stack-suggested')
-    await page.getByRole('button', { name: 'Include in fault tolerance' }).click()
-    await expect(sentence(page)).toContainText('Losing one member of dcs, which it depends on, stops writes.')
+      await paste(page, `patroni://${cluster.endpointOf('p2')}`)
+      await page.getByLabel('Database user').fill(MONITOR.user)
+      await page.getByLabel('Database password').fill(MONITOR.password)
+      await page.getByRole('button', { name: 'Test connection' }).click()
+      await expect(page.getByText(/Members found: 3/)).toBeVisible()
+      await inBothThemes(page, 'stack-attach')
+      await page.getByRole('button', { name: 'Attach', exact: true }).click()
+      await expect(page.getByRole('heading', { level: 1 })).toHaveText('shop')
+      await expect(sentence(page)).toContainText('2 standbys follow; can lose 2.', PATIENT)
+      await expect(page.locator('header').getByText(cluster.databaseOf(leader))).toBeVisible()
+      await inBothThemes(page, 'stack-suggested')
+      await page.getByRole('button', { name: 'Include in fault tolerance' }).click()
+      await expect(sentence(page)).toContainText('Losing one member of dcs, which it depends on, stops writes.')
 
-    await cluster.sql(leader, CREATE_CANARY.join('\n'))
-    await page.getByRole('button', { name: 'Actions for shop' }).click()
-    await page.getByRole('menuitem', { name: 'Canary…' }).click()
-    const dialog = page.getByRole('dialog')
-    await dialog.getByLabel('User').fill(MONITOR.user)
-    await dialog.getByLabel('Password').fill(MONITOR.password)
-    await page.keyboard.press('Enter')
-    await expect(dialog).toContainText('permission denied')
-    expect((await accessibilityOf(page)).violations).toEqual([])
-    await inBothThemes(page, 'stack-canary')
-    await dialog.getByLabel('User').fill('quorate_canary')
-    await dialog.getByLabel('Password').fill('change-me-too')
-    await page.keyboard.press('Enter')
-    await expect(sentence(page)).toContainText(/A test write was confirmed .* ago, in \d/)
-    await goTo(page, 'Health')
-    await expect(page.getByRole('rowheader', { name: /^Transactions/ })).toBeVisible()
-    await picturesOf(page, 'healthy')
+      await cluster.sql(leader, CREATE_CANARY.join('\n'))
+      await page.getByRole('button', { name: 'Actions for shop' }).click()
+      await page.getByRole('menuitem', { name: 'Canary…' }).click()
+      const dialog = page.getByRole('dialog')
+      await dialog.getByLabel('User').fill(MONITOR.user)
+      await dialog.getByLabel('Password').fill(MONITOR.password)
+      await page.keyboard.press('Enter')
+      await expect(dialog).toContainText('permission denied')
+      expect((await accessibilityOf(page)).violations).toEqual([])
+      await inBothThemes(page, 'stack-canary')
+      await dialog.getByLabel('User').fill('quorate_canary')
+      await dialog.getByLabel('Password').fill('change-me-too')
+      await page.keyboard.press('Enter')
+      await expect(sentence(page)).toContainText(/A test write was confirmed .* ago, in \d/)
+      await goTo(page, 'Health')
+      await expect(page.getByRole('rowheader', { name: /^Transactions/ })).toBeVisible()
+      await picturesOf(page, 'healthy')
 
-    await cluster.servers.kill(leader)
-    await expect(sentence(page)).toHaveText(
-      new RegExp(`^Writes go on\\. (?!${leader}).* A test write was confirmed`),
-      PATIENT,
-    )
-    await expect(page.locator('header').getByText(cluster.databaseOf(await cluster.leader()))).toBeVisible()
-    await expect(page.getByRole('article').filter({ hasText: /took over/ })).toContainText(/missing|lost/, PATIENT)
-    await picturesOf(page, 'failed-over')
+      await cluster.servers.kill(leader)
+      await expect(sentence(page)).toHaveText(
+        new RegExp(`^Writes go on\\. (?!${leader}).* A test write was confirmed`),
+        PATIENT,
+      )
+      await expect(page.locator('header').getByText(cluster.databaseOf(await cluster.leader()))).toBeVisible()
+      await expect(page.getByRole('article').filter({ hasText: /took over/ })).toContainText(/missing|lost/, PATIENT)
+      await picturesOf(page, 'failed-over')
 
-    await cluster.store.kill('n1')
-    await expect(sentence(page)).toHaveText(
-      /^Writes have stopped.* dcs, which this cluster depends on, accepts no writes\./,
-      PATIENT,
-    )
-    await inBothThemes(page, 'stack-store-down')
-    await openCluster(page, 'dcs')
-    await expect(page.getByRole('article').filter({ hasText: 'shop' })).toHaveCount(1, PATIENT)
-    await page.evaluate(() => {
-      location.hash = '#/'
-    })
-    await inBothThemes(page, 'stack-overview')
-    expect(complaints).toEqual([])
-  } finally {
-    await cluster.close()
-  }
-})
+      await cluster.store.kill('n1')
+      await expect(sentence(page)).toHaveText(
+        /^Writes have stopped.* dcs, which this cluster depends on, accepts no writes\./,
+        PATIENT,
+      )
+      await inBothThemes(page, 'stack-store-down')
+      await openCluster(page, 'dcs')
+      await expect(page.getByRole('article').filter({ hasText: 'shop' })).toHaveCount(1, PATIENT)
+      await page.evaluate(() => {
+        location.hash = '#/'
+      })
+      await inBothThemes(page, 'stack-overview')
+      expect(complaints).toEqual([])
+    } finally {
+      await cluster.close()
+    }
+  },
+)

@@ -60,21 +60,25 @@ test('a student guesses, takes an assumption away, forks, and runs it on real pr
   expect(complaints).toEqual([])
 })
 
-test('a student forks a run with shards, and undoes the fork', async ({ quorate: { page, complaints } }) => {
-  await paste(page, 'quorate://theory/two-phase-commit?seed=2&downMs=3000')
-  await expect(verdict(page)).toContainText('It holds')
-  await button(page, 'To the start').click()
-  await expect(page.locator('main output')).toContainText('0:00.000')
-  await button(page, 'Fork').click()
-  await expect(button(page, 'Fork from here')).toBeDisabled()
-  await button(page, 'Next event').click()
-  await button(page, 'Fork from here').click()
-  await expect(page.getByText(/^Forked: .* The leader crashes \(group \d\)/)).toBeVisible()
-  await expect(page.getByText(/^n\d of group \d crashes\.$/)).toBeVisible()
-  await button(page, 'Undo the fork').click()
-  await expect(page.getByText(/^Forked/)).toBeHidden()
-  expect(complaints).toEqual([])
-})
+test(
+  'a student forks a run with shards, and undoes the fork',
+  { tag: '@variant' },
+  async ({ quorate: { page, complaints } }) => {
+    await paste(page, 'quorate://theory/two-phase-commit?seed=2&downMs=3000')
+    await expect(verdict(page)).toContainText('It holds')
+    await button(page, 'To the start').click()
+    await expect(page.locator('main output')).toContainText('0:00.000')
+    await button(page, 'Fork').click()
+    await expect(button(page, 'Fork from here')).toBeDisabled()
+    await button(page, 'Next event').click()
+    await button(page, 'Fork from here').click()
+    await expect(page.getByText(/^Forked: .* The leader crashes \(group \d\)/)).toBeVisible()
+    await expect(page.getByText(/^n\d of group \d crashes\.$/)).toBeVisible()
+    await button(page, 'Undo the fork').click()
+    await expect(page.getByText(/^Forked/)).toBeHidden()
+    expect(complaints).toEqual([])
+  },
+)
 
 test('bad links say so, a search is cancelled, and a chapter is presented, in Chinese and in the dark', async ({
   quorate: { page, complaints },

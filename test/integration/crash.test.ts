@@ -4,6 +4,7 @@
 import { randomInt } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { present } from '../../src/core/base'
+import { ALL_VARIANTS } from '../variants'
 import type { ProcessCluster } from './support/agent-process'
 import { reignOf, testCluster, waitForLeader } from './support/cluster'
 import { expectSound, progress, total, writersOn } from './support/soundness'
@@ -37,7 +38,7 @@ const followsSince = (cluster: ProcessCluster, nodeId: string, epoch: number): P
   })
 
 /** `npm run nightly -- crashes` asks for more. */
-const CYCLES = Number(process.env['CRASHES'] ?? 8)
+const CYCLES = Number(process.env['CRASHES'] ?? (ALL_VARIANTS ? 8 : 4))
 /** A cycle takes about a third of a second on a quiet machine. */
 const TIMEOUT_MS = 280_000 + 1_000 * CYCLES
 
@@ -46,6 +47,8 @@ describe.each([
   ['paxos', 3],
   ['pbft', 4],
 ] as const)('%s, %i members', (protocol, size) => {
+  // Every protocol is killed in CI. The other scenarios run there for Raft.
+  const furtherTest = test.runIf(ALL_VARIANTS || protocol === 'raft')
   test(
     `${CYCLES} members killed with -9 under load, the leader at least every other time`,
     async () => {
@@ -85,7 +88,7 @@ describe.each([
     TIMEOUT_MS,
   )
 
-  test(
+  furtherTest(
     'a leader that is cut off is replaced by the others, acknowledges nothing, and follows when it is back',
     async () => {
       const cluster = await testCluster(size, { protocol })
@@ -110,7 +113,7 @@ describe.each([
     TIMEOUT_MS,
   )
 
-  test(
+  furtherTest(
     'a member that was away for long catches up from a snapshot',
     async () => {
       const cluster = await testCluster(size, { protocol, options: { snapshotAfterEntries: 200 } })

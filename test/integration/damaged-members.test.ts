@@ -6,6 +6,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import type { ConsoleClient } from '../../src/wire/client'
+import { variants } from '../variants'
 import {
   clientOn,
   createCluster,
@@ -57,7 +58,7 @@ const untilDamaged = (client: ConsoleClient, clusterId: string) =>
     return each.state === 'at-risk' && each.issues.some(({ code }) => code === 'member-damaged') && each
   })
 
-test.each(['raft', 'paxos'] as const)(
+test.each(variants('raft', 'paxos'))(
   'a damaged member of %s does not count, and is filled again from the others, never from one alone',
   async (protocol) => {
     const { client } = await startCalmConsole()
@@ -161,7 +162,7 @@ test('a member whose folder is gone is no new member: it has forgotten how it vo
   })
 })
 
-test.each(['raft', 'paxos'] as const)(
+test.each(variants('paxos', 'raft'))(
   'writes that a majority of %s forgot are told, also by the next console, until the member that knows of them is replaced',
   async (protocol) => {
     const data = temporaryFolder()

@@ -10,6 +10,7 @@ import { present, seededRandom, type Random } from '../../src/core/base'
 import type { ProtocolName } from '../../src/core/machine'
 import { isUnknown } from '../../src/core/observation'
 import { judge } from '../../src/sim/judge'
+import { ALL_VARIANTS } from '../variants'
 import { buildPlantedAgent } from './support/agent-bundle'
 import { built } from './support/built'
 import { clientCredentials, type ProcessCluster } from './support/agent-process'
@@ -180,7 +181,10 @@ async function run(
   return { ...(await clients.end()), told }
 }
 
-test.each(CASES)(
+/** Between them, these have each protocol, pinned clients and leases. */
+const IN_CI = ['raft', 'paxos-pinned-lease', 'pbft']
+
+test.each(CASES.filter(({ name }) => ALL_VARIANTS || IN_CI.includes(name)))(
   '$name: under faults of every kind, what clients were told is linearizable',
   async (each) => {
     const seed = Number(process.env['HISTORY_SEED'] ?? randomInt(2 ** 31))

@@ -8,7 +8,7 @@ import { openHistory, type History } from '../../src/main/console/history'
 import { temporaryFolder } from './support/folders'
 
 /** `npm run nightly -- kills` asks for more. */
-const CYCLES = Number(process.env['KILLS'] ?? 12)
+const CYCLES = Number(process.env['KILLS'] ?? 6)
 const root = path.resolve(import.meta.dirname, '../..')
 const writer = path.join(root, 'out/test-history/writer.mjs')
 

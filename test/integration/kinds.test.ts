@@ -7,10 +7,11 @@ import path from 'node:path'
 import { expect, test } from 'vitest'
 import type { NewCluster, ManagedMemberChange } from '../../src/contract/managed'
 import { present, utf8Encode } from '../../src/core/base'
-import { SessionPositions, type ProtocolName } from '../../src/core/machine'
+import { SessionPositions } from '../../src/core/machine'
 import { hasConfigurationGroup, supported } from '../../src/core/protocols'
 import { waitForOperation } from '../../src/main/cli/managed-clusters'
 import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
+import { ALL_VARIANTS, variants } from '../variants'
 import {
   CALM,
   clientOn,
@@ -29,7 +30,6 @@ import { expectKept, progress, startWriters, written } from './support/soundness
 import { until } from './support/until'
 
 const PATIENCE_MS = 60_000
-const kinds = (...both: ProtocolName[]): ProtocolName[] => (process.env['KINDS'] === 'all' ? both : both.slice(0, 1))
 
 async function stage(wanted: Partial<NewCluster>) {
   const folder = temporaryFolder()
@@ -93,7 +93,7 @@ async function stage(wanted: Partial<NewCluster>) {
   }
 }
 
-test.each(kinds('primary-backup', 'chain'))(
+test.each(variants('primary-backup', 'chain'))(
   '%s: one dies and writes go on, a second and they stop; locks and queues outlast it',
   async (protocol) => {
     const { client, clusterId, data, whole, act, soon, lineup, agreed } = await stage({
@@ -137,7 +137,7 @@ test.each(kinds('primary-backup', 'chain'))(
   },
 )
 
-test.each(kinds('chain', 'primary-backup'))(
+test.each(variants('chain', 'primary-backup'))(
   '%s with two witnesses: two die, one after the other, and the last one takes writes',
   async (protocol) => {
     const { data, whole, act, lineup } = await stage({ protocol, witnesses: 2 })
@@ -154,7 +154,7 @@ test.each(kinds('chain', 'primary-backup'))(
   },
 )
 
-test.each(kinds('chain', 'primary-backup'))(
+test.each(variants('chain', 'primary-backup'))(
   '%s: a member that lost its votes is damaged, and the voters follow the members',
   async (protocol) => {
     const { client, clusterId, data, whole, lose, change, agreed } = await stage({ protocol })
@@ -175,7 +175,7 @@ test.each(kinds('chain', 'primary-backup'))(
   },
 )
 
-test.each(kinds('chain', 'primary-backup'))(
+test.each(variants('chain', 'primary-backup'))(
   '%s: the last member goes on alone once the others are given up',
   async (protocol) => {
     const { client, clusterId, data, act, lineup } = await stage({ protocol })
@@ -191,7 +191,7 @@ test.each(kinds('chain', 'primary-backup'))(
   },
 )
 
-test.runIf(process.env['KINDS'] === 'all').each(kinds('chain', 'primary-backup'))(
+test.runIf(ALL_VARIANTS).each(variants('chain', 'primary-backup'))(
   '%s under load: members and witnesses are added, replaced and restarted in turn',
   async (protocol) => {
     const { client, clusterId, data, whole, change, ended, agreed } = await stage({ protocol, witnesses: 2 })
@@ -218,7 +218,7 @@ test.runIf(process.env['KINDS'] === 'all').each(kinds('chain', 'primary-backup')
   },
 )
 
-test.each(kinds('quorum', 'multi-primary'))(
+test.each(variants('quorum', 'multi-primary'))(
   '%s: a damaged member is refilled, and options reach one member at a time',
   async (protocol) => {
     const { client, clusterId, data, soon, lose, change, ended, agreed } = await stage({ protocol })
@@ -253,7 +253,7 @@ test.each(kinds('quorum', 'multi-primary'))(
   },
 )
 
-test.each(kinds('quorum', 'chain'))(
+test.each(variants('quorum', 'chain'))(
   '%s: an older copy of a folder starts only once the operator has removed the mark beside it',
   async (protocol) => {
     const { data, act, soon, nodeOf } = await stage({ protocol, nodes: 1 })

@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { seededRandom } from '../../src/core/base'
 import { checkLinearizable, HistoryRecorder, type Value } from '../../src/core/checker'
+import { variants } from '../variants'
 import { built } from './support/built'
 import { until } from './support/until'
 import { Workbench, type Body } from './support/workbench'
@@ -159,7 +160,7 @@ describe('what spreads by itself', () => {
   })
 })
 
-describe.each(['raft', 'paxos'])('lin-kv over %s', (protocol) => {
+describe.each(variants('raft', 'paxos'))('lin-kv over %s', (protocol) => {
   const options = ['--protocol', protocol, '--election-ms', '200', '--request-timeout-ms', '500']
 
   /** Waits for a leader. */

@@ -6,12 +6,12 @@ import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { LOAD_DEFAULTS, type LoadState } from '../../src/contract/load'
 import type { ManagedNode } from '../../src/contract/managed'
-import type { ProtocolName } from '../../src/core/machine'
 import { isUnknown } from '../../src/core/observation'
 import { encodeConfiguration } from '../../src/core/raft/configuration-codec'
 import { withRetries } from '../../src/main/console/managed/control-requests'
 import { createClient, write } from '../../src/runtime/client'
 import type { ConsoleClient } from '../../src/wire/client'
+import { variants } from '../variants'
 import { credentialsIn } from './support/agent-process'
 import {
   clientOn,
@@ -80,139 +80,136 @@ const votersOf = async (console: ConsoleClient, clusterId: string): Promise<read
   return derivation.topology.nodes.filter(({ voter }) => voter).map(({ id }) => id)
 }
 
-describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])(
-  'a cluster of %s under load',
-  (protocol) => {
-    test('grows by a node that votes once it has caught up, and shrinks by one that led', async () => {
-      const { client } = await startCalmConsole()
-      const { id } = await createCluster(client, 3, 'Story', protocol)
-      const operations = await clientOn(client, id)
-      const writers = await startWriters(operations)
-      await progress(writers, 40)
-      const { nodeId: added } = value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
-      expect(added).toBe('n4')
-      await until(
-        'n4 votes',
-        30_000,
-        async () =>
-          (await votersOf(client, id)).includes('n4') &&
-          (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === 'n4')?.member === 'voter',
-      )
-      await expect.poll(async () => (await derivationOf(client, id)).margin).toMatchObject({ voters: 4, needed: 3 })
-      operations.cluster.setMembers(
-        (await stateOf(client, id)).nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })),
-      )
-      await progress(writers, 40)
-      const leader = leaderOf(await untilState(client, id, 'quorate'))
-      const directory = (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === leader)?.directory ?? ''
-      expect(
-        value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: leader } })),
-      ).toEqual({ nodeId: leader })
-      expect(existsSync(directory)).toBe(false)
-      await progress(writers, 40)
-      await expect.poll(() => votersOf(client, id)).toHaveLength(3)
-      const after = await untilState(client, id, 'quorate')
-      expect(after.margin).toMatchObject({ voters: 3, needed: 2, canLose: 1 })
-      expect(leaderOf(after)).not.toBe(leader)
-      await expectAgreed(client, id, writers)
-    })
+describe.each(variants('raft', 'paxos'))('a cluster of %s under load', (protocol) => {
+  test('grows by a node that votes once it has caught up, and shrinks by one that led', async () => {
+    const { client } = await startCalmConsole()
+    const { id } = await createCluster(client, 3, 'Story', protocol)
+    const operations = await clientOn(client, id)
+    const writers = await startWriters(operations)
+    await progress(writers, 40)
+    const { nodeId: added } = value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
+    expect(added).toBe('n4')
+    await until(
+      'n4 votes',
+      30_000,
+      async () =>
+        (await votersOf(client, id)).includes('n4') &&
+        (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === 'n4')?.member === 'voter',
+    )
+    await expect.poll(async () => (await derivationOf(client, id)).margin).toMatchObject({ voters: 4, needed: 3 })
+    operations.cluster.setMembers(
+      (await stateOf(client, id)).nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })),
+    )
+    await progress(writers, 40)
+    const leader = leaderOf(await untilState(client, id, 'quorate'))
+    const directory = (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === leader)?.directory ?? ''
+    expect(
+      value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: leader } })),
+    ).toEqual({ nodeId: leader })
+    expect(existsSync(directory)).toBe(false)
+    await progress(writers, 40)
+    await expect.poll(() => votersOf(client, id)).toHaveLength(3)
+    const after = await untilState(client, id, 'quorate')
+    expect(after.margin).toMatchObject({ voters: 3, needed: 2, canLose: 1 })
+    expect(leaderOf(after)).not.toBe(leader)
+    await expectAgreed(client, id, writers)
+  })
 
-    test('has a dead member replaced in one step, though only a bare quorum is left: nothing acknowledged is lost', async () => {
-      const { client } = await startCalmConsole()
-      const { id } = await createCluster(client, 3, 'Story', protocol)
-      const operations = await clientOn(client, id)
-      const writers = await startWriters(operations)
-      await progress(writers, 100)
-      const dead = leaderOf(await untilState(client, id, 'quorate'))
-      const before = (await stateOf(client, id)).nodes
-      const directory = (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === dead)?.directory ?? ''
-      value(await client.call('sandbox.node', { clusterId: id, nodeId: dead, action: 'kill' }))
-      await untilState(client, id, 'at-risk')
-      await progress(writers, 40)
-      const fewest = { voters: Number.POSITIVE_INFINITY }
-      const unwatch = client.open(
-        'sandbox.watch',
-        { clusterId: id },
-        () =>
-          void derivationOf(client, id).then(({ margin }) => {
-            fewest.voters = Math.min(fewest.voters, margin.voters)
-          }),
-      )
-      expect(
-        value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'replace', nodeId: dead } })),
-      ).toEqual({ nodeId: 'n4' })
-      expect((await stateOf(client, id)).operation).toMatchObject({
-        kind: 'replace',
-        steps: [{ nodeId: 'n4' }, { nodeId: dead }],
-      })
-      await until('n4 has taken its place', 60_000, async () => {
-        const { operation } = await stateOf(client, id)
-        expect(operation?.failure).toBeNull()
-        return operation?.phase === 'done'
-      })
-      unwatch()
-      operations.cluster.setMembers(
-        (await stateOf(client, id)).nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })),
-      )
-      await expect.poll(() => votersOf(client, id)).toHaveLength(3)
-      const after = await untilState(client, id, 'quorate')
-      expect(after.margin).toMatchObject({ voters: 3, needed: 2, canLose: 1 })
-      expect(await votersOf(client, id)).toEqual(['n1', 'n2', 'n3', 'n4'].filter((nodeId) => nodeId !== dead))
-      // Never one voter less: it was not a removal and an addition.
-      expect(fewest.voters).toBeGreaterThanOrEqual(3)
-      expect(existsSync(directory)).toBe(false)
-      if (protocol === 'raft') await expectJoint(before, (await stateOf(client, id)).nodes)
-      // The new one counts: with it, another may be lost.
-      await progress(writers, 40)
-      value(await client.call('sandbox.node', { clusterId: id, nodeId: leaderOf(after), action: 'kill' }))
-      await progress(writers, 40)
-      value(await client.call('sandbox.node', { clusterId: id, nodeId: leaderOf(after), action: 'start' }))
-      await untilState(client, id, 'quorate')
-      await expectAgreed(client, id, writers)
-      const events = await eventsOf(client, { clusterId: id, kinds: ['operation-members-changed'] })
-      expect(events.map(({ sentence }) => sentence).reverse()).toEqual([
-        { key: 'event.members-replace', parameters: { name: 'n4', old: dead } },
-        { key: 'event.members-replaced', parameters: { name: 'n4', old: dead } },
-      ])
+  test('has a dead member replaced in one step, though only a bare quorum is left: nothing acknowledged is lost', async () => {
+    const { client } = await startCalmConsole()
+    const { id } = await createCluster(client, 3, 'Story', protocol)
+    const operations = await clientOn(client, id)
+    const writers = await startWriters(operations)
+    await progress(writers, 100)
+    const dead = leaderOf(await untilState(client, id, 'quorate'))
+    const before = (await stateOf(client, id)).nodes
+    const directory = (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === dead)?.directory ?? ''
+    value(await client.call('sandbox.node', { clusterId: id, nodeId: dead, action: 'kill' }))
+    await untilState(client, id, 'at-risk')
+    await progress(writers, 40)
+    const fewest = { voters: Number.POSITIVE_INFINITY }
+    const unwatch = client.open(
+      'sandbox.watch',
+      { clusterId: id },
+      () =>
+        void derivationOf(client, id).then(({ margin }) => {
+          fewest.voters = Math.min(fewest.voters, margin.voters)
+        }),
+    )
+    expect(
+      value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'replace', nodeId: dead } })),
+    ).toEqual({ nodeId: 'n4' })
+    expect((await stateOf(client, id)).operation).toMatchObject({
+      kind: 'replace',
+      steps: [{ nodeId: 'n4' }, { nodeId: dead }],
     })
+    await until('n4 has taken its place', 60_000, async () => {
+      const { operation } = await stateOf(client, id)
+      expect(operation?.failure).toBeNull()
+      return operation?.phase === 'done'
+    })
+    unwatch()
+    operations.cluster.setMembers(
+      (await stateOf(client, id)).nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })),
+    )
+    await expect.poll(() => votersOf(client, id)).toHaveLength(3)
+    const after = await untilState(client, id, 'quorate')
+    expect(after.margin).toMatchObject({ voters: 3, needed: 2, canLose: 1 })
+    expect(await votersOf(client, id)).toEqual(['n1', 'n2', 'n3', 'n4'].filter((nodeId) => nodeId !== dead))
+    // Never one voter less: it was not a removal and an addition.
+    expect(fewest.voters).toBeGreaterThanOrEqual(3)
+    expect(existsSync(directory)).toBe(false)
+    if (protocol === 'raft') await expectJoint(before, (await stateOf(client, id)).nodes)
+    // The new one counts: with it, another may be lost.
+    await progress(writers, 40)
+    value(await client.call('sandbox.node', { clusterId: id, nodeId: leaderOf(after), action: 'kill' }))
+    await progress(writers, 40)
+    value(await client.call('sandbox.node', { clusterId: id, nodeId: leaderOf(after), action: 'start' }))
+    await untilState(client, id, 'quorate')
+    await expectAgreed(client, id, writers)
+    const events = await eventsOf(client, { clusterId: id, kinds: ['operation-members-changed'] })
+    expect(events.map(({ sentence }) => sentence).reverse()).toEqual([
+      { key: 'event.members-replace', parameters: { name: 'n4', old: dead } },
+      { key: 'event.members-replaced', parameters: { name: 'n4', old: dead } },
+    ])
+  })
 
-    test('hands its leadership to a member by name, and loses nothing', async () => {
-      const { client } = await startCalmConsole()
-      const { id, leader: before } = await createCluster(client, 3, 'Story', protocol)
-      const writers = await startWriters(await clientOn(client, id))
-      await progress(writers, 40)
-      const to = (await votersOf(client, id)).find((each) => each !== before) ?? ''
-      expect(value(await client.call('sandbox.transfer', { clusterId: id, to }))).toBeNull()
-      await until(`${to} leads`, 30_000, async () => {
-        const { leader } = await derivationOf(client, id)
-        return 'value' in leader && leader.value === to
-      })
-      await progress(writers, 40)
-      await expectAgreed(client, id, writers)
+  test('hands its leadership to a member by name, and loses nothing', async () => {
+    const { client } = await startCalmConsole()
+    const { id, leader: before } = await createCluster(client, 3, 'Story', protocol)
+    const writers = await startWriters(await clientOn(client, id))
+    await progress(writers, 40)
+    const to = (await votersOf(client, id)).find((each) => each !== before) ?? ''
+    expect(value(await client.call('sandbox.transfer', { clusterId: id, to }))).toBeNull()
+    await until(`${to} leads`, 30_000, async () => {
+      const { leader } = await derivationOf(client, id)
+      return 'value' in leader && leader.value === to
     })
+    await progress(writers, 40)
+    await expectAgreed(client, id, writers)
+  })
 
-    test('restarts with the members it has now, not those it was created with', async () => {
-      const data = temporaryFolder()
-      const first = await startCalmConsole(data)
-      const { id } = await createCluster(first.client, 3, 'Story', protocol)
-      value(await first.client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
-      await until('n4 votes', 30_000, async () => (await votersOf(first.client, id)).length === 4)
-      // A member votes before the change that lets it is committed.
-      value(
-        await withRetries(() =>
-          first.client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: 'n1' } }),
-        ),
-      )
-      await until('three voters', 30_000, async () => (await votersOf(first.client, id)).length === 3)
-      first.client.close()
-      await first.service.stop()
-      const again = await startConsole(data)
-      const derivation = await untilState(again.client, id, 'quorate')
-      expect(derivation.topology.nodes.map((node) => node.id).sort()).toEqual(['n2', 'n3', 'n4'])
-      expect(derivation.margin).toMatchObject({ voters: 3, canLose: 1 })
-    })
-  },
-)
+  test('restarts with the members it has now, not those it was created with', async () => {
+    const data = temporaryFolder()
+    const first = await startCalmConsole(data)
+    const { id } = await createCluster(first.client, 3, 'Story', protocol)
+    value(await first.client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
+    await until('n4 votes', 30_000, async () => (await votersOf(first.client, id)).length === 4)
+    // A member votes before the change that lets it is committed.
+    value(
+      await withRetries(() =>
+        first.client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: 'n1' } }),
+      ),
+    )
+    await until('three voters', 30_000, async () => (await votersOf(first.client, id)).length === 3)
+    first.client.close()
+    await first.service.stop()
+    const again = await startConsole(data)
+    const derivation = await untilState(again.client, id, 'quorate')
+    expect(derivation.topology.nodes.map((node) => node.id).sort()).toEqual(['n2', 'n3', 'n4'])
+    expect(derivation.margin).toMatchObject({ voters: 3, canLose: 1 })
+  })
+})
 
 test('reads by lease, forwarding, and a witness: one of the members with data may be lost, and writes go on', async () => {
   const data = temporaryFolder()
@@ -270,7 +267,7 @@ test('reads by lease, forwarding, and a witness: one of the members with data ma
   })
 })
 
-test.each(['raft', 'paxos'] as const)(
+test.each(variants('paxos', 'raft'))(
   'a leader of %s that was paused with a lease answers no read from before the pause',
   async (protocol) => {
     const { client } = await startCalmConsole()

@@ -7,8 +7,9 @@ import { openDataDirectory } from '../../src/main/console/data-directory'
 import { checkFormat, HISTORY_SCHEMA_VERSION } from '../../src/main/console/data-directory/format'
 import { migrate } from '../../src/main/console/data-directory/migration'
 import { MIGRATIONS } from '../../src/main/console/history/schema'
+import { ALL_VARIANTS } from '../variants'
 import { runHere } from './support/command-here'
-import { run } from './support/quorate'
+import { quorate, run } from './support/quorate'
 import { startConsole, value } from './support/console'
 import { fingerprint, unpackDataDirectory } from './support/data-directories'
 import { fillDisk, mayMount, mountSmallDisk } from './support/disk'
@@ -80,7 +81,10 @@ describe.each([
     return open(folder)
   }
 
-  test('is migrated to the same result after a kill before any step', async () => {
+  // The migration of format 1 has every step that the one of format 2 has.
+  const stepwiseTest = test.runIf(ALL_VARIANTS || format === 1)
+
+  stepwiseTest('is migrated to the same result after a kill before any step', async () => {
     const folder = unpackDataDirectory(commit)
     const original = fingerprint(folder, false)
     // A killed process leaves exactly what was on the disk at that moment.
@@ -97,7 +101,7 @@ describe.each([
     }
   })
 
-  test('is migrated to the same result after a disk error in any step', async () => {
+  stepwiseTest('is migrated to the same result after a disk error in any step', async () => {
     const expected = withoutBackups(await migrated(unpackDataDirectory(commit)))
     for (let failing = 1, steps = Infinity; steps >= failing - 1; failing += 1) {
       const folder = unpackDataDirectory(commit)
@@ -115,23 +119,26 @@ describe.each([
     }
   })
 
-  test.skipIf(!mayMount())('stays unchanged until the disk has room for the whole migration', async () => {
-    const folder = temporaryFolder()
-    mountSmallDisk(folder, '4m')
-    const original = fingerprint(unpackDataDirectory(commit, folder), false)
-    for (let pages = 0; ; pages += 1) {
-      const free = fillDisk(folder, pages * 4096)
-      const opened = await open(folder)
-      free()
-      if (opened.ok) {
-        opened.value.close()
-        expect(pages).toBeGreaterThan(5)
-        return expectBackup(folder, original)
+  test.runIf(mayMount() && (ALL_VARIANTS || format === 2))(
+    'stays unchanged until the disk has room for the whole migration',
+    async () => {
+      const folder = temporaryFolder()
+      mountSmallDisk(folder, '4m')
+      const original = fingerprint(unpackDataDirectory(commit, folder), false)
+      for (let pages = 0; ; pages += 1) {
+        const free = fillDisk(folder, pages * 4096)
+        const opened = await open(folder)
+        free()
+        if (opened.ok) {
+          opened.value.close()
+          expect(pages).toBeGreaterThan(5)
+          return expectBackup(folder, original)
+        }
+        expect(opened.error.message).toMatch(/is full/)
+        expect(fingerprint(folder, false)).toEqual(original)
       }
-      expect(opened.error.message).toMatch(/is full/)
-      expect(fingerprint(folder, false)).toEqual(original)
-    }
-  })
+    },
+  )
 
   test('is shown by commands that only read, and left exactly as it is', async () => {
     const folder = unpackDataDirectory(commit)
@@ -170,6 +177,32 @@ describe.each([
     expect(fingerprint(folder, false)).toEqual(before)
   })
 })
+
+test.each(['backup-format-1', 'clusters.json', 'format.json'])(
+  'a command that is killed with -9 once it has written %s leaves a directory that the next one migrates',
+  async (name) => {
+    const folder = unpackDataDirectory('88e4d79')
+    const killer = `import fs from 'node:fs'
+      const rename = fs.renameSync
+      fs.renameSync = (from, to) => {
+        rename(from, to)
+        if (to.startsWith(${JSON.stringify(path.join(folder, name))})) process.kill(process.pid, 'SIGKILL')
+      }`
+    const argv = ['alerts', 'silence', '--cluster', 'Raft', '--for', '1h', '--reason', 'An upgrade', '--data', folder]
+    const killed = quorate(argv, '', false, {
+      NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(killer)}`,
+    })
+    await killed.ended
+    expect(killed.child.signalCode).toBe('SIGKILL')
+    expect(fs.existsSync(path.join(folder, 'engines.json'))).toBe(true)
+
+    expect(await run(...argv)).toMatchObject({ code: 0 })
+    const clustersOf = (each: string): unknown => JSON.parse(fs.readFileSync(path.join(each, 'clusters.json'), 'utf8'))
+    expect(clustersOf(folder)).toEqual(clustersOf(await migrated(unpackDataDirectory('88e4d79'))))
+    expect([value(checkFormat(folder)), fs.existsSync(path.join(folder, 'engines.json'))]).toEqual([3, false])
+    expect(fs.existsSync(path.join(backupsOf(folder).sort()[0] ?? '', 'engines.json'))).toBe(true)
+  },
+)
 
 describe('a newer directory is refused and not touched', () => {
   const setSchemaVersion = (folder: string): Database.Database => {

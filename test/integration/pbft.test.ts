@@ -7,6 +7,7 @@ import type { Behaviour } from '../../src/contract/agent'
 import { utf8Encode } from '../../src/core/base'
 import { createClient, write } from '../../src/runtime/client'
 import { commandSigner, ownCommand } from '../../src/runtime/signer'
+import { ALL_VARIANTS, variants } from '../variants'
 import { clientCredentials } from './support/agent-process'
 import { reignOf, testCluster, waitForLeader } from './support/cluster'
 import { clientOf, expectSound, progress, writersOn } from './support/soundness'
@@ -32,11 +33,9 @@ test('tentative execution: the primary killed with -9 under load, again and agai
 
 describe('a liar among four', () => {
   const lies: readonly (readonly [Behaviour, string])[] = [
-    ['equivocate', 'primary'],
-    ['forge', 'primary'],
+    ...variants(['equivocate', 'primary'], ['equivocate', 'backup']),
+    ...variants(['forge', 'backup'], ['forge', 'primary']),
     ['silent', 'primary'],
-    ['equivocate', 'backup'],
-    ['forge', 'backup'],
   ]
   test.each(lies)(
     'that does %s as %s: everything is acknowledged and agreed on, and its answers are outvoted',
@@ -72,21 +71,24 @@ describe('a liar among four', () => {
   )
 })
 
-test('two liars among seven, one of them the primary: everything is acknowledged and agreed on', async () => {
-  const cluster = await testCluster(7, { protocol: 'pbft' })
-  const { client, writers } = await writersOn(cluster, 4)
-  await progress(writers, 10, 60_000)
-  cluster.agent('n1').send({ kind: 'behave', behaviour: 'equivocate' })
-  cluster.agent('n4').send({ kind: 'behave', behaviour: 'forge' })
-  await progress(writers, 30, 60_000)
-  await until('wrong answers that did not count', 30_000, () =>
-    ['n1', 'n4'].every((liar) => (client.cluster.outvoted().get(liar) ?? 0) > 0),
-  )
-  expect([...client.cluster.outvoted().keys()].sort()).toEqual(['n1', 'n4'])
-  for (const liar of ['n1', 'n4']) cluster.agent(liar).send({ kind: 'behave', behaviour: 'honest' })
-  await progress(writers, 10, 60_000)
-  await expectSound(cluster, writers)
-})
+test.runIf(ALL_VARIANTS)(
+  'two liars among seven, one of them the primary: everything is acknowledged and agreed on',
+  async () => {
+    const cluster = await testCluster(7, { protocol: 'pbft' })
+    const { client, writers } = await writersOn(cluster, 4)
+    await progress(writers, 10, 60_000)
+    cluster.agent('n1').send({ kind: 'behave', behaviour: 'equivocate' })
+    cluster.agent('n4').send({ kind: 'behave', behaviour: 'forge' })
+    await progress(writers, 30, 60_000)
+    await until('wrong answers that did not count', 30_000, () =>
+      ['n1', 'n4'].every((liar) => (client.cluster.outvoted().get(liar) ?? 0) > 0),
+    )
+    expect([...client.cluster.outvoted().keys()].sort()).toEqual(['n1', 'n4'])
+    for (const liar of ['n1', 'n4']) cluster.agent(liar).send({ kind: 'behave', behaviour: 'honest' })
+    await progress(writers, 10, 60_000)
+    await expectSound(cluster, writers)
+  },
+)
 
 test('a client that believes one member is refused, in words', async () => {
   const cluster = await testCluster(4, { protocol: 'pbft' })

@@ -3,6 +3,7 @@
  */
 import { expect, test } from 'vitest'
 import type { ConsoleClient } from '../../src/wire/client'
+import { variants } from '../variants'
 import {
   clientOn,
   createCluster,
@@ -22,7 +23,7 @@ import { until } from './support/until'
 const act = async (client: ConsoleClient, clusterId: string, nodeId: string, action: 'kill' | 'start') =>
   value(await client.call('sandbox.node', { clusterId, nodeId, action }))
 
-test.each(['raft', 'paxos'] as const)(
+test.each(variants('paxos', 'raft'))(
   'a majority of %s that is lost is given up on request only, by name, and it is recorded',
   async (protocol) => {
     const { client } = await startConsole()
@@ -66,7 +67,7 @@ test.each(['raft', 'paxos'] as const)(
   },
 )
 
-test.each(['raft', 'paxos'] as const)(
+test.each(variants('raft', 'paxos'))(
   '%s: whoever was to go on is killed meanwhile, and it is done again',
   async (protocol) => {
     const { client } = await startConsole()
@@ -100,7 +101,7 @@ test.each(['raft', 'paxos'] as const)(
   },
 )
 
-test.each(['raft', 'paxos'] as const)(
+test.each(variants('raft', 'paxos'))(
   '%s: what only a learner holds of those who are lost is kept',
   async (protocol) => {
     const { client } = await startCalmConsole()

@@ -8,6 +8,7 @@ import type { LogRecord } from '../../src/core/machine'
 import { RECORD_TYPES as PAXOS_RECORDS } from '../../src/core/paxos'
 import { decodeHardState, encodeHardState, RECORD_TYPES } from '../../src/core/raft'
 import { openWal } from '../../src/runtime/disk'
+import { variants } from '../variants'
 import { clientOn, createCluster, momentOf, startConsole, stateOf, untilState, value } from './support/console'
 import { written } from './support/soundness'
 import { until } from './support/until'
@@ -45,7 +46,7 @@ async function driveToTheEnd(
   })
 }
 
-test.each(['raft', 'paxos'] as const)(
+test.each(variants('raft', 'paxos'))(
   'the terms of a %s cluster begin again, on request and with all members',
   async (protocol) => {
     const { client } = await startConsole()

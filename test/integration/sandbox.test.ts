@@ -2,6 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { LOAD_DEFAULTS, type LoadState } from '../../src/contract/load'
+import { variants } from '../variants'
 import {
   CALM,
   createCluster,
@@ -87,7 +88,7 @@ describe('a local cluster', () => {
     expect(statSync(path.join(folder, 'sandboxes', runs.id)).mode & 0o777).toBe(0o700)
   })
 
-  it.each([1, 5, 7] as const)('of %i nodes comes up', async (nodes) => {
+  it.each([1, ...variants(5, 7)] as const)('of %i nodes comes up', async (nodes) => {
     const { client } = await startConsole()
     const { id: clusterId } = await createCluster(client, nodes)
     const { margin } = await untilState(client, clusterId, 'quorate')

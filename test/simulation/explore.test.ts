@@ -11,6 +11,7 @@ import {
   type Reduction,
   type Subject,
 } from '../../src/sim/explore'
+import { ALL_VARIANTS } from '../variants'
 import { plant } from './planted/switch'
 
 /** `npm run nightly -- explore` asks for it: far more than a million states of Raft. */
@@ -52,17 +53,18 @@ describe('every state of a small cluster', () => {
     expect(explored.met.secondTerm).toBeGreaterThan(0)
     expect(explored.met.crashed).toBeGreaterThan(0)
   }
-  it('of Raft: two terms and two proposals', () => {
+  it.runIf(ALL_VARIANTS)('of Raft: two terms and two proposals', () => {
     const explored = explore({ subject: raftSubject(), scope: { ...TWO_TERMS, proposalsMax: 2 } })
     isSound(explored)
     expect(explored.states).toBeGreaterThan(50_000)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
   })
-  it(
+  it.runIf(ALL_VARIANTS)(
     'of Raft: two terms, proposals and a crash',
     () => isWhole(raftSubject(), { ...TWO_TERMS, proposalsMax: IS_NIGHT ? 2 : 1 }),
     WHOLE_MS,
   )
+  it('of Raft: two terms and a proposal', () => isSound(explore({ subject: raftSubject(), scope: TWO_TERMS })))
   it('of Raft: a crash in the middle of anything', () => {
     const explored = explore({ subject: raftSubject(), scope: { ...TINY, crashesMax: 1 } })
     isSound(explored)
@@ -84,9 +86,9 @@ describe('every state of a small cluster', () => {
 
 describe('fingerprints hold all that decides', () => {
   const BOUND = { ...TINY, crashesMax: 1, statesMax: 15_000 }
-  it('in Raft', () => isAudited(raftSubject(), { ...BOUND, termsMax: 2, beatsMax: 1 }, 11))
+  it.runIf(ALL_VARIANTS)('in Raft', () => isAudited(raftSubject(), { ...BOUND, termsMax: 2, beatsMax: 1 }, 11))
   it('in Paxos', () => isAudited(paxosSubject(), { ...BOUND, termsMax: 2 }, 2))
-  it('in PBFT', () => isAudited(pbftSubject(), { ...BOUND, nodes: 4, termsMax: 2 }, 14))
+  it.runIf(ALL_VARIANTS)('in PBFT', () => isAudited(pbftSubject(), { ...BOUND, nodes: 4, termsMax: 2 }, 14))
 })
 
 describe('nothing is lost by what makes a search small', () => {

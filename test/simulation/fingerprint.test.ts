@@ -10,6 +10,7 @@ import {
   type NodeStep,
   type Subject,
 } from '../../src/sim/explore'
+import { variants } from '../variants'
 
 const STEPS = 30
 const SAME_MAX = 4
@@ -160,14 +161,14 @@ function compare<M extends ProtocolMachine>(
 
 describe('two nodes with equal fingerprints', () => {
   const three = ['n1', 'n2', 'n3']
-  it.each([1, 2])('do the same on every next input in Raft (seed %i)', (seed) => {
+  it.each(variants(2, 1))('do the same on every next input in Raft (seed %i)', (seed) => {
     expect(compare(raftSubject(), three, seed)).toBeGreaterThan(100)
     expect(compare(raftSubject({ asksFirst: true }), three, seed)).toBeGreaterThan(100)
   })
-  it.each([1, 2])('do the same on every next input in Paxos (seed %i)', (seed) => {
+  it.each(variants(2, 1))('do the same on every next input in Paxos (seed %i)', (seed) => {
     expect(compare(paxosSubject(), three, seed)).toBeGreaterThan(100)
   })
-  it.each([1, 2])('do the same on every next input in PBFT (seed %i)', (seed) => {
+  it.each(variants(2, 1))('do the same on every next input in PBFT (seed %i)', (seed) => {
     expect(compare(pbftSubject(), ['n1', 'n2', 'n3', 'n4'], seed, 4)).toBeGreaterThan(100)
   })
 })

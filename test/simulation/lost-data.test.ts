@@ -7,8 +7,9 @@ import { present, seededRandom } from '../../src/core/base'
 import type { NodeObservation } from '../../src/core/observation'
 import { advanceDataLossState, INITIAL_DERIVATION_STATE, type DataLossState } from '../../src/core/observe'
 import { drawPlan, Simulation } from '../../src/sim'
+import { ALL_VARIANTS } from '../variants'
 
-const SEEDS = Number(process.env['LOST_DATA_SEEDS'] ?? 8)
+const SEEDS = Number(process.env['LOST_DATA_SEEDS'] ?? (ALL_VARIANTS ? 8 : 3))
 const LOOK_EVERY_MS = 25
 /** So rarely does a member's newer word reach the console, and then any of those since the last. */
 const HEARD_SHARE = 0.1

@@ -19,6 +19,7 @@ import {
   type Phase,
   type Profile,
 } from '../../src/sim'
+import { variants } from '../variants'
 
 /** Plans are drawn, not run. */
 const PLANS = 600
@@ -109,8 +110,10 @@ describe('what is aimed at is hit', () => {
   // So many seeds, and what came of them at least: of faults that wait for the phase the share that met it, and how
   // many kinds did.
   it.each<readonly [ProtocolName, Profile, Phase, number, number, number]>([
-    ['raft', 'changes', 'reconfiguration', 15, 0.6, 14],
-    ['paxos', 'changes', 'reconfiguration', 12, 0.5, 11],
+    ...variants(
+      ['raft', 'changes', 'reconfiguration', 15, 0.6, 14],
+      ['paxos', 'changes', 'reconfiguration', 12, 0.5, 11],
+    ),
     ['raft', 'transfers', 'state-transfer', 15, 0.5, 12],
   ])('%s, %s: faults in %s', (protocol, profile, phase, seeds, shareMin, kindsMin) => {
     const { share, kinds } = struckIn(protocol, profile, phase, seeds)

@@ -4,6 +4,7 @@ import type { ProtocolName } from '../../src/core/machine'
 import { drawPlan, PROTOCOLS, Simulation, type SimulationPlan } from '../../src/sim'
 import { adapterOf, type Adapter } from '../../src/sim/protocols'
 import { SimulatedKeys } from '../../src/sim/signer'
+import { ALL_VARIANTS } from '../variants'
 import { talkingNonsense } from './nonsense'
 
 const LIAR = 'n2'
@@ -77,6 +78,6 @@ function harmDone(protocol: ProtocolName, seed: number): string[] {
 }
 
 it.each(PROTOCOLS)('a member of %s that says nonsense ends and poisons no other', (protocol) => {
-  for (let seed = 1; seed <= SEEDS[protocol]; seed++)
+  for (let seed = 1; seed <= SEEDS[protocol] / (ALL_VARIANTS ? 1 : 3); seed++)
     expect({ seed, harm: harmDone(protocol, seed) }).toEqual({ seed, harm: [] })
 })

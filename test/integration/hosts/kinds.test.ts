@@ -1,16 +1,17 @@
 /**
  * The kinds without consensus on SSH hosts, by the command line alone. They use hosts as Raft does, so this runs only
- * with KINDS=all.
+ * with VARIANTS=all.
  */
 import { expect, it } from 'vitest'
 import { hasConfigurationGroup, PROTOCOL_NAMES, PROTOCOLS } from '../../../src/core/protocols'
+import { ALL_VARIANTS } from '../../variants'
 import { temporaryFolder } from '../support/folders'
 import { run } from '../support/quorate'
 import { mayHaveHosts, startHosts } from '../support/ssh-hosts'
 
 const KINDS = PROTOCOL_NAMES.filter((name) => hasConfigurationGroup(name) || PROTOCOLS[name].leaderless)
 
-it.runIf(process.env['KINDS'] === 'all' && mayHaveHosts()).each(KINDS)(
+it.runIf(ALL_VARIANTS && mayHaveHosts()).each(KINDS)(
   '%s on hosts is taken up by another console, and goes on without a member',
   async (protocol) => {
     const { config } = startHosts(3, 1)
