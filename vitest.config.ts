@@ -25,6 +25,7 @@ const ALONE = [
   'options',
   'pbft',
   'probe-kinds',
+  'public-interface',
   'serve',
   'serve-recording',
   'strangers/*',

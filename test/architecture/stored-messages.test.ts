@@ -1,0 +1,31 @@
+/**
+ * Alerts, events and incidents are stored as a message key with parameters, and rendered with today's texts. Each
+ * `*.messages.txt` lists the keys of a release, with the parameters that it stored. Never remove a line.
+ */
+import { expect, it } from 'vitest'
+import { CONSOLE_MESSAGES } from '../../src/contract/console-messages'
+import { messagesOfRules } from '../../src/contract/engines'
+import { CHINESE } from '../../src/contract/zh-CN'
+import { ENGLISH_MESSAGES } from '../../src/core/observe'
+import { ENGINES } from '../../src/main/console/engines/driver-table'
+import { read, under } from './project'
+
+const RULES = ENGINES.flatMap(({ rules }) => rules)
+const RELEASED = under('test/integration/data/interface', /\.messages\.txt$/).flatMap(({ name }) =>
+  read(name).trim().split('\n'),
+)
+
+it.each<[string, Readonly<Record<string, string>>]>([
+  ['English', { ...ENGLISH_MESSAGES, ...CONSOLE_MESSAGES, ...messagesOfRules(RULES, 'en') }],
+  ['Chinese', { ...CHINESE.sentences, ...messagesOfRules(RULES, 'zh-CN') }],
+])('every stored message has a text in %s that needs no further parameter', (_language, texts) => {
+  const problems = RELEASED.flatMap((line) => {
+    const [key = '', ...stored] = line.split(' ')
+    const text = texts[key]
+    if (text === undefined) return `${key} has no text`
+    const needed = Array.from(text.matchAll(/\{(\w+)\}/g), ([, name = '']) => name)
+    return needed.filter((name) => !stored.includes(name)).map((name) => `${key} needs {${name}}`)
+  })
+  expect(RELEASED).not.toEqual([])
+  expect(problems).toEqual([])
+})

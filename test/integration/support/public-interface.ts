@@ -1,0 +1,231 @@
+/**
+ * Describes the public interface of a build as lines of text: commands, flags, exit codes, JSON keys and HTTP routes.
+ * It uses only what every release has, so that it also runs on a checkout of an earlier one.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { Command } from 'commander'
+import { onTestFinished, vi } from 'vitest'
+import { built } from './built'
+import { runHere } from './command-here'
+import { EtcdTestCluster } from './etcd-cluster'
+import { temporaryFolder } from './folders'
+import { until } from './until'
+
+/** Lists commands under all their names, with flags and choices. Hidden ones are included. */
+export async function describeCommands(checkout: string): Promise<string[]> {
+  const { runProgram } = (await import(path.join(checkout, 'src/main/cli/program.ts'))) as {
+    runProgram: (argv: string[], options: object) => Promise<number>
+  }
+  const parse = vi.spyOn(Command.prototype, 'parseAsync').mockResolvedValue(new Command())
+  await runProgram(['help'], { version: '0', dataDirectory: '', environment: {}, write: {}, simulator: {} })
+  const describe = (command: Command, name: string): string[] => [
+    `command ${name}`,
+    ...command.options.flatMap(({ short, long, argChoices = [] }) =>
+      [short, long, ...argChoices.map((choice) => `${long}=${choice}`)].flatMap((flag) =>
+        flag === undefined ? [] : `command ${name} ${flag}`,
+      ),
+    ),
+    ...command.commands.flatMap((sub) =>
+      [sub.name(), ...sub.aliases()].flatMap((as) => describe(sub, `${name} ${as}`)),
+    ),
+  ]
+  const lines = describe(parse.mock.contexts[0] as Command, 'quorate')
+  parse.mockRestore()
+  return lines
+}
+
+/** A command line. `=> TEXT` repeats it until its output contains the text. Uppercase words are placeholders. */
+const steps = (text: string): string[] => text.trim().split(/\s*\n\s*/)
+
+const WITHOUT_CONSOLE = steps(`
+  --version
+  nonsense
+  observe demo --nonsense
+  observe demo --json DATA
+  observe etcd://127.0.0.1:1 --json
+  observe ETCD_URL --timeout nonsense
+  observe ETCD_URL --json
+  observe ETCD_URL --ca MISSING
+  serve --port 99999 DATA
+  sandbox status --json DATA
+  sandbox up --nodes 2 DATA
+  sandbox fault kill n1 DATA
+  data get k DATA
+  check LINEARIZABLE --model register --json
+  check STALE --model register --json
+  check MISSING --model register
+  check LINEARIZABLE --model nonsense
+  sim --protocol raft --seed 1 --json
+  sim --protocol nonsense
+  maelstrom nonsense
+  theory list --json
+  theory run nonsense
+  hosts --ssh-config SSH_CONFIG --json
+  completion bash
+  completion nonsense
+`)
+
+/** These run with --data. */
+const WITH_CONSOLE = steps(`
+  sandbox up demo --nodes 3
+  sandbox up demo --nodes 3 --json
+  observe demo --json => "quorate"
+  observe nonsense --json
+  sandbox status --json
+  sandbox status nonsense
+  sandbox recover demo
+  sandbox recover demo --accept-loss
+  sandbox recover nonsense
+  sandbox options demo
+  sandbox options demo --set nonsense=1
+  sandbox options demo --cancel
+  sandbox lie demo n1 forge
+  sandbox transfer n9
+  sandbox member remove n9
+  sandbox member promote n1
+  sandbox fault kill n9
+  sandbox fault cut n1 n1
+  sandbox fault slow n1 n2 --loss nonsense
+  sandbox fault heal nonsense
+  data put k v --json
+  data get k --json
+  data get nonsense --json
+  data get k --timeout nonsense
+  data append k w --json
+  data cas k vw x --json
+  data cas k nonsense x --json
+  data scan --json
+  data add k 1 --json
+  data delete k --json
+  data enqueue q v --json
+  data dequeue q --json
+  data dequeue empty --json
+  data add c 2 --json
+  data count c --json
+  data holder l --json
+  data lock l DATA -- false
+  data put k v --consistency causal --session s --json
+  data session list --json
+  data session delete s --json
+  data transactions --json
+  probe demo --seconds 1 --faults none --yes --json
+  alerts receivers add --webhook http://127.0.0.1:1/ --json
+  alerts receivers --json
+  alerts receivers remove nonsense --json
+  sandbox member add --learner --json
+  sandbox member remove n4 --json
+  sandbox fault kill n1
+  observe demo --json => "at-risk"
+  alerts --json => "firing"
+  incidents --json => "untilMs"
+  events --json
+  alerts silence --for 1h --reason test --json
+  alerts silences --json
+  alerts unsilence nonsense --json
+  sandbox fault kill n2
+  observe demo --json => "no-quorum"
+  data put k v --timeout 1
+  sandbox stop demo --json
+  sandbox attach ETCD_URL orders --json
+  observe orders --json => "leader"
+  status --json
+  sandbox list --json
+  sandbox detach orders --json
+  sandbox remove demo
+  sandbox remove demo --yes --json
+`)
+
+/** Keys that depend on the moment: which metric has a value yet, and which messages went to which member. */
+const TRANSIENT_KEY = /\.(vitals|storage|links\[\])\..*\.unknown$|\.messagesPerSecond\.|\.extras\..*\.n\d+$/
+
+/** Lists the paths of all keys. Member ids that are used as keys become `*`. */
+function keysOf(value: unknown, at = ''): string[] {
+  if (Array.isArray(value)) return value.flatMap((each) => keysOf(each, `${at}[]`))
+  if (typeof value !== 'object' || value === null) return []
+  return Object.entries(value).flatMap(([key, each]) => {
+    const here = `${at}.${/^(n\d+|[0-9a-f]{12,})$/.test(key) ? '*' : key}`
+    return TRANSIENT_KEY.test(here) ? [] : [here, ...keysOf(each, here)]
+  })
+}
+
+function start(cliEntry: string, argv: readonly string[]) {
+  const child = spawn(process.execPath, [cliEntry, ...argv], { stdio: ['ignore', 'pipe', 'pipe'] })
+  const output = { stdout: '', stderr: '' }
+  for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (part) => (output[name] += String(part)))
+  return { child, output, ended: once(child, 'close').then(([code]) => ({ code: code as number, ...output })) }
+}
+
+function writeInputs(folder: string): Record<string, string[]> {
+  const history = (read: number): string =>
+    ['invoke :f :write :value 1', 'ok :f :write :value 1', 'invoke :f :read :value nil', `ok :f :read :value ${read}`]
+      .map((event) => `{:process 0 :type :${event}}\n`)
+      .join('')
+  const files = { LINEARIZABLE: history(1), STALE: history(2), SSH_CONFIG: 'Host one\n  HostName 127.0.0.1\n' }
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text, { mode: 0o600 })
+  return Object.fromEntries([...Object.keys(files), 'MISSING'].map((name) => [name, [path.join(folder, name)]]))
+}
+
+async function describeRoutes(url: string, data: string): Promise<string[]> {
+  const status = async (route: string, init?: RequestInit): Promise<number> =>
+    (await fetch(new URL(route, url), init)).status
+  const lines = await Promise.all(
+    ['/', '/console', '/metrics'].map(async (route) => `route GET ${route} = ${await status(route)}`),
+  )
+  if (!lines.includes('route GET /metrics = 401')) return lines
+  const headers = { authorization: `Bearer ${readFileSync(path.join(data, 'metrics-token'), 'utf8').trim()}` }
+  const metrics = await (await fetch(new URL('/metrics', url), { headers })).text()
+  return [...lines, ...Array.from(metrics.matchAll(/^# TYPE (.*)$/gm), ([, family]) => `route GET /metrics ${family}`)]
+}
+
+/** These start threads or processes of the build. Other commands of today's build run in this process. */
+const NEEDS_PROCESS = /^(sim|probe|sandbox up|data lock) /
+/** How long a step with `=>` is repeated for keys that appear later than its text. */
+const SETTLE_MS = 20_000
+
+/**
+ * Runs every step. Those with a command or flag that the build does not know yield no line. `checkout` is a built
+ * checkout to run instead of today's build.
+ */
+export async function describeBehaviour(promised: ReadonlySet<string>, checkout?: string): Promise<string[]> {
+  const cliEntry = checkout === undefined ? built.cliEntry : path.join(checkout, 'out', 'main', 'cli.js')
+  const data = temporaryFolder()
+  const etcd = await EtcdTestCluster.start({ members: 1 })
+  onTestFinished(() => etcd.close())
+  const placeholders: Record<string, string[]> = {
+    ...writeInputs(temporaryFolder()),
+    DATA: ['--data', data],
+    ETCD_URL: [`etcd://${etcd.endpoints[0]}`],
+  }
+  const lines: string[] = []
+  const perform = async (step: string, label = step): Promise<void> => {
+    const [command = '', awaited = ''] = step.split(' => ')
+    const argv = command.split(' ').flatMap((word) => placeholders[word] ?? word)
+    const expected = [...promised].filter((line) => /^(exit|key) (.*?)( = \d+| \.\S+)$/.exec(line)?.[2] === label)
+    const endMs = performance.now() + SETTLE_MS
+    const found = await until(step, 60_000, async () => {
+      const isHere = checkout === undefined && !NEEDS_PROCESS.test(command)
+      const { code, stdout, stderr } = await (isHere ? runHere(...argv) : start(cliEntry, argv).ended)
+      if (/unknown (command|option)/.test(stderr) && !command.endsWith('nonsense')) return []
+      const keys = stdout.startsWith('{') ? keysOf(JSON.parse(stdout)) : []
+      const own = [`exit ${label} = ${code}`, ...keys.map((key) => `key ${label} ${key}`)]
+      const isSettled = awaited === '' || performance.now() > endMs || expected.every((line) => own.includes(line))
+      return stdout.includes(awaited) && isSettled && own
+    })
+    lines.push(...found)
+  }
+  for (const step of WITHOUT_CONSOLE) await perform(step)
+  const serve = start(cliEntry, ['serve', '--no-sandbox-cluster', '--data', data])
+  onTestFinished(async () => {
+    serve.child.kill()
+    await serve.ended
+  })
+  const url = await until('the address', 30_000, () => /Quorate is at (http:\S+)/.exec(serve.output.stdout)?.[1])
+  for (const step of WITH_CONSOLE) {
+    await perform(step.includes('DATA') ? step : step.replace(/( =>|$)/, ' DATA$1'), step)
+    if (step.startsWith('data count')) lines.push(...(await describeRoutes(url, data)))
+  }
+  return lines
+}
