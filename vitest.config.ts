@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs'
 import vue from '@vitejs/plugin-vue'
 import { runnerImport, type Plugin } from 'vite'
 import { defineConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
 /**
@@ -37,6 +38,15 @@ const ENGINES = 'test/integration/engines/*.test.ts'
 /** Real processes on a slow machine. */
 const PATIENT = { environment: 'node', globalSetup: './test/integration/support/bundle.ts' } as const
 
+/** Short files that take long. Vitest starts the largest files first, so these would run last, with idle workers. */
+const SLOW = /\/test\/integration\/(guide|hosts\/away|hosts\/lost-route)\.test\.ts$/
+class SlowFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (SLOW.test(moduleId) ? 0 : 1)
+    return (await super.sort(files)).sort((one, other) => rank(one) - rank(other))
+  }
+}
+
 const {
   module: { plantedBugs },
 } = await runnerImport<{ plantedBugs: () => Plugin }>('./test/simulation/planted/plugin.ts')
@@ -55,6 +65,7 @@ export default defineConfig({
     expect: { poll: { timeout: 20_000 } },
     // The default leaves one core to the user, which is half of a small machine.
     maxWorkers: '100%',
+    sequence: { sequencer: SlowFirst },
     projects: [
       {
         extends: true,

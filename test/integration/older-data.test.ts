@@ -7,6 +7,8 @@ import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import { utf8Decode } from '../../src/core/base'
+import { formatInEnglish } from '../../src/main/console/messages'
+import { runHere } from './support/command-here'
 import { clientOn, startConsole, untilState, value } from './support/console'
 import { restoreLogSizes, unpackDataDirectory } from './support/data-directories'
 
@@ -49,4 +51,30 @@ test.each(['88e4d79', '80772ae', 'df58afe2'])('a data folder of %s', async (comm
   }
   // What belongs to attached clusters is on the one list now.
   expect(existsSync(path.join(folder, 'engines.json'))).toBe(false)
+})
+
+/**
+ * It has two attached clusters, one with silenced alerts, a receiver, a session, and a cluster of three further kinds.
+ */
+test('a data folder of df58afe2 with alerts and further kinds of cluster', async () => {
+  const folder = unpackDataDirectory('df58afe2-kinds')
+  // The console's clock starts just after the folder was written, so that the silence and the history never expire.
+  const behindMs = Date.now() - Date.parse('2026-12-27T05:25Z')
+  const { client } = await startConsole(folder, { nowMs: () => Date.now() - behindMs })
+  const clusters = value(await client.call('clusters.list', {}))
+  expect(clusters.map(({ name }) => name).sort()).toEqual(['Chain', 'Quorum', 'Shards', 'shop', 'store'])
+  expect(value(await client.call('system.status', {})).notices).toEqual([])
+  expect(value(await client.call('silences.list', {}))).toMatchObject([{ reason: 'New disks' }])
+  expect(value(await client.call('receivers.list', {}))).toHaveLength(1)
+  const clusterId = clusters.find(({ name }) => name === 'shop')?.id ?? ''
+  const alerts = value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 10 }))
+  expect(alerts.map(({ sentence }) => formatInEnglish(sentence))).toContainEqual(expect.stringMatching(/^e1 .*refused/))
+
+  const get = async (...argv: string[]): Promise<string> =>
+    (await runHere('data', 'get', ...argv, '--timeout', '30', '--data', folder)).stdout
+  for (const { id, name } of clusters.filter(({ isManaged }) => isManaged)) {
+    await untilState(client, id, 'quorate', 40_000)
+    expect(await get('greeting', '--cluster', name), name).toBe('hello\n')
+  }
+  expect(await get('note', '--cluster', 'Chain', '--consistency', 'causal', '--session', 'reader')).toBe('kept\n')
 })
