@@ -16,6 +16,7 @@ import type { ConsoleMode, Notification } from '../console/options'
 import { nativeBinding } from '../installed'
 import { findBuildPaths } from '../serve/build-paths'
 import { readVersion } from '../serve/version'
+import { output } from '../terminal/output'
 import { handleConsolePrompts } from './ssh-prompts'
 
 export interface ConsoleConnection {
@@ -38,6 +39,8 @@ export interface EmbeddedConsoleOptions {
 /** Commands on one data directory share a console. Each waits at most this long for the others. */
 const SHARE_TIMEOUT_MS = 30_000
 const SHARE_POLL_MS = 20
+const AUDIT_WARNING =
+  '! This command is missing from the audit log, which cannot be written. Check the free space and the permissions of the data directory.\n'
 
 export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Promise<Result<ConsoleConnection>> {
   const buildPaths = findBuildPaths()
@@ -74,6 +77,7 @@ export async function openEmbeddedConsole(options: EmbeddedConsoleOptions): Prom
         )
           await sleep(SHARE_POLL_MS)
         await opened.value.stop()
+        if (opened.value.notices.list().some(({ id }) => id === 'audit-failed')) output.err(AUDIT_WARNING)
       },
     }),
   )

@@ -61,6 +61,7 @@ import {
   type ManagedHandlersOptions,
 } from './managed/handlers'
 import { shardHandlers } from './managed/shards/handlers'
+import { operableManagedCluster } from './managed/verbs'
 import {
   createNotices,
   createSettings,
@@ -509,7 +510,9 @@ export class ConsoleService {
       cluster: async (clusterId) => {
         await this.resumed
         const info = this.registry.get(clusterId)
-        const cluster = info && (await this.engines.operable(info, () => this.live.view(clusterId)))
+        const view = () => this.live.view(clusterId)
+        if (info?.isManaged) return operableManagedCluster(info, view, this.managedOptions())
+        const cluster = info && (await this.engines.operable(info, view))
         return cluster && { ...cluster, lastResponses: () => this.live.lastResponses(clusterId) }
       },
       settings: (clusterId) => settings.settings(clusterId),

@@ -35,8 +35,8 @@ export async function startJoiningNode(
 ): Promise<MemberChangeResult> {
   const { file, options } = cluster
   if (cluster.node(nodeId) !== undefined) return ok({ nodeId })
-  if (file.nodes.length >= MANAGED_LIMITS.nodesMax)
-    return fail('too-many', `A local cluster has at most ${MANAGED_LIMITS.nodesMax} nodes.`, 'Remove one first.')
+  const room = checkRoom(cluster)
+  if (!room.ok) return room
   if (nodeId !== nextNodeId(cluster))
     return fail('wrong-state', `The addition of ${nodeId} was rolled back.`, 'Add another node.')
   const { host } = place ?? leastLoadedHost(file.nodes)
@@ -81,6 +81,11 @@ export async function startJoiningNode(
   await cluster.removeNode(nodeId)
   return saved
 }
+
+export const checkRoom = ({ file }: Cluster): Result<null, 'too-many'> =>
+  file.nodes.length < MANAGED_LIMITS.nodesMax
+    ? ok(null)
+    : fail('too-many', `A local cluster has at most ${MANAGED_LIMITS.nodesMax} nodes.`, 'Remove one first.')
 
 /** Returns the cluster's host with the fewest members, to minimize the impact of losing a host. */
 function leastLoadedHost(nodes: ClusterFile['nodes']): Pick<ClusterFileMember, 'host'> {

@@ -347,13 +347,15 @@ function memberEvent(change: ManagedMemberChange, name: string): ConsoleMessageK
     : `event.members-${change.kind}`
 }
 
-type MemberHandlers = Pick<
-  Handlers<typeof managedContract>,
-  'sandbox.member' | 'sandbox.transfer' | 'sandbox.recover' | 'sandbox.restartTerms'
->
+/** They need no caller, so verbs use them too. */
+export type MemberHandlers = {
+  readonly [Name in 'sandbox.member' | 'sandbox.transfer' | 'sandbox.recover' | 'sandbox.restartTerms']: (
+    input: InputOf<(typeof managedContract)[Name]>,
+  ) => ReturnType<Handlers<typeof managedContract>[Name]>
+}
 
 /** Returns the membership handlers. Every change is recorded as an event, including one whose outcome is unknown. */
-function memberHandlers({
+export function memberHandlers({
   managed,
   hosts,
   registry,

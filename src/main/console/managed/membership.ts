@@ -26,17 +26,16 @@ import { rebuildInPlace } from './rebuild'
 import { replacementOperation, swapOf } from './replacement'
 import { highestCommitted, hasCaughtUp } from './rollout-rules'
 import { transferInGroup } from './shards/leaders'
-import { changeShardMembers } from './shards/members'
+import { changeShardMembers, checkShardMemberChange } from './shards/members'
 import { stableMoment } from './stable-moment'
 
 export type TransferCode = ControlCode | 'protocol-unsupported' | 'wrong-state' | 'not-found'
 
-/** Starts a membership change. `host` is the requested host for a new node, if any. */
-export async function changeMembers(
+/** Polls the members, and returns why the change cannot start now. Changes nothing. */
+export async function checkMemberChange(
   cluster: Cluster,
   change: ManagedMemberChange,
-  host?: HostSpec,
-): Promise<MemberChangeResult> {
+): Promise<Result<null, MemberCode>> {
   const changeable = supported(cluster.protocol, 'change-members')
   if (!changeable.ok && change.kind !== 'refill') return changeable
   if (cluster.phase !== 'running') return cluster.notRunningError()
@@ -45,7 +44,7 @@ export async function changeMembers(
   if (cluster.file.shards !== undefined)
     return change.kind === 'refill' && !isDamaged(cluster, change.nodeId)
       ? notDamagedError(change.nodeId)
-      : changeShardMembers(cluster, change, host)
+      : checkShardMemberChange(cluster, change)
   const possible = checkMemberKind(cluster, change)
   if (!possible.ok) return possible
   const checked = change.kind === 'refill' ? await checkRebuild(cluster, change.nodeId) : await checkQuorum(cluster)
@@ -54,8 +53,19 @@ export async function changeMembers(
     change.kind === 'add' || change.kind === 'promote' || change.acceptLoss === true
       ? []
       : holdersAtRisk(cluster, change.nodeId)
-  if (holders.length > 0) return writeLossError(holders)
-  if (change.kind === 'replace' || (change.kind === 'refill' && changeable.ok))
+  return holders.length > 0 ? writeLossError(holders) : ok(null)
+}
+
+/** Starts a membership change. `host` is the requested host for a new node, if any. */
+export async function changeMembers(
+  cluster: Cluster,
+  change: ManagedMemberChange,
+  host?: HostSpec,
+): Promise<MemberChangeResult> {
+  const checked = await checkMemberChange(cluster, change)
+  if (!checked.ok) return checked
+  if (cluster.file.shards !== undefined) return changeShardMembers(cluster, change, host)
+  if (change.kind === 'replace' || (change.kind === 'refill' && supported(cluster.protocol, 'change-members').ok))
     return cluster.operations.start(
       replacementOperation(cluster, {
         ...swapOf(cluster, change.nodeId, host),

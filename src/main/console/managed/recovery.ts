@@ -45,17 +45,15 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
   return cluster.operations.start({ kind: 'recover', begin: () => recover(cluster) })
 }
 
-async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
-  const recoverable = supported(cluster.protocol, 'recover')
-  if (!recoverable.ok) return recoverable
-  if (cluster.phase !== 'running') return cluster.notRunningError('Start it first: its members may all be there.')
-  if (cluster.file.shards !== undefined) {
-    const losses = await recoverGroups(cluster)
-    return losses.ok ? ok({ ...(await removeLostNodes(cluster)), losses: losses.value }) : losses
-  }
-  // An earlier console may have exited after forcing the survivor.
-  if (cluster.lost.length > 0 && (await awaitLeaderWithout(cluster, cluster.lost)))
-    return ok(await removeLostNodes(cluster))
+interface Survivors {
+  /** The one with the most up-to-date log. */
+  readonly survivor: { readonly nodeId: string; readonly lastIndex: bigint }
+  readonly remaining: readonly string[]
+  readonly lost: readonly string[]
+}
+
+/** Polls the members of a cluster with one group, and returns those that a recovery keeps and loses. */
+export async function findSurvivors(cluster: Cluster): Promise<Result<Survivors, 'still-quorate' | 'no-leader'>> {
   const moment = await stableMoment(cluster)
   const { state, configuration } = derive(moment, moment.atMs)
   if (state !== 'no-quorum') {
@@ -86,16 +84,28 @@ async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>
   const lost = cluster.file.nodes
     .map(({ nodeId }) => nodeId)
     .filter((nodeId) => !responding.some((each) => each.nodeId === nodeId))
+  return ok({ survivor, remaining: responding.map(({ nodeId }) => nodeId), lost })
+}
+
+async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
+  const recoverable = supported(cluster.protocol, 'recover')
+  if (!recoverable.ok) return recoverable
+  if (cluster.phase !== 'running') return cluster.notRunningError('Start it first: its members may all be there.')
+  if (cluster.file.shards !== undefined) {
+    const losses = await recoverGroups(cluster)
+    return losses.ok ? ok({ ...(await removeLostNodes(cluster)), losses: losses.value }) : losses
+  }
+  // An earlier console may have exited after forcing the survivor.
+  if (cluster.lost.length > 0 && (await awaitLeaderWithout(cluster, cluster.lost)))
+    return ok(await removeLostNodes(cluster))
+  const found = await findSurvivors(cluster)
+  if (!found.ok) return found
+  const { survivor, remaining, lost } = found.value
   // Mark them first: with their old membership they could elect another leader if a later console started them.
   const written = await cluster.markLost(lost)
   const forced = !written.ok
     ? written
-    : await forceNewMembership(
-        cluster,
-        survivor.nodeId,
-        Number(survivor.lastIndex),
-        responding.map(({ nodeId }) => nodeId),
-      )
+    : await forceNewMembership(cluster, survivor.nodeId, Number(survivor.lastIndex), remaining)
   if (!forced.ok) {
     await cluster.markLost([])
     return forced

@@ -87,17 +87,24 @@ export async function beginRollout(
   return begun.ok ? ok(plan) : begun
 }
 
+/** A restart would downgrade a member that runs a newer program than this console. */
+export function checkNotNewer(cluster: Cluster): Result<null, 'wrong-state'> {
+  const [newer] = cluster.file.nodes.flatMap(({ nodeId }) => cluster.node(nodeId)?.newerBuild ?? [])
+  return newer === undefined
+    ? ok(null)
+    : fail(
+        'wrong-state',
+        `Members run a newer Quorate than this console: ${newer}.`,
+        'Update this console. To downgrade, stop the cluster and start it from here.',
+      )
+}
+
 /** Starts an upgrade. Resolves when the first member is about to restart. */
 export async function beginUpgrade(cluster: Cluster): Promise<Result<null, OptionsErrorCode | LifecycleCode>> {
   if (cluster.phase !== 'running')
     return cluster.notRunningError('Start it: its members then run the binary of this console.')
-  const [newer] = cluster.file.nodes.flatMap(({ nodeId }) => cluster.node(nodeId)?.newerBuild ?? [])
-  if (newer !== undefined)
-    return fail(
-      'wrong-state',
-      `Members run a newer Quorate than this console: ${newer}.`,
-      'Update this console. To downgrade, stop the cluster and start it from here.',
-    )
+  const notNewer = checkNotNewer(cluster)
+  if (!notNewer.ok) return notNewer
   const pendingNodes = cluster.upgradeCandidates
   if (pendingNodes.length === 0)
     return cluster.unknownStateError() ?? fail('nothing-to-do', 'All members already run the binary of this console.')
@@ -124,8 +131,7 @@ const clusterStoppedError = () =>
 function restartStep(cluster: Cluster, nodeId: string, pendingNodes: () => readonly string[]): OperationStep['run'] {
   /** Leadership is transferred only once, since an election may return it to the same member. */
   let hasTransferred = false
-  const restartAt =
-    cluster.file.shards === undefined ? restartInOneGroup(cluster, nodeId) : restartInGroups(cluster, nodeId)
+  const restartAt = restartStatusOf(cluster, nodeId)
   return async (at, forMs) => {
     const moment = await cluster.refresh()
     const derivation = derive(moment, moment.atMs)
@@ -157,10 +163,12 @@ function restartStep(cluster: Cluster, nodeId: string, pendingNodes: () => reado
   }
 }
 
-function restartInOneGroup(
+/** Returns a function that evaluates one restart of a member at each moment. */
+export function restartStatusOf(
   cluster: Cluster,
   nodeId: string,
 ): (observations: readonly NodeObservation[], derivation: ClusterDerivation) => RestartStatus {
+  if (cluster.file.shards !== undefined) return restartInGroups(cluster, nodeId)
   let target: bigint | null = null
   return (observations, derivation) => ({
     comesLast: leaderOf(derivation) === nodeId,

@@ -79,8 +79,8 @@ export class OperationRunner {
   private watch: ProgressWatcher | null = null
   /** True if the operation is only displayed and has no journal. */
   private isTrackedOnly = false
-  /** True while a requested operation is being checked. */
-  private isStarting = false
+  /** True while a requested operation is being checked, and from `hold` to `release`. */
+  private isHeld = false
   /** The journal of an earlier console, until it is resumed. */
   private interrupted: ReturnType<typeof readJournal> | null = null
   private writing: Promise<Result<null, HostCode>> = Promise.resolve(ok(null))
@@ -96,7 +96,7 @@ export class OperationRunner {
 
   /** The reason no other operation can start now, or null. */
   get busyError(): Failure<'wrong-state'> | null {
-    return isOperationInProgress(this.current) || this.isStarting
+    return isOperationInProgress(this.current) || this.isHeld
       ? fail('wrong-state', 'Another operation is in progress on this cluster.', 'Wait until it has finished.').error
       : null
   }
@@ -106,27 +106,39 @@ export class OperationRunner {
     return (this.interrupted ??= readJournal(this.options.folder))
   }
 
+  /** Keeps operations from starting, here and in other consoles, until `release`. */
+  async hold(): Promise<Result<null, 'wrong-state'>> {
+    const { busyError } = this
+    if (busyError !== null) return { ok: false, error: busyError }
+    this.isHeld = true
+    const pending = await this.readInterrupted()
+    const conflict = (await this.options.setLock?.(true)) ?? null
+    if (conflict === null && (pending === null || pending === 'unreadable')) return ok(null)
+    this.isHeld = false
+    if (conflict !== null) return fail('wrong-state', conflict, 'Check its members, then try again.')
+    await this.release()
+    return fail(
+      'wrong-state',
+      'An earlier change of this cluster was interrupted and has not finished.',
+      'Start the cluster to resume it. Then try again.',
+    )
+  }
+
+  async release(): Promise<void> {
+    this.isHeld = false
+    // An interrupted operation may have been resumed meanwhile, and then it needs the lock.
+    if (!isOperationInProgress(this.current)) await this.options.setLock?.(false)
+  }
+
   /** Starts an operation and resolves once it has begun. `operation` reports further progress. */
   async start<Value, Code extends string>(
     spec: OperationSpec<Value, Code>,
   ): Promise<Result<Value, Code | HostCode | 'wrong-state'>> {
     const { kind, data = null, begin, steps = [] } = spec
-    const { current: before, busyError } = this
-    if (busyError !== null) return { ok: false, error: busyError }
-    this.isStarting = true
-    const pending = await this.readInterrupted()
-    const conflict = (await this.options.setLock?.(true)) ?? null
-    this.isStarting = false
-    if (conflict !== null) return fail('wrong-state', conflict, 'Check its members, then try again.')
-    if (pending !== null && pending !== 'unreadable') {
-      // The interrupted operation may have been resumed meanwhile, and then it needs the lock.
-      if (!isOperationInProgress(this.current)) await this.options.setLock?.(false)
-      return fail(
-        'wrong-state',
-        'An earlier change of this cluster was interrupted and has not finished.',
-        'Start the cluster to resume it. Then try again.',
-      )
-    }
+    const { current: before } = this
+    const held = await this.hold()
+    if (!held.ok) return held
+    this.isHeld = false
     this.data = data
     this.isBegun = this.isTrackedOnly = false
     const written = await this.transition({

@@ -27,12 +27,10 @@ export const nodeChangeSchema = v.object({
 })
 type NodeChange = v.InferOutput<typeof nodeChangeSchema>
 
-/** Starts a membership change. Resolves once it has begun. */
-export async function changeShardMembers(
+export async function checkShardMemberChange(
   cluster: Cluster,
   change: ManagedMemberChange,
-  host?: HostSpec,
-): Promise<MemberChangeResult> {
+): Promise<Result<null, MemberCode>> {
   if (change.kind === 'promote' || (change.kind === 'add' && (change.member ?? 'voter') !== 'voter')) {
     return fail(
       'protocol-unsupported',
@@ -67,9 +65,18 @@ export async function changeShardMembers(
       'Bring the others back, or replace them first.',
     )
   }
+  return ok(null)
+}
+
+/** Starts a membership change that was checked. Resolves once it has begun. */
+export function changeShardMembers(
+  cluster: Cluster,
+  change: ManagedMemberChange,
+  host?: HostSpec,
+): Promise<MemberChangeResult> {
   return cluster.operations.start(
     nodeChangeOperation(cluster, {
-      ...(old !== undefined && { old }),
+      ...(change.kind !== 'add' && { old: change.nodeId }),
       ...(change.kind !== 'remove' && { by: nextNodeId(cluster) }),
       ...(host && { host }),
     }),
