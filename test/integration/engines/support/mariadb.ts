@@ -12,7 +12,7 @@ export const hasMariadb = (): boolean => installed('mariadb-server', 'mariadbd',
 export const NUMBERS = [1, 2, 3] as const
 export const MONITOR = { user: 'quorate', password: 'watch-only' }
 /** An application: unlike root, it is bound by `read_only` and `max_connections`. */
-const APP = { user: 'app', password: 'writes' }
+export const APP = { user: 'app', password: 'writes' }
 export const SHOP = `CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY AUTO_INCREMENT); GRANT INSERT ON shop.* TO ${APP.user} IDENTIFIED BY '${APP.password}'`
 export const COPIER = "GRANT REPLICATION SLAVE ON *.* TO copier IDENTIFIED BY 'copies'"
 const BLOCKED_AFTER_SECONDS = '2'

@@ -4,7 +4,7 @@ import type { CanaryConnection, Driver } from '../../engine'
 import { MemberConnection } from '../../connection/member-connection'
 import { variableRowsSchema } from './responses'
 import { Client, type MysqlError } from './connection'
-import { CANARY_TABLE } from './description'
+import { CANARY_TABLE } from './spec'
 
 /**
  * Errors that mean the server accepts no writes: a full disk or table (1021, 1114), a failed write or commit (1026,

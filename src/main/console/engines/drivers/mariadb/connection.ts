@@ -13,12 +13,13 @@ import {
   authFailedError,
   type ConnectionError,
 } from '../../connection/errors'
-import { MARIADB } from './description'
+import { SPEC } from './spec'
 
 /** The fields that mysql2 adds to an error. */
 export type MysqlError = Error & {
   readonly errno?: number | undefined
   readonly code?: string
+  readonly fatal?: boolean
   readonly sqlState?: string | undefined
 }
 
@@ -30,7 +31,7 @@ function classifyServerError(
   { endpoint, access }: MemberConnection,
   { code, errno }: MysqlError,
 ): ConnectionError | null {
-  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, MARIADB)
+  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsNotSupportedError(endpoint, SPEC)
   if (code === 'AUTH_SWITCH_PLUGIN_ERROR' || code === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED' || errno === 1251) {
     return authError(
       `${endpoint} requires an authentication method that Quorate does not support.`,
@@ -43,14 +44,11 @@ function classifyServerError(
       const failure = authFailedError(endpoint, access.auth)
       // The server returns the same error to a user that requires TLS.
       return access.tls === null && access.auth !== null
-        ? {
-            ...failure,
-            hint: `${failure.hint} If the user requires TLS, attach ${addressOf(MARIADB, endpoint, true)}.`,
-          }
+        ? { ...failure, hint: `${failure.hint} If the user requires TLS, attach ${addressOf(SPEC, endpoint, true)}.` }
         : failure
     }
     case 3159:
-      return tlsRequiredError(endpoint, MARIADB)
+      return tlsRequiredError(endpoint, SPEC)
     case 1129:
       return authError(
         `${endpoint} has blocked this host after too many broken connections.`,
@@ -174,6 +172,10 @@ export class Client {
     })
   }
 
+  get isOpen(): boolean {
+    return this.#failure === null
+  }
+
   query(sql: string): Promise<unknown> {
     this.queryCount += 1
     return this.#wait((done) => this.#connection.query(sql, done))
@@ -191,8 +193,11 @@ export class Client {
       if (this.#failure !== null) reject(this.#failure)
       else
         start((error, value) => {
-          if (error?.message === undefined) resolve(value)
-          else reject(this.#translateError(error))
+          if (error?.message === undefined) return resolve(value)
+          const translated = this.#translateError(error)
+          // The library gives a fatal error only to the pending request.
+          if (error.fatal === true) this.#failure ??= translated
+          reject(translated)
         })
     })
   }
@@ -237,9 +242,7 @@ export class Client {
         .on('error', (error: MysqlError) => {
           this.#fail(
             /CERT|SSL|TLS|UNABLE_TO_/.test(String(error.code))
-              ? new DriverError(
-                  fromTlsError(transport.endpoint, error, transport.tlsOptions?.cert !== undefined, MARIADB),
-                )
+              ? new DriverError(fromTlsError(transport.endpoint, error, transport.tlsOptions?.cert !== undefined, SPEC))
               : error,
           )
         })

@@ -1,59 +1,8 @@
 import type { EngineSpec } from '../../engine'
-import { METRICS } from './metrics'
-import { RULES } from './rules'
-
-export const CANARY_TABLE = 'quorate.canary'
+import { SPEC } from './spec'
 
 export const MARIADB: EngineSpec = {
-  id: 'mariadb',
-  name: 'MariaDB',
-  otherSchemes: ['mysql'],
-  defaultPort: 3306,
-  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
-  // The values of MySQL's clients, then those of MariaDB's Connector/J.
-  tls: {
-    parameter: 'sslMode',
-    values: {
-      disabled: null,
-      false: null,
-      required: 'none',
-      verify_ca: 'ca',
-      verify_identity: 'full',
-      true: 'full',
-      disable: null,
-      trust: 'none',
-      'verify-ca': 'ca',
-      'verify-full': 'full',
-    },
-  },
-  synonyms: {
-    'ssl-mode': 'sslMode',
-    sslmode: 'sslMode',
-    ssl: 'sslMode',
-    'ssl-ca': 'ca',
-    serverSslCert: 'ca',
-    'ssl-cert': 'certificate',
-    'ssl-key': 'key',
-  },
-  // The first packet holds protocol 10 and a version, or error 1040, 1129 or 1130, with which a server rejects a
-  // client.
-  greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD)/s },
-  startsPlain: true,
-  forgetsMembers: true,
-  rules: RULES,
-  metrics: METRICS,
-  canaryTarget: CANARY_TABLE,
-  sharedRules: [
-    'quorum-lost',
-    'no-leader',
-    'members-disagree',
-    'two-primaries',
-    'standby-astray',
-    'cannot-take-over',
-    'quorum-at-risk',
-    'low-availability',
-    'replication-lag',
-    'clock-offset',
-  ],
+  ...SPEC,
   loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
 }

@@ -11,7 +11,10 @@ const reportsOf = (ids: readonly string[], reports: ServerReports): ServerReport
   ids.flatMap((id) => reports.get(id) ?? [])
 
 /** A primary that once replicated past a GTID counts as having it: its own binary log may start later. */
-function containsGtid({ server }: ServerReport, { domain, writer, sequence }: Gtid): boolean {
+export function containsGtid(
+  { server }: { readonly server: Pick<ServerReport['server'], 'gtid_binlog_state' | 'gtid_slave_pos'> },
+  { domain, writer, sequence }: Gtid,
+): boolean {
   const logged = parseGtids(server.gtid_binlog_state)
   return (
     isUnknown(logged) ||

@@ -31,7 +31,8 @@ const error = v.pipe(
       .replace(/[.\s]+$/, ''),
   ),
 )
-const rows = <Row extends v.GenericSchema>(row: Row) => v.pipe(v.array(row), v.maxLength(ROWS_MAX))
+export const FIELDS = { text, name, digits, count, flag }
+export const rows = <Row extends v.GenericSchema>(row: Row) => v.pipe(v.array(row), v.maxLength(ROWS_MAX))
 
 /** System and status variables, with names in lower case. */
 const SERVER = {
@@ -122,33 +123,32 @@ export const REPLICATION_FILTERS = [
   'Replicate_Ignore_Server_Ids',
 ] as const
 
-export const sourcesSchema = rows(
-  v.object({
-    Connection_name: name,
-    Master_Host: name,
-    Master_Port: count,
-    Master_Server_Id: digits,
-    Using_Gtid: name,
-    Gtid_IO_Pos: v.string(),
-    Slave_IO_Running: name,
-    Slave_SQL_Running: name,
-    Last_IO_Error: error,
-    Last_SQL_Error: error,
-    Seconds_Behind_Master: v.nullable(count),
-    SQL_Delay: count,
-    Last_IO_Errno: count,
-    Read_Master_Log_Pos: digits,
-    Slave_received_heartbeats: digits,
-    Slave_heartbeat_period: v.pipe(name, v.toNumber()),
-    ...v.entriesFromList(
-      REPLICATION_FILTERS,
-      v.pipe(
-        v.optional(v.string(), ''),
-        v.transform((list) => list !== ''),
-      ),
+export const sourceSchema = v.object({
+  Connection_name: name,
+  Master_Host: name,
+  Master_Port: count,
+  Master_Server_Id: digits,
+  Using_Gtid: name,
+  Gtid_IO_Pos: v.string(),
+  Slave_IO_Running: name,
+  Slave_SQL_Running: name,
+  Last_IO_Error: error,
+  Last_SQL_Error: error,
+  Seconds_Behind_Master: v.nullable(count),
+  SQL_Delay: count,
+  Last_IO_Errno: count,
+  Read_Master_Log_Pos: digits,
+  Slave_received_heartbeats: digits,
+  Slave_heartbeat_period: v.pipe(name, v.toNumber()),
+  ...v.entriesFromList(
+    REPLICATION_FILTERS,
+    v.pipe(
+      v.optional(v.string(), ''),
+      v.transform((list) => list !== ''),
     ),
-  }),
-)
+  ),
+})
+export const sourcesSchema = rows(sourceSchema)
 export type ReplicationSource = v.InferOutput<typeof sourcesSchema>[number]
 export const waitsSchema = rows(v.object({ state: name }))
 export const optionsSchema = v.strictTuple([v.object({ options: v.nullable(v.string()) })])

@@ -15,7 +15,7 @@ export interface WriteEvidence {
 export function innodbReadOnlyOption({
   innodb_force_recovery: level = 0,
   innodb_read_only,
-}: ServerStatus): string | null {
+}: Pick<ServerStatus, 'innodb_force_recovery' | 'innodb_read_only'>): string | null {
   if (level > RECOVERY_WRITABLE_MAX) return `innodb_force_recovery=${level}`
   return innodb_read_only === true ? 'innodb_read_only=ON' : null
 }

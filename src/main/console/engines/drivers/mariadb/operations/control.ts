@@ -1,0 +1,214 @@
+/** The connections of an operation to one server: one with the login for changes, one with the monitoring login. */
+import { escape } from 'mysql2'
+import * as v from 'valibot'
+import type { Login } from '../../../../../../contract/engines'
+import { OperationError, text, type Context } from '../../../../operations/verb'
+import { DriverError } from '../../../connection/errors'
+import { MemberConnection } from '../../../connection/member-connection'
+import type { ConnectionConfig, ControlConfig } from '../../../engine'
+import { Client, ignoreErrnos, type MysqlError } from '../connection'
+import { FIELDS } from '../responses'
+
+export type MariadbContext = Context<MariadbControl>
+
+export const ERRNO = { noSuchThread: 1094, lockTimeout: 1205, tableDenied: 1142, denied: 1227 } as const
+/** The statement was killed, or the server shuts down, so it may have had its effect. */
+const INTERRUPTED = [1053, 1317, 1927]
+/** A named lock, held by the one session that may change the server. */
+const OPERATION_LOCK = 'quorate-operation'
+
+export const quote = (value: string): string => escape(value)
+
+const valueSchema = v.strictTuple([v.object({ value: v.nullable(FIELDS.text) })])
+
+interface OpenSession {
+  readonly client: Client
+  readonly id: string
+  ownsServer: boolean
+  holdsReadLock: boolean
+}
+
+const queryValue = async (client: Client, expression: string): Promise<string | null> =>
+  v.parse(valueSchema, await client.query(`SELECT ${expression} AS value`))[0].value
+
+/** Connects on demand, and again after the connection broke. Requests take turns. */
+class Link {
+  readonly #transport: MemberConnection
+  #session: OpenSession | null = null
+  #queue: Promise<unknown> = Promise.resolve()
+  #isClosed = false
+
+  constructor(endpoint: string, access: ConnectionConfig) {
+    this.#transport = new MemberConnection(endpoint, access)
+  }
+
+  use<Value>(work: (session: OpenSession) => Promise<Value>): Promise<Value> {
+    const result = this.#queue.then(async () => {
+      if (this.#isClosed) throw new Error('the connection is closed')
+      this.#transport.resetByteCount()
+      if (this.#session?.client.isOpen !== true) this.#session = await this.#logIn()
+      return work(this.#session)
+    })
+    this.#queue = result.catch(() => undefined)
+    return result
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#session?.client.close()
+    this.#transport.close()
+  }
+
+  async #logIn(): Promise<OpenSession> {
+    const client = new Client(this.#transport)
+    await client.logIn()
+    // `quote` relies on backslash escapes.
+    await client.query("SET SESSION sql_mode = '', autocommit = 1, max_statement_time = 0")
+    await client.query('SET SESSION TRANSACTION READ WRITE')
+    const id = v.parse(FIELDS.digits, await queryValue(client, 'CONNECTION_ID()'))
+    return { client, id, ownsServer: false, holdsReadLock: false }
+  }
+}
+
+export class MariadbControl {
+  readonly endpoint: string
+  readonly user: string
+  readonly monitoringUser: string
+  readonly replication: Login | null
+  readonly #commands: Link
+  readonly #reads: Link
+
+  constructor(endpoint: string, access: ControlConfig) {
+    this.endpoint = endpoint
+    this.user = access.auth?.user ?? ''
+    this.monitoringUser = access.monitoringAuth?.user ?? ''
+    this.replication = access.replication
+    this.#commands = new Link(endpoint, access)
+    this.#reads = new Link(endpoint, { ...access, auth: access.monitoringAuth })
+  }
+
+  /** Reads with the monitoring login, and never waits behind a command. */
+  read(sql: string): Promise<unknown> {
+    return this.#reads.use(({ client }) => client.query(sql))
+  }
+
+  /** Reads with the login for changes. */
+  query(sql: string): Promise<unknown> {
+    return this.#commands.use(({ client }) => client.query(sql)).catch((error: unknown) => this.#rethrow(error))
+  }
+
+  /** Returns the ids of both sessions. */
+  sessionIds(): Promise<string[]> {
+    return Promise.all([this.#commands, this.#reads].map((link) => link.use(({ id }) => Promise.resolve(id))))
+  }
+
+  /** Runs the statements in order. Throws an OperationError if the server rejects one. */
+  async change(context: MariadbContext, ...statements: readonly string[]): Promise<void> {
+    for (const [index, statement] of statements.entries())
+      await this.#change(context, index === 0, ({ client }) => client.query(statement))
+  }
+
+  /** Resolves once no statement that this run sent on an earlier connection can take effect any more. */
+  async fenceEarlierSessions(context: MariadbContext): Promise<void> {
+    await this.#change(context, true, () => Promise.resolve())
+  }
+
+  /** The lock ends with the connection. */
+  async takeReadLock(context: MariadbContext, statement: string): Promise<void> {
+    await this.#change(context, true, async (session) => {
+      await session.client.query(statement)
+      session.holdsReadLock = true
+    })
+  }
+
+  async releaseReadLock(): Promise<void> {
+    await this.#commands.use(async (session) => {
+      session.holdsReadLock = false
+      await session.client.query('UNLOCK TABLES')
+    })
+  }
+
+  /** Asks the server, which may have ended the session. */
+  holdsReadLock(): Promise<boolean> {
+    return this.#commands.use(
+      async ({ client, holdsReadLock }) => holdsReadLock && (await queryValue(client, '1')) === '1',
+    )
+  }
+
+  async kill(context: MariadbContext, sessionId: string): Promise<void> {
+    await this.#change(context, true, ({ client }) => killSession(client, sessionId))
+  }
+
+  close(): void {
+    this.#commands.close()
+    this.#reads.close()
+  }
+
+  async #change(
+    context: MariadbContext,
+    isFirst: boolean,
+    work: (session: OpenSession) => Promise<unknown>,
+  ): Promise<void> {
+    await this.#commands
+      .use(async (session) => {
+        if (!session.ownsServer) await this.#takeOver(context, session)
+        context.signal.throwIfAborted()
+        await work(session)
+      })
+      .catch((error: unknown) => this.#rethrow(error, isFirst))
+  }
+
+  /** The server frees a named lock only after the last statement of its session has ended. */
+  async #takeOver(context: MariadbContext, session: OpenSession): Promise<void> {
+    const { client, id } = session
+    const key = `session ${this.endpoint}`
+    const holder = await queryValue(client, `IS_USED_LOCK('${OPERATION_LOCK}')`)
+    const isOwn = holder !== null && holder === context.recall(key)
+    if (isOwn) await killSession(client, holder)
+    // Journaled first, so that the next console knows every session that may hold the lock.
+    if (holder === null) context.remember(key, id)
+    session.ownsServer = (await queryValue(client, `GET_LOCK('${OPERATION_LOCK}', 1)`)) === '1'
+    if (session.ownsServer) return context.remember(key, id)
+    if (isOwn) throw new Error(`An earlier statement is still running on ${this.endpoint}`)
+    throw new OperationError(
+      {
+        message: text(`Another console is changing ${this.endpoint}.`, `另一个控制台正在变更 ${this.endpoint}。`),
+        advice: text(
+          `Wait until it has finished. SELECT IS_USED_LOCK('${OPERATION_LOCK}') shows its session.`,
+          `请等待其完成。SELECT IS_USED_LOCK('${OPERATION_LOCK}') 可显示其会话。`,
+        ),
+      },
+      { hadNoEffect: true },
+    )
+  }
+
+  #rethrow(error: unknown, hadNoEffect = true): never {
+    const { endpoint, user } = this
+    if (error instanceof DriverError && error.connectionError.reachability === 'auth-failed') {
+      const message = text(`${endpoint} rejects the login of ${user}.`, `${endpoint} 拒绝了 ${user} 的登录。`)
+      const advice = text(
+        'Create the user there, or correct the login with: quorate cluster operator',
+        '请在该成员上创建此用户，或用 quorate cluster operator 更正账号。',
+      )
+      throw new OperationError({ message, advice }, { hadNoEffect })
+    }
+    const { errno = 0, sqlState, message: reply } = error as MysqlError
+    if (sqlState === undefined || INTERRUPTED.includes(errno)) throw error
+    const message = text(`${endpoint} rejects a statement: ${reply}.`, `${endpoint} 拒绝了一条语句：${reply}。`)
+    throw new OperationError({ message, advice: adviceFor(errno, user) }, { hadNoEffect })
+  }
+}
+
+const killSession = (client: Client, id: string): Promise<unknown> =>
+  ignoreErrnos([ERRNO.noSuchThread], client.query(`KILL CONNECTION ${v.parse(FIELDS.digits, id)}`))
+
+function adviceFor(errno: number, user: string): ReturnType<typeof text> {
+  if (errno === ERRNO.lockTimeout)
+    return text(
+      'A long write or LOCK TABLES is in the way. Find it in SHOW PROCESSLIST, and plan again once it has ended.',
+      '有耗时的写入或 LOCK TABLES 造成阻塞。请在 SHOW PROCESSLIST 中找到它，待其结束后重新生成计划。',
+    )
+  return errno === ERRNO.denied || errno === ERRNO.tableDenied
+    ? text(`Grant ${user} what the condition "privileges" names.`, `请授予 ${user} 条件“privileges”中列出的权限。`)
+    : text('Check its error log.', '请检查其错误日志。')
+}
