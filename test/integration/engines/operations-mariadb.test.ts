@@ -10,7 +10,7 @@ test.skipIf(!hasMariadb())('a switchover of MariaDB loses nothing, also if the c
   const writer = await Writer.start(store)
 
   await quorate.perform('switchover', '--to', '3')
-  await expect.poll(roles).toEqual(ledBy(3))
+  await expect.poll(() => roles()).toEqual(ledBy(3))
   await writer.untilWriting()
 
   for (const [point, decision, primary] of [
@@ -20,7 +20,7 @@ test.skipIf(!hasMariadb())('a switchover of MariaDB loses nothing, also if the c
     const plan = await quorate.readyPlan('switchover', '--to', '1')
     await quorate.applyAndKill(plan, point)
     await quorate.recover(plan, decision)
-    await expect.poll(roles).toEqual(ledBy(primary))
+    await expect.poll(() => roles()).toEqual(ledBy(primary))
     await writer.untilWriting()
   }
   expect(await writer.finish()).toMatchObject({ lost: 0 })

@@ -89,6 +89,24 @@ export function ineligibilityOf(report: ServerReport, reports: ServerReports): P
 }
 
 /**
+ * Returns the writable primary that has replaced this one. Neither has a source, and `gtid_slave_pos` stays where
+ * replication stopped, so the successor's is the later one.
+ */
+export function successorOf(report: ServerReport, others: readonly ServerReport[]): ServerReport | undefined {
+  const standsAlone = ({ isPrimary, server, sourceIds }: ServerReport): boolean =>
+    isPrimary && !server.read_only && sourceIds.length === 0
+  const replicated = ({ server }: ServerReport): bigint =>
+    parseGtidsOrEmpty(server.gtid_slave_pos).reduce((sum, { sequence }) => sum + sequence, 0n)
+  if (!standsAlone(report) || report.server.slaves_connected > 0) return undefined
+  return others.find(
+    (other) =>
+      standsAlone(other) &&
+      replicated(other) > replicated(report) &&
+      parseGtidsOrEmpty(other.server.gtid_slave_pos).some((gtid) => containsGtid(report, gtid)),
+  )
+}
+
+/**
  * `gtid_slave_pos` stays where replication stopped. It may lack what this server wrote in an earlier period as primary;
  * the part of that which the former primary had is not lost either.
  */

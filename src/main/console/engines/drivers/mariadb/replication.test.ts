@@ -456,3 +456,16 @@ test('reports are shared within a cluster, outlast a change of its members, and 
     [...sharedReportsFor(fewer, reports).keys()],
   ]).toEqual([3, 0, ['1', '2']])
 })
+
+test('a former primary that returns writable is told from its successor', () => {
+  const written = { gtid_binlog_pos: '0-1-9', gtid_binlog_state: '0-1-9', gtid_slave_pos: '' }
+  const formerOf = (returned: Told): string[] =>
+    polled([[{ ...written, ...returned }], [WRITABLE], [{}, from(2)]]).flatMap((each) =>
+      typeof each === 'string' || !each.report.readings?.some(({ rule }) => rule === 'mariadb.former-primary')
+        ? []
+        : [each.memberId],
+    )
+  expect(formerOf(WRITABLE)).toEqual(['1'])
+  expect(formerOf({})).toEqual([])
+  expect(formerOf({ ...WRITABLE, gtid_binlog_pos: '5-1-9', gtid_binlog_state: '5-1-9' })).toEqual([])
+})

@@ -19,7 +19,7 @@ import {
   writerEpoch,
   type Gtids,
 } from './gtid'
-import { forkPointOf, dataGapOf, ineligibilityOf } from './promotion'
+import { forkPointOf, dataGapOf, ineligibilityOf, successorOf } from './promotion'
 import { buildServerObservation, versionOf, type PollContext } from './server'
 import { multiSourceReplicaOf, upstreamOf, type ServerReport, type ServerReports } from './topology'
 import { galeraWriteRejection, writeEvidenceOf } from './write-availability'
@@ -276,7 +276,19 @@ export function buildReplicationResponse(
   const main = mainChannel(sources)
   // Seconds_Behind_Master is NULL while a thread is stopped, and 0 however far the IO thread is behind.
   const behindSeconds = main?.Seconds_Behind_Master ?? 0
+  const successor =
+    leads && multiSourceReplica === undefined
+      ? successorOf(
+          report,
+          [...reports.values()].filter(
+            (each) =>
+              report.atMs - each.atMs < REPORT_TTL_MS &&
+              multiSourceReplicaOf(each.server.server_id, context.known, reports) === undefined,
+          ),
+        )
+      : undefined
   const readings: (Reading | false)[] = [
+    successor !== undefined && { rule: 'mariadb.former-primary', detail: successor.name },
     ...(writes?.readings ?? []),
     ...sources.flatMap((source) => channelReadings(source, name, context)),
     leads &&

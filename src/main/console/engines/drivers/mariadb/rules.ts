@@ -79,6 +79,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'mariadb.source-unreachable',
+    verb: 'failover',
     severity: 'warning',
     limit: null,
     pendingForMs: 15_000,
@@ -89,13 +90,37 @@ export const RULES: readonly EngineRule[] = [
         title: 'A replica cannot connect',
         message: '{subject} cannot connect to its source: {detail}.',
         cause: 'The source is down, the network is cut, or the replication user is refused.',
-        advice: 'Check the address, the user and the password that CHANGE MASTER was given.',
+        advice:
+          'Check the address, the user and the password that CHANGE MASTER was given. If the primary cannot be brought back, plan a failover.',
       },
       'zh-CN': {
         title: '副本无法连接',
         message: '{subject} 无法连接到其源：{detail}。',
         cause: '源已宕机、网络中断，或复制用户被拒绝。',
-        advice: '检查 CHANGE MASTER 所用的地址、用户和密码。',
+        advice: '检查 CHANGE MASTER 所用的地址、用户和密码。若主节点无法恢复，请生成故障转移计划。',
+      },
+    },
+  },
+  {
+    code: 'mariadb.former-primary',
+    severity: 'critical',
+    limit: null,
+    pendingForMs: 2_000,
+    source: QUORATE_SOURCE,
+    translations: {
+      en: {
+        title: 'A former primary accepts writes',
+        message: '{name} accepts writes, although {detail} has replaced it.',
+        cause: 'It returned after a failover without read_only. What is written there reaches no other server.',
+        advice:
+          'Run SET GLOBAL read_only = 1 there, and disconnect its clients. If the new primary’s gtid_binlog_state covers its gtid_binlog_pos, rejoin it: turn off rpl_semi_sync_master_enabled, CHANGE MASTER TO the new primary with MASTER_USE_GTID = current_pos, and START SLAVE. Otherwise keep its binary logs, which hold the lost writes, and rebuild it from a backup of the new primary.',
+      },
+      'zh-CN': {
+        title: '旧主节点在接受写入',
+        message: '{name} 已被 {detail} 取代，却仍在接受写入。',
+        cause: '它在故障转移后恢复，且未开启 read_only。写入它的数据不会到达其他服务器。',
+        advice:
+          '在其上执行 SET GLOBAL read_only = 1 并断开其客户端。若新主节点的 gtid_binlog_state 已涵盖它的 gtid_binlog_pos，可让它重新加入：关闭 rpl_semi_sync_master_enabled，用 CHANGE MASTER TO 指向新主节点并设置 MASTER_USE_GTID = current_pos，再执行 START SLAVE。否则请保留其二进制日志（其中有丢失的写入），并用新主节点的备份重建它。',
       },
     },
   },
@@ -388,13 +413,14 @@ export const RULES: readonly EngineRule[] = [
         message: '{name} rejects writes: read_only is on.',
         cause:
           'A switchover or a promotion was not finished, or the server restarted with read_only in its configuration.',
-        advice: 'Make sure that no other server has replaced it, then run SET GLOBAL read_only = 0.',
+        advice:
+          'If an operation was interrupted, continue or undo it. Otherwise make sure that no other server has replaced it, then run SET GLOBAL read_only = 0.',
       },
       'zh-CN': {
         title: '服务器为只读',
         message: '{name} 拒绝写入：read_only 已开启。',
         cause: '切换或提升尚未完成，或服务器按配置中的 read_only 重新启动。',
-        advice: '确认没有其他服务器接替它之后，执行 SET GLOBAL read_only = 0。',
+        advice: '若有操作被中断，请继续或撤销它。否则在确认没有其他服务器接替它之后，执行 SET GLOBAL read_only = 0。',
       },
     },
   },

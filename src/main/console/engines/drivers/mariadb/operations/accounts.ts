@@ -26,12 +26,12 @@ const LEFT_SUPER: Readonly<Record<string, string>> = {
   'CONNECTION ADMIN': '11.0',
 }
 
-const isBefore = ({ server }: Server, version: string): boolean =>
-  versionOf(server.version).localeCompare(version, 'en', { numeric: true }) < 0
+const isBefore = (version: string, other: string): boolean =>
+  versionOf(version).localeCompare(other, 'en', { numeric: true }) < 0
 const accountName = (user: string, host: string): string => `${quote(user)}@${quote(host)}`
 
 /** `grants` are the rows of SHOW GRANTS. */
-export function missingPrivileges(server: Server, grants: readonly string[], needed: readonly string[]): string[] {
+export function missingPrivileges(version: string, grants: readonly string[], needed: readonly string[]): string[] {
   const on = (level: string): string[] =>
     grants.flatMap((grant) => {
       const [, list = '', object] = /^GRANT ([A-Z_, ]+) ON (\S+) TO /.exec(grant) ?? []
@@ -43,7 +43,7 @@ export function missingPrivileges(server: Server, grants: readonly string[], nee
   return [...new Set(needed)].filter((privilege) =>
     privilege === READ_ACCOUNTS
       ? !readsAccounts
-      : !global.includes(privilege) && !(global.includes('SUPER') && isBefore(server, LEFT_SUPER[privilege] ?? '0')),
+      : !global.includes(privilege) && !(global.includes('SUPER') && isBefore(version, LEFT_SUPER[privilege] ?? '0')),
   )
 }
 
@@ -52,7 +52,7 @@ async function whyDenied(
   server: Server,
   needed: readonly string[],
 ): Promise<Explanation | null> {
-  const missing = missingPrivileges(server, await queryColumn(control, 'SHOW GRANTS'), needed)
+  const missing = missingPrivileges(server.server.version, await queryColumn(control, 'SHOW GRANTS'), needed)
   if (missing.length === 0) return null
   const [current = ''] = await queryColumn(control, 'SELECT CURRENT_USER()')
   const at = current.lastIndexOf('@')
@@ -183,7 +183,9 @@ type Account = v.InferOutput<typeof accountsSchema>[number]
 /** Returns the accounts that `read_only` does not bind, each with a routine that writes with its privileges. */
 async function readExemptAccounts(control: MariadbControl, primary: Server): Promise<Account[]> {
   // An account that an older version stored keeps what SUPER meant then.
-  const superCounts = isBefore(primary, '10.11') ? '1' : "IFNULL(JSON_VALUE(p.Priv, '$.version_id'), 0) < 101100"
+  const superCounts = isBefore(primary.server.version, '10.11')
+    ? '1'
+    : "IFNULL(JSON_VALUE(p.Priv, '$.version_id'), 0) < 101100"
   const ofGrantee = "User = p.User AND Host = p.Host AND Db NOT IN ('test', 'test\\\\_%')"
   const sql = selectAccounts(
     `held.user, held.host, MAX(IFNULL(JSON_VALUE(own, '$.account_locked'), 0) IN ('1', 'true')) AS isLocked,
