@@ -1,11 +1,23 @@
 /** The verbs of MariaDB under a writer, and their refusals. */
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { present } from '../../../src/core/base'
+import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import { serviceFlags, startHostCommands } from '../../integration/engines/support/host-commands'
 import { hasMariadb } from '../../integration/engines/support/mariadb'
-import { ledBy, operatedMariadb, OPERATOR, REPLICATION } from '../../integration/engines/support/mariadb-operated'
-import { blockersOf, CLUSTER, outputOf, type OperatedConsole } from '../../integration/engines/support/operations'
+import {
+  findPrimary,
+  KEYS,
+  ledBy,
+  mariadbStore,
+  operatedMariadb,
+  OPERATOR,
+  REPLICATION,
+} from '../../integration/engines/support/mariadb-operated'
+import { blockersOf, CLUSTER, OperatedConsole, outputOf } from '../../integration/engines/support/operations'
+import { restartAll, setHostCommands } from '../../integration/engines/support/operations-restart'
 import { underWriter, Writer } from '../../integration/engines/support/operations-writer'
+
+const SERVERS = ['m1', 'm2', 'm3']
 
 /** Expects that the plan is refused for this reason, and says these words. */
 async function expectBlocked(quorate: OperatedConsole, argv: string, blocker: string, words: string): Promise<void> {
@@ -97,6 +109,15 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     expect([refused.code, outputOf(refused)]).toEqual([1, expect.stringContaining('leader has changed')])
   })
 
+  test('restart: all in turn, although no server starts replication by itself', async () => {
+    const { mariadb, quorate, store, roles } = await operatedMariadb(() => ['--skip-slave-start'])
+    await setHostCommands(quorate, mariadb.servers, { 1: 'm1', 2: 'm2', 3: 'm3' })
+    expect(await underWriter(store, () => restartAll(quorate, mariadb.servers, SERVERS))).toMatchObject({ lost: 0 })
+    const primary = await findPrimary(mariadb)
+    expect(await roles()).toEqual(ledBy(primary))
+    await mariadb.untilStatus(primary, 'Rpl_semi_sync_master_clients', '2')
+  })
+
   test('failover: refused while the primary is heard, and an alert when it returns writable', async () => {
     const { mariadb, quorate, store, roles } = await operatedMariadb()
     const failover = 'failover --accept-loss --waive old-primary-fenced'
@@ -140,4 +161,17 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     expect(mariadb.servers.pidOf('m1')).toBeNull()
     expect(await roles([2, 3])).toEqual(ledBy(Number(present(plan.candidate, 'it has one').memberId), [2, 3]))
   })
+})
+
+test.skipIf(!hasGalera())('Galera: restart of all in turn, and no switchover', async () => {
+  const galera = await GaleraCluster.start()
+  onTestFinished(() => galera.close())
+  await galera.endBootstrap()
+  await galera.sql(1, KEYS)
+  const quorate = await OperatedConsole.start({ target: galera.target() })
+  const refused = await quorate.plan('switchover')
+  expect([refused.code, outputOf(refused)]).toEqual([1, expect.stringContaining('Galera has no primary')])
+  await setHostCommands(quorate, galera.servers, { g1: 'm1', g2: 'm2', g3: 'm3' })
+  const report = await underWriter(mariadbStore(galera), () => restartAll(quorate, galera.servers, SERVERS))
+  expect(report).toMatchObject({ lost: 0 })
 })

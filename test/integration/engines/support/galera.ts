@@ -64,6 +64,13 @@ export class GaleraCluster extends MariadbServers {
     await this.untilStatus(n, 'wsrep_local_state_comment', 'Synced')
   }
 
+  /** Restarts m1 as a node that joins the others. At first it bootstraps a cluster at every start. */
+  async endBootstrap(): Promise<void> {
+    const others = [2, 3].map((n) => this.endpoint(NUMBERS.length + n))
+    await this.restart(1, `--wsrep-cluster-address=gcomm://${others.join(',')}`)
+    await this.untilStatus(1, 'wsrep_local_state_comment', 'Synced')
+  }
+
   async addArbitrator(): Promise<void> {
     const listen = `gmcast.listen_addr=tcp://${this.endpoint(3 * NUMBERS.length + 1)}`
     this.servers.start('garbd', [

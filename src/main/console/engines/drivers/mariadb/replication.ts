@@ -337,6 +337,7 @@ export function buildReplicationResponse(
           rpl_semi_sync_master_status: server.rpl_semi_sync_master_status,
           rpl_semi_sync_master_clients: server.rpl_semi_sync_master_clients,
         }),
+        ...(server.rpl_semi_sync_slave_enabled === true && { rpl_semi_sync_slave_enabled: true }),
         ...(main && {
           using_gtid: main.Using_Gtid,
           slave_io_running: main.Slave_IO_Running,

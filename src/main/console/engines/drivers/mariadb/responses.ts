@@ -77,6 +77,7 @@ export const replicationSchema = v.object({
   rpl_semi_sync_master_wait_no_slave: flag,
   rpl_semi_sync_master_wait_sessions: count,
   rpl_semi_sync_master_yes_tx: count,
+  rpl_semi_sync_slave_enabled: v.optional(flag),
 })
 
 export const galeraSchema = v.object({

@@ -15,6 +15,7 @@ export const PRIVILEGES = {
   replica: ['REPLICATION SLAVE ADMIN'],
   candidate: ['READ_ONLY ADMIN', 'REPLICATION SLAVE ADMIN', 'RELOAD', READ_ACCOUNTS],
   primary: ['READ_ONLY ADMIN', 'REPLICATION SLAVE ADMIN', 'RELOAD', 'PROCESS', 'CONNECTION ADMIN', READ_ACCOUNTS],
+  restarted: ['READ_ONLY ADMIN', 'REPLICATION SLAVE ADMIN'],
   semiSync: ['REPLICATION MASTER ADMIN'],
   events: ['SUPER'],
 } as const
@@ -49,10 +50,11 @@ export function missingPrivileges(version: string, grants: readonly string[], ne
 
 async function whyDenied(
   control: MariadbControl,
-  server: Server,
+  server: Member,
   needed: readonly string[],
 ): Promise<Explanation | null> {
-  const missing = missingPrivileges(server.server.version, await queryColumn(control, 'SHOW GRANTS'), needed)
+  const [version = ''] = await queryColumn(control, 'SELECT VERSION()')
+  const missing = missingPrivileges(version, await queryColumn(control, 'SHOW GRANTS'), needed)
   if (missing.length === 0) return null
   const [current = ''] = await queryColumn(control, 'SELECT CURRENT_USER()')
   const at = current.lastIndexOf('@')
@@ -73,7 +75,7 @@ async function whyDenied(
   }
 }
 
-export const permitted = (needs: readonly (readonly [Server, readonly string[]])[]): Condition<MariadbControl> => ({
+export const permitted = (needs: readonly (readonly [Member, readonly string[]])[]): Condition<MariadbControl> => ({
   code: 'privileges',
   text: text('The login for changes may run the statements', '用于变更的账号有权执行这些语句'),
   async check(context) {
