@@ -29,6 +29,7 @@ import {
   endingAtSafePoint,
   isPromoted,
   promote,
+  protect,
   repoint,
   secondPrimary,
   takeoverWarnings,
@@ -349,6 +350,7 @@ export const FAILOVER: Verb<MariadbControl, readonly Server[]> = {
       ],
       steps: endingAtSafePoint([
         ...(service === undefined ? [] : [stop(old, service)]),
+        ...protect(candidate),
         applyRelayLog(candidate),
         {
           ...detach(candidate, isSemiSync ? { rpl_semi_sync_master_enabled: true } : {}),

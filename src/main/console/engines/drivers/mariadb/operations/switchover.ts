@@ -42,6 +42,7 @@ import {
   endingAtSafePoint,
   follows,
   promote,
+  protect,
   REPLAN,
   repoint,
   takeoverWarnings,
@@ -277,6 +278,7 @@ function procedureOf(
       bystandersRespond(bystanders),
     ],
     steps: endingAtSafePoint([
+      ...protect(candidate),
       catchUp(roles),
       ...(hasEvents ? [stopEvents(primary)] : []),
       setReadOnly(primary, [candidate, ...siblings]),

@@ -90,15 +90,33 @@ export function detach(candidate: Replica, settings: Settings): MariadbStep {
     },
     async undo(context) {
       await context.control(id).fenceEarlierSessions(context)
-      if (isPromoted(candidate, await readState(context, candidate))) throw new OperationError(secondPrimary(candidate))
+      if (isOpen(await readState(context, candidate))) throw new OperationError(secondPrimary(candidate))
       await context.control(id).change(context, ...setGlobal(pick(candidate)), onChannel('START SLAVE', channel))
     },
   }
 }
 
+const isOpen = ({ server, sources }: State): boolean => !server.read_only && !sources.some(isReplicating)
+
 /** Many replicas are left writable, so `read_only` tells only if it was on. */
-export const isPromoted = (planned: State, { server, sources }: State): boolean =>
-  !server.read_only && (planned.server.read_only ? !sources.some(isReplicating) : sources.length === 0)
+export const isPromoted = (planned: State, now: State): boolean =>
+  isOpen(now) && (planned.server.read_only || now.sources.length === 0)
+
+/** Clients that look for a writable server must not find a candidate that still lacks writes. */
+export function protect(candidate: Replica): MariadbStep[] {
+  const { id, name, server } = candidate
+  const command = 'SET GLOBAL read_only = 1'
+  const step: MariadbStep = {
+    id: 'protect-candidate',
+    memberId: id,
+    title: text(`Make ${name} read-only until it is promoted`, `在提升之前将 ${name} 设为只读`),
+    command,
+    send: (context) => context.control(id).change(context, 'SET SESSION lock_wait_timeout = 5', command),
+    isDone: async (context) => (await readState(context, candidate)).server.read_only,
+    undo: (context) => context.control(id).change(context, 'SET GLOBAL read_only = 0'),
+  }
+  return server.read_only ? [] : [step]
+}
 
 export const secondPrimary = ({ name }: Member): Explanation => ({
   message: text(
@@ -114,17 +132,15 @@ export const secondPrimary = ({ name }: Member): Explanation => ({
 export function promote(candidate: Replica): [promote: MariadbStep, forgetSource: MariadbStep] {
   const { id, name, channel } = candidate
   const [open, reset] = ['SET GLOBAL read_only = 0', `${onChannel('RESET SLAVE', channel)} ALL`]
-  // A replica that was left writable becomes the primary by losing its source.
-  const statement = candidate.server.read_only ? open : reset
   return [
     {
       id: 'promote',
       memberId: id,
       title: text(`Let ${name} accept writes`, `让 ${name} 接受写入`),
-      command: statement,
+      command: open,
       isPointOfNoReturn: true,
-      send: (context) => context.control(id).change(context, statement),
-      isDone: async (context) => isPromoted(candidate, await readState(context, candidate)),
+      send: (context) => context.control(id).change(context, open),
+      isDone: async (context) => isOpen(await readState(context, candidate)),
     },
     {
       id: 'forget-source',
@@ -226,6 +242,7 @@ export function takeoverWarnings(
   const stopped = namesOf(
     siblings.filter(({ channel }) => channel.Slave_IO_Running === 'No' || channel.Slave_SQL_Running === 'No'),
   )
+  const writable = namesOf(siblings.filter(({ server }) => !server.read_only))
   const change = `STOP SLAVE; CHANGE MASTER TO ${sourceOptions(address, candidate.channel).slice(0, 3).join(', ')}; START SLAVE`
   return [
     text(
@@ -236,6 +253,14 @@ export function takeoverWarnings(
       'A restart forgets read_only and the other settings. Update the option files of the old and the new primary.',
       '重启后 read_only 等设置会丢失。请更新新旧主节点的配置文件。',
     ),
+    ...(writable
+      ? [
+          text(
+            `${writable} is a replica without read_only. Clients that look for a writable server may write there, and those writes reach no other.`,
+            `${writable} 是未开启 read_only 的副本。寻找可写服务器的客户端可能写入它，而这些写入不会到达其他服务器。`,
+          ),
+        ]
+      : []),
     ...(silent
       ? [
           text(
