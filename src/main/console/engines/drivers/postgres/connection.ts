@@ -14,7 +14,7 @@ import {
   authFailedError,
   type ConnectionError,
 } from '../../connection/errors'
-import { SSL_REQUEST, POSTGRES, DEFAULTS } from './description'
+import { SSL_REQUEST, ENGINE, DEFAULTS } from './constants'
 
 const MESSAGE_CHARACTERS_MAX = 200
 /** Limit per login or query. A few bytes of a message can make `pg` copy everything that it has received. */
@@ -83,8 +83,8 @@ async function openSocket(transport: MemberConnection): Promise<Socket> {
   if (response !== 'S')
     throw new DriverError(
       response === 'N'
-        ? tlsNotSupportedError(transport.endpoint, POSTGRES)
-        : badResponseError(transport.endpoint, POSTGRES, 'it neither accepts nor declines TLS'),
+        ? tlsNotSupportedError(transport.endpoint, ENGINE)
+        : badResponseError(transport.endpoint, ENGINE, 'it neither accepts nor declines TLS'),
     )
   const secure = transport.upgradeToTls(plain)
   await waitForEvent(secure, 'secureConnect')
@@ -93,7 +93,7 @@ async function openSocket(transport: MemberConnection): Promise<Socket> {
 
 const userOf = ({ access }: MemberConnection): string => access.auth?.user ?? DEFAULTS.user
 const databaseOf = ({ access }: MemberConnection): string => access.options?.['database'] || DEFAULTS.database
-const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : pg.escapeIdentifier(name))
+export const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : pg.escapeIdentifier(name))
 
 export const missingPgMonitorError = (transport: MemberConnection): ConnectionError =>
   missingPrivilegeError(transport.endpoint, 'the role pg_monitor', `GRANT pg_monitor TO ${quoted(userOf(transport))};`)
@@ -104,7 +104,7 @@ const cleartextPasswordError = ({ endpoint }: MemberConnection): ConnectionError
     'auth-failed',
     'auth',
     `${endpoint} requests the password in clear text, and has not proved its identity.`,
-    `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`,
+    `Use scram-sha-256 in pg_hba.conf, or ${addressOf(ENGINE, endpoint, true)}. To send it anyway, add cleartext=allow.`,
   ),
   needsPassword: true,
 })
@@ -181,9 +181,9 @@ function authorizationError(transport: MemberConnection, serverMessage: string):
   // The server returns the same error whether it requires TLS or has no pg_hba.conf entry for this user at all.
   return access.tls === null
     ? {
-        ...tlsRequiredError(endpoint, POSTGRES),
+        ...tlsRequiredError(endpoint, ENGINE),
         message: `${endpoint} expects TLS, or does not admit this user: ${serverMessage}.`,
-        hint: `Attach it as ${addressOf(POSTGRES, endpoint, true)}, or add to pg_hba.conf: ${entry}`,
+        hint: `Attach it as ${addressOf(ENGINE, endpoint, true)}, or add to pg_hba.conf: ${entry}`,
       }
     : connectionError(
         'no-rights',
@@ -200,7 +200,7 @@ const unknownDatabaseError = (transport: MemberConnection): ConnectionError =>
     'auth-failed',
     'auth',
     `${transport.endpoint} has no database ${databaseOf(transport)}.`,
-    `Name any database that exists: ${addressOf(POSTGRES, `${transport.endpoint}/NAME`, false)}`,
+    `Name any database that exists: ${addressOf(ENGINE, `${transport.endpoint}/NAME`, false)}`,
   )
 
 /**
@@ -221,13 +221,13 @@ function classifyPoolerError(transport: MemberConnection, serverMessage: string)
   if (/authentication failed|no such user/.test(serverMessage))
     return authFailedError(transport.endpoint, transport.access.auth)
   if (serverMessage.includes('no such database')) return unknownDatabaseError(transport)
-  if (serverMessage.includes('SSL required')) return tlsRequiredError(transport.endpoint, POSTGRES)
+  if (serverMessage.includes('SSL required')) return tlsRequiredError(transport.endpoint, ENGINE)
   if (serverMessage.includes('no more connections'))
     return tooManyConnectionsError(transport.endpoint, serverMessage, 'max_client_conn')
   const isServerUnreachable = /cannot connect|server login|server conn crashed|_timeout|is disabled/.test(serverMessage)
   return isServerUnreachable
     ? poolerError(transport.endpoint, serverMessage)
-    : badResponseError(transport.endpoint, POSTGRES, serverMessage)
+    : badResponseError(transport.endpoint, ENGINE, serverMessage)
 }
 
 const tooManyConnectionsError = (endpoint: string, serverMessage: string, setting: string): ConnectionError =>
@@ -300,6 +300,6 @@ export function classifyServerError(transport: MemberConnection, error: unknown)
         /for (role|database)/.test(serverMessage) ? 'the CONNECTION LIMIT' : 'max_connections',
       )
     default:
-      return badResponseError(endpoint, POSTGRES, serverMessage)
+      return badResponseError(endpoint, ENGINE, serverMessage)
   }
 }

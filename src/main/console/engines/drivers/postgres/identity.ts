@@ -6,7 +6,8 @@
 import { createHash } from 'node:crypto'
 import { joinHostPort, findMemberByAddress, type KnownMember } from '../../polling/membership'
 import { splitEndpoint } from '../../connection/transport'
-import { POSTGRES } from './description'
+import { addressesOf, parseConninfo } from './conninfo'
+import { DEFAULTS } from './constants'
 import { servesStandby, type WalSender, type Status } from './queries'
 
 /** A standby's WAL receiver connects within this time of its start. */
@@ -15,7 +16,7 @@ const CONNECTS_WITHIN_MS = 10_000
 const SIMULTANEOUS_START_MS = 100
 /** How long the fact that a server had synchronous standbys is retained. */
 const SYNC_NAMES_RETENTION_MS = 24 * 3_600_000
-const DEFAULT_APPLICATION_NAME = 'walreceiver'
+export const DEFAULT_APPLICATION_NAME = 'walreceiver'
 
 /** A note that does not apply is ''. */
 type Notes = Readonly<
@@ -60,27 +61,6 @@ export const isLocalHost = (host: string | null): boolean =>
 const isDistinctiveName = (name: string): boolean =>
   name !== '' && name !== DEFAULT_APPLICATION_NAME && !/^[\d.]+\/main$/.test(name)
 
-/** Parses a connection string in keyword/value or URI format. */
-function parseConninfo(conninfo: string): ReadonlyMap<string, string> {
-  const [, hosts, query] = /^postgres(?:ql)?:\/\/([^/?]*)[^?]*(.*)$/s.exec(conninfo) ?? []
-  if (hosts === undefined) {
-    return new Map(
-      [...conninfo.matchAll(/(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|(\S*))/g)].map(([, name = '', quoted, bare = '']) => [
-        name,
-        (quoted ?? bare).replace(/\\(.)/g, '$1'),
-      ]),
-    )
-  }
-  const addresses = hosts
-    .split(',')
-    .map((each) => (/:\d+$/.test(each) ? splitEndpoint(each) : { host: each, port: '' }))
-  return new Map([
-    ['host', addresses.map(({ host }) => host).join()],
-    ['port', addresses.map(({ port }) => port).join()],
-    ...new URLSearchParams(query),
-  ])
-}
-
 /** Returns the endpoint at which Quorate reaches what the server calls `host`. */
 export const resolveReportedEndpoint = ({ endpoint }: PollResult, host: string | null, port: number | string): string =>
   joinHostPort(host === null || isLocalHost(host) ? splitEndpoint(endpoint).host : host, port)
@@ -88,13 +68,11 @@ export const resolveReportedEndpoint = ({ endpoint }: PollResult, host: string |
 /** Returns where a standby currently receives WAL from, or else the hosts in its primary_conninfo. */
 export function upstreamEndpoints(poll: PollResult): string[] {
   const { receiver, standby, conninfo } = poll.status
-  if (receiver !== null) return [resolveReportedEndpoint(poll, receiver.host, receiver.port ?? POSTGRES.defaultPort)]
+  if (receiver !== null) return [resolveReportedEndpoint(poll, receiver.host, receiver.port ?? DEFAULTS.port)]
   if (standby === null || conninfo.trim() === '') return []
-  const settings = parseConninfo(conninfo)
-  const ports = (settings.get('port') ?? '').split(',')
-  return (settings.get('hostaddr') ?? settings.get('host') ?? '')
-    .split(',')
-    .map((host, at) => resolveReportedEndpoint(poll, host, (ports[at] ?? ports[0]) || POSTGRES.defaultPort))
+  return addressesOf(parseConninfo(conninfo)).map(({ host, port }) =>
+    resolveReportedEndpoint(poll, host, port || DEFAULTS.port),
+  )
 }
 
 /** Behind a forwarded port, the server's own loopback is not the host that Quorate connects to. */
@@ -199,7 +177,7 @@ export function buildOwnMember(poll: PollResult, id: string, served: ReadonlyMap
     run: runIdOf(status),
     clusterName,
     application:
-      parseConninfo(status.conninfo).get('application_name')?.slice(0, 63) || clusterName || DEFAULT_APPLICATION_NAME,
+      parseConninfo(status.conninfo)['application_name']?.slice(0, 63) || clusterName || DEFAULT_APPLICATION_NAME,
     slot: receiver?.slot ?? '',
     upstream: receiver === null ? '' : (upstreamEndpoints(poll)[0] ?? '').slice(-300),
     receivesSinceMs: String(receiver?.sinceMs ?? ''),

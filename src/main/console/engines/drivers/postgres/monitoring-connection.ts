@@ -4,7 +4,7 @@ import { parseWithSchema, parseBoundedJson } from '../../polling/bounded-json'
 import type { MemberConnection } from '../../connection/member-connection'
 import { versionTooOldError, DriverError } from '../../connection/errors'
 import { openPgConnection, missingPgMonitorError, isCannotConnectNow, type PgConnection } from './connection'
-import { POSTGRES } from './description'
+import { ENGINE } from './constants'
 import { SERVER_INFO_QUERY, serverInfoSchema } from './queries'
 
 const MIN_VERSION = { name: '12', number: 120_000 }
@@ -38,7 +38,7 @@ async function logIn(transport: MemberConnection): Promise<Login> {
   try {
     const { version, versionNumber, isMonitor, pid } = await queryJson(client, SERVER_INFO_QUERY, serverInfoSchema)
     if (versionNumber < MIN_VERSION.number)
-      throw new DriverError(versionTooOldError(transport.endpoint, POSTGRES, version, MIN_VERSION.name))
+      throw new DriverError(versionTooOldError(transport.endpoint, ENGINE, version, MIN_VERSION.name))
     if (!isMonitor) throw new DriverError(missingPgMonitorError(transport))
     return { client, version, isPooled: client.pid !== pid }
   } catch (error) {

@@ -201,6 +201,7 @@ export function buildMemberResponse(
         system_identifier: status.systemId,
         synchronous_standby_names: status.syncNames,
         synchronous_commit: synchronousCommitLevels(status).join(', '),
+        ...(status.manager !== null && { manager: status.manager }),
       },
     }),
   }

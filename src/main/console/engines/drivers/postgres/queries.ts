@@ -23,7 +23,7 @@ const int64 = v.pipe(
   v.regex(/^-?\d{1,20}$/),
   v.transform((raw) => BigInt(raw)),
 )
-const lsn = v.pipe(
+export const lsn = v.pipe(
   v.string(),
   v.regex(/^[0-9A-F]{1,8}\/[0-9A-F]{1,8}$/),
   v.transform((raw) =>
@@ -40,9 +40,9 @@ const rows = <Row extends v.GenericSchema>(row: Row) => v.nullish(v.pipe(v.array
 
 const ms = (time: string): string => `round(extract(epoch from ${time}) * 1000)`
 const settingMs = (setting: string): string => ms(`current_setting('${setting}')::interval`)
-const json = (select: string): string => `select to_json(answer)::text from (${select}) answer`
+export const json = (select: string): string => `select to_json(answer)::text from (${select}) answer`
 const rowAsJson = (select: string): string => `(select to_json(one) from (${select}) one)`
-const rowsAsJson = (select: string): string => `(select json_agg(each) from (${select} limit ${ROWS_MAX}) each)`
+export const rowsAsJson = (select: string): string => `(select json_agg(each) from (${select} limit ${ROWS_MAX}) each)`
 
 /** Works for every user, in every version that has JSON. */
 export const SERVER_INFO_QUERY =
@@ -115,6 +115,14 @@ const SESSIONS = `select count(*) filter (where backend_type = 'client backend')
   ${ms(`min(xact_start) filter (where backend_type = 'client backend' and pid <> pg_backend_pid())`)} as "transactionSinceMs"
   from pg_stat_activity`
 
+/** The program that decides which server is the primary, recognised by its sessions, library or settings. */
+const MANAGER = `case when exists(select from pg_stat_activity where application_name ~ '^Patroni') then 'Patroni'
+  when current_setting('shared_preload_libraries') ~ 'pgautofailover' then 'pg_auto_failover'
+  when exists(select from pg_stat_activity where application_name = 'repmgr')
+    and current_setting('shared_preload_libraries') ~ 'repmgr' then 'repmgrd'
+  when current_setting('cnpg.cluster_name', true) <> '' then 'CloudNativePG'
+  when current_setting('primary_slot_name') ~ '^stolon_' then 'Stolon' end`
+
 /**
  * The last checkpoint has an old timeline until the next one completes, so it is used only for a standby that has no
  * later WAL segment. Slot columns added in version 13 are read through `to_jsonb`.
@@ -124,7 +132,7 @@ export const STATUS_QUERY = json(`select
   current_setting('cluster_name') as "clusterName", current_setting('port')::int as port, host(inet_server_addr()) as address,
   current_setting('unix_socket_directories') as "socketFolders", ${CONNINFO} as conninfo, ${ms('clock_timestamp()')} as "nowMs",
   current_setting('synchronous_standby_names') as "syncNames", current_setting('server_version_num')::int as "versionNumber",
-  ${settingMs('wal_receiver_status_interval')} as "statusIntervalMs",
+  ${settingMs('wal_receiver_status_interval')} as "statusIntervalMs", ${MANAGER} as manager,
   ${rowsAsJson(`select name, setting as value, source from pg_settings where name in ${OVERRIDABLE_LIST}`)} as settings,
   ${rowsAsJson(OVERRIDES)} as overrides, ${rowsAsJson(DATABASES)} as databases,
   ${rowAsJson(`select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) as timeline, pg_current_wal_lsn() as written, pg_current_wal_flush_lsn() as flushed,
@@ -186,6 +194,7 @@ export const statusSchema = v.pipe(
     syncNames: text,
     versionNumber: number,
     statusIntervalMs: number,
+    manager: v.nullish(name, null),
     /** The values in effect in the monitoring session. */
     settings: rows(v.object({ name: v.picklist(OVERRIDABLE), value: name, source: name })),
     /** A null database or role means all of them. `isWriter`: the role owns an object, or may modify a table. */

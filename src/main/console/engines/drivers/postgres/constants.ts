@@ -1,0 +1,20 @@
+/** The part of the description that connections and verbs need. They cannot import the rest, which loads them. */
+import type { EngineDescription } from '../../../../../contract/engines'
+import { RULES } from './rules'
+
+/** The server responds to SSLRequest with one letter, before any authentication. */
+export const SSL_REQUEST = '\x00\x00\x00\x08\x04\xd2\x16\x2f'
+export const DEFAULTS = { user: 'postgres', database: 'postgres', port: 5432 } as const
+
+export const ENGINE: EngineDescription = {
+  id: 'postgres',
+  name: 'PostgreSQL',
+  defaultPort: DEFAULTS.port,
+  // `prefer` never falls back to plain text here: a man in the middle could force that.
+  tls: {
+    parameter: 'sslmode',
+    values: { disable: null, allow: null, prefer: 'none', require: 'none', 'verify-ca': 'ca', 'verify-full': 'full' },
+  },
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  rules: RULES,
+}
