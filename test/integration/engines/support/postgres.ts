@@ -22,7 +22,7 @@ export const CANARY = { user: 'quorate_canary', password: 'change-me-too' }
 const CREATE_MONITOR = grantsOf('PostgreSQL', /^CREATE ROLE quorate /, MONITOR.password).join('')
 export const CREATE_CANARY = grantsOf('PostgreSQL', /quorate_canary.*;$/, CANARY.password)
 
-interface Layout {
+export interface Layout {
   readonly isPlain?: boolean
   readonly isSynchronous?: boolean
   readonly standbys?: number
@@ -31,11 +31,11 @@ interface Layout {
 export class PostgresCluster {
   readonly servers = new Servers('postgres', 'postgres')
   readonly #ports: readonly number[]
-  readonly #names: readonly Name[]
+  readonly names: readonly Name[]
 
   private constructor(ports: readonly number[], names: readonly Name[]) {
     this.#ports = ports
-    this.#names = names
+    this.names = names
   }
 
   /** `isPlain`: no names, no slots and no synchronous standby, as when nothing is configured. */
@@ -66,7 +66,7 @@ export class PostgresCluster {
   target(name?: Name): Target {
     return {
       engine: 'postgres',
-      endpoints: (name ? [name] : this.#names).map((each) => this.endpoint(each)),
+      endpoints: (name ? [name] : this.names).map((each) => this.endpoint(each)),
       tls: null,
       auth: MONITOR,
     }
@@ -151,7 +151,7 @@ export class PostgresCluster {
   /** The shared memory of a killed server would stay behind, so all that still run are asked to end. */
   async close(): Promise<void> {
     await Promise.all(
-      this.#names
+      this.names
         .map(async (name) => {
           this.servers.resume(name)
           await this.servers.run([program('pg_ctl'), 'stop', '-D', name, '-m', 'immediate', '-W'])
@@ -221,7 +221,7 @@ export class PostgresCluster {
     start('p1')
     await this.untilTrue('p1', 'true')
     await this.sql('p1', CREATE_MONITOR, 'create table notes (text text)')
-    for (const [at, name] of this.#names.slice(1).entries()) {
+    for (const [at, name] of this.names.slice(1).entries()) {
       await servers.run([
         program('pg_basebackup'),
         '-d',
@@ -242,7 +242,7 @@ export class PostgresCluster {
     await this.set('p1', { synchronous_standby_names: 'FIRST 1 (p2, p3)' })
     await this.untilTrue(
       'p1',
-      `count(*) = ${this.#names.length - 1} from pg_stat_replication where sync_state <> 'async'`,
+      `count(*) = ${this.names.length - 1} from pg_stat_replication where sync_state <> 'async'`,
     )
   }
 }

@@ -32,4 +32,5 @@ export const POSTGRES: EngineSpec = {
     'clock-offset',
   ],
   loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
 }

@@ -408,6 +408,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.slot-inactive',
+    verb: 'drop-slot',
     severity: 'warning',
     limit: null,
     pendingForMs: 30 * MINUTE_MS,
@@ -471,6 +472,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.slot-lost',
+    verb: 'drop-slot',
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
@@ -492,6 +494,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.slot-timed-out',
+    verb: 'drop-slot',
     severity: 'critical',
     limit: null,
     pendingForMs: 0,
@@ -514,6 +517,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'postgres.slot-conflict',
+    verb: 'drop-slot',
     severity: 'critical',
     limit: null,
     pendingForMs: 0,

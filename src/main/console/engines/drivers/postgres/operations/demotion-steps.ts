@@ -1,0 +1,232 @@
+/** The steps of a switchover that turn the primary into a standby. SQL cannot do that, so they run on its host. */
+import { OperationError, text } from '../../../../operations/verb'
+import { retry, sleep, waitUntil } from '../../../../time/wait'
+import { withTimeoutOr } from '../../../../time/with-timeout'
+import { asOwner, outputOf, parseControlData, runWithPreamble, type Host } from './host'
+import { readLog, type PgStep } from './promotion-steps'
+import { readPosition, type Member, type Named, type PgContext } from './server'
+import type { Follower } from './succession'
+
+export interface Demotion {
+  readonly old: Follower
+  readonly host: Host
+  readonly successor: Member
+  /** All members but the old primary. */
+  readonly others: readonly Named[]
+}
+
+/** For a stop or a start, which may include crash recovery. */
+const SERVICE_TIMEOUT_MS = 120_000
+/** A shutdown that takes longer may be waiting for a client or a standby. */
+const SLOW_SHUTDOWN_MS = 400
+/** Writes are paused while a member that hangs is asked for its role. */
+const ROLE_TIMEOUT_MS = 1_000
+const POLL_MS = 20
+/** The journal's key for the position of the shutdown checkpoint. */
+const CHECKPOINT = 'shutdown-checkpoint'
+
+const IF_STOPPING = 'grep -q ^stopping postmaster.pid'
+const IF_STOPPED = 'test ! -e postmaster.pid'
+/** Turns a smart shutdown, which waits for all clients, into a fast one. Also lists WAL that is not archived yet. */
+const HURRY = asOwner(
+  `${IF_STOPPING} && pg_ctl stop -m fast -W && pg_controldata && ls pg_wal/archive_status | grep ready$ | head -n 1`,
+)
+/** After the shutdown checkpoint the data is clean, and only WAL senders and the archiver are left. */
+const END_SENDERS = asOwner(`${IF_STOPPING} && pg_ctl stop -m immediate -W`)
+/** The second test shows that no service manager has restarted the server before the file was there. */
+const FENCE = asOwner(
+  `${IF_STOPPED} && touch standby.signal && sync standby.signal . && ${IF_STOPPED} && pg_controldata`,
+)
+const UNFENCE = asOwner('rm -f standby.signal')
+const IS_FENCED = asOwner('ls standby.signal')
+
+/** Runs `start` only if `first` succeeds. */
+const startAfter = (first: string, { service }: Host): string => `${first} || exit\n${service.start}`
+
+/** Speeds up a shutdown in progress. Once its checkpoint is written, it is cut short if `mayEnd` agrees. */
+async function hurry(
+  context: PgContext,
+  host: Host,
+  mayEnd: (checkpoint: bigint, isArchived: boolean) => Promise<boolean> | boolean,
+): Promise<void> {
+  const { output } = await runWithPreamble(context, host, HURRY)
+  const { state, checkpoint } = parseControlData(output)
+  if (state === 'shut down' && checkpoint !== null && (await mayEnd(checkpoint, !/\.ready$/m.test(output))))
+    await runWithPreamble(context, host, END_SENDERS)
+}
+
+/** Resolves when the command has ended or the server responds, because a start command may stay in the foreground. */
+async function start(context: PgContext, host: Host, first: string): Promise<void> {
+  const hasEnded = runWithPreamble(context, host, startAfter(first, host)).then((result) => {
+    outputOf(host, result)
+    return true
+  })
+  while (!(await withTimeoutOr(hasEnded, POLL_MS, false)))
+    if (['primary', 'standby'].includes(await context.control(host.id).state())) return
+}
+
+/** Somebody may have promoted a standby while no console was running. */
+async function assertNoOtherPrimary(context: PgContext, { old, others }: Demotion): Promise<void> {
+  const states = await Promise.all(others.map(({ id }) => context.control(id).state(ROLE_TIMEOUT_MS)))
+  const primary = others[states.indexOf('primary')]
+  if (primary === undefined) return
+  throw new OperationError({
+    message: text(
+      `${primary.name} has been promoted, so ${old.name} must not become a primary again.`,
+      `${primary.name} 已被提升，因此 ${old.name} 不得再成为主库。`,
+    ),
+    advice: text(
+      `Rejoin ${old.name} as a standby of ${primary.name}, with pg_rewind if it cannot follow.`,
+      `请将 ${old.name} 作为 ${primary.name} 的备库重新加入；若无法跟随，请使用 pg_rewind。`,
+    ),
+  })
+}
+
+async function restorePrimary(context: PgContext, demotion: Demotion): Promise<void> {
+  const { host } = demotion
+  const control = context.control(host.id)
+  // A stop command that was just terminated may still have signalled the server.
+  if ((await control.state()) === 'primary') await sleep(SLOW_SHUTDOWN_MS)
+  let state = await control.state()
+  if (state !== 'primary') await assertNoOtherPrimary(context, demotion)
+  for (let isStarted = false; state !== 'primary'; state = await control.state()) {
+    context.signal.throwIfAborted()
+    if (state === 'standby') outputOf(host, await context.shell(host.id, host.service.stop))
+    else if (state === 'unavailable' && !isStarted) await hurry(context, host, () => true)
+    else if (state === 'down' && !isStarted) {
+      await start(context, host, UNFENCE)
+      isStarted = true
+    }
+    await sleep(POLL_MS)
+  }
+}
+
+const hasReplayed = async (context: PgContext, { id }: Named, checkpoint: bigint): Promise<boolean> =>
+  (await readPosition(context.control(id), 'replayed')) > checkpoint
+
+export function stopStep(demotion: Demotion): PgStep {
+  const { old, host, successor } = demotion
+  const isDown = async (context: PgContext): Promise<boolean> => (await context.control(old.id).state()) === 'down'
+  return {
+    id: 'stop-primary',
+    memberId: old.id,
+    host: host.service.host,
+    title: text(`Stop ${old.name}`, `停止 ${old.name}`),
+    command: [
+      host.service.stop,
+      '# If the shutdown waits for a client, or after its checkpoint for a standby:',
+      host.preamble,
+      HURRY,
+      END_SENDERS,
+      '# To roll back:',
+      startAfter(UNFENCE, host),
+    ].join('\n'),
+    pausesWrites: true,
+    // Somebody may start the server while no console is running.
+    lapses: true,
+    timeoutMs: SERVICE_TIMEOUT_MS,
+    advice: text(
+      `Check that the stop command of ${old.name} stops it and returns, or allow a longer pause with --max-pause.`,
+      `请检查 ${old.name} 的停止命令能否使其停止并返回，或用 --max-pause 允许更长的暂停。`,
+    ),
+    isDone: isDown,
+    async send(context) {
+      const { signal } = context
+      const isStopped = context.shell(old.id, host.service.stop).then(async (result) => {
+        outputOf(host, result)
+        await waitUntil(() => isDown(context), { timeoutMs: SERVICE_TIMEOUT_MS, intervalMs: POLL_MS, signal })
+        return true
+      })
+      const mayEnd = async (checkpoint: bigint, isArchived: boolean): Promise<boolean> =>
+        isArchived && (await hasReplayed(context, successor, checkpoint))
+      while (!(await withTimeoutOr(isStopped, SLOW_SHUTDOWN_MS, false)))
+        await hurry(context, host, mayEnd).catch(() => undefined)
+    },
+    undo: (context) => restorePrimary(context, demotion),
+  }
+}
+
+/** From here on, the old primary can start only as a standby. */
+export function fenceStep(demotion: Demotion): PgStep {
+  const { old, host } = demotion
+  return {
+    id: 'fence-primary',
+    memberId: old.id,
+    host: host.service.host,
+    title: text(
+      `Mark ${old.name} as a standby, and check that it shut down cleanly`,
+      `将 ${old.name} 标记为备库，并检查它是否已正常关闭`,
+    ),
+    command: [host.preamble, FENCE, '# To roll back:', UNFENCE].join('\n'),
+    async send(context) {
+      // The server closes its port just before it removes postmaster.pid.
+      const { output } = await retry(
+        () => runWithPreamble(context, host, FENCE),
+        ({ exitCode }) => exitCode !== 0,
+        { timeoutMs: SLOW_SHUTDOWN_MS, intervalMs: POLL_MS, signal: context.signal },
+      )
+      const { state, checkpoint } = parseControlData(output)
+      const ranAsStandby = state === 'shut down in recovery' && context.recall(CHECKPOINT) === String(checkpoint)
+      if (checkpoint !== null && (state === 'shut down' || ranAsStandby))
+        return context.remember(CHECKPOINT, String(checkpoint))
+      throw new OperationError({
+        message: text(
+          `${old.name} did not shut down cleanly, or was started again, so the candidate may lack some of its WAL.`,
+          `${old.name} 未正常关闭，或已被再次启动，候选成员可能缺少它的部分 WAL。`,
+        ),
+        advice: text(
+          'Use a stop command that makes a fast shutdown, through the service manager if there is one.',
+          '请使用执行快速关闭的停止命令；若有服务管理器，请通过它停止。',
+        ),
+      })
+    },
+    async undo(context) {
+      await assertNoOtherPrimary(context, demotion)
+      outputOf(host, await runWithPreamble(context, host, UNFENCE))
+    },
+  }
+}
+
+export const drainStep = ({ old, successor }: Demotion): PgStep => ({
+  id: 'await-shutdown-checkpoint',
+  memberId: successor.id,
+  title: text(
+    `Wait until ${successor.name} has replayed all WAL of ${old.name}`,
+    `等待 ${successor.name} 重放完 ${old.name} 的全部 WAL`,
+  ),
+  command: '',
+  advice: text(
+    `Check that ${successor.name} streams and replays, or choose another standby.`,
+    `请检查 ${successor.name} 是否在流式复制并重放，或选择其他备库。`,
+  ),
+  async isDone(context) {
+    const checkpoint = context.recall(CHECKPOINT)
+    return checkpoint !== undefined && hasReplayed(context, successor, BigInt(checkpoint))
+  },
+})
+
+export const startStandbyStep = ({ old, host, successor }: Demotion): PgStep => ({
+  id: 'start-standby',
+  memberId: old.id,
+  host: host.service.host,
+  title: text(`Start ${old.name} as a standby`, `以备库身份启动 ${old.name}`),
+  command: `${host.preamble}\n${startAfter(IS_FENCED, host)}`,
+  timeoutMs: SERVICE_TIMEOUT_MS,
+  advice: readLog(old),
+  async isDone(context) {
+    const state = await context.control(old.id).state()
+    if (state === 'standby' || state === 'down') return state === 'standby'
+    if (state !== 'primary') throw new Error(`${old.name} accepts no connections.`)
+    throw new OperationError({
+      message: text(
+        `${old.name} runs as a primary beside ${successor.name}.`,
+        `${old.name} 与 ${successor.name} 同时作为主库运行。`,
+      ),
+      advice: text(
+        `Stop ${old.name} immediately, keep a copy of its data, and rejoin it with pg_rewind.`,
+        `请立即停止 ${old.name}，保留其数据副本，再用 pg_rewind 重新加入。`,
+      ),
+    })
+  },
+  send: (context) => start(context, host, IS_FENCED),
+})

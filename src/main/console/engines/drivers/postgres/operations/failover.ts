@@ -1,0 +1,399 @@
+/** Replaces a primary that is lost. The writes that no standby has received are lost with it. */
+import type { Translations } from '../../../../../../contract/engines'
+import type { Explanation } from '../../../../../../contract/plans'
+import { isUnknown } from '../../../../../../core/observation'
+import { formatBytes } from '../../../../../../core/observe'
+import { OperationError, text, type ClusterSnapshot, type Procedure, type Verb } from '../../../../operations/verb'
+import type { PostgresControl } from './control'
+import { asOwner, commandFailure, hostOf, runWithPreamble, type Host } from './host'
+import {
+  CANDIDATE_READY,
+  CHECK_TIMEOUT_MS,
+  promotionConditions,
+  unreadCandidate,
+  whyNoPromotion,
+  type PgCondition,
+} from './promotion-conditions'
+import {
+  awaitFollowersStep,
+  awaitSyncStandbysStep,
+  preparationSteps,
+  PROMOTE_STEP,
+  promoteStep,
+  repointStep,
+  type PgStep,
+} from './promotion-steps'
+import {
+  allMembers,
+  byId,
+  formatLsn,
+  hasUpstream,
+  membersIn,
+  named,
+  namesOf,
+  readMember,
+  readResponding,
+  upstreamOf,
+  type Member,
+  type Named,
+  type PgContext,
+  type Server,
+  type Servers,
+} from './server'
+import {
+  asFollower,
+  replicationAddressOf,
+  streamingNames,
+  successionWarnings,
+  toleranceOf,
+  whyNotPromotable,
+} from './succession'
+import { listedCount, requiredCount, withCountAtMost } from './sync-names'
+
+const FENCED = 'old-primary-fenced'
+const STOP_TIMEOUT_MS = 120_000
+/** The default of wal_receiver_timeout, for a standby that has disabled it. */
+const RECEIVER_TIMEOUT_MS = 60_000
+const REPLY_GRACE_MS = 3_000
+const IS_RUNNING = asOwner('kill -0 "$(head -n 1 postmaster.pid)" && echo running || echo stopped')
+/** What pg_ctl and pg_ctlcluster print as they fail to stop a server that has crashed. */
+const NOT_RUNNING = /Is server running|No such process|is not running/
+
+interface Failover {
+  /** Null if it is not known which member was the primary. */
+  readonly old: Named | null
+  readonly successor: Member
+  /** The standbys that responded, including the successor. */
+  readonly standbys: readonly Member[]
+  /** Those of them that do not stream from another one. */
+  readonly direct: readonly Member[]
+  /** The members that did not respond, apart from the old primary. */
+  readonly missing: readonly Named[]
+}
+
+/** The member that responds as the primary, else the last that did, else the only lost one that a standby follows. */
+function oldPrimaryOf(cluster: ClusterSnapshot, servers: Servers): Named | null {
+  const { moment, lastResponses = [] } = cluster
+  const silent = allMembers(cluster).filter(({ id }) => !(id in servers))
+  const [latest] = lastResponses
+    .filter(({ nodeId, groups }) => groups[0]?.role === 'primary' && !(nodeId in servers))
+    .toSorted((one, other) => other.atMs - one.atMs)
+  const followed = silent.filter(({ id }) =>
+    moment.observations.some(
+      ({ nodeId, peerStatus }) => upstreamOf(cluster, nodeId) === id || peerStatus?.[id] === 'down',
+    ),
+  )
+  return (
+    membersIn(cluster, servers).find(({ server }) => server.isPrimary) ??
+    silent.find(({ id }) => id === latest?.nodeId) ??
+    (followed.length === 1 ? followed[0] : undefined) ??
+    null
+  )
+}
+
+/** Positive if `one` has received more. */
+const compareWal = (one: Server, other: Server): number =>
+  one.timeline - other.timeline || Number(BigInt(one.walEnd) - BigInt(other.walEnd))
+
+/** A standby asks a silent primary for a reply after half of its timeout. */
+const hearsUpstream = ({ receiver }: Server): boolean =>
+  receiver?.isStreaming === true &&
+  (receiver.silentMs ?? 0) <= (receiver.timeoutMs || RECEIVER_TIMEOUT_MS) / 2 + REPLY_GRACE_MS
+
+const USE_SWITCHOVER = text(
+  'Use switchover, which loses nothing. If the primary is unusable, stop it first.',
+  '请使用不丢失数据的 switchover。若主库已无法使用，请先停止它。',
+)
+
+async function whyPrimaryLives(context: PgContext, { old, standbys, missing }: Failover): Promise<Explanation | null> {
+  const members = [...(old === null ? [] : [old]), ...standbys, ...missing]
+  const states = await Promise.all(members.map(({ id }) => context.control(id).state()))
+  const living = members.find(
+    ({ id }, at) => states[at] === 'primary' || (id === old?.id && states[at] !== 'down' && states[at] !== 'silent'),
+  )
+  if (living === undefined) return null
+  return { message: text(`${living.name} still responds.`, `${living.name} 仍有响应。`), advice: USE_SWITCHOVER }
+}
+
+async function whyPrimaryIsHeard(context: PgContext, { direct }: Failover): Promise<Explanation | null> {
+  const fresh = await Promise.all(direct.map((standby) => readMember(context, standby)))
+  const hearing = namesOf(fresh.filter(({ server }) => hearsUpstream(server)))
+  if (hearing === '') return null
+  return {
+    message: text(`The primary is still heard by ${hearing}.`, `${hearing} 仍能收到主库的消息。`),
+    advice: text(
+      'Restore the console’s access to it, and use switchover. If it hangs, stop it, or wait for wal_receiver_timeout.',
+      '请恢复控制台对它的访问，并使用 switchover。若它已挂起，请停止它，或等待 wal_receiver_timeout。',
+    ),
+  }
+}
+
+async function whyNotFurthest(context: PgContext, { successor, standbys }: Failover): Promise<Explanation | null> {
+  const fresh = await Promise.all(standbys.map((standby) => readMember(context, standby)))
+  const { server } = await readMember(context, successor)
+  const ahead = fresh.find((standby) => compareWal(standby.server, server) > 0)
+  if (ahead === undefined) return null
+  return {
+    message: text(
+      `${ahead.name} has WAL up to ${formatLsn(ahead.server.walEnd)}, and ${successor.name} only up to ${formatLsn(server.walEnd)}.`,
+      `${ahead.name} 的 WAL 到 ${formatLsn(ahead.server.walEnd)}，而 ${successor.name} 只到 ${formatLsn(server.walEnd)}。`,
+    ),
+    advice: text(
+      `Promote ${ahead.name}, or let ${successor.name} stream from it first.`,
+      `请提升 ${ahead.name}，或先让 ${successor.name} 从它流式复制。`,
+    ),
+  }
+}
+
+const CONFIRM_FENCED = text(
+  `Make sure that it is stopped or cut off from all clients, and stays so. Then confirm that with --waive ${FENCED}.`,
+  `请确保它已停止或与所有客户端隔离，并保持如此。然后用 --waive ${FENCED} 确认。`,
+)
+
+/** Without `host`, only the user can know. */
+const fencedCondition = (host: Host | null): PgCondition => ({
+  code: FENCED,
+  text: text('The old primary cannot accept writes', '旧主库无法接受写入'),
+  canWaive: true,
+  timeoutMs: CHECK_TIMEOUT_MS,
+  async check(context) {
+    // An empty script only logs in.
+    const reason =
+      host === null
+        ? ''
+        : await context.shell(host.id, '').then(
+            () => null,
+            ({ message }: Error) => message,
+          )
+    if (reason === null) return null
+    const message = text(`Quorate cannot stop the old primary. ${reason}`.trim(), `Quorate 无法停止旧主库。${reason}`)
+    throw new OperationError({ message, advice: CONFIRM_FENCED })
+  },
+})
+
+const conditionsOf = (failover: Failover, host: Host | null): PgCondition[] => [
+  {
+    code: 'primary-down',
+    text: text('No primary responds', '没有主库响应'),
+    timeoutMs: CHECK_TIMEOUT_MS,
+    check: (context) => whyPrimaryLives(context, failover),
+  },
+  {
+    code: 'primary-unheard',
+    text: text('No standby hears the primary', '没有备库能收到主库的消息'),
+    check: (context) => whyPrimaryIsHeard(context, failover),
+  },
+  fencedCondition(host),
+  {
+    code: 'candidate-ready',
+    text: CANDIDATE_READY,
+    check: async (context) => whyNotPromotable(await readMember(context, failover.successor)),
+  },
+  {
+    code: 'candidate-furthest',
+    text: text('No standby has more WAL than the candidate', '没有备库的 WAL 多于候选成员'),
+    check: (context) => whyNotFurthest(context, failover),
+  },
+  {
+    code: 'standbys-respond',
+    text: text('All standbys respond', '所有备库均有响应'),
+    canWaive: true,
+    check() {
+      const names = namesOf(failover.missing)
+      if (names === '') return null
+      throw new OperationError({
+        message: text(
+          `${names} did not respond, and may still hear the primary or have more WAL.`,
+          `${names} 没有响应，可能仍能收到主库的消息，或持有更多 WAL。`,
+        ),
+        advice: text(
+          'Restore access and plan again, or waive this condition.',
+          '请恢复访问后重新生成计划，或豁免此条件。',
+        ),
+      })
+    },
+  },
+]
+
+/** A stop command may fail because the server has crashed, and may succeed although it names another service. */
+function stopStep(host: Host): PgStep {
+  const { id, name, service } = host
+  const canCheck = service.pgdata !== undefined
+  return {
+    id: 'stop-old-primary',
+    memberId: id,
+    host: service.host,
+    title: text(`Stop ${name}`, `停止 ${name}`),
+    command: [service.stop, ...(canCheck ? [host.preamble, IS_RUNNING] : [])].join('\n'),
+    lapses: true,
+    timeoutMs: STOP_TIMEOUT_MS,
+    advice: CONFIRM_FENCED,
+    async send(context) {
+      const result = await context.shell(id, service.stop)
+      const { output } = canCheck ? await runWithPreamble(context, host, IS_RUNNING) : { output: '' }
+      if (/^running$/m.test(output))
+        throw new OperationError({
+          message: text(`${name} still runs after its stop command.`, `执行停止命令后 ${name} 仍在运行。`),
+          advice: CONFIRM_FENCED,
+        })
+      if (result.exitCode === 0) return
+      const hasCrashed = /^stopped$/m.test(output) || NOT_RUNNING.test(result.output)
+      if (!hasCrashed || (await context.control(id).state()) !== 'down')
+        throw new OperationError({ ...commandFailure(host, result), advice: CONFIRM_FENCED })
+    },
+  }
+}
+
+const lastResponseOf = ({ lastResponses = [] }: ClusterSnapshot, old: Named | null) =>
+  lastResponses.find(({ nodeId }) => nodeId === old?.id)
+
+function lossOf(cluster: ClusterSnapshot, { old, successor: { name, server } }: Failover): Translations {
+  const end = formatLsn(server.walEnd)
+  const response = lastResponseOf(cluster, old)
+  const last = response?.groups[0]?.log.last
+  const all = text(
+    `Every write after ${end}, where the WAL of ${name} ends, is lost.`,
+    `${name} 的 WAL 止于 ${end}，此后的所有写入都将丢失。`,
+  )
+  if (response === undefined || last === undefined || isUnknown(last))
+    return text(
+      `${all.en} How much the old primary wrote after that is unknown.`,
+      `${all['zh-CN']}旧主库此后写入了多少未知。`,
+    )
+  const [seen, at] = [formatLsn(last.value), new Date(response.atMs).toISOString().replace(/\.\d+/, '')]
+  const bytes = last.value - BigInt(server.walEnd)
+  const known =
+    bytes > 0n
+      ? text(`that is at least ${formatBytes(Number(bytes))} of WAL`, `至少丢失 ${formatBytes(Number(bytes))} 的 WAL`)
+      : text('no loss is known', '没有已知的丢失')
+  return text(
+    `${all.en} ${response.name} was at ${seen} when it last responded (${at}), so ${known.en}. What it wrote later is unknown.`,
+    `${all['zh-CN']}${response.name} 最后一次响应时（${at}）位于 ${seen}，因此${known['zh-CN']}。此后的写入情况未知。`,
+  )
+}
+
+function syncWarnings({ name }: Named, former: string | undefined, syncNames: string): Translations[] {
+  if (former === syncNames) return []
+  if (former === undefined)
+    return [
+      text(
+        `The old primary’s synchronous_standby_names is unknown. ${name} will have '${syncNames}'.`,
+        `旧主库的 synchronous_standby_names 未知。${name} 将使用 '${syncNames}'。`,
+      ),
+    ]
+  return [
+    text(
+      `Too few standbys are left for synchronous_standby_names = '${former}', so ${name} will have '${syncNames}' and be less durable. Restore it once the standbys are back.`,
+      `剩余的备库不足以满足 synchronous_standby_names = '${former}'，因此 ${name} 将使用 '${syncNames}'，持久性会降低。请在备库恢复后改回。`,
+    ),
+  ]
+}
+
+function procedureOf(
+  cluster: ClusterSnapshot,
+  failover: Failover,
+  isFenced: boolean,
+): Omit<Procedure<PostgresControl>, 'summary' | 'undo'> {
+  const { old, successor, direct, missing } = failover
+  const service = old === null || isFenced ? undefined : cluster.services[old.id]
+  const host = old && service ? hostOf(old, service, successor.server.versionNumber) : null
+  const address = replicationAddressOf(cluster, successor, old && { id: old.id })
+  const followers = direct
+    .filter(({ id, server }) => id !== successor.id && hasUpstream(server))
+    .map((standby) => asFollower(standby, address))
+  const former = lastResponseOf(cluster, old)?.extras['synchronous_standby_names']?.toString()
+  const wanted = former ?? successor.server.settings.synchronous_standby_names ?? ''
+  const syncNames = withCountAtMost(wanted, listedCount(wanted, streamingNames(successor, followers)))
+  const succession = { successor, followers, syncNames }
+  const leftOut = text(
+    `${namesOf(missing)} will not be pointed at ${successor.name}.`,
+    `${namesOf(missing)} 不会被指向 ${successor.name}。`,
+  )
+  return {
+    tolerates: { during: 0, after: toleranceOf(succession) },
+    loss: lossOf(cluster, failover),
+    warnings: [
+      ...successionWarnings(succession),
+      ...syncWarnings(successor, former, syncNames),
+      ...(missing.length > 0 ? [leftOut] : []),
+      text(
+        'The old primary accepts writes if it is started as it is. Keep it from starting, also after a reboot, until it is rewound.',
+        '旧主库若按原样启动，仍会接受写入。在回退之前请勿让它启动，主机重启后也是如此。',
+      ),
+      text(
+        'Logical slots, the slots of archivers, and the contents of unlogged tables do not carry over.',
+        '逻辑复制槽、归档程序的复制槽以及无日志表的内容不会随之迁移。',
+      ),
+    ],
+    conditions: [...conditionsOf(failover, host), ...promotionConditions(succession)],
+    steps: [
+      ...preparationSteps(succession),
+      ...(host === null ? [] : [stopStep(host)]),
+      promoteStep(successor),
+      ...followers.map((follower): PgStep => ({ ...repointStep(follower, successor), isOptional: true })),
+      ...(requiredCount(syncNames) > 0 ? [awaitSyncStandbysStep(succession)] : []),
+      ...(followers.length > 0 ? [awaitFollowersStep(succession)] : []),
+    ],
+    guard: async (context, { id }) =>
+      id === PROMOTE_STEP
+        ? ((await whyPrimaryLives(context, failover)) ??
+          (await whyPrimaryIsHeard(context, failover)) ??
+          whyNotFurthest(context, failover))
+        : null,
+  }
+}
+
+export const FAILOVER: Verb<PostgresControl, Servers> = {
+  id: 'failover',
+  title: text('Fail over', '故障转移'),
+  description: text(
+    'Promotes a standby in place of a lost primary. Writes that it has not received are lost.',
+    '提升一个备库以取代已丢失的主库。它未收到的写入将会丢失。',
+  ),
+  risk: 'can-lose-data',
+  inputs: { to: 'optional', acceptLoss: 'required' },
+  whyNot: whyNoPromotion,
+  inspect: async (context, cluster) => byId(await readResponding(context, allMembers(cluster))),
+  plan(cluster, { to, waive }, servers) {
+    const old = oldPrimaryOf(cluster, servers)
+    const standbys = membersIn(cluster, servers).filter(({ id }) => id !== old?.id)
+    const direct = standbys.filter(({ id }) => !standbys.some((source) => source.id === upstreamOf(cluster, id)))
+    const [furthest] = standbys
+      .filter((standby) => whyNotPromotable(standby) === null)
+      .toSorted(
+        (one, other) =>
+          compareWal(other.server, one.server) || Number(direct.includes(other)) - Number(direct.includes(one)),
+      )
+    const chosen = to === undefined ? furthest : named(cluster, to)
+    if (chosen === undefined || chosen.id === old?.id)
+      return {
+        code: 'no-candidate',
+        message: chosen
+          ? text(`${chosen.name} is the primary already.`, `${chosen.name} 已经是主库。`)
+          : text('No standby that responds can be promoted.', '有响应的备库均无法提升。'),
+        advice: text(
+          'Choose a standby that responds, and whose replay is neither delayed nor paused.',
+          '请选择有响应、且重放未被延迟或暂停的备库。',
+        ),
+      }
+    const successor = standbys.find(({ id }) => id === chosen.id)
+    const missing = allMembers(cluster).filter(({ id }) => !(id in servers) && id !== old?.id)
+    return {
+      summary: text(
+        `Promote ${chosen.name} in place of ${old?.name ?? 'the lost primary'}.`,
+        `提升 ${chosen.name}，取代${old ? ` ${old.name}` : '已丢失的主库'}。`,
+      ),
+      candidate: {
+        memberId: chosen.id,
+        why: to === undefined ? text('It has received the most WAL.', '它接收的 WAL 最多。') : null,
+      },
+      undo: text(
+        `None. To rejoin the old primary, keep a copy of its data, run CHECKPOINT on ${chosen.name}, then pg_rewind --write-recovery-conf on the old primary.`,
+        `无法撤销。若要让旧主库重新加入，请先保留其数据副本，在 ${chosen.name} 上执行 CHECKPOINT，再在旧主库上运行 pg_rewind --write-recovery-conf。`,
+      ),
+      ...(successor === undefined
+        ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(chosen)], steps: [] }
+        : procedureOf(cluster, { old, successor, standbys, direct, missing }, waive.includes(FENCED))),
+    }
+  },
+}

@@ -1,0 +1,75 @@
+/** The shell commands on a server's host. Each appears verbatim in the plan. */
+import * as v from 'valibot'
+import type { Service } from '../../../../../../contract/operation-settings'
+import type { Explanation } from '../../../../../../contract/plans'
+import { shellQuote } from '../../../../../ssh/shell'
+import { OperationError, text, type ShellResult } from '../../../../operations/verb'
+import { lsn } from '../queries'
+import type { Named, PgContext } from './server'
+
+const OUTPUT_CHARACTERS_MAX = 400
+
+export interface Host extends Named {
+  readonly service: Service
+  /** Defines the shell function `pg`, which runs its argument in the data directory, as that directory's owner. */
+  readonly preamble: string
+}
+
+/** Without `binDir`, the programs are looked for where Debian and Red Hat install them, and then in PATH. */
+export function hostOf({ id, name }: Named, service: Service, versionNumber: number): Host {
+  const major = Math.floor(versionNumber / 10_000)
+  const { pgdata = '', runAs, binDir = `/usr/lib/postgresql/${major}/bin:/usr/pgsql-${major}/bin` } = service
+  const preamble = [
+    `owner=${runAs === undefined ? `$(ls -ldL ${shellQuote(pgdata)} | awk '{ print $3 }')` : shellQuote(runAs)}`,
+    `case $owner in "" | "$(id -un)") as= ;; *) [ "$(id -u)" = 0 ] && as="runuser -u $owner --" || as="sudo -nHu $owner" ;; esac`,
+    `pg() { $as env LC_ALL=C PATH=${shellQuote(binDir)}:"$PATH" PGDATA=${shellQuote(pgdata)} sh -c "cd \\"\\$PGDATA\\" && $1"; }`,
+  ].join('\n')
+  return { id, name, service, preamble }
+}
+
+export const asOwner = (script: string): string => `pg ${shellQuote(script)}`
+
+/** Runs lines that use `pg`. */
+export const runWithPreamble = (context: PgContext, host: Host, lines: string): Promise<ShellResult> =>
+  context.shell(host.id, `${host.preamble}\n${lines}`)
+
+const CHECK_SERVICE = text(
+  'Correct the member’s host commands with quorate cluster service.',
+  '请用 quorate cluster service 更正该成员的主机命令。',
+)
+
+export function commandFailure({ name, service }: Host, { exitCode, output }: ShellResult): Explanation {
+  const tail = output.trim().slice(-OUTPUT_CHARACTERS_MAX).replace(/\s+/g, ' ')
+  return {
+    message: text(
+      `The command for ${name} on ${service.host} ended with exit code ${exitCode}${tail ? `: ${tail}` : '.'}`,
+      `在 ${service.host} 上为 ${name} 运行的命令以退出码 ${exitCode} 结束${tail ? `：${tail}` : '。'}`,
+    ),
+    advice: CHECK_SERVICE,
+  }
+}
+
+/** Returns the output, or throws if the command failed. */
+export function outputOf(host: Host, result: ShellResult): string {
+  if (result.exitCode !== 0) throw new OperationError(commandFailure(host, result))
+  return result.output
+}
+
+export interface ControlData {
+  readonly systemId: string
+  /** Such as `in production` or `shut down`. */
+  readonly state: string
+  /** The start of the latest checkpoint record. */
+  readonly checkpoint: bigint | null
+}
+
+/** Parses the output of pg_controldata. */
+export function parseControlData(output: string): ControlData {
+  const field = (label: string): string => new RegExp(`^${label}: +(.*?)\\s*$`, 'm').exec(output)?.[1] ?? ''
+  const checkpoint = v.safeParse(lsn, field('Latest checkpoint location'))
+  return {
+    systemId: field('Database system identifier'),
+    state: field('Database cluster state'),
+    checkpoint: checkpoint.success ? checkpoint.output : null,
+  }
+}

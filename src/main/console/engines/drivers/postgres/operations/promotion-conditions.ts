@@ -1,0 +1,200 @@
+/** What must hold before a standby is promoted, in a switchover and in a failover. */
+import type { Explanation } from '../../../../../../contract/plans'
+import { OperationError, text, type ClusterSnapshot, type Condition } from '../../../../operations/verb'
+import { formatConninfo } from '../conninfo'
+import type { PostgresControl } from './control'
+import { alterSystem, privilegesCondition, PROMOTE, RELOAD, REPLICATION, type Privilege } from './privileges'
+import {
+  CAPACITY_SETTINGS,
+  readResponding,
+  readServer,
+  RECOVERY_TARGETS,
+  type Member,
+  type Named,
+  type Server,
+  type SettingName,
+} from './server'
+import { changesSyncNames, missingSlotsOf, slotsOf, type Succession } from './succession'
+
+export type PgCondition = Condition<PostgresControl>
+
+/** Allows for a member that hangs, and for a wait after it. */
+export const CHECK_TIMEOUT_MS = 15_000
+/** Earlier versions need a restart to change primary_conninfo. */
+const MAJOR_VERSION_MIN = 13
+/** Patroni passes these on the command line, which shows it even while its agent is stopped. */
+const FIXED_BY_PATRONI: readonly SettingName[] = [...CAPACITY_SETTINGS, 'cluster_name', 'track_commit_timestamp']
+
+export const PLAN_AGAIN = text('Make a new plan.', '请重新生成计划。')
+export const CANDIDATE_READY = text('The candidate can be promoted', '候选成员可以被提升')
+
+const managedBy = (manager: string): Explanation => ({
+  message: text(
+    `${manager} manages this cluster, and would interfere with a promotion.`,
+    `此集群由 ${manager} 管理，它会干扰提升。`,
+  ),
+  advice:
+    manager === 'Patroni'
+      ? text('Attach it as patroni://HOST:8008, and operate it there.', '请以 patroni://HOST:8008 接入，并在那里操作。')
+      : text(`Change the primary through ${manager}.`, `请通过 ${manager} 更换主库。`),
+})
+
+export function whyNoPromotion({ moment }: ClusterSnapshot): Explanation | null {
+  const manager = moment.observations.map(({ extras }) => extras['manager']).find(Boolean)
+  if (manager !== undefined) return managedBy(String(manager))
+  if (moment.observations.some(({ version }) => typeof version === 'string' && parseInt(version) < MAJOR_VERSION_MIN))
+    return {
+      message: text(
+        `Before PostgreSQL ${MAJOR_VERSION_MIN}, a standby cannot change its primary without a restart.`,
+        `在 PostgreSQL ${MAJOR_VERSION_MIN} 之前，备库不重启就无法更换主库。`,
+      ),
+      advice: text('Upgrade PostgreSQL.', '请升级 PostgreSQL。'),
+    }
+  const pooled = moment.observations.find(({ readings }) => readings?.some(({ rule }) => rule === 'postgres.pooler'))
+  if (pooled !== undefined)
+    return {
+      message: text(
+        `${pooled.name} is reached through a pooler, which hides whether it has stopped.`,
+        `${pooled.name} 经由连接池访问，无法得知它是否已停止。`,
+      ),
+      advice: text('Attach the cluster at the servers’ own ports.', '请通过服务器自身的端口接入集群。'),
+    }
+  if (moment.expected.length > 1) return null
+  return {
+    message: text('Only one member is known.', '只有一个已知成员。'),
+    advice: text(
+      'Add the addresses of the others with quorate cluster add-address.',
+      '请用 quorate cluster add-address 添加其他成员的地址。',
+    ),
+  }
+}
+
+/** For a candidate that the plan could not read. Such a plan has no steps, so it stays blocked. */
+export const unreadCandidate = ({ name }: Named): PgCondition => ({
+  code: 'candidate-ready',
+  text: CANDIDATE_READY,
+  check() {
+    throw new OperationError({
+      message: text(`${name} did not respond when the plan was made.`, `生成计划时 ${name} 没有响应。`),
+      advice: text(
+        'Choose another standby, or plan again once it responds.',
+        '请选择其他备库，或等它响应后重新生成计划。',
+      ),
+    })
+  },
+})
+
+export const settingProblem = ({ name, server }: Member, setting: SettingName, value: string): Explanation => ({
+  message: text(
+    `${setting} is '${server.settings[setting] ?? ''}' on ${name}.`,
+    `${name} 上的 ${setting} 为 '${server.settings[setting] ?? ''}'。`,
+  ),
+  advice: text(`Set it to '${value}' there first.`, `请先在该成员上将它设为 '${value}'。`),
+})
+
+function whyNotAlterable(member: Member, settings: readonly SettingName[]): Explanation | null {
+  const { name, server } = member
+  if (settings.length > 0 && server.settings.allow_alter_system === 'off')
+    return settingProblem(member, 'allow_alter_system', 'on')
+  const fixed = settings.find((setting) => server.fixed.includes(setting))
+  if (fixed === undefined) return null
+  return {
+    message: text(`${name} has ${fixed} on its command line.`, `${name} 的命令行中设置了 ${fixed}。`),
+    advice: text('Move it to postgresql.conf, and restart the server.', '请将它移到 postgresql.conf 并重启服务器。'),
+  }
+}
+
+function whyCannotFollow(follower: Member, successor: Server): Explanation | null {
+  const { settings } = follower.server
+  const low = CAPACITY_SETTINGS.find((name) => Number(settings[name]) < Number(successor.settings[name]))
+  if (low !== undefined) return settingProblem(follower, low, successor.settings[low] ?? '')
+  const target = RECOVERY_TARGETS.find((name) => settings[name])
+  if (target !== undefined) return settingProblem(follower, target, '')
+  if (settings.recovery_target_timeline !== 'latest')
+    return settingProblem(follower, 'recovery_target_timeline', 'latest')
+  if (settings.hot_standby !== 'on') return settingProblem(follower, 'hot_standby', 'on')
+  return whyNotAlterable(follower, ['primary_conninfo'])
+}
+
+function whyCannotLead(successor: Member, succession: Succession): Explanation | null {
+  const { name, server } = successor
+  const slots = slotsOf(succession)
+  const taken = server.slots.find((slot) => slots.includes(slot.name) && (slot.isActive || !slot.isUsable))
+  if (taken !== undefined)
+    return {
+      message: text(
+        `The slot ${taken.name} on ${name} is in use, or cannot serve a standby.`,
+        `${name} 上的复制槽 ${taken.name} 正在使用，或无法供备库使用。`,
+      ),
+      advice: text('Drop it there with drop-slot.', '请用 drop-slot 在该成员上删除它。'),
+    }
+  const slotCount = new Set([...slots, ...server.slots.map((slot) => slot.name)]).size
+  if (slotCount > Number(server.settings.max_replication_slots))
+    return settingProblem(successor, 'max_replication_slots', String(slotCount))
+  const senderCount = succession.followers.length + server.standbys.length + server.consumers.length
+  if (senderCount > Number(server.settings.max_wal_senders))
+    return settingProblem(successor, 'max_wal_senders', String(senderCount))
+  if (server.settings.wal_level === 'minimal') return settingProblem(successor, 'wal_level', 'replica')
+  return whyNotAlterable(successor, changesSyncNames(succession) ? ['synchronous_standby_names'] : [])
+}
+
+/** Everything that the steps were derived from. */
+const fingerprintOf = ({ isPrimary, port, conninfo, settings, slots }: Server): string =>
+  JSON.stringify([
+    [isPrimary, port, formatConninfo(conninfo), slots.map(({ name }) => name).sort()],
+    [settings.synchronous_standby_names, settings.primary_slot_name, settings.data_directory],
+  ])
+
+export function promotionConditions(succession: Succession, privileges: readonly Privilege[] = []): PgCondition[] {
+  const { successor, followers } = succession
+  const members = [successor, ...followers]
+  const isRepointed = followers.length > 0
+  const movesSlot = followers.some(({ slot, server }) => slot !== server.settings.primary_slot_name)
+  const needed = [
+    PROMOTE,
+    ...privileges,
+    ...(isRepointed || changesSyncNames(succession) ? [RELOAD] : []),
+    ...(isRepointed ? [alterSystem('primary_conninfo')] : []),
+    ...(movesSlot ? [alterSystem('primary_slot_name')] : []),
+    ...(changesSyncNames(succession) ? [alterSystem('synchronous_standby_names')] : []),
+    ...(missingSlotsOf(succession).length > 0 && !privileges.includes(REPLICATION) ? [REPLICATION] : []),
+  ]
+  return [
+    privilegesCondition(members, needed, successor.server.versionNumber),
+    {
+      code: 'no-manager',
+      text: text('No other program manages the cluster', '没有其他程序在管理集群'),
+      async check(context) {
+        const { manager, fixed } = await readServer(context, successor)
+        if (manager !== null) return managedBy(manager)
+        return FIXED_BY_PATRONI.every((name) => fixed.includes(name)) ? managedBy('Patroni') : null
+      },
+    },
+    {
+      code: 'settings-compatible',
+      text: text('The settings let the others follow the candidate', '各项设置允许其他成员跟随候选成员'),
+      timeoutMs: CHECK_TIMEOUT_MS,
+      async check(context) {
+        const [server, others] = await Promise.all([readServer(context, successor), readResponding(context, followers)])
+        const problems = others.map((follower) => whyCannotFollow(follower, server))
+        return whyCannotLead({ ...successor, server }, succession) ?? problems.find(Boolean) ?? null
+      },
+    },
+    {
+      code: 'replication-unchanged',
+      text: text('Replication is configured as when the plan was made', '复制配置与生成计划时一致'),
+      timeoutMs: CHECK_TIMEOUT_MS,
+      async check(context) {
+        const changed = (await readResponding(context, members)).find(({ id, server }) =>
+          members.some((member) => member.id === id && fingerprintOf(member.server) !== fingerprintOf(server)),
+        )
+        if (changed === undefined) return null
+        const message = text(
+          `The role, slots or replication settings of ${changed.name} have changed.`,
+          `${changed.name} 的角色、复制槽或复制设置已改变。`,
+        )
+        return { message, advice: PLAN_AGAIN }
+      },
+    },
+  ]
+}

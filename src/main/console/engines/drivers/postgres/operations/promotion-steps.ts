@@ -1,0 +1,190 @@
+/** The SQL steps that a switchover and a failover share. */
+import pg from 'pg'
+import * as v from 'valibot'
+import { text, type Step } from '../../../../operations/verb'
+import { formatConninfo, secretsOf, type Conninfo } from '../conninfo'
+import { IN_RECOVERY, type PostgresControl } from './control'
+import { namesOf, readConninfo, readSetting, readStatus, type Named, type PgContext, type SettingName } from './server'
+import { changesSyncNames, followsPromptly, missingSlotsOf, type Follower, type Succession } from './succession'
+import { requiredCount } from './sync-names'
+
+export type PgStep = Step<PostgresControl>
+
+/** For a command that takes milliseconds. */
+const QUICK_MS = 10_000
+const FOLLOW_TIMEOUT_MS = 60_000
+/** A standby replays all the WAL that it holds before it accepts writes. */
+const PROMOTE_TIMEOUT_MS = 600_000
+const RELOAD = 'SELECT pg_reload_conf()'
+
+const literal = (value: string): string => pg.escapeLiteral(value).trim()
+const setStatement = (name: SettingName, value: string): string => `ALTER SYSTEM SET ${name} = ${literal(value)}`
+const createSlot = (slot: string): string => `SELECT pg_create_physical_replication_slot(${literal(slot)}, true)`
+const dropSlot = (slot: string): string => `SELECT pg_drop_replication_slot(${literal(slot)})`
+const shown = (statements: readonly string[]): string => statements.map((each) => `${each};`).join('\n')
+
+export const readLog = ({ name }: Named) => text(`Read the server log of ${name}.`, `请查看 ${name} 的服务器日志。`)
+
+async function existing(context: PgContext, { id }: Named, slots: readonly string[]): Promise<string[]> {
+  const query = `select to_json(array(select slot_name from pg_replication_slots where slot_name in (${slots.map(literal).join(', ')})))::text`
+  const found = await context.control(id).read(query, v.array(v.string()))
+  return slots.filter((slot) => found.includes(slot))
+}
+
+async function dropSlots(context: PgContext, member: Named, slots: readonly string[]): Promise<void> {
+  await context.control(member.id).execute((await existing(context, member, slots)).map(dropSlot))
+}
+
+export const dropSlotsStep = (member: Named, slots: readonly string[]): PgStep => ({
+  id: 'drop-slots',
+  memberId: member.id,
+  title: text(
+    `Drop slots on ${member.name}: ${slots.join(', ')}`,
+    `删除 ${member.name} 上的复制槽：${slots.join('、')}`,
+  ),
+  command: shown(slots.map(dropSlot)),
+  timeoutMs: QUICK_MS,
+  isDone: async (context) => (await existing(context, member, slots)).length === 0,
+  send: (context) => dropSlots(context, member, slots),
+})
+
+const createSlotsStep = (successor: Named, slots: readonly string[]): PgStep => ({
+  id: 'create-slots',
+  memberId: successor.id,
+  title: text(`Create the standbys’ slots on ${successor.name}`, `在 ${successor.name} 上为备库创建复制槽`),
+  command: shown(slots.map(createSlot)),
+  timeoutMs: QUICK_MS,
+  isDone: async (context) => (await existing(context, successor, slots)).length === slots.length,
+  async send(context) {
+    const present = await existing(context, successor, slots)
+    await context.control(successor.id).execute(slots.filter((slot) => !present.includes(slot)).map(createSlot))
+  },
+  undo: (context) => dropSlots(context, successor, slots),
+})
+
+/** A standby ignores the setting, so it is in effect from the first commit. */
+function syncNamesStep({ successor: { id, name, server }, syncNames }: Succession): PgStep {
+  const setting = 'synchronous_standby_names'
+  const before = server.settings[setting] ?? ''
+  const statements = [setStatement(setting, syncNames), RELOAD]
+  const restore = server.altered.includes(setting) ? setStatement(setting, before) : `ALTER SYSTEM RESET ${setting}`
+  return {
+    id: 'set-synchronous-standbys',
+    memberId: id,
+    title: text(`Set the synchronous standbys of ${name}`, `设置 ${name} 的同步备库`),
+    command: shown(statements),
+    timeoutMs: QUICK_MS,
+    isDone: async (context) => (await readSetting(context.control(id), setting)) === syncNames,
+    send: (context) => context.control(id).execute(statements),
+    undo: (context) => context.control(id).execute([restore, RELOAD]),
+  }
+}
+
+/** Gives the successor its slots and synchronous standbys while it is still a standby. */
+export function preparationSteps(succession: Succession): PgStep[] {
+  const slots = missingSlotsOf(succession)
+  return [
+    ...(slots.length > 0 ? [createSlotsStep(succession.successor, slots)] : []),
+    ...(changesSyncNames(succession) ? [syncNamesStep(succession)] : []),
+  ]
+}
+
+export const PROMOTE_STEP = 'promote'
+
+export function promoteStep(successor: Named): PgStep {
+  const statements = ['SELECT pg_promote(false)']
+  return {
+    id: PROMOTE_STEP,
+    memberId: successor.id,
+    title: text(`Promote ${successor.name}`, `提升 ${successor.name}`),
+    command: shown(statements),
+    isPointOfNoReturn: true,
+    timeoutMs: PROMOTE_TIMEOUT_MS,
+    advice: readLog(successor),
+    isDone: async (context) => !(await context.control(successor.id).read(IN_RECOVERY, v.boolean())),
+    send: (context) => context.control(successor.id).execute(statements),
+  }
+}
+
+/** The keywords of the secrets in its new primary_conninfo. */
+export const secretKeywordsOf = ({ secretsFrom, usesReplicationLogin }: Follower): string[] => [
+  ...new Set([...secretsFrom.server.secretKeywords, ...(usesReplicationLogin ? ['password'] : [])]),
+]
+
+/** The secrets are read when the step runs, and are never stored. */
+async function readSecrets(context: PgContext, follower: Follower): Promise<Conninfo> {
+  const control = context.control(follower.secretsFrom.id)
+  const secrets = secretsOf(await readConninfo(control))
+  return follower.usesReplicationLogin ? { ...secrets, password: control.access.replication?.password ?? '' } : secrets
+}
+
+export function repointStep(follower: Follower, successor: Named): PgStep {
+  const { id, name, conninfo, slot, server } = follower
+  const statements = (secrets: Conninfo): string[] => [
+    setStatement('primary_conninfo', formatConninfo({ ...conninfo, ...secrets })),
+    ...(slot === server.settings.primary_slot_name ? [] : [setStatement('primary_slot_name', slot)]),
+    RELOAD,
+  ]
+  return {
+    id: `repoint-${id}`,
+    memberId: id,
+    title: text(`Point ${name} at ${successor.name}`, `将 ${name} 指向 ${successor.name}`),
+    command: shown(statements(Object.fromEntries(secretKeywordsOf(follower).map((keyword) => [keyword, '…'])))),
+    timeoutMs: QUICK_MS,
+    advice: readLog(follower),
+    async isDone(context) {
+      const wanted = { ...conninfo, ...(await readSecrets(context, follower)) }
+      const found = await readConninfo(context.control(id))
+      return (
+        Object.keys({ ...wanted, ...found }).every((keyword) => (wanted[keyword] ?? '') === (found[keyword] ?? '')) &&
+        (await readSetting(context.control(id), 'primary_slot_name')) === slot
+      )
+    },
+    async send(context) {
+      const secrets = await readSecrets(context, follower)
+      await context.control(id).execute(statements(secrets), Object.values(secrets))
+    },
+  }
+}
+
+const SYNC_STANDBYS = `select count(*)::text from pg_stat_replication where state = 'streaming' and sync_state in ('sync', 'quorum')`
+
+export const awaitSyncStandbysStep = ({ successor: { id, name }, syncNames }: Succession): PgStep => ({
+  id: 'await-synchronous-standbys',
+  memberId: id,
+  title: text(`Wait until ${name} has its synchronous standbys`, `等待 ${name} 的同步备库就绪`),
+  command: '',
+  timeoutMs: FOLLOW_TIMEOUT_MS,
+  advice: text(
+    `Commits on ${name} wait for a standby. Read the standbys’ logs, or reset synchronous_standby_names on ${name}.`,
+    `${name} 上的提交正在等待备库。请查看备库的日志，或重置 ${name} 上的 synchronous_standby_names。`,
+  ),
+  async isDone(context) {
+    const control = context.control(id)
+    if ((await control.read(SYNC_STANDBYS, v.number())) >= requiredCount(syncNames)) return true
+    return (await readSetting(control, 'synchronous_standby_names')) === ''
+  },
+})
+
+export function awaitFollowersStep({ successor, followers }: Succession): PgStep {
+  const awaited = followers.filter(followsPromptly)
+  return {
+    id: 'await-standbys',
+    memberId: successor.id,
+    title: text(`Wait until the standbys stream from ${successor.name}`, `等待各备库从 ${successor.name} 流式复制`),
+    command: '',
+    timeoutMs: FOLLOW_TIMEOUT_MS,
+    advice: text(
+      `${successor.name} is the primary. Read the logs of ${namesOf(awaited)}: pg_hba.conf on ${successor.name} must admit them.`,
+      `${successor.name} 已是主库。请查看 ${namesOf(awaited)} 的日志：${successor.name} 上的 pg_hba.conf 必须允许它们连接。`,
+    ),
+    async isDone(context) {
+      const [leader, ...standbys] = await Promise.all(
+        [successor, ...awaited].map(({ id }) => readStatus(context.control(id))),
+      )
+      return standbys.every(
+        ({ standby, receiver }) => receiver?.isStreaming === true && standby?.timeline === leader?.primary?.timeline,
+      )
+    },
+  }
+}

@@ -1,0 +1,392 @@
+/**
+ * A planned change of the primary. The old one is stopped and marked as a standby, and the candidate has replayed its
+ * shutdown checkpoint, before anything is promoted. So at most one server accepts writes, wherever the run is cut off.
+ */
+import * as v from 'valibot'
+import type { Translations } from '../../../../../../contract/engines'
+import type { Refusal } from '../../../../../../contract/operations'
+import { present } from '../../../../../../core/base'
+import { text, type ClusterSnapshot, type Procedure, type Verb } from '../../../../operations/verb'
+import type { PostgresControl } from './control'
+import { drainStep, fenceStep, startStandbyStep, stopStep, type Demotion } from './demotion-steps'
+import { hostOf } from './host'
+import { CHECKPOINT, isSuperuser, REPLICATION } from './privileges'
+import { PLAN_AGAIN, promotionConditions, unreadCandidate, whyNoPromotion } from './promotion-conditions'
+import {
+  awaitFollowersStep,
+  awaitSyncStandbysStep,
+  dropSlotsStep,
+  preparationSteps,
+  PROMOTE_STEP,
+  promoteStep,
+  readLog,
+  repointStep,
+  type PgStep,
+} from './promotion-steps'
+import {
+  allMembers,
+  applicationNameOf,
+  byId,
+  hasUpstream,
+  isDelayed,
+  membersIn,
+  named,
+  namesOf,
+  reaches,
+  readPosition,
+  readResponding,
+  upstreamOf,
+  type Member,
+  type Named,
+  type PgContext,
+  type Servers,
+} from './server'
+import {
+  asFollower,
+  pointedAt,
+  replicationAddressOf,
+  streamingNames,
+  successionWarnings,
+  toleranceOf,
+  type Address,
+  type Follower,
+  type Succession,
+} from './succession'
+import { CATCH_UP_MS, switchoverConditions, whyNotCandidate } from './switchover-conditions'
+import { listedCount, requiredCount, withSwappedRoles } from './sync-names'
+
+export interface SwitchoverFacts {
+  readonly servers: Servers
+  /** A position of the primary, which the standbys had a moment to reach before they were read. */
+  readonly position: string
+  /** The primary's directory of programs; null unless it tells the operator. */
+  readonly binDir: string | null
+}
+
+const EXPECTED_PAUSE_MS = 1_500
+const CHECKPOINT_TIMEOUT_MS = 1_800_000
+const BIN_DIR = `select to_json(setting)::text from pg_config where name = 'BINDIR'`
+/** Keywords that name files on the standby's own host. */
+const FILE_KEYWORDS = ['passfile', 'sslcert', 'sslkey', 'sslrootcert', 'sslcrl']
+
+const primaryIdOf = ({ derivation: { leader } }: ClusterSnapshot): string | null =>
+  'value' in leader ? leader.value : null
+
+async function inspect(context: PgContext, cluster: ClusterSnapshot): Promise<SwitchoverFacts> {
+  const primaryId = primaryIdOf(cluster)
+  if (primaryId === null) return { servers: {}, position: '0', binDir: null }
+  const primary = context.control(primaryId)
+  const position = await readPosition(primary, 'flushed').catch(() => 0n)
+  const read = async (member: Named): Promise<Member[]> => {
+    const [first] = await readResponding(context, [member])
+    if (first === undefined || first.server.receiver === null) return first ? [first] : []
+    const stage = isDelayed(first.server) || first.server.isReplayPaused ? 'received' : 'replayed'
+    await reaches(context.control(member.id), stage, position, CATCH_UP_MS).catch(() => false)
+    return readResponding(context, [member])
+  }
+  const readBinDir = async (): Promise<string | null> =>
+    (await isSuperuser(primary)) ? primary.readAsOperator(BIN_DIR, v.string()) : null
+  const [members, binDir] = await Promise.all([
+    Promise.all(allMembers(cluster).map(read)),
+    readBinDir().catch(() => null),
+  ])
+  return { servers: byId(members.flat()), position: String(position), binDir }
+}
+
+function chooseCandidate(
+  cluster: ClusterSnapshot,
+  primary: Member,
+  standbys: readonly Member[],
+  position: bigint,
+): { readonly member: Member; readonly why: Translations } | Refusal {
+  const isCurrent = ({ server }: Member): boolean => BigInt(server.replayed) >= position
+  const isSynchronous = ({ server }: Member): boolean =>
+    primary.server.standbys.some(
+      ({ application, sync }) => application === applicationNameOf(server) && (sync === 'sync' || sync === 'quorum'),
+    )
+  const [member] = standbys
+    .filter((standby) => whyNotCandidate(cluster, standby, primary) === null)
+    .toSorted(
+      (one, other) =>
+        Number(isCurrent(other)) - Number(isCurrent(one)) ||
+        Number(isSynchronous(other)) - Number(isSynchronous(one)) ||
+        Number(BigInt(other.server.replayed) - BigInt(one.server.replayed)),
+    )
+  if (member !== undefined)
+    return {
+      member,
+      why:
+        isSynchronous(member) && isCurrent(member)
+          ? text('It is a synchronous standby, and has caught up.', '它是同步备库，且已追上主库。')
+          : text('It streams from the primary, and has replayed the most.', '它直接从主库流式复制，且重放进度最靠前。'),
+    }
+  const reasons = standbys.flatMap((standby) => whyNotCandidate(cluster, standby, primary)?.message ?? [])
+  return {
+    code: 'no-candidate',
+    message: text(
+      ['No standby can be promoted.', ...reasons.map(({ en }) => en)].join(' '),
+      ['没有可以提升的备库。', ...reasons.map((reason) => reason['zh-CN'])].join(''),
+    ),
+    advice: text(
+      'Wait until a standby responds and streams from the primary.',
+      '请等待某个备库恢复响应并从主库流式复制。',
+    ),
+  }
+}
+
+/** The old primary connects as its successor does now, under its own name, and with a slot if its successor has one. */
+function demoted(
+  { replicationUser }: ClusterSnapshot,
+  primary: Member,
+  successor: Member,
+  address: Address,
+  takenSlots: readonly string[],
+): Follower {
+  const { conninfo: own, settings } = primary.server
+  const { application_name: _name, ...template } = successor.server.conninfo
+  const kept = Object.entries(own).filter(([keyword]) => [...FILE_KEYWORDS, 'application_name'].includes(keyword))
+  const fromName = primary.name
+    .toLowerCase()
+    .replace(/[^a-z0-9_]/g, '_')
+    .slice(0, 55)
+  const slot = [settings.primary_slot_name, fromName].find((name) => name && !takenSlots.includes(name))
+  return {
+    ...primary,
+    conninfo: {
+      ...pointedAt(template, address),
+      ...Object.fromEntries(kept),
+      ...(replicationUser !== null && { user: replicationUser }),
+    },
+    secretsFrom: successor,
+    ...(replicationUser !== null && { usesReplicationLogin: true }),
+    slot: successor.server.settings.primary_slot_name ? (slot ?? `${fromName}_standby`) : '',
+  }
+}
+
+/** Makes the shutdown checkpoint short. */
+const checkpointStep = (primary: Named): PgStep => ({
+  id: 'checkpoint',
+  memberId: primary.id,
+  title: text(`Write a checkpoint on ${primary.name}`, `在 ${primary.name} 上写入检查点`),
+  command: 'CHECKPOINT;',
+  timeoutMs: CHECKPOINT_TIMEOUT_MS,
+  advice: readLog(primary),
+  send: (context) => context.control(primary.id).execute(['CHECKPOINT']),
+})
+
+const catchUpStep = ({ old, successor }: Demotion): PgStep => ({
+  id: 'catch-up',
+  memberId: successor.id,
+  title: text(`Wait until ${successor.name} has caught up`, `等待 ${successor.name} 追上主库`),
+  command: '',
+  advice: text(
+    `Check that ${successor.name} streams and replays, or choose another standby.`,
+    `请检查 ${successor.name} 是否在流式复制并重放，或选择其他备库。`,
+  ),
+  async isDone(context) {
+    const position = await readPosition(context.control(old.id), 'flushed')
+    return reaches(context.control(successor.id), 'replayed', position, 1_000)
+  },
+})
+
+function stepsOf(demotion: Demotion, succession: Succession, movedSlots: readonly string[]): PgStep[] {
+  const { old, successor } = demotion
+  const { syncNames } = succession
+  const standbys = succession.followers.filter(({ id }) => id !== old.id)
+  const isSynchronous = requiredCount(syncNames) > 0
+  const needsOld = listedCount(syncNames, streamingNames(successor, standbys)) < requiredCount(syncNames)
+  const resume: PgStep = { ...awaitSyncStandbysStep(succession), resumesWrites: true }
+  return [
+    ...preparationSteps(succession),
+    checkpointStep(old),
+    catchUpStep(demotion),
+    stopStep(demotion),
+    fenceStep(demotion),
+    drainStep(demotion),
+    { ...promoteStep(successor), ...(!isSynchronous && { resumesWrites: true }) },
+    ...standbys.map((standby): PgStep => ({ ...repointStep(standby, successor), isOptional: true })),
+    // If those standbys fail, the old primary can still confirm commits.
+    ...(isSynchronous && !needsOld ? [{ ...resume, isOptional: true, timeoutMs: 10_000 } as const] : []),
+    startStandbyStep(demotion),
+    repointStep(old, successor),
+    ...(needsOld ? [resume] : []),
+    ...(movedSlots.length > 0 ? [{ ...dropSlotsStep(old, movedSlots), isOptional: true } as const] : []),
+    { ...awaitFollowersStep(succession), isSafePoint: true },
+  ]
+}
+
+function warningsOf(
+  { old, successor }: Demotion,
+  movedSlots: readonly string[],
+  leftOut: readonly Named[],
+): Translations[] {
+  const { slots, consumers, settings, hasUnloggedTables } = old.server
+  const staying = namesOf(slots.filter(({ name }) => !movedSlots.includes(name)))
+  const differing = (['wal_level', 'archive_mode'] as const).filter(
+    (name) => settings[name] !== successor.server.settings[name],
+  )
+  const warnings = [
+    leftOut.length > 0 &&
+      text(
+        `${namesOf(leftOut)} will not be pointed at ${successor.name}. A standby that follows ${old.name} goes on as a cascading standby.`,
+        `${namesOf(leftOut)} 不会被指向 ${successor.name}。跟随 ${old.name} 的备库将成为级联备库。`,
+      ),
+    staying !== '' &&
+      text(
+        `These slots are not moved, and go on retaining WAL on ${old.name}: ${staying}. Recreate the ones you need on ${successor.name}, and drop the old ones.`,
+        `以下复制槽不会迁移，并将继续在 ${old.name} 上保留 WAL：${staying}。请在 ${successor.name} 上重建所需的槽，并删除旧槽。`,
+      ),
+    consumers.length > 0 &&
+      text(
+        `These subscribers and archivers must be pointed at ${successor.name}: ${consumers.join(', ')}.`,
+        `以下订阅者和归档程序需要改为指向 ${successor.name}：${consumers.join('、')}。`,
+      ),
+    hasUnloggedTables &&
+      text(
+        `Unlogged tables are not replicated, and will be empty on ${successor.name}.`,
+        `无日志表不会被复制，在 ${successor.name} 上将为空。`,
+      ),
+    isDelayed(old.server) &&
+      text(
+        `${old.name} has recovery_min_apply_delay set, and will be a delayed standby.`,
+        `${old.name} 设置了 recovery_min_apply_delay，将成为延迟备库。`,
+      ),
+    ...differing.map((name) =>
+      text(
+        `${name} is ${settings[name]} on ${old.name}, and ${successor.server.settings[name]} on ${successor.name}.`,
+        `${name} 在 ${old.name} 上为 ${settings[name]}，在 ${successor.name} 上为 ${successor.server.settings[name]}。`,
+      ),
+    ),
+  ]
+  return warnings.filter((warning) => warning !== false)
+}
+
+/** Only the promotion can make a second primary. A member that is not involved must not prolong the pause. */
+const guardOf =
+  ({ old, successor }: Demotion): NonNullable<Procedure<PostgresControl>['guard']> =>
+  async (context, { id }) => {
+    if (id !== PROMOTE_STEP || (await context.control(old.id).state(1_000)) !== 'primary') return null
+    return {
+      message: text(
+        `${old.name} runs as a primary again, so ${successor.name} must not be promoted.`,
+        `${old.name} 又在作为主库运行，因此不得提升 ${successor.name}。`,
+      ),
+      advice: PLAN_AGAIN,
+    }
+  }
+
+function procedureOf(
+  cluster: ClusterSnapshot,
+  { servers, position, binDir }: SwitchoverFacts,
+  primary: Member,
+  successor: Member,
+): Pick<Procedure<PostgresControl>, 'tolerates' | 'warnings' | 'conditions' | 'steps' | 'guard'> {
+  const others = allMembers(cluster).filter(({ id }) => id !== primary.id)
+  const bystanders = membersIn(cluster, servers).filter(({ id }) => id !== primary.id && id !== successor.id)
+  const streaming = bystanders.filter(
+    ({ id, server }) =>
+      upstreamOf(cluster, id) !== null && server.receiver !== null && BigInt(server.walEnd) >= BigInt(position),
+  )
+  // Cascading standbys, and those that restore from an archive, follow the new timeline by themselves.
+  const settled = [successor, ...streaming, ...bystanders.filter(({ server }) => !hasUpstream(server))]
+  const leftOut = others.filter((member) => !settled.some(({ id }) => id === member.id))
+  const address = replicationAddressOf(cluster, successor, primary)
+  const standbys = streaming
+    .filter(({ id }) => upstreamOf(cluster, id) === primary.id)
+    .map((standby) => asFollower(standby, address))
+  const takenSlots = [
+    ...standbys.map(({ slot }) => slot),
+    ...successor.server.standbys.flatMap(({ slot }) => slot ?? []),
+  ]
+  const old = demoted(cluster, primary, successor, address, takenSlots)
+  const syncNames = withSwappedRoles(
+    primary.server.settings.synchronous_standby_names ?? '',
+    applicationNameOf(successor.server),
+    applicationNameOf(primary.server),
+    bystanders.map(({ server }) => applicationNameOf(server)),
+  )
+  const succession = { successor, followers: [...standbys, old], syncNames }
+  const service = {
+    pgdata: primary.server.settings.data_directory ?? '',
+    ...(binDir !== null && { binDir }),
+    ...present(cluster.services[primary.id], 'the verb is offered'),
+  }
+  const demotion = { old, successor, others, host: hostOf(primary, service, primary.server.versionNumber) }
+  const movedSlots = [successor, ...standbys]
+    .flatMap(({ server }) => server.receiver?.slot ?? [])
+    .filter((slot) => primary.server.slots.some(({ name }) => name === slot))
+  return {
+    tolerates: { during: 0, after: toleranceOf(succession) },
+    warnings: [...successionWarnings(succession), ...warningsOf(demotion, movedSlots, leftOut)],
+    conditions: [
+      ...switchoverConditions(cluster, demotion, succession, leftOut),
+      ...promotionConditions(succession, movedSlots.length > 0 ? [CHECKPOINT, REPLICATION] : [CHECKPOINT]),
+    ],
+    steps: stepsOf(demotion, succession, movedSlots),
+    guard: guardOf(demotion),
+  }
+}
+
+export const SWITCHOVER: Verb<PostgresControl, SwitchoverFacts> = {
+  id: 'switchover',
+  title: text('Switch over', '主备切换'),
+  description: text(
+    'Makes a standby the primary, and the primary its standby, without losing a write.',
+    '将一个备库变为主库，并将主库变为它的备库，不丢失任何写入。',
+  ),
+  risk: 'pauses-writes',
+  inputs: { to: 'optional', maxPauseMs: 'optional' },
+  whyNot(cluster) {
+    const [whyNot, primaryId] = [whyNoPromotion(cluster), primaryIdOf(cluster)]
+    if (whyNot !== null || primaryId === null || primaryId in cluster.services) return whyNot
+    const { name } = named(cluster, primaryId)
+    const command = `quorate cluster service ${cluster.info.name} ${name} --host HOST --stop COMMAND --start COMMAND`
+    return {
+      message: text(
+        `SQL cannot stop a primary, and ${name} has no host commands.`,
+        `SQL 无法停止主库，而 ${name} 没有主机命令。`,
+      ),
+      advice: text(`Set them with: ${command}`, `请设置主机命令：${command}`),
+    }
+  },
+  inspect,
+  plan(cluster, { to }, facts) {
+    const members = membersIn(cluster, facts.servers)
+    const primary = members.find(({ id, server }) => id === primaryIdOf(cluster) && server.isPrimary)
+    if (primary === undefined)
+      return {
+        code: 'unreachable',
+        message: text('No primary responds.', '没有主库响应。'),
+        advice: text('Start the primary. If it is lost, use failover.', '请启动主库。若已无法恢复，请使用 failover。'),
+      }
+    if (to === primary.id)
+      return {
+        code: 'no-candidate',
+        message: text(`${primary.name} is the primary already.`, `${primary.name} 已经是主库。`),
+        advice: text('Name a standby, or none.', '请指定一个备库，或不指定。'),
+      }
+    const standbys = members.filter(({ id }) => id !== primary.id)
+    const choice =
+      to === undefined
+        ? chooseCandidate(cluster, primary, standbys, BigInt(facts.position))
+        : { member: named(cluster, to), why: null }
+    if ('code' in choice) return choice
+    const { id, name } = choice.member
+    const successor = standbys.find((standby) => standby.id === id)
+    return {
+      summary: text(
+        `Stop ${primary.name}, promote ${name}, and start ${primary.name} as its standby.`,
+        `停止 ${primary.name}，提升 ${name}，再将 ${primary.name} 作为其备库启动。`,
+      ),
+      candidate: { memberId: id, why: choice.why },
+      pause: { expectedMs: EXPECTED_PAUSE_MS },
+      undo: text(
+        `Switch back to ${primary.name}, which needs host commands for ${name}. If the console exits after ${primary.name} has stopped, writes stay paused until the operation is continued or undone.`,
+        `再切换回 ${primary.name}，这需要 ${name} 的主机命令。若控制台在 ${primary.name} 停止后退出，写入将保持暂停，直到继续或撤销此操作。`,
+      ),
+      ...(successor === undefined
+        ? { tolerates: { during: 0, after: null }, conditions: [unreadCandidate(choice.member)], steps: [] }
+        : procedureOf(cluster, facts, primary, successor)),
+    }
+  },
+}
