@@ -332,7 +332,7 @@ export const ENGLISH_MESSAGES = {
   'advice.watch-failover':
     'Wait for the failover. If none comes, check the failover manager, and whether a standby is eligible for promotion.',
   'advice.stop-old-primary':
-    'Stop writes to the old primary immediately. Keep a copy of its data, then make it a standby of the new one.',
+    'Stop writes to the old primary immediately. Keep a copy of its data, then rewind or rebuild it as a standby of the new one.',
   'advice.restore-view':
     'Bring the missing members back. If they are lost and stay down, bootstrap a new view on the one member that has committed most.',
   'advice.keep-one-view':
