@@ -148,6 +148,7 @@ export class Runner {
     const leftMs = (): number => Math.min(endMs - performance.now(), this.#budgetLeftMs())
     const publish = (phase: string): void => STEP_CHANNEL.publish({ id: progress.plan.id, stepId: step.id, phase })
     let lastError: unknown = null
+    let isSent = false
     /** Polls until `isDone` gives an answer that `accepts` takes. */
     const observe = async (accepts: (isDone: boolean) => boolean): Promise<boolean> => {
       for (;;) {
@@ -158,12 +159,12 @@ export class Runner {
           if (accepts(isDone)) return isDone
         } catch (error) {
           if (error instanceof OperationError || error instanceof AttemptTimeout) throw error
-          lastError ??= error
+          // The error of `send` says more than those of observing its effect.
+          lastError = isSent ? (lastError ?? error) : error
         }
         await sleep(progress.isPaused ? POLL_INTERVAL_MS.paused : POLL_INTERVAL_MS.usual)
       }
     }
-    let isSent = false
     try {
       if (!(await observe(() => true))) {
         await this.#attempt((context) => this.#guard(context, step), Math.min(STEP_TIMEOUT_MS, this.#budgetLeftMs()))

@@ -15,6 +15,7 @@ const [SERVER_GRANT = '', SENTINEL_GRANT = '', CLUSTER_GRANT = ''] =
 
 async function grant(redis: RedisServers, names: readonly string[], line: string): Promise<void> {
   await redis.untilAll(names, /^OK/, ...line.replace('PASSWORD', OPERATOR.password).split(' '))
+  await redis.untilAll(names, /^OK/, ...(line === SENTINEL_GRANT ? ['sentinel', 'flushconfig'] : ['config', 'rewrite']))
 }
 
 async function firstPrimary(names: readonly string[]): Promise<string> {

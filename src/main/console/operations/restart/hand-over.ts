@@ -1,8 +1,11 @@
 /** Embeds the engine's switchover in a restart, so that a leader is stopped only after it has handed over. */
+import { isDeepStrictEqual } from 'node:util'
 import type { Explanation } from '../../../../contract/plans'
+import { fromJson, present, toJson } from '../../../../core/base'
 import { knownOr } from '../../../../core/observation'
 import {
   memberName,
+  OperationError,
   text,
   type ClusterSnapshot,
   type Condition,
@@ -34,37 +37,79 @@ export function handOverRequest(
   return { waive, ...(maxPauseMs && { maxPauseMs }), ...(group.kind === 'shard' && { group: group.groupId }) }
 }
 
+interface Embedding {
+  readonly cluster: ClusterSnapshot
+  /** The leader. */
+  readonly memberId: string
+  readonly prefix: string
+  readonly request: VerbRequest
+}
+
 export interface HandOver<Control> extends Procedure<Control> {
   readonly guard: NonNullable<Procedure<Control>['guard']>
 }
 
-/** Gives the steps ids and journal keys of their own, and precedes them with a wait for the conditions. */
+/**
+ * Gives the steps ids and journal keys of their own, and precedes them with a wait for the conditions. The restarts
+ * before it outdate facts such as process ids, so that wait inspects again. The commands must stay as planned.
+ */
 export function embed<Control>(
-  switchover: Procedure<Control>,
-  cluster: ClusterSnapshot,
-  memberId: string,
-  { prefix, request }: { readonly prefix: string; readonly request: VerbRequest },
+  verb: Switchover<Control>,
+  planned: Procedure<Control>,
+  { cluster, memberId, prefix, request }: Embedding,
 ): HandOver<Control> {
-  const name = memberName(cluster, memberId)
-  const scoped =
-    <Value>(work: (context: Context<Control>) => Value) =>
-    (context: Context<Control>): Value =>
-      work({
+  const [name, factsKey] = [memberName(cluster, memberId), `${prefix}facts`]
+  const pinned = { ...request, ...(planned.candidate && { to: planned.candidate.memberId }) }
+  const commandsOf = ({ steps }: Procedure<Control>): string[] =>
+    steps.map((step) => JSON.stringify([step.id, step.memberId, step.command])).sort()
+  let latest = { facts: '', procedure: planned }
+  function procedureOf(facts: string): Procedure<Control> {
+    if (facts === latest.facts) return latest.procedure
+    const procedure = verb.plan(cluster, pinned, (fromJson(facts) as [unknown])[0])
+    if ('code' in procedure) throw new OperationError(procedure)
+    if (!isDeepStrictEqual(commandsOf(procedure), commandsOf(planned)))
+      throw new Error('The hand-over would need other steps than the plan shows.')
+    latest = { facts, procedure }
+    return procedure
+  }
+  /** Calls `work` with a step as it is now, and with the journal keys of this hand-over. */
+  const using =
+    <Value>(
+      id: string,
+      work: (step: Step<Control>, context: Context<Control>, procedure: Procedure<Control>) => Value,
+    ) =>
+    (context: Context<Control>): Value => {
+      const procedure = procedureOf(context.recall(factsKey) ?? latest.facts)
+      const scoped: Context<Control> = {
         ...context,
-        remember: (key, value) => context.remember(prefix + key, value),
-        recall: (key) => context.recall(prefix + key),
-      })
-  const steps = switchover.steps.map((step): Step<Control> => {
-    const { isDone, send, undo } = step
-    return {
-      ...step,
-      id: prefix + step.id,
-      ...(isDone && { isDone: scoped(isDone) }),
-      ...(send && { send: scoped(send) }),
-      ...(undo && { undo: scoped(undo) }),
+        remember: (key, value) => context.remember(`${prefix}.${key}`, value),
+        recall: (key) => context.recall(`${prefix}.${key}`),
+      }
+      return work(
+        present(
+          procedure.steps.find((step) => step.id === id),
+          'its steps are as planned',
+        ),
+        scoped,
+        procedure,
+      )
     }
-  })
-  const asked = switchover.conditions.filter(({ code, canWaive }) => !(canWaive && request.waive.includes(code)))
+  const steps = planned.steps.map((step): Step<Control> => ({
+    ...step,
+    id: prefix + step.id,
+    ...(step.isDone && { isDone: using(step.id, async (now, context) => (await now.isDone?.(context)) ?? false) }),
+    ...(step.send && { send: using(step.id, async (now, context) => now.send?.(context)) }),
+    ...(step.undo && { undo: using(step.id, async (now, context) => now.undo?.(context)) }),
+  }))
+  async function prepare(context: Context<Control>): Promise<string> {
+    const facts = toJson([(await verb.inspect?.(context, cluster, pinned)) ?? null])
+    const asked = procedureOf(facts).conditions.filter(
+      ({ code, canWaive }) => !(canWaive && request.waive.includes(code)),
+    )
+    const reason = await firstReason(asked, context)
+    if (reason !== null) throw new OperationError(reason)
+    return facts
+  }
   const ready: Step<Control> = {
     id: `${prefix}ready`,
     memberId,
@@ -72,24 +117,23 @@ export function embed<Control>(
     command: '',
     timeoutMs: READY_TIMEOUT_MS,
     async isDone(context) {
+      if (handOverRequest(await context.observe(), memberId, request) === null)
+        throw new OperationError(leaderChanged(name))
       // A plain Error is retried, and quoted if the step times out.
-      const reason = await firstReason(asked, context).catch((error: Error) => {
+      const facts = await prepare(context).catch((error: Error) => {
         throw new Error(error.message)
       })
-      if (reason !== null) throw new Error(reason.message.en)
+      context.remember(factsKey, facts)
       return true
     },
   }
   return {
-    ...switchover,
+    ...planned,
     steps: [ready, ...steps],
     async guard(context, step) {
-      const index = steps.indexOf(step)
-      const original = switchover.steps[index]
-      if (original === undefined) return null
-      if (index === 0 && handOverRequest(await context.observe(), memberId, request) === null)
-        return leaderChanged(name)
-      return (await scoped((each) => switchover.guard?.(each, original))(context)) ?? null
+      const id = planned.steps[steps.indexOf(step)]?.id
+      if (id === undefined) return null
+      return (await using(id, (now, scoped, procedure) => procedure.guard?.(scoped, now))(context)) ?? null
     },
   }
 }

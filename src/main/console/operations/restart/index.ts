@@ -139,7 +139,8 @@ export function restartVerb<Control>(
     const whyNot = switchover.whyNot?.(cluster) ?? null
     const procedure =
       whyNot === null ? switchover.plan(cluster, own, facts[id]) : { code: 'not-offered' as const, ...whyNot }
-    if (!('code' in procedure)) return embed(procedure, cluster, id, { prefix: `${prefix}hand-over.`, request: own })
+    if (!('code' in procedure))
+      return embed(switchover, procedure, { cluster, memberId: id, prefix: `${prefix}hand-over.`, request: own })
     const [name, { message }] = [memberName(cluster, id), procedure]
     return {
       ...procedure,
