@@ -21,7 +21,7 @@ import {
 } from './carry-over'
 import type { MariadbContext, MariadbControl } from './control'
 import { addressOf, membersOf, noCandidate, primariesOf, replicasOf, whyIneligible, whyNoPromotion } from './layout'
-import { demote, disconnect, lock, setReadOnly, WHILE_PAUSED_MS, whyReplaced } from './old-primary'
+import { demote, disconnect, lock, setReadOnly, WHILE_PAUSED_MS, whyReplaced } from './demotion'
 import {
   appliedBy,
   channelOf,
