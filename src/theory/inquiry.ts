@@ -2,8 +2,9 @@
  * Goes from run to run until there is a verdict. The caller drives it, so it can show progress, and stop at any time.
  */
 import { present } from '../core/base'
+import { faultTrial } from './fault-search'
 import type { Finding, Reason } from './finding'
-import type { Half, Scenario, Search, Settings } from './scenario'
+import type { FaultSearch, Half, Scenario, Search, Settings } from './scenario'
 import { SEED_MAX, sensible, settingsOf } from './settings'
 import { joined, type Text } from './text'
 import { isNeverAll, runTrial, searchTrial, type Trial } from './trial'
@@ -45,10 +46,14 @@ export class Inquiry {
   readonly settings: Settings
   readonly runsMax: number
   readonly #search: Search | null
+  /** Null unless the question is the half "holds" as it stands, on the simulator. */
+  readonly #faultSearch: FaultSearch | null
   readonly #tally = new Map<string, { readonly label: Text; runs: number }>()
   #runs = 0
   #undecided = 0
   #last: Trial | null = null
+  /** The verdict of the story, once it holds and runs with drawn faults follow it. */
+  #held: Verdict | null = null
 
   /** On processes there is one run: their steps show a break for certain. */
   constructor(
@@ -64,6 +69,7 @@ export class Inquiry {
     this.settings = sensible(scenario, this.#search ? {} : settings, half).settings
     const isAs = (of: Half): boolean =>
       Object.entries(settingsOf(scenario, of)).every(([id, value]) => this.settings[id] === value)
+    this.#faultSearch = (half === 'holds' && on === 'simulator' && isAs('holds') && scenario.holds.search) || null
     if (this.#search) this.runsMax = breaks.runsMax
     else
       this.runsMax =
@@ -83,12 +89,38 @@ export class Inquiry {
 
   /** Makes the next run. Returns the verdict so far. */
   step(): Verdict {
+    if (this.#held && this.#faultSearch) return this.#searchFaults(this.#held, this.#faultSearch)
     const seed = present(this.nextSeed, 'the inquiry is not done')
-    return this.add(
+    const verdict = this.add(
       this.#search
         ? searchTrial(this.scenario, this.#search, this.settings, seed)
         : runTrial(this.scenario, this.settings, seed),
     )
+    if (this.#faultSearch === null || verdict.outcome !== 'holds') return verdict
+    this.#held = { ...verdict, isDone: false, asExpected: false, runsMax: this.#runs + this.#faultSearch.runs }
+    return this.#held
+  }
+
+  /** Makes one run with drawn faults. The verdict keeps the run of the story, unless this one breaks the statement. */
+  #searchFaults(held: Verdict, search: FaultSearch): Verdict {
+    const trial = faultTrial(this.scenario, search, this.settings, (this.seed + this.#runs) % (SEED_MAX + 1))
+    const verdict = { ...held, runs: ++this.#runs }
+    if (trial.outcome === 'broken') {
+      const { en, zh } = clausesOf(trial)
+      const sentence = {
+        en: `It breaks under the random faults of seed ${trial.seed}: ${en}.`,
+        zh: `在种子 ${trial.seed} 的随机故障下不成立：${zh}。`,
+      }
+      return { ...verdict, outcome: 'breaks', isDone: true, trial, reason: reasonOf(trial), sentence }
+    }
+    if (trial.outcome === 'undecided') this.#undecided++
+    if (verdict.runs < held.runsMax) return verdict
+    const judged = search.runs - this.#undecided
+    const sentence = {
+      en: `${held.sentence.en} A search with random faults judged ${judged} more ${judged === 1 ? 'run' : 'runs'}, and found no counterexample.`,
+      zh: `${held.sentence.zh}随机故障搜索又判定了 ${judged} 次运行，没有找到反例。`,
+    }
+    return { ...verdict, isDone: true, asExpected: true, sentence }
   }
 
   finish(): Verdict {

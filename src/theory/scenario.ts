@@ -151,6 +151,17 @@ export interface Search {
   readonly runsMax: number
 }
 
+/** The runs with drawn faults that follow a story that holds. */
+export interface FaultSearch {
+  /** As many as fit, with the story, into the 2 s of a verdict. */
+  readonly runs: number
+  /**
+   * Absent: busy clients write and read. `adding`: they add to counters. Else the story keeps its own clients, whose
+   * last reads the checks need, and all faults end by this time.
+   */
+  readonly clients?: 'adding' | { readonly faultsUntilMs: number }
+}
+
 export interface Scenario {
   readonly id: string
   /** Its place among the 37 statements of the seed. */
@@ -171,7 +182,7 @@ export interface Scenario {
   readonly picture: Picture
   readonly assumptions: readonly Assumption[]
   /** Runs with the `value` of each assumption. */
-  readonly holds: { readonly says: Text }
+  readonly holds: { readonly says: Text; readonly search?: FaultSearch }
   readonly breaks: Breaks | Search
   /** About how long both halves take together. */
   readonly takesSeconds: number

@@ -60,7 +60,7 @@ export function outcomeOfSides(scenario: Scenario, bySide: readonly (readonly Fi
   return outcomes.includes('kept') ? 'broken' : outcomes.includes('undecided') ? 'undecided' : 'kept'
 }
 
-const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] =>
+export const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] =>
   runs.kind === 'simulation' ? tuned<readonly Check[]>(runs.checks, settings) : []
 
 /** Returns the plans of a scenario on the simulator, without running them. */
@@ -89,7 +89,7 @@ export function judgePlans(scenario: Scenario, settings: Settings, sides: readon
   }
 }
 
-const alone = (seed: number, side: TrialSide, findings: readonly Finding[]): Trial => ({
+export const alone = (seed: number, side: TrialSide, findings: readonly Finding[]): Trial => ({
   seed,
   outcome: outcomeOf(findings),
   sides: [side],

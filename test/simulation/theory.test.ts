@@ -1,10 +1,11 @@
 /** Both halves of every scenario that needs no real process. `THEORY_SEEDS=100` runs each with 100 other seeds. */
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { Simulation } from '../../src/sim'
-import { Inquiry, needsProcesses, plansOf, SCENARIOS, settingsOf } from '../../src/theory'
+import { Inquiry, needsProcesses, plansOf, SCENARIOS, scenarioOf, settingsOf } from '../../src/theory'
 import twoPhaseCommit from '../../src/theory/scenarios/two-phase-commit'
 import type { ShardFork } from '../../src/theory/shards/types'
 import { shardTrial } from '../../src/theory/trial'
+import { plant } from './planted/switch'
 
 const OTHER_SEEDS = Number(process.env['THEORY_SEEDS'] ?? 0)
 /** Far apart, so that no search meets the runs of another one. */
@@ -56,6 +57,35 @@ describe.each(
         expect(outcome, `${assumption.id} = ${String(value)}: ${sentence.en}`).not.toBe('undecided')
       }
     }
+  })
+})
+
+it.each([
+  ['raft', 'raft/votes-twice'],
+  ['asynchronous', 'raft/votes-twice'],
+  ['pbft', 'pbft/votes-by-message'],
+  ['strong-consistency', 'driver/reads-before-applied'],
+  ['network-faults', 'raft/follower-read-from-own-commit'],
+  ['crash-faults', 'raft/new-leader-drops-tail'],
+  ['state-machine-replication', 'single/applied-again'],
+  ['causal-consistency', 'multi/position-not-awaited'],
+  ['read-your-writes', 'multi/position-not-awaited'],
+  ['multi-primary', 'store/answers-before-durable'],
+  ['primary-and-backups', 'chain/head-answers'],
+  ['chain-replication', 'chain/head-answers'],
+  ['quorum-replication', 'quorum/no-write-back'],
+  ['two-phase-commit', 'commit/yes-before-committed'],
+  ['saga', 'saga/undo-anew'],
+  ['consistent-hashing', 'shard/deletion-not-carried-unchecked'],
+])('%s does not hold with the bug %s', (id, bug) => {
+  plant(bug)
+  onTestFinished(() => {
+    plant(null)
+  })
+  const scenario = scenarioOf(id)
+  expect(scenario && new Inquiry(scenario, { half: 'holds' }).finish()).toMatchObject({
+    outcome: 'breaks',
+    asExpected: false,
   })
 })
 

@@ -19,9 +19,12 @@ function faultInChinese(fault: FaultEvent): string {
     return `${fault.from ? `${fault.from} 发出的` : ''}${fault.to ? `发往 ${fault.to} 的` : ''}${fault.messages ? `${fault.messages.join('、')} ` : ''}消息晚到 ${fault.byMs} 毫秒`
   if (fault.kind === 'clock-drift') return `${fault.node} 的时钟以 ${fault.rate} 倍速运行`
   if (fault.kind === 'loss') return `${Math.round(fault.share * 100)}% 的消息丢失`
+  if (fault.kind === 'power-loss') return '所有节点同时断电'
+  if (fault.kind === 'clog') return `从 ${fault.from} 到 ${fault.to} 的链路堵塞`
   const told: Partial<Record<FaultEvent['kind'], string>> = {
     crash: '崩溃',
     pause: '暂停',
+    'disk-stall': '的磁盘停止响应',
     'lying-disk': '的磁盘谎称“已刷盘”',
     'disk-loss': '连同磁盘永久丢失',
     'memory-flip': '的内存翻转了一个比特',

@@ -86,6 +86,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 24 },
     says: {
       en: 'No term has two leaders, and writes go through once delays are bounded.',
       zh: '同一任期从没有两个领导者；延迟有了上界之后，写入就能完成。',

@@ -87,6 +87,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 5 },
     says: {
       en: 'With one liar among four, all correct replicas apply the same requests.',
       zh: '四个副本中有一个说谎者时，所有正确的副本执行相同的请求。',

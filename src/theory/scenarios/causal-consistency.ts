@@ -168,6 +168,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 12 },
     says: { en: 'A reader that has seen the answer also sees the question.', zh: '看到回答的读者一定也能看到问题。' },
   },
   breaks: {

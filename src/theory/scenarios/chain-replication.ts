@@ -85,6 +85,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 20 },
     says: {
       en: 'With reads at the tail the history is linearizable, also when the middle is killed.',
       zh: '在链尾读取时历史是线性一致的，中间的节点被终止也不例外。',

@@ -100,6 +100,7 @@ export default {
     },
   },
   holds: {
+    search: { runs: 2 },
     says: {
       en: 'At most 1.3 K/N keys move, no group holds over 1.3 times the mean, and no read misses.',
       zh: '迁移的键不超过 1.3 K/N 个，没有哪个组超过平均值的 1.3 倍，读取无一落空。',

@@ -108,6 +108,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 16, clients: { faultsUntilMs: 9_000 } },
     says: {
       en: 'Writes go on while a majority runs, and no acknowledged write is lost.',
       zh: '只要多数派还在运行，写入就能继续；已确认的写入一个也不丢。',

@@ -135,6 +135,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 8, clients: { faultsUntilMs: 6_000 } },
     says: {
       en: 'The values differ during the cut, and agree after it.',
       zh: '分区期间各节点的值不同，恢复之后归于一致。',

@@ -123,6 +123,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 12, clients: { faultsUntilMs: 3_000 } },
     says: {
       en: 'Both versions stay: no acknowledged write vanishes unnoticed.',
       zh: '两个版本都留下：没有已确认的写入悄悄消失。',

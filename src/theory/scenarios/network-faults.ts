@@ -139,6 +139,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 20 },
     says: {
       en: 'Under four faults of the network the history is linearizable, and the cut link is named.',
       zh: '四种网络故障之下，历史仍是线性一致的，被切断的链路也被准确指出。',

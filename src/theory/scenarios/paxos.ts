@@ -100,6 +100,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 16 },
     says: {
       en: 'Proposers outbid each other, and still each slot gets one value.',
       zh: '提议者互相抬价，每个槽位仍然只有一个值。',

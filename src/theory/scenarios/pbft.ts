@@ -94,6 +94,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 8, clients: 'adding' },
     says: {
       en: 'Each certificate rests on 2f + 1 replicas and each result on f + 1 equal replies, also across a view change.',
       zh: '每份证书来自 2f + 1 个副本，每个结果有 f + 1 个相同的答复，视图变更前后都是如此。',

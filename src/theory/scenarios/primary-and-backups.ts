@@ -104,6 +104,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 10, clients: { faultsUntilMs: 5_000 } },
     says: {
       en: 'The primary is lost with its disk, and no acknowledged write is.',
       zh: '主节点连同磁盘一起丢失，已确认的写入却一个不少。',

@@ -119,6 +119,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 10 },
     says: {
       en: 'With R + W > N no read misses a finished write, and with write-back the history is linearizable.',
       zh: 'R + W > N 时，读取不会漏掉已完成的写入；再加上回写，历史就是线性一致的。',

@@ -112,6 +112,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 32 },
     says: {
       en: 'Through a slow election and a repaired log, no term has two leaders and no committed entry is lost.',
       zh: '经历缓慢的选举和日志修复，同一任期从没有两个领导者，已提交的条目也从不丢失。',

@@ -128,6 +128,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 12 },
     says: {
       en: 'At every replica Ann finds her own write, or waits for it.',
       zh: '无论在哪个副本，Ann 要么读到自己的写入，要么等它到达。',

@@ -152,6 +152,7 @@ export default {
     },
   },
   holds: {
+    search: { runs: 5 },
     says: {
       en: 'The last step fails, the others are undone in reverse order, and the end is as if nothing had happened.',
       zh: '最后一步失败，其余步骤按相反顺序补偿，最终就像什么也没发生过。',

@@ -82,6 +82,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 9, clients: 'adding' },
     says: {
       en: 'Under three protocols, members have equal fingerprints at equal places.',
       zh: '在三种协议下，各节点在相同位置的状态指纹都相同。',

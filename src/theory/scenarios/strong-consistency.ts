@@ -127,6 +127,7 @@ export default {
     ],
   },
   holds: {
+    search: { runs: 24 },
     says: {
       en: 'Through every member, each operation has one moment at which it takes effect.',
       zh: '无论经由哪个节点，每个操作都有一个生效的瞬间。',

@@ -147,6 +147,7 @@ export default {
     },
   },
   holds: {
+    search: { runs: 3 },
     says: {
       en: 'With crashes only, all groups agree, and none waits for the coordinator.',
       zh: '只有崩溃故障时，各组结果一致，而且谁也不必等协调者。',

@@ -149,6 +149,7 @@ export default {
     },
   },
   holds: {
+    search: { runs: 4 },
     says: {
       en: 'Each transfer takes effect in both groups or in neither. While the coordinator is down, keys stay locked.',
       zh: '每笔转账要么在两个组都生效，要么都不生效。协调者停机期间，键一直被锁着。',

@@ -34,7 +34,7 @@ describe('quorate theory', () => {
         id: 'read-your-writes',
         half: 'holds',
         seed: 9,
-        runs: 1,
+        runs: 13,
         asExpected: true,
         sentence: expect.stringMatching(/^It holds/) as string,
       },
