@@ -25,6 +25,10 @@ export const LAYERS = [
   row('src/core/clock', ['src/core/base']),
   row('src/core/statemachine', ['src/core/base', 'src/core/clock']),
   row('src/core/shards', [...WORDS, 'src/core/machine', 'src/core/statemachine']),
+  row(
+    'src/core/client',
+    ['base', 'machine', 'pbft', 'shards', 'statemachine', 'wire'].map((name) => `src/core/${name}`),
+  ),
   row('src/core/observe', [...WORDS, 'src/core/machine', 'src/core/quorum', 'src/core/shards']),
   // The state of keys is what both stores share.
   row('src/core/replication/*', [

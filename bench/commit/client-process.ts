@@ -1,7 +1,7 @@
 /** Clients in a process of their own: each writes, waits for the answer, and writes again. Prints what it measured. */
 import { randomFillSync } from 'node:crypto'
 import { cpus } from 'node:os'
-import { ClusterClient, openSession, type Session } from '../../src/runtime/client'
+import { connectCluster, openSession, type OperationClient, type Session } from '../../src/runtime/client'
 import { credentialsIn } from '../../test/integration/support/agent-process'
 import { connectEtcd } from './etcd-client'
 import type { ClientTask, Measured } from './task'
@@ -16,13 +16,13 @@ async function quorateWriter(task: ClientTask, value: Uint8Array): Promise<Write
   if (task.target.kind !== 'quorate') throw new Error('not this target')
   const { members } = task.target
   const credentials = credentialsIn(task.target.credentialsFile)
-  const clusters = Array.from({ length: task.connections }, () => new ClusterClient({ credentials, members }))
+  const clusters = Array.from({ length: task.connections }, () => connectCluster({ credentials, members }))
   const sessions = await Promise.all(
     Array.from(
       { length: task.clients },
       (_, i) =>
         new Promise<Session>((resolve, reject) => {
-          const cluster = clusters[i % clusters.length] as ClusterClient
+          const cluster = clusters[i % clusters.length] as OperationClient
           openSession(cluster, performance.now() + TIMEOUT_MS, (opened) => {
             if (opened.ok) resolve(opened.value)
             else reject(new Error(opened.error.message))

@@ -123,7 +123,7 @@ export class Cluster {
             this.queue.push(atMs, EVENTS.disk, self, self.incarnation, 0, '', run)
           },
           this.struck,
-          this.adapter.segmentBytes?.(plan),
+          plan.disk.segmentBytes ?? this.adapter.segmentBytes?.(plan),
         ),
     )
     const clock = plan.clocks.find((each) => each.node === id)

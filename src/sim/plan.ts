@@ -46,6 +46,8 @@ export interface DiskPlan {
   readonly tornShare: number
   /** Space in bytes; appends beyond it fail with no-space. */
   readonly capacityBytes: number
+  /** Size of a segment of the log; absent: what suits the protocol. */
+  readonly segmentBytes?: number
 }
 
 export interface ClockPlan {
@@ -87,6 +89,8 @@ export interface WorkloadPlan {
   readonly singleShare?: number
   /** How many sessions ask for each consistency level, beside the clients; absent: none. */
   readonly sessionsPerLevel?: number
+  /** Sessions of the real client, beside the clients; absent: none. */
+  readonly realSessions?: number
   /** Sessions that the state machine has room for; beyond them the oldest used is evicted. */
   readonly sessionsMax: number
   /** A client gives up waiting and asks again, with the same sequence, after so long. */

@@ -11,6 +11,7 @@ import type { FaultEvent, SimulationPlan } from './plan'
 import { adapterOf } from './protocols'
 import { EventQueue } from './queue'
 import { Script } from './script/script'
+import { groupStage, realSessions } from './sessions'
 import { StoreClient } from './stores/client'
 import { StoreHistory } from './stores/history'
 import { refillRotten } from './stores/refill'
@@ -77,7 +78,13 @@ export class Simulation {
     this.#workload.begin(
       store
         ? Array.from({ length: plan.workload.clients }, (_, i) => new StoreClient(i, cluster, store))
-        : clientsOf(cluster, this.#workload),
+        : [
+            ...clientsOf(cluster, this.#workload),
+            ...realSessions(
+              groupStage(cluster, () => this.#workload.isStopped),
+              plan.workload.realSessions,
+            ),
+          ],
     )
     if (store) refillRotten(cluster)
     this.meter = plan.meter ? new Meter(cluster, plan.meter) : null

@@ -16,6 +16,7 @@ import {
   type TraceEvent,
 } from '../../src/sim'
 import { PLANTED_BUGS } from './planted'
+import { PLANTED_CLIENT_BUGS } from './planted/client'
 import { REGRESSIONS } from './regressions'
 import { plant } from './planted/switch'
 
@@ -104,6 +105,8 @@ const HANDFUL = [
   'raft/first-of-several-configurations',
   'paxos/own-promise-not-heeded',
   'pbft/released-before-stable-is-durable',
+  'raft/new-begin-not-heeded',
+  ...PLANTED_CLIENT_BUGS.map(({ id }) => id),
 ]
 
 /** The search begins at the seed that caught a rare bug last time, and goes round all others. */

@@ -109,6 +109,19 @@ export const REGRESSIONS: readonly Regression[] = [
     profile: 'shards',
     story: 'a removal is continued after its last move, and the check of the load counted that move twice',
   },
+  {
+    protocol: 'raft',
+    seed: 231,
+    profile: 'snapshots',
+    story:
+      'a log begins with an older snapshot of an earlier term, and a restart drops the entries before the newer one',
+  },
+  {
+    protocol: 'raft',
+    seed: 647,
+    profile: 'snapshots',
+    story: 'a deposed leader installs a snapshot, frees all but the end of its longer log, crashes, and does not start',
+  },
   { protocol: 'raft', seed: 2100, profile: 'options', story: PLACE_NEVER_FILLED },
   {
     protocol: 'primary-backup',

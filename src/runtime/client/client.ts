@@ -1,6 +1,15 @@
 import { randomBytes } from 'node:crypto'
 import { fail, ok, type Result } from '../../core/base'
 import {
+  openSession as open,
+  operationOutcome,
+  type OperationOutcome,
+  type Outcome,
+  type Session,
+  type WriteOperation,
+  type WriteOutcome,
+} from '../../core/client'
+import {
   decodeReply,
   encodeCommand,
   encodeQuery,
@@ -10,8 +19,8 @@ import {
   type SingleOperation,
 } from '../../core/statemachine'
 import { connectCluster, type ConnectOptions } from './connect'
-import { operationOutcome, Session, type OperationOutcome, type WriteOperation, type WriteOutcome } from './session'
-import type { OperationClient, Outcome } from './types'
+import { inBackground } from './ports'
+import type { OperationClient } from './types'
 
 export type ReadResult<Value> = Result<Value, Extract<Outcome, { kind: 'failed' }>['code']>
 
@@ -65,32 +74,13 @@ export function createClient(options: ConnectOptions): Client {
   }
 }
 
-/**
- * Opens a session for a new random client. Opening one twice is finding it open, so an unanswered attempt is simply
- * repeated. It keeps itself alive until it is left or closed, or the client is.
- */
+/** Opens a session for a new random client. */
 export function openSession(
-  cluster: OperationClient,
+  client: OperationClient,
   deadlineMs: number,
   done: (result: ReadResult<Session>) => void,
-  after = 0,
 ): void {
-  const clientId = randomBytes(8).toString('hex')
-  const sentMs = cluster.nowMs()
-  cluster.run({
-    kind: 'propose',
-    payload: encodeCommand({ kind: 'open-session', clientId, after }),
-    repeatable: true,
-    deadlineMs,
-    done: (outcome) => {
-      const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
-      if (reply?.kind === 'open-after' && reply.place > after) openSession(cluster, deadlineMs, done, reply.place)
-      else if (reply?.kind === 'done') done(ok(new Session(cluster, clientId, sentMs)))
-      else if (outcome.kind === 'unknown') done(fail('no-leader', outcome.message))
-      else if (outcome.kind === 'failed') done(fail(outcome.code, outcome.message))
-      else done(fail('refused', 'The node did not understand the request.'))
-    },
-  })
+  open({ client, clientId: randomBytes(8).toString('hex'), after: inBackground }, deadlineMs, done)
 }
 
 /** `Session.write` as a promise. */

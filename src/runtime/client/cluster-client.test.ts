@@ -1,8 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { farDeadline, pastDeadline } from '../../../test/integration/support/deadline'
-import { ClusterClient } from './cluster-client'
+import type { Operation, Outcome } from '../../core/client'
+import { connectCluster } from './connect'
 import * as fixture from './scripted-node.fixture'
-import type { MemberAddress, Operation, Outcome } from './types'
+import type { MemberAddress, OperationClient } from './types'
 
 type Behaviour = fixture.Behaviour
 const scripted = (nodeId: string, behaviour: Behaviour) => fixture.scripted(nodeId, behaviour, onTestFinished)
@@ -25,15 +26,15 @@ const silent: Behaviour = () => {
   /* no answer, ever */
 }
 
-function clientOf(members: readonly MemberAddress[]): ClusterClient {
-  const client = new ClusterClient({ credentials: fixture.CLIENT, members })
+function clientOf(members: readonly MemberAddress[]): OperationClient {
+  const client = connectCluster({ credentials: fixture.CLIENT, members })
   onTestFinished(() => {
     client.close()
   })
   return client
 }
 
-const run = (client: ClusterClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> =>
+const run = (client: OperationClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> =>
   new Promise((done) => {
     client.run({
       kind: 'propose',
@@ -164,10 +165,11 @@ test('without a leader, a change whose answer is lost is not sent again; one for
     socket.destroy()
   }
   const [one, two] = [await scripted('n1', hangsUp), await scripted('n2', hangsUp)]
-  const client = new ClusterClient(
-    { credentials: fixture.CLIENT, members: [{ ...one, nodeId: 'n0', tunnel: () => Promise.resolve(null) }, one, two] },
-    true,
-  )
+  const client = connectCluster({
+    protocol: 'quorum',
+    credentials: fixture.CLIENT,
+    members: [{ ...one, nodeId: 'n0', tunnel: () => Promise.resolve(null) }, one, two],
+  })
   onTestFinished(() => {
     client.close()
   })

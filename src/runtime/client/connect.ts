@@ -1,11 +1,17 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { CLIENT_LIMITS, ClusterClient, QuorumClient, ShardedClient } from '../../core/client'
 import type { ProtocolName } from '../../core/machine'
 import { PROTOCOLS } from '../../core/protocols'
-import { ClusterClient, type ClusterClientOptions } from './cluster-client'
-import { QuorumClient } from './quorum-client'
-import { ShardedClient } from './sharded-client'
-import type { OperationClient } from './types'
+import type { Procedure, Router } from '../../core/shards'
+import type { Credentials } from '../trust'
+import { realPorts } from './ports'
+import type { MemberAddress, OperationClient, Shards } from './types'
 
-export interface ConnectOptions extends ClusterClientOptions {
+export interface ConnectOptions {
+  readonly members: readonly MemberAddress[]
+  /** Of a client of this cluster. */
+  readonly credentials: Credentials
+  readonly nowMs?: () => number
   /** Left out: one whose leader answers for all. A group that tolerates liars refuses a client that does not say so. */
   readonly protocol?: ProtocolName
   readonly isSharded?: boolean | undefined
@@ -13,11 +19,30 @@ export interface ConnectOptions extends ClusterClientOptions {
   readonly signCommand?: (command: Uint8Array) => Uint8Array
 }
 
+class AwaitedShards extends ShardedClient implements Shards {
+  carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value> {
+    return new Promise((resolve) => {
+      this.start(procedure(this.router), ifClosed, resolve)
+    })
+  }
+
+  async settle(): Promise<void> {
+    const untilMs = this.nowMs() + CLIENT_LIMITS.settleMsMax
+    // The outcome of a transaction leaves one turn after its end.
+    do await sleep(CLIENT_LIMITS.busyPauseMs)
+    while (!this.groups.isIdle && this.nowMs() < untilMs)
+  }
+}
+
 /**
  * A client that decides as the protocol of the cluster asks: on the leader's word, or on equal words of enough members.
  */
 export function connectCluster(options: ConnectOptions): OperationClient {
-  if (options.isSharded === true) return new ShardedClient(options)
+  const { members, credentials, nowMs, signCommand } = options
+  const ports = realPorts(credentials, nowMs)
+  if (options.isSharded === true) return new AwaitedShards({ members, ports })
   const described = options.protocol === undefined ? undefined : PROTOCOLS[options.protocol]
-  return described?.mayLie === true ? new QuorumClient(options) : new ClusterClient(options, described?.leaderless)
+  return described?.mayLie === true
+    ? new QuorumClient({ members, ports, signCommand })
+    : new ClusterClient({ members, ports }, described?.leaderless)
 }

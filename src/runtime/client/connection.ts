@@ -1,16 +1,10 @@
 /** One connection to one node. Requests written in one turn of the event loop leave together. */
 import type { Socket } from 'node:net'
+import { CLIENT_LIMITS, type Connection as ConnectionPort, type OnReply, type Operation } from '../../core/client'
 import type { Demand } from '../../core/machine'
 import { decodeReply, encodeRequest, framed, type ClientReply } from '../../core/wire'
 import { dialMember, type Dialled, type Credentials } from '../trust'
-import { CLIENT_LIMITS } from './limits'
-import type { MemberAddress, Operation } from './types'
-
-/**
- * The reply, or null: the connection ended first, and what became of the request is not known. Tentative replies may
- * come before.
- */
-export type OnReply = (reply: ClientReply | null) => void
+import type { MemberAddress } from './types'
 
 export interface ConnectionOptions {
   readonly member: MemberAddress
@@ -21,7 +15,7 @@ export interface ConnectionOptions {
   readonly onEnd: (reason: string) => void
 }
 
-export class Connection {
+export class Connection implements ConnectionPort {
   readonly member: MemberAddress
   private readonly options: ConnectionOptions
   private readonly dialled: Dialled
@@ -65,22 +59,18 @@ export class Connection {
     return this.pending.size
   }
 
-  /** The node has welcomed the client, and the connection has not ended. */
   get isOpen(): boolean {
     return this.socket !== null
   }
 
-  /** The node owes answers and has said nothing for too long. */
   get isSilent(): boolean {
     return this.waiting > 0 && this.silentForMs() > CLIENT_LIMITS.silenceMs
   }
 
-  /** How long the node has said nothing, in ms. */
   silentForMs(): number {
     return this.options.nowMs() - this.heardMs
   }
 
-  /** Queues a request. `onReply` is called exactly once but for tentative replies, never before `request` returns. */
   request(
     kind: Operation['kind'] | 'who-leads',
     payload: Uint8Array,
@@ -104,7 +94,6 @@ export class Connection {
     this.schedule()
   }
 
-  /** Ends it; everything pending is answered with null. */
   end(reason: string): void {
     this.dialled.end(reason)
   }

@@ -1,8 +1,14 @@
+export {
+  CLIENT_LIMITS,
+  type Operation,
+  type OperationOutcome,
+  type Outcome,
+  type Session,
+  type SessionLoss,
+  type Source,
+} from '../../core/client'
 export { createClient, openSession, operate, operateOnce, query, write, type Client, type ReadResult } from './client'
-export { ClusterClient } from './cluster-client'
 export { connectCluster } from './connect'
 export { atLevel } from './levels'
-export { CLIENT_LIMITS } from './limits'
-export { Session, type OperationOutcome, type SessionLoss } from './session'
 export { runSaga, transact, type SagaEnd } from './transactions'
-export type { MemberAddress, Operation, OperationClient, Outcome, Shards, Source } from './types'
+export type { MemberAddress, OperationClient, Shards } from './types'

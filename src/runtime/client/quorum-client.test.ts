@@ -1,8 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { farDeadline, pastDeadline } from '../../../test/integration/support/deadline'
-import { QuorumClient } from './quorum-client'
+import type { Operation, Outcome } from '../../core/client'
+import { connectCluster } from './connect'
 import * as fixture from './scripted-node.fixture'
-import type { MemberAddress, Operation, Outcome } from './types'
+import type { MemberAddress, OperationClient } from './types'
 
 type Behaviour = fixture.Behaviour
 const scripted = (nodeId: string, behaviour: Behaviour) => fixture.scripted(nodeId, behaviour, onTestFinished)
@@ -33,15 +34,15 @@ async function four(behaviours: readonly Behaviour[]) {
   return { nodes, client: clientOf(nodes) }
 }
 
-function clientOf(members: readonly MemberAddress[]): QuorumClient {
-  const client = new QuorumClient({ credentials: fixture.CLIENT, members })
+function clientOf(members: readonly MemberAddress[]): OperationClient {
+  const client = connectCluster({ credentials: fixture.CLIENT, members, protocol: 'pbft' })
   onTestFinished(() => {
     client.close()
   })
   return client
 }
 
-const run = (client: QuorumClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> =>
+const run = (client: OperationClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> =>
   new Promise((done) => {
     client.run({
       kind: 'propose',

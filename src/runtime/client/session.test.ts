@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { CLIENT_LIMITS, Session, type Operation, type OperationClient, type Outcome } from '../../core/client'
 import { encodeReply, type Reply } from '../../core/statemachine'
-import { CLIENT_LIMITS } from './limits'
-import { Session } from './session'
-import type { Operation, OperationClient, Outcome } from './types'
+import { inBackground } from './ports'
 
 const LIFE_MS = CLIENT_LIMITS.sessionTimeToLiveMs
 const RENEWAL_MS = LIFE_MS / CLIENT_LIMITS.sessionRenewalsPerLife
@@ -46,7 +45,7 @@ function cluster(answer: Outcome | null = says({ kind: 'done' })) {
     },
   }
   const losses: string[] = []
-  const session = new Session(client, ID)
+  const session = new Session({ client, clientId: ID, after: inBackground })
   session.onLost = (why) => {
     losses.push(why)
   }

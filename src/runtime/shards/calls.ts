@@ -220,7 +220,8 @@ export class Calls implements Reach {
   }
 }
 
-function replyOf(id: number, outcome: Outcome): ClientReply {
+/** What a client is told of an outcome. */
+export function replyOf(id: number, outcome: Outcome | { readonly kind: 'malformed' }): ClientReply {
   switch (outcome.kind) {
     case 'applied':
     case 'answered':

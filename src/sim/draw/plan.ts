@@ -8,6 +8,7 @@ import { adapterOf } from '../protocols'
 import { drawStore, isStore, racingSettings, withStoreMoment } from '../stores/settings'
 import { streamOf } from '../streams'
 import { drawSchedule } from './schedule'
+import { withShortSegments } from './segments'
 import { drawByzantine, drawClocks, drawDisk, drawOptions, drawSize, drawTiming, drawWorkload } from './settings'
 
 const DURATION_MS = 20_000
@@ -82,6 +83,8 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
     byzantine,
     faults: [...faults].sort((one, other) => one.atMs - other.atMs),
   }
+  const isAllDrawn = Object.keys(definedOf(asked, 'disk', 'options', 'workload', 'faults')).length === 0
+  if (protocol === 'raft' && profile === 'snapshots' && seed % 4 === 3 && isAllDrawn) return withShortSegments(plan)
   if (CONFIGURED.includes(protocol)) return withConfiguration(plan, overrides.configuration)
   return isStore(protocol)
     ? {

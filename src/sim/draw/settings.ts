@@ -109,8 +109,16 @@ export function drawClocks(
   }))
 }
 
+/** Every fourth seed has sessions of the real client. They take time, so the other seeds go without. */
+export const drawRealSessions = (seed: number): Pick<WorkloadPlan, 'realSessions'> =>
+  seed % 4 === 3 ? { realSessions: 2 } : {}
+
 export function drawWorkload(profile: Profile, seed: number): WorkloadPlan {
-  const drawn = drawSwarmWorkload(profile, seed)
+  // A profile without a weight sets up conditions of its own, which more load would change.
+  const drawn = {
+    ...drawSwarmWorkload(profile, seed),
+    ...(traitsOf(profile).weight !== undefined && drawRealSessions(seed)),
+  }
   return profile === 'options' ? { ...drawn, ...drawSeldomWorkload(drawn, seed) } : drawn
 }
 

@@ -4,6 +4,7 @@
  */
 import { assert, utf8Encode } from '../../core/base'
 import { all, ownerOf, parseSaga, parseTransaction, pause, slotOf, type Procedure } from '../../core/shards'
+import { realSessions, shardStage, type RealSession } from '../sessions'
 import { exponential, streamOf } from '../streams'
 import { Caller } from './caller'
 import { OPERATOR, type ShardCluster } from './cluster'
@@ -28,6 +29,7 @@ export class Clients implements World {
   writeMsMax = 0
   #operator: Caller
   readonly #askers: Asker[]
+  readonly #sessions: readonly RealSession[]
   #life = 0
   #crashes = 0
   /** The callers whose procedures are under way, once for each. */
@@ -43,6 +45,8 @@ export class Clients implements World {
       this.#askerOf(i + 1, new Caller(cluster, `c${i + 1}`)),
     )
     for (const asker of this.#askers) this.#begin(asker.caller, this.#work(asker))
+    this.#sessions = realSessions(shardStage(cluster), workload.realSessions)
+    for (const session of this.#sessions) session.begin()
     this.#begin(this.#operator, this.#fill())
     for (const wish of changes)
       cluster.steps.schedule(wish, () => {
@@ -58,7 +62,7 @@ export class Clients implements World {
   }
 
   get isBusy(): boolean {
-    return this.#busy.length > 0
+    return this.#busy.length > 0 || this.#sessions.some(({ isWaiting }) => isWaiting)
   }
 
   /** Ends the drawn clients, or in a plan without them the script's client. Returns what starts new ones. */

@@ -1,7 +1,9 @@
 /** Draws the plan of a sharded cluster from a seed. What is overridden is fixed first, so that the rest fits it. */
 import type { Random } from '../../core/base'
 import { rangesOf, slotOf, SLOTS } from '../../core/shards'
+import { drawRealSessions } from '../draw/settings'
 import type { DelayShape } from '../plan'
+import { SESSION_TAG } from '../sessions/stage'
 import { one, shuffled, streamOf } from '../streams'
 import { calmPlan, STARTED_MS } from './calm'
 import { killOf } from './kills'
@@ -40,22 +42,43 @@ export function drawShardPlan(profile: ShardProfile, seed: number, asked: ShardO
     snapshotAfterEntries: one(random, 15, 40, 1_000),
     pageBytes: one(random, 60, 200, 2_000),
     ...asked,
-    workload: { ...drawWorkload(profile, random), ...asked.workload },
+    workload: {
+      ...drawWorkload(profile, random),
+      ...(profile === 'shards' && drawRealSessions(seed)),
+      ...asked.workload,
+    },
   })
   const staysBounded = asked.synchrony === undefined ? random.next() < 0.5 : asked.synchrony.kind === 'synchronous'
   const isBounded = sized.commit === 'three-phase' && staysBounded
   const faults = streamOf(seed, 'draw faults')
   const scene = isBounded ? NO_SCENE : drawScene(sized, streamOf(seed, 'draw scene'))
+  const crossing = drawCrossing(sized, streamOf(seed, 'draw crossing'))
   const byTime = (first: Timed, second: Timed): number => first.atMs - second.atMs
   return {
     ...sized,
     ...(isBounded ? {} : drawConditions(sized, streamOf(seed, 'draw conditions'))),
-    changes: [...drawChanges(sized, streamOf(seed, 'draw changes')), ...scene.changes].sort(byTime),
-    faults: (isBounded ? drawBoundedFaults(sized, faults) : [...drawFaults(sized, faults), ...scene.faults]).sort(
+    changes: [...drawChanges(sized, streamOf(seed, 'draw changes')), ...scene.changes, ...crossing.changes].sort(
       byTime,
     ),
+    faults: (isBounded
+      ? drawBoundedFaults(sized, faults)
+      : [...drawFaults(sized, faults), ...scene.faults, ...crossing.faults]
+    ).sort(byTime),
     ...asked,
     workload: sized.workload,
+  }
+}
+
+/** The keys of the real sessions move, and a replica of their former owner does not hear of the hand-over. */
+function drawCrossing({ workload, groups }: ShardPlan, random: Random): Pick<ShardPlan, 'changes' | 'faults'> {
+  if (!workload.realSessions) return NO_SCENE
+  const slots = rangesOf([slotOf(SESSION_TAG)])
+  const atMs = STARTED_MS + random.integer(0, 300)
+  const whom = { group: 'source', who: 'follower' } as const
+  return {
+    // The table refuses a move to the owner, and one while another is under way.
+    changes: Array.from({ length: groups }, (_, nth) => ({ kind: 'move', slots, nth, atMs: atMs + 100 * nth })),
+    faults: [{ kind: 'cut', whom, atMs, untilMs: atMs + 2_000, after: { step: 'freeze' } }],
   }
 }
 

@@ -129,6 +129,8 @@ export type RequestKind = (typeof REQUEST_KINDS)[number]
 
 export interface ShardWorkload {
   readonly clients: number
+  /** Sessions of the real client, beside the clients; absent: none. */
+  readonly realSessions?: number
   /** Mean pause of a client between two requests. */
   readonly thinkMs: number
   /** Clients make no pause for this long after each step of a move, so that their writes meet it. */

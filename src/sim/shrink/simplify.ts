@@ -95,6 +95,10 @@ export const SIMPLIFICATIONS: readonly Simplification[] = [
   fewerNodes(5),
   fewerClients('one client', 1),
   fewerClients('two clients', 2),
+  {
+    text: 'no sessions of the real client',
+    apply: (plan) => (plan.workload.realSessions ? { ...plan, workload: { ...plan.workload, realSessions: 0 } } : null),
+  },
   ...MODELS.map(withoutModel),
   workload('one key', 'keys', 1),
   workload('no reads', 'readShare', 0),

@@ -39,9 +39,15 @@ interface Around {
   readonly isStopped: boolean
 }
 
+export const brokenLevel = (level: Level, message: string): Broken => ({
+  invariant: INVARIANTS[level],
+  source: SOURCE,
+  message,
+})
+
 /** Judges a history of registers whose operations were all made at one level. */
 export function judgeAt(history: History, level: Level): Judgement {
-  const broken = (message: string): Broken => ({ invariant: INVARIANTS[level], source: SOURCE, message })
+  const broken = (message: string): Broken => brokenLevel(level, message)
   if (level === 'strong') {
     const { verdict, failure } = checkLinearizable(history, 'register', {
       budget: BUDGET_STEPS,

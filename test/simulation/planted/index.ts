@@ -1,6 +1,7 @@
 /** All planted bugs, protocol by protocol, those of the state machine and of the driver among them. */
 import type { PlantedBug } from '../../../src/main/cli/sim'
 import type { Profile } from '../../../src/sim'
+import { PLANTED_CLIENT_BUGS } from './client'
 import { PLANTED_DISK_BUGS, PLANTED_DRIVER_BUGS } from './driver'
 import { PLANTED_LEVEL_BUGS } from './levels'
 import { PLANTED_MULTI_PRIMARY_BUGS } from './multi-primary'
@@ -42,6 +43,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PLANTED_QUORUM_BUGS,
   ...PLANTED_MULTI_PRIMARY_BUGS,
   ...PLANTED_SHARD_BUGS,
+  ...PLANTED_CLIENT_BUGS,
 ].map((bug: PlantedBug) => {
   const aim = bug.profile === undefined ? AIMS.find(([pattern]) => pattern.test(bug.id)) : undefined
   return aim === undefined ? bug : { ...bug, profile: aim[1] }

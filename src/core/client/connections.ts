@@ -2,22 +2,18 @@
  * The connections of a client, one to a member at most, dialled when they are wanted and not again at once after they
  * ended.
  */
-import type { Credentials } from '../trust'
-import { Connection } from './connection'
 import { CLIENT_LIMITS } from './limits'
-import type { MemberAddress } from './types'
+import type { ClientOptions, Connection } from './ports'
+import type { Member } from './types'
 
-export interface ConnectionsOptions {
-  readonly members: readonly MemberAddress[]
-  readonly credentials: Credentials
+export interface ConnectionsOptions extends ClientOptions {
   /** What the client says that it speaks; empty: whatever the member speaks. */
   readonly protocol: string
-  readonly nowMs: () => number
   readonly onEnd?: (nodeId: string) => void
 }
 
 export class Connections {
-  members: readonly MemberAddress[]
+  members: readonly Member[]
   /** Why there is no answer, for a person. */
   lastReason = 'no member has answered yet'
   private readonly options: ConnectionsOptions
@@ -40,20 +36,14 @@ export class Connections {
   to(nodeId: string): Connection | null {
     const open = this.open.get(nodeId)
     if (open) return open
-    const { credentials, protocol, nowMs, onEnd } = this.options
+    const { ports, protocol, onEnd } = this.options
     const member = this.members.find((each) => each.nodeId === nodeId)
-    if (member === undefined || this.closed || (this.redialAtMs.get(nodeId) ?? 0) > nowMs()) return null
-    const connection = new Connection({
-      member,
-      credentials,
-      protocol,
-      nowMs,
-      onEnd: (reason) => {
-        this.open.delete(nodeId)
-        this.redialAtMs.set(nodeId, nowMs() + CLIENT_LIMITS.redialMs)
-        this.lastReason = `${member.host}:${member.port}: ${reason}`
-        onEnd?.(nodeId)
-      },
+    if (member === undefined || this.closed || (this.redialAtMs.get(nodeId) ?? 0) > ports.nowMs()) return null
+    const connection = ports.dial(member, protocol, (reason) => {
+      this.open.delete(nodeId)
+      this.redialAtMs.set(nodeId, ports.nowMs() + CLIENT_LIMITS.redialMs)
+      this.lastReason = reason
+      onEnd?.(nodeId)
     })
     this.open.set(nodeId, connection)
     return connection
@@ -66,7 +56,7 @@ export class Connections {
   next(avoided: ReadonlySet<string> | null, lane = this.turn++): Connection | null {
     const { members } = this
     for (let i = 0; i < members.length; i++) {
-      const { nodeId } = members[(lane + i) % members.length] as MemberAddress
+      const { nodeId } = members[(lane + i) % members.length] as Member
       const connection = avoided?.has(nodeId) === true ? null : this.to(nodeId)
       if (connection?.isOpen === true && !connection.isSilent) return connection
     }

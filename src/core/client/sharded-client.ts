@@ -3,7 +3,6 @@
  * in the groups. So the session of a caller is needed only for locks: it is opened in the configuration group with its
  * first lock, and a lost configuration group stops nothing else.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import {
   CONFIGURATION_GROUP,
   openSessionAt,
@@ -15,7 +14,7 @@ import {
   type Procedure,
   type Routed,
   type Wish,
-} from '../../core/shards'
+} from '../shards'
 import {
   BARE,
   decodeCommand,
@@ -23,11 +22,11 @@ import {
   encodeReply,
   unpackClientId,
   type Operation as Change,
-} from '../../core/statemachine'
-import type { ClusterClientOptions } from './cluster-client'
+} from '../statemachine'
 import { GroupClients } from './group-clients'
 import { CLIENT_LIMITS } from './limits'
-import type { FailureCode, MemberAddress, Operation, OperationClient, Outcome, Shards } from './types'
+import type { ClientOptions, ClientPorts } from './ports'
+import type { FailureCode, Member, Operation, OperationClient, Outcome } from './types'
 
 const NONE: ReadonlyMap<string, number> = new Map()
 const CLOSED = 'The client was closed.'
@@ -55,18 +54,20 @@ function outcomeOf(routed: Routed): Outcome {
     : { ...outcome, source: { by, ...standing, ...(group !== null && { group }) } }
 }
 
-export class ShardedClient implements OperationClient, Shards {
+export class ShardedClient implements OperationClient {
   readonly nowMs: () => number
-  readonly shards: Shards = this
-  private readonly groups: GroupClients
-  private readonly router: Router
+  readonly shards = this
+  private readonly ports: ClientPorts
+  protected readonly groups: GroupClients
+  protected readonly router: Router
   /** The ids of the callers' sessions that are open in the configuration group. */
   private readonly lockSessions = new Set<string>()
   /** Ends each procedure that is under way. */
   private readonly endings = new Set<() => void>()
   private closed = false
 
-  constructor(options: ClusterClientOptions) {
+  constructor(options: ClientOptions) {
+    this.ports = options.ports
     this.groups = new GroupClients(options, () => this.router)
     this.router = new Router(this.groups)
     this.nowMs = this.groups.nowMs
@@ -75,9 +76,9 @@ export class ShardedClient implements OperationClient, Shards {
   run(operation: Operation): void {
     const { kind, payload, deadlineMs, demand, member } = operation
     const wish = { untilMs: deadlineMs, demand, member }
-    if (this.closed) return answerSoon(operation, { kind: 'failed', code: 'closed', message: CLOSED })
+    if (this.closed) return this.answerSoon(operation, { kind: 'failed', code: 'closed', message: CLOSED })
     if (this.endings.size >= CLIENT_LIMITS.operationsMax)
-      return answerSoon(operation, {
+      return this.answerSoon(operation, {
         kind: 'failed',
         code: 'busy',
         message: 'Too many operations wait in this client.',
@@ -85,7 +86,7 @@ export class ShardedClient implements OperationClient, Shards {
     if (kind !== 'propose') {
       const query = decodeQuery(payload)
       if (query === null || query.kind === 'place')
-        return answerSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
+        return this.answerSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
       return this.route(
         operation,
         this.router.query(query, kind === 'look' ? { ...wish, demand: { level: 'eventual', after: null } } : wish),
@@ -93,26 +94,13 @@ export class ShardedClient implements OperationClient, Shards {
     }
     const command = decodeCommand(payload)
     if (command === null || command.kind === 'ask' || command.kind === 'expire-session')
-      return answerSoon(operation, NOT_ROUTED)
+      return this.answerSoon(operation, NOT_ROUTED)
     if ('operation' in command)
       return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, wish)
     const clientId = unpackClientId(command.clientId)
-    if (!this.lockSessions.has(clientId)) return answerSoon(operation, DONE)
+    if (!this.lockSessions.has(clientId)) return this.answerSoon(operation, DONE)
     if (command.kind === 'close-session') this.lockSessions.delete(clientId)
     this.toConfiguration(operation)
-  }
-
-  carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value> {
-    return new Promise((resolve) => {
-      this.start(procedure(this.router), ifClosed, resolve)
-    })
-  }
-
-  async settle(): Promise<void> {
-    const untilMs = this.nowMs() + CLIENT_LIMITS.settleMsMax
-    // The outcome of a transaction leaves one turn after its end.
-    do await sleep(CLIENT_LIMITS.busyPauseMs)
-    while (!this.groups.isIdle && this.nowMs() < untilMs)
   }
 
   membersOf(key: string): readonly string[] | null {
@@ -125,7 +113,7 @@ export class ShardedClient implements OperationClient, Shards {
     return table && this.groups.of(key === undefined ? CONFIGURATION_GROUP : ownerOf(table, slotOf(key))).leader()
   }
 
-  setMembers(members: readonly MemberAddress[]): void {
+  setMembers(members: readonly Member[]): void {
     this.groups.connections.members = members
   }
 
@@ -142,7 +130,7 @@ export class ShardedClient implements OperationClient, Shards {
   /** `session`: the packed id of the caller's session; null if it has none. */
   private change(operation: Operation, change: Change, session: string | null, wish: Wish): void {
     if (change.kind === 'acquire' || change.kind === 'release') this.lock(operation, unpackClientId(session ?? ''))
-    else if (change.kind === 'transact') answerSoon(operation, NOT_ROUTED)
+    else if (change.kind === 'transact') this.answerSoon(operation, NOT_ROUTED)
     else this.route(operation, session === null ? this.router.once(change, wish) : this.router.operate(change, wish))
   }
 
@@ -174,11 +162,14 @@ export class ShardedClient implements OperationClient, Shards {
   }
 
   /** Calls `done` exactly once, never before it returns. */
-  private start<Value>(procedure: Procedure<Value>, ifClosed: Value, done: (value: Value) => void): void {
+  protected start<Value>(procedure: Procedure<Value>, ifClosed: Value, done: (value: Value) => void): void {
     let isStarting = true
     const end = (value = ifClosed): void => {
       if (!this.endings.delete(end)) return
-      if (isStarting) setImmediate(done, value)
+      if (isStarting)
+        this.ports.soon(() => {
+          done(value)
+        })
       else done(value)
     }
     this.endings.add(end)
@@ -186,8 +177,10 @@ export class ShardedClient implements OperationClient, Shards {
     else run(procedure, this.groups, end)
     isStarting = false
   }
-}
 
-function answerSoon({ done }: Operation, outcome: Outcome): void {
-  setImmediate(done, outcome)
+  private answerSoon({ done }: Operation, outcome: Outcome): void {
+    this.ports.soon(() => {
+      done(outcome)
+    })
+  }
 }

@@ -1,8 +1,6 @@
 /**
  * The way of a client to the groups of a sharded cluster: one connection to each process, and a leader for each group.
  */
-import { randomFillSync } from 'node:crypto'
-import { continuedRandom } from '../../core/base'
 import {
   CONFIGURATION_GROUP,
   groupOf,
@@ -12,10 +10,11 @@ import {
   type Ask,
   type Reach,
   type Router,
-} from '../../core/shards'
-import { SHARDED_PROTOCOL } from '../../core/wire'
-import { ClusterClient, type ClusterClientOptions } from './cluster-client'
+} from '../shards'
+import { SHARDED_PROTOCOL } from '../wire'
+import { ClusterClient } from './cluster-client'
 import { Connections } from './connections'
+import type { ClientOptions } from './ports'
 import type { Outcome } from './types'
 
 function answerOf(outcome: Outcome, leader: string | null): Answer {
@@ -27,32 +26,27 @@ function answerOf(outcome: Outcome, leader: string | null): Answer {
     : { kind: 'answered', reply, repeated, by }
 }
 
-function unpredictable(): Reach['random'] {
-  const [a = 0, b = 0, c = 0, d = 0] = randomFillSync(new Uint32Array(4))
-  return continuedRandom([a, b, c, d])
-}
-
 export class GroupClients implements Reach {
-  readonly random = unpredictable()
+  readonly random: Reach['random']
   readonly nowMs: () => number
   readonly connections: Connections
-  private readonly options: ClusterClientOptions
+  private readonly options: ClientOptions
   private readonly router: () => Router
   private refreshedMs = -Infinity
   private readonly clients = new Map<number, ClusterClient>()
-  private readonly timers = new Set<NodeJS.Timeout>()
+  /** Each cancels a timer. */
+  private readonly timers = new Set<() => void>()
   private closed = false
 
   /** The router's table only tells which members to ask first, and which groups have ended. */
-  constructor(options: ClusterClientOptions, router: () => Router) {
-    this.nowMs = options.nowMs ?? (() => performance.now())
+  constructor(options: ClientOptions, router: () => Router) {
+    this.random = options.ports.random
+    this.nowMs = options.ports.nowMs
     this.options = options
     this.router = router
     this.connections = new Connections({
-      members: options.members,
-      credentials: options.credentials,
+      ...options,
       protocol: SHARDED_PROTOCOL,
-      nowMs: this.nowMs,
       onEnd: (nodeId) => {
         for (const client of this.clients.values()) client.disconnected(nodeId)
       },
@@ -99,17 +93,17 @@ export class GroupClients implements Reach {
 
   after(ms: number, run: () => void): void {
     if (this.closed) return
-    const timer = setTimeout(() => {
-      this.timers.delete(timer)
+    const cancel = this.options.ports.after(ms, () => {
+      this.timers.delete(cancel)
       run()
-    }, ms)
-    this.timers.add(timer)
+    })
+    this.timers.add(cancel)
   }
 
   /** Its procedures end without a word. */
   close(): void {
     this.closed = true
-    for (const timer of this.timers) clearTimeout(timer)
+    for (const cancel of this.timers) cancel()
     for (const client of this.clients.values()) client.close()
     this.connections.close()
   }

@@ -4,13 +4,13 @@
  * does of what it executed tentatively in one view (section 5.1.2). What is not answered is sent again, which a session
  * makes safe. No single member is believed in anything: not in an answer, not in a refusal.
  */
-import { assert } from '../../core/base'
-import { ReplyQuorum } from '../../core/pbft'
-import type { ClientReply } from '../../core/wire'
-import type { ClusterClientOptions } from './cluster-client'
+import { assert } from '../base'
+import { ReplyQuorum } from '../pbft'
+import type { ClientReply } from '../wire'
 import { Connections } from './connections'
 import { CLIENT_LIMITS } from './limits'
-import type { MemberAddress, Operation, OperationClient, Outcome, Source } from './types'
+import type { ClientOptions, ClientPorts } from './ports'
+import type { Member, Operation, OperationClient, Outcome, Source } from './types'
 
 interface Asking {
   readonly operation: Operation
@@ -56,39 +56,36 @@ function sourceOf({ replies }: Asking): Source {
   return { by: replies.agreeing(), position: null, ageMs: 0 }
 }
 
-export interface QuorumClientOptions extends ClusterClientOptions {
-  readonly signCommand?: (command: Uint8Array) => Uint8Array
+export interface QuorumClientOptions extends ClientOptions {
+  readonly signCommand?: ((command: Uint8Array) => Uint8Array) | undefined
 }
 
 export class QuorumClient implements OperationClient {
   readonly nowMs: () => number
+  private readonly ports: ClientPorts
   private readonly connections: Connections
   private readonly signCommand: (command: Uint8Array) => Uint8Array
   private readonly all = new Set<Asking>()
   private readonly contradictions = new Map<string, number>()
-  private readonly sweepTimer: NodeJS.Timeout
+  private readonly stopSweep: () => void
   private closed = false
 
   constructor(options: QuorumClientOptions) {
     assert(options.members.length > 0, 'a client knows at least one member')
     this.signCommand = options.signCommand ?? ((command) => command)
-    this.nowMs = options.nowMs ?? (() => performance.now())
-    this.connections = new Connections({
-      members: options.members,
-      credentials: options.credentials,
-      protocol: 'pbft',
-      nowMs: this.nowMs,
-    })
-    this.sweepTimer = setInterval(() => {
+    this.ports = options.ports
+    this.nowMs = options.ports.nowMs
+    this.connections = new Connections({ members: options.members, ports: options.ports, protocol: 'pbft' })
+    this.stopSweep = this.ports.every(CLIENT_LIMITS.sweepIntervalMs, () => {
       this.sweep()
-    }, CLIENT_LIMITS.sweepIntervalMs)
+    })
     for (const { nodeId } of this.connections.members) this.connections.to(nodeId)
   }
 
   run(operation: Operation): void {
     if (this.closed || this.all.size >= CLIENT_LIMITS.operationsMax) {
       const code = this.closed ? 'closed' : 'busy'
-      setImmediate(() => {
+      this.ports.soon(() => {
         operation.done({
           kind: 'failed',
           code,
@@ -118,7 +115,7 @@ export class QuorumClient implements OperationClient {
     return null
   }
 
-  setMembers(members: readonly MemberAddress[]): void {
+  setMembers(members: readonly Member[]): void {
     this.connections.members = members
     this.connections.endStrangers()
   }
@@ -130,7 +127,7 @@ export class QuorumClient implements OperationClient {
   close(): void {
     if (this.closed) return
     this.closed = true
-    clearInterval(this.sweepTimer)
+    this.stopSweep()
     for (const asking of [...this.all]) this.giveUp(asking, 'The client was closed.', 'closed')
     this.connections.close()
   }

@@ -6,10 +6,12 @@
  * that is idle renews itself, and one that went so long without an answer takes itself for lost: the cluster counts
  * from when a use was applied, which is never before it was sent.
  */
-import type { Failed } from '../../core/shards'
-import { decodeReply, encodeCommand, type Operation, type Reply } from '../../core/statemachine'
+import { fail, ok, type Result } from '../base'
+import type { Failed } from '../shards'
+import { decodeReply, encodeCommand, type Operation, type Reply } from '../statemachine'
 import { CLIENT_LIMITS } from './limits'
-import type { OperationClient, Outcome } from './types'
+import type { StartTimer } from './ports'
+import type { FailureCode, OperationClient, Outcome } from './types'
 
 /** It certainly had no effect. After `session-expired` a new session is needed. */
 interface NoEffect extends Failed {
@@ -50,11 +52,52 @@ export type SessionLoss = 'expired' | 'unheard'
 const TIME_TO_LIVE_MS = CLIENT_LIMITS.sessionTimeToLiveMs
 const RENEW_AFTER_MS = TIME_TO_LIVE_MS / CLIENT_LIMITS.sessionRenewalsPerLife
 
+/** What a session needs of its client. */
+export type Sender = Pick<OperationClient, 'run' | 'nowMs' | 'shards'>
+
+export interface SessionOptions {
+  readonly client: Sender
+  /** 16 hexadecimal digits that no other session has had. */
+  readonly clientId: string
+  readonly after: StartTimer
+}
+
+export type Opened = Result<Session, FailureCode>
+
+/**
+ * Opens a session. Opening one twice is finding it open, so an unanswered attempt is simply repeated. It keeps itself
+ * alive until it is left or closed, or the client is. `place`: the `after` of the command.
+ */
+export function openSession(
+  options: SessionOptions,
+  deadlineMs: number,
+  done: (opened: Opened) => void,
+  place = 0,
+): void {
+  const { client, clientId } = options
+  const sentMs = client.nowMs()
+  client.run({
+    kind: 'propose',
+    payload: encodeCommand({ kind: 'open-session', clientId, after: place }),
+    repeatable: true,
+    deadlineMs,
+    done: (outcome) => {
+      const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
+      if (reply?.kind === 'open-after' && reply.place > place) openSession(options, deadlineMs, done, reply.place)
+      else if (reply?.kind === 'done') done(ok(new Session(options, sentMs)))
+      else if (outcome.kind === 'unknown') done(fail('no-leader', outcome.message))
+      else if (outcome.kind === 'failed') done(fail(outcome.code, outcome.message))
+      else done(fail('refused', 'The node did not understand the request.'))
+    },
+  })
+}
+
 export class Session {
   readonly clientId: string
   /** Called once, when it is lost: whoever holds a lock by it must take it for another's. */
   onLost: ((why: SessionLoss) => void) | null = null
-  private readonly client: OperationClient
+  private readonly client: Sender
+  private readonly after: StartTimer
   private current: 'open' | 'lost' | 'left' = 'open'
   private nextSequence = 1
   /** In ascending order. */
@@ -63,10 +106,11 @@ export class Session {
   /** When the latest of those that were answered was sent. */
   private answeredMs: number
   private isRenewing = false
-  private timer: NodeJS.Timeout | null = null
+  private cancelTimer: (() => void) | null = null
 
   /** Of a session that is open; see `openSession`. `sentMs`: when that was asked for. */
-  constructor(client: OperationClient, clientId: string, sentMs = client.nowMs()) {
+  constructor({ client, clientId, after }: SessionOptions, sentMs = client.nowMs()) {
+    this.after = after
     this.client = client
     this.clientId = clientId
     this.sentMs = sentMs
@@ -110,8 +154,8 @@ export class Session {
   /** Renews it no more: it ends by itself once its time is over. */
   leave(): void {
     if (this.current === 'open') this.current = 'left'
-    if (this.timer) clearTimeout(this.timer)
-    this.timer = null
+    this.cancelTimer?.()
+    this.cancelTimer = null
   }
 
   /** Ends it: its locks are free. Tells whether that is certain; if not, it ends once its time is over. */
@@ -174,16 +218,13 @@ export class Session {
   }
 
   private schedule(): void {
-    if (this.timer) clearTimeout(this.timer)
+    this.cancelTimer?.()
     if (this.current !== 'open') return
     const lostMs = this.answeredMs + TIME_TO_LIVE_MS
     const dueMs = this.isRenewing ? lostMs : Math.min(lostMs, this.sentMs + RENEW_AFTER_MS)
-    this.timer = setTimeout(
-      () => {
-        this.wake()
-      },
-      Math.max(1, dueMs - this.client.nowMs()),
-    ).unref()
+    this.cancelTimer = this.after(Math.max(1, dueMs - this.client.nowMs()), () => {
+      this.wake()
+    })
   }
 
   private wake(): void {

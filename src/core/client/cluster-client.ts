@@ -7,19 +7,14 @@
  * Some operations need no leader: reads below `strong`, those for one named member, and all where no member leads. They
  * go to the members in turn, and on to the next if one cannot answer.
  */
-import { assert } from '../../core/base'
-import type { ClientReply } from '../../core/wire'
-import type { Credentials } from '../trust'
-import type { Connection } from './connection'
+import { assert } from '../base'
+import type { ClientReply } from '../wire'
 import { Connections } from './connections'
 import { CLIENT_LIMITS } from './limits'
-import type { FailureCode, MemberAddress, Operation, OperationClient, Outcome } from './types'
+import type { ClientOptions, ClientPorts, Connection } from './ports'
+import type { FailureCode, Member, Operation, OperationClient, Outcome } from './types'
 
-export interface ClusterClientOptions {
-  readonly members: readonly MemberAddress[]
-  /** Of a client of this cluster. */
-  readonly credentials: Credentials
-  readonly nowMs?: () => number
+export interface ClusterClientOptions extends ClientOptions {
   /**
    * Makes it the client of one group of a sharded cluster. The owner of the connections closes them, and calls
    * `disconnected`.
@@ -70,6 +65,7 @@ const mayHaveChanged = ({ operation, maybeDone, inFlight }: Waiting): boolean =>
 export class ClusterClient implements OperationClient {
   readonly isLeaderless: boolean
   readonly nowMs: () => number
+  private readonly ports: ClientPorts
   private readonly connections: Connections
   private readonly shard: ClusterClientOptions['shard']
   private readonly all = new Set<Waiting>()
@@ -79,29 +75,29 @@ export class ClusterClient implements OperationClient {
   private leaderId: string | null = null
   private term = 0
   private readonly asked = new Set<string>()
-  private searchTimer: NodeJS.Timeout | null = null
-  private readonly sweepTimer: NodeJS.Timeout
+  private stopSearch: (() => void) | null = null
+  private readonly stopSweep: () => void
   private closed = false
 
   constructor(options: ClusterClientOptions, isLeaderless = false) {
     assert(options.members.length > 0, 'a client knows at least one member')
     this.isLeaderless = isLeaderless
-    this.nowMs = options.nowMs ?? (() => performance.now())
+    this.ports = options.ports
+    this.nowMs = options.ports.nowMs
     this.shard = options.shard
     this.connections =
       options.shard?.connections ??
       new Connections({
         members: options.members,
-        credentials: options.credentials,
+        ports: options.ports,
         protocol: '',
-        nowMs: this.nowMs,
         onEnd: (nodeId) => {
           this.disconnected(nodeId)
         },
       })
-    this.sweepTimer = setInterval(() => {
+    this.stopSweep = this.ports.every(CLIENT_LIMITS.sweepIntervalMs, () => {
       this.sweep()
-    }, CLIENT_LIMITS.sweepIntervalMs)
+    })
   }
 
   get isIdle(): boolean {
@@ -117,7 +113,7 @@ export class ClusterClient implements OperationClient {
   run(operation: Operation): void {
     if (this.closed || this.all.size >= CLIENT_LIMITS.operationsMax) {
       const code = this.closed ? 'closed' : 'busy'
-      setImmediate(() => {
+      this.ports.soon(() => {
         operation.done({
           kind: 'failed',
           code,
@@ -154,7 +150,7 @@ export class ClusterClient implements OperationClient {
   }
 
   /** A member that is not named any more is left once it says that it does not lead. */
-  setMembers(members: readonly MemberAddress[]): void {
+  setMembers(members: readonly Member[]): void {
     this.connections.members = members
   }
 
@@ -166,7 +162,7 @@ export class ClusterClient implements OperationClient {
   close(): void {
     if (this.closed) return
     this.closed = true
-    clearInterval(this.sweepTimer)
+    this.stopSweep()
     this.endSearch()
     for (const waiting of [...this.all]) this.giveUp(waiting, 'The client was closed.', 'closed')
     if (this.shard === undefined) this.connections.close()
@@ -193,11 +189,11 @@ export class ClusterClient implements OperationClient {
 
   private pause(waiting: Waiting): void {
     if (this.paused.push(waiting) > 1) return
-    setTimeout(() => {
+    this.ports.after(CLIENT_LIMITS.busyPauseMs, () => {
       const { paused } = this
       this.paused = []
       for (const each of paused) if (!each.finished) this.dispatch(each)
-    }, CLIENT_LIMITS.busyPauseMs)
+    })
   }
 
   private send(waiting: Waiting, connection: Connection): void {
@@ -354,16 +350,16 @@ export class ClusterClient implements OperationClient {
 
   /** Asks everyone who leads, again and again, until somebody says that it does. */
   private search(): void {
-    if (this.searchTimer !== null || this.closed) return
-    this.searchTimer = setInterval(() => {
+    if (this.stopSearch !== null || this.closed) return
+    this.stopSearch = this.ports.every(CLIENT_LIMITS.searchIntervalMs, () => {
       this.askAll()
-    }, CLIENT_LIMITS.searchIntervalMs)
+    })
     this.askAll()
   }
 
   private endSearch(): void {
-    if (this.searchTimer) clearInterval(this.searchTimer)
-    this.searchTimer = null
+    this.stopSearch?.()
+    this.stopSearch = null
   }
 
   private askAll(): void {

@@ -1,0 +1,84 @@
+/** The members' end of a client's connection, in a simulation of one group and in one of shards. */
+import { encodeReply } from '../../core/statemachine'
+import type { ClientReply } from '../../core/wire'
+import type { Driver, ProposalOutcome, ReadOutcome } from '../../runtime/driver'
+import { replyOf } from '../../runtime/shards'
+import type { Cluster } from '../cluster'
+import { EVENTS } from '../events'
+import type { SimulatedNode } from '../node'
+import type { ShardCluster } from '../shards/cluster'
+import type { Stage } from './stage'
+
+/** A simulated connection matches replies to requests without their ids. */
+const id = 0
+/** What all liars answer, so that they agree. */
+const LIE = encodeReply({ kind: 'number', value: 1_000_000 })
+
+function whoLeads(driver: Driver | null | undefined): ClientReply {
+  const status = driver?.machine.status()
+  return status?.isLeader === true
+    ? { code: 'leading', id, term: status.term }
+    : replyOf(id, { kind: 'not-leader', leaderId: null })
+}
+
+export const groupStage = (cluster: Cluster, isStopped: () => boolean): Stage => ({
+  cluster,
+  isStopped,
+  kind: cluster.adapter.supports.byzantine ? 'quorum' : 'leader',
+  memberIds: cluster.ids,
+  thinkMs: 400,
+  restartShare: 0.15,
+  processOf: (nodeId) => (cluster.node(nodeId).isUp ? cluster.node(nodeId).incarnation : null),
+  serve: (nodeId, { kind, payload, demand }, reply) => {
+    const told = (bytes: Uint8Array): Uint8Array => (cluster.adapted.liars?.includes(nodeId) === true ? LIE : bytes)
+    const done = (outcome: ProposalOutcome | ReadOutcome): void => {
+      reply(replyOf(id, 'reply' in outcome ? { ...outcome, reply: told(outcome.reply) } : outcome))
+    }
+    const tell = (tentative: Uint8Array, view: number): void => {
+      reply({ code: 'tentative', id, view, payload: told(tentative) })
+    }
+    if (kind === 'propose') {
+      cluster.adapted.issued(payload)
+      cluster.ledger.asked(payload)
+    }
+    cluster.queue.push(
+      cluster.nowMs,
+      EVENTS.request,
+      cluster.node(nodeId),
+      0,
+      0,
+      'session',
+      ({ driver }: SimulatedNode) => {
+        if (kind === 'who-leads' || driver === null) reply(whoLeads(driver))
+        else if (kind === 'propose') driver.propose(payload, done, tell, demand)
+        else driver.read(payload, done, undefined, demand)
+      },
+    )
+  },
+})
+
+export function shardStage(cluster: ShardCluster): Stage {
+  const nodes = new Map(cluster.nodes.map((node) => [node.id, node]))
+  return {
+    cluster,
+    isStopped: () => cluster.nowMs >= cluster.plan.durationMs,
+    kind: 'shards',
+    memberIds: [...nodes.keys()],
+    thinkMs: 50,
+    // A new process may get its table from a member that lags.
+    restartShare: 0.7,
+    processOf: (nodeId) => {
+      const node = nodes.get(nodeId)
+      return node?.member ? node.incarnation : null
+    },
+    serve: (nodeId, { kind, ...request }, reply) => {
+      nodes.get(nodeId)?.turn((member) => {
+        if (kind === 'who-leads') reply(whoLeads(member.driverOf(request.group)))
+        else
+          member.serve({ kind, ...request }, (outcome) => {
+            reply(replyOf(id, outcome))
+          })
+      })
+    },
+  }
+}
