@@ -19,6 +19,7 @@ import {
   stateOf,
   untilLevel,
   untilState,
+  untilSucceeded,
   value,
 } from './support/console'
 import { temporaryFolder } from './support/folders'
@@ -100,43 +101,57 @@ test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])(
   },
 )
 
-test('whom a cluster prefers leads once all members know it, after failures too; one that comes back takes nothing over by itself', async () => {
+/** A cluster under load whose options have just been changed to prefer its two followers. */
+async function preferringFollowers() {
   const { client } = await startCalmConsole()
   const { id, leader: before } = await createCluster(client, 3, 'Story')
   const writers = await startWriters(await clientOn(client, id))
-  const [first = '', second = ''] = ['n1', 'n2', 'n3'].filter((nodeId) => nodeId !== before)
+  // Against the order of their names, which decides where nothing else does.
+  const [first = '', second = ''] = ['n3', 'n2', 'n1'].filter((nodeId) => nodeId !== before)
   // A name that is no member stands before them all and disturbs nobody.
-  expect(
-    value(await client.call('sandbox.setOptions', { clusterId: id, options: { prefer: ['n8', first, second] } }))
-      .changes,
-  ).toEqual([{ option: 'prefer', from: [], to: ['n8', first, second] }])
+  const prefer = ['n8', first, second]
+  expect(value(await client.call('sandbox.setOptions', { clusterId: id, options: { prefer } })).changes).toEqual([
+    { option: 'prefer', from: [], to: prefer },
+  ])
   expect(await settled(client, id)).toMatchObject({ phase: 'done' })
-  const leads = (nodeId: string) =>
-    until(`${nodeId} leads`, 30_000, async () => {
-      const { leader } = await derivationOf(client, id)
-      return 'value' in leader && leader.value === nodeId
-    })
-  /**
-   * Only members that are level can be chosen by preference: one that is too far behind neither wins an election nor is
-   * handed the lead.
-   */
+  const leader = async () => leaderOf(await untilState(client, id, 'quorate'))
+  /** Only members that are level can be chosen by preference: one that is behind wins no election. */
   const pause = async () => {
     await Promise.all(writers.map((writer) => writer.stop()))
     await untilLevel(client, id, 3)
   }
-  const resume = () => Promise.all(writers.map((writer) => writer.start()))
-  await leads(first)
+  return { client, id, writers, first, second, leader, pause }
+}
+
+// This test never asks for a transfer: every change of leader is the cluster's or the console's own.
+test('whom a cluster prefers leads after the change, after a failure and after a start; one that comes back takes nothing over', async () => {
+  const { client, id, writers, first, second, leader, pause } = await preferringFollowers()
+  await expect.poll(leader).toBe(first)
   await progress(writers, 40)
   await pause()
   value(await client.call('sandbox.node', { clusterId: id, nodeId: first, action: 'kill' }))
-  await leads(second)
-  await resume()
-  await progress(writers, 40)
+  expect(leaderOf(await untilSucceeded(client, id, first))).toBe(second)
+
   value(await client.call('sandbox.node', { clusterId: id, nodeId: first, action: 'start' }))
-  expect(leaderOf(await untilState(client, id, 'quorate'))).toBe(second)
-  // To nobody in particular: to the one that is preferred.
+  await untilLevel(client, id, 3)
+  await Promise.all(writers.map((writer) => writer.start()))
+  await progress(writers, 200)
   await pause()
+  expect(await leader()).toBe(second)
+  await expectKept(writers)
+
+  value(await client.call('sandbox.stop', { clusterId: id }))
+  value(await client.call('sandbox.start', { clusterId: id }))
+  await expect.poll(leader).toBe(first)
+})
+
+test('a transfer that names nobody goes to the member that the cluster prefers', async () => {
+  const { client, id, writers, first, second, leader, pause } = await preferringFollowers()
+  await pause()
+  value(await client.call('sandbox.transfer', { clusterId: id, to: second }))
+  await expect.poll(leader).toBe(second)
+  await untilLevel(client, id, 3)
   value(await client.call('sandbox.transfer', { clusterId: id, to: null }))
-  await leads(first)
+  await expect.poll(leader).toBe(first)
   await expectKept(writers)
 })

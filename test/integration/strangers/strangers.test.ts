@@ -12,16 +12,18 @@ import { temporaryFolder } from '../support/folders'
 import { freePorts } from '../support/ports'
 import { expectSound, progress, total, writersOn } from '../support/soundness'
 
-const SECONDS = Number(process.env['STRANGERS_SECONDS'] ?? 15)
+const SECONDS = Number(process.env['STRANGERS_SECONDS'] ?? 18)
 /** Connections a second, to the members in turn. */
 const RATE = 60
-/** With strangers at the cluster and, in between, at a port of no cluster. */
-const ROUNDS = 4
+/**
+ * Each round has a turn with strangers at the cluster, and one with them at ports of no cluster. The number of rounds
+ * is fixed, whatever they show, and the median round is judged: a stall of the machine spoils one round, in either
+ * direction.
+ */
+const ROUNDS = 9
 const NOBODY = 65_534
 /** Of the writes that there are with the strangers elsewhere. */
 const SHARE_MIN = 0.8
-/** One stall can cost a fifth of a short measurement, so that one goes on for up to this long. Every round counts. */
-const DOUBT_SECONDS = 60
 
 let stranger = ''
 beforeAll(async () => {
@@ -92,24 +94,19 @@ test.each<[ProtocolName, number]>([
       expect(JSON.parse(said)).toMatchObject({ told: [] })
       return written
     }
-    const writes = { cluster: 0, elsewhere: 0 }
-    /** How many reigns ended in whose turn: a stalled machine ends one too, wherever the strangers are. */
-    const ended = { cluster: 0, elsewhere: 0 }
-    let reign = before.term
-    const endMs = performance.now() + DOUBT_SECONDS * 1000
-    const isInDoubt = (): boolean => writes.cluster < writes.elsewhere * SHARE_MIN && performance.now() < endMs
-    for (let round = 0; round === 0 || round % (2 * ROUNDS) !== 0 || isInDoubt(); round += 1) {
+    const ports = cluster.plan.members.map(({ port }) => port)
+    const shares: number[] = []
+    for (let round = 0; round < ROUNDS; round++) {
       // Neither is always the later one, which meets the larger state.
-      const where = round % 4 === 0 || round % 4 === 3 ? 'elsewhere' : 'cluster'
-      writes[where] += await during(where === 'elsewhere' ? elsewhere : cluster.plan.members.map(({ port }) => port))
-      const { term } = await waitForLeader(cluster)
-      if (term !== reign) ended[where] += 1
-      reign = term
+      if (round % 2 === 0) shares.push((await during(ports)) / (await during(elsewhere)))
+      else {
+        const undisturbed = await during(elsewhere)
+        shares.push((await during(ports)) / undisturbed)
+      }
     }
-    console.log(
-      `${protocol}: with strangers at the cluster ${writes.cluster} writes and ${ended.cluster} reigns ended, with strangers elsewhere ${writes.elsewhere} and ${ended.elsewhere}`,
-    )
-    expect(writes.cluster).toBeGreaterThanOrEqual(writes.elsewhere * SHARE_MIN)
+    const measured = `${protocol}: writes with strangers, as a share of those without: ${shares.map((share) => share.toFixed(2)).join(', ')}`
+    console.log(measured)
+    expect(shares.filter((share) => share >= SHARE_MIN).length, measured).toBeGreaterThan(ROUNDS / 2)
     expect(cluster.running.size).toBe(size)
     const after = await cluster.observeAll()
     for (const observation of after)
