@@ -60,10 +60,14 @@ describe.each(
   })
 })
 
-it.each([
+const CAUGHT: readonly (readonly [scenario: string, bug: string])[] = [
   ['raft', 'raft/votes-twice'],
   ['asynchronous', 'raft/votes-twice'],
+  ['paxos', 'paxos/accepts-below-promise'],
+  ['paxos', 'paxos/gaps-filled-with-own-values'],
   ['pbft', 'pbft/votes-by-message'],
+  ['byzantine-faults', 'pbft/commit-by-f-plus-one'],
+  ['eventual-consistency', 'multi/forgotten-before-all-have-it'],
   ['strong-consistency', 'driver/reads-before-applied'],
   ['network-faults', 'raft/follower-read-from-own-commit'],
   ['crash-faults', 'raft/new-leader-drops-tail'],
@@ -75,9 +79,18 @@ it.each([
   ['chain-replication', 'chain/head-answers'],
   ['quorum-replication', 'quorum/no-write-back'],
   ['two-phase-commit', 'commit/yes-before-committed'],
+  ['three-phase-commit', 'commit/commits-alone'],
   ['saga', 'saga/undo-anew'],
   ['consistent-hashing', 'shard/deletion-not-carried-unchecked'],
-])('%s does not hold with the bug %s', (id, bug) => {
+]
+
+it('every scenario with a search under faults is shown a planted bug', () => {
+  expect(new Set(CAUGHT.map(([id]) => id))).toEqual(
+    new Set(SCENARIOS.filter(({ holds }) => holds.search).map(({ id }) => id)),
+  )
+})
+
+it.each(CAUGHT)('%s does not hold with the bug %s', (id, bug) => {
   plant(bug)
   onTestFinished(() => {
     plant(null)

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { CLIENT_LIMITS, type Connection as ConnectionPort, type OnReply, type Operation } from '../../core/client'
 import type { Demand } from '../../core/machine'
-import { decodeReply, encodeRequest, framed, type ClientReply } from '../../core/wire'
+import { decodeReply, encodeRequest, framed } from '../../core/wire'
 import { dialMember, type Dialled, type Credentials } from '../trust'
 import type { MemberAddress } from './types'
 

@@ -226,25 +226,6 @@ export function judgeShards(check: ShardCheck, film: ShardFilm): Judged {
   }
 }
 
-/** Judges a run of drawn requests by the invariants of the simulator. */
-export function judgeInvariants({ violations: [first], steps, answered }: ShardFilm): Finding {
-  const judged = first
-    ? broken(
-        `the invariant “${first.invariant}” was violated`,
-        `不变式“${first.invariant}”被违反`,
-        lastSteps([...steps.filter(({ atMs }) => atMs <= first.atMs), step(first.atMs, first.message, first.message)]),
-      )
-    : answered > 0 || steps.length > 0
-      ? kept('no invariant was violated', '没有不变式被违反')
-      : undecided('no request was answered', '没有任何请求得到答复')
-  return findingOf(
-    'invariants',
-    0,
-    judged,
-    labels('invariants kept', '不变式成立', 'invariant violated', '不变式被违反'),
-  )
-}
-
 /**
  * The simulator goes on after a violation, also after an exception. Such a run can break a statement, but it cannot
  * show that one holds.

@@ -101,7 +101,11 @@ function resizesOf(rests: readonly Shot[], { workload: { filled } }: ShardPlan):
   })
 }
 
-export function filmOf({ requests = [], ...story }: ShardStory, seed: number): ShardFilm {
+/**
+ * The film ends with the story and its moves. `isAudited`: it goes on as a simulation does, until all transactions have
+ * ended and all keys have been read.
+ */
+export function filmOf({ requests = [], ...story }: ShardStory, seed: number, isAudited = false): ShardFilm {
   const plan = calmPlan('transactions', seed, {
     ...story,
     workload: { ...story.workload, script: requests.map(scriptedOf) },
@@ -114,9 +118,10 @@ export function filmOf({ requests = [], ...story }: ShardStory, seed: number): S
   }
   const simulation = new ShardSimulation(plan, { onEvent, isGoingOn: true })
   const shots: Shot[] = []
-  // The film ends with the story and its moves, without the audit of all keys that a simulation ends with.
   const isOver = (): boolean =>
-    simulation.nowMs >= plan.durationMs && !shots.slice(-1).some((shot) => isPlanRunning(shot.figures.table))
+    !isAudited &&
+    simulation.nowMs >= plan.durationMs &&
+    !shots.slice(-1).some((shot) => isPlanRunning(shot.figures.table))
   do {
     if (simulation.nowMs < dueMs) continue
     shots.push(shotOf(simulation))

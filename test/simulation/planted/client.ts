@@ -76,7 +76,7 @@ export const PLANTED_CLIENT_BUGS = [
     id: 'client/resend-at-next-owner',
     ...OF_MOVES,
     what: 'A write that its group left unanswered is routed again, as a new one.',
-    violates: 'Exactly-Once: it is applied twice.',
+    violates: 'Exactly-Once, Linearizability: it is applied twice.',
     edits: [
       {
         file: `${ROUTER}/router.ts`,

@@ -139,6 +139,20 @@ export const PLANTED_SHARD_BUGS = [
     edits: [{ file: `${COMMITS}/finish.ts`, text: '(yield* isGone(coordinator, this.#leader))', instead: 'true' }],
   },
   {
+    protocol: 'raft',
+    profile: 'three-phase',
+    id: 'commit/commits-alone',
+    what: 'A group that ends a three-phase commit commits, although no group has pre-committed.',
+    violates: 'Every Yes: another group never voted, or voted no.',
+    edits: [
+      {
+        file: `${COMMITS}/finish.ts`,
+        text: "stages.includes('abort') || !stages.includes('pre-committed')",
+        instead: 'false',
+      },
+    ],
+  },
+  {
     ...OF_COMMITS,
     id: 'commit/silence-is-yes',
     what: 'A group that does not answer "prepare" counts as a yes.',
