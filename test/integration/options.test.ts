@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest'
 import { isOperationInProgress, type Operation } from '../../src/contract/managed-change'
-import type { ProtocolName } from '../../src/core/machine'
 import type { ClusterState } from '../../src/core/observe'
 import type { ConsoleClient } from '../../src/wire/client'
+import { variants } from '../variants'
 import {
   clientOn,
   createCluster,
@@ -34,7 +34,7 @@ const settled = (console: ConsoleClient, clusterId: string): Promise<Operation> 
 const entriesOf = async (console: ConsoleClient, clusterId: string) =>
   (await stateOf(console, clusterId)).nodes.map(({ runsWith }) => runsWith?.snapshotAfterEntries ?? null)
 
-test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])(
+test.each(variants('raft', 'paxos'))(
   'a cluster of %s under load takes snapshots more often, without a stop and without a loss, and over restarts of the console',
   async (protocol) => {
     const directory = temporaryFolder()

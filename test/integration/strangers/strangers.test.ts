@@ -4,7 +4,7 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import type { ProtocolName } from '../../../src/core/machine'
+import { variants } from '../../variants'
 import { buildStranger } from '../support/agent-bundle'
 import { CALM_TIMING } from '../support/agent-process'
 import { reignOf, testCluster, waitForLeader } from '../support/cluster'
@@ -59,11 +59,7 @@ function launch(argv: readonly string[], { node, as }: ReturnType<typeof foreign
 const LISTENER =
   'for (const port of process.argv.slice(1)) net.createServer((socket) => socket.on("error", () => {}).resume()).listen(port, "127.0.0.1"); process.stdin.resume().on("end", () => process.exit())'
 
-test.each<[ProtocolName, number]>([
-  ['raft', 3],
-  ['paxos', 3],
-  ['pbft', 4],
-])(
+test.each(variants(['raft', 3], ['paxos', 3], ['pbft', 4]))(
   '%s: strangers are told nothing, change nothing, and cost little',
   async (protocol, size) => {
     const cluster = await testCluster(size, { protocol, timing: CALM_TIMING })
