@@ -160,12 +160,12 @@ describe.skipIf(!redisInstalled())('bad days', () => {
     await redis.kill(primary)
 
     const failed = await quorate.apply(await quorate.readyPlan('failover', '--accept-loss'))
-    expect(failed.run?.failure?.message.en, outputOf(failed)).toContain('no such unit')
+    expect(failed.run?.failure?.message, outputOf(failed)).toContain('no such unit')
     expect(await redis.field(replica, 'role')).toBe('slave')
 
     await setStop(hosts.serviceOf(primary).stop)
-    const { plan } = await quorate.perform('failover', '--accept-loss')
-    expect(plan.steps.map(({ id }) => id)).toEqual(['stop-primary', 'promote', 'settle'])
+    const { steps } = await quorate.perform('failover', '--accept-loss')
+    expect(steps.map(({ id }) => id)).toEqual(['stop-primary', 'promote', 'settle'])
     expect(await findPrimary()).toBe(replica)
   })
 })

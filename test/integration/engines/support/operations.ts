@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, onTestFinished } from 'vitest'
-import type { Login, Target } from '../../../../src/contract/engines'
-import type { Plan, Run } from '../../../../src/contract/plans'
+import type { Login, Target, Translations } from '../../../../src/contract/engines'
+import type * as plans from '../../../../src/contract/plans'
 import { present } from '../../../../src/core/base'
 import { temporaryFolder } from '../../support/folders'
 import { quorate, type Ended, type Running } from '../../support/quorate'
@@ -25,6 +25,18 @@ export interface Setup {
   /** For the console and for every command. */
   readonly env?: NodeJS.ProcessEnv
 }
+
+/** As `--json` prints it. */
+type InEnglish<Value> = Value extends Translations
+  ? string
+  : Value extends object
+    ? { [Key in keyof Value]: InEnglish<Value[Key]> }
+    : Value
+export type Plan = InEnglish<plans.Plan>
+export type Run = InEnglish<
+  Omit<plans.Run, 'plan' | 'steps'> &
+    Pick<plans.Plan, 'id' | 'verb' | 'summary'> & { steps: (plans.PlanStep & { status: plans.StepStatus })[] }
+>
 
 /** A command's end, with the `plan` and `run` of its JSON. */
 export interface Reply extends Ended {
