@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { operationsContract, Refusable, Refusal } from '../../../contract/operations'
 import { isRunning, type Explanation, type Plan, type Run } from '../../../contract/plans'
-import { fail, isSameName, ok, type Result } from '../../../core/base'
+import { fail, confirmsName, ok, type Result } from '../../../core/base'
 import type { Handlers } from '../../../wire/handlers'
 import { withTimeoutOr } from '../time/with-timeout'
 import type { PlanBasis } from './journal'
@@ -166,7 +166,7 @@ export class Operations {
     if (this.#ports.nowMs() > plan.expiresAtMs) return refusals.EXPIRED
     const busy = this.#whyBusy(cluster)
     if (busy !== null) return { code: 'busy', ...busy }
-    if (confirm !== undefined) return isSameName(confirm, name) ? null : refusals.wrongConfirmation(name)
+    if (confirm !== undefined) return confirmsName(confirm, name) ? null : refusals.wrongConfirmation(name)
     return critical && plan.risk !== 'none' ? refusals.confirmationNeeded(name) : null
   }
 
