@@ -1,7 +1,6 @@
 // npm test: the checks to run before a commit, in minutes and without database engines.
-// npm run test:full (--full): all other tests. --all: both in one run, which is faster than one after the other. Each
-// sets up what it needs, and ends with a line that says how many passed, failed and were skipped. With CI set, what
-// cannot be set up is a failure.
+// npm run test:full (--full): all other tests. Each sets up what it needs, and ends with a line that says how many
+// passed, failed and were skipped. With CI set, what cannot be set up is a failure.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
@@ -143,14 +142,6 @@ const FULL = {
     longTests(tools),
   ],
 }
-const ALL = {
-  needs: NEEDS.tests,
-  lanes: (tools) => [
-    { ...STATIC_CHECKS, 'Campaigns of the simulator': () => campaigns([0, 1]) },
-    SIMULATOR,
-    { ...quickTests(tools), ...longTests(tools) },
-  ],
-}
 
 async function runSuite({ needs, lanes }) {
   const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
@@ -201,7 +192,7 @@ function summarise(parts) {
 await runStep(async () => {
   await ensureDependencies()
   await ensureNode(import.meta.url)
-  const suite = process.argv.includes('--all') ? ALL : process.argv.includes('--full') ? FULL : QUICK
+  const suite = process.argv.includes('--full') ? FULL : QUICK
   const { passed, failed, skipped } = summarise(await runSuite(suite))
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`)
   process.exitCode = failed === 0 ? 0 : 1
