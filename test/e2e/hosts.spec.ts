@@ -7,7 +7,7 @@ import path from 'node:path'
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
 import { createWithOlderRelease, startSshHost, type SshHost } from './support/ssh-host'
-import { goToLab, inBothThemes, QUORATE, sentence } from './support/story'
+import { applyPlan, goToLab, inBothThemes, QUORATE, sentence } from './support/story'
 
 const PASSWORD = 'correct horse'
 const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
@@ -71,16 +71,18 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await goToLab(page, 'Options')
   await expect(page.getByRole('row', { name: /^n3/ })).toContainText(`db1:${PORT + 2}`)
   await page.getByRole('button', { name: 'Add a node…' }).click()
-  const adding = page.getByRole('alertdialog')
-  await adding.getByLabel('Host for the new node').fill('db2')
-  await adding.getByRole('button', { name: /^Add/ }).click()
+  const adding = page.getByRole('dialog', { name: /^Add a member/ })
+  await adding.getByLabel('SSH host').fill('db2')
+  await page.keyboard.press('Enter')
+  await expect(adding).toContainText('Adds n4 on db2 as a voter.')
+  await adding.getByRole('button', { name: 'Apply' }).click()
   await page
     .getByRole('dialog', { name: 'Is this really db2?' })
     .getByRole('button', { name: 'Do not connect' })
     .click()
-  await expect(adding).toContainText('Could not add the node.')
+  await expect(adding).toContainText(/Failed|Rolled back/)
   await inBothThemes(page, `hosts-lab-${transport}`)
-  await adding.getByRole('button', { name: 'Cancel' }).click()
+  await page.keyboard.press('Escape')
   expect(existsSync(path.join(host.home, '.quorate'))).toBe(true)
 
   await page.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: 'Hosts' }).click()
@@ -147,8 +149,8 @@ test("a host behind a command is asked about once, and reached by the system's s
   await goToLab(page, 'Options')
   await expect(page.getByText('n1, n2, n3: started by an older version of Quorate.')).toBeVisible()
   await inBothThemes(page, `hosts-upgrade-${transport}`)
-  await page.getByRole('button', { name: 'Upgrade' }).click()
-  await expect(page.getByText('Upgrading the members: done', { exact: true })).toBeVisible({ timeout: 60_000 })
+  await page.getByRole('button', { name: 'Upgrade…' }).click()
+  await applyPlan(page)
   await expect(page.getByText('started by an older version')).toBeHidden()
   await removeCluster(page)
 })

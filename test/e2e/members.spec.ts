@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from './support'
 import {
+  applyPlan,
   AT_RISK,
   chooseLanguage,
   goTo,
@@ -70,11 +71,9 @@ test('a member that will not come back is replaced in one step, and the cluster 
   await expect(sentence(page)).toHaveText(AT_RISK)
   await page.getByRole('button', { name: `Membership of ${lost}` }).click()
   await page.getByRole('menuitem', { name: 'Replace…' }).click()
-  const dialog = page.getByRole('alertdialog')
-  await expect(dialog.getByRole('row', { name: 'Failures tolerated 0 1' })).toBeVisible()
+  await expect(page.getByRole('dialog')).toContainText(/Failures tolerated\s*0\s*now\s*0\s*during\s*1\s*after/)
   await inBothThemes(page, `members-replace-${transport}`)
-  await dialog.getByRole('button', { name: 'Replace member' }).click()
-  await expect(dialog).toBeHidden({ timeout: 30_000 })
+  await applyPlan(page)
   await expect(sentence(page)).toHaveText(QUORATE, CATCHES_UP)
   await expect(page.getByRole('group', { name: 'Actions for n4' })).toBeVisible()
   await expect(page.getByRole('group', { name: `Actions for ${lost}` })).toBeHidden(CATCHES_UP)
@@ -106,11 +105,9 @@ test('a damaged member is shown as such, and refilled from the others out of its
   const alert = page.getByRole('article').filter({ hasText: `The data of ${damaged} is damaged.` })
   await inBothThemes(page, `members-damaged-alert-${transport}`)
   await alert.getByRole('button', { name: 'Rebuild…' }).click()
-  const dialog = page.getByRole('alertdialog')
-  await expect(dialog.getByRole('row', { name: 'Failures tolerated 0 1' })).toBeVisible()
+  await expect(page.getByRole('dialog')).toContainText(/Failures tolerated\s*0\s*now\s*0\s*during\s*1\s*after/)
   await inBothThemes(page, `members-refill-${transport}`)
-  await dialog.getByRole('button', { name: 'Rebuild member' }).click()
-  await expect(dialog).toBeHidden({ timeout: 30_000 })
+  await applyPlan(page)
   await expect(sentence(page)).toHaveText(QUORATE, CATCHES_UP)
 })
 

@@ -6,12 +6,14 @@ import type { Page } from '@playwright/test'
 import { expect, test } from './support'
 import {
   allAgree,
+  applyPlan,
   AT_RISK,
   chooseLanguage,
   goTo,
   goToLab,
   inBothThemes,
   leaderOf,
+  operate,
   QUORATE,
   sentence,
   startLoad,
@@ -228,31 +230,19 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   await goToLab(page, 'Options')
-  const dialog = page.getByRole('alertdialog')
-  await page.getByRole('button', { name: 'Add a node…' }).click()
-  await dialog.getByRole('radio', { name: 'Learner' }).click()
-  await expect(dialog.getByText('It receives the log and does not vote until it is promoted.')).toBeVisible()
-  await dialog.getByRole('button', { name: 'Add the node' }).click()
-  await expect(dialog).toBeHidden({ timeout: 30_000 })
+  const dialog = page.getByRole('dialog')
+  await operate(page, 'Add a learner')
+  await expect(dialog).toContainText('Starts a member that receives the log and does not vote.')
+  await applyPlan(page)
   await expect(page.getByRole('row', { name: /^n4/ }).first()).toContainText('Learner · non-voting', {
     timeout: 30_000,
   })
   await expect(sentence(page)).toHaveText(QUORATE)
 
-  await page.getByRole('button', { name: 'Add a node…' }).click()
-  await dialog.getByRole('radio', { name: 'Voter' }).focus()
-  // The choice follows the focus a moment later, if the key is still down.
-  for (const name of ['Learner', 'Witness']) {
-    await page.keyboard.down('ArrowRight')
-    await expect(dialog.getByRole('radio', { name })).toBeChecked()
-    await page.keyboard.up('ArrowRight')
-  }
-  await expect(
-    dialog.getByText('It votes and acknowledges, but stores no data and never becomes leader.'),
-  ).toBeVisible()
+  await operate(page, 'Add a witness')
+  await expect(dialog).toContainText('Starts a member that votes, holds no data and never leads.')
   await inBothThemes(page, `options-witness-${transport}`)
-  await dialog.getByRole('button', { name: 'Add the node' }).click()
-  await expect(dialog).toBeHidden({ timeout: 30_000 })
+  await applyPlan(page)
   await expect(page.getByRole('row', { name: /^n5/ }).first()).toContainText('Witness', { timeout: 30_000 })
   await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
   await inBothThemes(page, `options-kinds-${transport}`)

@@ -5,6 +5,7 @@
 import { expect, test } from './support'
 import {
   allAgree,
+  applyPlan,
   goTo,
   goToLab,
   inBothThemes,
@@ -81,14 +82,14 @@ test('a Raft cluster grows by a node, after its consequence was shown', async ({
   await expect(sentence(page)).toHaveText(QUORATE)
   await goToLab(page, 'Options')
   await page.getByRole('button', { name: 'Add a node…' }).click()
-  await expect(page.getByRole('alertdialog')).toContainText('Failures tolerated')
-  await expect(page.getByRole('alertdialog')).toContainText('4 voters')
+  await expect(page.getByRole('dialog')).toContainText('Adds n4 as a voter.')
+  await expect(page.getByRole('dialog')).toContainText(/Failures tolerated\s*1\s*now\s*1\s*during\s*1\s*after/)
   await inBothThemes(page, 'protocols-add-node')
-  await page.getByRole('alertdialog').getByRole('button', { name: 'Add the node' }).click()
+  await applyPlan(page)
   await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
   await page.getByRole('button', { name: 'Membership of n2' }).click()
   await page.getByRole('menuitem', { name: 'Remove…' }).click()
-  await page.getByRole('alertdialog').getByRole('button', { name: 'Remove member' }).click()
+  await applyPlan(page)
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
   await inBothThemes(page, 'protocols-members')
 })

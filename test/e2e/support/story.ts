@@ -97,6 +97,21 @@ export async function goToLab(page: Page, part: 'Cockpit' | 'Links' | 'Options' 
   await page.getByRole('radio', { name: part }).click()
 }
 
+/** Opens the dialog of a verb from the cluster's Operate menu. */
+export async function operate(page: Page, title: string): Promise<void> {
+  await page.getByRole('button', { name: 'Operate', exact: true }).click()
+  await page.getByRole('menuitem', { name: `${title}…` }).click()
+}
+
+/** Applies the plan in the open dialog, waits until its run is done, and closes the dialog. */
+export async function applyPlan(page: Page): Promise<void> {
+  const dialog = page.getByRole('dialog')
+  await dialog.getByRole('button', { name: 'Apply' }).click()
+  await expect(dialog).toContainText('The effect of every step was observed.', { timeout: 60_000 })
+  await page.keyboard.press('Escape')
+  await expect(dialog).toBeHidden()
+}
+
 export const startLoad = (page: Page): Promise<void> =>
   page.getByRole('button', { name: 'Start the load' }).first().click()
 

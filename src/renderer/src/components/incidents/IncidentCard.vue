@@ -16,6 +16,7 @@ import {
   useEngines,
   useFormat,
   useMessageFormatter,
+  useOperations,
   useTime,
   useToasts,
 } from '../../composables/index'
@@ -36,7 +37,7 @@ const props = defineProps<{
   brief?: boolean
   leading?: boolean
 }>()
-const emit = defineEmits<{ silence: []; refill: [nodeId: string] }>()
+const emit = defineEmits<{ silence: [] }>()
 const STEPS_MAX = 4
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -66,8 +67,11 @@ const silenceEndsAtMs = computed(() =>
   Math.min(...incidentAlerts.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)),
 )
 const damaged = computed(() =>
-  incidentAlerts.value.flatMap(({ code, nodeId }) => (code === 'member-damaged' && nodeId !== null ? [nodeId] : [])),
+  incidentAlerts.value.flatMap(({ code, clusterId, nodeId }) =>
+    code === 'member-damaged' && nodeId !== null ? [{ clusterId, nodeId }] : [],
+  ),
 )
+const operations = useOperations()
 const engines = useEngines()
 const advice = computed(() =>
   adviceByCluster(
@@ -218,8 +222,12 @@ async function acknowledge(): Promise<void> {
             :advice="own"
             :name-of="nameOf"
           />
-          <Button v-for="nodeId of damaged" :key="nodeId" size="s" @press="emit('refill', nodeId)"
-            >{{ damaged.length > 1 ? `${nameOf(nodeId)}: ` : '' }}{{ t('lab.members.refill') }}</Button
+          <Button
+            v-for="{ clusterId, nodeId } of damaged"
+            :key="nodeId"
+            size="s"
+            @press="operations.plan(clusterId, 'rebuild', { member: nodeId })"
+            >{{ damaged.length > 1 ? `${nameOf(nodeId)}: ` : '' }}{{ t('lab.members.rebuild') }}</Button
           >
         </template>
       </div>

@@ -36,7 +36,7 @@ export default {
         slot: 'Name',
         peerUrl: 'For example https://10.0.0.4:2380',
         file: 'Absolute path on the console’s machine',
-        host: 'Name, as in your SSH configuration',
+        host: 'For example db4, or db4=10.0.0.8',
         maxPauseMs: 'Optional; for example 2s',
       },
       invalidPause: 'Enter 1ms to 10m with a unit, such as 500ms or 5s.',

@@ -35,7 +35,7 @@ export default {
         slot: '名称',
         peerUrl: '例如 https://10.0.0.4:2380',
         file: '控制台所在机器上的绝对路径',
-        host: 'SSH 配置中的名称',
+        host: '例如 db4 或 db4=10.0.0.8',
         maxPauseMs: '可选；例如 2s',
       },
       invalidPause: '请输入 1ms 到 10m 之间带单位的时长，例如 500ms 或 5s。',

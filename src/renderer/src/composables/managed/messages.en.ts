@@ -15,7 +15,7 @@ export default {
       lead: 'Transfer leadership here…',
       promote: 'Promote to voter…',
       replace: 'Replace member…',
-      refill: 'Rebuild member…',
+      rebuild: 'Rebuild member…',
       remove: 'Remove member…',
       behave: {
         honest: 'Restore honest behaviour',

@@ -18,7 +18,7 @@ export default {
       lead: '将领导权转移给它…',
       promote: '提升为投票成员…',
       replace: '替换成员…',
-      refill: '重建成员…',
+      rebuild: '重建成员…',
       remove: '移除成员…',
       behave: { honest: '令其恢复诚实', equivocate: '令其自相矛盾', forge: '令其伪造消息', silent: '令其沉默' },
       slow: '延迟增加 200 ms',

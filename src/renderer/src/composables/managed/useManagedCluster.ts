@@ -5,11 +5,9 @@ import type { Failure, Result } from '../../../../core/base'
 import type { Behaviour } from '../../../../contract/agent'
 import type { CancellableOperation } from '../../../../contract/managed-change'
 import {
-  CREATE_TIMEOUT_MS,
   type NodeProcessState,
   type Fault,
   type ActiveFault,
-  type ManagedMemberChange,
   type ManagedClusterState,
 } from '../../../../contract/managed'
 import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
@@ -90,18 +88,11 @@ export function useManagedCluster(clusterId: string) {
       ),
     cancel: (kind: CancellableOperation) =>
       runAction('cancel', t('operations.cancelFailed'), () => client.call('sandbox.cancel', { clusterId, kind })),
-    upgrade: () =>
-      runAction('upgrade', t('lab.life.upgradeFailed'), () => client.call('sandbox.upgrade', { clusterId })),
     healAll: () =>
       runAction('healAll', t('sandbox.failed.healAll'), () => client.call('sandbox.healAll', { clusterId })),
     start: () => runAction('life', t('sandbox.failed.startAll'), () => client.call('sandbox.start', { clusterId })),
     stop: () => runAction('life', t('sandbox.failed.stopAll'), () => client.call('sandbox.stop', { clusterId })),
     // These calls show no toast; the caller reports the result. `name` repeats the cluster's name as confirmation.
-    changeMembers: (change: ManagedMemberChange) =>
-      client.call('sandbox.member', { clusterId, change }, { timeoutMs: CREATE_TIMEOUT_MS }),
-    transfer: (to: string | null) => client.call('sandbox.transfer', { clusterId, to }),
-    recover: (name: string) => client.call('sandbox.recover', { clusterId, name }),
-    losses: (signal: AbortSignal) => client.call('shards.losses', { clusterId }, { signal }),
     planOptions: (options: ProtocolOptions) => client.call('sandbox.planOptions', { clusterId, options }),
     setOptions: (options: ProtocolOptions) => client.call('sandbox.setOptions', { clusterId, options }),
     remove: (name: string) => client.call('sandbox.delete', { clusterId, name }),

@@ -26,7 +26,7 @@ const props = defineProps<{
   alerts: readonly AlertState[]
   nameOf: (id: string) => string
 }>()
-const emit = defineEmits<{ silence: [incident: Incident]; refill: [nodeId: string] }>()
+const emit = defineEmits<{ silence: [incident: Incident] }>()
 const LINES = { earlier: 5, page: 50 } as const
 const { t } = useI18n()
 const format = useFormat()
@@ -73,7 +73,6 @@ watch(cards, async () => {
           :name-of="nameOf"
           :leading="at === 0"
           @silence="emit('silence', incident)"
-          @refill="emit('refill', $event)"
         />
       </template>
       <Panel v-if="cards.length === 0" flush

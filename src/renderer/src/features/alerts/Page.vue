@@ -11,9 +11,6 @@ import type { Incident } from '../../../../contract/incidents'
 import { useClusters, useDerivation, useFailureFormatter, useIncidents, useSilences, useTime } from '../../composables'
 import ClusterPreview from '../../components/drawing/ClusterPreview.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
-import type { MembershipRequest } from '../../composables/managed/membership'
-import MembershipDialog from '../../components/managed/MembershipDialog.vue'
-import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
 import ActiveAlerts from './ActiveAlerts.vue'
 import IncidentTimeline from './IncidentTimeline.vue'
@@ -33,10 +30,8 @@ const clusters = useClusters()
 const incidents = useIncidents()
 const allSilences = useSilences()
 const derivation = useDerivation(() => props.clusterId)
-const managed = useManagedCluster(props.clusterId)
 const { open, past, lone, alerts, hasAlerts, isRead, failure } = useClusterIncidents(props.clusterId)
 const info = computed(() => clusters.byId(props.clusterId))
-const memberPrompt = ref<MembershipRequest | null>(null)
 const nameOf = (id: string): string => derivation.value?.topology.nodes.find((node) => node.id === id)?.name ?? id
 const silences = computed(() =>
   allSilences.of(props.clusterId).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity)),
@@ -148,7 +143,6 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
           :alerts="alerts"
           :name-of="nameOf"
           @silence="silence"
-          @refill="memberPrompt = { kind: 'refill', nodeId: $event }"
         />
         <LoadingState v-else-if="!failure" />
       </div>
@@ -180,13 +174,6 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
       :cluster="info"
       :heading="t('incidents.drawing')"
       @open="router.push({ name: 'topology', params: { clusterId } })"
-    />
-    <MembershipDialog
-      v-model="memberPrompt"
-      :sandbox="managed"
-      :cluster="info?.name ?? ''"
-      :critical="info?.critical ?? false"
-      :members="derivation?.topology.nodes ?? []"
     />
   </div>
 </template>

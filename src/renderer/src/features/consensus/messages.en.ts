@@ -76,11 +76,6 @@ export default {
     timeline: 'Availability by member',
     events: 'Leader',
     none: 'This cluster is leaderless.',
-    givenUp:
-      '{name} is not responding and may hold the only copy of acknowledged writes. They would be permanently lost.',
-    givenUpTogether:
-      '{names} are down or rebuilding and may hold the only copies of acknowledged writes. These writes would be permanently lost.',
-    heading: 'Leaderless replication',
     meet: 'A write reaches {write} of {voters} members and a read queries {read}, so every read sees every acknowledged write.',
     miss: 'A write reaches {write} of {voters} members and a read queries {read}, so a read can temporarily miss an acknowledged write.',
     merge: 'There is no shared log: members exchange their data and merge it.',

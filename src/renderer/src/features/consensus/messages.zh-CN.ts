@@ -79,8 +79,6 @@ export default {
     events: '领导者',
     none: '这是无主集群。',
     heading: '无主复制',
-    givenUp: '{name} 没有响应，且可能持有已确认写入的唯一副本。这些写入将永久丢失。',
-    givenUpTogether: '{names} 已停止或正在重建，且可能持有已确认写入的唯一副本。这些写入将永久丢失。',
     meet: '写入到达 {voters} 个成员中的 {write} 个，读取查询 {read} 个，因此每次读取都会遇到所有已确认的写入。',
     miss: '写入到达 {voters} 个成员中的 {write} 个，读取查询 {read} 个，因此读取可能暂时看不到已确认的写入。',
     merge: '这里没有共同的日志：成员相互交换并合并各自的数据。',

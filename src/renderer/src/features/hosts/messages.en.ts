@@ -148,11 +148,6 @@ export default {
       run: 'Always run',
     },
     touch: { title: 'Touch your security key', text: '{host} is waiting for it.', hide: 'Hide' },
-    newNode: {
-      host: 'Host for the new node',
-      add: 'SSH host name or alias. If empty, the host with the fewest members.',
-      replace: 'SSH host name or alias. If empty, the host of the replaced member.',
-    },
     takeUp: {
       title: 'Adopt a cluster',
       text: 'Manage a cluster that another Quorate console started on your hosts, even if that console is lost. Its members keep running.',

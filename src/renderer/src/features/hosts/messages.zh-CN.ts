@@ -146,11 +146,6 @@ export default {
       run: '运行，今后不再询问',
     },
     touch: { title: '请触碰你的安全密钥', text: '{host} 正在等待。', hide: '隐藏' },
-    newNode: {
-      host: '新节点的主机',
-      add: 'SSH 主机名或别名。留空则使用成员最少的主机。',
-      replace: 'SSH 主机名或别名。留空则使用被替换成员所在的主机。',
-    },
     takeUp: {
       title: '纳管集群',
       text: '纳管由另一个 Quorate 控制台在你的主机上启动的集群，即使该控制台已丢失。其成员继续运行。',

@@ -86,12 +86,12 @@ const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) 
                 >{{ t(`sandbox.actions.${action}`) }}</Button
               >
               <Button
-                v-if="memberActions(node.nodeId).includes('refill')"
+                v-if="memberActions(node.nodeId).includes('rebuild')"
                 size="s"
                 variant="primary"
                 :disabled="disabled"
-                @press="emit('member', node.nodeId, 'refill')"
-                >{{ t('lab.members.refill') }}</Button
+                @press="emit('member', node.nodeId, 'rebuild')"
+                >{{ t('lab.members.rebuild') }}</Button
               >
               <DropdownMenu
                 v-if="memberActions(node.nodeId).length"

@@ -14,19 +14,18 @@ import {
   useCommands,
   useDerivation,
   useFailureFormatter,
+  useOperations,
   useTime,
   useToasts,
 } from '../../composables'
 import {
-  membershipRequestOf,
   canChangeMembers,
   hasReachableLeader,
   memberActionsFor,
   supports,
-  type MembershipRequest,
+  verbFor,
   type MemberAction,
 } from '../../composables/managed/membership'
-import MembershipDialog from '../../components/managed/MembershipDialog.vue'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { Badge, Button, ConfirmDialog, Notice, Panel } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
@@ -46,6 +45,7 @@ const time = useTime()
 const toasts = useToasts()
 const describeFailure = useFailureFormatter()
 const clusters = useClusters()
+const operations = useOperations()
 const derivation = useDerivation(() => props.clusterId)
 
 const info = computed(() => clusters.byId(props.clusterId))
@@ -56,7 +56,6 @@ const notRunning = computed(() => isReadOnly.value || phase.value !== 'running')
 const byzantineIds = computed(
   () => new Set(props.sandbox.faults.value.flatMap(({ fault }) => (fault.kind === 'lying' ? [fault.nodeId] : []))),
 )
-const memberPrompt = ref<MembershipRequest | null>(null)
 const topologyNodes = computed(() => derivation.value?.topology.nodes ?? [])
 const isBusy = computed(() => isOperationInProgress(props.sandbox.state.value?.operation ?? null))
 const canTransferLeadership = computed(() => !notRunning.value && hasReachableLeader(topologyNodes.value))
@@ -78,43 +77,17 @@ const optionsFixed = computed(
   () => isReadOnly.value || (phase.value !== 'running' && phase.value !== 'stopped') || isBusy.value,
 )
 
-useCommands(
-  computed(() => {
-    const group = info.value?.name ?? ''
-    if (isReadOnly.value) return []
-    return [
-      ...(changeable.value
-        ? [
-            {
-              id: 'lab.member.add',
-              text: t('lab.members.add'),
-              group,
-              run: () => void (memberPrompt.value = { kind: 'add' }),
-            },
-            ...(canTransferLeadership.value
-              ? [
-                  {
-                    id: 'lab.transfer',
-                    text: t('lab.members.transfer'),
-                    group,
-                    run: () => void (memberPrompt.value = { kind: 'transfer' as const, nodeId: null }),
-                  },
-                ]
-              : []),
-          ]
-        : []),
-      ...(optionsFixed.value
-        ? []
-        : [
-            {
-              id: 'lab.options',
-              text: `${t('options.title')}: ${t('options.change')}`,
-              group,
-              run: () => void (optionsDialogMode.value = 'change'),
-            },
-          ]),
-    ]
-  }),
+useCommands(() =>
+  optionsFixed.value
+    ? []
+    : [
+        {
+          id: 'lab.options',
+          text: `${t('options.title')}: ${t('options.change')}`,
+          group: info.value?.name ?? '',
+          run: () => void (optionsDialogMode.value = 'change'),
+        },
+      ],
 )
 
 const confirming = ref(false)
@@ -153,13 +126,13 @@ async function remove(): Promise<void> {
         ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ t('lab.life.stop') }}</Button
       >
       <template v-if="changeable">
-        <Button :disabled="notRunning || isBusy" @press="memberPrompt = { kind: 'add' }"
+        <Button :disabled="notRunning || isBusy" @press="operations.plan(clusterId, 'add')"
           ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('lab.members.add') }}</Button
         >
         <Button
           v-if="supports(sandbox.protocol.value, 'transfer-leadership')"
           :disabled="!canTransferLeadership"
-          @press="memberPrompt = { kind: 'transfer', nodeId: null }"
+          @press="operations.plan(clusterId, 'switchover')"
           ><template #icon><Shuffle :size="14" aria-hidden="true" /></template>{{ t('lab.members.transfer') }}</Button
         >
         <Button
@@ -169,7 +142,7 @@ async function remove(): Promise<void> {
           "
           variant="danger"
           :disabled="notRunning"
-          @press="memberPrompt = { kind: 'recover' }"
+          @press="operations.plan(clusterId, 'recover')"
           ><template #icon><LifeBuoy :size="14" aria-hidden="true" /></template>{{ t('lab.members.recover') }}</Button
         >
       </template>
@@ -187,7 +160,7 @@ async function remove(): Promise<void> {
         :liars="byzantineIds"
         :member-actions="memberActions"
         @act="(id, action) => sandbox.node(id, action)"
-        @member="(id, action) => (memberPrompt = membershipRequestOf(action, id))"
+        @member="(id, action) => operations.plan(clusterId, ...verbFor(action, id))"
       />
     </Panel>
     <Panel v-if="sandbox.state.value" :heading="t('options.heading')" flush>
@@ -205,13 +178,6 @@ async function remove(): Promise<void> {
       />
     </Panel>
   </div>
-  <MembershipDialog
-    v-model="memberPrompt"
-    :sandbox="sandbox"
-    :cluster="info?.name ?? ''"
-    :critical="info?.critical ?? false"
-    :members="topologyNodes"
-  />
   <OptionsDialog
     v-if="sandbox.state.value"
     v-model="optionsDialogMode"

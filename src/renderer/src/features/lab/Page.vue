@@ -4,7 +4,15 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { FlaskConicalOff, HeartPulse } from 'lucide-vue-next'
 import { isOperationInProgress } from '../../../../contract/managed-change'
-import { useClusters, useCommands, useDerivation, useFailureFormatter, useIncidents, useTime } from '../../composables'
+import {
+  useClusters,
+  useCommands,
+  useDerivation,
+  useFailureFormatter,
+  useIncidents,
+  useOperations,
+  useTime,
+} from '../../composables'
 import { drawingLinks, drawingNodes } from '../../composables/drawing/drawing'
 import { actionsFor, isDestructive } from '../../composables/managed/actions'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
@@ -30,6 +38,7 @@ import { useStable } from '../../composables/moments/useStable'
 const VIEWS = ['cockpit', 'links', 'options', 'probe'] as const
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
+const operations = useOperations()
 const time = useTime()
 const describeFailure = useFailureFormatter()
 const clusters = useClusters()
@@ -142,7 +151,7 @@ useCommands(
     <Notice v-if="outdated && time.isLive && !isOperationInProgress(managed.state.value?.operation ?? null)">
       {{ t('lab.life.outdated', { names: outdated }) }}
       <template #actions
-        ><Button size="s" :disabled="notRunning" :busy="managed.busy.value.has('upgrade')" @press="managed.upgrade">{{
+        ><Button size="s" :disabled="notRunning" @press="operations.plan(clusterId, 'upgrade')">{{
           t('lab.life.upgrade')
         }}</Button></template
       >

@@ -52,8 +52,7 @@ export default {
       label: 'The cluster',
       outdated:
         '{names}: started by an older version of Quorate. Upgrading restarts them one at a time, the leader last.',
-      upgrade: 'Upgrade',
-      upgradeFailed: 'Could not upgrade the members',
+      upgrade: 'Upgrade…',
       start: 'Start the cluster',
       stop: 'Stop the cluster',
       delete: 'Delete…',
@@ -117,96 +116,13 @@ export default {
       recover: 'Recover from quorum loss…',
       promote: 'Promote to voter…',
       replace: 'Replace…',
-      refill: 'Rebuild…',
+      rebuild: 'Rebuild…',
       remove: 'Remove…',
       lead: 'Transfer leadership here…',
       menu: 'Membership of {name}',
-      titles: {
-        add: 'Add a node to {cluster}',
-        remove: 'Remove {name} from {cluster}',
-        promote: 'Promote {name} to voter',
-        replace: 'Replace {name} in {cluster}',
-        refill: 'Rebuild {name} from the other members',
-        transfer: 'Transfer leadership to {name}',
-        transferAny: 'Transfer leadership',
-        recover: 'Recover {cluster} from quorum loss',
-      },
-      texts: {
-        add: 'A new process starts and joins the cluster.',
-        remove:
-          'The membership change is committed first; then its process is stopped and its directory deleted. If it is the leader, another is elected.',
-        replace:
-          'A new process starts and catches up as a learner, then replaces this member in one membership change. The old process is stopped and its directory deleted. The old member may already be down.',
-        refill:
-          'Its data cannot be trusted. A new process receives all data that a majority of the others agrees on, then replaces this member in one membership change. It gets a new name, because the damaged member may have lost its record of votes. The damaged directory is deleted.',
-        refillStore:
-          'Its data cannot be trusted. It restarts under the same name with an empty log and receives all data from the others. Writes that only it held are lost.',
-        replaceInOrder:
-          'A new process starts under a new name, catches up and is added. Then this member is removed: its process is stopped and its directory deleted. It may already be down.',
-        transferFirst: 'The configuration group commits a new order, with another member first. Writes pause briefly.',
-        refillSame:
-          'Its data cannot be trusted. It restarts under the same name with an empty log and receives all data from the others. It has no record of what it signed, so it votes again only in a later view: the primary changes two or three times, and writes pause briefly each time.',
-        promote: 'It starts voting immediately, whether or not it has caught up. Writes may have to wait for it.',
-        transfer:
-          'The current leader brings it up to date and has it start an election immediately. Writes pause briefly.',
-        transferAny: 'The current leader transfers leadership to the most up-to-date voter. Writes pause briefly.',
-        addSharded:
-          'A new process joins the cluster. It holds no keys until you rebalance the groups on the Shards page.',
-        recover:
-          'Use this only if the majority is permanently lost. The responding members continue without it, led by the most up-to-date one. Writes that only the others held are lost, even acknowledged ones. Unreachable members are permanently removed and their directories deleted. Witnesses are removed too, since they hold no data. This is recorded as an event.',
-      },
-      confirms: {
-        add: 'Add the node',
-        remove: 'Remove member',
-        promote: 'Promote to voter',
-        replace: 'Replace member',
-        refill: 'Rebuild member',
-        transfer: 'Transfer',
-        recover: 'Recover and accept data loss',
-      },
       tolerates: 'Failures tolerated',
       now: 'now',
-      after: 'after',
-      voters: '{n} voter | {n} voters',
-      losing: 'can lose {n}',
-      answering: '{n} responding',
-      small: 'After this, losing one voter stops writes.',
-      unanswered: 'Voters not responding: {names}. Restore them first if you can.',
       stopped: 'Writes have stopped',
-      givenUp:
-        '{names} will be permanently removed: data that only they hold is lost, and they cannot be started again.',
-      joinsAs: 'Joins as',
-      kinds: { voter: 'Voter', learner: 'Learner', witness: 'Witness' },
-      joinsInOrder: {
-        voter: 'It receives the data and is placed last once it has caught up. It also votes on membership.',
-        witness: 'It only votes on membership, and holds no data.',
-      },
-      joins: {
-        voter:
-          'It joins as a learner, which receives the log without voting, and is promoted to voter automatically once it has caught up.',
-        learner: 'It receives the log and does not vote until it is promoted.',
-        witness:
-          'It votes and acknowledges, but stores no data and never becomes leader. At most half of the voters can be witnesses. It cannot be converted to a data member.',
-      },
-      done: {
-        addWitness: '{name} joined as a witness',
-        add: '{name} joined as a learner',
-        remove: '{name} was removed',
-        promote: '{name} was promoted to voter',
-        replace: '{name} joined',
-        refill: '{name} was started for the rebuild',
-        transfer: 'Leadership was transferred',
-        recover: '{name} now leads the remaining members',
-      },
-      failed: {
-        add: 'Could not add the node',
-        remove: 'Could not remove {name}',
-        promote: 'Could not promote {name}',
-        replace: 'Could not replace {name}',
-        refill: 'Could not rebuild {name}',
-        transfer: 'Could not transfer leadership',
-        recover: 'Could not recover the cluster',
-      },
     },
     partition: {
       heading: 'Partition',

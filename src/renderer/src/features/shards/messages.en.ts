@@ -74,14 +74,6 @@ export default {
         ending: 'being removed',
       },
     },
-    members: {
-      transfer: 'This changes the leader of the configuration group only.',
-      remove: 'Other nodes replace it in its groups first.',
-      asking: 'Checking with the members what would be lost.',
-      emptied: 'No member of group {group} is left: all keys of its {n} slots are lost.',
-      halfDone: 'Transaction {id} may be partially applied. Check these keys afterwards: {keys}.',
-      more: 'More transactions may be partially applied than the members report.',
-    },
     move: {
       title: 'Move slots',
       hint: 'Slots range from 0 to 1023. Example: 0-41,300.',

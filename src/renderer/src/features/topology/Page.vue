@@ -6,7 +6,6 @@ import { Maximize2, Minus, Plus } from 'lucide-vue-next'
 import {
   DRAWER_TARGET,
   useClusterMoment,
-  useClusters,
   useDerivation,
   useDrawerContent,
   useFailureFormatter,
@@ -16,7 +15,6 @@ import {
 import { replicationEdgesOf } from '../../composables/drawing/drawing'
 import { useDrawing } from '../../composables/drawing/useDrawing'
 import { useStable } from '../../composables/moments/useStable'
-import MembershipDialog from '../../components/managed/MembershipDialog.vue'
 import { useManagedCluster } from '../../composables/managed/useManagedCluster'
 import {
   Button,
@@ -46,7 +44,6 @@ const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const time = useTime()
-const clusters = useClusters()
 const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 const derivation = useDerivation(() => props.clusterId)
 const managed = useManagedCluster(props.clusterId)
@@ -264,7 +261,6 @@ useKeys(
       :cluster-id="clusterId"
       :observations="moment?.observations ?? []"
       :name-of="nameOf"
-      @refill="actions.asking.value = { kind: 'refill', nodeId: $event }"
     >
       <MemberTable
         v-if="derivation && view === 'drawing'"
@@ -276,13 +272,6 @@ useKeys(
       />
     </SideColumn>
     <MetricsStrip v-if="nodes.length > 0" class="below" :cluster-id="clusterId" />
-    <MembershipDialog
-      v-model="actions.asking.value"
-      :sandbox="managed"
-      :cluster="clusters.byId(clusterId)?.name ?? ''"
-      :critical="clusters.byId(clusterId)?.critical ?? false"
-      :members="topology.nodes"
-    />
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
       <NodeDetail
         v-if="chosen"

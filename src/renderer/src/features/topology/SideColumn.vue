@@ -22,7 +22,6 @@ const props = defineProps<{
   observations: readonly NodeObservation[]
   nameOf: (id: string) => string
 }>()
-const emit = defineEmits<{ refill: [nodeId: string] }>()
 const LINES_MAX = 3
 const { t } = useI18n()
 const router = useRouter()
@@ -48,7 +47,6 @@ const silence = ({ id }: Incident): void => void router.push({ ...all, query: { 
       :alerts="alerts"
       :name-of="nameOf"
       @silence="silence(worst)"
-      @refill="emit('refill', $event)"
     />
     <Panel v-else-if="isRead" flush :heading="t('incidents.nothingOpen')">
       <template #tools><RouterLink :to="all">{{ t('incidents.all') }}</RouterLink></template>

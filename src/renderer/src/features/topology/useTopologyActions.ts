@@ -4,14 +4,9 @@
  */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useTime } from '../../composables'
+import { useOperations, useTime } from '../../composables'
 import { actionsFor, isDestructive, isNodeAction, type NodeAction } from '../../composables/managed/actions'
-import {
-  membershipRequestOf,
-  isMemberAction,
-  memberActionsFor,
-  type MembershipRequest,
-} from '../../composables/managed/membership'
+import { isMemberAction, memberActionsFor, verbFor } from '../../composables/managed/membership'
 import type { TopologyNode } from '../../../../core/observe/types'
 import type { ManagedClusterHandle } from '../../composables/managed/useManagedCluster'
 import { useVerbMenu } from '../../composables/operations/useVerbs'
@@ -49,9 +44,7 @@ export function useTopologyActions(
 ) {
   const { t } = useI18n()
   const menuTarget = shallowRef<MenuTarget>(null)
-  /** The membership action that a dialog must confirm. */
-  const asking = shallowRef<MembershipRequest | null>(null)
-
+  const operations = useOperations()
   const time = useTime()
   const targetNodeId = (): string | null =>
     menuTarget.value && 'node' in menuTarget.value ? menuTarget.value.node : null
@@ -126,7 +119,7 @@ export function useTopologyActions(
       if (isNodeAction(id)) actOnNode(target.node, id)
       else if (id.startsWith(BEHAVIOUR_PREFIX))
         void managed.lie(target.node, id.slice(BEHAVIOUR_PREFIX.length) as Behaviour)
-      else if (isMemberAction(id)) asking.value = membershipRequestOf(id, target.node)
+      else if (isMemberAction(id)) operations.plan(clusterId, ...verbFor(id, target.node))
       else verbs.choose(id)
       return
     }
@@ -152,7 +145,6 @@ export function useTopologyActions(
     cut,
     heading,
     entries,
-    asking,
     actOnNode,
     cutLink,
     restoreLink,
