@@ -2,8 +2,9 @@
 /** A command of a plan, with the member that gets it. A shell command is marked, with its SSH host if that is known. */
 import { useI18n } from 'vue-i18n'
 import { SquareTerminal } from 'lucide-vue-next'
+import { CopyButton } from '../../ui'
 
-defineProps<{ command: string; member?: string; isShell?: boolean; host?: string }>()
+defineProps<{ command: string; member?: string; isShell?: boolean; host?: string; canCopy?: boolean }>()
 const { t } = useI18n()
 </script>
 
@@ -16,16 +17,18 @@ const { t } = useI18n()
     >
     <small v-else-if="member !== undefined">{{ member }}</small>
     <pre>{{ command }}</pre>
+    <CopyButton v-if="canCopy" class="copy" bare :text="command" />
   </div>
 </template>
 
 <style scoped>
 .command {
+  position: relative;
   display: flex;
   flex-wrap: wrap;
   align-items: baseline;
   gap: 0 var(--space-3);
-  padding: 3px var(--space-2);
+  padding: 3px var(--control-m) 3px var(--space-2);
   border-radius: var(--radius-s);
   background: var(--surface-1);
   color: var(--text-2);
@@ -34,6 +37,11 @@ pre {
   flex: 1 1 60%;
   margin: 0;
   white-space: pre-wrap;
+}
+.copy {
+  position: absolute;
+  top: 0;
+  right: 0;
 }
 .shell {
   display: flex;

@@ -36,6 +36,7 @@ const translate = useTranslation()
             :command="step.command"
             :is-shell="step.host !== undefined"
             :host="step.host"
+            :can-copy="statuses?.[at] === 'sent'"
             :member="step.memberId === null ? undefined : memberNameIn(plan, step.memberId)"
           />
         </div>

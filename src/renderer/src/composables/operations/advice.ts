@@ -8,13 +8,17 @@ export interface Advice {
   readonly alert: AlertState
 }
 
+/** Alerts that all engines share have no rule of an engine. A cluster that lacks the verb gets no button. */
+const sharedVerbOf = ({ code, sentence }: AlertState): string | undefined =>
+  code === 'quota' || sentence.key === 'issue.alarm.nospace' ? 'free-space' : undefined
+
 /** Returns the advice of the alerts whose rule names a verb, by cluster id. */
 export function adviceByCluster(
   alerts: readonly AlertState[],
   rules: readonly EngineRule[],
 ): ReadonlyMap<string, readonly Advice[]> {
   const advice = alerts.flatMap((alert) => {
-    const verb = rules.find(({ code }) => code === alert.code)?.verb
+    const verb = rules.find(({ code }) => code === alert.code)?.verb ?? sharedVerbOf(alert)
     return verb === undefined ? [] : [{ verb, alert }]
   })
   return Map.groupBy(advice, ({ alert }) => alert.clusterId)
@@ -24,6 +28,8 @@ export function advisedInput(
   inputs: VerbDescription['inputs'],
   { nodeId, sentence }: Pick<AlertState, 'nodeId' | 'sentence'>,
 ): VerbInput {
-  const slot = String(sentence.parameters['subject'] ?? '')
-  return { ...(inputs.member && nodeId !== null && { member: nodeId }), ...(inputs.slot && slot !== '' && { slot }) }
+  // The subject is a slot, or a member that is not polled.
+  const subject = String(sentence.parameters['subject'] ?? '')
+  const member = nodeId ?? (inputs.slot ? '' : subject)
+  return { ...(inputs.member && member !== '' && { member }), ...(inputs.slot && subject !== '' && { slot: subject }) }
 }

@@ -51,5 +51,6 @@ describe('presets', () => {
     const alert = { nodeId: 'a', sentence: { key: 'issue', parameters: { subject: 's1' } } }
     expect(advisedInput({ member: 'optional', slot: 'required' }, alert)).toEqual({ member: 'a', slot: 's1' })
     expect(advisedInput({ to: 'optional' }, alert)).toEqual({})
+    expect(advisedInput({ member: 'required' }, { ...alert, nodeId: null })).toEqual({ member: 's1' })
   })
 })
