@@ -45,6 +45,11 @@ const SHOWN_MS = { info: 5_000, warning: 9_000, critical: 15_000 } as const
     gap: var(--space-2);
     width: min(360px, calc(100vw - 32px));
   }
+  /* At the bottom they would cover the buttons of a dialog. */
+  body:has(> .q-dialog) .viewport {
+    top: var(--space-4);
+    bottom: auto;
+  }
   .toast {
     display: flex;
     gap: var(--space-2);
