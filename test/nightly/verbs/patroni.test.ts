@@ -106,8 +106,13 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     cluster.servers.pause(second)
     expect(await blockers('switchover', '--to', second)).toEqual(['candidate-ready: unknown'])
     expect(await blockers('switchover')).toEqual(['bystanders-respond: unknown'])
-    await quorate.perform('switchover', '--waive', 'bystanders-respond')
-    cluster.servers.resume(second)
+    // The old primary would wait for it until wal_sender_timeout, but writes go on before that.
+    const wake = async (): Promise<void> => {
+      await until('the new leader', PATIENCE_MS, () => cluster.stored('leader') === third)
+      await writer.untilWriting()
+      cluster.servers.resume(second)
+    }
+    await Promise.all([quorate.perform('switchover', '--waive', 'bystanders-respond'), wake()])
     expect(await cluster.leader()).toBe(third)
     expect((await quorate.apply(stale)).code).toBe(1)
     expect(await writer.finish()).toMatchObject({ lost: 0 })

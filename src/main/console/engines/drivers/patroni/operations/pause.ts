@@ -67,7 +67,10 @@ async function whyNotResumable(context: PatroniContext, members: readonly Member
       `No primary is seen with the lock, and Patroni on ${silent} does not respond. A primary may still run there, and Patroni would promote a second one.`,
       `未看到持有锁的主节点，且 ${silent} 上的 Patroni 没有响应。那里可能仍有主节点在运行，而 Patroni 会再提升一个。`,
     ),
-    advice: text(`Start Patroni on ${silent} first.`, `请先启动 ${silent} 上的 Patroni。`),
+    advice: text(
+      `Start Patroni on ${silent} first. If you are sure that no PostgreSQL runs there, use patronictl resume.`,
+      `请先启动 ${silent} 上的 Patroni。如确定那里没有 PostgreSQL 在运行，可使用 patronictl resume。`,
+    ),
   })
 }
 
