@@ -83,10 +83,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     await mariadb.sql(1, 'INSERT INTO shop.orders VALUES ()')
     await quorate.restart()
     const continued = await quorate.cli('operations', 'continue', next.id)
-    expect([continued.code, continued.run?.failure?.message.en]).toEqual([
-      6,
-      expect.stringContaining('writes of its own'),
-    ])
+    expect([continued.code, outputOf(continued)]).toEqual([6, expect.stringContaining('writes of its own')])
     expect(await roles()).toEqual(['read-only semi-sync', 'writable semi-sync', 'read-only follows 2'])
   })
 })

@@ -40,7 +40,8 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
       mariadb.sql(n, 'SELECT @@event_scheduler, @@rpl_semi_sync_master_timeout')
     const before = await settings(1)
     const { lost } = await underWriter(store, async () => {
-      const { plan } = await quorate.perform('switchover', '--to', '2')
+      const plan = await quorate.readyPlan('switchover', '--to', '2')
+      await quorate.succeed('apply', plan.id, '--yes')
       expect(JSON.stringify(plan.warnings)).toContain('shop.tick')
       expect(JSON.stringify(plan)).not.toContain(REPLICATION.password)
       expect([await settings(2), await mariadb.sql(1, 'SELECT @@event_scheduler')]).toEqual([before, 'OFF'])
@@ -125,7 +126,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     const { lost } = await underWriter(store, async () => {
       await mariadb.servers.kill('m1')
       const plan = await quorate.readyPlan(...failover.split(' '))
-      expect(plan.loss?.en).toMatch(/was at 0-1-\d+ when it last responded/)
+      expect(plan.loss).toMatch(/was at 0-1-\d+ when it last responded/)
       expect(blockersOf((await quorate.plan('failover')).plan)).toEqual([
         'loss-accepted: not-met',
         'old-primary-fenced: unknown',
@@ -157,7 +158,8 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     expect([failed.code, outputOf(failed)]).toEqual([6, expect.stringContaining('exited with 3')])
 
     await setStop()
-    const { plan } = await quorate.perform('failover', '--accept-loss')
+    const plan = await quorate.readyPlan('failover', '--accept-loss')
+    await quorate.succeed('apply', plan.id, '--yes')
     expect(mariadb.servers.pidOf('m1')).toBeNull()
     expect(await roles([2, 3])).toEqual(ledBy(Number(present(plan.candidate, 'it has one').memberId), [2, 3]))
   })
