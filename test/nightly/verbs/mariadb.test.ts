@@ -165,7 +165,7 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
   })
 })
 
-test.skipIf(!hasGalera())('Galera: restart of all in turn, and no switchover', async () => {
+test.skipIf(!hasGalera())('Galera has no switchover: it restarts all in turn', async () => {
   const galera = await GaleraCluster.start()
   onTestFinished(() => galera.close())
   await galera.endBootstrap()

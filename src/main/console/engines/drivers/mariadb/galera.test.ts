@@ -166,3 +166,17 @@ test('the name of the cluster, the address for clients, and asynchronous replica
     text: expect.stringContaining('db1 also replicates to asynchronous replicas (2).') as string,
   })
 })
+
+test.each([
+  { wsrep_incoming_addresses: '10.0.0.1:3306,10.0.0.3:3306', wsrep_local_index: '-1' },
+  { wsrep_incoming_addresses: '', wsrep_local_index: '0', wsrep_ready: 'OFF' },
+  { wsrep_incoming_addresses: '', wsrep_local_index: '0', wsrep_node_incoming_address: '10.0.0.2:3306' },
+])('a node that joins or leaves does not become a second member: %o', (told) => {
+  expect(
+    member(
+      2,
+      told,
+      pollContextAt(2, (n) => `10.0.0.${n}:3306`),
+    ).memberId,
+  ).toBe('10.0.0.2:3306')
+})

@@ -38,9 +38,13 @@ function membersOf(
   })
   const listed = members[Number(galera.wsrep_local_index)]
   const { wsrep_node_name: name, hostname, port } = galera
+  // While a node joins or leaves, its list may be stale, empty, or without the node itself.
+  const isBetweenViews = announced[Number(galera.wsrep_local_index)] === undefined || !galera.wsrep_ready
+  const configured = galera.wsrep_node_incoming_address ?? ''
   const id =
     listed?.id ??
-    (announced.length === 0 ? findMemberByAddress(known, endpoint)?.id : undefined) ??
+    (isBetweenViews ? findMemberByAddress(known, endpoint)?.id : undefined) ??
+    known.find((each) => each.id === endpointId(configured))?.id ??
     endpointId(`${name}:${port}`)
   return {
     own: {

@@ -83,6 +83,7 @@ export const replicationSchema = v.object({
 export const galeraSchema = v.object({
   ...SERVER,
   wsrep_node_name: name,
+  wsrep_node_incoming_address: v.nullish(text),
   wsrep_cluster_address: text,
   wsrep_desync: flag,
   wsrep_provider_version: name,
