@@ -53,6 +53,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'etcd.quota-reached',
+    verb: 'free-space',
     severity: 'critical',
     stopsWrites: true,
     pendingForMs: 0,
@@ -63,13 +64,14 @@ export const RULES: readonly EngineRule[] = [
         message: 'The database of {reporters} has reached its quota. The next write raises the alarm NOSPACE.',
         cause:
           'The data has grown, old revisions are not compacted, or the alarm was disarmed before a defragmentation.',
-        advice: 'Compact, then defragment each member, or raise --quota-backend-bytes.',
+        advice:
+          'Compact, then defragment each member (quorate plan CLUSTER free-space), or raise --quota-backend-bytes.',
       },
       'zh-CN': {
         title: '数据库达到配额',
         message: '{reporters} 的数据库已达到配额。下一次写入将触发 NOSPACE 告警。',
         cause: '数据增长、旧版本未压缩，或在碎片整理之前就解除了告警。',
-        advice: '先压缩，再对每个成员做碎片整理；或调高 --quota-backend-bytes。',
+        advice: '先压缩，再对每个成员做碎片整理（quorate plan CLUSTER free-space）；或调高 --quota-backend-bytes。',
       },
     },
   },
@@ -156,6 +158,7 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'etcd.member-unstarted',
+    verb: 'remove',
     severity: 'warning',
     pendingForMs: 0,
     ...QUORATE_RULE,
@@ -166,14 +169,14 @@ export const RULES: readonly EngineRule[] = [
         cause:
           'Its process was not started after member add, or its peer URL is wrong. A voter counts toward the quorum from the moment it is added.',
         advice:
-          'Start it with --initial-cluster-state existing, or remove it with etcdctl member remove, which needs a quorum. Add new members as learners.',
+          'Start it with --initial-cluster-state existing, or remove it with quorate plan CLUSTER remove MEMBER, which needs a quorum. Add new members as learners.',
       },
       'zh-CN': {
         title: '成员从未启动',
         message: '成员 {subject} 已被添加，但从未启动。',
         cause: '执行 member add 后没有启动它的进程，或它的 peer URL 有误。投票成员从添加那一刻起就计入法定人数。',
         advice:
-          '用 --initial-cluster-state existing 启动它，或用 etcdctl member remove 移除它（需要法定人数）。新成员请先以学习者身份添加。',
+          '用 --initial-cluster-state existing 启动它，或用 quorate plan CLUSTER remove MEMBER 移除它（需要法定人数）。新成员请先以学习者身份添加。',
       },
     },
   },
@@ -295,19 +298,20 @@ export const RULES: readonly EngineRule[] = [
   },
   {
     code: 'etcd.learner',
+    verb: 'promote',
     ...LAYOUT,
     translations: {
       en: {
         title: 'Learner',
         message: '{name} is a learner, and does not vote.',
         cause: 'It was added with --learner.',
-        advice: 'To make it a voter, run etcdctl member promote once it has caught up.',
+        advice: 'To make it a voter, run quorate plan CLUSTER promote MEMBER once it has caught up.',
       },
       'zh-CN': {
         title: '学习者',
         message: '{name} 是学习者，不参与投票。',
         cause: '它是用 --learner 添加的。',
-        advice: '如需让它投票，请在它追上后运行 etcdctl member promote。',
+        advice: '如需让它投票，请在它追上后运行 quorate plan CLUSTER promote MEMBER。',
       },
     },
   },

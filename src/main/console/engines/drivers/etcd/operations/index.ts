@@ -1,8 +1,13 @@
 import type { EngineOperations } from '../../../engine'
+import { ADD, PROMOTE } from './add'
+import { BACKUP } from './backup'
 import { EtcdControl } from './control'
+import { DEFRAGMENT } from './defragment'
+import { FREE_SPACE } from './free-space'
+import { REMOVE } from './remove'
 import { SWITCHOVER } from './switchover'
 
 export const OPERATIONS: EngineOperations<EtcdControl> = {
   openControl: (endpoint, access) => new EtcdControl(endpoint, access),
-  verbs: [SWITCHOVER],
+  verbs: [SWITCHOVER, ADD, PROMOTE, REMOVE, DEFRAGMENT, FREE_SPACE, BACKUP],
 }

@@ -1,6 +1,7 @@
 /** The members as a plan sees them, the questions that all verbs ask them, and the conditions that they share. */
 import type { Refusal } from '../../../../../../contract/operations'
 import type { Explanation } from '../../../../../../contract/plans'
+import { present } from '../../../../../../core/base'
 import { isUnknown, type ExpectedMember } from '../../../../../../core/observation'
 import {
   OperationError,
@@ -10,8 +11,9 @@ import {
   type Step,
   type VerbRequest,
 } from '../../../../operations/verb'
-import { NO_LEADER, parseAlarm, type EtcdStatus, type RaisedAlarm } from '../protocol'
-import { Rejection, type EtcdContext, type EtcdControl } from './control'
+import { retry } from '../../../../time/wait'
+import { NO_LEADER, parseAlarm, type EtcdMember, type EtcdStatus, type RaisedAlarm } from '../protocol'
+import { isRejection, Rejection, type EtcdContext, type EtcdControl } from './control'
 
 export type Member = ExpectedMember
 export type EtcdStep = Step<EtcdControl>
@@ -20,12 +22,19 @@ export type EtcdCondition = Condition<EtcdControl>
 const BYSTANDERS = 'bystanders-respond'
 /** Allows for a login and two reads that each time out. */
 export const CHECK_TIMEOUT_MS = 10_000
+const UNTIL_ACCEPTED = { timeoutMs: 12_000, intervalMs: 250 }
 
 export const namesOf = (members: readonly Member[]): string => members.map(({ name }) => name).join(', ')
 export const without = (members: readonly Member[], ...excluded: readonly Member[]): Member[] =>
   members.filter(({ id }) => !excluded.some((each) => each.id === id))
 export const votersOf = ({ moment }: ClusterSnapshot): Member[] => moment.expected.filter(({ voter }) => voter)
 export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
+export const memberOf = ({ moment }: ClusterSnapshot, id: string | undefined): Member =>
+  present(
+    moment.expected.find((each) => each.id === id),
+    'the runner has resolved the member',
+  )
+export const toleratedBy = (voters: number, healthy = voters): number => healthy - majorityOf(voters)
 export const alarmsOf = ({ errors }: EtcdStatus): RaisedAlarm[] => errors.flatMap((error) => parseAlarm(error) ?? [])
 export const noCandidate = (message: Explanation['message'], advice: Explanation['message']): Refusal => ({
   code: 'no-candidate',
@@ -37,6 +46,12 @@ export const LEADERLESS = noCandidate(
   text('No leader responds.', '没有领导者响应。'),
   text('Wait for the election, or bring a majority of the members back.', '请等待选举完成，或恢复多数成员。'),
 )
+
+export const learnerRefusal = ({ name }: Member): Refusal =>
+  noCandidate(
+    text(`${name} is a learner, and etcd rejects this request there.`, `${name} 是学习者，etcd 不接受对它的此类请求。`),
+    text('Name a voter, or promote it first.', '请指定一个投票成员，或先提升它。'),
+  )
 
 /** Of the members that claim to lead, returns the one with the latest term. */
 export function leaderOf({ moment }: ClusterSnapshot): Member | undefined {
@@ -114,9 +129,66 @@ export async function caughtUp(context: EtcdContext, voters: readonly Member[]):
   return voters.filter((_, i) => results[i])
 }
 
+/** The voters that were caught up when the plan was made, the fastest first. */
+export type Ranking = readonly string[]
+
+export async function rankVoters(context: EtcdContext, cluster: ClusterSnapshot): Promise<Ranking> {
+  const ranking: string[] = []
+  await Promise.all(votersOf(cluster).map(async (each) => (await isCaughtUp(context, each)) && ranking.push(each.id)))
+  return ranking
+}
+
+/** If none is caught up, it returns the first, for the conditions to reject. */
+export const bestOf = (members: readonly Member[], ranking: Ranking): Member | undefined =>
+  ranking.flatMap((id) => members.filter((each) => each.id === id))[0] ?? members[0]
+
+/** Returns why fewer than `needed` of the voters are caught up, or null. */
+export async function whyTooFew(
+  context: EtcdContext,
+  voters: readonly Member[],
+  needed: number,
+): Promise<Explanation | null> {
+  const ready = await caughtUp(context, voters)
+  if (ready.length >= needed) return null
+  const missing = namesOf(without(voters, ...ready))
+  return {
+    message: text(
+      `It needs ${needed} of ${namesOf(voters)}. Not responding, or behind: ${missing}.`,
+      `${namesOf(voters)} 中需要有 ${needed} 个可用。以下成员没有响应或已落后：${missing}。`,
+    ),
+    advice: text('Bring them back, or remove them first.', '请先恢复或移除这些成员。'),
+  }
+}
+
 /** Returns the bystanders whose state a step must observe. */
 export const awaited = (bystanders: readonly Member[], { waive }: VerbRequest): readonly Member[] =>
   waive.includes(BYSTANDERS) ? [] : bystanders
+
+/**
+ * Sends a change of the membership to the leader. etcd declines it until the members have been connected for 5 s, and
+ * declines a promotion while the learner is behind. A declined change had no effect, so it is sent again.
+ */
+export async function changeMembership(
+  context: EtcdContext,
+  voters: readonly Member[],
+  ...command: Parameters<EtcdControl['send']>
+): Promise<void> {
+  const attempt = async (): Promise<Rejection | null> => {
+    try {
+      await (await findLeader(context, voters)).send(...command)
+      return null
+    } catch (error) {
+      if (isRejection(error, /unhealthy cluster|in sync with leader/)) return error
+      throw error
+    }
+  }
+  const rejection = await retry(attempt, (each) => each !== null, { ...UNTIL_ACCEPTED, signal: context.signal })
+  if (rejection !== null) throw rejection
+}
+
+/** Returns the leader's list of members. */
+export const listMembers = async (context: EtcdContext, voters: readonly Member[]): Promise<readonly EtcdMember[]> =>
+  (await findLeader(context, voters)).members()
 
 export const catchUp = (member: Member, id = 'catch-up'): EtcdStep => ({
   id,
@@ -161,3 +233,12 @@ export const bystandersRespond = (bystanders: readonly Member[]): EtcdCondition 
     })
   },
 })
+
+/** For a step that must not hit the leader. */
+export async function whyLeading(context: EtcdContext, { id, name }: Member): Promise<Explanation | null> {
+  if ((await context.control(id).status()).leader !== id) return null
+  return {
+    message: text(`${name} has become the leader meanwhile.`, `${name} 已在此期间成为领导者。`),
+    advice: text('Check the cluster, and make a new plan.', '请检查集群，然后重新生成计划。'),
+  }
+}

@@ -11,41 +11,30 @@ import {
   type VerbRequest,
 } from '../../../../operations/verb'
 import { decimalId, NO_LEADER } from '../protocol'
-import type { EtcdContext, EtcdControl } from './control'
+import type { EtcdControl } from './control'
 import {
   awaited,
+  bestOf,
   bystandersRespond,
   catchUp,
   CHECK_TIMEOUT_MS,
-  isCaughtUp,
   LEADERLESS,
   leaderOf,
   noCandidate,
   permitted,
+  rankVoters,
   votersOf,
   whyBehind,
   without,
   type EtcdCondition,
   type EtcdStep,
   type Member,
+  type Ranking,
 } from './members'
 
 const EXPECTED_PAUSE_MS = 100
 /** The leader gives a transfer up after one election timeout, which is 1 s by default. */
 const TRANSFER_TIMEOUT_MS = 7_000
-
-/** The voters that were caught up when the plan was made, the fastest first. */
-export type Ranking = readonly string[]
-
-export async function rankVoters(context: EtcdContext, cluster: ClusterSnapshot): Promise<Ranking> {
-  const ranking: string[] = []
-  await Promise.all(votersOf(cluster).map(async (each) => (await isCaughtUp(context, each)) && ranking.push(each.id)))
-  return ranking
-}
-
-/** If none is caught up, it returns the first, for the conditions to reject. */
-export const bestOf = (members: readonly Member[], ranking: Ranking): Member | undefined =>
-  ranking.flatMap((id) => members.filter((each) => each.id === id))[0] ?? members[0]
 
 export interface HandOver extends Required<Pick<Procedure<EtcdControl>, 'candidate' | 'pause' | 'warnings' | 'guard'>> {
   readonly condition: EtcdCondition
