@@ -175,10 +175,10 @@ export class EtcdTestCluster {
     return stdout
   }
 
-  /** Runs etcdctl against one member of a cluster without TLS, and does not block. Null if it fails or takes 2 s. */
+  /** Runs etcdctl against one member, and does not block. Null if it fails or takes 2 s. */
   ctlAt({ endpoint }: Pick<EtcdMemberProcess, 'endpoint'>, ...argv: readonly string[]): Promise<string | null> {
     return new Promise((resolve) => {
-      const all = ['--endpoints', endpoint, '--dial-timeout=2s', '--command-timeout=2s', ...this.#login, ...argv]
+      const all = [...this.#accessFlags([{ endpoint }]), '--dial-timeout=2s', '--command-timeout=2s', ...argv]
       execFile('etcdctl', all, { timeout: 20_000 }, (error, stdout) => {
         resolve(error === null ? stdout : null)
       })
@@ -208,27 +208,39 @@ export class EtcdTestCluster {
     )
   }
 
+  /** Returns a further member that is neither added nor started. */
+  async reserve(name: string): Promise<EtcdMemberProcess> {
+    const [clientPort = 0, peerPort = 0] = await freePorts(2)
+    return this.#add(name, clientPort, peerPort)
+  }
+
   /** Adds a learner and starts it. */
   async addLearner(name: string): Promise<EtcdMemberProcess> {
-    const [clientPort = 0, peerPort = 0] = await freePorts(2)
+    const member = await this.reserve(name)
     // Membership changes are refused for some seconds after a start ("unhealthy cluster").
     await until(
       'the learner is taken in',
       30_000,
       () =>
-        this.ctl(['member', 'add', name, '--learner', `--peer-urls=http://127.0.0.1:${String(peerPort)}`]).status === 0,
+        this.ctl(['member', 'add', name, '--learner', `--peer-urls=http://127.0.0.1:${String(member.peerPort)}`])
+          .status === 0,
     )
-    const member = this.#add(name, clientPort, peerPort)
     this.spawn(member, 'existing')
     return member
+  }
+
+  /** Null unless it runs. */
+  pidOf(name: string): number | null {
+    const child = this.member(name).process
+    return child?.exitCode === null && child.signalCode === null ? (child.pid ?? null) : null
   }
 
   /** SIGKILL; resolves once the process is gone. */
   async kill(name: string): Promise<void> {
     const member = this.member(name)
-    const child = member.process
+    const [child, pid] = [member.process, this.pidOf(name)]
     member.process = null
-    if (child === null || child.exitCode !== null) return
+    if (child === null || pid === null) return
     const gone = new Promise((resolve) => {
       child.once('exit', resolve)
     })
@@ -261,25 +273,13 @@ export class EtcdTestCluster {
     argv: readonly string[],
     input?: string,
   ): { readonly status: number | null; readonly stdout: string; readonly stderr: string } {
-    const tls = this.options.tls
-    const scheme = tls === undefined ? 'http' : 'https'
     const running = this.members.filter((member) => member.process !== null && member.name.startsWith('n'))
-    const done = spawnSync(
-      'etcdctl',
-      [
-        '--endpoints',
-        running.map((member) => `${scheme}://${member.endpoint}`).join(','),
-        ...(tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey]),
-        ...this.#login,
-        ...argv,
-      ],
-      {
-        encoding: 'utf8',
-        env: { ...process.env, ETCDCTL_API: '3' },
-        timeout: 20_000,
-        ...(input === undefined ? {} : { input }),
-      },
-    )
+    const done = spawnSync('etcdctl', [...this.#accessFlags(running), ...argv], {
+      encoding: 'utf8',
+      env: { ...process.env, ETCDCTL_API: '3' },
+      timeout: 20_000,
+      ...(input === undefined ? {} : { input }),
+    })
     return { status: done.status, stdout: done.stdout, stderr: done.stderr }
   }
 
@@ -290,6 +290,16 @@ export class EtcdTestCluster {
     }
     process.off('exit', this.#onExit)
     fs.rmSync(this.directory, { recursive: true, force: true })
+  }
+
+  #accessFlags(members: readonly Pick<EtcdMemberProcess, 'endpoint'>[]): string[] {
+    const { tls } = this.options
+    return [
+      '--endpoints',
+      members.map(({ endpoint }) => `${tls === undefined ? 'http' : 'https'}://${endpoint}`).join(','),
+      ...(tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey]),
+      ...this.#login,
+    ]
   }
 
   #add(name: string, clientPort: number, peerPort: number): EtcdMemberProcess {

@@ -33,7 +33,7 @@ export const serviceFlags = (service: Service): string[] =>
 
 /** `stopSignal` asks the engine for a clean shutdown. */
 export async function startHostCommands(
-  servers: Servers,
+  servers: Pick<Servers, 'pidOf' | 'restart'>,
   stopSignal: NodeJS.Signals = 'SIGTERM',
 ): Promise<HostCommands> {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-host-'))

@@ -7,7 +7,7 @@ import type { Servers } from './servers'
 /** `members` maps each member, as Quorate names it, to its server. */
 export async function setHostCommands(
   quorate: OperatedConsole,
-  servers: Servers,
+  servers: Pick<Servers, 'pidOf' | 'restart'>,
   members: Readonly<Record<string, string>>,
   stopSignal?: NodeJS.Signals,
 ): Promise<HostCommands> {
