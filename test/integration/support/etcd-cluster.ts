@@ -47,6 +47,7 @@ export interface EtcdMemberProcess {
 
 const ETCD = process.env['ETCD_BINARY'] ?? 'etcd'
 const READY_TIMEOUT_MS = 30_000
+const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
 
 export const etcdInstalled = (): boolean => installed('etcd-server etcd-client openssl', ETCD, 'etcdctl', 'openssl')
 
@@ -179,7 +180,7 @@ export class EtcdTestCluster {
   ctlAt({ endpoint }: Pick<EtcdMemberProcess, 'endpoint'>, ...argv: readonly string[]): Promise<string | null> {
     return new Promise((resolve) => {
       const all = [...this.#accessFlags([{ endpoint }]), '--dial-timeout=2s', '--command-timeout=2s', ...argv]
-      execFile('etcdctl', all, { timeout: 20_000 }, (error, stdout) => {
+      execFile('etcdctl', all, { timeout: 20_000, maxBuffer: OUTPUT_BYTES_MAX }, (error, stdout) => {
         resolve(error === null ? stdout : null)
       })
     })

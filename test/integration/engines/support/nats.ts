@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
-import type { Target } from '../../../../src/contract/engines'
+import type { Login, Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
@@ -17,13 +17,24 @@ export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 export const [APP, SMALL, ADMIN] = ['app', 'small', 'admin']
 /** Without a leader, nobody answers a request. */
 const REQUEST_MS = 3_000
-/** The privileges of the guide. */
+export const OPERATORS = {
+  meta: { user: 'meta-operator', password: 'meta-sesame' },
+  stream: { user: 'stream-operator', password: 'stream-sesame' },
+}
+const [META_GRANT, STREAM_GRANT] =
+  readFileSync(new URL('../../../../docs/reference/operations/nats.md', import.meta.url), 'utf8').match(
+    /^permissions: .*/gm,
+  ) ?? []
+const operatorEntry = ({ user, password }: Login, grant = ''): string =>
+  `{ user: "${user}", password: "${password}", ${grant} }`
+/** The privileges of the guide and the reference. */
 const ACCOUNTS = `accounts {
-  APP { jetstream: enabled, users: [{ user: ${APP}, password: ${APP} }] }
+  APP { jetstream: enabled, users: [{ user: ${APP}, password: ${APP} }, ${operatorEntry(OPERATORS.stream, STREAM_GRANT)}] }
   SMALL { jetstream: { max_file: 300KB, max_mem: 0 }, users: [{ user: ${SMALL}, password: ${SMALL} }] }
   $SYS { users: [
     { user: ${MONITOR.user}, password: "${MONITOR.password}", permissions: { publish: ["$SYS.REQ.SERVER.*.VARZ", "$SYS.REQ.SERVER.*.JSZ"], subscribe: ["_INBOX.>"] } }
     { user: ${ADMIN}, password: ${ADMIN} }
+    ${operatorEntry(OPERATORS.meta, META_GRANT)}
     { user: mute, password: mute, permissions: { publish: ["nothing"] } }
   ] }
 }`
@@ -36,7 +47,7 @@ export interface Reply {
     readonly leader?: string
     readonly replicas?: readonly { readonly name: string; readonly current: boolean; readonly lag?: number }[]
   }
-  readonly state?: { readonly last_seq: number }
+  readonly state?: { readonly last_seq: number; readonly subjects?: Readonly<Record<string, number>> }
 }
 
 interface Asker {

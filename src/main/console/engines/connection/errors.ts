@@ -216,7 +216,10 @@ export function fromTlsError(
   )
 }
 
-export const tlsNotSupportedError = (endpoint: string, engine: EngineDescription): ConnectionError =>
+export const tlsNotSupportedError = (
+  endpoint: string,
+  engine: Pick<EngineDescription, 'id' | 'tls'>,
+): ConnectionError =>
   connectionError(
     'tls-failed',
     'auth-failed',
@@ -225,7 +228,7 @@ export const tlsNotSupportedError = (endpoint: string, engine: EngineDescription
     `Attach it without TLS (${addressOf(engine, endpoint, false)}), or check the port.`,
   )
 
-export const tlsRequiredError = (endpoint: string, engine: EngineDescription): ConnectionError =>
+export const tlsRequiredError = (endpoint: string, engine: Pick<EngineDescription, 'id' | 'tls'>): ConnectionError =>
   connectionError(
     'tls-failed',
     'auth-failed',
@@ -236,7 +239,7 @@ export const tlsRequiredError = (endpoint: string, engine: EngineDescription): C
 
 export const wrongEngineError = (
   endpoint: string,
-  { name, defaultPort }: EngineDescription,
+  { name, defaultPort }: Pick<EngineDescription, 'name' | 'defaultPort'>,
   what: string,
 ): ConnectionError =>
   connectionError(

@@ -1,12 +1,10 @@
 import type { EngineSpec } from '../../engine'
+import { IDENTITY } from './identity'
 import { METRICS } from './metrics'
 import { RULES } from './rules'
 
 export const NATS: EngineSpec = {
-  id: 'nats',
-  name: 'NATS',
-  tls: { scheme: 'tls' },
-  defaultPort: 4222,
+  ...IDENTITY,
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   startsPlain: true,
   forgetsMembers: true,
@@ -26,4 +24,5 @@ export const NATS: EngineSpec = {
   ],
   metrics: METRICS,
   loadDiscovery: () => import('./discovery'),
+  loadOperations: () => import('./operations'),
 }

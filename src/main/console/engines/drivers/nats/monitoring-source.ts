@@ -15,7 +15,7 @@ import {
   type ConnectionError,
 } from '../../connection/errors'
 import { GROUPS_MAX, infoSchema, type ServerInfo } from './responses'
-import { NATS } from './description'
+import { IDENTITY } from './identity'
 import { ProtocolClient } from './protocol-client'
 
 export interface MonitoringSource {
@@ -25,7 +25,13 @@ export interface MonitoringSource {
   readonly certificateEndsAtMs: number
   /** Reported only at the client port. */
   readonly isLameDuck?: boolean
-  request(name: keyof typeof ENDPOINTS): Promise<unknown>
+  request(name: keyof typeof ENDPOINTS, query?: Query): Promise<unknown>
+}
+
+/** The same request for the monitoring port and for the client port. */
+interface Query {
+  readonly path: string
+  readonly body: string
 }
 
 const ENDPOINTS = {
@@ -35,6 +41,16 @@ const ENDPOINTS = {
     body: JSON.stringify({ accounts: true, streams: true, consumer: true, config: true, limit: GROUPS_MAX }),
   },
 } as const
+
+/** Asks only for the meta group and, if one is given, the groups of an account. */
+export const jszQuery = (account: string | null): Query =>
+  account === null
+    ? { path: '/jsz', body: '' }
+    : {
+        path: `/jsz?consumers=true&acc=${encodeURIComponent(account)}`,
+        body: JSON.stringify({ account, accounts: true, streams: true, consumer: true }),
+      }
+
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 /** A port that sends no INFO for this long may be a monitoring port, and is also tried as one. */
 const INFO_TIMEOUT_MS = 200
@@ -56,16 +72,17 @@ function httpSource(connection: MemberConnection, port: number): MonitoringSourc
   const source = {
     monitoringPort: port,
     certificateEndsAtMs: Infinity,
-    async request(name: keyof typeof ENDPOINTS) {
-      const { status, text, certificateEndsAtMs } = await httpClients[name].get(
-        ENDPOINTS[name].path,
-        4 * ABANDON_AFTER_MS,
-      )
+    async request(name: keyof typeof ENDPOINTS, { path }: Query = ENDPOINTS[name]) {
+      const { status, text, certificateEndsAtMs } = await httpClients[name].get(path, 4 * ABANDON_AFTER_MS)
       if (status === 400 && text.includes('HTTP request to an HTTPS server'))
-        throw new DriverError(tlsRequiredError(connection.endpoint, NATS))
+        throw new DriverError(tlsRequiredError(connection.endpoint, IDENTITY))
       if (status !== 200)
         throw new DriverError(
-          wrongEngineError(connection.endpoint, NATS, `an HTTP server (status ${status} for /${name.toLowerCase()})`),
+          wrongEngineError(
+            connection.endpoint,
+            IDENTITY,
+            `an HTTP server (status ${status} for /${name.toLowerCase()})`,
+          ),
         )
       source.certificateEndsAtMs = certificateEndsAtMs
       return parseBoundedJson(text)
@@ -129,8 +146,8 @@ async function systemAccountSource(
   // A server that verifies client certificates may map them to users.
   if (info.auth_required === true && connection.access.auth === null && !connection.access.tls?.certificate) return null
   await client.logIn()
-  const request = (name: keyof typeof ENDPOINTS) =>
-    client.request(`$SYS.REQ.SERVER.${info.server_id}.${name}`, ENDPOINTS[name].body)
+  const request = (name: keyof typeof ENDPOINTS, { body }: Query = ENDPOINTS[name]) =>
+    client.request(`$SYS.REQ.SERVER.${info.server_id}.${name}`, body)
   // In another account, a wildcard subscriber receives the request and never replies. A hung server does not respond to
   // the ping either.
   const first = request('VARZ')
@@ -147,8 +164,8 @@ async function systemAccountSource(
     get isLameDuck() {
       return client.isLameDuck
     },
-    async request(name) {
-      const text = await request(name)
+    async request(name, query) {
+      const text = await request(name, query)
       if (text === null) throw new DriverError(systemAccountError(connection, info))
       const { data, error } = v.parse(replySchema, parseBoundedJson(text))
       if (error !== undefined) throw new Error(error.description)

@@ -14,7 +14,7 @@ import {
   authFailedError,
 } from '../../connection/errors'
 import { infoSchema, type ServerInfo } from './responses'
-import { NATS } from './description'
+import { IDENTITY } from './identity'
 
 const CONTROL_LINE_BYTES_MAX = 64 * 1024
 const CRLF = '\r\n'
@@ -57,9 +57,9 @@ export class ProtocolClient {
     tls_available: isOffered = false,
   }: ServerInfo): Promise<void> {
     const { endpoint, tlsOptions } = this.#connection
-    if (tlsOptions === null && isRequired) throw new DriverError(tlsRequiredError(endpoint, NATS))
+    if (tlsOptions === null && isRequired) throw new DriverError(tlsRequiredError(endpoint, IDENTITY))
     if (tlsOptions === null) return
-    if (!isRequired && !isOffered) throw new DriverError(tlsNotSupportedError(endpoint, NATS))
+    if (!isRequired && !isOffered) throw new DriverError(tlsNotSupportedError(endpoint, IDENTITY))
     this.#socket = this.#attachListeners(this.#connection.upgradeToTls(this.#socket)).once('secureConnect', () => {
       this.#resolvePending('TLS', '')
     })

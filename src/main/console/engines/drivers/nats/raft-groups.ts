@@ -28,9 +28,9 @@ import {
   type Store,
 } from './limits'
 
-const META = 'meta'
+export const META = 'meta'
 /** The default account of servers that define none. */
-const GLOBAL_ACCOUNT = '$G'
+export const GLOBAL_ACCOUNT = '$G'
 /**
  * A leader receives a heartbeat response from each replica every second. `offline` is never set for a replica that
  * hangs.
@@ -53,7 +53,7 @@ export interface ServerContext {
   readonly isLameDuck: boolean
 }
 
-interface ReportedGroup extends Cluster {
+export interface ReportedGroup extends Cluster {
   readonly groupId: string
   readonly kind: GroupKind
   readonly lastSequence?: bigint
@@ -68,7 +68,7 @@ interface ReportedGroup extends Cluster {
 }
 
 /** Returns the meta group first and consumers last, because a list that is too long is truncated. */
-function reportedGroups(jsz: Jsz, self: string): ReportedGroup[] {
+export function reportedGroups(jsz: Jsz, self: string): ReportedGroup[] {
   const { meta_cluster: meta, account_details: accounts } = jsz
   const standalone = { leader: self, replicas: [] }
   const streams = accounts.flatMap((account) =>
@@ -101,7 +101,7 @@ function reportedGroups(jsz: Jsz, self: string): ReportedGroup[] {
   ]
 }
 
-const inactiveMsOf = ({ active }: Replica): number => Number(active / 1_000_000n)
+export const inactiveMsOf = ({ active }: Replica): number => Number(active / 1_000_000n)
 
 function replicaStateOf(replica: Replica): string {
   if (replica.offline === true) return 'offline'

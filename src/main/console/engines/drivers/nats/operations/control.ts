@@ -1,0 +1,121 @@
+/**
+ * The connections of an operation to one server. Reads use the monitoring login, and requests the login for changes,
+ * which may belong to another account.
+ */
+import * as v from 'valibot'
+import { OperationError, text } from '../../../../operations/verb'
+import { withTimeoutOr } from '../../../../time/with-timeout'
+import { DriverError } from '../../../connection/errors'
+import { MemberConnection } from '../../../connection/member-connection'
+import type { ControlConfig } from '../../../engine'
+import { parseBoundedJson, parseWithSchema } from '../../../polling/bounded-json'
+import { joinHostPort } from '../../../polling/membership'
+import { jszQuery, openMonitoringSource, type MonitoringSource } from '../monitoring-source'
+import { ProtocolClient } from '../protocol-client'
+import { reportedGroups, type ReportedGroup } from '../raft-groups'
+import { jszSchema, varzSchema } from '../responses'
+import type { GroupName } from './group-name'
+
+const RESPONSE_TIMEOUT_MS = 2_000
+
+async function inTime<Value>(work: Promise<Value>): Promise<Value> {
+  const response = await withTimeoutOr(
+    work.then((value) => ({ value })),
+    RESPONSE_TIMEOUT_MS,
+    null,
+  )
+  if (response === null) throw new Error('There was no response in time.')
+  return response.value
+}
+
+const replySchema = v.object({
+  error: v.optional(v.object({ err_code: v.optional(v.unknown()), description: v.string() })),
+  data: v.optional(v.unknown()),
+})
+export type Reply = v.InferOutput<typeof replySchema>
+
+interface Reader {
+  readonly connection: MemberConnection
+  readonly source: Promise<MonitoringSource>
+}
+
+export class NatsControl {
+  /** The user for changes; null without a login. */
+  readonly user: string | null
+  readonly #root: MemberConnection
+  readonly #access: ControlConfig
+  #reader: Reader | null = null
+  #isClosed = false
+
+  constructor(endpoint: string, access: ControlConfig) {
+    this.user = access.auth?.user ?? null
+    this.#root = new MemberConnection(endpoint, access)
+    this.#access = access
+  }
+
+  /** Returns the group as the server `self` sees it now; undefined if it has no such group. */
+  async group(self: string, { id, account }: GroupName): Promise<ReportedGroup | undefined> {
+    const jsz = parseWithSchema(jszSchema, await this.#read('JSZ', jszQuery(account)))
+    return reportedGroups(jsz, self).find(({ groupId }) => groupId === id)
+  }
+
+  /**
+   * Sends one request on a new connection. Returns null if the user may not publish it, or nobody serves it in the
+   * user's account. Throws an OperationError if the login fails.
+   */
+  async request(subject: string, body: string): Promise<Reply | null> {
+    // The cluster may be attached at its monitoring ports.
+    const { port } = parseWithSchema(varzSchema, await this.#read('VARZ'))
+    const isMonitoringPort = (await this.#reader?.source)?.monitoringPort === this.#root.port
+    const connection = this.#root.openSibling(
+      isMonitoringPort ? joinHostPort(this.#root.host, port) : this.#root.endpoint,
+    )
+    try {
+      const client = new ProtocolClient(connection)
+      await this.#logIn(client)
+      const reply = await inTime(client.request(subject, body))
+      return reply === null ? null : v.parse(replySchema, parseBoundedJson(reply))
+    } finally {
+      connection.close()
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#reader?.connection.close()
+    this.#root.close()
+  }
+
+  async #logIn(client: ProtocolClient): Promise<void> {
+    try {
+      await inTime(client.info.then((info) => client.upgradeToTls(info)).then(() => client.logIn()))
+    } catch (error) {
+      const reason = error instanceof DriverError ? error.connectionError.message : (error as Error).message
+      const message = text(`The login for changes fails. ${reason}`, `用于变更的账号登录失败。${reason}`)
+      const advice = text(
+        'Check that the client port can be reached, and set the login with: quorate cluster operator',
+        '请确认客户端端口可以访问，并用 quorate cluster operator 设置账号。',
+      )
+      throw new OperationError({ message, advice }, { hadNoEffect: true })
+    }
+  }
+
+  /** After a failure, the next read connects again. */
+  async #read(...query: Parameters<MonitoringSource['request']>): Promise<unknown> {
+    const reader = (this.#reader ??= this.#openReader())
+    reader.connection.resetByteCount()
+    try {
+      return await inTime(reader.source.then((source) => source.request(...query)))
+    } catch (error) {
+      reader.connection.close()
+      if (this.#reader === reader) this.#reader = null
+      throw error
+    }
+  }
+
+  #openReader(): Reader {
+    if (this.#isClosed) throw new Error('the connection is closed')
+    const connection = new MemberConnection(this.#root.endpoint, { ...this.#access, auth: this.#access.monitoringAuth })
+    return { connection, source: openMonitoringSource(connection) }
+  }
+}
