@@ -19,9 +19,9 @@ async function beginAdding(quorate: OperatedConsole, peerUrl: string): Promise<s
   const told = await until(
     'the instruction',
     60_000,
-    async () => (await quorate.cli('operations', 'show', id)).run?.results[0],
+    async () => /Start the new member.*/.exec((await quorate.cli('operations', 'show', id)).stdout)?.[0],
   )
-  expect(told.en).toMatch(new RegExp(`--initial-cluster (n\\d=http[^,]+,){3}NAME=${peerUrl} `))
+  expect(told).toMatch(new RegExp(`--initial-cluster (n\\d=http[^,]+,){3}NAME=${peerUrl} `))
   return id
 }
 
@@ -62,8 +62,9 @@ describe.skipIf(!etcdInstalled())('etcd', () => {
     expect(etcd.must('member list')).toMatch(/started, n4, .*, false/)
 
     const [leader = ''] = await byRank()
-    const { plan } = await quorate.perform('remove', leader)
-    expect(plan.steps.map(({ id }) => id)).toEqual(['catch-up', 'transfer', 'settle', 'remove', 'forget'])
+    const removal = await quorate.readyPlan('remove', leader)
+    await quorate.succeed('apply', removal.id, '--yes')
+    expect(removal.steps.map(({ id }) => id)).toEqual(['catch-up', 'transfer', 'settle', 'remove', 'forget'])
     await etcd.kill(leader)
     etcd.members.splice(etcd.members.indexOf(etcd.member(leader)), 1)
     expect(etcd.must('member list')).not.toContain(`, ${leader},`)
@@ -86,9 +87,8 @@ describe.skipIf(!etcdInstalled())('etcd', () => {
     const [leader] = await byRank()
     const writer = await Writer.start(store)
 
-    const { plan, results } = await quorate.perform('defragment', '--all')
-    expect(results).toHaveLength(3)
-    expect(plan.members[plan.steps.at(-1)?.memberId ?? '']).toBe(leader)
+    const { stdout } = await quorate.succeed('apply', (await quorate.readyPlan('defragment', '--all')).id, '--yes')
+    expect(stdout.match(/(?<=The database of )\w+/g)).toEqual([expect.any(String), expect.any(String), leader])
     expect((await byRank())[0]).not.toBe(leader)
 
     const before = [...(await store.readAll())]
@@ -154,11 +154,14 @@ describe.skipIf(!etcdInstalled())('etcd', () => {
   })
 
   test('one member: free-space keeps the alarm while the data does not fit', async () => {
-    const { etcd, quorate } = await operatedEtcd({ members: 1, quotaBytes: 3_000_000 })
+    const { etcd, quorate, byRank } = await operatedEtcd({ members: 1, quotaBytes: 3_000_000 })
     expect([(await quorate.plan('switchover')).code, (await quorate.plan('remove', 'n1')).code]).toEqual([1, 1])
     for (let key = 0; etcd.ctl(['put', `big/${key}`], 'x'.repeat(1_000_000)).status === 0; key += 1);
-    const failed = await quorate.apply(await quorate.readyPlan('free-space'))
-    expect(failed.run?.failure?.advice?.en, outputOf(failed)).toContain('Delete keys')
+    await etcd.kill('n1')
+    etcd.restart('n1', ['--quota-backend-bytes', '1000000'])
+    await byRank()
+    await quorate.restart()
+    expect(outputOf(await quorate.apply(await quorate.readyPlan('free-space')))).toContain('Delete keys')
     expect(etcd.must('alarm list')).toContain('NOSPACE')
     etcd.must('del --prefix big/')
     await quorate.perform('free-space')

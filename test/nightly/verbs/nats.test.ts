@@ -21,9 +21,9 @@ describe.skipIf(!hasNats())('NATS', () => {
       const before = await leaderOf(info)
       const plan = await quorate.readyPlan('switchover', '--group', group ?? '')
       expect(await leaderOf(info), 'a plan changes nothing').toBe(before)
-      const { run } = await quorate.succeed('apply', plan.id, '--yes')
+      const { stdout } = await quorate.succeed('apply', plan.id, '--yes')
       const after = await leaderOf(info)
-      expect([after === before, run?.results[0]?.en]).toEqual([false, expect.stringContaining(`${after} leads`)])
+      expect([after === before, stdout]).toEqual([false, expect.stringContaining(`${after} leads`)])
     }
 
     const denied = await quorate.plan('switchover')
@@ -32,7 +32,8 @@ describe.skipIf(!hasNats())('NATS', () => {
     expect((await quorate.plan('switchover', '--group', 'MISSING')).code).toBe(2)
 
     await setOperator(quorate, OPERATORS.meta)
-    const { plan } = await quorate.perform('switchover')
+    const plan = await quorate.readyPlan('switchover')
+    await quorate.succeed('apply', plan.id, '--yes')
     const jsz = await (await fetch(`http://${nats.endpointOf('n1', 'monitoring')}/jsz`)).json()
     expect(jsz).toMatchObject({ meta_cluster: { leader: expect.not.stringMatching(plan.steps[0]?.memberId ?? '') } })
     expect(await writer.finish()).toMatchObject({ lost: 0 })

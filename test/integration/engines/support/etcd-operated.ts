@@ -72,7 +72,12 @@ export async function operatedEtcd({ hasAuth = false, ...options }: EtcdOptions 
   }
   const { tls } = options
   const quorate = await OperatedConsole.start({
-    target: { endpoints: etcd.endpoints, tls: null, auth: hasAuth ? { user: 'quorate', password: 'quorate' } : null },
+    target: {
+      engine: tls ? 'etcds' : 'etcd',
+      endpoints: etcd.endpoints,
+      tls: null,
+      auth: hasAuth ? { user: 'quorate', password: 'quorate' } : null,
+    },
     attachFlags: tls ? ['--ca', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey] : [],
     ...(hasAuth && { operator: OPERATOR }),
   })
