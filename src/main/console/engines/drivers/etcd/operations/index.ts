@@ -1,6 +1,6 @@
 import type { EngineOperations } from '../../../engine'
 import { ADD, PROMOTE } from './add'
-import { BACKUP } from './backup'
+import { BACKUP } from './save-snapshot'
 import { EtcdControl } from './control'
 import { DEFRAGMENT } from './defragment'
 import { FREE_SPACE } from './free-space'
