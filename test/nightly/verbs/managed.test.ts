@@ -25,6 +25,29 @@ async function change({ quorate, untilQuorate }: Managed, ...argv: string[]): Pr
   await expect.poll(async () => (await untilQuorate()).margin.canLose, { timeout: 20_000 }).toBe(plan.tolerates.after)
 }
 
+test.skipIf(!mayHaveHosts())('on SSH hosts: without a running console, and an upgrade', async () => {
+  const [hosts, data, programs] = [startHosts(4, 0), temporaryFolder(), temporaryFolder()]
+  const quorate = async (...argv: string[]) => {
+    const ended = await run(...argv, '--json', '--data', data)
+    expect(ended.code, `${argv.join(' ')}: ${outputOf(ended)}`).toBe(0)
+    return JSON.parse(ended.stdout) as { plan: Plan }
+  }
+  await quorate('cluster', 'create', CLUSTER, '--hosts', 'host1,host2,host3', '--ssh-config', hosts.config)
+  await quorate('data', 'put', 'key', 'value', '--timeout', '60')
+  for (const argv of [['switchover'], ['restart', '--all'], ['replace', 'n1', '--host', 'host4']])
+    await quorate('apply', (await quorate('plan', CLUSTER, ...argv)).plan.id, '--yes')
+
+  cpSync(path.dirname(built.agentEntry), programs, { recursive: true })
+  appendFileSync(path.join(programs, 'agent.js'), '\n// The next version.\n')
+  const { client } = await startConsole(data, { programs })
+  const clusterId = value(await client.call('clusters.list', {}))[0]?.id ?? ''
+  await untilState(client, clusterId, 'quorate')
+  await quorate('apply', (await quorate('plan', CLUSTER, 'upgrade')).plan.id, '--yes')
+  const { nodes } = await stateOf(client, clusterId)
+  expect(nodes.map(({ host, isOutdated }) => isOutdated ?? host)).toEqual(['host2', 'host3', 'host4'])
+  await quorate('data', 'get', 'key')
+})
+
 test.each(['raft', 'paxos', 'primary-backup', 'chain'])(
   '%s: switches over, restarts and changes members',
   async (protocol) => {
@@ -178,27 +201,4 @@ test('a run excludes the older commands, and a cancelled replacement removes its
   await expect.poll(() => kindsOf(managed), { timeout: 20_000 }).toContain('n4')
   await quorate.succeed('operations', 'cancel', id)
   expect(await kindsOf(managed)).toBe('n1 voter, n2 voter, n3 voter')
-})
-
-test.skipIf(!mayHaveHosts())('on SSH hosts: without a running console, and an upgrade', async () => {
-  const [hosts, data, programs] = [startHosts(4, 0), temporaryFolder(), temporaryFolder()]
-  const quorate = async (...argv: string[]) => {
-    const ended = await run(...argv, '--json', '--data', data)
-    expect(ended.code, `${argv.join(' ')}: ${outputOf(ended)}`).toBe(0)
-    return JSON.parse(ended.stdout) as { plan: Plan }
-  }
-  await quorate('cluster', 'create', CLUSTER, '--hosts', 'host1,host2,host3', '--ssh-config', hosts.config)
-  await quorate('data', 'put', 'key', 'value', '--timeout', '60')
-  for (const argv of [['switchover'], ['restart', '--all'], ['replace', 'n1', '--host', 'host4']])
-    await quorate('apply', (await quorate('plan', CLUSTER, ...argv)).plan.id, '--yes')
-
-  cpSync(path.dirname(built.agentEntry), programs, { recursive: true })
-  appendFileSync(path.join(programs, 'agent.js'), '\n// The next version.\n')
-  const { client } = await startConsole(data, { programs })
-  const clusterId = value(await client.call('clusters.list', {}))[0]?.id ?? ''
-  await untilState(client, clusterId, 'quorate')
-  await quorate('apply', (await quorate('plan', CLUSTER, 'upgrade')).plan.id, '--yes')
-  const { nodes } = await stateOf(client, clusterId)
-  expect(nodes.map(({ host, isOutdated }) => isOutdated ?? host)).toEqual(['host2', 'host3', 'host4'])
-  await quorate('data', 'get', 'key')
 })

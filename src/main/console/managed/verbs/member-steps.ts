@@ -2,10 +2,10 @@
  * The steps of a membership change. The cluster's own runner (../changes) performs and journals the change, and resumes
  * it in the next console. These steps start it and observe it.
  */
-import type { Translations } from '../../../../contract/engines'
 import type { ManagedMemberChange } from '../../../../contract/managed'
-import { isOperationInProgress } from '../../../../contract/managed-change'
+import { isOperationInProgress, type Operation } from '../../../../contract/managed-change'
 import type { MemberKind } from '../../../../core/machine'
+import { AttemptTimeout } from '../../operations/session'
 import { OperationError, text, type Context, type Step } from '../../operations/verb'
 import { waitUntil } from '../../time/wait'
 import { nextNodeId } from '../add-remove-member'
@@ -27,8 +27,10 @@ export class MemberSteps {
   readonly #change: ManagedMemberChange
   /** The id that the plan gives to a new member. */
   readonly #newId: string | null
-  /** True once this attempt has started or joined the change, so that the cluster's last failure is its own. */
+  /** True once this attempt has started or joined the change. */
   #isFollowing = false
+  /** The cluster's last operation before this one, whose failure is not ours. */
+  #earlier: Operation | null = null
 
   constructor(target: Target, change: ManagedMemberChange, newId: string | null) {
     this.#target = target
@@ -86,10 +88,8 @@ export class MemberSteps {
     const title = text(`Delete the log of ${nodeId} and start it`, `删除 ${nodeId} 的日志并启动它`)
     const cluster = this.#target.cluster
     return [
-      this.#final(
-        nodeId,
-        { id: 'rebuild', title, command: `start ${nodeId}` },
-        () => cluster().node(nodeId)?.state === 'running',
+      this.#final(nodeId, { id: 'rebuild', title, command: `start ${nodeId}` }, () =>
+        ['starting', 'running'].includes(cluster().node(nodeId)?.state ?? ''),
       ),
       this.#catchUp(nodeId, () => !cluster().file.nodes.some((each) => each.nodeId === nodeId && each.refills)),
     ]
@@ -115,12 +115,12 @@ export class MemberSteps {
       isDone: async () => {
         if (await isReached()) return true
         if (!this.#isFollowing || (await this.#isUnfinished())) return false
-        const failure = this.#target.cluster().operations.operation?.failure
-        if (failure) throw new OperationError(explain(failure))
+        const { operation } = this.#target.cluster().operations
+        if (operation?.failure && operation !== this.#earlier) throw new OperationError(explain(operation.failure))
         // The leader reports a change a moment after it has made it.
         await this.#target.cluster().refresh()
         if (await waitUntil(isReached, { timeoutMs: MANAGED_LIMITS.steadyTimeoutMs, intervalMs: 100 })) return true
-        throw new OperationError(planAgain(text('The change ended without its effect.', '变更已结束，但未生效。')))
+        throw new AttemptTimeout()
       },
       send: (context) => this.#begin(context),
     }
@@ -160,23 +160,25 @@ export class MemberSteps {
     if (!this.#isFollowing && !(await this.#rejoin(context))) {
       const { cluster, handlers } = this.#target
       if (this.#newId !== null && this.#newId !== nextNodeId(cluster()))
-        throw new OperationError(
-          planAgain(text(`The name ${this.#newId} has been used.`, `名称 ${this.#newId} 已被使用。`)),
-        )
+        throw new OperationError({
+          message: text(`The name ${this.#newId} has been used.`, `名称 ${this.#newId} 已被使用。`),
+          advice: text('Check the members, and make a new plan.', '请检查各成员，然后重新生成计划。'),
+        })
       context.remember(BEGUN, 'yes')
       this.#isFollowing = true
+      this.#earlier = cluster().operations.operation
       orThrow(await handlers['sandbox.member']({ clusterId: cluster().file.clusterId, change: this.#change }))
     }
     this.#isFollowing = true
   }
 
   async #cancelReplacement(context: Context<RunLock>, old: string, by: string): Promise<void> {
-    if (await this.#rejoin(context)) await this.#target.cluster().operations.cancel('replace')
-    await waitUntil(async () => !(await this.#isUnfinished()), {
-      timeoutMs: CHANGE_TIMEOUT_MS,
-      intervalMs: 100,
-      signal: context.signal,
-    })
+    const { operations } = this.#target.cluster()
+    if ((await this.#rejoin(context)) && operations.operation?.steps.some(({ nodeId }) => nodeId === by)) {
+      await operations.cancel('replace')
+      const { signal } = context
+      await waitUntil(() => operations.busyError === null, { timeoutMs: CHANGE_TIMEOUT_MS, intervalMs: 100, signal })
+    }
     if (this.#kindOf(by) === undefined) return
     throw new OperationError(
       this.#kindOf(old) === undefined
@@ -188,8 +190,3 @@ export class MemberSteps {
     )
   }
 }
-
-const planAgain = (message: Translations) => ({
-  message,
-  advice: text('Check the members, and make a new plan.', '请检查各成员，然后重新生成计划。'),
-})

@@ -65,7 +65,7 @@ async function whyNotSpared(
   const isSpared = (nodeId: string): boolean =>
     statusOf(cluster, nodeId)().isSpared ||
     (nodeId === down && !isResponding(cluster, nodeId)) ||
-    cluster.node(nodeId)?.state === 'stopped'
+    ['stopped', 'killed', 'failed'].includes(cluster.node(nodeId)?.state ?? '')
   if (await holdsSoon(cluster, () => nodeIds.every(isSpared), timeoutMs)) return null
   const names = listOf(nodeIds.filter((each) => !isSpared(each)))
   const isComplete = cluster.file.nodes.every(({ nodeId }) => isResponding(cluster, nodeId))
