@@ -22,6 +22,7 @@ const ALONE = [
   'etcd',
   'large-answers',
   'late-console',
+  'managed-operations',
   'older-data',
   'options',
   'pbft',
