@@ -47,7 +47,8 @@ const channelSchema = v.object({
   ...sourceSchema.entries,
   Master_User: name,
   Master_Log_File: FIELDS.text,
-  Slave_SQL_Running_State: FIELDS.text,
+  /** NULL between two stages of the thread. */
+  Slave_SQL_Running_State: v.nullish(FIELDS.text, ''),
   Connect_Retry: count,
   Master_SSL_Allowed: name,
   Master_SSL_Verify_Server_Cert: name,
