@@ -3,20 +3,17 @@ import { expect, test } from 'vitest'
 import type { AuditEntry } from '../../src/contract/audit'
 import { blockersOf, CLUSTER } from './engines/support/operations'
 import { Writer } from './engines/support/operations-writer'
-import { value } from './support/console'
 import { operatedManagedCluster } from './support/operated-cluster'
 
 test('a managed cluster switches over and restarts without a loss, within its mode and on the record', async () => {
-  const { quorate, store, withConsole, findLeader, nodes, act } = await operatedManagedCluster()
+  const { quorate, store, findLeader, nodes, act } = await operatedManagedCluster()
   const writer = await Writer.start(store)
   const plan = await quorate.readyPlan('switchover')
   await quorate.succeed('apply', plan.id, '--yes')
   const leader = await findLeader()
   expect(leader).toBe(plan.candidate?.memberId)
 
-  await withConsole(async (client, clusterId) =>
-    value(await client.call('clusters.mark', { clusterId, critical: true })),
-  )
+  await quorate.succeed('cluster', 'critical', CLUSTER, 'on')
   const [before, restart] = [await nodes(), await quorate.readyPlan('restart', '--all')]
   expect((await quorate.apply(restart)).code).toBe(1)
   await quorate.succeed('apply', restart.id, '--confirm', CLUSTER)

@@ -59,6 +59,7 @@ const SUBCOMMANDS: Readonly<Record<HelpGroup | 'hidden', readonly string[]>> = {
     'shards',
     'recover',
     'mode',
+    'critical',
     'operator',
     'service',
   ],

@@ -72,6 +72,14 @@ const runMode = (name: string, mode: Mode | undefined, flags: Flags): Promise<Ou
     })
   })
 
+const runCritical = (name: string, mark: string | undefined, flags: Flags): Promise<Outcome> =>
+  withCluster(flags, name, { savesChanges: mark !== undefined }, async (client, cluster) => {
+    const critical = mark === undefined ? cluster.critical : mark === 'on'
+    const marked = mark === undefined ? null : await client.call('clusters.mark', { clusterId: cluster.id, critical })
+    if (marked?.ok === false) return failed(marked.error)
+    return clusterOutcome(`${cluster.name} is ${critical ? '' : 'not '}marked critical.`, cluster, { critical })
+  })
+
 /** Returns undefined if neither a user nor a file is given. */
 async function readLogin(
   flag: string,
@@ -216,6 +224,15 @@ export function operationSettingsCommands(
     command('mode', 'show or set whether Quorate may change a cluster; attached ones start read-only', 'a cluster')
       .addArgument(new Argument('[mode]', 'default: show it').choices(MODES))
       .action(async (name: string, mode: Mode | undefined, flags: Flags) => finish(await runMode(name, mode, flags))),
+    command(
+      'critical',
+      'show or set whether `apply` needs the name of a cluster to pause writes or lose data',
+      'a cluster',
+    )
+      .addArgument(new Argument('[mark]', 'default: show it').choices(['on', 'off']))
+      .action(async (name: string, mark: string | undefined, flags: Flags) =>
+        finish(await runCritical(name, mark, flags)),
+      ),
     command('operator', 'show or set the login for changes; without one, operations use the monitoring login')
       .option('--user <name>', 'the user that makes changes')
       .option('--password-file <file>', 'file with its password; default: QUORATE_PASSWORD')

@@ -131,7 +131,7 @@ async function plan(cluster: string, verb: string | undefined, member: string | 
   )
   if (!input.success)
     return usageError(`The value of ${v.getDotPath(input.issues[0]) ?? ''} is empty or too long.`, 'See --help.')
-  const unknown = [verb ?? [], waive].flat().find((code) => !v.is(codeSchema, code))
+  const unknown = [verb ?? [], waive].flat().find((code) => !v.safeParse(codeSchema, code).success)
   if (unknown !== undefined)
     return usageError(`${unknown} is no verb or condition.`, 'List the verbs with: quorate plan CLUSTER')
   if (verb === undefined && Object.keys(input.output).length + waive.length > 0)
