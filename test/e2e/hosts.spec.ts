@@ -80,7 +80,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
     .getByRole('dialog', { name: 'Is this really db2?' })
     .getByRole('button', { name: 'Do not connect' })
     .click()
-  await expect(adding).toContainText(/Failed|Rolled back/)
+  await expect(adding).toContainText('The host key of db2 is unknown')
   await inBothThemes(page, `hosts-lab-${transport}`)
   await page.keyboard.press('Escape')
   expect(existsSync(path.join(host.home, '.quorate'))).toBe(true)

@@ -12,9 +12,9 @@ const translate = useTranslation()
 const operations = useOperations()
 const verbs = useVerbs(props.clusterId)
 const buttons = computed(() => {
-  const all = props.advice.flatMap(({ verb: verbId, alert }) => {
+  const all = props.advice.flatMap(({ verb: verbId, alert, isShared }) => {
     const verb = verbs.value.find(({ id }) => id === verbId)
-    if (!verb) return []
+    if (!verb || (isShared && verb.whyNot)) return []
     const preset = advisedInput(verb.inputs, alert)
     const subject = preset.slot ?? (preset.member && props.nameOf(preset.member))
     const text = `${[translate(verb.title), subject].filter(Boolean).join(' · ')}…`

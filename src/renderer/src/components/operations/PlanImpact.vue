@@ -36,7 +36,7 @@ const format = useFormat()
       </dd>
     </div>
   </dl>
-  <Notice v-if="plan.loss" severity="critical">{{ translate(plan.loss) }}</Notice>
+  <Notice v-if="plan.loss" severity="critical" :title="t('operate.plan.mayBeLost')">{{ translate(plan.loss) }}</Notice>
   <Notice v-if="plan.warnings.length > 0" severity="warning">
     <ul class="warnings" :aria-label="t('operate.plan.warnings')">
       <li v-for="warning of plan.warnings" :key="warning.en">{{ translate(warning) }}</li>

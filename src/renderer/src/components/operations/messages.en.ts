@@ -48,6 +48,7 @@ export default {
       budget: 'Rolls back after {span}',
       none: 'None',
       loss: 'Data loss',
+      mayBeLost: 'May be lost:',
       possible: 'Possible',
       tolerates: 'Failures tolerated',
       phases: { now: 'now', during: 'during', after: 'after' },

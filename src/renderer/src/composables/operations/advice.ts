@@ -6,11 +6,15 @@ import type { VerbDescription, VerbInput } from '../../../../contract/plans'
 export interface Advice {
   readonly verb: string
   readonly alert: AlertState
+  /** The advice is not the engine's own, so it holds only where the verb is offered. */
+  readonly isShared: boolean
 }
 
-/** Alerts that all engines share have no rule of an engine. A cluster that lacks the verb gets no button. */
-const sharedVerbOf = ({ code, sentence }: AlertState): string | undefined =>
-  code === 'quota' || sentence.key === 'issue.alarm.nospace' ? 'free-space' : undefined
+/** Alerts that all engines share have no rule of an engine. */
+function sharedVerbOf({ code, sentence, advice }: AlertState): string | undefined {
+  if (advice === 'advice.promote') return 'failover'
+  return code === 'quota' || sentence.key === 'issue.alarm.nospace' ? 'free-space' : undefined
+}
 
 /** Returns the advice of the alerts whose rule names a verb, by cluster id. */
 export function adviceByCluster(
@@ -18,8 +22,9 @@ export function adviceByCluster(
   rules: readonly EngineRule[],
 ): ReadonlyMap<string, readonly Advice[]> {
   const advice = alerts.flatMap((alert) => {
-    const verb = rules.find(({ code }) => code === alert.code)?.verb ?? sharedVerbOf(alert)
-    return verb === undefined ? [] : [{ verb, alert }]
+    const own = rules.find(({ code }) => code === alert.code)?.verb
+    const verb = own ?? sharedVerbOf(alert)
+    return verb === undefined ? [] : [{ verb, alert, isShared: own === undefined }]
   })
   return Map.groupBy(advice, ({ alert }) => alert.clusterId)
 }

@@ -10,7 +10,7 @@ import { useDerivation } from '../moments/moments'
 import { presetForMember } from './form'
 import { useOperations } from './operations'
 
-/** The verbs of a cluster. They are reloaded when its state or its settings change. */
+/** The verbs of a cluster. They are reloaded when its state, its settings or its latest run change. */
 export function useVerbs(clusterId: string): ComputedRef<readonly OfferedVerb[]> {
   const client = useConsole()
   const connection = useConnection()
@@ -18,7 +18,12 @@ export function useVerbs(clusterId: string): ComputedRef<readonly OfferedVerb[]>
   const derivation = useDerivation(() => clusterId)
   const { run, value } = useRequest((signal) => client.call('operations.verbs', { clusterId }, { signal }))
   watch(
-    [() => connection.state, () => derivation.value?.state, () => operations.settings.get(clusterId)],
+    [
+      () => connection.state,
+      () => derivation.value?.state,
+      () => operations.settings.get(clusterId),
+      () => operations.of(clusterId)[0]?.state,
+    ],
     ([state]) => {
       if (state === 'connected') void run()
     },
