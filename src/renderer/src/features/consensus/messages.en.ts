@@ -76,6 +76,7 @@ export default {
     timeline: 'Availability by member',
     events: 'Leader',
     none: 'This cluster is leaderless.',
+    heading: 'Leaderless replication',
     meet: 'A write reaches {write} of {voters} members and a read queries {read}, so every read sees every acknowledged write.',
     miss: 'A write reaches {write} of {voters} members and a read queries {read}, so a read can temporarily miss an acknowledged write.',
     merge: 'There is no shared log: members exchange their data and merge it.',
