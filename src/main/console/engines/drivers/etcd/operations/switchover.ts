@@ -145,7 +145,7 @@ const FIXED_BUDGET = text(
 
 export const SWITCHOVER: Verb<EtcdControl, Ranking> = {
   id: 'switchover',
-  title: text('Switch over', '切换'),
+  title: text('Switch over', '主备切换'),
   description: text(
     'Makes another voter the leader, without losing a write.',
     '让另一个投票成员成为领导者，且不丢失任何写入。',

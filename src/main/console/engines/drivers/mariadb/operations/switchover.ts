@@ -313,7 +313,7 @@ const silentCandidate = (name: string): Condition<MariadbControl> => ({
 
 export const SWITCHOVER: Verb<MariadbControl, Facts> = {
   id: 'switchover',
-  title: text('Switch over', '切换'),
+  title: text('Switch over', '主备切换'),
   description: text('Makes a replica the primary, without losing a write.', '让一个副本成为主节点，且不丢失任何写入。'),
   risk: 'pauses-writes',
   inputs: { to: 'optional', maxPauseMs: 'optional' },

@@ -138,7 +138,7 @@ const WARNINGS = {
 
 export const SWITCHOVER: Verb<NatsControl> = {
   id: 'switchover',
-  title: text('Switch over', '切换'),
+  title: text('Switch over', '主备切换'),
   description: text(
     'Makes the leader of the meta group, a stream or a consumer step down. NATS chooses its successor.',
     '让元数据组、某个流或某个消费者的领导者卸任，由 NATS 选出继任者。',

@@ -58,7 +58,7 @@ function select(
 
 export const SWITCHOVER: Verb<RedisControl, Facts | null> = {
   id: 'switchover',
-  title: text('Switch over', '切换'),
+  title: text('Switch over', '主备切换'),
   description: text('Makes a replica the primary, without losing a write.', '让一个副本成为主节点，且不丢失任何写入。'),
   risk: 'pauses-writes',
   inputs: { to: 'optional', group: 'optional', maxPauseMs: 'optional' },
