@@ -455,5 +455,5 @@ export function renderMessage(
       if (typeof value === 'number' && LARGE_COUNT_PARAMETERS.includes(name)) return formatCount(value)
       return name.endsWith('Ms') && typeof value === 'number' ? formatDuration(value, units) : String(value)
     })
-    .replaceAll(/ +(?=[ .;,])/g, '')
+    .replaceAll(/ +(?=[ ;,]|\.(?![\w./[]))/g, '')
 }
