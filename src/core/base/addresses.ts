@@ -4,9 +4,10 @@
 export const ADDRESS_SEPARATOR = String.raw`[\s,;，；、]`
 const SEPARATORS = new RegExp(`${ADDRESS_SEPARATOR}+`)
 
-/** Splits "a:1/, [::1]:2," into its addresses, without trailing slashes. */
+/** Splits "a:1/, [::1]:2," into its addresses, without trailing slashes. A Chinese colon counts as the plain one. */
 export const splitAddresses = (text: string): string[] =>
   text
+    .replaceAll('：', ':')
     .split(SEPARATORS)
     .map((each) => each.replace(/(?<=[^:/])\/+$/, ''))
     .filter((each) => each !== '')

@@ -111,6 +111,7 @@ describe('quantities', () => {
       ok(1_000_000),
       ok(5_000),
     ])
+    expect([parseFraction('10 %'), parseBandwidth('64K')]).toEqual([ok(0.1), ok(64_000)])
     expect(parsePartitionGroups('n1,n2/n3')).toEqual(ok([['n1', 'n2'], ['n3']]))
     for (const wrong of [
       parseMilliseconds('soon'),

@@ -171,6 +171,8 @@ async function createFromFlags(
       message: `The cluster is named twice: ${nameArgument} and ${flags.name}.`,
       hint: 'Name it once.',
     })
+  const name = nameArgument ?? flags.name ?? LOCAL_CLUSTER
+  if (name.trim() === '') return failed({ code: 'usage', message: 'The name of the cluster is empty.' })
   const { title, sizes } = PROTOCOLS[protocol]
   const hosts = flags.hosts === undefined ? undefined : splitAddresses(flags.hosts).map(parseHostArgument)
   const witnesses = parseCount(flags.witnesses ?? '0')
@@ -193,7 +195,7 @@ async function createFromFlags(
   return protocolOptions.ok
     ? options.up({
         dataDirectory: flags.data,
-        name: nameArgument ?? flags.name ?? LOCAL_CLUSTER,
+        name,
         nodes,
         protocol,
         given: {

@@ -16,14 +16,14 @@ export function parseWholeSeconds(text: string, secondsMax: number): Parsed {
 
 /** "0.1" or "10%". */
 export function parseFraction(text: string): Parsed {
-  const match = /^(\d+(?:\.\d+)?)(%)?$/.exec(text)
+  const match = /^(\d+(?:\.\d+)?) ?(%)?$/.exec(text)
   const share = Number(match?.[1]) / (match?.[2] === '%' ? 100 : 1)
   return match !== null && share <= 1 ? ok(share) : invalidValue('fraction', text, '0.1 or 10%')
 }
 
 /** Bytes per second: "64k" is 64,000, "1M" a million. */
 export function parseBandwidth(text: string): Parsed {
-  const match = /^(\d+(?:\.\d+)?)([kM])?$/.exec(text)
+  const match = /^(\d+(?:\.\d+)?)([kM])?$/.exec(text.replace('K', 'k'))
   if (match === null) return invalidValue('bandwidth in bytes per second', text, '64k or 1M')
   return ok(Number(match[1]) * (match[2] === 'k' ? 1_000 : match[2] === 'M' ? 1_000_000 : 1))
 }

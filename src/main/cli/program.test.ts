@@ -19,6 +19,7 @@ test.each([
   [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
   [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is not a valid duration'],
   [['serve', '--port', '99999'], '99999 is not a valid port'],
+  [['cluster', 'up', ' '], 'name of the cluster is empty'],
   [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stdout, stderr } = await runHere(...argv)
@@ -144,4 +145,21 @@ test.each([
 ])('%j suggests the subcommand', async (argv, words) => {
   const { code, stderr } = await runHere(...argv)
   expect([code, stderr]).toEqual([2, expect.stringContaining(words)])
+})
+
+test('a file is not taken for an empty data directory', async () => {
+  const { code, stderr } = await runHere('status', '--data', process.execPath)
+  expect([code, stderr]).toEqual([6, expect.stringContaining('it is a file')])
+})
+
+test('a repeated option is named, unless it collects its values or they agree', async () => {
+  const warningsOf = async (...options: string[]) =>
+    (await runHere('alerts', 'silence', ...options)).stderr.match(/\S+(?= is given more than once)/g)
+  expect(await warningsOf('--cluster', 'a', '--cluster=b', '--rule', 'a', '--rule', 'b')).toEqual([
+    '--cluster',
+    '--rule',
+  ])
+  expect(
+    await warningsOf('--member', 'a', '--member', 'b', '--rule', 'a', '--rule', 'a', '--json', '--json'),
+  ).toBeNull()
 })

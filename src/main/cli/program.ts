@@ -64,9 +64,23 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
 /** These commands describe the whole tree. */
 const NEED_ALL_COMMANDS = ['completion', 'help']
 
+/** Commander keeps the last value of a repeated option. The warning quotes none, since a URL may be a secret. */
+function warnOfRepeatedOptions(command: Command, write: ProgramOptions['write']): void {
+  for (const option of command.options) {
+    let earlier: unknown
+    command.on(`option:${option.name()}`, (value: unknown) => {
+      const isList = Array.isArray(command.getOptionValue(option.attributeName()))
+      if (!isList && value !== (earlier ?? value))
+        write.err(`! --${option.name()} is given more than once. Only its last value is used.\n`)
+      earlier = value
+    })
+  }
+}
+
 /** Makes every subcommand throw instead of exiting the process, and write to the program's output streams. */
 function configureCommandTree(command: Command, write: ProgramOptions['write']): Command {
   acceptClusterBothWays(command)
+  warnOfRepeatedOptions(command, write)
   for (const sub of command.commands) configureCommandTree(sub, write)
   return command
     .exitOverride()

@@ -14,6 +14,8 @@ const read = (text: string) => parsePastedInput(text, readers)
 
 test.each([
   ['10.0.0.1:2379, db2:2379', { endpoints: ['10.0.0.1:2379', 'db2:2379'] }],
+  ['a:1；b：2/', { endpoints: ['a:1', 'b:2'] }],
+  ['- a:1\n  * b:2', { endpoints: ['a:1', 'b:2'] }],
   ['db4', { endpoints: ['db4'] }],
   ['https://a:2379,https://b:2379', { endpoints: ['a:2379', 'b:2379'], security: 'full' }],
   [

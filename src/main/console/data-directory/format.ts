@@ -2,7 +2,7 @@
  * The format of a data directory (docs/reference/data-directory.md). Everything here only reads, and loads no database
  * module, so that it can run before anything else.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { decodeText, fail, ok, type Result } from '../../../core/base'
 import { historySchemaVersion } from './history-header'
@@ -85,6 +85,12 @@ function findNewerFile(directory: string): string | null {
  * in it, is newer than this release.
  */
 export function checkFormat(directory: string): Result<number | null, 'newer-format' | 'not-usable'> {
+  if (existsSync(directory) && !statSync(directory).isDirectory())
+    return fail(
+      'not-usable',
+      `The data directory ${path.resolve(directory)} cannot be used: it is a file.`,
+      'Give a directory with --data.',
+    )
   const has = (name: string): boolean => existsSync(path.join(directory, name))
   const marked = has(MARKER_FILE) ? readObject(path.join(directory, MARKER_FILE))?.['format'] : null
   if (has(MARKER_FILE) && typeof marked !== 'number')

@@ -56,3 +56,10 @@ test('a parameter that means nothing is named, without its value', () => {
 test('the help shows the notations', () => {
   expect(describeAddressFormats(SQL)).toBe('sql://HOST[:5000][/DATABASE], sql://…?mode=verify-full for TLS')
 })
+
+test('a path that means nothing is named', () => {
+  const draftOf = (text: string) =>
+    draftFromAddress({ ...SQL, options: [] }, present(parseAddress(text, [SQL]), 'it has a scheme'))
+  expect(draftOf('sql://a/proxy')).toMatchObject({ value: { ignored: ['the path'] } })
+  expect(draftOf('sql://a/')).not.toHaveProperty('value.ignored')
+})

@@ -177,7 +177,11 @@ export function addressParameters(
 /** Builds the draft for a cluster of this engine from an address. */
 export function draftFromAddress(engine: EngineSpec, address: Address): Result<TargetDraft, 'usage'> {
   if (address.conflict) return { ok: false, error: address.conflict }
-  const parsed = draftFromParameters(engine, addressParameters(engine, address))
+  const hasUnusedPath = address.path !== '' && engine.options?.some(({ isPath }) => isPath) !== true
+  const parsed = draftFromParameters(engine, [
+    ...addressParameters(engine, address),
+    ...(hasUnusedPath ? [['the path', address.path] as const] : []),
+  ])
   const endpoints = address.hosts.map((host) => withPort(host, engine.defaultPort))
   return parsed.ok
     ? ok({ endpoints, ...(isTlsScheme(engine, address.scheme) && { security: 'full' as const }), ...parsed.value })

@@ -4,7 +4,7 @@
  */
 import { homedir } from 'node:os'
 import { MASK, type TargetDraft } from '../../../../contract/attaching'
-import { fail, ok, type Failure, type Result } from '../../../../core/base'
+import { fail, ok, splitAddresses, type Failure, type Result } from '../../../../core/base'
 import { draftFromParameters, isTlsScheme, addressParameters, parseAddress, withPort } from './address'
 import type { EngineDiscovery } from './discovery'
 import type { Engine } from '../engine'
@@ -59,9 +59,11 @@ const INVISIBLE = /[\u00ad\u200b\u200e\u200f\u2060\ufeff]|^```\w*$/gm
 /** Indentation, and the space after a key, which web pages make of no-break spaces. */
 const LAYOUT_SPACES = /(?<=^|:)\p{Zs}+/gmu
 /** An address with a scheme, without the brackets and punctuation of a list or a sentence around it. */
-const ADDRESS_WORD = /^[[(<]?(?:jdbc:)?([a-z][\w+.-]*:\/\/(?:.*\[[\w:.%]+\]$|.*?))[\])>,;.，、]*$/is
+const ADDRESS_WORD = /^[[(<]?(?:jdbc:)?([a-z][\w+.-]*:\/\/(?:.*\[[\w:.%]+\]$|.*?))[\])>,;.，；、]*$/is
+/** The markers of a list in YAML or Markdown. */
+const BULLETS = /^[ \t]*[-*•] /gm
 /** What separates two addresses that both have a scheme. */
-const BEFORE_SCHEME = /[,;，、][\s,]*(?=[a-z][\w+.-]*:\/\/)/gi
+const BEFORE_SCHEME = /[,;，；、][\s,]*(?=[a-z][\w+.-]*:\/\/)/gi
 
 function parserForScheme(text: string, parsers: readonly EngineParser[]): EngineParser | undefined {
   const { engine, scheme = '' } =
@@ -110,15 +112,15 @@ function extractSettings(
   const list = text.includes('@')
     ? text
     : text.replace(/["'“”‘’]/g, '').replace(/^\s*\[(?![\da-f]*:[\da-f]*:)(.*)\]\s*$/is, '$1')
-  const items = list.split(/[\s,;，、]+/).filter(Boolean)
+  const items = splitAddresses(list.replace(BULLETS, ''))
   if (addresses.length > 0) {
     const { parser, settings } = at(joinSources(addresses))
     // Hosts without a scheme belong to the first address. Among other words, only their port or IP address shows them.
     const isList =
-      /[,;，、]/.test(text) &&
-      list.split(/[,;，、\n]/).every((each) => HOSTS.test(each.trim()) || /^(\S+:\/\/\S*)?$/.test(each.trim()))
+      /[,;，；、]/.test(text) &&
+      list.split(/[,;，；、\n]/).every((each) => HOSTS.test(each.trim()) || /^(\S+:\/\/\S*)?$/.test(each.trim()))
     const members = words
-      .flatMap((word) => (word.text.includes('://') ? [] : word.text.split(/[,;，、]/)))
+      .flatMap((word) => (word.text.includes('://') ? [] : word.text.split(/[,;，；、]/)))
       .filter((each) => !each.includes('@') && (isList ? HOSTS : EVIDENT_HOST).test(each))
     return { parser, settings: [...settings, ...members.map((each) => ['member', syntheticText(each)] as const)] }
   }

@@ -202,6 +202,16 @@ describe('a webhook', () => {
     },
   )
 
+  test.each([',', ', ', '\n'])('with two URLs, separated by %j, is refused', async (separator) => {
+    const url = ['https://pager.test/a', 'https://pager.test/b'].join(separator)
+    expect(
+      await receiversOf({}).receivers.handlers['receivers.add'](
+        { clusterId: null, target: { kind: 'webhook', url } },
+        FROM_WINDOW,
+      ),
+    ).toMatchObject({ error: { message: 'A webhook has one URL.' } })
+  })
+
   test('that redirects has failed, and its secret is in no file, list or failure', async () => {
     const { got, target } = await serve((response) => response.writeHead(307, { location: '/elsewhere' }).end('s3cret'))
     const {

@@ -147,6 +147,8 @@ export class Receivers {
     const url = URL.canParse(text) ? new URL(text) : null
     if (url === null || !['http:', 'https:'].includes(url.protocol))
       return fail('invalid-input', 'This is not a webhook URL.', 'Begin it with https:// or http://.')
+    if (/^[^?]*[,;]https?:\/\/|\shttps?:\/\//i.test(text.trim()))
+      return fail('invalid-input', 'A webhook has one URL.', 'Add a receiver for each.')
     const sealed = await this.ports.secrets.seal(url.href)
     if (sealed === null && url.username + url.password + url.search !== '') {
       return fail(
