@@ -81,9 +81,11 @@ describe.skipIf(!hasMariadb())('MariaDB', () => {
     const next = await quorate.readyPlan('switchover', '--to', '2')
     await quorate.applyAndKill(next, { phase: 'after', stepId: 'promote' })
     await mariadb.sql(1, 'INSERT INTO shop.orders VALUES ()')
+    await mariadb.catchUp(3, 1)
     await quorate.restart()
     const continued = await quorate.cli('operations', 'continue', next.id)
     expect([continued.code, outputOf(continued)]).toEqual([6, expect.stringContaining('writes of its own')])
-    expect(await roles()).toEqual(['read-only semi-sync', 'writable semi-sync', 'read-only follows 2'])
+    // The other replica has the stray write too, so the new primary rejects its position.
+    expect(await roles()).toEqual(['read-only semi-sync', 'writable semi-sync', 'read-only stopped'])
   })
 })

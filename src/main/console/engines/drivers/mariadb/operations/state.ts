@@ -105,7 +105,8 @@ export const stateOrNull = (
 ): Promise<State | null> =>
   withTimeoutOr(
     readState(context, member).catch((error: unknown) => {
-      if (error instanceof OperationError) throw error
+      // A response that cannot be parsed is no silence.
+      if (error instanceof OperationError || error instanceof v.ValiError) throw error
       return null
     }),
     timeoutMs,
