@@ -46,9 +46,18 @@ export const recordedEvent = (event: ClusterEvent): NewEvent => ({ ...event, nod
 export const plannedEvent = (event: ClusterEvent): NewEvent =>
   recordedEvent(SWITCHOVER_EVENT_KINDS.includes(event.kind) ? { ...event, severity: 'info' } : event)
 
-/** An operation also stops members, but it never explains lost data or misbehaviour. */
-export const operatedEvent = (event: ClusterEvent): NewEvent =>
-  recordedEvent(['data-lost', 'misbehaviour'].includes(event.kind) ? event : { ...event, severity: 'info' })
+/** During an operation, only results and what it cannot explain are recorded. */
+export const outlastsOperation = ({ kind }: ClusterEvent): boolean =>
+  [
+    'leader-elected',
+    'member-added',
+    'member-removed',
+    'version-changed',
+    'alarm-raised',
+    'alarm-cleared',
+    'data-lost',
+    'misbehaviour',
+  ].includes(kind)
 
 export function switchoverEvent(
   { fromIds, toIds, tookMs }: CompletedSwitchover,

@@ -31,7 +31,7 @@ import type { Handlers } from '../../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import {
   consoleEvent,
-  operatedEvent,
+  outlastsOperation,
   plannedEvent,
   recordedEvent,
   runEvent,
@@ -43,6 +43,7 @@ import { Health, Receivers, type AlertPersistence, type AlertTransition, type Op
 import { groupsWithMetrics, historyHandlers, openHistory, type History } from '../history'
 import {
   explainsIssues,
+  isHandingOver,
   Incidents,
   startingMemberIds,
   SwitchoverTracker,
@@ -163,12 +164,19 @@ export class Recorder {
     const switchovers = this.switchovers.get(clusterId) ?? new SwitchoverTracker()
     this.switchovers.set(clusterId, switchovers)
     const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)
-    const [progress, firing] = [this.runs.get(clusterId), () => this.firingKeys(clusterId)]
+    const lab = this.dependencies.lab(clusterId)
+    // An injected fault is never part of an operation.
+    const isFaulted = lab?.faults.some(
+      ({ fault, sinceMs }) => fault.kind !== 'stopped' && sinceMs >= (this.runs.get(clusterId)?.run.startedAtMs ?? 0),
+    )
+    const [progress, firing] = [isFaulted ? undefined : this.runs.get(clusterId), () => this.firingKeys(clusterId)]
     const isOperating = progress !== undefined && explainsIssues(progress, derivation, firing())
     // Members are expected to go down while their cluster is deliberately stopped, so no events are recorded.
     if (!this.dependencies.cluster(clusterId)?.paused)
       this.history?.recordEvents(
-        events.map(isOperating ? operatedEvent : switchovers.phase === 'on-time' ? plannedEvent : recordedEvent),
+        events
+          .filter((event) => !isOperating || outlastsOperation(event))
+          .map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent),
       )
     if (completed !== null && !isOperating) this.event(switchoverEvent(completed, derivation))
     // While the console lags behind it has no new information, so no alert fires or resolves.
@@ -182,7 +190,6 @@ export class Recorder {
         this.dependencies.thresholds(clusterId),
       ),
     }
-    const lab = this.dependencies.lab(clusterId)
     if (isOperating) this.incidents.recordPlannedChange(clusterId, derivation.atMs)
     if (isOperating || completed !== null || (lab !== null && isOperationInProgress(lab.operation)))
       this.dependencies.onPlanned(clusterId)
@@ -198,6 +205,7 @@ export class Recorder {
       alerts: this.health.open(clusterId),
       lab,
       switchover: switchovers.phase,
+      isHandingOver: progress !== undefined && isHandingOver(progress, derivation.atMs),
     })
   }
 

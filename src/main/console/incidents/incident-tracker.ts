@@ -136,7 +136,8 @@ export class IncidentTracker {
             : symptom,
           snapshot,
         )
-      this.trackLeader(snapshot, isPlanned || snapshot.switchover === 'on-time')
+      if (snapshot.isHandingOver) this.leaderTerms.reset()
+      else this.trackLeader(snapshot, isPlanned || snapshot.switchover === 'on-time')
       for (const event of snapshot.events) this.attachEvent(event)
     }
     for (const incident of this.open()) this.updateLifecycle(incident, snapshot, previousMs)

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Run } from '../../../contract/plans'
 import type { HealthIssue } from '../../../core/observe'
-import { explainsIssues, unexpectedIssues } from './planned-operation'
+import { explainsIssues, isHandingOver, unexpectedIssues } from './planned-operation'
 
 const failed = (nodeId: string) => ({ key: nodeId, code: 'node-failed', nodeId }) as HealthIssue
 const restart = (state: Run['state'], host: object = { host: 'db1' }) =>
@@ -26,4 +26,9 @@ test.each([
 test('lost data, and alerts that already fire, are never expected', () => {
   const lost = { key: 'lost', code: 'data-lost' } as HealthIssue
   expect(unexpectedIssues([failed('n1'), failed('n2'), lost], new Set(['n2']))).toEqual([failed('n2'), lost])
+})
+
+test('a switchover accounts for the new leader until shortly after its end', () => {
+  const run = { state: 'done', plan: { verb: 'switchover' } } as Run
+  expect([1_000, 11_000].map((atMs) => isHandingOver({ run, changedAtMs: 0 }, atMs))).toEqual([true, false])
 })

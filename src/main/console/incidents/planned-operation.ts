@@ -13,17 +13,26 @@ export interface RunProgress {
 const isDisruptive = ({ risk, tolerates, steps }: Run['plan']): boolean =>
   risk !== 'none' || tolerates.during !== tolerates.now || steps.some(({ host }) => host !== undefined)
 
+const isCurrent = ({ run, changedAtMs }: RunProgress, atMs: number): boolean =>
+  isRunning(run)
+    ? atMs - changedAtMs <= LIMITS.stepMs
+    : ['done', 'rolled-back'].includes(run.state) && atMs - changedAtMs <= LIMITS.aftermathMs
+
+/** True while a run moves the leadership on purpose, whatever else has failed. */
+export const isHandingOver = (progress: RunProgress, atMs: number): boolean =>
+  isCurrent(progress, atMs) && progress.run.plan.verb === 'switchover'
+
 /**
  * True if the run accounts for the cluster's state. It does not if it disrupts nothing, is stuck, has failed or is long
  * over, or if a member that it has not touched fails meanwhile.
  */
 export function explainsIssues(
-  { run, changedAtMs }: RunProgress,
+  progress: RunProgress,
   { atMs, issues }: { readonly atMs: number; readonly issues: readonly HealthIssue[] },
   firingKeys: ReadonlySet<string>,
 ): boolean {
-  const graceMs = isRunning(run) ? LIMITS.stepMs : ['done', 'rolled-back'].includes(run.state) ? LIMITS.aftermathMs : -1
-  if (atMs - changedAtMs > graceMs || graceMs < 0 || !isDisruptive(run.plan)) return false
+  const { run } = progress
+  if (!isCurrent(progress, atMs) || !isDisruptive(run.plan)) return false
   const touched = run.plan.steps.flatMap(({ memberId }, i) =>
     memberId === null || run.steps[i] === 'pending' ? [] : memberId,
   )

@@ -17,6 +17,8 @@ export interface IncidentSnapshot {
   readonly lab: Pick<ManagedClusterState, 'phase' | 'nodes' | 'faults' | 'operation' | 'options'> | null
   /** The phase of a switchover that the engine marks as planned. */
   readonly switchover?: 'on-time' | 'overdue' | null
+  /** An operation is moving the leadership, so a new leader belongs to no incident. */
+  readonly isHandingOver?: boolean
 }
 
 export interface Symptom extends Omit<IncidentDiagnosis, 'rank'> {
