@@ -71,13 +71,16 @@ function formatVerdict({ entries, head, fault }: AuditVerdict): string {
 
 /** Reads the files itself, so that the verdict depends on no console. */
 async function verify(directory: string, head: string | undefined): Promise<Outcome> {
+  if (!existsSync(directory))
+    return failed({
+      code: 'not-usable',
+      message: `No data directory was found at ${directory}.`,
+      hint: 'Check --data.',
+    })
   const verdict = await verifyLog(path.resolve(directory), head)
   if (!verdict.ok) return failed(verdict.error)
   const intact = verdict.value.fault === null
-  return {
-    ...printed(formatVerdict(verdict.value), intact ? EXIT.ok : EXIT.notIntact, { intact, ...verdict.value }),
-    ...(!existsSync(directory) && { stderr: `! No data directory was found at ${directory}.\n` }),
-  }
+  return printed(formatVerdict(verdict.value), intact ? EXIT.ok : EXIT.notIntact, { intact, ...verdict.value })
 }
 
 function parseHash(text: string): string {

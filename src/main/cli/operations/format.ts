@@ -48,11 +48,12 @@ export const formatVerbs = (verbs: readonly OfferedVerb[]): string =>
 
 function conditionLines({ code, text, command = '', status, reason, canWaive, isWaived }: PlanCondition): string[] {
   const mark = isWaived ? '~ waived ' : { met: '✓ met    ', 'not-met': '✗ not met', unknown: '? unknown' }[status]
-  const waiver = status === 'unknown' && canWaive && !isWaived ? [`To go on without it: --waive ${code}`] : []
+  const why = reason === null ? [] : explanationLines(isWaived ? { message: reason.message } : reason)
+  const isOffered = status === 'unknown' && canWaive && !isWaived && !why.join().includes('--waive')
   return [
     `  ${mark}  ${oneLine(text.en)} (${code})`,
     ...indented(command && `$ ${command}`, 13),
-    ...indented([...(reason === null ? [] : explanationLines(reason)), ...waiver].join('\n'), 13),
+    ...indented([...why, ...(isOffered ? [`To go on without it: --waive ${code}`] : [])].join('\n'), 13),
   ]
 }
 
@@ -116,7 +117,7 @@ export function formatPlan(plan: Plan): string {
 
 export const formatNextCommand = ({ id, canApply, expiresAtMs, needsConfirmation }: Plan): string =>
   canApply
-    ? `Nothing was changed. To run it, until ${localTime(expiresAtMs)}: quorate apply ${id}${needsConfirmation ? ' --confirm CLUSTER' : ''}`
+    ? `Nothing was changed. To run it, until ${localTime(expiresAtMs)}: quorate apply ${id}${needsConfirmation ? ' --confirm NAME\nThe cluster is marked critical, so NAME must be its name.' : ''}`
     : '✗ This plan cannot be applied. Nothing was changed.'
 
 const STATE_SENTENCES: Readonly<Record<RunState, string>> = {

@@ -9,15 +9,15 @@ import { text } from './verb'
 /** As the command line spells them. */
 const SPELLINGS: Readonly<Record<InputName, string>> = {
   member: 'MEMBER',
-  to: '--to',
-  group: '--group',
+  to: '--to MEMBER',
+  group: '--group NAME',
   all: '--all',
-  maxPauseMs: '--max-pause',
+  maxPauseMs: '--max-pause DURATION',
   acceptLoss: '--accept-loss',
-  peerUrl: '--peer-url',
-  slot: '--slot',
-  file: '--file',
-  host: '--host',
+  peerUrl: '--peer-url URL',
+  slot: '--slot NAME',
+  file: '--file PATH',
+  host: '--host HOST',
 }
 
 const badArgument = (message: Translations, advice?: Translations): Refusal => ({
@@ -40,7 +40,8 @@ export function resolveArguments(
   const usage = `${id} ${formatArguments(verb)}`.trim()
   const advice = text(`Usage: ${usage}`, `用法：${usage}`)
   const isGiven = (name: InputName): boolean => input[name] !== undefined && input[name] !== false
-  for (const [name, spelling] of Object.entries(SPELLINGS) as [InputName, string][]) {
+  for (const [name, withValue] of Object.entries(SPELLINGS) as [InputName, string][]) {
+    const spelling = withValue.replace(/ .*/, '')
     if (isGiven(name) && inputs[name] === undefined)
       return badArgument(text(`${id} does not take ${spelling}.`, `${id} 不接受 ${spelling}。`), advice)
     // The plan must show the loss before the user can accept it.

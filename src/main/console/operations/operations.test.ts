@@ -180,8 +180,8 @@ test('a critical cluster takes its name, and no other', async () => {
   const world = Object.assign(setUp(), { critical: true })
   const { id, needsConfirmation } = await world.console.plan()
   expect(needsConfirmation).toBe(true)
-  expect(await world.console.finish('apply', { id, confirm: 'other' })).toMatchObject({ code: 'confirmation-needed' })
-  expect(await world.console.finish('apply', { id, confirm: 'shop' })).toMatchObject({ state: 'done' })
+  expect(await world.console.finish('apply', { id, confirm: 'shop' })).toMatchObject({ code: 'confirmation-needed' })
+  expect(await world.console.finish('apply', { id, confirm: 'Shop' })).toMatchObject({ state: 'done' })
 })
 
 test('a waiver covers only an unknown condition that guards no data', async () => {

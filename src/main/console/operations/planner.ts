@@ -196,6 +196,11 @@ function describePlan(
     `The write pause is limited to ${budgetMs} ms, below the engine's own failure timeout.`,
     `写入暂停上限为 ${budgetMs} ms，低于引擎自身的故障超时。`,
   )
+  const tooShort = text(
+    'The budget is below the expected write pause, so the operation is likely to roll back.',
+    '暂停上限低于预计的写入暂停，操作很可能会回滚。',
+  )
+  const canRollBack = procedure.steps.some((step) => step.pausesWrites && !step.isPointOfNoReturn)
   const atLeastZero = (count: number | null): number | null => count && Math.max(0, count)
   return {
     id: randomBytes(4).toString('hex'),
@@ -218,7 +223,11 @@ function describePlan(
     pause: pause === undefined ? null : { expectedMs: pause.expectedMs, budgetMs },
     loss,
     undo,
-    warnings: budgetMs < (input.maxPauseMs ?? 0) ? [...warnings, capped] : warnings,
+    warnings: [
+      ...warnings,
+      ...(budgetMs < (input.maxPauseMs ?? 0) ? [capped] : []),
+      ...(canRollBack && budgetMs < (pause?.expectedMs ?? 0) ? [tooShort] : []),
+    ],
     steps: procedure.steps.map(describeStep),
     canApply: made.conditions.every(isSatisfied),
     needsConfirmation: info.critical && risk !== 'none',

@@ -93,8 +93,12 @@ export function wrongState(run: Run | null): Refusal {
   const refusal = (explanation: Explanation): Refusal => ({ code: 'wrong-state', ...explanation })
   if (run === null) return refusal({ message: text('This plan has not been applied.', '此计划尚未执行。') })
   if (isRunning(run)) return refusal({ ...STARTING, message: text('The operation is in progress.', '操作正在进行。') })
+  const { undo } = run.plan
   if (run.state === 'done')
-    return refusal({ message: text('The operation is done.', '操作已完成。'), advice: run.plan.undo })
+    return refusal({
+      message: text('The operation is done.', '操作已完成。'),
+      advice: text(`Nothing, unless you want to reverse it. ${undo.en}`, `无需处理，除非要恢复原状。${undo['zh-CN']}`),
+    })
   if (!run.canContinue) return refusal({ message: text('The operation is over.', '操作已结束。'), advice: PLAN_AGAIN })
   return refusal({
     message: text('The operation is past its point of no return.', '操作已越过不可回退点。'),

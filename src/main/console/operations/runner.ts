@@ -10,7 +10,7 @@ import { sleep } from '../time/wait'
 import { topologyChange } from './preflight'
 import type { Change, Progress } from './progress'
 import { AttemptTimeout, type RunServices, type Session } from './session'
-import { OperationError, text, type Context, type Procedure, type Step } from './verb'
+import { joined, OperationError, text, type Context, type Procedure, type Step } from './verb'
 
 const STEP_TIMEOUT_MS = 30_000
 const POLL_INTERVAL_MS = { paused: 10, usual: 100 }
@@ -25,10 +25,6 @@ export const JOURNAL_FAILED: Explanation = {
   advice: text('Free some space on the disk of the data directory.', '请释放数据目录所在磁盘的空间。'),
 }
 
-const joined = (...parts: readonly (Translations | undefined)[]): Translations => {
-  const given = parts.filter((part) => part !== undefined)
-  return text(given.map(({ en }) => en).join(' '), given.map((part) => part['zh-CN']).join(''))
-}
 const changesTopology = (step: Step<unknown>): boolean =>
   (step.pausesWrites ?? step.isPointOfNoReturn ?? step.changesTopology) === true
 

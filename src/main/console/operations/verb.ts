@@ -11,6 +11,14 @@ import type { NodeObservation } from '../../../core/observation'
 
 export const text = (en: string, chinese: string): Translations => ({ en, 'zh-CN': chinese })
 
+/** Joins sentences, each once. */
+export function joined(...parts: readonly (Translations | undefined)[]): Translations {
+  const distinct = (language: keyof Translations): string[] => [
+    ...new Set(parts.flatMap((part) => part?.[language] ?? [])),
+  ]
+  return text(distinct('en').join(' '), distinct('zh-CN').join(''))
+}
+
 /** A cluster when its plan is made. It is stored with the plan, so that the next console derives the same steps. */
 export interface ClusterSnapshot extends Pick<ClusterView, 'moment' | 'derivation'> {
   readonly info: ClusterInfo

@@ -128,10 +128,7 @@ export class RedisControl {
         `The user ${this.#user} lacks ${rules} on ${this.#endpoint}.`,
         `用户 ${this.#user} 在 ${this.#endpoint} 上缺少权限 ${rules}。`,
       ),
-      advice: text(
-        `Run there: ${grant}. Or set another login for changes with: quorate cluster operator`,
-        `请在该成员上运行：${grant}。或用 quorate cluster operator 设置另一个用于变更的账号。`,
-      ),
+      advice: text(`On ${this.#endpoint}, run: ${grant}.`, `请在 ${this.#endpoint} 上运行：${grant}。`),
     }
   }
 

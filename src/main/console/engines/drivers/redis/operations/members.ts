@@ -1,6 +1,6 @@
 /** Asking members that may hang, and the conditions that all verbs share. */
 import type { Explanation } from '../../../../../../contract/plans'
-import { OperationError, text, type Condition, type VerbRequest } from '../../../../operations/verb'
+import { joined, OperationError, text, type Condition, type VerbRequest } from '../../../../operations/verb'
 import { withTimeoutOr } from '../../../../time/with-timeout'
 import type { Command, RedisContext, RedisControl } from './control'
 import { namesOf, type Member } from './group'
@@ -88,9 +88,8 @@ export const permitted = (needs: readonly (readonly [Member, ...Command[]])[]): 
     const denials = await Promise.all(
       needs.map(([member, ...commands]) => askOrFail(context, member, (control) => control.whyDenied(commands))),
     )
-    const [first, ...others] = denials.filter((denial) => denial !== null)
-    if (first === undefined) return null
-    const all = [first, ...others].map(({ message }) => message)
-    return { ...first, message: text(all.map(({ en }) => en).join(' '), all.map((each) => each['zh-CN']).join('')) }
+    const all = denials.filter((denial) => denial !== null)
+    if (all.length === 0) return null
+    return { message: joined(...all.map(({ message }) => message)), advice: joined(...all.map(({ advice }) => advice)) }
   },
 })
