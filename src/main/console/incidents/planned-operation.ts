@@ -23,8 +23,8 @@ export const isHandingOver = (progress: RunProgress, atMs: number): boolean =>
   isCurrent(progress, atMs) && progress.run.plan.verb === 'switchover'
 
 /**
- * True if the run accounts for the cluster's state. It does not if it disrupts nothing, is stuck, has failed or is long
- * over, or if a member that it has not touched fails meanwhile.
+ * True if the run accounts for the cluster's state. It does not if it is a failover, disrupts nothing, is stuck, has
+ * failed or is long over, or if a member that it has not touched fails meanwhile.
  */
 export function explainsIssues(
   progress: RunProgress,
@@ -32,7 +32,7 @@ export function explainsIssues(
   firingKeys: ReadonlySet<string>,
 ): boolean {
   const { run } = progress
-  if (!isCurrent(progress, atMs) || !isDisruptive(run.plan)) return false
+  if (!isCurrent(progress, atMs) || !isDisruptive(run.plan) || run.plan.verb === 'failover') return false
   const touched = run.plan.steps.flatMap(({ memberId }, i) =>
     memberId === null || run.steps[i] === 'pending' ? [] : memberId,
   )
