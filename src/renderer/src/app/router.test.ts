@@ -62,7 +62,7 @@ describe('published addresses', () => {
   it('an unknown one opens the overview', async () => expect((await open('/no/such/page')).name).toBe('overview'))
 })
 
-it('a cluster to which every page applies has six tabs', () =>
+it('a cluster to which every page applies has seven tabs', () =>
   expect([...new Set(CLUSTER_PAGES.map(({ name, tab = name }) => tab))]).toEqual([
     'topology',
     'shards',
@@ -70,4 +70,5 @@ it('a cluster to which every page applies has six tabs', () =>
     'replication',
     'alerts',
     'lab',
+    'operations',
   ]))
