@@ -57,8 +57,9 @@ describe.skipIf(!postgresInstalled())('PostgreSQL', () => {
       const [where, before] = [`${phase} ${STEPS[index]}`, await findPrimary()]
       const candidate = before === 'p1' ? 'p2' : 'p1'
       const expected = decision === 'undo' ? before : candidate
-      // A former primary keeps its list, and the step would have nothing to do.
+      // Each keeps the settings of its former role, and the steps would have nothing to do.
       await db.reset(candidate, 'synchronous_standby_names')
+      await db.reset(before, 'primary_conninfo')
       const { lost } = await underWriter(store, async () => {
         const plan = await quorate.readyPlan('switchover', '--to', candidate, ...PATIENT)
         expect(kindsOf(plan)).toEqual(STEPS)
