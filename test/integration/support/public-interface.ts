@@ -223,9 +223,21 @@ export async function describeBehaviour(promised: ReadonlySet<string>, checkout?
     await serve.ended
   })
   const url = await until('the address', 30_000, () => /Quorate is at (http:\S+)/.exec(serve.output.stdout)?.[1])
+  /** Commit and flush times are exported only once a member has measured writes for a while. */
+  const scrapeWhileWriting = async (): Promise<void> => {
+    const [endMs, expected] = [
+      performance.now() + 2 * SETTLE_MS,
+      [...promised].filter((line) => line.startsWith('route ')),
+    ]
+    await until('the metrics', 120_000, async () => {
+      await start(cliEntry, ['data', 'put', 'measured', 'v', '--data', data]).ended
+      lines.push(...(await describeRoutes(url, data)))
+      return performance.now() > endMs || (checkout === undefined && expected.every((line) => lines.includes(line)))
+    })
+  }
   for (const step of WITH_CONSOLE) {
     await perform(step.includes('DATA') ? step : step.replace(/( =>|$)/, ' DATA$1'), step)
-    if (step.startsWith('data count')) lines.push(...(await describeRoutes(url, data)))
+    if (step.startsWith('data count')) await scrapeWhileWriting()
   }
   return lines
 }
