@@ -32,11 +32,13 @@ describe.skipIf(!redisInstalled())('Redis', () => {
   })
 
   test('Cluster', async () => {
-    const { redis, primary, replica, quorate, store } = await operatedCluster()
-    const own = await underWriter(store, () => quorate.perform('switchover', '--to', replica))
+    const first = await operatedCluster()
+    const own = await underWriter(first.store, () => first.quorate.perform('switchover', '--to', first.replica))
+    // Each gets a cluster in which no election has been held.
+    const { redis, primary, replica, store } = await operatedCluster()
     const tool = await underWriter(store, async () => {
-      await redis.cli(primary, 'cluster', 'failover')
-      await redis.untilAll([replica], /role:slave/, 'info', 'replication')
+      await redis.untilAll([replica], /^OK/, 'cluster', 'failover')
+      await redis.untilAll([primary], /role:slave/, 'info', 'replication')
     })
     record({ setup: 'Redis Cluster', quorate: own, tool: { name: 'CLUSTER FAILOVER', ...tool } })
   })

@@ -42,6 +42,14 @@ describe.skipIf(!redisInstalled()).each(VERSIONS)('$name', ({ programs }) => {
     }
   })
 
+  test('Cluster: there and straight back', async () => {
+    const { primary, replica, quorate, store, findPrimary } = await operatedCluster(programs)
+    const { lost } = await underWriter(store, async () => {
+      for (const to of [replica, primary]) await quorate.perform('switchover', '--to', to)
+    })
+    expect({ lost, primary: await findPrimary() }).toEqual({ lost: 0, primary })
+  })
+
   test('Cluster: a switchover, and a failover once the primary is dead', async () => {
     const { redis, primary, replica, quorate, store, findPrimary } = await operatedCluster(programs)
     const writer = await Writer.start(store)
