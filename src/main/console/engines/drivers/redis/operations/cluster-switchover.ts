@@ -1,10 +1,12 @@
 /** The switchover of a Redis Cluster shard. CLUSTER FAILOVER pauses and drains the primary by itself. */
 import { text, type Condition, type VerbRequest } from '../../../../operations/verb'
+import { retry } from '../../../../time/wait'
+import type { ClusterNode } from '../cluster'
 import { candidateReady, catchUp, primaryCanFollow, whyNotReady, type Handover, type Roles } from './candidate'
 import type { RedisControl } from './control'
 import type { Group } from './group'
 import { askOrFail, bystandersRespond, permitted, PROBES } from './members'
-import { failOver, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
+import { failOver, GOSSIP, isPromoted, MANUAL_FAILOVER_MS, primariesVote, readNodes, settleShard } from './shard'
 
 const EXPECTED_PAUSE_MS = 300
 
@@ -14,8 +16,20 @@ const shardReady = ({ primary, candidate }: Roles): Condition<RedisControl> => (
     'No slot of the shard is migrating, and its configuration allows the promotion',
     '分片没有正在迁移的槽位，且其配置允许此次提升',
   ),
+  timeoutMs: 10_000,
   async check(context) {
-    const nodes = await askOrFail(context, primary, readNodes)
+    // The primary ignores the request of a node that it does not know as its replica.
+    const isUnknownReplica = (all: readonly ClusterNode[]): boolean =>
+      !all.some(({ id, primaryId }) => id === candidate.id && primaryId === primary.id)
+    const nodes = await retry(() => askOrFail(context, primary, readNodes), isUnknownReplica, GOSSIP)
+    if (isUnknownReplica(nodes))
+      return {
+        message: text(
+          `${primary.name} does not list ${candidate.name} as its replica.`,
+          `${primary.name} 未将 ${candidate.name} 列为其副本。`,
+        ),
+        advice: text('Wait a few seconds, or check the cluster bus.', '请等待几秒，或检查集群总线。'),
+      }
     const [own, replica] = [primary, candidate].map(({ id }) => nodes.find((node) => node.id === id))
     if (own !== undefined && own.migrating.length > 0)
       return {

@@ -13,6 +13,9 @@ import { askOrFail, askOrNull, holdsForAll } from './members'
 export const MANUAL_FAILOVER_MS = 5_000
 const WATCH = { timeoutMs: MANUAL_FAILOVER_MS + 1_000, intervalMs: 10 }
 
+/** A node learns the new role of another only from that node's next ping. */
+export const GOSSIP = { timeoutMs: 5_000, intervalMs: 100 }
+
 export const readNodes = async (control: RedisControl): Promise<ClusterNode[]> =>
   parseNodes(parseString(await control.read('cluster', 'nodes')))
 
@@ -23,10 +26,13 @@ export const primariesVote = (candidate: Member, primary: Member, all: readonly 
   async check(context) {
     const owners = slotOwners(await askOrFail(context, candidate, readNodes))
     const voters = all.filter(({ id }) => owners.some((node) => node.id === id && !isFailing(node)))
-    const views = await Promise.all(voters.map((voter) => askOrNull(context, voter, readNodes)))
-    const votes = views.filter((nodes) =>
-      nodes?.some((node) => node.id === candidate.id && node.primaryId === primary.id && !isFailing(node)),
-    ).length
+    const countVotes = async (): Promise<number> => {
+      const views = await Promise.all(voters.map((voter) => askOrNull(context, voter, readNodes)))
+      return views.filter((nodes) =>
+        nodes?.some((node) => node.id === candidate.id && node.primaryId === primary.id && !isFailing(node)),
+      ).length
+    }
+    const votes = await retry(countVotes, (count) => count <= owners.length / 2, GOSSIP)
     if (votes > owners.length / 2) return null
     return {
       message: text(
