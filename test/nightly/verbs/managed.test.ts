@@ -140,15 +140,20 @@ test.each(['raft', 'pbft'])('%s: restarts, and rebuilds a damaged member', async
   if (writer) expect(await writer.finish()).toMatchObject({ lost: 0 })
 })
 
-test.each(['quorum', 'multi-primary'])('%s: has no switchover, and changes members', async (protocol) => {
-  const managed = await operatedManagedCluster('--protocol', protocol)
+test('quorum: restarts, and has neither a switchover nor changes of members', async () => {
+  const managed = await operatedManagedCluster('--protocol', 'quorum')
+  for (const verb of ['switchover', 'add']) expect((await managed.quorate.plan(verb)).code).toBe(1)
+  await change(managed, 'restart', '--all')
+})
+
+test('multi-primary: has no switchover, and changes members', async () => {
+  const managed = await operatedManagedCluster('--protocol', 'multi-primary')
   const { quorate, act } = managed
   expect((await quorate.plan('switchover')).code).toBe(1)
   await change(managed, 'restart', '--all')
   await change(managed, 'add')
   await act('n1', 'kill')
-  const mayLose = protocol === 'multi-primary'
-  expect(blockersOf((await quorate.plan('remove', 'n1')).plan)).toEqual(mayLose ? ['loss-accepted: not-met'] : [])
+  expect(blockersOf((await quorate.plan('remove', 'n1')).plan)).toEqual(['loss-accepted: not-met'])
   await change(managed, 'remove', 'n1', '--accept-loss')
 })
 
