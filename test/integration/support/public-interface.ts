@@ -182,6 +182,8 @@ async function describeRoutes(url: string, data: string): Promise<string[]> {
 
 /** These start threads or processes of the build. Other commands of today's build run in this process. */
 const NEEDS_PROCESS = /^(sim|probe|sandbox up|data lock) /
+/** Its outcome is unknown while the last member still leads, so it is repeated until that one has stepped down. */
+const WRITE_WITHOUT_QUORUM = 'data put k v --timeout 1'
 /** How long a step with `=>` is repeated for keys that appear later than its text. */
 const SETTLE_MS = 20_000
 
@@ -211,7 +213,8 @@ export async function describeBehaviour(promised: ReadonlySet<string>, checkout?
       if (/unknown (command|option)/.test(stderr) && !command.endsWith('nonsense')) return []
       const keys = stdout.startsWith('{') ? keysOf(JSON.parse(stdout)) : []
       const own = [`exit ${label} = ${code}`, ...keys.map((key) => `key ${label} ${key}`)]
-      const isSettled = awaited === '' || performance.now() > endMs || expected.every((line) => own.includes(line))
+      const mayRepeat = awaited !== '' || label === WRITE_WITHOUT_QUORUM
+      const isSettled = !mayRepeat || performance.now() > endMs || expected.every((line) => own.includes(line))
       return stdout.includes(awaited) && isSettled && own
     })
     lines.push(...found)
