@@ -52,6 +52,8 @@ const TESTS = [
   command('promtool', 'promtool', 'prometheus'),
   command('prometheus', 'prometheus'),
   command('sshd', 'openssh-server'),
+  command('nginx', 'nginx-light'),
+  command('prometheus-alertmanager', 'prometheus-alertmanager'),
 ]
 export const NEEDS = {
   window: WINDOW,
