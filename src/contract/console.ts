@@ -1,4 +1,5 @@
 /** All calls and streams that the console service offers to a window. */
+import { accessContract } from './access'
 import { attachingContract } from './attaching'
 import { auditContract } from './audit'
 import { canaryContract } from './canary'
@@ -40,6 +41,7 @@ export const consoleContract = {
   ...canaryContract,
   ...dependenciesContract,
   ...operationSettingsContract,
+  ...accessContract,
   ...auditContract,
   ...hostsContract,
   ...historyContract,

@@ -23,6 +23,41 @@ export type CommonErrorCode =
 export const ACCESS_LEVELS = ['read', 'operate', 'admin'] as const
 export type Access = (typeof ACCESS_LEVELS)[number]
 
+export const hasAccess = (held: Access, needed: Access): boolean =>
+  ACCESS_LEVELS.indexOf(held) >= ACCESS_LEVELS.indexOf(needed)
+
+/** Whether the caller's scope includes a cluster. Null, which stands for the console or all clusters, is outside it. */
+export type Sees = (clusterId: string | null) => boolean
+
+/**
+ * What a caller that is limited to some clusters gets. Every cluster that the input names must be one of them.
+ *
+ * - `cluster`: the input must name a cluster, and the result is about that one. Implied by a required `clusterId`.
+ * - `public`: the result is about no cluster, and is shown whole.
+ * - `console`: it concerns the whole console, and is refused. So is a call without a scope.
+ * - A function: returns the visible part of a result or stream item, or undefined if there is none.
+ */
+export type Scope<Value = unknown> =
+  | 'cluster'
+  | 'public'
+  | 'console'
+  | ((value: Value, sees: Sees) => Value | undefined)
+
+interface OfCluster {
+  readonly clusterId: string | null
+}
+/** The scope of a list whose entries each belong to a cluster. */
+export const visibleEntries = <Entry extends OfCluster>(entries: readonly Entry[], sees: Sees): readonly Entry[] =>
+  entries.filter(({ clusterId }) => sees(clusterId))
+/** The scope of a value that belongs to a cluster. */
+export const visibleItem = <Item extends OfCluster>(item: Item, sees: Sees): Item | undefined =>
+  sees(item.clusterId) ? item : undefined
+
+function scopeOf<Value>(declared: Scope<Value> | undefined, input: GenericSchema): Scope | null {
+  const { entries } = input as { readonly entries?: Readonly<Record<string, GenericSchema>> }
+  return (declared as Scope | undefined) ?? (entries?.['clusterId']?.type === 'string' ? 'cluster' : null)
+}
+
 export interface CallDefinition<
   Schema extends GenericSchema = GenericSchema,
   Output = unknown,
@@ -30,6 +65,7 @@ export interface CallDefinition<
 > {
   readonly kind: 'call'
   readonly access: Access
+  readonly scope: Scope | null
   /** It changes the cluster of its `clusterId`, which the mode `read-only` forbids. */
   readonly changesCluster: boolean
   readonly input: Schema
@@ -43,6 +79,7 @@ export interface CallDefinition<
 export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, Payload = unknown> {
   readonly kind: 'stream'
   readonly access: Access
+  readonly scope: Scope | null
   readonly input: Schema
   readonly queue: {
     /**
@@ -62,9 +99,14 @@ export type Contract = Readonly<Record<string, CallDefinition | StreamDefinition
 
 export const CHANGES_CLUSTER = { changesCluster: true } as const
 
-/** `call<Output>(access)(schema, ['code', ...], timeoutMs)` */
+interface Options<Value> {
+  readonly scope?: Scope<Value>
+  readonly changesCluster?: boolean
+}
+
+/** `call<Output>(access, { scope })(schema, ['code', ...], timeoutMs)` */
 export const call =
-  <Output>(access: Access, { changesCluster = false } = {}) =>
+  <Output>(access: Access, { scope, changesCluster = false }: Options<Output> = {}) =>
   <Schema extends GenericSchema, const Codes extends readonly string[]>(
     input: Schema,
     errors: Codes,
@@ -72,19 +114,20 @@ export const call =
   ): CallDefinition<Schema, Output, Codes[number]> => ({
     kind: 'call',
     access,
+    scope: scopeOf(scope, input),
     changesCluster,
     input,
     errors,
     ...(timeoutMs !== undefined && { timeoutMs }),
   })
 
-/** `stream<Payload>(access)(schema, { policy, itemsMax })` */
+/** `stream<Payload>(access, { scope })(schema, { policy, itemsMax })` */
 export const stream =
-  <Payload>(access: Access) =>
+  <Payload>(access: Access, { scope }: Pick<Options<Payload>, 'scope'> = {}) =>
   <Schema extends GenericSchema>(
     input: Schema,
     queue: StreamDefinition['queue'],
-  ): StreamDefinition<Schema, Payload> => ({ kind: 'stream', access, input, queue })
+  ): StreamDefinition<Schema, Payload> => ({ kind: 'stream', access, scope: scopeOf(scope, input), input, queue })
 
 export type CallName<C extends Contract> = {
   [Name in keyof C]: C[Name] extends CallDefinition ? Name : never

@@ -16,8 +16,15 @@ export interface Caller {
   /** As the audit log and the journal record it. */
   readonly name: string
   readonly access: Access
-  /** Only a terminal proves that the user typed the request, and not a page. */
-  readonly channel: 'window' | 'browser' | 'terminal'
+  /** The names of the clusters that the caller is limited to. Absent or null: all clusters. */
+  readonly clusters?: readonly string[] | null
+  /**
+   * Only `terminal`, the local socket, proves that the user of this machine typed the request. `api` is the HTTP API,
+   * and `remote` a command line or desktop app that dialled this server.
+   */
+  readonly channel: 'window' | 'browser' | 'terminal' | 'api' | 'remote'
+  /** Aborted when the caller's token or session is revoked or expires. */
+  readonly signal?: AbortSignal
 }
 
 export interface CallContext {
@@ -34,8 +41,19 @@ export interface Request {
   readonly caller: Caller
 }
 
+/** How a guard limits a request that it lets pass. */
+export interface Narrowing {
+  /** Replaces the request's input. */
+  readonly input?: unknown
+  /** Returns what to send for an item of a stream, or undefined to send nothing. */
+  readonly item?: (payload: unknown) => unknown
+}
+
 /** Stands before every handler. It refuses the request, or returns the result of `run`, which never throws. */
-export type Guard = <Value>(request: Request, run: () => Promise<Result<Value>>) => Promise<Result<Value>>
+export type Guard = <Value>(
+  request: Request,
+  run: (narrowing?: Narrowing) => Promise<Result<Value>>,
+) => Promise<Result<Value>>
 
 export type CallHandler<D> = (
   input: InputOf<D>,

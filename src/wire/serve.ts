@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { fail, type Failure, type Result } from '../core/base'
 import type { CallDefinition, CommonErrorCode, Contract, StreamDefinition } from '../contract/define'
 import type { Channel } from './channel'
-import type { CallContext, Caller, Guard, Handlers, Request, StreamSink } from './handlers'
+import type { CallContext, Caller, Guard, Handlers, Narrowing, Request, StreamSink } from './handlers'
 import { fitsWithin } from './measure'
 import { clientMessageSchema, WIRE_LIMITS, type ServerMessage } from './messages'
 
@@ -144,8 +144,8 @@ class Connection {
     this.calls.set(callId, controller)
     const timeoutMs = (parsed.value.definition as CallDefinition).timeoutMs ?? this.limits.callTimeoutMs
     const answer = await this.settle(called, { controller, timeoutMs }, () =>
-      this.dispatch(parsed.value, input, () =>
-        (this.handlers.get(called) as LooseCall)(parsed.value.input, {
+      this.dispatch(parsed.value, input, (narrowing) =>
+        (this.handlers.get(called) as LooseCall)(narrowing.input ?? parsed.value.input, {
           signal: controller.signal,
           caller: this.caller,
         }),
@@ -161,16 +161,16 @@ class Connection {
   private dispatch<Value>(
     request: Request,
     sent: unknown,
-    handler: () => Result<Value> | Promise<Result<Value>>,
+    handler: (narrowing: Narrowing) => Result<Value> | Promise<Result<Value>>,
   ): Promise<Result<Value>> {
-    const caught = async (run: typeof handler): Promise<Result<Value>> => {
+    const caught = async (run: () => ReturnType<typeof handler>): Promise<Result<Value>> => {
       try {
         return await run()
       } catch (error) {
         return this.internal(request.name, error, sent)
       }
     }
-    return caught(() => this.guard(request, () => caught(handler)))
+    return caught(() => this.guard(request, (narrowing = {}) => caught(() => handler(narrowing))))
   }
 
   /** The handler's Result; or `cancelled` as soon as the call is aborted, whether the handler notices or not. */
@@ -233,12 +233,14 @@ class Connection {
     })
     const stream: OpenStream = { queue, ended: false, release: null }
     this.streams.set(streamId, stream)
-    const sink: StreamSink<unknown> = {
-      push: (payload, key = '') => queue.push(payload, key),
-      end: (error) => this.endStream(streamId, stream, error),
-    }
-    const opened = await this.dispatch(parsed.value, input, () =>
-      (this.handlers.get(called) as LooseStream)(parsed.value.input, sink),
+    const opened = await this.dispatch(parsed.value, input, ({ input: narrowed = parsed.value.input, item }) =>
+      (this.handlers.get(called) as LooseStream)(narrowed, {
+        push: (payload, key = '') => {
+          const shown = item ? item(payload) : payload
+          if (!item || shown !== undefined) queue.push(shown, key)
+        },
+        end: (error) => this.endStream(streamId, stream, error),
+      }),
     )
     if (!opened.ok) return this.endStream(streamId, stream, opened.error)
     if (stream.ended) this.release(called, opened.value)

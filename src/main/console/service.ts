@@ -15,7 +15,7 @@ import type { Channel } from '../../wire/channel'
 import type { Caller, Guard, Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './hosts/allowed-commands'
-import { createGuard, localCaller } from './access'
+import { accessHandlers, createGuard, localCaller } from './access'
 import { AuditLog } from './audit'
 import { runInBackground } from './background'
 import { Canaries, canariesSchema } from './canary'
@@ -72,6 +72,7 @@ import {
 } from './system'
 import { systemHandlers } from './system/handlers'
 import { openTheory, type TheoryRuns } from './theory/handlers'
+import { Tokens, tokensSchema } from './tokens'
 import { createTopic } from '../../wire/topic'
 import { withHostZones, UsedHosts } from './hosts/used-hosts'
 import { createConnectionTraces } from './hosts/connection-traces'
@@ -151,6 +152,7 @@ export class ConsoleService {
   private readonly operations: Operations
   private readonly audit: AuditLog
   private readonly guard: Guard
+  private readonly tokens: Tokens
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sleep: SleepDetector
@@ -283,6 +285,7 @@ export class ConsoleService {
           : this.notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
     })
     this.operations = this.openOperations()
+    this.tokens = new Tokens(this.document('tokens.json', tokensSchema, []), nowMs)
     this.guard = createGuard({
       clusterOfPlan: (id) => this.operations.clusterOf(id),
       cluster: this.registry.get,
@@ -370,19 +373,29 @@ export class ConsoleService {
     this.live.expected(clusterId, withHostZones(this.managed.expected(clusterId), this.settings.get().zones))
   }
 
-  /** Serves one window or command on this channel until it closes. */
+  /** Returns the caller that holds a token, or null if the token is unknown, revoked or expired. */
+  authenticate(token: string, channel: Caller['channel'] = 'api'): Required<Caller> | null {
+    return this.tokens.authenticate(token, channel)
+  }
+
+  /**
+   * Serves one window or command until the channel closes, or the caller's signal aborts. The name of a channel stands
+   * for the user that runs the console.
+   */
   connect(
     channel: Channel,
-    from: Caller['channel'] = this.options.transport === 'desktop' ? 'window' : 'browser',
+    from: Caller | Caller['channel'] = this.options.transport === 'desktop' ? 'window' : 'browser',
   ): void {
-    if (this.stopping) return channel.close()
+    const caller = typeof from === 'string' ? localCaller(from) : from
+    const close = (): void => channel.close()
+    if (this.stopping || caller.signal?.aborted) return close()
     this.channels.add(channel)
-    channel.onClose(() => this.channels.delete(channel))
-    serveChannel(channel, consoleContract, this.handlers, {
-      log: this.options.log,
-      caller: localCaller(from),
-      guard: this.guard,
+    caller.signal?.addEventListener('abort', close)
+    channel.onClose(() => {
+      this.channels.delete(channel)
+      caller.signal?.removeEventListener('abort', close)
     })
+    serveChannel(channel, consoleContract, this.handlers, { log: this.options.log, caller, guard: this.guard })
   }
 
   /** Stops every process that it started and closes the database, within five seconds. Idempotent. */
@@ -405,6 +418,7 @@ export class ConsoleService {
       this.metrics,
       this.prometheus,
       this.usedHosts,
+      this.tokens,
       this.updates,
     ])
       part?.close()
@@ -703,6 +717,8 @@ export class ConsoleService {
       ...this.dependencies.handlers,
       ...this.operationSettings.handlers,
       ...this.operations.handlers,
+      ...accessHandlers,
+      ...this.tokens.handlers,
       ...this.audit.handlers,
       ...recorder.handlers,
       'health.rules': (scope) => {

@@ -1,6 +1,8 @@
 /** Who calls the console. */
 import { userInfo } from 'node:os'
-import type { Caller } from '../../../wire/handlers'
+import { roleOf, type accessContract } from '../../../contract/access'
+import { ok } from '../../../core/base'
+import type { Caller, Handlers } from '../../../wire/handlers'
 
 function systemUser(): string {
   try {
@@ -17,3 +19,8 @@ export const localCaller = (channel: Caller['channel']): Caller => ({
   access: 'admin',
   channel,
 })
+
+export const accessHandlers: Handlers<Pick<typeof accessContract, 'access.caller'>> = {
+  'access.caller': (_input, { caller: { name, access, clusters = null, signal } }) =>
+    ok({ name, role: roleOf(access), clusters, isSignedIn: signal !== undefined }),
+}

@@ -14,6 +14,8 @@ const RECORDED = [
   'target.engine target.endpoints target.via target.auth.user target.dbAuth.user',
   // Managed clusters.
   'protocol nodes witnesses shards hosts action behaviour change kind options fault faultId settings',
+  // Tokens.
+  'role clusters expiresAtMs',
   // Alerts and settings.
   'alertId code enabled limit notify pendingForMs resolveAfterMs members rule untilMs set silenceId receiverId target.kind noticeId',
   'pollIntervalMs retentionDays resumeSandboxes notifications theme language metrics',

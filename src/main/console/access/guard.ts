@@ -1,7 +1,7 @@
 /** The one place that checks a caller's access and a cluster's mode, and records every request that is not `read`. */
 import type { AuditRecord } from '../../../contract/audit'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { ACCESS_LEVELS } from '../../../contract/define'
+import { hasAccess } from '../../../contract/define'
 import type { Mode } from '../../../contract/operation-settings'
 import { commandLine } from '../../../contract/receivers'
 import { fail, type Result } from '../../../core/base'
@@ -18,7 +18,7 @@ export interface GuardPorts {
 }
 
 function refusalOf({ name, definition, input, caller }: Request, ports: GuardPorts): Result<never> | null {
-  if (ACCESS_LEVELS.indexOf(caller.access) < ACCESS_LEVELS.indexOf(definition.access))
+  if (!hasAccess(caller.access, definition.access) || (caller.clusters && definition.scope !== 'public'))
     return fail('forbidden', `${name} needs ${definition.access} access.`, 'Ask an administrator of this console.')
   if (definition.kind !== 'call' || !definition.changesCluster) return null
   const clusterId = textAt(input, 'clusterId') ?? ''
@@ -37,7 +37,7 @@ export const createGuard =
   (ports: GuardPorts): Guard =>
   async (request, run) => {
     const { name, definition, input, caller } = request
-    if (definition.access === 'read') return run()
+    if (definition.access === 'read') return refusalOf(request, ports) ?? run()
     const id = textAt(input, 'id')
     const namedId = textAt(input, 'clusterId') ?? (id === undefined ? null : ports.clusterOfPlan(id))
     const nameBefore = ports.cluster(namedId ?? '')?.name

@@ -1,2 +1,2 @@
-export { localCaller } from './caller'
+export { accessHandlers, localCaller } from './caller'
 export { createGuard } from './guard'

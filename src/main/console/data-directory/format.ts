@@ -30,6 +30,7 @@ export const DOCUMENTS = [
   'settings.json',
   'silences.json',
   'ssh-secrets.json',
+  'tokens.json',
 ] as const
 export type DocumentName = (typeof DOCUMENTS)[number]
 

@@ -1,0 +1,54 @@
+/** Who may use the console: roles, the caller's identity, and tokens. */
+import * as v from 'valibot'
+import { ACCESS_LEVELS, call, type Access } from './define'
+import { clusterName, timeMs } from './fields'
+
+/** The names that users know the access levels by, in the same order. */
+export const ROLES = ['viewer', 'operator', 'admin'] as const
+export type Role = (typeof ROLES)[number]
+
+export const accessOf = (role: Role): Access => ACCESS_LEVELS[ROLES.indexOf(role)] ?? 'read'
+export const roleOf = (access: Access): Role => ROLES[ACCESS_LEVELS.indexOf(access)] ?? 'viewer'
+
+export const TOKENS_MAX = 1_000
+export const SCOPE_CLUSTERS_MAX = 1_000
+/** Without spaces and brackets, so that it cannot pass for a local caller such as `root (terminal)`. */
+export const USER_NAME = /^[\p{L}\p{N}][\p{L}\p{N}._@+-]{0,63}$/u
+export const userName = v.pipe(v.string(), v.regex(USER_NAME))
+
+export const tokenFields = {
+  name: userName,
+  role: v.picklist(ROLES),
+  /** Cluster names. Null: all clusters. */
+  clusters: v.nullable(v.pipe(v.array(clusterName), v.minLength(1), v.maxLength(SCOPE_CLUSTERS_MAX), v.readonly())),
+  /** Null: never. */
+  expiresAtMs: v.nullable(timeMs),
+}
+const newTokenSchema = v.object(tokenFields)
+export type NewToken = Readonly<v.InferOutput<typeof newTokenSchema>>
+
+/** A token without its secret. */
+export interface TokenInfo extends NewToken {
+  readonly id: string
+  /** Null for a token of the configuration file, which cannot be revoked here. */
+  readonly createdAtMs: number | null
+  readonly createdBy: string | null
+  readonly isDeclared: boolean
+}
+
+export interface Identity extends Pick<NewToken, 'name' | 'role' | 'clusters'> {
+  /** False for the user that runs the console. */
+  readonly isSignedIn: boolean
+}
+
+/** Tokens concern the whole console, so that an admin of some clusters cannot widen its scope with one. */
+const tokensCall = <Output>() => call<Output>('admin', { scope: 'console' })
+
+export const accessContract = {
+  'access.caller': call<Identity>('read', { scope: 'public' })(v.object({}), []),
+  'tokens.list': tokensCall<readonly TokenInfo[]>()(v.object({}), []),
+  /** The only time that `token` is shown. */
+  'tokens.create': tokensCall<TokenInfo & { readonly token: string }>()(newTokenSchema, []),
+  /** Revokes the token with this id, or else every token with this name, and ends their sessions. */
+  'tokens.revoke': tokensCall<readonly TokenInfo[]>()(v.object({ name: userName }), []),
+} as const
