@@ -75,6 +75,12 @@ export const LAYERS = [
   row('src/main/terminal', ['src/core/base'], true),
   // The one reader of users' files.
   row('src/main/text-file', ['src/core/base'], true),
+  // The configuration file. A section may use the parsers and types of the domain that it configures.
+  row('src/main/config', ['src/contract', 'src/core', 'src/main/console', 'src/main/text-file'], true, [
+    '@valibot/to-json-schema',
+    'valibot',
+    'yaml',
+  ]),
   row('src/main/static-files', ['src/contract'], true),
   row(
     'src/main/desktop',
@@ -227,7 +233,15 @@ export const LAYERS = [
   row('src/main/ssh', ['src/contract', 'src/core', 'src/main/text-file'], true, ['ssh2', 'valibot']),
   row(
     'src/main/console',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh', 'src/main/terminal'],
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/config',
+      'src/main/console',
+      'src/main/ssh',
+      'src/main/terminal',
+    ],
     true,
     ['valibot', 'electron'],
   ),
@@ -237,6 +251,7 @@ export const LAYERS = [
       'src/contract',
       'src/core',
       'src/wire',
+      'src/main/config',
       'src/main/console',
       'src/main/installed',
       'src/main/listening',
@@ -261,6 +276,7 @@ export const LAYERS = [
       'src/runtime/ports',
       'src/runtime/signer',
       'src/runtime/trust',
+      'src/main/config',
       'src/main/console',
       'src/main/serve',
       'src/main/installed',

@@ -15,6 +15,7 @@ export type CommonErrorCode =
   | 'too-large'
   | 'forbidden'
   | 'read-only'
+  | 'declared'
 
 /**
  * Each level includes those before it. `read` changes nothing. `operate` changes clusters and handles alerts. `admin`

@@ -21,6 +21,8 @@ export interface SystemStatus {
   readonly databaseBytes: number | null
   readonly secretStore: 'system' | 'memory-only'
   readonly startedAtMs: number
+  /** The path of the configuration file, if the console has one. */
+  readonly configFile?: string
   readonly notices: readonly SystemNotice[]
 }
 

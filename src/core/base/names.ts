@@ -22,3 +22,24 @@ export function filterByName<Item>(
   const exact = items.filter((item) => namesOf(item).includes(typed))
   return exact.length > 0 ? exact : items.filter((item) => namesOf(item).some((name) => isSameName(name, typed)))
 }
+
+const EDITS_MAX = 2
+
+/** Whether at most `edits` insertions, deletions, replacements or swaps turn one text into the other. */
+function isWithin(edits: number, one: string, other: string): boolean {
+  if (one === other) return true
+  if (one[0] === other[0]) return isWithin(edits, one.slice(1), other.slice(1))
+  if (edits === 0) return false
+  const skips = [[1, 0], [0, 1], [1, 1], ...(one[0] === other[1] && one[1] === other[0] ? [[2, 2]] : [])]
+  return skips.some(([here, there]) => isWithin(edits - 1, one.slice(here), other.slice(there)))
+}
+
+/** Returns the name that `typed` most likely misspells, if any. */
+export function closestName(typed: string, names: Iterable<string>): string | undefined {
+  const [folded, all] = [typed.toLowerCase(), [...names]]
+  for (let edits = 0; edits <= Math.min(EDITS_MAX, typed.length / 3); edits++) {
+    const similar = all.find((each) => isWithin(edits, folded, each.toLowerCase()))
+    if (similar !== undefined) return similar
+  }
+  return undefined
+}

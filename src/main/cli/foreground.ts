@@ -1,5 +1,7 @@
 /** Runs a console in the foreground until it is stopped. */
 import type { Log } from '../../contract/ports'
+import type { Result } from '../../core/base'
+import type { Config } from '../config'
 import { connectToConsole } from '../console/command-socket'
 import { nativeBinding } from '../installed'
 import { withSshPrompts, openEmbeddedConsole } from './console-connection'
@@ -14,6 +16,8 @@ export interface Terminal {
   readonly err: (text: string) => void
   /** Resolves when the user or the parent process requests shutdown. */
   readonly untilStopped: () => Promise<void>
+  /** Makes SIGHUP call `reload` instead of requesting shutdown. */
+  readonly onHangUp: (reload: () => void) => void
 }
 
 const logTo = (terminal: Terminal): Log => ({
@@ -26,18 +30,33 @@ const logTo = (terminal: Terminal): Log => ({
   },
 })
 
+async function readConfig(file: string): Promise<Result<Config, 'invalid-config'>> {
+  const { loadConfig, invalidConfig } = await import('../config')
+  const loaded = await loadConfig(file)
+  return loaded.ok ? loaded : invalidConfig(file, loaded.mistakes)
+}
+
 export async function serveInForeground(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
-  const { dataDirectory, port, firstCluster } = request
+  const { dataDirectory, port, firstCluster, configFile } = request
+  // A reload that is requested during the start follows it.
+  let reload: (() => Promise<void>) | undefined
+  let isReloadDue = false
+  if (configFile !== undefined) terminal.onHangUp(() => (reload ? void reload() : (isReloadDue = true)))
+  const config = configFile === undefined ? undefined : await readConfig(configFile)
+  if (config?.ok === false) return failed(config.error)
   const { runServe } = await import('../serve')
   const started = await runServe({
     dataDirectory,
     port,
     firstCluster,
+    ...(config && { config: config.value }),
     version: terminal.version,
     log: logTo(terminal),
     nativeBinding: nativeBinding(),
   })
   if (!started.ok) return failed(started.error)
+  reload = () => started.value.reload()
+  if (isReloadDue) void reload()
   terminal.out(started.value.greeting)
   await terminal.untilStopped()
   await started.value.stop()

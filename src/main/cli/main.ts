@@ -23,10 +23,16 @@ function onSignals(signals: readonly NodeJS.Signals[], stop: () => void): void {
   }
 }
 
+let stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP']
+
 const terminal: Terminal = {
   version: readVersion(import.meta.dirname),
   ...output,
-  untilStopped: () => new Promise((resolve) => onSignals(['SIGINT', 'SIGTERM', 'SIGHUP'], resolve)),
+  untilStopped: () => new Promise((resolve) => onSignals(stopSignals, resolve)),
+  onHangUp: (reload) => {
+    stopSignals = ['SIGINT', 'SIGTERM']
+    process.on('SIGHUP', reload)
+  },
 }
 
 let isExiting = false

@@ -62,6 +62,7 @@ export function exitCodeOf(code: string): ExitCode {
     code === 'name-needed' ||
     code === 'circular-dependency' ||
     code === 'invalid-input' ||
+    code === 'invalid-config' ||
     code === 'bad-name'
   )
     return EXIT.usage

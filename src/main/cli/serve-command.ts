@@ -9,6 +9,7 @@ export interface ServeRequest {
   readonly dataDirectory: string
   readonly port: number
   readonly firstCluster: boolean
+  readonly configFile?: string | undefined
 }
 
 export interface ServeCommandOptions {
@@ -20,14 +21,20 @@ export interface ServeCommandOptions {
 export function serveCommand({ dataDirectory, serve }: ServeCommandOptions, finish: Finish): Command {
   return new Command('serve')
     .description('run the console on loopback for a browser, until Ctrl-C')
+    .option('--config <file>', 'declare clusters, rules, receivers and users in this YAML file; SIGHUP reloads it')
     .option('--port <port>', 'port to listen on; 0 picks a free one', '0')
     .option('--no-sandbox-cluster', 'do not start the sandbox on the first run')
     .addOption(dataOption(dataDirectory))
-    .action(async (flags: { port: string; sandboxCluster: boolean; data: string }) => {
+    .action(async (flags: { port: string; sandboxCluster: boolean; data: string; config?: string }) => {
       const port = parseInteger(flags.port, 0, 65_535, 'port')
       finish(
         port.ok
-          ? await serve({ dataDirectory: flags.data, port: port.value, firstCluster: flags.sandboxCluster })
+          ? await serve({
+              dataDirectory: flags.data,
+              port: port.value,
+              firstCluster: flags.sandboxCluster,
+              configFile: flags.config,
+            })
           : failed(port.error),
       )
     })

@@ -1,5 +1,6 @@
 /** Options that the embedding process passes to the console service. */
 import type { Log, SecretStore } from '../../contract/ports'
+import type { Config } from '../config'
 import type { ForkAgent } from './hosts'
 
 /**
@@ -45,6 +46,8 @@ export interface ConsoleOptions {
   readonly nativeBinding: string | null
   /** Whether to create and start a local three-node cluster in a new data directory. */
   readonly firstCluster: boolean
+  /** The configuration file at the start. */
+  readonly config?: Config
   /** Default: `full`. */
   readonly mode?: ConsoleMode
   /**

@@ -14,6 +14,7 @@ import { thresholdsFor, type Thresholds } from '../../core/observe'
 import type { Channel } from '../../wire/channel'
 import type { Caller, Guard, Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
+import type { Config } from '../config'
 import { openAllowedCommands } from './hosts/allowed-commands'
 import { accessHandlers, createGuard, localCaller } from './access'
 import { AuditLog } from './audit'
@@ -332,6 +333,7 @@ export class ConsoleService {
       ...this.managedOptions(),
       onUnreadable: (clusterId) => this.live.expected(clusterId, []),
     })
+    if (this.options.config) await this.applyConfig(this.options.config)
     this.activeRecorder?.retainOnly(this.registry.list().map(({ id }) => id))
     this.activeRecorder?.event(
       consoleEvent(
@@ -361,6 +363,22 @@ export class ConsoleService {
     this.options.onTheme?.(this.settings.get().theme)
     void this.updates?.applySettings(this.settings.get())
     this.metrics.applySettings(this.settings.get().metrics)
+  }
+
+  /** Hands each domain its section, at the start and at each reload. It never waits for the network. */
+  async applyConfig(config: Config): Promise<void> {
+    this.options.log.info(`The configuration in ${config.file} is in force.`)
+  }
+
+  /** Reads the configuration file again. Null if it has mistakes: the running configuration then stays in force. */
+  async reloadConfig(): Promise<Config | null> {
+    if (!this.options.config) return null
+    const { file } = this.options.config
+    const { loadConfig, formatMistake } = await import('../config')
+    const loaded = await loadConfig(file)
+    if (loaded.ok) await this.applyConfig(loaded.value)
+    else for (const mistake of loaded.mistakes) this.options.log.error(formatMistake(file, mistake))
+    return loaded.ok ? loaded.value : null
   }
 
   /** The recorder, for events that this console only observes. Null in the console of a read-only command. */
@@ -665,6 +683,7 @@ export class ConsoleService {
       databaseBytes: this.recorder.databaseBytes(),
       secretStore: this.secretStore,
       startedAtMs: this.startedAtMs,
+      ...(this.options.config && { configFile: this.options.config.file }),
       notices: this.notices.list(),
     }
   }

@@ -2,6 +2,7 @@
 import path from 'node:path'
 import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
+import type { Config } from '../config'
 import { childProcesses } from '../console/hosts'
 import { METRICS_PATH } from '../../contract/metrics'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
@@ -22,6 +23,7 @@ export interface ServeOptions {
   /** The paths of the agent and the renderer. By default they are found next to the bundle. */
   readonly places?: BuildPaths
   readonly token?: string
+  readonly config?: Config
 }
 
 export interface HeadlessConsole {
@@ -31,6 +33,8 @@ export interface HeadlessConsole {
   readonly url: string
   /** The startup banner: the address, and the locations of the metrics and their token. */
   readonly greeting: string
+  /** Reads the configuration file again. */
+  reload(): Promise<void>
   stop(): Promise<void>
 }
 
@@ -50,7 +54,8 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   const opened = await createConsole({
     dataDirectory,
     version,
-    firstCluster,
+    firstCluster: firstCluster && !options.config,
+    ...(options.config && { config: options.config }),
     log,
     nativeBinding,
     transport: 'loopback',
@@ -84,6 +89,9 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
     port,
     url,
     greeting: `Quorate is at ${url}\n${metrics}\n`,
+    reload: async () => {
+      await console.reloadConfig()
+    },
     stop: async () => {
       await Promise.all([server.value.close(), console.stop()])
     },

@@ -1,5 +1,5 @@
 /** Reads the files that users give Quorate: regular files, pipes and standard input, up to a size limit. */
-import { constants, createReadStream, openSync } from 'node:fs'
+import { constants, createReadStream, openSync, readFileSync, statSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { addAbortSignal, type Readable } from 'node:stream'
@@ -35,11 +35,20 @@ const openPipe = (file: string): Readable =>
     ? new Socket({ fd: openSync(file, constants.O_RDONLY | constants.O_NONBLOCK), writable: false })
     : createReadStream(file)
 
+const sizeFailure = (name: string, bytesMax: number): Result<never, ReadCode> =>
+  fail('too-large', `${name} is larger than the limit of ${formatSize(bytesMax)}.`)
+
+function readFailure(name: string, error: unknown): Result<never, ReadCode> {
+  const { code = 'unknown error' } = error as NodeJS.ErrnoException
+  if (code === 'ENOENT' || code === 'ENOTDIR') return fail('not-found', `${name} cannot be read: it does not exist.`)
+  return fail('read-failed', `${name} cannot be read: ${REASONS[code] ?? code}.`)
+}
+
 /** A regular file that is too large is not opened; a stream is read only up to the limit. */
 export async function readBytes(file: string, options: ReadOptions): Promise<Result<Buffer, ReadCode>> {
   const { bytesMax, standardInput, isRegular = false, signal } = options
   const name = nameOf(file, options)
-  const tooLarge = fail('too-large', `${name} is larger than the limit of ${formatSize(bytesMax)}.`)
+  const tooLarge = sizeFailure(name, bytesMax)
   try {
     let stream = STANDARD_INPUT.includes(file) ? standardInput?.() : undefined
     if (stream === undefined) {
@@ -58,9 +67,7 @@ export async function readBytes(file: string, options: ReadOptions): Promise<Res
     }
     return ok(Buffer.concat(parts))
   } catch (error) {
-    const { code = 'unknown error' } = error as NodeJS.ErrnoException
-    if (code === 'ENOENT' || code === 'ENOTDIR') return fail('not-found', `${name} cannot be read: it does not exist.`)
-    return fail('read-failed', `${name} cannot be read: ${REASONS[code] ?? code}.`)
+    return readFailure(name, error)
   }
 }
 
@@ -68,4 +75,18 @@ export async function readBytes(file: string, options: ReadOptions): Promise<Res
 export async function readTextFile(file: string, options: ReadOptions): Promise<Result<string, ReadCode | 'not-text'>> {
   const bytes = await readBytes(file, options)
   return bytes.ok ? decodeText(bytes.value, nameOf(file, options), options) : bytes
+}
+
+/** For the many small files that a configuration refers to, which a schema reads while it validates. */
+export function readRegularTextFileSync(
+  file: string,
+  { bytesMax }: Pick<ReadOptions, 'bytesMax'>,
+): Result<string, ReadCode | 'not-text'> {
+  try {
+    const found = statSync(file)
+    if (!found.isFile()) return fail('read-failed', `${file} is not a regular file.`)
+    return found.size > bytesMax ? sizeFailure(file, bytesMax) : decodeText(readFileSync(file), file)
+  } catch (error) {
+    return readFailure(file, error)
+  }
 }

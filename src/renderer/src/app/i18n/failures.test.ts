@@ -16,6 +16,7 @@ const COMMON: Readonly<Record<CommonErrorCode, true>> = {
   'too-large': true,
   forbidden: true,
   'read-only': true,
+  declared: true,
 }
 const AGENT: Readonly<Record<AgentFailureCode, true>> = {
   'port-in-use': true,

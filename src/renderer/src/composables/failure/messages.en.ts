@@ -22,6 +22,10 @@ export default {
       hint: 'Reduce its size, or try again shortly.',
     },
 
+    declared: {
+      text: 'This is declared in the configuration file.',
+      hint: 'Change that file, then reload the server (SIGHUP).',
+    },
     'name-taken': { text: 'A cluster with this name already exists.', hint: 'Choose another name.' },
     'no-canary': {
       text: 'This type of cluster does not support canary writes.',

@@ -1,0 +1,171 @@
+/**
+ * Fields that the sections of the configuration file share. A message is a whole sentence, which is shown after the
+ * line and the key. It never quotes a value that may be a secret.
+ */
+import path from 'node:path'
+import * as v from 'valibot'
+import { clusterName } from '../../contract/fields'
+import { closestName, nameKey, parseDuration, type DurationRule } from '../../core/base'
+import { readRegularTextFileSync } from '../text-file'
+
+/** What the values of a file are resolved against. */
+export interface Source {
+  /** The absolute path of the file's directory. */
+  readonly directory: string
+  readonly environment: Readonly<Record<string, string | undefined>>
+  /** The declared names by `nameKey`. Null if the file has no `clusters`. */
+  readonly clusterNames: ReadonlyMap<string, string> | null
+}
+
+/** A resolved secret reference. Each load reads it again. */
+export interface Secret {
+  readonly value: string
+}
+
+const FILE_BYTES_MAX = 1024 * 1024
+const PATH_CHARACTERS_MAX = 4_096
+const VARIABLE = /^[A-Za-z_]\w{0,255}$/
+
+/** Maps a value. `convert` returns an `Error` for a mistake. */
+export const converting = <Input, Output>(convert: (input: Input) => Output | Error) =>
+  v.rawTransform<Input, Output>(({ dataset, addIssue, NEVER }) => {
+    const output = convert(dataset.value)
+    if (!(output instanceof Error)) return output
+    addIssue({ message: output.message })
+    return NEVER
+  })
+
+/** Reports a mistake at a key of an object, whatever other mistakes it has. So its values may have any type. */
+export const checkKeys = <Input>(
+  find: (entries: Readonly<Record<string, unknown>>) => Iterable<readonly [key: string | null, message: string]>,
+) =>
+  v.rawCheck<Input>(({ dataset: { value }, addIssue }) => {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return
+    const input = value as Record<string, unknown>
+    for (const [key, message] of find(input))
+      addIssue({
+        message,
+        ...(key !== null && { path: [{ type: 'object', origin: 'value', input, key, value: input[key] }] }),
+      })
+  })
+
+/** Requires one of several keys. That `x`, `xFile` and `xEnv` exclude each other is checked for every object. */
+export const requireOneOf = <Input>(...keys: readonly string[]) =>
+  checkKeys<Input>((entries) =>
+    keys.some((key) => key in entries) ? [] : [[null, `One of ${keys.join(', ')} is required.`]],
+  )
+
+/** An optional key with its description. */
+export const optional = <Schema extends v.GenericSchema>(schema: Schema, description: string) =>
+  v.exactOptional(required(schema, description))
+
+export const required = <Schema extends v.GenericSchema>(schema: Schema, description: string) =>
+  v.pipe(schema, v.description<v.InferOutput<Schema>, string>(description))
+
+/** Yields an absolute path. */
+export const filePath = ({ directory }: Source) =>
+  v.pipe(
+    v.string(),
+    v.minLength(1),
+    v.maxLength(PATH_CHARACTERS_MAX),
+    converting((file: string) =>
+      /:\/\/|\p{Cc}|-----BEGIN/u.test(file)
+        ? new Error('Give the path of a file, not its content.')
+        : path.resolve(directory, file),
+    ),
+  )
+
+function readFile(file: string): string | Error {
+  const read = readRegularTextFileSync(file, { bytesMax: FILE_BYTES_MAX })
+  return read.ok ? read.value : new Error(read.error.message)
+}
+
+/** Yields the absolute path and the text of a file, such as a certificate. */
+export const textFile = (source: Source) =>
+  v.pipe(
+    filePath(source),
+    converting((file: string) => {
+      const text = readFile(file)
+      return text instanceof Error ? text : { path: file, text }
+    }),
+  )
+
+export const secretFile = (source: Source) =>
+  v.pipe(
+    textFile(source),
+    converting(({ path: file, text }: { path: string; text: string }): Secret | Error => {
+      const [value, ...others] = text.split('\n').filter((line) => line.trim() !== '')
+      if (value === undefined) return new Error(`${file} is empty.`)
+      return others.length === 0 ? { value } : new Error(`${file} has several lines of text. It must have one.`)
+    }),
+  )
+
+export const secretEnv = ({ environment }: Source) =>
+  v.pipe(
+    v.string(),
+    converting((name: string): Secret | Error => {
+      if (!VARIABLE.test(name)) return new Error('Give the name of an environment variable, without $.')
+      const value = Object.hasOwn(environment, name) ? environment[name] : undefined
+      // Any other spelling may be the secret itself.
+      const shown = name === name.toUpperCase() ? ` ${name}` : ''
+      return value ? { value } : new Error(`The environment variable${shown} is not set, or is empty.`)
+    }),
+  )
+
+type SecretEntries<Name extends string> = Record<
+  `${Name}File` | `${Name}Env`,
+  v.ExactOptionalSchema<v.GenericSchema<string, Secret>, undefined>
+>
+
+/**
+ * The optional keys `NAMEFile` and `NAMEEnv`, to spread into an object. `what` is a noun phrase, such as "the
+ * password". `validate` returns the message for a value that is not usable.
+ */
+export function secretKeys<const Name extends string>(
+  source: Source,
+  name: Name,
+  what: string,
+  validate: (value: string) => string | null = () => null,
+): SecretEntries<Name> {
+  const valid = converting((secret: Secret) => {
+    const message = validate(secret.value)
+    return message === null ? secret : new Error(message)
+  })
+  return {
+    [`${name}File`]: optional(v.pipe(secretFile(source), valid), `A file with ${what}, on one line.`),
+    [`${name}Env`]: optional(v.pipe(secretEnv(source), valid), `An environment variable with ${what}.`),
+  } as unknown as SecretEntries<Name>
+}
+
+/** The value of the `secretKeys` of this name; undefined if neither is given. */
+export const secretOf = <const Name extends string>(
+  entries: Partial<Record<`${NoInfer<Name>}File` | `${NoInfer<Name>}Env`, Secret>>,
+  name: Name,
+): string | undefined => (entries[`${name}File`] ?? entries[`${name}Env`])?.value
+
+/** Yields milliseconds. */
+export const duration = (rule: DurationRule = {}) =>
+  v.pipe(
+    v.union([v.string(), v.number()], 'Give a duration, such as 30s.'),
+    converting((given: string | number) => {
+      const parsed = parseDuration(String(given), given === 0 ? { ...rule, bare: 'ms' } : rule)
+      return parsed.ok ? parsed.value : new Error(`${parsed.error.message} ${parsed.error.hint ?? ''}`)
+    }),
+  )
+
+export const suggestion = (typed: string, names: Iterable<string>): string => {
+  const closest = closestName(typed, names)
+  return closest === undefined ? '' : ` Did you mean ${closest}?`
+}
+
+/** Yields the name as it is declared. A file without `clusters` may name any attached cluster. */
+export const clusterReference = ({ clusterNames }: Source) =>
+  v.pipe(
+    clusterName,
+    converting((name: string) =>
+      clusterNames === null
+        ? name
+        : (clusterNames.get(nameKey(name)) ??
+          new Error(`No cluster named ${name} is declared.${suggestion(name, clusterNames.values())}`)),
+    ),
+  )

@@ -1,0 +1,4 @@
+import * as v from 'valibot'
+import type { Source } from './fields'
+
+export const haSection = (_source: Source) => v.strictObject({})

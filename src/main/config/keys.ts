@@ -1,0 +1,70 @@
+/** Checks the keys of every mapping. A strict object would report only its first unknown key. */
+import { closestName } from '../../core/base'
+import type { Finding, KeyPath } from './mistakes'
+
+/** The parts of a Valibot schema that hold other schemas. */
+interface Shape {
+  readonly type: string
+  readonly wrapped?: Shape
+  readonly item?: Shape
+  readonly value?: Shape
+  readonly key?: unknown
+  readonly options?: readonly Shape[]
+  readonly entries?: Readonly<Record<string, Shape>>
+  readonly '~standard': { validate(value: unknown): unknown }
+}
+
+export const isMapping = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype
+
+/** Any other key may be a secret that a missing space or quote turned into a key. */
+export const isPlainKey = (key: string): boolean => /^[A-Za-z][\w-]{0,39}$/.test(key)
+
+function unknownKey(key: string, known: readonly string[]): string {
+  if (!isPlainKey(key)) return 'Unknown key. Put a space after each colon, and quotes around a value with a comma.'
+  const references = [`${key}File`, `${key}Env`]
+  if (references.every((each) => known.includes(each)))
+    return `A secret does not belong in this file. Use ${references.join(' or ')}.`
+  const closest = known.includes(`${key}File`) ? `${key}File` : closestName(key, known)
+  return `Unknown key. ${closest === undefined ? `The keys here are ${known.join(', ')}.` : `Did you mean ${closest}?`}`
+}
+
+/** The alternative of a union or variant that describes this list or mapping. */
+function optionFor({ type, key, options = [] }: Shape, value: object): Shape | undefined {
+  if (type === 'union')
+    return options.find((each) => (Array.isArray(value) ? each.item : (each.entries ?? each.value ?? each.key)))
+  return options.find((each) => {
+    const result = each.entries?.[String(key)]?.['~standard'].validate(Reflect.get(value, String(key)))
+    return isMapping(result) && result['issues'] === undefined
+  })
+}
+
+/** Returns a copy of the value without the keys that it reports. */
+export function withKnownKeys(
+  shape: Shape,
+  value: unknown,
+  report: (finding: Finding) => void,
+  path: KeyPath = [],
+): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  const { type, wrapped, item, entries } = shape
+  const inner = wrapped ?? (type === 'union' || type === 'variant' ? optionFor(shape, value) : undefined)
+  if (inner) return withKnownKeys(inner, value, report, path)
+  if (Array.isArray(value))
+    return item ? value.map((each, index) => withKnownKeys(item, each, report, [...path, index])) : value
+  if (!isMapping(value) || (entries === undefined && type !== 'record')) return value
+  const kept: [string, unknown][] = []
+  for (const [key, each] of Object.entries(value)) {
+    const at = [...path, key]
+    const child = entries ? Object.hasOwn(entries, key) && entries[key] : shape.value
+    const name = /^(.+)(File|Env)$/.exec(key)?.[1]
+    const rival =
+      entries &&
+      name !== undefined &&
+      [name, `${name}File`].find((other) => other !== key && other in value && other in entries)
+    if (!child) report({ path: at, message: unknownKey(key, Object.keys(entries ?? {})) })
+    else if (rival) report({ path: at, message: `Give ${rival} or ${key}, not both.` })
+    else kept.push([key, withKnownKeys(child, each, report, at)])
+  }
+  return Object.fromEntries(kept)
+}

@@ -1,0 +1,26 @@
+/** The schema of the configuration file. The check, the JSON Schema and the type follow from it. */
+import * as v from 'valibot'
+import { clustersSection } from './clusters'
+import { optional, type Source } from './fields'
+import { haSection } from './ha'
+import { oidcSection } from './oidc'
+import { heartbeatSection, receiversSection } from './receivers'
+import { serverSection } from './server'
+import { usersSection } from './users'
+
+export const configSchema = (source: Source) =>
+  v.strictObject({
+    server: optional(serverSection(source), 'Where the server listens, and how it is reached.'),
+    clusters: optional(clustersSection(source), 'The clusters to observe.'),
+    users: optional(usersSection(source), 'People and programs that sign in with a token.'),
+    oidc: optional(oidcSection(source), 'Sign-in by OpenID Connect.'),
+    receivers: optional(receiversSection(source), 'Where alerts are sent.'),
+    heartbeat: optional(heartbeatSection(source), 'An outside service that notices when Quorate stops.'),
+    ha: optional(haSection(source), 'Several servers with this file, which elect one to notify and to run operations.'),
+  })
+
+/** A valid configuration, with absolute paths and resolved secrets. It must never be logged or sent. */
+export interface Config extends v.InferOutput<ReturnType<typeof configSchema>> {
+  /** The absolute path of the file. */
+  readonly file: string
+}
