@@ -8,6 +8,7 @@ import chainReplication from './scenarios/chain-replication'
 import connections from './scenarios/connections'
 import consistentHashing from './scenarios/consistent-hashing'
 import crashFaults from './scenarios/crash-faults'
+import edgeComputing from './scenarios/edge-computing'
 import events from './scenarios/events'
 import eventualConsistency from './scenarios/eventual-consistency'
 import fiveSets from './scenarios/five-sets'
@@ -64,6 +65,7 @@ export const SCENARIOS: readonly Scenario[] = [
   twoPhaseCommit,
   threePhaseCommit,
   saga,
+  edgeComputing,
   quantum,
 ].sort((one, other) => one.number - other.number)
 

@@ -1,6 +1,7 @@
 /** The shape of a scenario. A scenario is plain data: it survives JSON. */
 import type { Story } from '../sim'
 import type { Check } from './checks'
+import type { EdgeSetup } from './edge/site'
 import type { ProcessCheck, ProcessSide } from './processes/plan'
 import type { QuantumSetup } from './quantum/experiments'
 import type { ShardCheck, ShardStory } from './shards/types'
@@ -108,8 +109,14 @@ export interface QuantumRuns {
   readonly setup: Tunable<QuantumSetup>
 }
 
+export interface EdgeRuns {
+  readonly kind: 'edge'
+  readonly title: Text
+  readonly setup: Tunable<EdgeSetup>
+}
+
 /** What runs. A new kind is a member here and a case in `trial.ts`. */
-export type Runs = (RealRuns & { readonly kind: 'processes' }) | SimulationRuns | ShardRuns | QuantumRuns
+export type Runs = (RealRuns & { readonly kind: 'processes' }) | SimulationRuns | ShardRuns | QuantumRuns | EdgeRuns
 
 /** The widget that shows the point best, beside the drawing of the cluster. */
 export type Picture =
@@ -124,6 +131,7 @@ export type Picture =
   | 'commit'
   | 'saga'
   | 'quantum'
+  | 'edge'
 
 export type Half = 'holds' | 'breaks'
 

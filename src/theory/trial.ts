@@ -2,6 +2,8 @@
 import { present, seededRandom } from '../core/base'
 import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
 import { invariantsOf, judgeRun, type Check } from './checks'
+import { judgeEdge } from './edge/checks'
+import { runSite, type EdgeRecord, type EdgeSetup } from './edge/site'
 import type { Finding, Outcome } from './finding'
 import type { RealSide } from './processes/record'
 import { judgeQuantum } from './quantum/checks'
@@ -18,6 +20,7 @@ export interface TrialSide {
   /** What a run of that kind has recorded. */
   readonly shards?: ShardFilm
   readonly quantum?: QuantumRecord
+  readonly edge?: EdgeRecord
   /**
    * `new Simulation(plan)` gives the same run again, to step through, fork and draw. Absent if the simulator did not
    * run it.
@@ -117,6 +120,10 @@ export function runTrial(scenario: Scenario, settings: Settings, seed: number): 
     case 'quantum': {
       const quantum = experiment(tuned<QuantumSetup>(runs.setup, settings), seed)
       return alone(seed, { title: runs.title, quantum }, judgeQuantum(quantum))
+    }
+    case 'edge': {
+      const edge = runSite(tuned<EdgeSetup>(runs.setup, settings), seed)
+      return alone(seed, { title: runs.title, edge }, judgeEdge(edge))
     }
     case 'processes':
       throw new Error(`The scenario ${scenario.id} needs real processes.`)

@@ -2,6 +2,7 @@ import type { Component } from 'vue'
 import type { Picture } from '../../../../../theory'
 import Commit from './Commit.vue'
 import Delays from './Delays.vue'
+import Edge from './Edge.vue'
 import Epochs from './Epochs.vue'
 import Logs from './Logs.vue'
 import Quantum from './Quantum.vue'
@@ -14,6 +15,7 @@ import MessageFlow from './MessageFlow.vue'
 export const PICTURES: Partial<Record<Picture, Component>> = {
   commit: Commit,
   delays: Delays,
+  edge: Edge,
   epochs: Epochs,
   logs: Logs,
   messages: MessageFlow,

@@ -1,0 +1,142 @@
+<script setup lang="ts">
+/** The site, the link and the centre's history on one time axis, and the bytes that were sent. */
+import { computed } from 'vue'
+import { present } from '../../../../../core/base'
+import { SENT_SHARE_MAX } from '../../../../../theory/edge/checks'
+import { DURATION_SECONDS, type Span } from '../../../../../theory/edge/site'
+import { useTheoryMessages } from '../messages'
+import Bars from './Bars.vue'
+import type { PictureProps } from './props'
+
+const props = defineProps<PictureProps>()
+const { localize } = useTheoryMessages()
+const MESSAGES = {
+  leader: { en: 'Leader', zh: '领导者' },
+  link: { en: 'Link', zh: '链路' },
+  alert: { en: 'Alert', zh: '告警' },
+  history: { en: 'At the centre', zh: '中心的历史' },
+  cut: { en: 'cut', zh: '中断' },
+  firing: { en: 'fired', zh: '已触发' },
+  late: { en: 'forwarded later', zh: '事后转发' },
+  gap: { en: 'gap', zh: '缺口' },
+  minutes: { en: '{n} min', zh: '{n} 分钟' },
+  raw: { en: 'Bytes sampled', zh: '采样的字节数' },
+  sent: { en: 'Bytes sent', zh: '发送的字节数' },
+}
+const TICK_MINUTES = [0, 10, 20, 30]
+type Part = Span & { readonly text: string; readonly tone: 'ok' | 'accent' | 'lost' }
+const part = (fromSecond: number, toSecond: number, text: string, tone: Part['tone']): readonly Part[] =>
+  toSecond > fromSecond ? [{ fromSecond, toSecond, text, tone }] : []
+const record = computed(() => present(props.side.edge, 'the side is a site at the edge'))
+const isShown = computed(() => props.nowMs > 0)
+const rows = computed(() => {
+  const { samples, cut, gaps, failedAtSecond, alertedAtSecond } = record.value
+  const electedAtSecond = samples.findLastIndex(({ leader }) => leader === null) + 1
+  const whole = part(0, DURATION_SECONDS, '', 'ok')
+  const history = [
+    ...whole,
+    ...part(gaps.at(-1)?.toSecond ?? cut.fromSecond, cut.toSecond, localize(MESSAGES.late), 'accent'),
+    ...gaps.flatMap(({ fromSecond, toSecond }) => part(fromSecond, toSecond, localize(MESSAGES.gap), 'lost')),
+  ]
+  const alert = part(alertedAtSecond ?? DURATION_SECONDS, DURATION_SECONDS, localize(MESSAGES.firing), 'accent')
+  return {
+    leader: [
+      ...part(0, failedAtSecond, samples[0]?.leader ?? '', 'ok'),
+      ...part(failedAtSecond, electedAtSecond, '', 'lost'),
+      ...part(electedAtSecond, DURATION_SECONDS, samples.at(-1)?.leader ?? '', 'ok'),
+    ],
+    link: [...whole, ...part(cut.fromSecond, cut.toSecond, localize(MESSAGES.cut), 'lost')],
+    alert: isShown.value ? alert : [],
+    history: isShown.value ? history : [],
+  }
+})
+const percent = (seconds: number): string => `${(100 * seconds) / DURATION_SECONDS}%`
+</script>
+
+<template>
+  <div class="edge">
+    <dl class="rows">
+      <template v-for="(parts, name) of rows" :key="name">
+        <dt>{{ localize(MESSAGES[name]) }}</dt>
+        <dd class="track">
+          <span
+            v-for="({ fromSecond, toSecond, text, tone }, at) of parts"
+            :key="at"
+            :class="tone"
+            :style="{ left: percent(fromSecond), width: percent(toSecond - fromSecond) }"
+            >{{ text }}</span
+          >
+        </dd>
+      </template>
+      <dd class="axis tabular" aria-hidden="true">
+        <small v-for="n of TICK_MINUTES" :key="n">{{ localize(MESSAGES.minutes, { n }) }}</small>
+      </dd>
+    </dl>
+    <Bars
+      v-if="isShown"
+      :bars="[
+        { name: localize(MESSAGES.raw), value: record.rawBytes },
+        { name: localize(MESSAGES.sent), value: record.sentBytes, tone: 'accent' },
+      ]"
+      :most="Math.max(record.rawBytes, record.sentBytes)"
+      :limit="SENT_SHARE_MAX * record.rawBytes"
+    />
+  </div>
+</template>
+
+<style scoped>
+.edge {
+  display: flex;
+  flex: 1;
+  flex-direction: column;
+  justify-content: center;
+  gap: var(--space-4);
+  padding: var(--space-4);
+  background: var(--surface-2);
+}
+.rows {
+  display: grid;
+  grid-template-columns: auto 1fr;
+  align-items: center;
+  gap: var(--space-2) var(--space-3);
+  font-size: var(--text-s);
+}
+dt {
+  color: var(--text-2);
+}
+dd {
+  margin: 0;
+}
+.track {
+  position: relative;
+  height: 32px;
+  outline: 1px solid var(--line);
+}
+.track span {
+  position: absolute;
+  inset-block: 0;
+  overflow: hidden;
+  background: linear-gradient(var(--tone), var(--tone)), var(--surface-2);
+  box-shadow: inset 2px 0 var(--edge);
+  line-height: 32px;
+  text-indent: var(--space-2);
+  white-space: nowrap;
+}
+.ok {
+  --tone: var(--state-ok-soft);
+  --edge: var(--state-ok);
+}
+.accent {
+  --tone: color-mix(in srgb, var(--accent) 14%, transparent);
+  --edge: var(--accent);
+}
+.lost {
+  --tone: var(--state-lost-soft);
+  --edge: var(--state-lost);
+}
+.axis {
+  display: flex;
+  grid-column: 2;
+  justify-content: space-between;
+}
+</style>
