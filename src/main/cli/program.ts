@@ -44,6 +44,8 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
       audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
+      backup: async () => (await import('./backup-commands')).backupCommand(options, simulator.stop, finish),
+      restore: async () => (await import('./backup-commands')).restoreCommand(dataDirectory, finish),
       probe: async () => (await import('./probe/probe-command')).probeCommand(dataDirectory, finish),
       hosts: async () => (await import('./hosts-command')).hostsCommand(finish),
       'ssh-debug': async () => (await import('./hosts-command')).sshDebugCommand(finish),

@@ -1,0 +1,83 @@
+/** `quorate backup` and `quorate restore`. */
+import path from 'node:path'
+import { Command, InvalidArgumentError } from 'commander'
+import { createBackup, restoreBackup, type Restored } from '../console/backup'
+import { copyOnline } from '../console/history/online-copy'
+import { readClusterFiles } from '../console/managed/cluster-file'
+import { nativeBinding } from '../installed'
+import { EXIT } from './exit-codes'
+import { dataOption, jsonOption } from './flags'
+import { failed, printed, type Finish, type Outcome } from './outcome'
+
+export interface BackupCommandOptions {
+  readonly dataDirectory: string
+  readonly version: string
+}
+
+const LEFT_OUT =
+  "Not included: the data and logs of managed clusters' members, sessions of `quorate data`, the configuration file, and the password and certificate files that the console refers to."
+const HELP = `
+${LEFT_OUT}
+
+Exit codes:
+  0  done
+  2  usage error
+  6  refused or failed; nothing was changed`
+
+function parseFile(text: string): string {
+  if (text === '-' || text.trim() === '') throw new InvalidArgumentError('Name a regular file.')
+  return text
+}
+
+const command = (name: string, description: string, dataDirectory: string): Command =>
+  new Command(name)
+    .description(description)
+    .argument('<file>', 'the backup, a .tar.gz archive', parseFile)
+    .addOption(jsonOption())
+    .addOption(dataOption(dataDirectory))
+    .addHelpText('after', HELP)
+
+/** `stop` returns the signal of Ctrl-C. */
+export const backupCommand = (options: BackupCommandOptions, stop: () => AbortSignal, finish: Finish): Command =>
+  command('backup', "copy the console's own data to a file, also while it runs", options.dataDirectory).action(
+    async (to: string, { data }: { data: string }) => {
+      const backup = await createBackup(data, to, {
+        version: options.version,
+        nowMs: Date.now(),
+        copyHistory: (from, copy) => copyOnline(from, copy, nativeBinding()),
+        signal: stop(),
+      })
+      if (!backup.ok) return finish(failed(backup.error))
+      const { file, bytes, createdAtMs, files } = backup.value
+      const text = `${path.resolve(data)} is backed up in ${file} (${String(Math.ceil(bytes / 1024))} KiB). It may hold secrets: keep it private.\n${LEFT_OUT}`
+      finish(printed(text, EXIT.ok, { backup: { file, bytes, createdAtMs, files } }))
+    },
+  )
+
+async function restoredOutcome(restored: Restored): Promise<Outcome> {
+  const { directory, previous, createdAtMs, files, managedClusterIds } = restored
+  const found = await readClusterFiles(path.join(directory, 'sandboxes'))
+  const withoutMembers = found.files.filter(
+    ({ clusterId, nodes }) => managedClusterIds.includes(clusterId) && nodes.some(({ host }) => host === undefined),
+  )
+  const lines = [
+    `${directory} is restored from the backup of ${new Date(createdAtMs).toISOString()}.`,
+    ...(previous === null ? [] : [`The files that it replaced are in ${previous}.`]),
+    ...(files.includes('tokens.json') ? ['Tokens that were revoked since then work again: revoke them anew.'] : []),
+    ...withoutMembers.map(
+      ({ name, clusterId }) =>
+        `${name} lacks its members' data: copy their directories to ${path.join(directory, 'sandboxes', clusterId)}, or remove the cluster.`,
+    ),
+  ]
+  return printed(lines.join('\n'), EXIT.ok, { restored: { directory, previous, createdAtMs, files } })
+}
+
+export const restoreCommand = (dataDirectory: string, finish: Finish): Command =>
+  command(
+    'restore',
+    'restore a backup while the console is stopped; the replaced files are retained',
+    dataDirectory,
+  ).action(async (from: string, { data }: { data: string }) => {
+    const restored = await restoreBackup(data, from, Date.now())
+    finish(restored.ok ? await restoredOutcome(restored.value) : failed(restored.error))
+  })

@@ -1,0 +1,2 @@
+export { createBackup } from './create'
+export { restoreBackup, type Restored } from './restore'
