@@ -110,9 +110,20 @@ export function portChannel(port: PortLike): Channel {
   return end
 }
 
+/** The payload that was encoded last in this task. A stream's item goes to all its subscribers in a row. */
+let encoded: { readonly payload: object; readonly json: string } | null = null
+
+function encode(message: unknown): string {
+  const { payload, ...envelope } = Object(message) as { readonly t?: unknown; readonly payload?: unknown }
+  if (envelope.t !== 'item' || typeof payload !== 'object' || payload === null) return toJson(message)
+  if (encoded === null) void Promise.resolve().then(() => (encoded = null))
+  if (encoded?.payload !== payload) encoded = { payload, json: toJson(payload) }
+  return `${JSON.stringify(envelope).slice(0, -1)},"payload":${encoded.json}}`
+}
+
 /** Throws where the message is larger than any receiver accepts. */
 function textOf(message: unknown): string {
-  const text = toJson(message)
+  const text = encode(message)
   if (text.length > TEXT_MAX) throw new RangeError('The message is too large.')
   return text
 }

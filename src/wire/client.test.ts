@@ -97,7 +97,9 @@ describe('the console client', () => {
     last().answer({ t: 'item', id: after?.id ?? 0, payload: [1] })
     await settle()
     expect(seen).toEqual([1])
-    expect(last().told.at(-1)).toEqual({ t: 'took', id: after?.id, items: 1 })
+    for (let more = 0; more < 10; more += 1) last().answer({ t: 'item', id: after?.id ?? 0, payload: [] })
+    await settle()
+    expect(last().told.filter(({ t }) => t === 'took')).toEqual([{ t: 'took', id: after?.id, items: 8 }])
   })
 
   it('closes a stream by its present number', async () => {

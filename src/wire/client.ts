@@ -7,7 +7,7 @@ import { fail, ok, type Failure, type Result } from '../core/base'
 import type { ConsoleContract } from '../contract/console'
 import type { CallName, CodeOf, Contract, InputOf, OutputOf, PayloadOf, StreamName } from '../contract/define'
 import type { Channel } from './channel'
-import { serverMessageSchema, type ClientMessage, type ServerMessage } from './messages'
+import { serverMessageSchema, WIRE_LIMITS, type ClientMessage, type ServerMessage } from './messages'
 
 const LIMITS = {
   /** First wait before connecting again; doubles up to the maximum, with jitter. */
@@ -71,6 +71,8 @@ interface OpenStream {
   readonly input: unknown
   readonly onItem: (payload: unknown, dropped: number) => void
   readonly onEnd: ((error: Failure | null) => void) | undefined
+  /** Items received on this connection, and not yet confirmed. */
+  unconfirmed: number
 }
 
 class Client {
@@ -130,7 +132,7 @@ class Client {
 
   open(name: string, input: unknown, onItem: OpenStream['onItem'], onEnd?: OpenStream['onEnd']): () => void {
     const id = this.nextId++
-    const stream: OpenStream = { name, input: plain(input), onItem, onEnd }
+    const stream: OpenStream = { name, input: plain(input), onItem, onEnd, unconfirmed: 0 }
     this.streams.set(id, stream)
     if (this.channel) this.post({ t: 'open', id, name, input: stream.input })
     return () => {
@@ -186,6 +188,7 @@ class Client {
   /** A stream gets a new number on a new connection, so that a late item of the old one is not taken for its own. */
   private reopen(oldId: number, stream: OpenStream): void {
     this.streams.delete(oldId)
+    stream.unconfirmed = 0
     const id = this.nextId++
     this.streams.set(id, stream)
     this.post({ t: 'open', id, name: stream.name, input: stream.input })
@@ -251,7 +254,9 @@ class Client {
     const stream = this.streams.get(message.id)
     if (!stream) return
     if (message.t === 'item') {
-      this.post({ t: 'took', id: message.id, items: 1 })
+      const items = WIRE_LIMITS.streamItemsPerAcknowledgement
+      stream.unconfirmed = (stream.unconfirmed + 1) % items
+      if (stream.unconfirmed === 0) this.post({ t: 'took', id: message.id, items })
       stream.onItem(message.payload, message.dropped ?? 0)
       return
     }

@@ -38,4 +38,6 @@ export const WIRE_LIMITS = {
   callTimeoutMs: 30_000,
   /** Items of one stream that were sent and not yet confirmed by a `took`. */
   streamItemsInFlightMax: 16,
+  /** A client confirms this many items at once. Must be below every limit of items in flight. */
+  streamItemsPerAcknowledgement: 8,
 } as const
