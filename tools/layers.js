@@ -224,6 +224,13 @@ export const LAYERS = [
     true,
     ['valibot'],
   ),
+  // It reaches etcd through that driver's channel.
+  row(
+    'src/main/console/ha',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/console/time'],
+    true,
+    ['valibot'],
+  ),
   row('src/main/console/dependencies', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, [
     'valibot',
   ]),

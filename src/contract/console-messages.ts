@@ -208,6 +208,8 @@ export const CONSOLE_MESSAGES = {
     'The system did not show a notification. {title}: {body} Allow notifications for Quorate in the system settings, or add an alert receiver. macOS shows no notifications from an unsigned app.',
   'notice.engines-set-aside':
     'The list of attached clusters could not be read. It was saved as {file}. Attach them again.',
+  'notice.ha-isolated':
+    'This server cannot take part in the election of the active server. {reason} Until it can, it sends notifications whatever the others do, so duplicates are possible, and an operation needs a waiver.',
   'notice.audit-failed': 'The audit log cannot be written ({reason}). New entries are held in memory until it can.',
   'notice.file-set-aside': 'A file of the data directory could not be read. It was kept as {file}.',
   'notice.file-unreadable': '{file} could not be read. It is ignored, and was left unchanged.',

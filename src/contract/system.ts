@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import { call, stream } from './define'
 import { memberPort } from './fields'
+import type { HaStatus } from './ha'
 import { METRICS_HOSTS } from './metrics'
 
 export interface SystemNotice {
@@ -24,6 +25,8 @@ export interface SystemStatus {
   /** The path of the configuration file, if the console has one. */
   readonly configFile?: string
   readonly notices: readonly SystemNotice[]
+  /** Omitted without high availability. */
+  readonly ha?: HaStatus
 }
 
 export const ZONE_CHARACTERS_MAX = 40

@@ -181,6 +181,8 @@ export default {
   'notice.notification-failed':
     '系统未能显示一条通知。{title}：{body} 请在系统设置中允许 Quorate 发送通知，或添加告警接收器。macOS 不显示未签名应用的通知。',
   'notice.engines-set-aside': '已接入集群的列表无法读取，已另存为 {file}。请重新接入。',
+  'notice.ha-isolated':
+    '此服务器无法参与主用服务器的选举。{reason} 恢复之前，无论其他服务器如何，它都会发送通知，因此可能出现重复；执行操作需要豁免。',
   'notice.audit-failed': '审计日志无法写入（{reason}）。新的记录暂存在内存中，恢复后再写入。',
   'notice.file-set-aside': '数据目录中有一个文件无法读取，已另存为 {file}。',
   'notice.file-unreadable': '{file} 无法读取，已忽略，未作改动。',

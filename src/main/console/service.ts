@@ -35,6 +35,7 @@ import {
 } from './data-directory'
 import { Dependencies, dependenciesSchema } from './dependencies'
 import { canFire, engineOf, Engines } from './engines'
+import { Ha, haStateSchema } from './ha'
 import { groupHandlers } from './clusters/group-handlers'
 import { hostHandlers } from './hosts/handlers'
 import { restoreDeferredNotices } from './system/deferred-notices'
@@ -153,6 +154,7 @@ export class ConsoleService {
   private readonly operations: Operations
   private readonly audit: AuditLog
   private readonly guard: Guard
+  readonly ha: Ha
   private readonly tokens: Tokens
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
@@ -188,6 +190,15 @@ export class ConsoleService {
     this.notices = createNotices(nowMs, () => this.publishStatus())
     this.document = reportingInvalidData(directory, this.notices)
     this.saveDeferredNotices = restoreDeferredNotices(this.document, this.notices, runsForCommand(options.mode))
+    this.ha = new Ha({
+      ...options,
+      dataDirectory: directory.path,
+      registry: { list: () => this.registry.list(), get: (id) => this.registry.get(id) },
+      notices: this.notices,
+      state: this.document('ha.json', haStateSchema, { writer: null, pending: [] }),
+      openFile: (name, schema) => this.document(`${name}.json`, schema, []),
+    })
+    this.ha.onChange(() => this.publishStatus())
     this.updates = runsForCommand(options.mode) ? null : new UpdateChecker(options.version, this.notices)
     this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS), (settings) => {
       this.pollMembers()
@@ -286,7 +297,7 @@ export class ConsoleService {
           : this.notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
     })
     this.operations = this.openOperations()
-    this.tokens = new Tokens(this.document('tokens.json', tokensSchema, []), nowMs)
+    this.tokens = new Tokens(this.ha.openList('tokens', tokensSchema), nowMs)
     this.guard = createGuard({
       clusterOfPlan: (id) => this.operations.clusterOf(id),
       cluster: this.registry.get,
@@ -363,10 +374,12 @@ export class ConsoleService {
     this.options.onTheme?.(this.settings.get().theme)
     void this.updates?.applySettings(this.settings.get())
     this.metrics.applySettings(this.settings.get().metrics)
+    await this.ha.joined()
   }
 
   /** Hands each domain its section, at the start and at each reload. It never waits for the network. */
   async applyConfig(config: Config): Promise<void> {
+    void this.ha.declare(config.ha ?? null)
     this.options.log.info(`The configuration in ${config.file} is in force.`)
   }
 
@@ -427,6 +440,7 @@ export class ConsoleService {
     clearTimeout(this.pollTimer)
     // First, because a rollback needs the engines and the hosts.
     await this.operations.close()
+    await this.ha.close()
     for (const part of [
       this.sleep,
       this.roaming,
@@ -675,7 +689,7 @@ export class ConsoleService {
   }
 
   private status(): SystemStatus {
-    const { version, transport } = this.options
+    const [{ version, transport }, ha] = [this.options, this.ha.status()]
     return {
       version,
       transport,
@@ -685,6 +699,7 @@ export class ConsoleService {
       startedAtMs: this.startedAtMs,
       ...(this.options.config && { configFile: this.options.config.file }),
       notices: this.notices.list(),
+      ...(ha && { ha }),
     }
   }
 

@@ -18,12 +18,16 @@ export const LEGACY_RECORDS_FILE = 'engines.json'
 
 export const DOCUMENTS = [
   CLUSTERS_FILE,
+  'acknowledgements.json',
   'alert-rules.json',
   'allowed-commands.json',
+  'approvals.json',
   'canaries.json',
   'dependencies.json',
   'detached.json',
+  'ha.json',
   'notices.json',
+  'notifications.json',
   'operation-settings.json',
   'prometheus.json',
   'receivers.json',

@@ -5,7 +5,16 @@ import type { Notices } from './notices'
 
 const PATHS_SHOWN_MAX = 10
 /** All other files have a message of their own, `notice.NAME-set-aside`. */
-const WITHOUT_OWN_MESSAGE = ['allowed-commands', 'notices', 'operation-settings', 'ssh-secrets']
+const WITHOUT_OWN_MESSAGE = [
+  'acknowledgements',
+  'approvals',
+  'ha',
+  'notifications',
+  'allowed-commands',
+  'notices',
+  'operation-settings',
+  'ssh-secrets',
+]
 
 /** Returns an opener for the directory's documents that raises a notice for whatever it cannot parse. */
 export function reportingInvalidData(directory: DataDirectory, notices: Notices): OpenDocument {

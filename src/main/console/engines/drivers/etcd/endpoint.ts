@@ -153,6 +153,26 @@ export class EtcdEndpoint {
     }
   }
 
+  /** Opens a bidirectional stream with one request. Throws if the member loses its leader, or the signal aborts. */
+  async *stream(
+    { path, requestSerialize, responseDeserialize }: MethodDefinition<object, object>,
+    request: object,
+    token: string | null,
+    signal: AbortSignal,
+  ): AsyncGenerator<unknown> {
+    const metadata = metadataOf(token)
+    metadata.set('hasleader', 'true')
+    const stream = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata)
+    const cancel = (): void => stream.on('error', () => undefined).cancel()
+    signal.addEventListener('abort', cancel)
+    stream.write(request)
+    try {
+      yield* stream
+    } finally {
+      cancel()
+    }
+  }
+
   /** Replaces the connection, because a half-open one would block calls for minutes. Calls in flight are cancelled. */
   reconnect(): void {
     const old = this.#client

@@ -8,9 +8,9 @@ import type { MethodDefinition } from '@grpc/grpc-js'
 import * as v from 'valibot'
 import { present } from '../../../../../core/base'
 
-const field = (type: string, id: number) => ({ type, id })
-const repeated = (type: string, id: number) => ({ rule: 'repeated', type, id })
-const unary = (requestType: string, responseType: string) => ({ requestType, responseType, comment: '' })
+export const field = (type: string, id: number) => ({ type, id })
+export const repeated = (type: string, id: number) => ({ rule: 'repeated', type, id })
+export const unary = (requestType: string, responseType: string) => ({ requestType, responseType, comment: '' })
 
 const DESCRIPTOR: Parameters<typeof fromJSON>[0] = {
   nested: {
@@ -105,12 +105,17 @@ const DESCRIPTOR: Parameters<typeof fromJSON>[0] = {
   },
 }
 
-const loaded = fromJSON(DESCRIPTOR, { keepCase: true, longs: String, enums: String, defaults: true, arrays: true })
+export const LOAD_OPTIONS = { keepCase: true, longs: String, enums: String, defaults: true, arrays: true }
 
-function method(service: string, name: string): MethodDefinition<object, object> {
-  const definition = loaded[`etcdserverpb.${service}`] as ServiceDefinition | undefined
-  return present(definition?.[name], `the descriptor has ${service}.${name}`)
-}
+export const methodOf =
+  (services: ReturnType<typeof fromJSON>) =>
+  (service: string, name: string): MethodDefinition<object, object> => {
+    const definition = services[`etcdserverpb.${service}`] as ServiceDefinition | undefined
+    return present(definition?.[name], `the descriptor has ${service}.${name}`)
+  }
+
+const loaded = fromJSON(DESCRIPTOR, LOAD_OPTIONS)
+const method = methodOf(loaded)
 
 export const METHODS = {
   status: method('Maintenance', 'Status'),
