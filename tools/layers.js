@@ -125,6 +125,13 @@ export const LAYERS = [
   row('src/main/console/lab', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   // What concerns every cluster: it joins the domains that observe, record and alert.
   row('src/main/console/clusters', ['src/contract', 'src/core', 'src/wire', 'src/main/console'], true, ['valibot']),
+  // It hands each domain its part of the configuration file, and collects them for an export.
+  row(
+    'src/main/console/config',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/config', 'src/main/console'],
+    true,
+    ['valibot'],
+  ),
   // A client of the clusters that have no leader.
   row(
     'src/main/console/conflicts',

@@ -22,6 +22,8 @@ export interface ClusterInfo {
   readonly createdAtMs: number
   /** True if it was stopped on purpose. No alerts are raised then. */
   readonly paused: boolean
+  /** The configuration file declares it, so its settings can be changed only there. */
+  readonly isDeclared?: true
 }
 
 /** A cluster as the console sees it: the members' observations, their derivation, and the thresholds used. */

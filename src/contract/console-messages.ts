@@ -217,6 +217,13 @@ export const CONSOLE_MESSAGES = {
     'Invalid entries in {file} are ignored: {entries}. They stay in the file. Stop the console to correct or remove them.',
   'notice.operation-interrupted':
     'Operation {id} on {cluster} was interrupted, and writes may be paused. Continue or undo it.',
+  'notice.config-invalid':
+    'The configuration file {file} has a mistake at line {line}. The previous configuration stays in force.',
+  'notice.config-unreadable':
+    'The configuration file {file} cannot be read. The previous configuration stays in force.',
+  'cause.config-invalid': 'The file, or a secret that it refers to, was changed. The server would not start with it.',
+  'advice.config-invalid':
+    'Run quorate config check on the file, correct the mistakes, and reload the server (SIGHUP).',
   'notice.record-invalid':
     '{cluster} is not monitored, because its record in {file} is invalid. The record was left unchanged.',
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left unchanged: {reason}',

@@ -4,6 +4,9 @@ import type { LimitUnit } from '../core/observe'
 import { call, stream } from './define'
 import { clusterId } from './fields'
 
+/** The `clusterId` of alerts about the console itself. They belong to no incident. */
+export const CONSOLE_ALERTS_ID = 'quorate-server'
+
 export type AlertPhase = 'pending' | 'firing' | 'resolved'
 
 export interface AlertMember {
@@ -56,6 +59,8 @@ export interface AlertRule {
    * given.
    */
   readonly isChanged?: boolean
+  /** True if the configuration file decides the rule in the requested scope. */
+  readonly isDeclared?: boolean
   readonly enabled: boolean
   /** The condition must hold this long before the alert fires, and be absent this long before it resolves. */
   readonly pendingForMs: number

@@ -24,6 +24,8 @@ export interface SystemStatus {
   readonly startedAtMs: number
   /** The path of the configuration file, if the console has one. */
   readonly configFile?: string
+  /** The settings that this file sets. */
+  readonly declaredSettings?: readonly (keyof Settings)[]
   readonly notices: readonly SystemNotice[]
   /** Omitted without high availability. */
   readonly ha?: HaStatus

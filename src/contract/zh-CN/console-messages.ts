@@ -189,6 +189,10 @@ export default {
   'notice.entries-invalid':
     '已忽略 {file} 中的无效条目：{entries}。它们仍保留在文件中。请先停止控制台，再修正或删除它们。',
   'notice.operation-interrupted': '{cluster} 上的操作 {id} 已中断，写入可能仍处于暂停状态。请继续或撤销该操作。',
+  'notice.config-invalid': '配置文件 {file} 的第 {line} 行有错误。之前的配置仍然有效。',
+  'notice.config-unreadable': '无法读取配置文件 {file}。之前的配置仍然有效。',
+  'cause.config-invalid': '该文件或其引用的密钥被修改。服务器将无法用它启动。',
+  'advice.config-invalid': '对该文件运行 quorate config check，改正错误，然后重新加载服务器（SIGHUP）。',
   'notice.record-invalid': '{cluster} 在 {file} 中的记录无效，因此未被监控。该记录未作改动。',
   'notice.sandbox-unreadable': '位于 {directory} 的集群无法读取，未作改动：{reason}',
   'notice.sandbox-not-started': '无法启动 {cluster}：{reason}',

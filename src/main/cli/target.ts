@@ -183,12 +183,9 @@ export const withTargetOptions = (command: Command): Command =>
       'reach all members through this host of your SSH configuration; their addresses are resolved there',
     )
 
-/** For some engines, a single word before the @ is a password or a token, not a user. */
-async function hasLonePassword(text: string): Promise<boolean> {
+function hasLonePassword(text: string): boolean {
   const address = parseAddress(text, ENGINES)
-  if (!address?.credentials || address.credentials.includes(':')) return false
-  const discovery = await ENGINES.find((each) => each === address.engine)?.loadDiscovery?.()
-  return discovery?.DISCOVERY.hasLonePassword === true
+  return address?.engine?.hasLonePassword === true && /^[^:]+$/.test(address.credentials ?? '')
 }
 
 /**
@@ -201,7 +198,7 @@ export async function readTarget(
   environment: NodeJS.ProcessEnv,
 ): Promise<Result<ObserveTarget, 'usage'>> {
   const { ca, cert, key, serverName, user, dbUser, via, passwordFile, secondPasswordFile, dbPasswordFile } = options
-  if (await hasLonePassword(text)) return CREDENTIALS_IN_TARGET_ERROR
+  if (hasLonePassword(text)) return CREDENTIALS_IN_TARGET_ERROR
   const read: (string | undefined)[] = []
   for (const file of [passwordFile, secondPasswordFile, dbPasswordFile]) {
     const password = await readPassword(file)

@@ -1,4 +1,176 @@
+/** The key `clusters`. */
 import * as v from 'valibot'
-import type { Source } from './fields'
+import { loginSchema, type Login } from '../../contract/engines'
+import { clusterName } from '../../contract/fields'
+import { RULE_SET_NAMES } from '../../contract/health'
+import { MODES, serviceSchema } from '../../contract/operation-settings'
+import { LABEL_SELECTOR, PROMETHEUS_URL, prometheusSourceSchema } from '../../contract/prometheus'
+import { zoneName } from '../../contract/system'
+import { nameKey } from '../../core/base'
+import { isEngineRule } from '../../core/observe'
+import { CLUSTERS_MAX } from '../console/engines/limits'
+import { addressIn, connectionKeys, connectionMistakes, pemFile, targetOf } from './connection'
+import {
+  checkKeys,
+  clusterReference,
+  filePath,
+  optional,
+  required,
+  secretKeys,
+  secretOf,
+  type KeyMistake,
+  type Source,
+} from './fields'
+import { isMapping } from './keys'
+import { rulesSection } from './rules'
 
-export const clustersSection = (_source: Source) => v.array(v.strictObject({}))
+type Entries = Readonly<Record<string, unknown>>
+
+const login = (source: Source) =>
+  v.pipe(
+    v.strictObject({
+      user: required(loginSchema.entries.user, 'The user.'),
+      ...secretKeys(source, 'password', 'its password'),
+    }),
+    v.transform((keys): Login => ({ user: keys.user, password: secretOf(keys, 'password') ?? '' })),
+  )
+
+function service(source: Source) {
+  const line = serviceSchema.entries.host
+  return v.strictObject({
+    host: required(line, 'The SSH host on which the commands run.'),
+    sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
+    stop: required(line, 'The shell command that stops the member.'),
+    start: required(line, 'The shell command that starts it.'),
+    pgdata: optional(line, "PostgreSQL's data directory on the host."),
+    binDir: optional(line, "The directory of PostgreSQL's programs on the host."),
+    runAs: optional(line, 'The system user that owns the data.'),
+  })
+}
+
+const member = (source: Source) =>
+  v.strictObject({
+    zone: optional(zoneName, 'Its failure zone.'),
+    service: optional(service(source), 'Its host commands, for restarts.'),
+  })
+
+const prometheus = (source: Source) =>
+  v.pipe(
+    v.strictObject({
+      url: required(
+        v.pipe(
+          v.string(),
+          v.check(
+            (url) => PROMETHEUS_URL.test(url) && URL.canParse(url),
+            'Give an http or https URL without user, password or query.',
+          ),
+        ),
+        'The address of the server.',
+      ),
+      selector: optional(
+        v.pipe(
+          v.string(),
+          v.maxLength(1_000),
+          v.check((text) => LABEL_SELECTOR.test(text), 'Give label matchers, such as job="etcd".'),
+        ),
+        'Label matchers that tell this cluster from others.',
+      ),
+      throughHost: optional(v.boolean(), "Connects through the cluster's SSH host."),
+      user: optional(
+        v.pipe(
+          v.string(),
+          v.check((user) => v.is(prometheusSourceSchema.entries.user, user), 'Give a user without a colon.'),
+        ),
+        'The user for basic authentication.',
+      ),
+      ...secretKeys(source, 'secret', 'the password of that user, or else a bearer token'),
+      caFile: optional(pemFile(source), "The server's certificate authority (PEM)."),
+    }),
+    v.transform(({ url, selector = '', throughHost = false, user = '', caFile, ...keys }) => ({
+      source: { url, selector, isThroughHost: throughHost, user, ca: caFile?.path ?? '' },
+      secret: secretOf(keys, 'secret') ?? '',
+    })),
+  )
+
+function* clusterMistakes(entries: Entries): Iterable<KeyMistake> {
+  yield* connectionMistakes(entries)
+  const { approval, critical, canary, rules } = entries
+  if (approval === true && critical !== true) yield ['approval', 'It requires critical: true.']
+  const engine = addressIn(entries)?.engine
+  if (engine === undefined) return
+  if (canary && engine.canaryTarget === undefined) yield ['canary', `${engine.name} has no canary.`]
+  if ('prometheus' in entries && !engine.exported)
+    yield ['prometheus', `${engine.name} exports no metrics that Quorate supports.`]
+  for (const code of Object.keys(isMapping(rules) ? rules : {}))
+    if (isEngineRule(code) && !engine.rules.some((rule) => rule.code === code))
+      yield [['rules', code], `${engine.name} has no such rule.`]
+}
+
+const cluster = (source: Source) =>
+  v.pipe(
+    v.strictObject({
+      name: required(
+        v.pipe(
+          clusterName,
+          v.check((name) => !/\p{Cc}/u.test(name), 'A name has no control characters.'),
+        ),
+        'Identifies the cluster and its history. A new name starts a new history.',
+      ),
+      ...connectionKeys(source),
+      group: optional(clusterName, 'The group under which it is listed.'),
+      critical: optional(v.boolean(), 'Dangerous operations require typing its name.'),
+      approval: optional(v.boolean(), "An operation requires approval by somebody other than the plan's author."),
+      mode: optional(v.picklist(MODES), 'Whether operations may change it. Default: read-only.'),
+      operator: optional(login(source), 'The login for changes. Default: the one that polls.'),
+      replication: optional(login(source), 'The login that a demoted primary replicates as.'),
+      members: optional(v.record(v.string(), member(source)), 'Settings of members, by name or id.'),
+      dependsOn: optional(clusterReference(source), 'The cluster that holds its leader lock.'),
+      canary: optional(
+        v.union([v.boolean(), login(source)]),
+        'Enables the periodic test write: with this login, or with none if true.',
+      ),
+      prometheus: optional(prometheus(source), 'A Prometheus server that fills gaps in the charts.'),
+      ruleSet: optional(v.picklist(RULE_SET_NAMES), 'Preset limits for the distance between its members.'),
+      rules: optional(rulesSection, 'Changes to the alert rules for this cluster, by code.'),
+    }),
+    checkKeys(clusterMistakes),
+    v.transform((keys) => ({
+      name: keys.name,
+      target: targetOf(keys, source),
+      /** The content of the certificate files, so that a reload notices their renewal. */
+      certificates: [keys.caFile, keys.certFile, keys.keyFile].map((file) => file?.text),
+      group: keys.group ?? null,
+      critical: keys.critical ?? false,
+      approval: keys.approval ?? false,
+      mode: keys.mode ?? 'read-only',
+      operator: keys.operator ?? null,
+      replication: keys.replication ?? null,
+      members: Object.entries(keys.members ?? {}),
+      dependsOn: keys.dependsOn ?? null,
+      canary: keys.canary ? { login: keys.canary === true ? null : keys.canary } : null,
+      prometheus: keys.prometheus ?? null,
+      ruleSet: keys.ruleSet ?? null,
+      rules: keys.rules ?? {},
+    })),
+  )
+export type DeclaredCluster = v.InferOutput<ReturnType<typeof cluster>>
+
+/** Reports each cluster that is part of a cycle. */
+function* circularDependencies(clusters: Entries): Iterable<KeyMistake> {
+  const links = Object.values(clusters).map((each) =>
+    isMapping(each) && typeof each['dependsOn'] === 'string'
+      ? ([nameKey(String(each['name'])), nameKey(each['dependsOn'])] as const)
+      : null,
+  )
+  const next = new Map(links.filter((link) => link !== null))
+  for (const [index, link] of links.entries()) {
+    if (link === null) continue
+    const chain = new Set([link[1]])
+    for (const name of chain) chain.add(next.get(name) ?? name)
+    if (chain.has(link[0]))
+      yield [[index, 'dependsOn'], 'A cluster cannot depend on itself, directly or through others.']
+  }
+}
+
+export const clustersSection = (source: Source) =>
+  v.pipe(v.array(cluster(source)), v.maxLength(CLUSTERS_MAX), checkKeys(circularDependencies))

@@ -35,18 +35,20 @@ export const converting = <Input, Output>(convert: (input: Input) => Output | Er
     return NEVER
   })
 
-/** Reports a mistake at a key of an object, whatever other mistakes it has. So its values may have any type. */
-export const checkKeys = <Input>(
-  find: (entries: Readonly<Record<string, unknown>>) => Iterable<readonly [key: string | null, message: string]>,
-) =>
-  v.rawCheck<Input>(({ dataset: { value }, addIssue }) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return
-    const input = value as Record<string, unknown>
-    for (const [key, message] of find(input))
-      addIssue({
-        message,
-        ...(key !== null && { path: [{ type: 'object', origin: 'value', input, key, value: input[key] }] }),
-      })
+/** The key or the keys that lead to a mistake (null: the object itself), and its message. */
+export type KeyMistake = readonly [key: string | readonly (string | number)[] | null, message: string]
+
+/** Reports mistakes in an object or list, whatever other mistakes it has. So its values may have any type. */
+export const checkKeys = <Input>(find: (entries: Readonly<Record<string, unknown>>) => Iterable<KeyMistake>) =>
+  v.rawCheck<Input>(({ dataset: { value, issues }, addIssue }) => {
+    const hasWrongType = issues?.some(({ kind, path: at }) => kind === 'schema' && at === undefined)
+    if (typeof value !== 'object' || value === null || hasWrongType) return
+    for (const [keys, message] of find(value as Record<string, unknown>)) {
+      const [first, ...rest] = [keys ?? []]
+        .flat()
+        .map((key): v.UnknownPathItem => ({ type: 'unknown', origin: 'value', input: value, key, value: undefined }))
+      addIssue({ message, ...(first && { path: [first, ...rest] }) })
+    }
   })
 
 /** Requires one of several keys. That `x`, `xFile` and `xEnv` exclude each other is checked for every object. */

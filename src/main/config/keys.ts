@@ -9,7 +9,8 @@ interface Shape {
   readonly item?: Shape
   readonly value?: Shape
   readonly key?: unknown
-  readonly options?: readonly Shape[]
+  /** Schemas in a union or variant. */
+  readonly options?: readonly unknown[]
   readonly entries?: Readonly<Record<string, Shape>>
   readonly '~standard': { validate(value: unknown): unknown }
 }
@@ -25,12 +26,17 @@ function unknownKey(key: string, known: readonly string[]): string {
   const references = [`${key}File`, `${key}Env`]
   if (references.every((each) => known.includes(each)))
     return `A secret does not belong in this file. Use ${references.join(' or ')}.`
-  const closest = known.includes(`${key}File`) ? `${key}File` : closestName(key, known)
+  const stem = closestName(
+    key,
+    known.flatMap((each) => (each.endsWith('File') ? [each.slice(0, -'File'.length)] : [])),
+  )
+  const closest = closestName(key, known) ?? (stem && `${stem}File`)
   return `Unknown key. ${closest === undefined ? `The keys here are ${known.join(', ')}.` : `Did you mean ${closest}?`}`
 }
 
 /** The alternative of a union or variant that describes this list or mapping. */
-function optionFor({ type, key, options = [] }: Shape, value: object): Shape | undefined {
+function optionFor({ type, key, options: given = [] }: Shape, value: object): Shape | undefined {
+  const options = given as readonly Shape[]
   if (type === 'union')
     return options.find((each) => (Array.isArray(value) ? each.item : (each.entries ?? each.value ?? each.key)))
   return options.find((each) => {
@@ -50,6 +56,10 @@ export function withKnownKeys(
   const { type, wrapped, item, entries } = shape
   const inner = wrapped ?? (type === 'union' || type === 'variant' ? optionFor(shape, value) : undefined)
   if (inner) return withKnownKeys(inner, value, report, path)
+  if (Array.isArray(value) && (entries ?? shape.value)) {
+    // Valibot would take a list for an object. It reports `false` as the wrong type.
+    return false
+  }
   if (Array.isArray(value))
     return item ? value.map((each, index) => withKnownKeys(item, each, report, [...path, index])) : value
   if (!isMapping(value) || (entries === undefined && type !== 'record')) return value
@@ -62,7 +72,8 @@ export function withKnownKeys(
       entries &&
       name !== undefined &&
       [name, `${name}File`].find((other) => other !== key && other in value && other in entries)
-    if (!child) report({ path: at, message: unknownKey(key, Object.keys(entries ?? {})) })
+    // A word without a value may be the rest of a secret that has a comma.
+    if (!child) report({ path: at, message: unknownKey(key, Object.keys(entries ?? {})), hidesKey: each === null })
     else if (rival) report({ path: at, message: `Give ${rival} or ${key}, not both.` })
     else kept.push([key, withKnownKeys(child, each, report, at)])
   }

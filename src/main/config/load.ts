@@ -6,7 +6,7 @@ import { readTextFile } from '../text-file'
 import type { Source } from './fields'
 import { issueMessage } from './issue-message'
 import { isMapping, withKnownKeys } from './keys'
-import type { Finding, Mistake } from './mistakes'
+import type { Finding, KeyPath, Mistake } from './mistakes'
 import { configSchema, type Config } from './schema'
 import { parseYaml } from './yaml'
 
@@ -31,6 +31,14 @@ function* duplicateNames(section: string, list: unknown, lineOf: (finding: Findi
   }
 }
 
+/** Of a union's issues, those of the alternative that has the value's type say more than the union's own. */
+const findingsOf = (issues: readonly v.BaseIssue<unknown>[], above: KeyPath = []): Finding[] =>
+  issues.flatMap(({ path: items = [], message, issues: inner = [] }) => {
+    const at = [...above, ...items.map(({ key }) => (typeof key === 'number' ? key : String(key)))]
+    const specific = inner.filter((each) => each.path !== undefined || each.kind !== 'schema')
+    return specific.length > 0 ? findingsOf(specific, at) : [{ path: at, message }]
+  })
+
 /** `file` is absolute. Secrets and certificates are read at once. */
 export function parseConfig(text: string, file: string, environment: Source['environment']): Loaded {
   const { value, mistakes, locate } = parseYaml(text)
@@ -52,8 +60,7 @@ export function parseConfig(text: string, file: string, environment: Source['env
   const findings = sections.flatMap(([section, list]) => [...duplicateNames(section, list, locate)])
   const known = withKnownKeys(schema, Object.fromEntries(sections), (finding) => findings.push(finding))
   const parsed = v.safeParse(schema, known, { message: issueMessage })
-  for (const { path: items = [], message } of parsed.issues ?? [])
-    findings.push({ path: items.map(({ key }) => (typeof key === 'number' ? key : String(key))), message })
+  findings.push(...findingsOf(parsed.issues ?? []))
   const all = [...mistakes, ...findings.map(locate)]
   return parsed.success && all.length === 0
     ? { ok: true, value: { ...parsed.output, file } }

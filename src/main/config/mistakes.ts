@@ -7,6 +7,8 @@ export type KeyPath = readonly (string | number)[]
 export interface Finding {
   readonly path: KeyPath
   readonly message: string
+  /** The last key of the path is not shown. */
+  readonly hidesKey?: boolean
 }
 
 export interface Mistake {

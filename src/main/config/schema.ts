@@ -5,13 +5,17 @@ import { optional, type Source } from './fields'
 import { haSection } from './ha'
 import { oidcSection } from './oidc'
 import { heartbeatSection, receiversSection } from './receivers'
+import { rulesSection } from './rules'
 import { serverSection } from './server'
+import { settingsSection } from './settings'
 import { usersSection } from './users'
 
 export const configSchema = (source: Source) =>
   v.strictObject({
     server: optional(serverSection(source), 'Where the server listens, and how it is reached.'),
+    settings: optional(settingsSection, 'Polling, history and language.'),
     clusters: optional(clustersSection(source), 'The clusters to observe.'),
+    rules: optional(rulesSection, 'Changes to the alert rules for all clusters, by code.'),
     users: optional(usersSection(source), 'People and programs that sign in with a token.'),
     oidc: optional(oidcSection(source), 'Sign-in by OpenID Connect.'),
     receivers: optional(receiversSection(source), 'Where alerts are sent.'),

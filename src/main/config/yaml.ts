@@ -34,7 +34,7 @@ export function parseYaml(text: string): ParsedYaml {
     const { line, col } = lineCounter.linePos(Math.min(offset, text.trimEnd().length))
     return { line, column: col, key, message }
   }
-  const locate = ({ path, message }: Finding): Mistake => {
+  const locate = ({ path, message, hidesKey }: Finding): Mistake => {
     let node: unknown = document.contents
     let offset = document.contents?.range[0] ?? 0
     for (const key of path) {
@@ -44,7 +44,7 @@ export function parseYaml(text: string): ParsedYaml {
       const start = pair?.key ?? node
       if (isNode(start)) offset = start.range?.[0] ?? offset
     }
-    return at(offset, message, formatKey(path))
+    return at(offset, message, formatKey(hidesKey ? path.slice(0, -1) : path))
   }
   const errors = [...document.errors, ...document.warnings]
   const mistakes = errors.map((error) => at(error.pos[0], messageOf(error)))

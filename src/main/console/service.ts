@@ -21,6 +21,7 @@ import { AuditLog } from './audit'
 import { runInBackground } from './background'
 import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './clusters/handlers'
+import { createReloader, declareClusters, refusingDeclared } from './config'
 import { conflictHandlers } from './conflicts'
 import { transactionHandlers } from './transactions'
 import { openCommandSocket, type CommandSocket } from './command-socket'
@@ -53,7 +54,7 @@ import { watchNetworkChanges, Hosts, localHost, portOwner, type Roaming } from '
 import { openConnectionPool, removeStaleTunnels, Tunnels } from '../ssh'
 import { openSavedSecrets } from './hosts/saved-secrets'
 import { createPromptBroker, type PromptBroker } from './hosts/prompts'
-import { createRegistry, detachedSchema, registrySchema, type Registry } from './registry'
+import { createRegistry, declaredSchema, detachedSchema, registrySchema, type Registry } from './registry'
 import { ManagedClusters } from './managed'
 import {
   createManagedCluster,
@@ -125,6 +126,8 @@ export class ConsoleService {
   readonly dataDirectory: string
   readonly handlers: Handlers<ConsoleContract>
   readonly metrics: MetricsEndpoint
+  /** Reads the configuration file again. Null if it has mistakes: the running configuration then stays in force. */
+  readonly reloadConfig: () => Promise<Config | null>
   private readonly options: ConsoleOptions
   private readonly directory: DataDirectory
   private readonly document: OpenDocument
@@ -218,6 +221,7 @@ export class ConsoleService {
         this.lists.publish(this.registry.list())
       },
       detached,
+      this.document('declared.json', declaredSchema, []),
     )
     this.recorder = new Recorder({
       options,
@@ -333,7 +337,14 @@ export class ConsoleService {
       onGap: (fromMs, toMs) => this.onSleepGap(fromMs, toMs),
     })
     this.roaming = watchNetworkChanges(this.hosts, this.usedHosts)
-    this.handlers = this.createHandlers()
+    this.handlers = refusingDeclared(this.createHandlers(), this.registry.get, options.config?.file)
+    this.reloadConfig = createReloader({
+      log,
+      file: options.config?.file,
+      notices: this.notices,
+      health: this.recorder.health,
+      apply: (config) => this.applyConfig(config),
+    })
     log.info(`The console stores its data in ${directory.path}.`)
   }
 
@@ -379,19 +390,21 @@ export class ConsoleService {
 
   /** Hands each domain its section, at the start and at each reload. It never waits for the network. */
   async applyConfig(config: Config): Promise<void> {
+    await this.resumed
+    if (this.stopping) return
+    const { engines, canaries, dependencies, operationSettings, prometheus, recorder, settings } = this
+    await declareClusters(config, {
+      engines,
+      canaries,
+      dependencies,
+      operationSettings,
+      prometheus,
+      recorder,
+      settings,
+    })
+    this.publishStatus()
     void this.ha.declare(config.ha ?? null)
     this.options.log.info(`The configuration in ${config.file} is in force.`)
-  }
-
-  /** Reads the configuration file again. Null if it has mistakes: the running configuration then stays in force. */
-  async reloadConfig(): Promise<Config | null> {
-    if (!this.options.config) return null
-    const { file } = this.options.config
-    const { loadConfig, formatMistake } = await import('../config')
-    const loaded = await loadConfig(file)
-    if (loaded.ok) await this.applyConfig(loaded.value)
-    else for (const mistake of loaded.mistakes) this.options.log.error(formatMistake(file, mistake))
-    return loaded.ok ? loaded.value : null
   }
 
   /** The recorder, for events that this console only observes. Null in the console of a read-only command. */
@@ -447,6 +460,7 @@ export class ConsoleService {
       this.live,
       this.canaries,
       this.engines,
+      this.registry,
       this.metrics,
       this.prometheus,
       this.usedHosts,
@@ -531,10 +545,10 @@ export class ConsoleService {
       onObservation: (observation) =>
         this.live.observe(this.dependencies.annotate(this.canaries.annotate(observation))),
       onExpected: (clusterId, expected) => this.live.expected(clusterId, expected),
-      onAttached: ({ id, name }) => {
+      onAttached: ({ id, name, isDeclared }) => {
         // It has its former id, whose settings may have outlived a crash during the detachment.
         this.operationSettings.forget(id)
-        this.warnOfUnsavedSecrets()
+        if (!isDeclared) this.warnOfUnsavedSecrets()
         this.recorder.event(
           consoleEvent(
             'operation-cluster-attached',
@@ -697,7 +711,10 @@ export class ConsoleService {
       databaseBytes: this.recorder.databaseBytes(),
       secretStore: this.secretStore,
       startedAtMs: this.startedAtMs,
-      ...(this.options.config && { configFile: this.options.config.file }),
+      ...(this.options.config && {
+        configFile: this.options.config.file,
+        declaredSettings: this.settings.declaredFields(),
+      }),
       notices: this.notices.list(),
       ...(ha && { ha }),
     }

@@ -1,4 +1,5 @@
 /** The canaries that the user has enabled, and the handlers that start and stop them. */
+import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import type { canaryContract, CanaryStatus } from '../../../contract/canary'
 import type { ClusterView } from '../../../contract/clusters'
@@ -19,6 +20,9 @@ export const canariesSchema = v.array(
 )
 type StoredCanary = v.InferOutput<typeof canariesSchema>[number]
 
+/** By the id of each declared cluster. Null: it has no canary. */
+type DeclaredCanaries = ReadonlyMap<string, { readonly login: Login | null } | null>
+
 export interface CanaryPorts {
   readonly secrets: SecretStore
   readonly nowMs: () => number
@@ -37,6 +41,7 @@ const NO_CANARY = fail(
 export class Canaries {
   readonly #ports: CanaryPorts
   readonly #writers = new Map<string, CanaryWriter>()
+  #declared: DeclaredCanaries = new Map()
   #isClosed = false
 
   constructor(ports: CanaryPorts) {
@@ -76,6 +81,16 @@ export class Canaries {
     },
   } satisfies Handlers<typeof canaryContract>
 
+  /** These replace any stored canaries of the same clusters. */
+  declare(canaries: DeclaredCanaries): void {
+    for (const [clusterId, writer] of this.#writers)
+      if (!isDeepStrictEqual(this.#declared.get(clusterId), canaries.get(clusterId))) {
+        writer.close()
+        this.#writers.delete(clusterId)
+      }
+    this.#declared = canaries
+  }
+
   /** Advances the cluster's canary, if it has one. Call it with each new view. */
   observe(view: Pick<ClusterView, 'moment' | 'derivation'>): void {
     const { clusterId } = view.moment
@@ -91,7 +106,7 @@ export class Canaries {
   }
 
   forget(clusterId: string): void {
-    if (this.#findStored(clusterId) !== undefined) this.#save(clusterId, null)
+    if (this.#ports.stored.get().some((each) => each.clusterId === clusterId)) this.#save(clusterId, null)
   }
 
   close(): void {
@@ -100,6 +115,9 @@ export class Canaries {
   }
 
   #findStored(clusterId: string): StoredCanary | undefined {
+    const declared = this.#declared.get(clusterId)
+    if (declared !== undefined)
+      return declared ? { clusterId, user: declared.login?.user ?? null, sealed: '' } : undefined
     return this.#ports.stored.get().find((each) => each.clusterId === clusterId)
   }
 
@@ -130,7 +148,9 @@ export class Canaries {
     }, this.#ports.nowMs)
   }
 
-  async #unseal({ user, sealed }: StoredCanary): Promise<Login | null> {
+  async #unseal({ clusterId, user, sealed }: StoredCanary): Promise<Login | null> {
+    const declared = this.#declared.get(clusterId)
+    if (declared) return declared.login
     const password = sealed && (await this.#ports.secrets.unseal(sealed).catch(() => null))
     if (password === null) throw new Error('Its password was not saved on this machine.')
     return user === null ? null : { user, password }

@@ -23,6 +23,7 @@ export const DOCUMENTS = [
   'allowed-commands.json',
   'approvals.json',
   'canaries.json',
+  'declared.json',
   'dependencies.json',
   'detached.json',
   'ha.json',

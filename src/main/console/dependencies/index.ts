@@ -25,6 +25,7 @@ export interface DependencyPorts {
 
 export class Dependencies {
   readonly #ports: DependencyPorts
+  #declared: ReadonlyMap<string, string | null> = new Map()
 
   constructor(ports: DependencyPorts) {
     this.#ports = ports
@@ -57,6 +58,11 @@ export class Dependencies {
     },
   } satisfies Handlers<typeof dependenciesContract>
 
+  /** By the id of each declared cluster: the id of its dependency. These replace any stored ones. */
+  declare(dependencies: ReadonlyMap<string, string | null>): void {
+    this.#declared = dependencies
+  }
+
   annotate(observation: NodeObservation): NodeObservation {
     const on = this.#dependencyOf(observation.clusterId)
     const other = on === null ? null : this.#ports.clusters.get(on)
@@ -81,6 +87,8 @@ export class Dependencies {
   }
 
   #dependencyOf(clusterId: string): string | null {
+    const declared = this.#declared.get(clusterId)
+    if (declared !== undefined) return declared
     return this.#ports.stored.get().find((each) => each.clusterId === clusterId)?.on ?? null
   }
 

@@ -122,6 +122,8 @@ export interface EngineSpec extends EngineDescription {
   loadOperations?(): Promise<{ readonly OPERATIONS: EngineOperations }>
   /** Members are polled at a management port, which may be closed while they still serve clients. */
   readonly isSidePort?: true
+  /** In `scheme://value@host` the value is a password or a token, not the user. */
+  readonly hasLonePassword?: true
   /** Every user needs a password. */
   readonly needsPassword?: true
   /**

@@ -1,15 +1,17 @@
 /** The engines domain: externally run clusters, which are attached by their members' addresses and then observed. */
 import { randomBytes } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import * as v from 'valibot'
 import type { attachingContract } from '../../../contract/attaching'
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { enginesContract, ConnectionErrorCode, PasswordFiles, Target } from '../../../contract/engines'
-import { fail, ok, type Failure, type Result } from '../../../core/base'
+import { fail, nameKey, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { CallContext, Handlers } from '../../../wire/handlers'
 import type { OperableCluster } from '../operations/ports'
 import { runStaggered } from '../time/staggered'
 import { Attachment } from './attach/attachment'
+import { planDeclarations, type DeclaredList, type DeclaredTarget } from './attach/declared'
 import { attachingHandlers } from './attach/handlers'
 import { findPreviousClusterId, identityOf, isSameCluster, type DetachedList } from './attach/cluster-identity'
 import type { Engine } from './engine'
@@ -40,8 +42,10 @@ export type { EnginesPorts, Tunnels } from './ports'
 export { runConnectionTest } from './attach/connection-test'
 export { engineOf, ENGINES, KNOWN_ENGINES } from './driver-table'
 
-/** The maximum number of attached clusters per console. */
-const CLUSTERS_MAX = 200
+/** Of the attached clusters, those that are stored: each change to one rewrites the whole list. */
+const STORED_CLUSTERS_MAX = 200
+/** The first polls are spread by this much per cluster, since each opens connections. */
+const FIRST_POLL_SLOT_MS = 3
 type Attempt<Value> = Result<Value, ConnectionErrorCode>
 
 const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.code, failure.message, failure.hint)
@@ -57,7 +61,7 @@ const allowedFiles = (files: PasswordFiles | undefined, { caller }: CallContext)
   files !== undefined && caller.channel === 'terminal' ? files : {}
 
 interface Ports extends EnginesPorts {
-  readonly clusters: EnginesPorts['clusters'] & DetachedList
+  readonly clusters: EnginesPorts['clusters'] & DetachedList & DeclaredList
   readonly onDetached: (clusterId: string, keepsHistory?: boolean) => void
 }
 
@@ -71,6 +75,9 @@ interface TestedTarget extends ConnectionTestResult {
 export class Engines {
   readonly #ports: Ports
   readonly #attached = new Map<string, Attachment>()
+  /** By id: what each cluster of the configuration file was last connected with. */
+  #declared: ReadonlyMap<string, unknown> = new Map()
+  #isClosed = false
   #attaching: Promise<void> = Promise.resolve()
   readonly #pendingSecrets: PendingSecrets
   readonly handlers
@@ -191,7 +198,7 @@ export class Engines {
     },
   } satisfies Handlers<typeof enginesContract>
 
-  /** Resumes observing every listed cluster that has a record. Call once. */
+  /** Resumes observing every listed cluster that has a record, unless it is observed already. */
   async resume(): Promise<void> {
     const { clusters, log } = this.#ports
     for (const info of clusters.list()) {
@@ -203,6 +210,54 @@ export class Engines {
         log.warn(`${info.name} is not observed: its record was written by another version of Quorate.`)
       else this.#add(await Attachment.resume(this.#ports, engine, info, parsed.output))
     }
+  }
+
+  /**
+   * Prepares to observe exactly these declared clusters, without contacting any. `commit` then switches to them at
+   * once. A cluster whose connection settings are unchanged keeps its connections. `ids` is by `nameKey`.
+   */
+  async prepareDeclared(
+    file: string,
+    targets: readonly DeclaredTarget[],
+  ): Promise<{ readonly ids: ReadonlyMap<string, string>; readonly commit: () => void }> {
+    const { clusters, nowMs, onAttached, onDetached, onExpected } = this.#ports
+    const planned = planDeclarations(file, targets, clusters, nowMs())
+    const connections = new Map(
+      planned.map(({ info, declared }) => [info.id, [declared.target, declared.certificates]]),
+    )
+    const opened = new Map<string, Attachment>()
+    for (const { engine, info, record, declared } of planned)
+      if (!isDeepStrictEqual(this.#declared.get(info.id), connections.get(info.id)))
+        opened.set(info.id, await Attachment.open(this.#ports, engine, info, record, secretsOf(declared.target)))
+    const commit = (): void => {
+      if (this.#isClosed) return
+      const removed = [...this.#declared.keys()].filter((id) => !connections.has(id))
+      this.#declared = connections
+      for (const id of [...removed, ...opened.keys()]) {
+        this.#attached.get(id)?.close()
+        this.#attached.delete(id)
+      }
+      clusters.declare(
+        planned.map(
+          ({
+            info: { isManaged: _isManaged, paused: _paused, isDeclared: _isDeclared, ...info },
+            record,
+            declared: { zones },
+          }) => ({ ...info, zones, record: this.#attached.get(info.id)?.record ?? record }),
+        ),
+      )
+      const uncovered = removed.filter((id) => clusters.recordOf(id) !== null)
+      for (const id of removed) if (!uncovered.includes(id)) onDetached(id, true)
+      for (const [id, attached] of opened) this.#attached.set(id, attached)
+      for (const { info, isNew } of planned) {
+        // Also for an unchanged connection, because the zones may have changed.
+        onExpected(info.id, this.#attached.get(info.id)?.observed.expected ?? [])
+        if (isNew) onAttached(info)
+      }
+      this.#poll([...opened.values()], opened.size * FIRST_POLL_SLOT_MS)
+      if (uncovered.length > 0) void this.resume()
+    }
+    return { ids: new Map(planned.map(({ info }) => [nameKey(info.name), info.id])), commit }
   }
 
   has(clusterId: string): boolean {
@@ -240,7 +295,10 @@ export class Engines {
     const attached = this.#attached.get(clusterId)
     if (attached === undefined) return []
     await attached.reloadCertificates()
+    const hadMembers = attached.observed.membership.members.length > 0
     const observations = await attached.observed.observeAll()
+    // A declared cluster may respond for the first time.
+    if (!hadMembers && attached.observed.membership.members.length > 0) await attached.observed.discover()
     if (this.#attached.get(clusterId) === attached) attached.updateVersion()
     return observations
   }
@@ -249,8 +307,12 @@ export class Engines {
    * Polls the members of all clusters, staggered over `withinMs`. Clusters are grouped by engine, which uses less CPU
    * time.
    */
-  pollAll(withinMs = 0): void {
-    const due = [...this.#attached.values()]
+  pollAll(withinMs = this.#attached.size * FIRST_POLL_SLOT_MS): void {
+    this.#poll([...this.#attached.values()], withinMs)
+  }
+
+  #poll(clusters: readonly Attachment[], withinMs: number): void {
+    const due = clusters
       .filter((attached) => attached.tryStartRound())
       .sort((one, other) => one.engine.id.localeCompare(other.engine.id))
     runStaggered(due, withinMs, ({ info }) =>
@@ -263,6 +325,7 @@ export class Engines {
   }
 
   close(): void {
+    this.#isClosed = true
     for (const attached of this.#attached.values()) attached.close()
     this.#attached.clear()
   }
@@ -292,11 +355,11 @@ export class Engines {
   ): Promise<Result<ClusterInfo, 'name-taken' | 'already-attached' | 'too-large' | 'internal' | ConnectionErrorCode>> {
     const { clusters, secrets, nowMs } = this.#ports
     if (clusters.nameTaken(name)) return nameTaken(name)
-    if (this.#attached.size >= CLUSTERS_MAX)
+    if (this.#attached.size - this.#declared.size >= STORED_CLUSTERS_MAX)
       return fail(
         'too-large',
-        `${String(CLUSTERS_MAX)} clusters are already attached.`,
-        'Detach one that is no longer needed.',
+        `${String(STORED_CLUSTERS_MAX)} clusters are already attached.`,
+        'Detach one that is no longer needed, or declare the clusters in a configuration file.',
       )
     const tested = await this.#requireAttachable(target)
     if (!tested.ok) return failed(tested.error)

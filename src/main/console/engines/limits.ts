@@ -19,3 +19,5 @@ export const PEM_BYTES_MAX = 256 * 1024
 export const MEMBERS_MAX = 64
 /** How many ids of removed members are retained, so that a stale member list cannot add them again. */
 export const REMOVED_MAX = 64
+/** The maximum number of clusters in a configuration file. */
+export const CLUSTERS_MAX = 2_000

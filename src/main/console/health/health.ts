@@ -1,6 +1,7 @@
 /** The alerts of all clusters: a tracker for each, the contract handlers, and persistence. */
 import type { EngineRule } from '../../../contract/engines'
 import {
+  CONSOLE_ALERTS_ID,
   isFiringUnsilenced,
   alertMembersOf,
   type AlertMember,
@@ -77,7 +78,7 @@ export class Health {
   private readonly ports: HealthPorts
   private readonly trackers = new Map<string, AlertTracker>()
   private readonly listeners = new Set<() => void>()
-  private readonly rules: RuleRegistry
+  readonly rules: RuleRegistry
   readonly silences: Silences
   /** The members of each cluster, as they were last observed. */
   private readonly members = new Map<string, readonly AlertMember[]>()
@@ -213,6 +214,36 @@ export class Health {
     this.publishChange()
   }
 
+  /** Fires an alert about the console itself at once, or resolves it if `issue` is null. */
+  setConsoleIssue(code: string, issue: Pick<AlertState, 'severity' | 'sentence' | 'cause' | 'advice'> | null): void {
+    const [clusterId, atMs, open] = [CONSOLE_ALERTS_ID, this.ports.nowMs(), this.open(CONSOLE_ALERTS_ID)]
+    const before = open.find((each) => each.code === code)
+    const about = { clusterId, code, nodeId: null, peerId: null, members: [] }
+    const alert: AlertState | undefined =
+      issue === null
+        ? before && { ...before, phase: 'resolved', resolvedAtMs: atMs }
+        : {
+            ...about,
+            id: `${clusterId}/${code}/${atMs}`,
+            issueKey: code,
+            phase: 'firing',
+            sinceMs: atMs,
+            firedAtMs: atMs,
+            resolvedAtMs: null,
+            by: [],
+            acknowledged: null,
+            silencedUntilMs: silenceEndMs(this.activeSilences, about),
+            ...before,
+            ...issue,
+            seenAtMs: atMs,
+          }
+    if (alert === undefined) return
+    this.trackers.set(clusterId, restoreTracker([...open.filter((each) => each !== before), alert]))
+    this.ports.alerts.save([alert], atMs)
+    if (alert.phase !== before?.phase) this.ports.onTransition(alert, issue ? 'alert-fired' : 'alert-resolved')
+    this.publishChange()
+  }
+
   /**
    * Publishes all changes made by `work` once, at its end. In an alert storm this may be deferred to a later call, so
    * call it on every tick.
@@ -306,7 +337,8 @@ export class Health {
    * missing only until its stored entry is corrected.
    */
   retainOnly(clusterIds: readonly string[]): void {
-    for (const clusterId of [...this.trackers.keys()]) if (!clusterIds.includes(clusterId)) this.resolveAll(clusterId)
+    const retained = new Set(clusterIds)
+    for (const clusterId of [...this.trackers.keys()]) if (!retained.has(clusterId)) this.resolveAll(clusterId)
   }
 
   /** Returns null if the cluster is known or `clusterId` is null. */

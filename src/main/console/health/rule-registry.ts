@@ -4,6 +4,7 @@
  * the fields that differ; the others are inherited.
  */
 import * as v from 'valibot'
+import { declaredError } from '../../../contract/declared'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { EngineRule } from '../../../contract/engines'
 import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '../../../contract/health'
@@ -13,11 +14,19 @@ import { RULE_SETS } from './rule-sets'
 import { asAlertRule, DEFAULT_RULES } from './rules'
 
 /** An entry overrides the rule `code`, or selects the `set` of its cluster. */
-const entrySchema = v.object({
+export const entrySchema = v.object({
   clusterId: v.nullish(v.string(), null),
   ...v.partial(v.object({ code: v.string(), set: v.picklist(RULE_SET_NAMES), ...ruleFields })).entries,
 })
 type Entry = v.InferOutput<typeof entrySchema>
+/** Overrides by rule code. */
+type DeclaredRules = Readonly<Record<string, Partial<Entry> | undefined>>
+interface Declared {
+  readonly file: string
+  readonly rules: DeclaredRules
+  /** By the id of each declared cluster. */
+  readonly clusters: ReadonlyMap<string, { readonly ruleSet: RuleSetName | null; readonly rules: DeclaredRules }>
+}
 const FIELDS = Object.keys(ruleFields) as (keyof typeof ruleFields)[]
 
 /** A rule without a limit ignores an override of the limit. */
@@ -51,6 +60,7 @@ export class RuleRegistry {
   private readonly stored: StoredList<Entry>
   private readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   private entries: readonly Entry[]
+  private declared: Declared = { file: '', rules: {}, clusters: new Map() }
   private readonly resolved = new Map<string | null, ReadonlyMap<string, AlertRule>>()
 
   constructor(open: OpenStoredList, engineRules: RuleRegistry['engineRules']) {
@@ -59,13 +69,26 @@ export class RuleRegistry {
     this.entries = this.stored.get()
   }
 
+  /** The overrides of the configuration file replace the stored ones of the same rules, and of the same clusters. */
+  declare(file: string, rules: Declared['rules'], clusters: Declared['clusters']): void {
+    this.declared = { file, rules, clusters }
+    this.resolved.clear()
+  }
+
   rulesFor(clusterId: string | null): ReadonlyMap<string, AlertRule> {
     const rules =
       this.resolved.get(clusterId) ??
       new Map(
         this.inherited(clusterId).map((base) => {
-          const rule = applyOverride(base, this.entry(clusterId, base.code))
-          return [rule.code, { ...rule, isChanged: differences(base, rule).length > 0 }]
+          const rule = applyOverride(base, this.override(clusterId, base.code))
+          return [
+            rule.code,
+            {
+              ...rule,
+              isChanged: differences(base, rule).length > 0,
+              ...(this.isDeclared(clusterId, rule.code) && { isDeclared: true }),
+            },
+          ]
         }),
       )
     this.resolved.set(clusterId, rules)
@@ -73,7 +96,8 @@ export class RuleRegistry {
   }
 
   setOf(clusterId: string): RuleSetName | null {
-    return this.entry(clusterId, undefined)?.set ?? null
+    const declared = this.declared.clusters.get(clusterId)
+    return declared ? declared.ruleSet : (this.entry(clusterId, undefined)?.set ?? null)
   }
 
   useSet(clusterId: string, set: RuleSetName | null): Result<null, CommonErrorCode> {
@@ -84,6 +108,7 @@ export class RuleRegistry {
   change(clusterId: string | null, code: string, change: Partial<Entry> | null): Result<null, CommonErrorCode> {
     const base = this.inherited(clusterId).find((each) => each.code === code)
     if (base === undefined) return noSuchRule(code, this.inherited(clusterId))
+    if (this.isDeclared(clusterId, code)) return declaredError(`The rule ${code}`, this.declared.file)
     const overrides =
       change === null ? [] : differences(base, applyOverride(this.rulesFor(clusterId).get(code) ?? base, change))
     return this.save([
@@ -110,6 +135,15 @@ export class RuleRegistry {
     return builtIn.map((rule) =>
       applyOverride(this.rulesFor(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]),
     )
+  }
+
+  private isDeclared(clusterId: string | null, code: string): boolean {
+    return clusterId === null ? code in this.declared.rules : this.declared.clusters.has(clusterId)
+  }
+
+  private override(clusterId: string | null, code: string): Partial<Entry> | undefined {
+    if (!this.isDeclared(clusterId, code)) return this.entry(clusterId, code)
+    return (clusterId === null ? this.declared : this.declared.clusters.get(clusterId))?.rules[code]
   }
 
   private entry(clusterId: string | null, code: string | undefined): Entry | undefined {

@@ -47,7 +47,7 @@ export interface LiveOptions {
   /** Returns how far this process lags in reading member responses. */
   readonly delayMs: () => number
   readonly thresholds: (clusterId: string) => Thresholds
-  /** Returns the zones that the user assigned, by member ID. */
+  /** Returns the zones that the user assigned, by member ID or name. */
   readonly zonesOf?: (clusterId: string) => ReadonlyMap<string, string>
   readonly onUpdate: (update: ClusterUpdate) => void
 }
@@ -171,7 +171,7 @@ function expectMembers(
 ): void {
   const ids = new Set(members.map((member) => member.id))
   const expected = members.map((member) => {
-    const domain = zones?.get(member.id)
+    const domain = zones?.get(member.id) ?? zones?.get(member.name)
     return domain === undefined ? member : { ...member, domain }
   })
   entry.members = members

@@ -37,11 +37,16 @@ export const operationSettingsSchema = v.array(
 type Stored = v.InferOutput<typeof operationSettingsSchema>[number]
 type Saved = Result<OperationSettings, 'not-found' | 'internal'>
 
+export interface DeclaredOperationSettings extends Logins, Pick<OperationSettings, 'mode'> {
+  /** By member name or id. */
+  readonly members: readonly (readonly [string, { readonly service?: Service }])[]
+}
+
 export interface OperationSettingsPorts {
   readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
   readonly secrets: SecretStore
   readonly cluster: (clusterId: string) => Pick<ClusterInfo, 'name' | 'isManaged'> | null | undefined
-  readonly members: (clusterId: string) => readonly { readonly id: string }[]
+  readonly members: (clusterId: string) => readonly { readonly id: string; readonly name?: string }[]
   readonly network: (sshConfig: string | null) => Pick<SshConnectionPool, 'connect'>
   /** Prompts the user, outside any page, whether these commands may run on the host. */
   readonly mayRun?: ((lines: string, host: string) => Promise<boolean>) | undefined
@@ -56,6 +61,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
   readonly #ports: OperationSettingsPorts
   /** Null: it could not be read. */
   readonly #passwords = new WeakMap<StoredLogin, string | null>()
+  #declared: ReadonlyMap<string, DeclaredOperationSettings> = new Map()
   #isPrompting = false
 
   constructor(ports: OperationSettingsPorts) {
@@ -92,6 +98,11 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
       return this.#save(clusterId, { services: service ? [...others, { nodeId, service }] : others })
     },
   } satisfies Handlers<typeof operationSettingsContract>
+
+  /** By the id of each declared cluster. These replace any stored settings of the same clusters. */
+  declare(settings: ReadonlyMap<string, DeclaredOperationSettings>): void {
+    this.#declared = settings
+  }
 
   readonly settings = (clusterId: string): OperationSettings => {
     const { mode, operator, replication, services } = this.#find(clusterId)
@@ -132,7 +143,23 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
     if (others.length < stored.get().length) stored.set(others)
   }
 
+  #fromDeclared(clusterId: string, { mode, operator, replication, members }: DeclaredOperationSettings): Stored {
+    const held = (login: Login | null): StoredLogin | null => {
+      if (login === null) return null
+      const entry: StoredLogin = { user: login.user, password: { kind: 'none' } }
+      this.#passwords.set(entry, login.password)
+      return entry
+    }
+    const services = this.#ports.members(clusterId).flatMap(({ id, name }) => {
+      const service = members.find(([key]) => key === id || key === name)?.[1].service
+      return service ? [{ nodeId: id, service }] : []
+    })
+    return { clusterId, mode, operator: held(operator), replication: held(replication), services }
+  }
+
   #find(clusterId: string): Stored {
+    const declared = this.#declared.get(clusterId)
+    if (declared) return this.#fromDeclared(clusterId, declared)
     return (
       this.#ports.stored.get().find((each) => each.clusterId === clusterId) ?? {
         clusterId,
@@ -161,7 +188,7 @@ export class OperationSettingsStore implements Pick<OperationsPorts, 'settings' 
 
   /** A password that could not be read is tried again each time. */
   async #password(login: StoredLogin): Promise<string | null> {
-    if (login.password.kind === 'none') return ''
+    if (login.password.kind === 'none') return this.#passwords.get(login) ?? ''
     const password = this.#passwords.get(login) ?? (await unsealSecret(this.#ports.secrets, login.password))
     this.#passwords.set(login, password)
     return password

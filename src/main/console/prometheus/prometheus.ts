@@ -27,6 +27,9 @@ export const sourcesSchema = v.array(
 )
 type StoredSource = v.InferOutput<typeof sourcesSchema>[number]
 
+/** By the id of each declared cluster. Null: it has no source. */
+type DeclaredSources = ReadonlyMap<string, { readonly source: PrometheusSource; readonly secret: string } | null>
+
 export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'nowMs'> {
   readonly secrets: SecretStore
   readonly stored: { get(): readonly StoredSource[]; set(all: StoredSource[]): Result<null> }
@@ -37,6 +40,8 @@ export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'nowMs'>
   readonly recorded: (query: SeriesQuery) => readonly SeriesPoints[]
 }
 
+/** Stands for a sealed secret. The configuration file supplies it at each start, so it is never unsealed. */
+const DECLARED_SECRET = 'declared'
 const NO_SECRET = fail(
   'prometheus-refused',
   'Quorate holds no token or password for this server.',
@@ -54,6 +59,8 @@ export class Prometheus {
   /** By cluster: the secrets that were entered or decrypted in this run. */
   readonly #secrets = new Map<string, string>()
   readonly #watchers = new Set<() => void>()
+  /** By the id of each declared cluster. */
+  #declared: ReadonlyMap<string, StoredSource | undefined> = new Map()
   #isClosed = false
 
   constructor(ports: PrometheusPorts) {
@@ -64,7 +71,12 @@ export class Prometheus {
     'prometheus.watch': (_input, sink) => {
       const publish = (): void =>
         sink.push({
-          sources: this.#ports.stored.get().map((each) => this.#toNamedSource(each)),
+          sources: [
+            ...this.#declared.values(),
+            ...this.#ports.stored.get().filter(({ clusterId }) => !this.#declared.has(clusterId)),
+          ]
+            .filter((each) => each !== undefined)
+            .map((each) => this.#toNamedSource(each)),
           engines: ENGINES.flatMap(({ id, exported }) => (exported ? [id] : [])),
         })
       publish()
@@ -112,8 +124,26 @@ export class Prometheus {
     },
   } satisfies Handlers<typeof prometheusContract>
 
+  /** These replace any stored sources of the same clusters. */
+  declare(sources: DeclaredSources): void {
+    for (const clusterId of [...this.#declared.keys(), ...sources.keys()]) {
+      this.#servers.get(clusterId)?.close()
+      this.#servers.delete(clusterId)
+      const secret = sources.get(clusterId)?.secret
+      if (secret) this.#secrets.set(clusterId, secret)
+      else this.#secrets.delete(clusterId)
+    }
+    this.#declared = new Map(
+      Array.from(sources, ([clusterId, given]) => [
+        clusterId,
+        given ? { clusterId, source: given.source, sealed: given.secret && DECLARED_SECRET } : undefined,
+      ]),
+    )
+    for (const publish of this.#watchers) publish()
+  }
+
   forget(clusterId: string): void {
-    if (this.#findStored(clusterId) !== undefined) this.#save(clusterId, null)
+    if (this.#ports.stored.get().some((each) => each.clusterId === clusterId)) this.#save(clusterId, null)
   }
 
   close(): void {
@@ -122,6 +152,7 @@ export class Prometheus {
   }
 
   #findStored(clusterId: string): StoredSource | undefined {
+    if (this.#declared.has(clusterId)) return this.#declared.get(clusterId)
     return this.#ports.stored.get().find((each) => each.clusterId === clusterId)
   }
 

@@ -1,1 +1,3 @@
-export { createRegistry, detachedSchema, registrySchema, type Registry, type RegistryContent } from './registry'
+export { declaredSchema } from './declared'
+export { createRegistry, type Registry } from './registry'
+export { detachedSchema, registrySchema } from './stored'

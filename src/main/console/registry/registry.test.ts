@@ -2,7 +2,8 @@ import * as v from 'valibot'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fail, ok } from '../../../core/base'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { createRegistry, registrySchema, type Registry, type RegistryContent } from './registry'
+import { createRegistry, type Registry } from './registry'
+import { registrySchema, type RegistryContent } from './stored'
 
 let content: RegistryContent
 let full: boolean

@@ -1,86 +1,67 @@
 import { isDeepStrictEqual } from 'node:util'
-import * as v from 'valibot'
-import { isSameName, type Result } from '../../../core/base'
-import { fail, ok } from '../../../core/base'
+import { fail, isSameName, nameKey, ok, type Result } from '../../../core/base'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { clusterId, clusterName, nodeId } from '../../../contract/fields'
-import { zoneName } from '../../../contract/system'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../contract/fields'
+import { DeclaredClusters, type RememberedCluster } from './declared'
+import { ENGINE_CHARACTERS_MAX, type Detached, type RegistryDocument, type StoredCluster } from './stored'
 
-/** Storage for the cluster list. A data directory document satisfies it. */
-export interface RegistryDocument<Content = RegistryContent> {
-  get(): Content
-  set(content: Content): Result<null, string>
-}
-
-const ENGINE_CHARACTERS_MAX = 100
 const DETACHED_MAX = 200
-
-const clusterFields = {
-  id: clusterId,
-  name: clusterName,
-  kind: v.pipe(v.string(), v.maxLength(40)),
-  engine: v.pipe(v.string(), v.maxLength(ENGINE_CHARACTERS_MAX)),
-  critical: v.boolean(),
-  group: v.nullable(v.pipe(v.string(), v.maxLength(60))),
-  createdAtMs: v.number(),
-  /** The zones that the user assigned to members. */
-  zones: v.exactOptional(v.array(v.tuple([nodeId, zoneName]))),
-}
-
-export const registrySchema = v.object({
-  version: v.literal(2),
-  clusters: v.pipe(
-    v.array(
-      v.object({
-        ...clusterFields,
-        /** The engine's own record of the cluster, which the engine parses. */
-        record: v.exactOptional(v.unknown()),
-      }),
-    ),
-    v.maxLength(1_000),
-  ),
-})
-/** `detached.json`: detached clusters whose history is retained in case they are attached again. */
-export const detachedSchema = v.array(
-  v.object({
-    ...clusterFields,
-    identity: v.object({
-      engineClusterId: v.nullable(v.string()),
-      via: v.exactOptional(v.string()),
-      addresses: v.pipe(v.array(v.string()), v.readonly()),
-    }),
-  }),
-)
-type Detached = v.InferOutput<typeof detachedSchema>[number]
-export type RegistryContent = v.InferOutput<typeof registrySchema>
-type StoredCluster = RegistryContent['clusters'][number]
+/** Shown after the name of a stored cluster while the configuration file declares another of that name. */
+const NAMESAKE_SUFFIX = ' (stored)'
+const UNKNOWN_IDENTITY: Detached['identity'] = { engineClusterId: null, addresses: [] }
 
 type Outcome<Code extends string = never> = Result<null, 'internal' | Code>
 
 export type Registry = ReturnType<typeof createRegistry>
 
-function inMemory(): RegistryDocument<Detached[]> {
-  let content: Detached[] = []
+function inMemory<Entry>(): RegistryDocument<Entry[]> {
+  let content: Entry[] = []
   return { get: () => content, set: (next) => ((content = next), ok(null)) }
 }
 
-export function createRegistry(document: RegistryDocument, onChange: () => void, detachedDocument = inMemory()) {
+/** The stored clusters that no declared one hides, by id. */
+function visibleOf(
+  stored: readonly StoredCluster[],
+  declared: DeclaredClusters['current'],
+): Map<string, StoredCluster> {
+  const taken = new Set(Array.from(declared.values(), ({ name }) => nameKey(name)))
+  const renamed = (cluster: StoredCluster): StoredCluster => ({
+    ...cluster,
+    name: cluster.name.slice(0, CLUSTER_NAME_CHARACTERS_MAX - NAMESAKE_SUFFIX.length) + NAMESAKE_SUFFIX,
+  })
+  return new Map(
+    stored
+      .filter(({ id }) => !declared.has(id))
+      .map((each) => [each.id, taken.has(nameKey(each.name)) ? renamed(each) : each]),
+  )
+}
+
+export function createRegistry(
+  document: RegistryDocument,
+  onChange: () => void,
+  detachedDocument = inMemory<Detached>(),
+  declaredDocument = inMemory<RememberedCluster>(),
+) {
   const paused = new Set<string>()
+  const declared = new DeclaredClusters(declaredDocument, onChange)
   const storedClusters = (): readonly StoredCluster[] => document.get().clusters
-  let index = { of: [] as readonly StoredCluster[], byId: new Map<string, StoredCluster>() }
+  let index = { of: [] as readonly StoredCluster[], under: declared.current, byId: new Map<string, StoredCluster>() }
   /** Indexed, because every poll of every cluster needs several lookups. */
-  const find = (id: string): StoredCluster | undefined => {
-    if (index.of !== storedClusters())
-      index = { of: storedClusters(), byId: new Map(storedClusters().map((each) => [each.id, each])) }
-    return index.byId.get(id)
+  const visible = (): ReadonlyMap<string, StoredCluster> => {
+    const [of, under] = [storedClusters(), declared.current]
+    if (index.of !== of || index.under !== under) index = { of, under, byId: visibleOf(of, under) }
+    return index.byId
   }
+  const find = (id: string): StoredCluster | undefined => declared.current.get(id) ?? visible().get(id)
+  const listed = (): StoredCluster[] => [...declared.current.values(), ...visible().values()]
   const info = ({ record, zones: _zones, ...stored }: StoredCluster): ClusterInfo => ({
     ...stored,
     isManaged: record === undefined,
     paused: paused.has(stored.id),
+    ...(declared.current.has(stored.id) && { isDeclared: true }),
   })
   const nameTaken = (name: string, exceptId?: string): boolean =>
-    storedClusters().some((each) => each.id !== exceptId && isSameName(each.name, name))
+    listed().some((each) => each.id !== exceptId && isSameName(each.name, name))
 
   const save = (clusters: readonly StoredCluster[]): Outcome => {
     const written = document.set({ version: 2, clusters: [...clusters] })
@@ -105,7 +86,23 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
 
   return {
     nameTaken,
-    detached,
+    /** Also lists the clusters that were once declared. */
+    detached: (): Detached[] => [
+      ...detached(),
+      ...declared.former.flatMap(({ record: _record, ...each }) =>
+        find(each.id) || detachedDocument.get().some(({ id }) => id === each.id)
+          ? []
+          : [{ ...each, critical: false, group: null, identity: UNKNOWN_IDENTITY }],
+      ),
+    ],
+    known: () => ({ stored: storedClusters(), declared: declared.all }),
+    /** Replaces the clusters of the configuration file. One with the id of a stored cluster hides that. */
+    declare: (clusters: readonly StoredCluster[]): void => {
+      declared.replace(clusters)
+      onChange()
+    },
+    /** Saves what was discovered about the declared clusters. */
+    close: (): void => declared.flush(),
     /** Detaches a cluster. Returns the IDs of the detached clusters that were evicted to make room. */
     detach: (id: string, identity: Detached['identity']): Result<readonly string[], 'internal'> => {
       const leaving = storedClusters().flatMap(({ record: _record, ...stored }) =>
@@ -116,7 +113,7 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
       const removed = saved.ok ? unregister(id) : saved
       return removed.ok ? ok(all.slice(0, -DETACHED_MAX).map((each) => each.id)) : removed
     },
-    list: (): readonly ClusterInfo[] => storedClusters().map(info),
+    list: (): readonly ClusterInfo[] => listed().map(info),
     get: (id: string): ClusterInfo | null => {
       const stored = find(id)
       return stored ? info(stored) : null
@@ -134,6 +131,10 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
         const { identity: _identity, ...former } = detached().find((each) => each.id === id) ?? { identity: null }
         return save([...storedClusters(), { id, kind, critical, group, createdAtMs, ...former, name, ...updates }])
       }
+      if (declared.current.has(id)) {
+        declared.update({ ...existing, ...updates })
+        return ok(null)
+      }
       return isDeepStrictEqual(existing, { ...existing, ...updates })
         ? ok(null)
         : save(storedClusters().map((each) => (each.id === id ? { ...each, ...updates } : each)))
@@ -142,6 +143,7 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
     recordOf: (id: string): unknown => find(id)?.record ?? null,
     /** Removes a cluster, also from the detached clusters. */
     remove: (id: string): Outcome => {
+      declared.forget(id)
       const others = detachedDocument.get().filter((each) => each.id !== id)
       const dropped = others.length < detachedDocument.get().length ? saveDetached(others) : ok(null)
       return dropped.ok ? unregister(id) : dropped
@@ -159,9 +161,10 @@ export function createRegistry(document: RegistryDocument, onChange: () => void,
         const others = (stored.zones ?? []).filter(([each]) => each !== member)
         return { ...stored, zones: zone === null ? others : [...others, [member, zone]] }
       }),
-    /** Reorders the clusters. Omitted IDs follow the given ones, in their current order. */
+    /** Reorders the stored clusters. Omitted IDs follow the given ones, in their current order. */
     order: (ids: readonly string[]): Outcome => {
-      const first = [...new Set(ids)].flatMap((id) => find(id) ?? [])
+      const byId = new Map(storedClusters().map((each) => [each.id, each]))
+      const first = [...new Set(ids)].flatMap((id) => byId.get(id) ?? [])
       return save([...first, ...storedClusters().filter((each) => !first.includes(each))])
     },
     /** Marks a cluster as deliberately stopped. Not persisted. */

@@ -8,6 +8,7 @@ const PATHS_SHOWN_MAX = 10
 const WITHOUT_OWN_MESSAGE = [
   'acknowledgements',
   'approvals',
+  'declared',
   'ha',
   'notifications',
   'allowed-commands',

@@ -27,8 +27,6 @@ export interface EngineDiscovery {
    * such an address.
    */
   readonly applicationSchemes?: readonly string[]
-  /** In `scheme://value@host` the value is the password, not the user. */
-  readonly hasLonePassword?: true
   /** Parses a configuration file. Returns null if the text is not for this engine. */
   readonly readFile?: (text: string) => readonly ParsedSetting[] | null
   /** Splits a compound setting into its parts. */

@@ -174,7 +174,7 @@ function expandAddress(
   if (address === null) return [['host', value]]
   const { scheme, hosts, credentials } = address
   const isOtherPort = parser?.applicationSchemes?.includes(scheme) === true
-  const isLone = parser?.hasLonePassword === true && credentials?.includes(':') === false
+  const isLone = parser?.engine.hasLonePassword === true && credentials?.includes(':') === false
   const parameters = addressParameters(parser?.engine, {
     ...address,
     ...(isLone && { credentials: `:${credentials}` }),

@@ -5,6 +5,7 @@ import { RULES } from './rules'
 
 export const NATS: EngineSpec = {
   ...IDENTITY,
+  hasLonePassword: true,
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   startsPlain: true,
   forgetsMembers: true,

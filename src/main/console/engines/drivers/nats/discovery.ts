@@ -6,6 +6,4 @@ export const DISCOVERY: EngineDiscovery = {
     files: ['/etc/nats-server.conf', '/etc/nats/*.conf'],
     port: /(?:^(?:port|listen)\s*[:=]?\s*"?(?:\S*:)?| (?:-p|--port)[ =])(\d+)/,
   },
-  // A single credential in the URL is a token.
-  hasLonePassword: true,
 }

@@ -10,6 +10,7 @@ export const REDIS: EngineSpec = {
   defaultPort: 6379,
   fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   defaultUser: DEFAULT_USER,
+  hasLonePassword: true,
   otherSchemes: ['valkey'],
   options: [
     {

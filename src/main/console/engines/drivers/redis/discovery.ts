@@ -7,7 +7,6 @@ export const DISCOVERY: EngineDiscovery = {
     files: ['/etc/redis/*.conf', '/etc/redis.conf', '/etc/redis-sentinel.conf', '/etc/valkey/*.conf'],
     port: /(?:^(?:tls-)?port +|--(?:tls-)?port +|(?:redis|valkey)-\w+ \S*:)([1-9]\d*)/,
   },
-  hasLonePassword: true,
   tool: {
     programs: ['redis-cli', 'valkey-cli'],
     flags: {

@@ -1,0 +1,125 @@
+/** The keys that say how to connect to a cluster: the options of `quorate cluster attach`. */
+import path from 'node:path'
+import * as v from 'valibot'
+import { targetOfDraft } from '../../contract/attaching'
+import { addressOf, loginSchema, targetSchema, type Target } from '../../contract/engines'
+import { PEM_BYTES_MAX } from '../console/engines/limits'
+import { clusterAddress, type ClusterAddress } from './address'
+import {
+  filePath,
+  optional,
+  required,
+  secretEnv,
+  secretKeys,
+  secretOf,
+  textFile,
+  type KeyMistake,
+  type Source,
+} from './fields'
+
+const hasPem = (text: string): boolean => text.includes('-----BEGIN')
+
+export const pemFile = (source: Source) =>
+  v.pipe(
+    textFile(source),
+    v.check(({ text }) => hasPem(text), 'The file contains no PEM data, which begins with -----BEGIN.'),
+  )
+
+const certificateText = (key: string) =>
+  v.pipe(
+    v.string(),
+    v.maxLength(PEM_BYTES_MAX),
+    v.check(hasPem, `Give PEM text, or name a file with ${key}File.`),
+    v.check(
+      (text) => !text.includes('PRIVATE KEY'),
+      'A private key does not belong in this file. Use keyFile or keyEnv.',
+    ),
+  )
+
+export const connectionKeys = (source: Source) => ({
+  address: required(clusterAddress, 'As for `quorate cluster attach`, without a password. One member is enough.'),
+  user: optional(loginSchema.entries.user, 'The user that polls the members.'),
+  ...secretKeys(source, 'password', 'the password of that user'),
+  ...secretKeys(source, 'secondPassword', 'the password of some members, such as Redis sentinels'),
+  dbUser: optional(loginSchema.entries.user, 'A user of the databases that the members manage (Patroni).'),
+  ...secretKeys(source, 'dbPassword', 'the password of dbUser'),
+  caFile: optional(pemFile(source), "The cluster's certificate authority (PEM)."),
+  ca: optional(certificateText('ca'), 'The certificate authority as PEM text.'),
+  certFile: optional(pemFile(source), 'The client certificate (PEM).'),
+  cert: optional(certificateText('cert'), 'The client certificate as PEM text.'),
+  keyFile: optional(pemFile(source), 'Its private key (PEM).'),
+  keyEnv: optional(
+    v.pipe(
+      secretEnv(source),
+      v.check(({ value }) => hasPem(value), 'The variable contains no PEM data.'),
+    ),
+    'An environment variable with its private key (PEM).',
+  ),
+  serverName: optional(
+    v.pipe(v.string(), v.minLength(1), v.maxLength(253)),
+    "The name to verify in the members' certificates, where it differs from the host.",
+  ),
+  via: optional(targetSchema.entries.via.wrapped, 'The SSH host through which all members are reached.'),
+  sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
+})
+type ConnectionKeys = v.InferOutput<v.StrictObjectSchema<ReturnType<typeof connectionKeys>, undefined>>
+
+/** The parsed address among the keys of a cluster that may have mistakes. */
+export const addressIn = ({ address }: Readonly<Record<string, unknown>>): ClusterAddress | null =>
+  typeof address === 'object' && address !== null && 'draft' in address ? (address as ClusterAddress) : null
+
+/** Finds the keys that do not fit each other or the engine. */
+export function* connectionMistakes(entries: Readonly<Record<string, unknown>>): Iterable<KeyMistake> {
+  const given = (name: string): string | undefined => [name, `${name}File`, `${name}Env`].find((key) => key in entries)
+  if (given('sshConfig') && !given('via')) yield ['sshConfig', 'It requires via.']
+  const address = addressIn(entries)
+  if (address === null) return
+  const { engine, draft } = address
+  const [password, second, dbPassword, cert, key] = ['password', 'secondPassword', 'dbPassword', 'cert', 'key'].map(
+    given,
+  )
+  const user = entries['user'] ?? draft.user
+  const tlsKey = given('ca') ?? cert ?? key ?? given('serverName') ?? ((draft.ca ?? draft.certificate) && 'address')
+  if (tlsKey && targetOfDraft(draft).tls === null)
+    yield [tlsKey, `The address has no TLS. Write it as ${addressOf(engine, 'HOST', true)}.`]
+  if (((cert ?? draft.certificate) === undefined) !== ((key ?? draft.key) === undefined))
+    yield [cert ?? key ?? 'address', 'A client certificate and its key must be given together.']
+  if (user !== (draft.user ?? user)) yield ['user', 'The address names another user.']
+  if (user !== undefined && !password && engine.needsPassword)
+    yield [given('user') ?? 'address', 'The user needs passwordFile or passwordEnv.']
+  if (password && (user ?? engine.defaultUser) === undefined) yield [password, 'A password requires user.']
+  if (second && engine.secondPassword === undefined) yield [second, `${engine.name} takes no second password.`]
+  const dbKey = given('dbUser') ?? dbPassword
+  if (dbKey && !engine.takesDbAuth) yield [dbKey, `${engine.name} takes no database login. Use user.`]
+  else if (dbPassword && !given('dbUser')) yield [dbPassword, 'A database password requires dbUser.']
+}
+
+export function targetOf(keys: ConnectionKeys, { directory }: Source): Target {
+  const {
+    address: { engine, draft },
+    user,
+    dbUser,
+    serverName,
+    via,
+    sshConfig,
+  } = keys
+  const inAddress = (file?: string): string | undefined =>
+    file === undefined || file === 'system' || hasPem(file) ? file : path.resolve(directory, file)
+  const given = {
+    user,
+    dbUser,
+    serverName,
+    password: secretOf(keys, 'password'),
+    secondPassword: secretOf(keys, 'secondPassword'),
+    dbPassword: secretOf(keys, 'dbPassword'),
+    ca: keys.caFile?.path ?? keys.ca ?? inAddress(draft.ca),
+    certificate: keys.certFile?.path ?? keys.cert ?? inAddress(draft.certificate),
+    key: keys.keyFile?.path ?? keys.keyEnv?.value ?? inAddress(draft.key),
+  }
+  const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
+  return {
+    ...targetOfDraft({ ...draft, ...defined }, engine.defaultUser),
+    ...(via !== undefined && { via }),
+    ...(sshConfig !== undefined && { sshConfig }),
+  }
+}

@@ -1,0 +1,44 @@
+/** Hands the settings of the declared clusters to the domains that use them. */
+import { nameKey } from '../../../core/base'
+import type { Config, DeclaredCluster } from '../../config'
+import type { Canaries } from '../canary'
+import type { Recorder } from '../clusters'
+import type { Dependencies } from '../dependencies'
+import type { Engines } from '../engines'
+import type { OperationSettingsStore } from '../operation-settings'
+import type { Prometheus } from '../prometheus'
+import type { SettingsStore } from '../system'
+
+export interface ClusterDomains {
+  readonly engines: Engines
+  readonly canaries: Canaries
+  readonly dependencies: Dependencies
+  readonly operationSettings: OperationSettingsStore
+  readonly prometheus: Prometheus
+  readonly recorder: Recorder
+  readonly settings: SettingsStore
+}
+
+/** Applies the keys `settings`, `rules` and `clusters`. All domains change in one step, so no poll sees a mixture. */
+export async function declareClusters(config: Config, domains: ClusterDomains): Promise<void> {
+  const { file, clusters = [], rules = {}, settings = {} } = config
+  const targets = clusters.map((each) => ({
+    ...each,
+    zones: each.members.flatMap(([name, { zone }]): [string, string][] => (zone === undefined ? [] : [[name, zone]])),
+  }))
+  const prepared = await domains.engines.prepareDeclared(file, targets)
+  const idOf = (name: string): string => prepared.ids.get(nameKey(name)) ?? ''
+  const byId = <Value>(pick: (cluster: DeclaredCluster) => Value): ReadonlyMap<string, Value> =>
+    new Map(clusters.map((each) => [idOf(each.name), pick(each)]))
+  domains.recorder.batch(prepared.commit)
+  domains.recorder.health.rules.declare(
+    file,
+    rules,
+    byId((each) => each),
+  )
+  domains.dependencies.declare(byId(({ dependsOn }) => (dependsOn === null ? null : idOf(dependsOn))))
+  domains.operationSettings.declare(byId((each) => each))
+  domains.canaries.declare(byId(({ canary }) => canary))
+  domains.prometheus.declare(byId(({ prometheus }) => prometheus))
+  domains.settings.declare(file, settings)
+}
