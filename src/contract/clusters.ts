@@ -18,6 +18,8 @@ export interface ClusterInfo {
   readonly engine: string
   /** Set by the user: dangerous operations require typing the cluster's name. */
   readonly critical: boolean
+  /** If it is critical, a change needs the approval of somebody other than its author. */
+  readonly approval?: boolean
   readonly group: string | null
   readonly createdAtMs: number
   /** True if it was stopped on purpose. No alerts are raised then. */

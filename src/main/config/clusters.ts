@@ -42,8 +42,8 @@ function service(source: Source) {
     sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
     stop: required(line, 'The shell command that stops the member.'),
     start: required(line, 'The shell command that starts it.'),
-    pgdata: optional(line, "PostgreSQL's data directory on the host."),
-    binDir: optional(line, "The directory of PostgreSQL's programs on the host."),
+    pgdata: optional(line, "The database's data directory on the host."),
+    binDir: optional(line, "The directory of the database's programs on the host."),
     runAs: optional(line, 'The system user that owns the data.'),
   })
 }

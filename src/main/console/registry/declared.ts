@@ -15,8 +15,7 @@ export const declaredSchema = v.array(
 )
 export type RememberedCluster = v.InferOutput<typeof declaredSchema>[number]
 
-const remembered = ({ critical: _critical, group: _group, zones: _zones, ...rest }: StoredCluster): RememberedCluster =>
-  rest
+const remembered = (cluster: StoredCluster): RememberedCluster => v.parse(declaredSchema.item, cluster)
 
 export class DeclaredClusters {
   readonly #document: RegistryDocument<RememberedCluster[]>

@@ -18,6 +18,7 @@ export const clusterFields = {
   kind: v.pipe(v.string(), v.maxLength(40)),
   engine: v.pipe(v.string(), v.maxLength(ENGINE_CHARACTERS_MAX)),
   critical: v.boolean(),
+  approval: v.exactOptional(v.boolean()),
   group: v.nullable(v.pipe(v.string(), v.maxLength(60))),
   createdAtMs: v.number(),
   /** The zones that the user assigned to members. */

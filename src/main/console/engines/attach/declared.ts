@@ -12,7 +12,7 @@ import { canonicalEndpoint, newMembership, type Membership } from '../polling/me
 import { identityOf } from './cluster-identity'
 import { recordSchema, secretsOf, withoutSecrets, type EngineRecord } from './stored-record'
 
-export interface DeclaredTarget extends Pick<ClusterInfo, 'name' | 'critical' | 'group'> {
+export interface DeclaredTarget extends Pick<ClusterInfo, 'name' | 'critical' | 'approval' | 'group'> {
   /** With its secrets. */
   readonly target: Target
   /** The content of the files that the target names. */
@@ -27,7 +27,7 @@ export interface DeclaredList {
   /** The clusters that the user attached or created, and those that a configuration file declares or has declared. */
   known(): { readonly stored: readonly KnownCluster[]; readonly declared: readonly KnownCluster[] }
   /** Replaces the declared clusters. One with the id of a stored cluster hides that. */
-  declare(clusters: readonly (KnownCluster & Pick<DeclaredTarget, 'critical' | 'group' | 'zones'>)[]): void
+  declare(clusters: readonly (KnownCluster & Pick<DeclaredTarget, 'critical' | 'approval' | 'group' | 'zones'>)[]): void
 }
 
 export interface Declaration {
@@ -86,7 +86,7 @@ export function planDeclarations(
   const [stored, remembered] = [byKey(known.stored), byKey(known.declared)]
   const storedIds = new Set(known.stored.map(({ id }) => id))
   return clusters.flatMap((declared) => {
-    const { name, target, critical, group } = declared
+    const { name, target, critical, approval, group } = declared
     const engine = engineOf(target)
     if (engine === null) return []
     const [namesake, earlier] = [stored, remembered].map((each) => each.get(keyOf(engine.id, name)))
@@ -101,6 +101,7 @@ export function planDeclarations(
       isManaged: false,
       engine: before?.engine ?? engine.name,
       critical,
+      ...(approval && { approval }),
       group,
       createdAtMs: before?.createdAtMs ?? nowMs,
       paused: false,
