@@ -1,6 +1,6 @@
 /** Who may use the console: roles, the caller's identity, and tokens. */
 import * as v from 'valibot'
-import { ACCESS_LEVELS, call, type Access } from './define'
+import { ACCESS_LEVELS, ADMIN_VIEW, call, type Access } from './define'
 import { clusterName, timeMs } from './fields'
 
 /** The names that users know the access levels by, in the same order. */
@@ -14,6 +14,8 @@ export const TOKENS_MAX = 1_000
 export const SCOPE_CLUSTERS_MAX = 1_000
 /** Without spaces and brackets, so that it cannot pass for a local caller such as `root (terminal)`. */
 export const USER_NAME = /^[\p{L}\p{N}][\p{L}\p{N}._@+-]{0,63}$/u
+export const USER_NAME_RULE =
+  'A name has up to 64 letters, digits or any of . _ @ + -, and starts with a letter or digit.'
 export const userName = v.pipe(v.string(), v.regex(USER_NAME))
 
 export const tokenFields = {
@@ -46,7 +48,7 @@ const tokensCall = <Output>() => call<Output>('admin', { scope: 'console' })
 
 export const accessContract = {
   'access.caller': call<Identity>('read', { scope: 'public' })(v.object({}), []),
-  'tokens.list': tokensCall<readonly TokenInfo[]>()(v.object({}), []),
+  'tokens.list': call<readonly TokenInfo[]>('admin', ADMIN_VIEW)(v.object({}), []),
   /** The only time that `token` is shown. */
   'tokens.create': tokensCall<TokenInfo & { readonly token: string }>()(newTokenSchema, []),
   /** Revokes the token with this id, or else every token with this name, and ends their sessions. */

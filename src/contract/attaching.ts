@@ -1,7 +1,7 @@
 /** Discovery: turns a connection string, command line or configuration file into a cluster that can be attached. */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
-import { call } from './define'
+import { call, ADMIN_VIEW } from './define'
 import {
   heldSecretsId,
   CONNECTION_ERROR_CODES,
@@ -120,21 +120,21 @@ export const attachingContract = {
    * Parses an address, a command line, environment variables or a configuration file. Runs nothing and opens no
    * connection.
    */
-  'engines.understand': call<ParsedConnectionText>('read')(v.object({ text, held: heldSecretsId }), []),
+  'engines.understand': call<ParsedConnectionText>('admin', ADMIN_VIEW)(v.object({ text, held: heldSecretsId }), []),
   /** Looks up the member endpoints in the `store` that a text names. */
-  'engines.locate': call<readonly string[]>('admin')(
+  'engines.locate': call<readonly string[]>('admin', { scope: 'console' })(
     v.object({ text, held: heldSecretsId, via, sshConfig }),
     [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
   /** Detects the engine behind a port. Sends no password. */
-  'engines.recognise': call<DetectedEngine>('admin')(
+  'engines.recognise': call<DetectedEngine>('admin', { scope: 'console' })(
     v.object({ endpoint: hostOrEndpoint, tls, via, sshConfig }),
     [...CONNECTION_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,
   ),
   /** Lists the engines on a host, responding ones first. */
-  'engines.survey': call<readonly DiscoveredEngine[]>('admin')(
+  'engines.survey': call<readonly DiscoveredEngine[]>('admin', { scope: 'console' })(
     v.object({ via: via.wrapped, sshConfig }),
     [...SSH_ERROR_CODES],
     VIA_SSH_TIMEOUT_MS,

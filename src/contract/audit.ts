@@ -1,6 +1,6 @@
 /** The audit log: who changed what, in entries that are chained by hash. */
 import * as v from 'valibot'
-import { call } from './define'
+import { call, visibleEntries } from './define'
 import { clusterId } from './fields'
 
 export interface AuditRecord {
@@ -33,7 +33,7 @@ export interface AuditVerdict {
 
 export const auditContract = {
   /** Newest first. */
-  'audit.list': call<readonly AuditEntry[]>('read')(
+  'audit.list': call<readonly AuditEntry[]>('read', { scope: visibleEntries })(
     v.object({
       clusterId: v.exactOptional(clusterId),
       limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000)),
@@ -41,7 +41,7 @@ export const auditContract = {
     [],
   ),
   /** `head` is a hash that was noted earlier. The log must still contain it. */
-  'audit.verify': call<AuditVerdict>('read')(
+  'audit.verify': call<AuditVerdict>('read', { scope: 'console' })(
     v.object({ head: v.exactOptional(v.pipe(v.string(), v.hexadecimal())) }),
     [],
   ),

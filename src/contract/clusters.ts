@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { diff, piecesOf, type Patch } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
 import type { ClusterDerivation, Thresholds } from '../core/observe'
-import { call, stream } from './define'
+import { call, stream, visibleItem, type Sees } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
 import { zoneName } from './system'
 
@@ -81,10 +81,19 @@ export function viewChanges(before: ClusterView | null, after: ClusterView): rea
   }))
 }
 
+const visibleClusters = (clusters: readonly ClusterInfo[], sees: Sees): readonly ClusterInfo[] =>
+  clusters.filter(({ id }) => sees(id))
+
 export const clustersContract = {
-  'clusters.list': call<readonly ClusterInfo[]>('read')(v.object({}), []),
-  'clusters.rename': call<null>('admin')(v.object({ clusterId, name: clusterName }), ['name-taken']),
-  'clusters.mark': call<null>('admin')(v.object({ clusterId, critical: v.boolean() }), []),
+  'clusters.list': call<readonly ClusterInfo[]>('read', { scope: visibleClusters })(v.object({}), []),
+  'clusters.rename': call<null>('admin', { scope: 'console' })(v.object({ clusterId, name: clusterName }), [
+    'name-taken',
+  ]),
+  /** An omitted `approval` is unchanged while the cluster stays critical. */
+  'clusters.mark': call<null>('admin')(
+    v.object({ clusterId, critical: v.boolean(), approval: v.exactOptional(v.boolean()) }),
+    [],
+  ),
   /** Sets a member's failure zone manually. Null: the zone of its host, if any. */
   'clusters.zone': call<null>('admin')(
     v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }),
@@ -93,17 +102,22 @@ export const clustersContract = {
   /** Null removes the cluster from its group. */
   'clusters.group': call<null>('admin')(v.object({ clusterId, group: v.nullable(clusterName) }), []),
   /** Sorts clusters in the given order. Omitted ids follow, in their existing order. */
-  'clusters.order': call<null>('admin')(v.object({ clusterIds: v.array(clusterId) }), []),
+  'clusters.order': call<null>('admin', { scope: 'console' })(v.object({ clusterIds: v.array(clusterId) }), []),
   /** Returns the current view once. */
   'clusters.view': call<ClusterView>('read')(v.object({ clusterId }), []),
   /** A console that has just started responds once it has polled every cluster. */
-  'clusters.status': call<StatusReport>('read')(v.object({}), []),
-  'clusters.watch': stream<readonly ClusterInfo[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'clusters.status': call<StatusReport>('read', {
+    scope: (report, sees) => ({ ...report, clusters: report.clusters.filter(({ cluster }) => sees(cluster.id)) }),
+  })(v.object({}), []),
+  'clusters.watch': stream<readonly ClusterInfo[]>('read', { scope: visibleClusters })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
   /**
    * Streams the views of all clusters: a snapshot, then changes. A subscriber that misses a change must reopen the
    * stream.
    */
-  'clusters.views': stream<ViewChange>('read')(v.object({}), {
+  'clusters.views': stream<ViewChange>('read', { scope: visibleItem })(v.object({}), {
     policy: 'drop-oldest',
     itemsMax: 4_096,
     inFlightMax: 128,

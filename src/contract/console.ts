@@ -1,5 +1,6 @@
 /** All calls and streams that the console service offers to a window. */
 import { accessContract } from './access'
+import { approvalsContract } from './approvals'
 import { attachingContract } from './attaching'
 import { auditContract } from './audit'
 import { canaryContract } from './canary'
@@ -31,6 +32,7 @@ export const consoleContract = {
   ...groupsContract,
   ...conflictsContract,
   ...operationsContract,
+  ...approvalsContract,
   ...managedContract,
   ...shardsContract,
   ...transactionsContract,

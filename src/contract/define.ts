@@ -15,6 +15,7 @@ export type CommonErrorCode =
   | 'too-large'
   | 'forbidden'
   | 'read-only'
+  | 'approval-needed'
   | 'declared'
 
 /**
@@ -67,6 +68,8 @@ export interface CallDefinition<
   readonly kind: 'call'
   readonly access: Access
   readonly scope: Scope | null
+  /** False for an `ADMIN_VIEW`. */
+  readonly isAudited: boolean
   /** It changes the cluster of its `clusterId`, which the mode `read-only` forbids. */
   readonly changesCluster: boolean
   readonly input: Schema
@@ -81,6 +84,7 @@ export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, 
   readonly kind: 'stream'
   readonly access: Access
   readonly scope: Scope | null
+  readonly isAudited: boolean
   readonly input: Schema
   readonly queue: {
     /**
@@ -100,14 +104,18 @@ export type Contract = Readonly<Record<string, CallDefinition | StreamDefinition
 
 export const CHANGES_CLUSTER = { changesCluster: true } as const
 
+/** It changes nothing, but only an admin of the whole console may see its result. */
+export const ADMIN_VIEW = { scope: 'console', isAudited: false } as const
+
 interface Options<Value> {
+  readonly isAudited?: boolean
   readonly scope?: Scope<Value>
   readonly changesCluster?: boolean
 }
 
 /** `call<Output>(access, { scope })(schema, ['code', ...], timeoutMs)` */
 export const call =
-  <Output>(access: Access, { scope, changesCluster = false }: Options<Output> = {}) =>
+  <Output>(access: Access, { scope, isAudited = true, changesCluster = false }: Options<Output> = {}) =>
   <Schema extends GenericSchema, const Codes extends readonly string[]>(
     input: Schema,
     errors: Codes,
@@ -116,6 +124,7 @@ export const call =
     kind: 'call',
     access,
     scope: scopeOf(scope, input),
+    isAudited,
     changesCluster,
     input,
     errors,
@@ -124,11 +133,18 @@ export const call =
 
 /** `stream<Payload>(access, { scope })(schema, { policy, itemsMax })` */
 export const stream =
-  <Payload>(access: Access, { scope }: Pick<Options<Payload>, 'scope'> = {}) =>
+  <Payload>(access: Access, { scope, isAudited = true }: Omit<Options<Payload>, 'changesCluster'> = {}) =>
   <Schema extends GenericSchema>(
     input: Schema,
     queue: StreamDefinition['queue'],
-  ): StreamDefinition<Schema, Payload> => ({ kind: 'stream', access, scope: scopeOf(scope, input), input, queue })
+  ): StreamDefinition<Schema, Payload> => ({
+    kind: 'stream',
+    access,
+    scope: scopeOf(scope, input),
+    isAudited,
+    input,
+    queue,
+  })
 
 export type CallName<C extends Contract> = {
   [Name in keyof C]: C[Name] extends CallDefinition ? Name : never

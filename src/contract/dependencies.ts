@@ -11,6 +11,8 @@ export interface Dependency {
 }
 
 export const dependenciesContract = {
-  'dependencies.get': call<Dependency>('read')(v.object({ clusterId }), []),
+  'dependencies.get': call<Dependency>('read', {
+    scope: ({ on, suggested }, sees) => ({ on, suggested: sees(suggested) ? suggested : null }),
+  })(v.object({ clusterId }), []),
   'dependencies.set': call<null>('admin')(v.object({ clusterId, on: v.nullable(clusterId) }), ['circular-dependency']),
 } as const

@@ -227,22 +227,23 @@ export interface ConnectionTestReport {
 }
 
 export const enginesContract = {
-  'engines.known': call<readonly EngineDescription[]>('read')(v.object({}), []),
+  'engines.known': call<readonly EngineDescription[]>('read', { scope: 'public' })(v.object({}), []),
   /** Runs a connection test and reports each step. Changes nothing. */
-  'engines.probe': call<ConnectionTestReport>('admin')(v.object({ target: targetSchema, held: heldSecretsId }), [
-    ...CONNECTION_ERROR_CODES,
-  ]),
-  'engines.attach': call<ClusterInfo>('admin')(
+  'engines.probe': call<ConnectionTestReport>('admin', { scope: 'console' })(
+    v.object({ target: targetSchema, held: heldSecretsId }),
+    [...CONNECTION_ERROR_CODES],
+  ),
+  'engines.attach': call<ClusterInfo>('admin', { scope: 'console' })(
     v.object({ name: clusterName, target: targetSchema, held: heldSecretsId, passwordFiles }),
     ['name-taken', 'already-attached', ...CONNECTION_ERROR_CODES],
   ),
   /** Supplies the secrets again if they could not be stored. */
-  'engines.authenticate': call<null>('admin')(
+  'engines.authenticate': call<null>('admin', { scope: 'console' })(
     v.object({ clusterId, target: targetSchema, held: heldSecretsId, passwordFiles }),
     [...CONNECTION_ERROR_CODES],
   ),
   /** Adds the address of a member that the others do not report. */
-  'engines.addEndpoint': call<null>('admin')(v.object({ clusterId, endpoint: endpointSchema }), [
+  'engines.addEndpoint': call<null>('admin', { scope: 'console' })(v.object({ clusterId, endpoint: endpointSchema }), [
     ...CONNECTION_ERROR_CODES,
   ]),
   /** Removes a member that its engine no longer lists. Rejected while any member still lists it. */
@@ -253,7 +254,9 @@ export const enginesContract = {
    */
   'engines.detach': call<null>('admin')(v.object({ clusterId, deleteHistory: v.exactOptional(v.boolean()) }), []),
   /** Lists the detached clusters whose history was retained, oldest first. */
-  'engines.detached': call<readonly Pick<ClusterInfo, 'id' | 'name' | 'engine'>[]>('read')(v.object({}), []),
+  'engines.detached': call<readonly Pick<ClusterInfo, 'id' | 'name' | 'engine'>[]>('read', {
+    scope: (clusters, sees) => clusters.filter(({ id }) => sees(id)),
+  })(v.object({}), []),
   /** Returns the target without its secrets, for the edit form. */
   'engines.target': call<{ readonly target: Target; readonly secretsHeld: 'none' | 'kept' | 'memory' | 'missing' }>(
     'read',

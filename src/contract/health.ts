@@ -1,7 +1,7 @@
 /** Alerts: health issues that have persisted, with their acknowledgements. */
 import * as v from 'valibot'
 import type { LimitUnit } from '../core/observe'
-import { call, stream } from './define'
+import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
 
 /** The `clusterId` of alerts about the console itself. They belong to no incident. */
@@ -36,7 +36,7 @@ export interface AlertState {
   readonly sentence: { readonly key: string; readonly parameters: Readonly<Record<string, string | number>> }
   readonly cause: string
   readonly advice: string
-  readonly acknowledged: { readonly atMs: number; readonly note: string } | null
+  readonly acknowledged: { readonly atMs: number; readonly note: string; readonly by?: string } | null
   /** Null if no active silence matches it. */
   readonly silencedUntilMs: number | null
 }
@@ -91,7 +91,7 @@ const ruleCode = v.pipe(v.string(), v.maxLength(64))
 
 export const healthContract = {
   /** Lists pending and firing alerts, and those resolved in the requested range, newest first. */
-  'health.list': call<readonly AlertState[]>('read')(
+  'health.list': call<readonly AlertState[]>('read', { scope: visibleEntries })(
     v.object({
       clusterId: v.nullable(clusterId),
       resolvedSinceMs: v.nullable(v.number()),
@@ -100,24 +100,27 @@ export const healthContract = {
     [],
   ),
   /** Returns the alerts as they were at a past time. */
-  'health.at': call<readonly AlertState[]>('read')(
+  'health.at': call<readonly AlertState[]>('read', { scope: visibleEntries })(
     v.object({ clusterId: v.nullable(clusterId), atMs: v.number() }),
     [],
   ),
-  'health.acknowledge': call<null>('operate')(
+  'health.acknowledge': call<null>('operate', { scope: 'cluster' })(
     v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }),
     [],
   ),
-  'health.rules': call<readonly AlertRule[]>('read')(v.object(ruleScope), []),
+  'health.rules': call<readonly AlertRule[]>('read', { scope: (rules) => rules })(v.object(ruleScope), []),
   /** Omitted fields are unchanged. */
-  'health.setRule': call<null>('admin')(
+  'health.setRule': call<null>('admin', { scope: 'cluster' })(
     v.object({ ...ruleScope, code: ruleCode, ...v.partial(v.object(ruleFields)).entries }),
     [],
   ),
-  'health.resetRule': call<null>('admin')(v.object({ ...ruleScope, code: ruleCode }), []),
+  'health.resetRule': call<null>('admin', { scope: 'cluster' })(v.object({ ...ruleScope, code: ruleCode }), []),
   /** Returns the cluster's rule preset; null if it uses the defaults. */
   'health.ruleSet': call<RuleSetName | null>('read')(v.object({ clusterId }), []),
   'health.useRuleSet': call<null>('admin')(v.object({ clusterId, set: v.nullable(v.picklist(RULE_SET_NAMES)) }), []),
   /** Publishes all pending and firing alerts of all clusters, whenever one changes. */
-  'health.watch': stream<readonly AlertState[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'health.watch': stream<readonly AlertState[]>('read', { scope: visibleEntries })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
 } as const

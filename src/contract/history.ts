@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { ClusterMoment, EngineMetricName, NodeObservation } from '../core/observation'
 import { METRICS, type MetricName } from '../core/observe'
-import { call, stream } from './define'
+import { call, stream, visibleEntries, visibleItem } from './define'
 import { clusterId, groupId, nodeId, timeMs } from './fields'
 
 /**
@@ -57,6 +57,8 @@ export interface RecordedEvent {
 
 export const eventFilterSchema = v.object({
   clusterId: v.nullable(clusterId),
+  /** Only the events of these clusters. The guard sets it for a caller that is limited to them. */
+  clusterIds: v.exactOptional(v.pipe(v.array(clusterId), v.maxLength(2_000))),
   nodeIds: v.array(nodeId),
   kinds: v.array(v.pipe(v.string(), v.maxLength(64))),
   severities: v.array(v.picklist(['info', 'warning', 'critical'])),
@@ -72,7 +74,10 @@ export interface HistoryExtent {
 }
 
 export const historyContract = {
-  'history.extent': call<HistoryExtent>('read')(v.object({ clusterId: v.nullable(clusterId) }), ['unavailable']),
+  'history.extent': call<HistoryExtent>('read', { scope: (extent) => extent })(
+    v.object({ clusterId: v.nullable(clusterId) }),
+    ['unavailable'],
+  ),
   /**
    * Returns every series of the requested metrics, with at most `pointsMax` points each (min, max and last of each
    * bucket).
@@ -99,7 +104,9 @@ export const historyContract = {
     ['unavailable'],
   ),
   /** Newest first. `beforeId` is the paging cursor. */
-  'history.events': call<{ readonly events: readonly RecordedEvent[]; readonly more: boolean }>('read')(
+  'history.events': call<{ readonly events: readonly RecordedEvent[]; readonly more: boolean }>('read', {
+    scope: (page, sees) => ({ ...page, events: visibleEntries(page.events, sees) }),
+  })(
     v.object({
       filter: eventFilterSchema,
       beforeId: v.nullable(v.number()),
@@ -107,11 +114,10 @@ export const historyContract = {
     }),
     ['unavailable'],
   ),
-  'history.exportEvents': call<{ readonly text: string; readonly rows: number; readonly truncated: boolean }>('read')(
-    v.object({ filter: eventFilterSchema, format: v.picklist(['csv', 'ndjson']) }),
-    ['unavailable'],
-  ),
-  'history.tail': stream<RecordedEvent>('read')(v.object({ filter: eventFilterSchema }), {
+  'history.exportEvents': call<{ readonly text: string; readonly rows: number; readonly truncated: boolean }>('read', {
+    scope: (exported) => exported,
+  })(v.object({ filter: eventFilterSchema, format: v.picklist(['csv', 'ndjson']) }), ['unavailable']),
+  'history.tail': stream<RecordedEvent>('read', { scope: visibleItem })(v.object({ filter: eventFilterSchema }), {
     policy: 'drop-oldest',
     itemsMax: 1000,
   }),

@@ -1,7 +1,7 @@
 /** SSH hosts: their list, the connection trace of each, and the prompts that a connection shows to the user. */
 import * as v from 'valibot'
 import type { HostFigures } from '../core/host'
-import { call, stream } from './define'
+import { call, stream, ADMIN_VIEW, visibleEntries, type Sees } from './define'
 import type { SshConnectionStep } from './ssh-connection'
 
 /** A host of an SSH configuration, resolved without connecting. */
@@ -96,21 +96,33 @@ const hostText = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
 /** A path on the console's machine. */
 const sshConfig = v.exactOptional(hostText)
 
+const visibleHosts = (hosts: readonly UsedHost[], sees: Sees): readonly UsedHost[] =>
+  hosts.map((host) => ({ ...host, runs: visibleEntries(host.runs, sees) })).filter(({ runs }) => runs.length > 0)
+
 export const hostsContract = {
-  'hosts.list': call<readonly KnownHost[]>('read')(v.object({ sshConfig }), ['config-unreadable']),
+  'hosts.list': call<readonly KnownHost[]>('admin', ADMIN_VIEW)(v.object({ sshConfig }), ['config-unreadable']),
   /** Publishes the connection trace of every host that this console has tried to reach. */
-  'hosts.watch': stream<readonly HostConnectionTrace[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'hosts.watch': stream<readonly HostConnectionTrace[]>('read', { scope: () => [] })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
   /** Publishes all hosts in use, whenever one of them reports. */
-  'hosts.used': stream<readonly UsedHost[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'hosts.used': stream<readonly UsedHost[]>('read', { scope: visibleHosts })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
   /** Reconnects immediately. `hosts.watch` reports the progress. */
-  'hosts.retry': call<null>('operate')(v.object({ name: hostText, sshConfig }), []),
+  'hosts.retry': call<null>('operate', { scope: 'console' })(v.object({ name: hostText, sshConfig }), []),
   /** Publishes all pending prompts, oldest first. While no window is subscribed, every prompt is declined. */
-  'hosts.questions': stream<readonly HostPrompt[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'hosts.questions': stream<readonly HostPrompt[]>('admin', ADMIN_VIEW)(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
   /**
    * The first answer wins; null declines. `keep`: save it in the system's secret store, if there is one, until a host
    * rejects it.
    */
-  'hosts.answer': call<null>('admin')(
+  'hosts.answer': call<null>('admin', { scope: 'console' })(
     v.object({
       questionId: v.string(),
       answer: v.nullable(v.pipe(v.string(), v.maxLength(RESPONSE_CHARACTERS_MAX))),

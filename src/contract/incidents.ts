@@ -1,8 +1,9 @@
 /** Incidents: one per disruption, with all of its consequences. */
 import * as v from 'valibot'
 import type { ClusterDerivation, AttentionLevel, LocalizedMessage } from '../core/observe'
-import { call, stream } from './define'
+import { call, stream, visibleItem } from './define'
 import { clusterId, timeMs } from './fields'
+import { visibleIncident } from './incident-scope'
 
 export const INCIDENT_PART_KINDS = ['fault', 'member', 'election', 'link', 'alert', 'unseen'] as const
 export type IncidentPartKind = (typeof INCIDENT_PART_KINDS)[number]
@@ -89,7 +90,10 @@ export interface Incident {
   readonly lostWrites?: readonly LostWrites[]
   /** Clusters affected because they depend on this one. Their alerts and parts are included above. */
   readonly dependents?: readonly (Pick<IncidentCost, 'leaderlessMs' | 'leaderlessSinceMs'> &
-    Pick<Incident, 'clusterId' | 'lostWrites'>)[]
+    Pick<Incident, 'clusterId' | 'lostWrites'> & {
+      /** The id of its own incident, which resolves to this one. */
+      readonly incidentId?: string
+    })[]
   /** Only in the stream: the id of the incident into which this one was merged. */
   readonly partOf?: string
 }
@@ -129,7 +133,9 @@ const incidentId = v.pipe(v.string(), v.maxLength(256))
 
 export const incidentsContract = {
   /** Lists incidents that were open at some time between `fromMs` and `toMs` (null: now), newest first. */
-  'incidents.list': call<readonly Incident[]>('read')(
+  'incidents.list': call<readonly Incident[]>('read', {
+    scope: (incidents, sees) => incidents.flatMap((each) => visibleIncident(each, sees) ?? []),
+  })(
     v.object({
       clusterId: v.nullable(clusterId),
       fromMs: timeMs,
@@ -138,16 +144,19 @@ export const incidentsContract = {
     }),
     [],
   ),
-  'incidents.get': call<Incident>('read')(v.object({ incidentId }), []),
+  'incidents.get': call<Incident>('read', { scope: visibleIncident })(v.object({ incidentId }), []),
   /** One self-contained file with summary, timeline, topology and charts. */
-  'incidents.report': call<{ readonly html: string }>('read')(
+  'incidents.report': call<{ readonly html: string }>('read', { scope: 'cluster' })(
     v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }),
     [],
   ),
   /** For all clusters: publishes each open incident, then each one that opens, changes or resolves. */
-  'incidents.watch': stream<Incident>('read')(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
+  'incidents.watch': stream<Incident>('read', { scope: visibleIncident })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: INCIDENTS_LISTED_MAX,
+  }),
   /** Publishes each new notification, for a browser to show. */
-  'incidents.notifications': stream<IncidentNotification>('read')(v.object({}), {
+  'incidents.notifications': stream<IncidentNotification>('read', { scope: visibleItem })(v.object({}), {
     policy: 'drop-oldest',
     itemsMax: NOTIFICATIONS_QUEUED_MAX,
   }),

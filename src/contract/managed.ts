@@ -265,7 +265,7 @@ export type NewCluster = v.InferOutput<typeof newClusterSchema>
 export const CREATE_TIMEOUT_MS = 10 * 60_000
 
 export const managedContract = {
-  'sandbox.create': call<ClusterInfo>('admin')(
+  'sandbox.create': call<ClusterInfo>('admin', { scope: 'console' })(
     newClusterSchema,
     ['name-taken', 'too-many', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
@@ -273,7 +273,7 @@ export const managedContract = {
   /**
    * Adopts a cluster that runs on remote hosts, through any one of them. `name` is required if the host has several.
    */
-  'sandbox.attach': call<ClusterInfo>('admin')(
+  'sandbox.attach': call<ClusterInfo>('admin', { scope: 'console' })(
     v.object({ host: hostText, name: v.exactOptional(v.string()), ...sshEntries }),
     ['name-taken', 'name-needed', 'too-few-hosts', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,
@@ -282,7 +282,7 @@ export const managedContract = {
    * Connects to all hosts of a cluster with the given approvals. `sshConfig` becomes the cluster's SSH configuration
    * from now on. Fails if no host is reachable.
    */
-  'sandbox.reach': call<null>('admin')(
+  'sandbox.reach': call<null>('admin', { scope: 'console' })(
     v.object({ clusterId, ...sshEntries }),
     ['not-a-sandbox', ...SSH_ERROR_CODES, ...BOOTSTRAP_ERROR_CODES, ...LIFECYCLE_ERRORS],
     CREATE_TIMEOUT_MS,

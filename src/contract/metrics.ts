@@ -29,7 +29,7 @@ export const scrapeConfiguration = (address: string, token: string): string => `
 
 export const metricsContract = {
   /** Returns once the configured port is open, or has failed to open. */
-  'metrics.access': call<MetricsAccess>('admin')(v.object({}), []),
+  'metrics.access': call<MetricsAccess>('admin', { scope: 'console' })(v.object({}), []),
   /** Revokes the old token immediately. */
-  'metrics.renewToken': call<MetricsAccess>('admin')(v.object({}), []),
+  'metrics.renewToken': call<MetricsAccess>('admin', { scope: 'console' })(v.object({}), []),
 } as const

@@ -1,6 +1,6 @@
 /** The calls that plan and run operations on any cluster. */
 import * as v from 'valibot'
-import { call, stream } from './define'
+import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
 import { codeSchema, planId, verbInputSchema, type Explanation, type OfferedVerb, type Plan, type Run } from './plans'
 
@@ -20,6 +20,7 @@ export interface Refusal extends Explanation {
     | 'already-applied'
     | 'busy'
     | 'confirmation-needed'
+    | 'approval-needed'
     | 'cluster-changed'
     | 'conditions-not-met'
     | 'journal-failed'
@@ -30,7 +31,7 @@ export interface Refusal extends Explanation {
 /** Refusals are values, not call errors, because the window shows them in the user's language. */
 export type Refusable<Value> = Value | { readonly refusal: Refusal }
 
-const runCall = call<Refusable<{ readonly run: Run }>>('operate')
+const runCall = call<Refusable<{ readonly run: Run }>>('operate', { scope: 'cluster' })
 const id = v.object({ id: planId })
 
 export const operationsContract = {
@@ -61,9 +62,23 @@ export const operationsContract = {
   'operations.continue': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
   'operations.undo': runCall(id, [], PREFLIGHT_TIMEOUT_MS),
   /** `run` is null if the plan was not applied. The steps of an interrupted run are checked against the members. */
-  'operations.get': call<{ readonly plan: Plan; readonly run: Run | null }>('read')(id, [], PREFLIGHT_TIMEOUT_MS),
+  'operations.get': call<{ readonly plan: Plan; readonly run: Run | null }>('read', { scope: 'cluster' })(
+    id,
+    [],
+    PREFLIGHT_TIMEOUT_MS,
+  ),
+  /** The plans that were not applied and have not expired, newest first. */
+  'operations.plans': call<readonly Plan[]>('read', { scope: visibleEntries })(
+    v.object({ clusterId: v.exactOptional(clusterId) }),
+    [],
+  ),
   /** Newest first. */
-  'operations.list': call<readonly Run[]>('read')(v.object({ clusterId: v.exactOptional(clusterId) }), []),
+  'operations.list': call<readonly Run[]>('read', {
+    scope: (runs, sees) => runs.filter(({ plan }) => sees(plan.clusterId)),
+  })(v.object({ clusterId: v.exactOptional(clusterId) }), []),
   /** The latest run of each cluster, then each change of any run. */
-  'operations.watch': stream<Run>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1_024 }),
+  'operations.watch': stream<Run>('read', { scope: (run, sees) => (sees(run.plan.clusterId) ? run : undefined) })(
+    v.object({}),
+    { policy: 'coalesce', itemsMax: 1_024 },
+  ),
 } as const

@@ -122,6 +122,8 @@ export interface Plan {
   readonly canApply: boolean
   /** True if applying it needs the cluster's name. */
   readonly needsConfirmation: boolean
+  /** Somebody other than its author must approve it. */
+  readonly needsApproval?: true
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
-import { call, stream } from './define'
+import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
 import { seriesQuerySchema, type Metric, type SeriesPoints } from './history'
 
@@ -66,13 +66,16 @@ export const prometheusContract = {
   'prometheus.watch': stream<{
     readonly sources: readonly ConfiguredPrometheusSource[]
     readonly engines: readonly string[]
-  }>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  }>('read', { scope: (state, sees) => ({ ...state, sources: visibleEntries(state.sources, sees) }) })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
   /** Reports what was found for each member. Changes nothing. */
-  'prometheus.check': call<readonly PrometheusMemberMatch[]>('admin')(
+  'prometheus.check': call<readonly PrometheusMemberMatch[]>('admin', { scope: 'console' })(
     v.object({ clusterId, source: prometheusSourceSchema, secret }),
     PROMETHEUS_ERRORS,
   ),
-  'prometheus.set': call<null>('admin')(
+  'prometheus.set': call<null>('admin', { scope: 'console' })(
     v.object({ clusterId, source: prometheusSourceSchema, secret }),
     PROMETHEUS_ERRORS,
   ),

@@ -1,6 +1,6 @@
 /** Silences: for a given time and reason, matching alerts are not counted and send no notifications. */
 import * as v from 'valibot'
-import { call, stream } from './define'
+import { call, stream, type Sees } from './define'
 import { clusterId, timeMs } from './fields'
 import { alertMembersOf, type AlertState } from './health'
 
@@ -26,7 +26,14 @@ const silenceFields = {
   untilMs: timeMs,
 }
 
-export const silenceSchema = v.object({ id: nonEmptyText(64), ...silenceFields, fromMs: timeMs, createdAtMs: timeMs })
+export const silenceSchema = v.object({
+  id: nonEmptyText(64),
+  ...silenceFields,
+  fromMs: timeMs,
+  createdAtMs: timeMs,
+  /** Absent if the console or an earlier version created it. */
+  createdBy: v.exactOptional(v.string()),
+})
 export type Silence = Readonly<v.InferOutput<typeof silenceSchema>>
 export type SilenceScope = Pick<Silence, 'clusterId' | 'members' | 'rule'>
 
@@ -72,11 +79,18 @@ export function silenceEndMs(
   )
 }
 
+/** A silence of all clusters applies to the caller's too. */
+const visibleSilences = (silences: readonly Silence[], sees: Sees): readonly Silence[] =>
+  silences.filter((each) => each.clusterId === null || sees(each.clusterId))
+
 export const silencesContract = {
   /** Lists scheduled, active and recently expired silences, latest start first. */
-  'silences.list': call<readonly Silence[]>('read')(v.object({}), []),
-  'silences.add': call<Silence>('operate')(newSilenceSchema, []),
+  'silences.list': call<readonly Silence[]>('read', { scope: visibleSilences })(v.object({}), []),
+  'silences.add': call<Silence>('operate', { scope: 'cluster' })(newSilenceSchema, []),
   /** Expires a silence now. A scheduled one is removed. */
-  'silences.end': call<null>('operate')(v.object({ silenceId: nonEmptyText(64) }), []),
-  'silences.watch': stream<readonly Silence[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'silences.end': call<null>('operate', { scope: 'cluster' })(v.object({ silenceId: nonEmptyText(64) }), []),
+  'silences.watch': stream<readonly Silence[]>('read', { scope: visibleSilences })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
 } as const

@@ -89,11 +89,17 @@ export type Handshake = { readonly group: string } & (
   | { readonly state: 'failed'; readonly message: string }
 )
 
+/** Notices may name any cluster. */
+const visibleStatus = (status: SystemStatus): SystemStatus => ({ ...status, notices: [] })
+
 export const systemContract = {
-  'system.handshakes': call<readonly Handshake[]>('read')(v.object({}), []),
-  'system.status': call<SystemStatus>('read')(v.object({}), []),
-  'system.dismiss': call<null>('operate')(v.object({ noticeId: v.string() }), []),
-  'system.settings': call<Settings>('read')(v.object({}), []),
-  'system.setSettings': call<Settings>('admin')(v.partial(settingsSchema), []),
-  'system.watch': stream<SystemStatus>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'system.handshakes': call<readonly Handshake[]>('read', { scope: 'public' })(v.object({}), []),
+  'system.status': call<SystemStatus>('read', { scope: visibleStatus })(v.object({}), []),
+  'system.dismiss': call<null>('operate', { scope: 'console' })(v.object({ noticeId: v.string() }), []),
+  'system.settings': call<Settings>('read', { scope: (settings) => ({ ...settings, zones: {} }) })(v.object({}), []),
+  'system.setSettings': call<Settings>('admin', { scope: 'console' })(v.partial(settingsSchema), []),
+  'system.watch': stream<SystemStatus>('read', { scope: visibleStatus })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
 } as const

@@ -40,5 +40,5 @@ export const theoryContract = {
    * Opening the stream starts the run, and closing it cancels the run. Only one runs at a time. Close it after the
    * final state, because streams are reopened after a reconnect.
    */
-  'theory.run': stream<TheoryRun>('operate')(runInput, { policy: 'coalesce', itemsMax: 1 }),
+  'theory.run': stream<TheoryRun>('operate', { scope: 'console' })(runInput, { policy: 'coalesce', itemsMax: 1 }),
 } as const

@@ -1,4 +1,4 @@
-/** The types that handlers of a contract must have. */
+/** Callers, and the types that handlers of a contract must have. */
 import type { Failure, Result } from '../core/base'
 import type {
   Access,
@@ -26,6 +26,10 @@ export interface Caller {
   /** Aborted when the caller's token or session is revoked or expires. */
   readonly signal?: AbortSignal
 }
+
+/** The user that runs the console, who can read its files anyway. Every signed-in caller has a signal. */
+export const isLocalUser = ({ channel, signal }: Caller): boolean =>
+  signal === undefined && channel !== 'api' && channel !== 'remote'
 
 export interface CallContext {
   readonly caller: Caller

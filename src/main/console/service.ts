@@ -6,6 +6,7 @@ import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
 import { parseFromAgent } from '../../contract/agent'
 import type { ClusterInfo } from '../../contract/clusters'
+import { affectedClusterIds } from '../../contract/incidents'
 import { consoleContract, type ConsoleContract } from '../../contract/console'
 import type { LoadState } from '../../contract/load'
 import type { ManagedClusterState } from '../../contract/managed'
@@ -16,7 +17,7 @@ import type { Caller, Guard, Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import type { Config } from '../config'
 import { openAllowedCommands } from './hosts/allowed-commands'
-import { accessHandlers, createGuard, localCaller } from './access'
+import { accessHandlers, createGuard, localCaller, pathsAndHostsOf } from './access'
 import { AuditLog } from './audit'
 import { runInBackground } from './background'
 import { Canaries, canariesSchema } from './canary'
@@ -44,7 +45,7 @@ import { reportingInvalidData } from './system/stored-data-notices'
 import { registerManagedClusters } from './managed/registry-sync'
 import { createLive, createSleepDetector, type Live, type ClusterUpdate, type SleepDetector } from './live'
 import { MetricsEndpoint } from './metrics'
-import { Operations } from './operations'
+import { Approvals, approvalsSchema, Operations } from './operations'
 import { OperationSettingsStore, operationSettingsSchema } from './operation-settings'
 import { type ConsoleOptions, isReadOnly, runsForCommand } from './options'
 import type { ConsistencyTests } from './consistency-test'
@@ -155,6 +156,7 @@ export class ConsoleService {
   private readonly dependencies: Dependencies
   private readonly operationSettings: OperationSettingsStore
   private readonly operations: Operations
+  private readonly approvals: Approvals
   private readonly audit: AuditLog
   private readonly guard: Guard
   readonly ha: Ha
@@ -300,14 +302,10 @@ export class ConsoleService {
           ? this.notices.withdraw('audit-failed')
           : this.notices.raise('audit-failed', 'warning', 'notice.audit-failed', { reason }),
     })
+    this.approvals = new Approvals(this.ha.openList('approvals', approvalsSchema), nowMs)
     this.operations = this.openOperations()
     this.tokens = new Tokens(this.ha.openList('tokens', tokensSchema), nowMs)
-    this.guard = createGuard({
-      clusterOfPlan: (id) => this.operations.clusterOf(id),
-      cluster: this.registry.get,
-      modeOf: (clusterId) => this.operationSettings.settings(clusterId).mode,
-      audit: this.audit.record,
-    })
+    this.guard = this.openGuard()
     this.metrics = new MetricsEndpoint({
       ...options,
       isDisabled: runsForCommand(options.mode),
@@ -404,6 +402,7 @@ export class ConsoleService {
     })
     this.publishStatus()
     void this.ha.declare(config.ha ?? null)
+    this.tokens.declare(config.users ?? [])
     this.options.log.info(`The configuration in ${config.file} is in force.`)
   }
 
@@ -578,6 +577,7 @@ export class ConsoleService {
       settings: (clusterId) => settings.settings(clusterId),
       logins: (clusterId) => settings.logins(clusterId),
       shell: (...args) => settings.shell(...args),
+      requireApproval: (plan) => this.approvals.requireFor(plan),
       audit: this.audit.record,
     })
     operations.subscribe((run) => {
@@ -585,6 +585,27 @@ export class ConsoleService {
       this.activeRecorder?.onRun(run)
     })
     return operations
+  }
+
+  private openGuard(): Guard {
+    const { registry, recorder, approvals } = this
+    return createGuard({
+      cluster: registry.get,
+      clusters: () => [...registry.list(), ...registry.detached()],
+      nameOf: (clusterId) => (registry.get(clusterId) ?? registry.detached().find(({ id }) => id === clusterId))?.name,
+      dependencyOf: (clusterId) => this.dependencies.dependencyOf(clusterId),
+      clusterOfPlan: (id) => this.operations.clusterOf(id) ?? approvals.get(id)?.clusterId ?? null,
+      clusterOfSilence: (silenceId) =>
+        recorder.health.silences.list().find(({ id }) => id === silenceId)?.clusterId ?? null,
+      clustersOfIncident: (id) => {
+        const found = recorder.incidents.find(id)
+        return found.ok ? affectedClusterIds(found.value) : []
+      },
+      modeOf: (clusterId) => this.operationSettings.settings(clusterId).mode,
+      inUse: (clusterId) => pathsAndHostsOf(this.engines.targetOf(clusterId), this.managed.cluster(clusterId)?.state()),
+      redeemApproval: (...args) => approvals.redeem(...args),
+      audit: this.audit.record,
+    })
   }
 
   private async warnOfInterruptedOperations(): Promise<void> {
@@ -768,6 +789,7 @@ export class ConsoleService {
       ...this.dependencies.handlers,
       ...this.operationSettings.handlers,
       ...this.operations.handlers,
+      ...this.approvals.handlers,
       ...accessHandlers,
       ...this.tokens.handlers,
       ...this.audit.handlers,

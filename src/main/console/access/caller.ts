@@ -2,7 +2,7 @@
 import { userInfo } from 'node:os'
 import { roleOf, type accessContract } from '../../../contract/access'
 import { ok } from '../../../core/base'
-import type { Caller, Handlers } from '../../../wire/handlers'
+import { isLocalUser, type Caller, type Handlers } from '../../../wire/handlers'
 
 function systemUser(): string {
   try {
@@ -21,6 +21,11 @@ export const localCaller = (channel: Caller['channel']): Caller => ({
 })
 
 export const accessHandlers: Handlers<Pick<typeof accessContract, 'access.caller'>> = {
-  'access.caller': (_input, { caller: { name, access, clusters = null, signal } }) =>
-    ok({ name, role: roleOf(access), clusters, isSignedIn: signal !== undefined }),
+  'access.caller': (_input, { caller }) =>
+    ok({
+      name: caller.name,
+      role: roleOf(caller.access),
+      clusters: caller.clusters ?? null,
+      isSignedIn: !isLocalUser(caller),
+    }),
 }

@@ -7,7 +7,7 @@ import type { AuditRecord } from '../../../contract/audit'
  */
 const RECORDED = [
   // Clusters, members and operations.
-  'name nodeId to group zone critical on host endpoint via deleteHistory mode id verb waive reason',
+  'name nodeId to group zone critical approval on host endpoint via deleteHistory mode id verb waive reason',
   'input.member input.to input.group input.all input.slot input.file input.maxPauseMs input.acceptLoss',
   // Logins and host commands.
   'auth.user operator.user replication.user service.host service.runAs',
@@ -26,7 +26,8 @@ const CHARACTERS_MAX = 1_000
 
 type Detail = [path: string, value: AuditRecord['details'][string]]
 
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null
+export const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null
 
 export function textAt(value: unknown, path: string): string | undefined {
   const found = path.split('.').reduce((parent, key) => (isObject(parent) ? parent[key] : undefined), value)

@@ -7,7 +7,9 @@ async function request(name, input, { access = 'admin', mode = 'operate', value 
   const records = []
   let hasRun = false
   const guard = createGuard({
-    cluster: (id) => (id === 'c1' ? { name: 'orders', isManaged: true } : null),
+    cluster: (id) => (id === 'c1' ? { id, name: 'orders', isManaged: true } : null),
+    nameOf: () => 'orders',
+    inUse: () => [],
     modeOf: () => mode,
     clusterOfPlan: () => 'c1',
     audit: (record) => records.push(record),

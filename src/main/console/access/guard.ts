@@ -1,4 +1,9 @@
-/** The one place that checks a caller's access and a cluster's mode, and records every request that is not `read`. */
+/**
+ * The one place that checks a caller's role and clusters, a cluster's mode and its need for approval. It records every
+ * request that is not `read`.
+ */
+import { roleOf } from '../../../contract/access'
+import { needsApproval } from '../../../contract/approvals'
 import type { AuditRecord } from '../../../contract/audit'
 import type { ClusterInfo } from '../../../contract/clusters'
 import { hasAccess } from '../../../contract/define'
@@ -7,41 +12,89 @@ import { commandLine } from '../../../contract/receivers'
 import { fail, type Result } from '../../../core/base'
 import type { Guard, Request } from '../../../wire/handlers'
 import { detailsOf, textAt } from './details'
+import { whyOutOfReach } from './reach'
+import { clustersNamedBy, runInScope, scopeRefusal, type ScopePorts } from './scope'
 
-export interface GuardPorts {
-  readonly cluster: (clusterId: string) => Pick<ClusterInfo, 'name' | 'isManaged'> | null | undefined
+type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'isManaged' | 'critical' | 'approval'>
+
+export interface GuardPorts extends ScopePorts {
+  readonly cluster: (clusterId: string) => Cluster | null | undefined
   readonly modeOf: (clusterId: string) => Mode
-  /** The cluster that a plan was made for. */
-  readonly clusterOfPlan: (planId: string) => string | null
+  /** The local paths and SSH hosts that a cluster uses. */
+  readonly inUse: (clusterId: string) => readonly unknown[]
+  /** Uses up the approval of a request, or fails. */
+  readonly redeemApproval: (request: Request, cluster: Cluster, summary: string) => Result<null>
   /** `clusterName` is the name before the request, which may have removed the cluster. */
   readonly audit: (record: AuditRecord, clusterName?: string) => void
 }
 
-function refusalOf({ name, definition, input, caller }: Request, ports: GuardPorts): Result<never> | null {
-  if (!hasAccess(caller.access, definition.access) || (caller.clusters && definition.scope !== 'public'))
-    return fail('forbidden', `${name} needs ${definition.access} access.`, 'Ask an administrator of this console.')
-  if (definition.kind !== 'call' || !definition.changesCluster) return null
-  const clusterId = textAt(input, 'clusterId') ?? ''
-  const cluster = ports.cluster(clusterId)
-  if (!cluster || ports.modeOf(clusterId) === 'operate') return null
-  // No mode would help: the handler refuses attached clusters.
-  if (!cluster.isManaged && definition.errors.includes('not-a-sandbox')) return null
-  return fail(
-    'read-only',
-    `${cluster.name} is read-only, so Quorate does not change it.`,
-    `Allow changes with: ${commandLine(['quorate', 'cluster', 'mode', cluster.name, 'operate'])}`,
+/** These restore service, or write data as any client can. */
+const WITHOUT_APPROVAL = [
+  'sandbox.start',
+  'sandbox.removeFault',
+  'sandbox.healAll',
+  'sandbox.cancel',
+  'transactions.run',
+  'transactions.saga',
+  'conflicts.merge',
+]
+
+/** Plans are approved in their own domain. This covers changes without one, and the ways to drop the requirement. */
+function isApprovable({ name, definition, input }: Request): boolean {
+  if (name === 'clusters.mark') return Object.values(input as object).includes(false)
+  return (
+    name === 'engines.detach' ||
+    (definition.kind === 'call' && definition.changesCluster && !WITHOUT_APPROVAL.includes(name))
   )
+}
+
+function callerRefusal(request: Request, ports: GuardPorts): Result<never> | null {
+  const { name, definition, input, caller } = request
+  if (caller.signal?.aborted) return fail('forbidden', 'This session has ended.', 'Sign in again.')
+  if (!hasAccess(caller.access, definition.access))
+    return fail(
+      'forbidden',
+      `${name} needs the role ${roleOf(definition.access)}, and ${caller.name} is ${roleOf(caller.access)}.`,
+      'Ask an administrator of this console.',
+    )
+  const outOfScope = scopeRefusal(request, ports)
+  // Reconnecting only names a host that is in use.
+  if (outOfScope !== null || name === 'hosts.retry') return outOfScope
+  const outOfReach = whyOutOfReach(request, () => ports.inUse(textAt(input, 'clusterId') ?? ''))
+  return outOfReach && fail('forbidden', ...outOfReach)
+}
+
+function clusterRefusal(request: Request, ports: GuardPorts): Result<never> | null {
+  const { name, definition, input } = request
+  const cluster = ports.cluster(textAt(input, 'clusterId') ?? '')
+  if (!cluster || definition.kind !== 'call') return null
+  // No mode or approval would help: the handler refuses attached clusters.
+  if (!cluster.isManaged && definition.errors.includes('not-a-sandbox')) return null
+  if (definition.changesCluster && ports.modeOf(cluster.id) !== 'operate')
+    return fail(
+      'read-only',
+      `${cluster.name} is read-only, so Quorate does not change it.`,
+      `Allow changes with: ${commandLine(['quorate', 'cluster', 'mode', cluster.name, 'operate'])}`,
+    )
+  if (!needsApproval(cluster) || !isApprovable(request)) return null
+  const details = Object.entries(detailsOf(input)).map(([path, value]) => `${path}=${value}`)
+  const redeemed = ports.redeemApproval(request, cluster, [name, ...details].join(' '))
+  return redeemed.ok ? null : redeemed
 }
 
 export const createGuard =
   (ports: GuardPorts): Guard =>
   async (request, run) => {
     const { name, definition, input, caller } = request
-    if (definition.access === 'read') return refusalOf(request, ports) ?? run()
-    const id = textAt(input, 'id')
-    const namedId = textAt(input, 'clusterId') ?? (id === undefined ? null : ports.clusterOfPlan(id))
+    const runChecked = async () =>
+      callerRefusal(request, ports) ??
+      (definition.access === 'read' ? null : clusterRefusal(request, ports)) ??
+      (runInScope(request, run, ports) as ReturnType<typeof run>)
+    if (definition.access === 'read' || !definition.isAudited) return runChecked()
+    const namedId =
+      textAt(input, 'clusterId') ?? clustersNamedBy(input, ports).find((id) => id && ports.nameOf(id)) ?? null
     const nameBefore = ports.cluster(namedId ?? '')?.name
-    const result = refusalOf(request, ports) ?? (await run())
+    const result = await runChecked()
     const value = result.ok ? result.value : null
     const [createdId, planId] = [textAt(value, 'id'), textAt(value, 'plan.id')]
     ports.audit(

@@ -1,2 +1,3 @@
 export { accessHandlers, localCaller } from './caller'
 export { createGuard } from './guard'
+export { pathsAndHostsOf } from './reach'

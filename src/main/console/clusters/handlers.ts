@@ -15,7 +15,7 @@ export function clusterHandlers(options: ClusterHandlersOptions): Handlers<typeo
     'clusters.list': () => ok(registry.list()),
     'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
     'clusters.group': ({ clusterId, group }) => registry.group(clusterId, group),
-    'clusters.mark': ({ clusterId, critical }) => registry.setCritical(clusterId, critical),
+    'clusters.mark': ({ clusterId, critical, approval }) => registry.setCritical(clusterId, critical, approval),
     'clusters.zone': ({ clusterId, nodeId, zone }) => {
       if (!live.view(clusterId).moment.expected.some(({ id }) => id === nodeId))
         return fail('not-found', 'There is no such member.')

@@ -33,7 +33,7 @@ export class Dependencies {
 
   readonly handlers = {
     'dependencies.get': async ({ clusterId }) => {
-      const on = this.#dependencyOf(clusterId)
+      const on = this.dependencyOf(clusterId)
       return ok({ on, suggested: on === null ? await this.#findStore(clusterId) : null })
     },
     'dependencies.set': ({ clusterId, on }) => {
@@ -47,7 +47,7 @@ export class Dependencies {
       if (on !== null && clusters.get(on) === null)
         return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
       const chain = new Set(on === null ? [] : [on])
-      for (const id of chain) chain.add(this.#dependencyOf(id) ?? id)
+      for (const id of chain) chain.add(this.dependencyOf(id) ?? id)
       if (chain.has(clusterId))
         return fail(
           'circular-dependency',
@@ -64,7 +64,7 @@ export class Dependencies {
   }
 
   annotate(observation: NodeObservation): NodeObservation {
-    const on = this.#dependencyOf(observation.clusterId)
+    const on = this.dependencyOf(observation.clusterId)
     const other = on === null ? null : this.#ports.clusters.get(on)
     if (other === null) return observation
     const derivation = this.#ports.derivationOf(other.id)
@@ -86,7 +86,7 @@ export class Dependencies {
     if (!this.#ports.stored.get().every(shouldRetain)) this.#save(shouldRetain, [])
   }
 
-  #dependencyOf(clusterId: string): string | null {
+  dependencyOf(clusterId: string): string | null {
     const declared = this.#declared.get(clusterId)
     if (declared !== undefined) return declared
     return this.#ports.stored.get().find((each) => each.clusterId === clusterId)?.on ?? null

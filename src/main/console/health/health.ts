@@ -13,7 +13,7 @@ import { silenceEndMs, type Silence, type silencesContract } from '../../../cont
 import { diff, fail, ok, type Result } from '../../../core/base'
 import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../core/observe'
 import type { CommonErrorCode } from '../../../contract/define'
-import type { Handlers } from '../../../wire/handlers'
+import type { CallContext, Handlers } from '../../../wire/handlers'
 import { updateOpenAlerts, EMPTY_TRACKER, restoreTracker, stepAlerts, type AlertTracker } from './alerts'
 import type { OpenStoredList } from './stored-list'
 import { noSuchRule, RuleRegistry } from './rule-registry'
@@ -112,11 +112,14 @@ export class Health {
       return ok([...this.open(clusterId ?? undefined), ...resolved].sort(newestFirst).slice(0, limit))
     },
     'health.at': ({ clusterId, atMs }) => ok([...this.ports.alerts.at(clusterId, atMs)].sort(mostSevereFirst)),
-    'health.acknowledge': ({ alertId, note }) => {
+    'health.acknowledge': ({ alertId, note }, context?: CallContext) => {
       const found = this.open().find(({ id }) => id === alertId)
       if (found === undefined)
         return fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
-      const alert = { ...found, acknowledged: { atMs: this.ports.nowMs(), note } }
+      const alert = {
+        ...found,
+        acknowledged: { atMs: this.ports.nowMs(), note, ...(context && { by: context.caller.name }) },
+      }
       this.updateAlerts(alert.clusterId, [alert])
       this.ports.onTransition(alert, 'alert-acknowledged')
       this.publishChange()
@@ -132,10 +135,10 @@ export class Health {
     'health.useRuleSet': ({ clusterId, set }) =>
       this.rejectUnknownCluster(clusterId) ?? this.rules.useSet(clusterId, set),
     'silences.list': () => ok(this.silences.list()),
-    'silences.add': (requested) => {
+    'silences.add': (requested, context?: CallContext) => {
       if (requested.rule !== null && !this.rules.rulesFor(null).has(requested.rule))
         return noSuchRule(requested.rule, this.rules.rulesFor(requested.clusterId).values())
-      const added = this.rejectUnknownCluster(requested.clusterId) ?? this.silences.add(requested)
+      const added = this.rejectUnknownCluster(requested.clusterId) ?? this.silences.add(requested, context?.caller.name)
       this.applySilences()
       return added
     },

@@ -33,13 +33,14 @@ export class Silences {
     return this.all.filter((each) => isSilenceActive(each, nowMs))
   }
 
-  add({ replaces, ...requested }: NewSilence): Result<Silence, CommonErrorCode> {
+  add({ replaces, ...requested }: NewSilence, createdBy?: string): Result<Silence, CommonErrorCode> {
     const nowMs = this.nowMs()
     const silence = {
       id: randomBytes(4).toString('hex'),
       ...requested,
       fromMs: Math.max(nowMs, requested.fromMs ?? 0),
       createdAtMs: nowMs,
+      ...(createdBy !== undefined && { createdBy }),
     }
     if (silence.untilMs <= nowMs)
       return fail('invalid-input', 'The silence would end in the past.', 'Choose a later time.')

@@ -19,6 +19,8 @@ const likePattern = (text: string): string => `%${text.replaceAll(/[\\%_]/g, (ch
 function clausesOf(filter: EventFilter): Clause[] {
   const clauses: Clause[] = []
   if (filter.clusterId !== null) clauses.push(['cluster_id = ?', filter.clusterId])
+  if (filter.clusterIds !== undefined)
+    clauses.push([`cluster_id IN (${placeholders(filter.clusterIds.length)})`, ...filter.clusterIds])
   if (filter.nodeIds.length > 0)
     clauses.push([`node_id IN (${placeholders(filter.nodeIds.length)})`, ...filter.nodeIds])
   if (filter.kinds.length > 0) clauses.push([`kind IN (${placeholders(filter.kinds.length)})`, ...filter.kinds])
@@ -42,6 +44,7 @@ export function matches(event: RecordedEvent, filter: EventFilter, formatText: M
   const text = filter.text.trim().toLowerCase()
   return (
     (filter.clusterId === null || filter.clusterId === event.clusterId) &&
+    (filter.clusterIds?.includes(event.clusterId ?? '') ?? true) &&
     (filter.nodeIds.length === 0 || (event.nodeId !== null && filter.nodeIds.includes(event.nodeId))) &&
     listed(filter.kinds, event.kind) &&
     listed(filter.severities, event.severity) &&

@@ -1,7 +1,7 @@
 /** Handlers of contract/hosts.ts. */
 import { fail, ok } from '../../../core/base'
 import type { hostsContract } from '../../../contract/hosts'
-import type { Handlers } from '../../../wire/handlers'
+import { isLocalUser, type Handlers } from '../../../wire/handlers'
 import { listHosts } from '../../ssh'
 import type { PromptBroker } from './prompts'
 import { findHost, type UsedHosts } from './used-hosts'
@@ -28,9 +28,16 @@ export function hostHandlers({
       return used.retry(host) ? ok(null) : fail('not-found', `No cluster of this console uses ${host.name}.`)
     },
     'hosts.questions': (_input, sink) => ok(prompts.watch((questions) => sink.push(questions))),
-    'hosts.answer': ({ questionId, answer, keep }) =>
-      prompts.answer(questionId, answer, keep)
+    'hosts.answer': ({ questionId, answer, keep }, { caller }) => {
+      if (answer !== null && !isLocalUser(caller) && prompts.allowsCommands(questionId))
+        return fail(
+          'forbidden',
+          'A signed-in user cannot allow commands on the server.',
+          'Allow them with --allow-commands on the command line of the server.',
+        )
+      return prompts.answer(questionId, answer, keep)
         ? ok(null)
-        : fail('not-found', 'This prompt has already been answered, or has timed out.'),
+        : fail('not-found', 'This prompt has already been answered, or has timed out.')
+    },
   }
 }

@@ -25,6 +25,8 @@ export interface PromptBroker {
   readonly allowing: Prompter
   /** Submits a response. Returns false if the prompt is no longer pending. `keep` saves a secret across restarts. */
   answer(questionId: string, answer: string | null, keep?: boolean): boolean
+  /** True if answering this prompt allows commands on the console's machine. */
+  allowsCommands(questionId: string): boolean
   /** Sends a window all pending prompts, now and on every change. Returns the unsubscribe function. */
   watch(listener: (questions: readonly HostPrompt[]) => void): () => void
   /** Clears earlier refusals, because the user has requested a connection. */
@@ -135,6 +137,7 @@ export function createPromptBroker(allowed: AllowedCommands, savedSecrets: Saved
       found.settle(answer)
       return true
     },
+    allowsCommands: (questionId) => list().some(({ id, kind }) => id === questionId && kind === 'commands'),
     watch: (listener) => {
       windows += 1
       clearRefusals()

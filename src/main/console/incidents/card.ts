@@ -102,6 +102,7 @@ function dependentsOf(owner: IncidentRecord): Pick<Incident, 'dependents'> {
     const lostWrites = all.flatMap(({ kept: record }) => lostWritesOf(record).lostWrites ?? [])
     return {
       clusterId,
+      ...(all[0] && { incidentId: all[0].kept.id }),
       leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0),
       leaderlessSinceMs,
       ...(lostWrites.length > 0 && { lostWrites }),

@@ -1,5 +1,6 @@
 /** The operations domain: the one path on which a cluster is changed. It runs one operation per cluster at a time. */
 import { isDeepStrictEqual } from 'node:util'
+import { needsApproval } from '../../../contract/approvals'
 import type { operationsContract, Refusable, Refusal } from '../../../contract/operations'
 import { isRunning, type Explanation, type Plan, type Run } from '../../../contract/plans'
 import { fail, confirmsName, ok, type Result } from '../../../core/base'
@@ -15,6 +16,7 @@ import { Session } from './session'
 import { OperationStore, type StoredOperation } from './store'
 import type { Procedure, Verb } from './verb'
 
+export { Approvals, approvalsSchema } from './approvals'
 export type { Logins, OperableCluster, OperationsPorts } from './ports'
 
 /** How long a console that stops waits for a rollback, or for writes to resume. */
@@ -83,7 +85,10 @@ export class Operations {
       const whyBusy = (): Explanation | null => this.#whyBusy(cluster)
       const made = await makePlan({ cluster, verb, input, waive, author: caller.name, whyBusy }, this.#ports)
       if ('code' in made) return ok({ refusal: made })
-      return ok(this.#store.add(made.header, made.basis) ? { plan: made.header.plan } : { refusal: NO_JOURNAL })
+      if (!this.#store.add(made.header, made.basis)) return ok({ refusal: NO_JOURNAL })
+      const { plan } = made.header
+      if (plan.needsApproval && plan.canApply) this.#ports.requireApproval(plan)
+      return ok({ plan })
     },
     'operations.apply': ({ id, confirm, reason }, { caller }) =>
       this.#start(
@@ -115,6 +120,8 @@ export class Operations {
       await this.#reconcile(operation)
       return ok({ plan: operation.progress.plan, run: this.#store.runOf(operation) })
     },
+    'operations.plans': ({ clusterId }) =>
+      ok(this.#store.openPlans().filter((plan) => clusterId === undefined || plan.clusterId === clusterId)),
     'operations.list': ({ clusterId }) =>
       ok(this.#store.runs().filter(({ plan }) => clusterId === undefined || plan.clusterId === clusterId)),
     'operations.watch': (_input, sink) => {
@@ -170,6 +177,11 @@ export class Operations {
     return critical && plan.risk !== 'none' ? refusals.confirmationNeeded(name) : null
   }
 
+  /** A plan keeps the requirement that it was made under, and gets one that was set since. */
+  #whyNotApproved(plan: Plan, { info }: OperableCluster): Refusal | null {
+    return plan.needsApproval || needsApproval(info) ? this.#ports.requireApproval(plan) : null
+  }
+
   async #preflight({ operation, basis, verb, procedure, session }: Restored): Promise<Refusal | null> {
     const { snapshot, request } = basis
     const now = await freshSnapshot(session.cluster, this.#ports)
@@ -221,6 +233,7 @@ export class Operations {
     const refusal =
       (notAllowed && { code: 'read-only' as const, ...notAllowed }) ??
       whyNot(operation, this.#store.runOf(operation), cluster) ??
+      this.#whyNotApproved(operation.progress.plan, cluster) ??
       (this.#starting.has(cluster.info.id) ? { code: 'busy' as const, ...refusals.STARTING } : null) ??
       (await this.#holding(cluster, async () => {
         const restored = await this.#restore(operation, cluster)

@@ -1,5 +1,6 @@
 /** Makes the plan of a verb: polls the members, derives the procedure, and checks its conditions. */
 import { randomBytes } from 'node:crypto'
+import { needsApproval } from '../../../contract/approvals'
 import type { Refusal } from '../../../contract/operations'
 import { PLAN_LIFETIME_MS, type Explanation, type Plan, type PlanStep, type VerbInput } from '../../../contract/plans'
 import { retry } from '../time/wait'
@@ -231,5 +232,6 @@ function describePlan(
     steps: procedure.steps.map(describeStep),
     canApply: made.conditions.every(isSatisfied),
     needsConfirmation: info.critical && risk !== 'none',
+    ...(needsApproval(info) && { needsApproval: true }),
   }
 }

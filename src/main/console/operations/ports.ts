@@ -3,7 +3,8 @@ import type { AuditRecord } from '../../../contract/audit'
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { Login } from '../../../contract/engines'
 import type { OperationSettings, Service } from '../../../contract/operation-settings'
-import type { Explanation } from '../../../contract/plans'
+import type { Refusal } from '../../../contract/operations'
+import type { Explanation, Plan } from '../../../contract/plans'
 import type { Log } from '../../../contract/ports'
 import type { NodeObservation } from '../../../core/observation'
 import type { ShellResult, Verb } from './verb'
@@ -42,5 +43,7 @@ export interface OperationsPorts {
   readonly logins: (clusterId: string) => Promise<Logins>
   /** Throws if the host is unreachable or the connection is lost. An abort ends the script, if possible. */
   readonly shell: (service: Service, script: string, signal: AbortSignal) => Promise<ShellResult>
+  /** Returns null if the plan is approved. Otherwise requests its approval. */
+  readonly requireApproval: (plan: Plan) => Refusal | null
   readonly audit: (record: AuditRecord) => void
 }

@@ -1,7 +1,7 @@
 /** All stored plans and runs. They are read at the first use. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { isRunning, type Run } from '../../../contract/plans'
+import { isRunning, type Plan, type Run } from '../../../contract/plans'
 import { createTopic } from '../../../wire/topic'
 import { Journal, type JournalHeader, type PlanBasis } from './journal'
 import type { OperationsPorts } from './ports'
@@ -41,6 +41,12 @@ export class OperationStore {
   /** Newest first. */
   runs(): Run[] {
     return [...this.#all.values()].flatMap((each) => this.runOf(each) ?? []).reverse()
+  }
+
+  /** The plans that were not applied and have not expired, newest first. */
+  openPlans(): Plan[] {
+    const plans = [...this.#all.values()].flatMap((each) => (this.runOf(each) ? [] : [each.progress.plan]))
+    return plans.filter(({ expiresAtMs }) => expiresAtMs >= this.#ports.nowMs()).reverse()
   }
 
   /** The latest run of each cluster. */

@@ -154,7 +154,12 @@ export function createRegistry(
       return change(id, (stored) => ({ ...stored, name }))
     },
     group: (id: string, group: string | null) => change(id, (stored) => ({ ...stored, group })),
-    setCritical: (id: string, critical: boolean) => change(id, (stored) => ({ ...stored, critical })),
+    setCritical: (id: string, critical: boolean, approval?: boolean) =>
+      change(id, ({ approval: before, ...stored }) => ({
+        ...stored,
+        critical,
+        ...(critical && (approval ?? before) && { approval: true }),
+      })),
     zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
     zone: (id: string, member: string, zone: string | null) =>
       change(id, (stored) => {

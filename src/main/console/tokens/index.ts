@@ -87,7 +87,7 @@ export class Tokens {
       // Revoking only the others would suggest that this person has lost access.
       if (matching.some(({ isDeclared }) => isDeclared))
         return fail(
-          'forbidden',
+          'declared',
           `${name} is declared in the configuration file.`,
           'Remove the user there, and reload. Revoke other tokens of that name by their ids.',
         )

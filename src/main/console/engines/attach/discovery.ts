@@ -31,6 +31,13 @@ export interface EngineDiscovery {
   readonly readFile?: (text: string) => readonly ParsedSetting[] | null
   /** Splits a compound setting into its parts. */
   readonly expandSetting?: (setting: ParsedSetting) => readonly ParsedSetting[]
-  /** Looks up the member addresses in the coordination store (`store`) that a file names. */
-  readonly locate?: (text: string, tunnels: Tunnels | null) => Promise<Result<readonly string[], ConnectionErrorCode>>
+  /**
+   * Looks up the member addresses in the coordination store (`store`) that a file names. Without `mayReadFiles`, it
+   * reads no certificate or key that the file names.
+   */
+  readonly locate?: (
+    text: string,
+    tunnels: Tunnels | null,
+    mayReadFiles: boolean,
+  ) => Promise<Result<readonly string[], ConnectionErrorCode>>
 }

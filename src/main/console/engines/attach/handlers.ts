@@ -2,7 +2,7 @@
 import type { attachingContract, DetectedEngine } from '../../../../contract/attaching'
 import type { ConnectionErrorCode, Target } from '../../../../contract/engines'
 import { fail, ok, type Result } from '../../../../core/base'
-import type { Handlers } from '../../../../wire/handlers'
+import { isLocalUser, type Handlers } from '../../../../wire/handlers'
 import { withPort } from './address'
 import type { PendingSecrets } from './pending-secrets'
 import { loadTls } from '../connection/tls'
@@ -71,11 +71,13 @@ export function attachingHandlers(ports: EnginesPorts, held: PendingSecrets): Ha
         held: secrets.length === 0 && password === null ? null : await held.add({ secrets, password }),
       })
     },
-    'engines.locate': async ({ text: masked, held: id, ...route }) => {
+    'engines.locate': async ({ text: masked, held: id, ...route }, { caller }) => {
       const [text, parsers] = [await restoreSecrets(masked, id), await loadEngineParsers(ENGINES)]
       const { engine } = parsePastedInput(text, parsers).draft
       return (
-        (await parsers.find((each) => each.engine.id === engine)?.locate?.(text, tunnelsTo(route, ports))) ??
+        (await parsers
+          .find((each) => each.engine.id === engine)
+          ?.locate?.(text, tunnelsTo(route, ports), isLocalUser(caller))) ??
         fail('not-found', 'The text names no configuration store.', 'Specify the address of one member.')
       )
     },

@@ -15,6 +15,7 @@ const COMMON: Readonly<Record<CommonErrorCode, true>> = {
   disconnected: true,
   'too-large': true,
   forbidden: true,
+  'approval-needed': true,
   'read-only': true,
   declared: true,
 }

@@ -13,6 +13,10 @@ export default {
       hint: 'The request may or may not have taken effect. Check the result before you retry.',
     },
     forbidden: { text: 'You do not have the access that this needs.', hint: 'Ask an administrator of this console.' },
+    'approval-needed': {
+      text: 'This change needs the approval of somebody else.',
+      hint: "They approve it in the cluster's Operations tab. Then repeat it.",
+    },
     'not-approved': {
       text: 'The host commands were not approved.',
       hint: 'Allow them in the system dialog, or set them in a terminal with quorate cluster service.',

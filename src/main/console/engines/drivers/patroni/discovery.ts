@@ -162,7 +162,11 @@ async function readPrefix(
   return kvs.map(({ value }) => Buffer.from(value, 'base64').toString())
 }
 
-async function locate(text: string, tunnels: Tunnels | null): Promise<Result<readonly string[], ConnectionErrorCode>> {
+async function locate(
+  text: string,
+  tunnels: Tunnels | null,
+  mayReadFiles = true,
+): Promise<Result<readonly string[], ConnectionErrorCode>> {
   const file = parseDocument(text)
   const [dcs, scope] = [dcsConfigOf(file), firstValue(file, 'scope')]
   if (dcs === null || scope === undefined)
@@ -171,6 +175,8 @@ async function locate(text: string, tunnels: Tunnels | null): Promise<Result<rea
       'The file does not name its cluster.',
       `Add a line "scope: NAME". ${MEMBER_ADDRESS_HINT}`,
     )
+  if (!mayReadFiles && (dcs.tls?.ca ?? dcs.tls?.certificate ?? dcs.tls?.key ?? null) !== null)
+    return fail('bad-certificate', 'A signed-in user cannot name certificate files of the server.', MEMBER_ADDRESS_HINT)
   const tls = await loadTls(dcs.tls, Date.now())
   const ready = tls.ok ? await tunnels?.connectHost() : tls
   if (ready?.ok === false) return ready

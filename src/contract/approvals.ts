@@ -1,0 +1,42 @@
+/** The two-person rule: a change of a critical cluster may need the approval of somebody other than its author. */
+import * as v from 'valibot'
+import type { ClusterInfo } from './clusters'
+import { ACCESS_LEVELS, call, stream, visibleEntries } from './define'
+import { clusterId, timeMs } from './fields'
+import { planId } from './plans'
+import { nameKey } from '../core/base'
+
+export const needsApproval = ({ critical, approval }: Pick<ClusterInfo, 'critical' | 'approval'>): boolean =>
+  critical && approval === true
+
+/** A request for approval. That of a plan has the plan's id. */
+export const approvalSchema = v.object({
+  id: planId,
+  clusterId,
+  author: v.string(),
+  summary: v.object({ en: v.string(), 'zh-CN': v.string() }),
+  /** What the approver needs, like the author. */
+  access: v.picklist(ACCESS_LEVELS),
+  /** For a change without a plan: the SHA-256 of its call and input. Null for a plan. */
+  digest: v.nullable(v.string()),
+  expiresAtMs: timeMs,
+  approvedBy: v.nullable(v.string()),
+})
+export type Approval = Readonly<v.InferOutput<typeof approvalSchema>>
+
+/** `kim (terminal)`, `kim (window)`, a token named `Kim` and `kim@example.com` are one person. */
+export function isSamePerson(one: string, other: string): boolean {
+  const [left = '', right = ''] = [one, other].map((name) => nameKey(name.replace(/ \([a-z]+\)$/, '')))
+  return left === right || left.startsWith(`${right}@`) || right.startsWith(`${left}@`)
+}
+
+export const approvalsContract = {
+  'approvals.approve': call<Approval>('operate', { scope: 'cluster' })(v.object({ id: planId }), []),
+  /** The requests that have not expired, and the approvals of plans. Newest first. */
+  'approvals.list': call<readonly Approval[]>('read', { scope: visibleEntries })(v.object({}), []),
+  /** The requests that have not expired. */
+  'approvals.watch': stream<readonly Approval[]>('read', { scope: visibleEntries })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
+} as const

@@ -1,0 +1,128 @@
+/** Runs a request for a caller that is limited to some clusters. */
+import type { ViewChange } from '../../../contract/clusters'
+import type { Sees } from '../../../contract/define'
+import { fail, nameKey, ok, type Result } from '../../../core/base'
+import type { Narrowing, Request } from '../../../wire/handlers'
+import { isObject, textAt } from './details'
+import { mask, type Masking } from './masking'
+
+export interface ScopePorts {
+  /** The attached, managed and detached clusters. */
+  readonly clusters: () => readonly { readonly id: string; readonly name: string }[]
+  readonly nameOf: (clusterId: string) => string | undefined
+  readonly dependencyOf: (clusterId: string) => string | null
+  /** The cluster of a plan or of a request for approval. */
+  readonly clusterOfPlan: (planId: string) => string | null
+  readonly clusterOfSilence: (silenceId: string) => string | null
+  readonly clustersOfIncident: (incidentId: string) => readonly string[]
+}
+
+/** The most entries that are read to fill a page with visible ones. */
+const SCANNED_MAX = 100_000
+
+/** The same as for something that does not exist, so that a refusal reveals nothing. */
+const NOT_FOUND = fail('not-found', 'There is no such item among your clusters.', 'It may have been removed.')
+
+/** Returns the clusters that an input refers to, its own first. Null: something unknown, or about all clusters. */
+export function clustersNamedBy(input: unknown, ports: ScopePorts): (string | null)[] {
+  const at = (path: string, resolve = (id: string): string | null => id): (string | null)[] => {
+    const id = textAt(input, path)
+    return id === undefined ? [] : [resolve(id)]
+  }
+  return [
+    ...at('clusterId'),
+    ...at('filter.clusterId'),
+    ...at('id', ports.clusterOfPlan),
+    ...at('alertId', (id) => id.split('/')[0] ?? null),
+    ...at('silenceId', ports.clusterOfSilence),
+    ...at('on'),
+    ...at('replaces', ports.clusterOfSilence),
+  ]
+}
+
+function maskingFor(names: readonly string[], ports: ScopePorts): Omit<Masking, 'linked'> & { links(): Masking } {
+  const keys = new Set(names.map(nameKey))
+  const seesName = (name: string): boolean => keys.has(nameKey(name))
+  // Looked up each time, because a stream outlives a change of names.
+  const sees: Sees = (clusterId) => seesName(ports.nameOf(clusterId ?? '') ?? '')
+  const links = (): Masking => {
+    const ends = ports.clusters().flatMap(({ id }) => {
+      const on = ports.dependencyOf(id)
+      return on === null || sees(id) === sees(on) ? [] : [sees(id) ? on : id]
+    })
+    return { sees, seesName, linked: [...new Set(ends)].map((id) => ({ id, name: ports.nameOf(id) ?? id })) }
+  }
+  return { sees, seesName, links }
+}
+
+/** A list is cut to its limit before it is filtered, so this reads on until the limit is filled. */
+async function readPage(
+  input: Record<string, unknown> & { readonly limit: number },
+  run: (narrowing: Narrowing) => Promise<Result<unknown>>,
+  show: (value: unknown) => unknown,
+): Promise<Result<unknown>> {
+  for (let limit = input.limit; ; limit *= 10) {
+    const result = await run({ input: { ...input, limit } })
+    if (!result.ok) return result
+    const shown = show(result.value)
+    if (!Array.isArray(result.value) || !Array.isArray(shown)) return ok(shown)
+    if (shown.length >= input.limit || result.value.length < limit || limit * 10 > SCANNED_MAX)
+      return ok(shown.slice(0, input.limit))
+  }
+}
+
+/** Returns why a request is outside the caller's clusters, or null. */
+export function scopeRefusal({ name, definition, input, caller }: Request, ports: ScopePorts): Result<never> | null {
+  const { scope } = definition
+  if (!caller.clusters || scope === 'public') return null
+  const { sees } = maskingFor(caller.clusters, ports)
+  const incidentId = scope === 'cluster' ? textAt(input, 'incidentId') : undefined
+  const incident = incidentId === undefined ? [] : ports.clustersOfIncident(incidentId)
+  const named = [...clustersNamedBy(input, ports), ...incident]
+  const isForAll = isObject(input) && input['clusterId'] === null
+  if (scope !== null && scope !== 'console') {
+    if (!named.every(sees) || (incidentId !== undefined && incident.length === 0)) return NOT_FOUND
+    if (scope !== 'cluster' || (named.length > 0 && !isForAll)) return null
+  }
+  return fail(
+    'forbidden',
+    `${name} concerns the whole console, and your access is limited to some clusters.`,
+    scope === 'cluster' ? 'Name one of your clusters.' : 'Ask an administrator of this console.',
+  )
+}
+
+/** Runs a request that has no `scopeRefusal`, and returns the part of its result that the caller may see. */
+export async function runInScope(
+  { name, definition, input, caller }: Request,
+  run: (narrowing?: Narrowing) => Promise<Result<unknown>>,
+  ports: ScopePorts,
+): Promise<Result<unknown>> {
+  const { scope } = definition
+  if (!caller.clusters || scope === 'public' || !isObject(input)) return run()
+  const { sees, links } = maskingFor(caller.clusters, ports)
+  const show = (value: unknown): unknown => (typeof scope === 'function' ? scope(value, sees) : value)
+  if (definition.kind === 'stream') {
+    const named = clustersNamedBy(input, ports)
+    // Views are most of the traffic, and mention no cluster but their own and its dependency.
+    const needsMask = (item: unknown): boolean => {
+      const on = name === 'clusters.views' ? ports.dependencyOf((item as ViewChange).clusterId) : undefined
+      return on === undefined || (on !== null && !sees(on))
+    }
+    return run({
+      item: (payload) => {
+        const shown = named.every(sees) ? show(payload) : undefined
+        return shown !== undefined && needsMask(shown) ? mask(shown, links()) : shown
+      },
+    })
+  }
+  const { filter, limit } = input
+  const narrowed = isObject(filter)
+    ? { ...input, filter: { ...filter, clusterIds: ports.clusters().flatMap(({ id }) => (sees(id) ? [id] : [])) } }
+    : input
+  const result =
+    typeof limit === 'number'
+      ? await readPage({ ...narrowed, limit }, run, show)
+      : await run({ input: narrowed }).then((each) => (each.ok ? ok(show(each.value)) : each))
+  if (!result.ok) return result
+  return result.value === undefined ? NOT_FOUND : ok(mask(result.value, links()))
+}

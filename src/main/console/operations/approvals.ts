@@ -1,0 +1,137 @@
+/** Requests for approval, and their approvals. One covers exactly one plan, or one call with one input. */
+import { createHash, randomBytes } from 'node:crypto'
+import * as v from 'valibot'
+import { roleOf } from '../../../contract/access'
+import { approvalSchema, isSamePerson, type Approval, type approvalsContract } from '../../../contract/approvals'
+import { hasAccess } from '../../../contract/define'
+import type { Refusal } from '../../../contract/operations'
+import { PLAN_LIFETIME_MS, type Plan } from '../../../contract/plans'
+import { fail, ok, toJson, type Result } from '../../../core/base'
+import type { Handlers, Request } from '../../../wire/handlers'
+import { createTopic } from '../../../wire/topic'
+import { text } from './verb'
+
+/** As many as there are retained runs, which need their approval to be continued. */
+const APPROVED_MAX = 1_000
+const PENDING_MAX = 200
+
+export const approvalsSchema = v.array(approvalSchema)
+
+export interface ApprovalList {
+  get(): readonly Approval[]
+  set(entries: Approval[]): Result<null>
+  /** Registers a listener for changes that another server made. */
+  onChange?(listener: () => void): unknown
+}
+
+export class Approvals {
+  readonly #stored: ApprovalList
+  readonly #nowMs: () => number
+  readonly #changes = createTopic<null>()
+
+  constructor(stored: ApprovalList, nowMs: () => number) {
+    this.#stored = stored
+    this.#nowMs = nowMs
+    stored.onChange?.(() => this.#changes.publish(null))
+  }
+
+  readonly handlers: Handlers<typeof approvalsContract> = {
+    'approvals.approve': ({ id }, { caller }) => {
+      const request = this.#current().find((each) => each.id === id)
+      if (request === undefined)
+        return fail(
+          'not-found',
+          `Nothing with the id ${id} awaits approval.`,
+          'A request expires after 15 minutes. List them: quorate approve',
+        )
+      if (isSamePerson(request.author, caller.name))
+        return fail('forbidden', `${id} is your own request.`, 'Somebody else must approve it.')
+      if (!hasAccess(caller.access, request.access))
+        return fail('forbidden', `Approving ${id} needs the role ${roleOf(request.access)}.`, 'Ask an administrator.')
+      if (request.approvedBy !== null) return ok(request)
+      const approved = { ...request, approvedBy: caller.name }
+      const saved = this.#replace(id, [approved])
+      return saved.ok ? ok(approved) : saved
+    },
+    'approvals.list': () => ok(this.#retained()),
+    'approvals.watch': (_input, sink) => {
+      sink.push(this.#current())
+      return ok(this.#changes.subscribe(() => sink.push(this.#current())))
+    },
+  }
+
+  get(id: string): Approval | undefined {
+    return this.#retained().find((each) => each.id === id)
+  }
+
+  /** Returns null if the plan is approved. Otherwise requests its approval, unless that is pending. */
+  requireFor({ id, clusterId, clusterName, author, summary, expiresAtMs: planEndMs }: Plan): Refusal | null {
+    const known = this.get(id)
+    if (known?.digest === null && known.approvedBy !== null) return null
+    // A run that began before approval was required may be continued after its plan has expired.
+    const expiresAtMs = planEndMs > this.#nowMs() ? planEndMs : this.#nowMs() + PLAN_LIFETIME_MS
+    if (known === undefined)
+      this.#replace(id, [
+        { id, clusterId, author, summary, access: 'operate', digest: null, expiresAtMs, approvedBy: null },
+      ])
+    return {
+      code: 'approval-needed',
+      message: text(
+        `A change of ${clusterName} needs the approval of somebody other than ${author}.`,
+        `变更 ${clusterName} 需要 ${author} 以外的人批准。`,
+      ),
+      advice: text(`Ask them to run: quorate approve ${id}`, `请对方运行：quorate approve ${id}`),
+    }
+  }
+
+  /** Uses up the approval of a call that has no plan. Without one, requests it and fails. */
+  redeem(
+    { name, definition: { access }, input, caller }: Request,
+    cluster: { readonly id: string; readonly name: string },
+    summary: string,
+  ): Result<null> {
+    const digest = createHash('sha256')
+      .update(`${name} ${toJson(input)}`)
+      .digest('hex')
+    const known = this.#current().find((each) => each.digest === digest && isSamePerson(each.author, caller.name))
+    if (known !== undefined && known.approvedBy !== null) return this.#replace(known.id, [])
+    const request = known ?? {
+      id: randomBytes(4).toString('hex'),
+      clusterId: cluster.id,
+      author: caller.name,
+      summary: text(summary, summary),
+      access,
+      digest,
+      expiresAtMs: this.#nowMs() + PLAN_LIFETIME_MS,
+      approvedBy: null,
+    }
+    const saved = known === undefined ? this.#replace(request.id, [request]) : ok(null)
+    if (!saved.ok) return saved
+    return fail(
+      'approval-needed',
+      `This change of ${cluster.name} needs the approval of somebody else. Nothing was changed.`,
+      `Ask them to run \`quorate approve ${request.id}\`, then repeat it.`,
+    )
+  }
+
+  #current(): Approval[] {
+    return this.#stored.get().filter(({ expiresAtMs }) => expiresAtMs > this.#nowMs())
+  }
+
+  #retained(): Approval[] {
+    return this.#stored
+      .get()
+      .filter(({ expiresAtMs, approvedBy, digest }) => expiresAtMs > this.#nowMs() || (approvedBy && digest === null))
+      .sort((one, other) => other.expiresAtMs - one.expiresAtMs)
+  }
+
+  #replace(id: string, entries: readonly Approval[]): Result<null, 'internal'> {
+    const all = [...entries, ...this.#retained().filter((each) => each.id !== id)]
+    const saved = this.#stored.set([
+      ...all.filter(({ approvedBy }) => approvedBy === null).slice(0, PENDING_MAX),
+      ...all.filter(({ approvedBy }) => approvedBy !== null).slice(0, APPROVED_MAX),
+    ])
+    this.#changes.publish(null)
+    return saved.ok ? saved : fail('internal', saved.error.message, saved.error.hint)
+  }
+}
