@@ -2,6 +2,7 @@
 import path from 'node:path'
 import { Argument, Command } from 'commander'
 import * as v from 'valibot'
+import { needsApproval } from '../../contract/approvals'
 import type { ClusterInfo } from '../../contract/clusters'
 import {
   MODES,
@@ -37,6 +38,7 @@ interface OperatorFlags extends Flags {
   readonly replicationPasswordFile?: string
 }
 
+type CriticalFlags = Flags & { readonly approval?: boolean }
 type ServiceFlags = Flags & SshFlags & Partial<Service>
 type Member = { readonly id: string; readonly name: string; readonly endpoint: string }
 
@@ -72,13 +74,27 @@ const runMode = (name: string, mode: Mode | undefined, flags: Flags): Promise<Ou
     })
   })
 
-const runCritical = (name: string, mark: string | undefined, flags: Flags): Promise<Outcome> =>
-  withCluster(flags, name, { savesChanges: mark !== undefined }, async (client, cluster) => {
-    const critical = mark === undefined ? cluster.critical : mark === 'on'
-    const marked = mark === undefined ? null : await client.call('clusters.mark', { clusterId: cluster.id, critical })
+async function runCritical(name: string, mark: string | undefined, flags: CriticalFlags): Promise<Outcome> {
+  if (mark === 'off' && flags.approval === true)
+    return usageError('Only a critical cluster can require approval.', 'Use: on --approval')
+  const isChange = mark !== undefined || flags.approval !== undefined
+  return withCluster(flags, name, { savesChanges: isChange }, async (client, cluster) => {
+    const critical = mark === undefined ? cluster.critical || flags.approval === true : mark === 'on'
+    const change = {
+      clusterId: cluster.id,
+      critical,
+      ...(flags.approval !== undefined && { approval: flags.approval }),
+    }
+    const marked = isChange ? await client.call('clusters.mark', change) : null
     if (marked?.ok === false) return failed(marked.error)
-    return clusterOutcome(`${cluster.name} is ${critical ? '' : 'not '}marked critical.`, cluster, { critical })
+    const approval = needsApproval({ ...cluster, ...change })
+    const rule = approval ? ' Changes need the approval of a second person.' : ''
+    return clusterOutcome(`${cluster.name} is ${critical ? '' : 'not '}marked critical.${rule}`, cluster, {
+      critical,
+      approval,
+    })
   })
+}
 
 /** Returns undefined if neither a user nor a file is given. */
 async function readLogin(
@@ -230,7 +246,9 @@ export function operationSettingsCommands(
       'a cluster',
     )
       .addArgument(new Argument('[mark]', 'default: show it').choices(['on', 'off']))
-      .action(async (name: string, mark: string | undefined, flags: Flags) =>
+      .option('--approval', 'also require `quorate approve` from a second person for every change')
+      .option('--no-approval', 'stop requiring that; this needs approval too')
+      .action(async (name: string, mark: string | undefined, flags: CriticalFlags) =>
         finish(await runCritical(name, mark, flags)),
       ),
     command('operator', 'show or set the login for changes; without one, operations use the monitoring login')

@@ -39,10 +39,12 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
     'Operate:': {
       plan: async () => (await import('./operations/commands')).planCommand(dataDirectory, finish),
       apply: async () => (await import('./operations/commands')).applyCommand(dataDirectory, finish),
+      approve: async () => (await import('./operations/approve-command')).approveCommand(dataDirectory, finish),
       operations: async () => (await import('./operations/commands')).operationsCommand(dataDirectory, finish),
       cluster: async () => (await import('./cluster-command')).clusterCommand(options, finish),
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
+      token: async () => (await import('./token-command')).tokenCommand(dataDirectory, finish),
       audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
       backup: async () => (await import('./backup-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./backup-commands')).restoreCommand(dataDirectory, finish),

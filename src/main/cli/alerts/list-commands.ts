@@ -100,13 +100,13 @@ const readAlerts: ListReader = async ({ client, clusterId, nameOf }, fromMs) => 
   const entries = listed.value
     .map((alert) => publicAlert(alert, nameOf(alert.clusterId)))
     .sort((one, other) => other.sinceMs - one.sinceMs)
-  const rows = entries.map(({ sinceMs, cluster, phase, silencedUntilMs, severity, code, sentence }) => [
+  const rows = entries.map(({ sinceMs, cluster, phase, silencedUntilMs, severity, code, sentence, acknowledged }) => [
     localTime(sinceMs),
     cluster ?? '',
     phase !== 'resolved' && silencedUntilMs !== null ? 'silenced' : phase,
     severity,
     code,
-    sentence,
+    acknowledged?.by === undefined ? sentence : `${sentence} Acknowledged by ${acknowledged.by}.`,
   ])
   return ok({
     headings: ['SINCE', 'CLUSTER', 'STATE', 'SEVERITY', 'RULE', 'SUMMARY'],

@@ -109,11 +109,12 @@ async function list(records: HistoryContext): Promise<Result<Outcome>> {
     localTime(each.fromMs),
     localTime(each.untilMs),
     ...scopeOf(each, records),
+    each.createdBy ?? '-',
     each.reason,
   ])
   return ok(
     tableOutcome(
-      ['ID', 'STATE', 'FROM', 'UNTIL', 'CLUSTER', 'MEMBERS', 'RULE', 'REASON'],
+      ['ID', 'STATE', 'FROM', 'UNTIL', 'CLUSTER', 'MEMBERS', 'RULE', 'BY', 'REASON'],
       rows,
       'No silence is active or planned.',
       { silences },

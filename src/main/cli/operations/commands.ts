@@ -5,7 +5,7 @@ import { Command } from 'commander'
 import * as v from 'valibot'
 import { PREFLIGHT_TIMEOUT_MS, type Refusable } from '../../../contract/operations'
 import { codeSchema, planId, verbInputSchema, type Plan, type Run, type RunState } from '../../../contract/plans'
-import { parseDuration, type Result } from '../../../core/base'
+import { oneLine, parseDuration, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import type { ConsoleClient } from '../../../wire/client'
 import { CLUSTERS_FILE } from '../../console/data-directory/format'
@@ -155,7 +155,13 @@ async function plan(cluster: string, verb: string | undefined, member: string | 
     if (!made.ok) return callFailed(made.error)
     if ('refusal' in made.value) return refused(made.value.refusal)
     const { plan: planned } = made.value
-    if (!planned.canApply || flags.json === true || !processTerminal().answers || !process.stdout.isTTY)
+    if (
+      !planned.canApply ||
+      planned.needsApproval ||
+      flags.json === true ||
+      !processTerminal().answers ||
+      !process.stdout.isTTY
+    )
       return printed(
         `${formatPlan(planned)}\n\n${formatNextCommand(planned)}`,
         planned.canApply ? EXIT.ok : EXIT.refused,
@@ -194,12 +200,17 @@ async function show({ client }: ConsoleConnection, id: string): Promise<Outcome>
   if (!found.ok) return callFailed(found.error)
   const { plan: planned, run } = found.value
   const isExpired = Date.now() > planned.expiresAtMs
+  const approvals = await client.call('approvals.list', {})
+  const approvedBy = approvals.ok ? approvals.value.find((each) => each.id === id)?.approvedBy : null
+  const { needsApproval: _needsApproval, ...approved } = planned
+  const next = isExpired
+    ? 'This plan has expired, and was not applied.'
+    : formatNextCommand(approvedBy ? approved : planned)
+  const text = run === null ? `${formatPlan(planned)}\n\n${next}` : formatRun(run)
   return printed(
-    run === null
-      ? `${formatPlan(planned)}\n\n${isExpired ? 'This plan has expired, and was not applied.' : formatNextCommand(planned)}`
-      : formatRun(run),
+    approvedBy ? `${text}\n${oneLine(`Planned by ${planned.author}, approved by ${approvedBy}.`)}` : text,
     EXIT.ok,
-    { plan: inEnglish(planned), run: run && publicRun(run) },
+    { plan: inEnglish(planned), run: run && publicRun(run), ...(approvedBy && { approvedBy }) },
   )
 }
 

@@ -115,9 +115,9 @@ export function formatPlan(plan: Plan): string {
   ].join('\n')
 }
 
-export const formatNextCommand = ({ id, canApply, expiresAtMs, needsConfirmation }: Plan): string =>
+export const formatNextCommand = ({ id, canApply, expiresAtMs, needsConfirmation, needsApproval }: Plan): string =>
   canApply
-    ? `Nothing was changed. To run it, until ${localTime(expiresAtMs)}: quorate apply ${id}${needsConfirmation ? ' --confirm NAME\nThe cluster is marked critical, so NAME must be its name.' : ''}`
+    ? `Nothing was changed. To run it, until ${localTime(expiresAtMs)}: quorate apply ${id}${needsConfirmation ? ' --confirm NAME\nThe cluster is marked critical, so NAME must be its name.' : ''}${needsApproval ? `\nSomebody other than its author must approve it first: quorate approve ${id}` : ''}`
     : '✗ This plan cannot be applied. Nothing was changed.'
 
 const STATE_SENTENCES: Readonly<Record<RunState, string>> = {

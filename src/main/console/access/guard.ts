@@ -15,7 +15,7 @@ import { detailsOf, textAt } from './details'
 import { whyOutOfReach } from './reach'
 import { clustersNamedBy, runInScope, scopeRefusal, type ScopePorts } from './scope'
 
-type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'isManaged' | 'critical' | 'approval'>
+type Cluster = Pick<ClusterInfo, 'id' | 'name' | 'isManaged' | 'critical' | 'approval' | 'isDeclared'>
 
 export interface GuardPorts extends ScopePorts {
   readonly cluster: (clusterId: string) => Cluster | null | undefined
@@ -40,12 +40,12 @@ const WITHOUT_APPROVAL = [
 ]
 
 /** Plans are approved in their own domain. This covers changes without one, and the ways to drop the requirement. */
-function isApprovable({ name, definition, input }: Request): boolean {
-  if (name === 'clusters.mark') return Object.values(input as object).includes(false)
-  return (
-    name === 'engines.detach' ||
-    (definition.kind === 'call' && definition.changesCluster && !WITHOUT_APPROVAL.includes(name))
-  )
+function isApprovable({ name, definition, input }: Request, { isDeclared }: Cluster): boolean {
+  const dropsRequirement =
+    name === 'engines.detach' || (name === 'clusters.mark' && Object.values(input as object).includes(false))
+  // No approval would help: only the configuration file changes a declared cluster.
+  if (dropsRequirement) return !isDeclared
+  return definition.kind === 'call' && definition.changesCluster && !WITHOUT_APPROVAL.includes(name)
 }
 
 function callerRefusal(request: Request, ports: GuardPorts): Result<never> | null {
@@ -76,7 +76,7 @@ function clusterRefusal(request: Request, ports: GuardPorts): Result<never> | nu
       `${cluster.name} is read-only, so Quorate does not change it.`,
       `Allow changes with: ${commandLine(['quorate', 'cluster', 'mode', cluster.name, 'operate'])}`,
     )
-  if (!needsApproval(cluster) || !isApprovable(request)) return null
+  if (!needsApproval(cluster) || !isApprovable(request, cluster)) return null
   const details = Object.entries(detailsOf(input)).map(([path, value]) => `${path}=${value}`)
   const redeemed = ports.redeemApproval(request, cluster, [name, ...details].join(' '))
   return redeemed.ok ? null : redeemed

@@ -131,7 +131,8 @@ export class Tokens {
   }
 
   #entries(): Entry[] {
-    return [...this.#declared, ...this.#stored.get().map((each) => ({ ...each, isDeclared: false }))]
+    const stored = this.#stored.get().toSorted((one, other) => one.createdAtMs - other.createdAtMs)
+    return [...this.#declared, ...stored.map((each) => ({ ...each, isDeclared: false }))]
   }
 
   /** Hashes are compared, so the time that this takes reveals nothing of a token. */
