@@ -219,6 +219,8 @@ export const LAYERS = [
   row('src/main/console/handshakes', ['src/contract', 'src/runtime/trust'], true),
   // What every HTTP port has.
   row('src/main/listening', [], true),
+  // The one client of a server. The command line and sites use it.
+  row('src/main/remote', ['src/contract', 'src/core/base', 'src/wire', 'src/main/text-file'], true, ['ws']),
   row(
     'src/main/console/metrics',
     ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'],
@@ -272,9 +274,10 @@ export const LAYERS = [
       'src/main/listening',
       'src/main/static-files',
       'src/main/terminal',
+      'src/main/text-file',
     ],
     true,
-    ['ws', 'valibot'],
+    ['openid-client', 'ws', 'valibot'],
   ),
   row(
     'src/main/cli',
@@ -293,6 +296,7 @@ export const LAYERS = [
       'src/runtime/trust',
       'src/main/config',
       'src/main/console',
+      'src/main/remote',
       'src/main/serve',
       'src/main/installed',
       'src/main/text-file',

@@ -29,6 +29,62 @@ export function tokenInFragment(fragment: string): string | null {
   return match?.[1] ?? null
 }
 
-export function loopbackSocketUrl(page: { readonly host: string }): string {
-  return `ws://${page.host}${LOOPBACK_SOCKET_PATH}`
+/** `page` is the address of the page, which may be under a sub-path. */
+export function loopbackSocketUrl(page: {
+  readonly protocol: string
+  readonly host: string
+  readonly pathname: string
+}): string {
+  const directory = page.pathname.slice(0, page.pathname.lastIndexOf('/'))
+  return `${page.protocol === 'https:' ? 'wss' : 'ws'}://${page.host}${directory}${LOOPBACK_SOCKET_PATH}`
 }
+
+/**
+ * The version of the contract between a server and the programs that dial it. Raise it with each incompatible change.
+ * A page needs none, because it comes from its server.
+ */
+export const PROTOCOL_VERSION = 1
+/** Both ends send their PROTOCOL_VERSION in this header of the WebSocket handshake. The client decides. */
+export const PROTOCOL_HEADER = 'quorate-protocol'
+export const VERSION_HEADER = 'quorate-version'
+
+/** Checks whether a text can be sent as a bearer token. */
+export const isTokenText = (text: string): boolean => /^[!-~]{1,1024}$/.test(text)
+
+/** Returns the host of a URL, without the brackets of an IPv6 address. */
+export const hostOf = (url: { readonly hostname: string }): string => url.hostname.replace(/^\[(.*)\]$/, '$1')
+
+export const isLoopbackHost = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3})$/.test(host)
+
+export const formatAddress = (host: string, port: number): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`
+
+export const AUTH_PATH = '/auth'
+export const AUTH_ROUTES = {
+  session: `${AUTH_PATH}/session`,
+  token: `${AUTH_PATH}/token`,
+  logout: `${AUTH_PATH}/logout`,
+  /** Begins single sign-on. The parameter `next` is the fragment to return to. */
+  login: `${AUTH_PATH}/login`,
+  callback: `${AUTH_PATH}/callback`,
+} as const
+
+export interface SessionState {
+  readonly isSignedIn: boolean
+  /** False for a server that is opened with the token of its run, and has no sign-in page. */
+  readonly isShared: boolean
+  readonly singleSignOnUrl: string | null
+}
+
+/** The query parameter with which single sign-on returns a SignInError to the page. */
+export const SIGN_IN_ERROR_PARAMETER = 'sign-in'
+export const SIGN_IN_ERRORS = [
+  'unauthorized',
+  'rate-limited',
+  'no-group',
+  'attempt-expired',
+  'provider-unreachable',
+  'provider-refused',
+  'provider-failed',
+] as const
+export type SignInError = (typeof SIGN_IN_ERRORS)[number]

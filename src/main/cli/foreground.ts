@@ -4,6 +4,7 @@ import type { Result } from '../../core/base'
 import type { Config } from '../config'
 import { connectToConsole } from '../console/command-socket'
 import { nativeBinding } from '../installed'
+import { createLog } from '../serve/log'
 import { withSshPrompts, openEmbeddedConsole } from './console-connection'
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
@@ -37,28 +38,34 @@ async function readConfig(file: string): Promise<Result<Config, 'invalid-config'
 }
 
 export async function serveInForeground(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
-  const { dataDirectory, port, firstCluster, configFile } = request
+  const { dataDirectory, flags, firstCluster, configFile, logFormat } = request
   // A reload that is requested during the start follows it.
   let reload: (() => Promise<void>) | undefined
   let isReloadDue = false
-  if (configFile !== undefined) terminal.onHangUp(() => (reload ? void reload() : (isReloadDue = true)))
+  if (configFile !== undefined || flags.tlsCert !== undefined)
+    terminal.onHangUp(() => (reload ? void reload() : (isReloadDue = true)))
   const config = configFile === undefined ? undefined : await readConfig(configFile)
   if (config?.ok === false) return failed(config.error)
   const { runServe } = await import('../serve')
+  const log = logFormat === undefined ? logTo(terminal) : createLog(logFormat, terminal)
   const started = await runServe({
     dataDirectory,
-    port,
+    flags,
     firstCluster,
     ...(config && { config: config.value }),
     version: terminal.version,
-    log: logTo(terminal),
+    log,
     nativeBinding: nativeBinding(),
   })
   if (!started.ok) return failed(started.error)
   reload = () => started.value.reload()
   if (isReloadDue) void reload()
-  terminal.out(started.value.greeting)
-  await terminal.untilStopped()
+  const { greeting } = started.value
+  // A reader of the greeting may send a stop signal immediately.
+  const stopped = terminal.untilStopped()
+  if (logFormat === undefined) terminal.out(greeting)
+  else for (const line of greeting.trimEnd().split('\n')) log.info(line)
+  await stopped
   await started.value.stop()
   return { exitCode: EXIT.ok }
 }

@@ -1,5 +1,7 @@
 /** `quorate serve` */
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
+import { LOG_FORMATS, type LogFormat } from '../serve/log'
+import type { EndpointFlags } from '../serve/settings'
 import { dataOption } from './flags'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { failed, type Finish, type Outcome } from './outcome'
@@ -7,9 +9,19 @@ import { parseInteger } from './parse-values'
 
 export interface ServeRequest {
   readonly dataDirectory: string
-  readonly port: number
+  readonly flags: EndpointFlags
   readonly firstCluster: boolean
   readonly configFile?: string | undefined
+  /** Without one, only warnings and errors are printed. */
+  readonly logFormat?: LogFormat | undefined
+}
+
+interface Flags extends Omit<EndpointFlags, 'port'> {
+  readonly port?: string
+  readonly sandboxCluster: boolean
+  readonly data: string
+  readonly config?: string
+  readonly logFormat?: LogFormat
 }
 
 export interface ServeCommandOptions {
@@ -20,34 +32,47 @@ export interface ServeCommandOptions {
 
 export function serveCommand({ dataDirectory, serve }: ServeCommandOptions, finish: Finish): Command {
   return new Command('serve')
-    .description('run the console on loopback for a browser, until Ctrl-C')
+    .description('run the console for browsers and as a service, until Ctrl-C')
     .option('--config <file>', 'declare clusters, rules, receivers and users in this YAML file; SIGHUP reloads it')
-    .option('--port <port>', 'port to listen on; 0 picks a free one', '0')
+    .option('--port <port>', 'port to listen on; 0, the default, picks a free one')
+    .option('--listen <address>', 'IP:PORT to listen on (default: 127.0.0.1); beyond loopback it needs TLS or a proxy')
+    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain; SIGHUP reloads it')
+    .option('--tls-key <file>', 'the private key of the certificate')
+    .option('--url <url>', 'the address that people open, with its sub-path')
+    .option('--behind-proxy', 'a reverse proxy terminates TLS; needs --url')
+    .option('--trusted-proxy <network...>', 'trust X-Forwarded-For from these addresses (default: loopback)')
+    .addOption(
+      new Option('--log-format <format>', 'log every event in this format (default with --config: json)').choices(
+        LOG_FORMATS,
+      ),
+    )
     .option('--no-sandbox-cluster', 'do not start the sandbox on the first run')
     .addOption(dataOption(dataDirectory))
-    .action(async (flags: { port: string; sandboxCluster: boolean; data: string; config?: string }) => {
-      const port = parseInteger(flags.port, 0, 65_535, 'port')
+    .action(async ({ data, sandboxCluster, config, logFormat, ...flags }: Flags) => {
+      const port = flags.port === undefined ? undefined : parseInteger(flags.port, 0, 65_535, 'port')
+      if (port?.ok === false) return finish(failed(port.error))
       finish(
-        port.ok
-          ? await serve({
-              dataDirectory: flags.data,
-              port: port.value,
-              firstCluster: flags.sandboxCluster,
-              configFile: flags.config,
-            })
-          : failed(port.error),
+        await serve({
+          dataDirectory: data,
+          flags: { ...flags, port: port?.value },
+          firstCluster: sandboxCluster,
+          configFile: config,
+          logFormat: logFormat ?? (config === undefined ? undefined : 'json'),
+        }),
       )
     })
     .addHelpText(
       'after',
       `
-The printed URL contains a token: anyone who has it can use the console.
+On loopback and without --config or --url, the printed URL contains a token: anyone who has it can use the console.
+Otherwise people sign in, with a token from \`quorate token create\` or by OpenID Connect. Flags override the file.
 /metrics is for Prometheus. Its read-only token is stored in the file metrics-token in the data directory; delete the
 file before a start to rotate it. Set --port for a stable address.
 
 Examples:
   $ quorate serve
   $ quorate serve --port 8123 --data ./data --no-sandbox-cluster
+  $ quorate serve --config quorate.yaml --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem
 ${EXIT_CODES_HELP}`,
     )
 }

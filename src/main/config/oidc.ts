@@ -1,4 +1,49 @@
+/** The section `oidc`. */
 import * as v from 'valibot'
-import type { Source } from './fields'
+import { ROLES, SCOPE_CLUSTERS_MAX } from '../../contract/access'
+import { hostOf, isLoopbackHost } from '../../contract/loopback'
+import { clusterReference, optional, required, secretKeys, type Source } from './fields'
 
-export const oidcSection = (_source: Source) => v.strictObject({})
+const text = v.pipe(v.string(), v.minLength(1), v.maxLength(512))
+
+function isIssuer(given: string): boolean {
+  const url = URL.canParse(given) ? new URL(given) : null
+  if (url === null || url.href !== url.origin + url.pathname) return false
+  return url.protocol === 'https:' || (url.protocol === 'http:' && isLoopbackHost(hostOf(url)))
+}
+
+const grantSchema = (source: Source) =>
+  v.strictObject({
+    role: required(v.picklist(ROLES), 'What the members of the group may do.'),
+    clusters: optional(
+      v.pipe(v.array(clusterReference(source)), v.minLength(1), v.maxLength(SCOPE_CLUSTERS_MAX)),
+      'The clusters that the role applies to. Default: all.',
+    ),
+  })
+
+export const oidcSection = (source: Source) =>
+  v.strictObject({
+    issuer: required(
+      v.pipe(text, v.check(isIssuer, 'Give an https:// URL without a query. Plain HTTP is allowed only on loopback.')),
+      "The provider's issuer URL.",
+    ),
+    clientId: required(text, 'The id that the provider has registered for Quorate.'),
+    ...secretKeys(source, 'clientSecret', 'the client secret'),
+    clientAuthMethod: optional(
+      v.picklist(['client_secret_basic', 'client_secret_post']),
+      'How the client secret is sent. Default: client_secret_basic.',
+    ),
+    scopes: optional(
+      v.pipe(v.array(text), v.maxLength(32)),
+      'The scopes to request besides openid. Default: those of profile, email and groups that the provider supports.',
+    ),
+    nameClaim: optional(text, "The claim with a person's name. Default: preferred_username, else email, else sub."),
+    groupsClaim: optional(
+      text,
+      "The claim with a person's groups, or a path such as realm_access.roles. Default: groups.",
+    ),
+    groups: required(
+      v.pipe(v.record(text, grantSchema(source)), v.minEntries(1)),
+      'The role of each group. A person in none of them is refused.',
+    ),
+  })

@@ -14,23 +14,37 @@ export function tokensEqual(given: string, token: string): boolean {
   return timingSafeEqual(digest(given), digest(token))
 }
 
-export type GuardResult = { readonly status: 200 } | { readonly status: 401 | 403; readonly reason: string }
+export type GuardResult = { readonly status: 200 } | { readonly status: 403; readonly reason: string }
+export type RequestGuard = (request: Pick<IncomingMessage, 'headers' | 'rawHeaders'>) => GuardResult
 
 /**
  * Returns a function that checks a request's Host and, if present, its Origin. `host` is the listen address. Beyond
  * loopback the machine's names are unknown, so any Host is accepted.
  */
-export function createRequestGuard(host: string, port: number): (request: IncomingMessage) => GuardResult {
-  const hosts = new Set([host === '::1' ? '[::1]' : '127.0.0.1', 'localhost'].map((name) => `${name}:${port}`))
-  const origins = new Set([...hosts].map((each) => `http://${each}`))
-  const isOwn = (name: string): boolean => host === '0.0.0.0' || hosts.has(name.toLowerCase())
+export function createRequestGuard(host: string, port: number): RequestGuard {
+  const address = host === '0.0.0.0' ? '127.0.0.1' : host
+  const hosts = [address.includes(':') ? `[${address}]` : address, 'localhost'].map((name) => `${name}:${port}`)
+  return guardWith({
+    isOwnHost: (name) => host === '0.0.0.0' || hosts.includes(name),
+    isOwnOrigin: (origin) => hosts.some((each) => origin === `http://${each}`),
+    foreignHostReason: 'This server accepts only its own loopback name.',
+  })
+}
+
+export interface OwnNames {
+  /** `host` is the Host header, in lower case. */
+  readonly isOwnHost: (host: string) => boolean
+  readonly isOwnOrigin: (origin: string, host: string) => boolean
+  readonly foreignHostReason: string
+}
+
+export function guardWith({ isOwnHost, isOwnOrigin, foreignHostReason }: OwnNames): RequestGuard {
   return ({ headers, rawHeaders }) => {
-    if (countOf(rawHeaders, 'host') !== 1 || !headers.host || !isOwn(headers.host))
-      return { status: 403, reason: 'This server accepts only its own loopback name.' }
-    if (headers.origin !== undefined && !origins.has(headers.origin))
-      return { status: 403, reason: 'Other sites may not use this server.' }
-    const site = headers['sec-fetch-site']
-    if (site === 'cross-site' && headers['sec-fetch-mode'] !== 'navigate')
+    const host = headers.host?.toLowerCase()
+    if (countOf(rawHeaders, 'host') !== 1 || !host || !isOwnHost(host))
+      return { status: 403, reason: foreignHostReason }
+    const isCrossSite = headers['sec-fetch-site'] === 'cross-site' && headers['sec-fetch-mode'] !== 'navigate'
+    if (isCrossSite || (headers.origin !== undefined && !isOwnOrigin(headers.origin, host)))
       return { status: 403, reason: 'Other sites may not use this server.' }
     return { status: 200 }
   }

@@ -1,2 +1,2 @@
-export { createRequestGuard, newToken, tokensEqual, type GuardResult } from './guard'
-export { listen, type HttpListener } from './server'
+export { createRequestGuard, guardWith, newToken, tokensEqual, type RequestGuard } from './guard'
+export { listen, type Certificate, type HttpListener } from './server'

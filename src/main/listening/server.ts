@@ -1,6 +1,6 @@
 /** An HTTP server that unauthenticated clients cannot exhaust. */
 import { createServer, type RequestListener, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import type { AddressInfo, Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 
 /**
@@ -21,20 +21,42 @@ const UNAUTHENTICATED_LIMITS = {
 } as const
 /** Time without traffic in either direction. It also applies to clients that do not read their response. */
 const IDLE_TIMEOUT_MS = 10_000
+const CLOSE_TIMEOUT_MS = 1_000
+
+/** A certificate chain and its private key, in PEM format. */
+export interface Certificate {
+  readonly cert: string
+  readonly key: string
+}
 
 export interface HttpListener {
   readonly server: Server
   readonly port: number
-  /** The unauthenticated connections. Remove one that has presented a token and stays open. */
-  readonly unproven: Set<Duplex>
+  /** Protects a connection that has presented a token from eviction, until the returned function is called. */
+  readonly protect: (socket: Socket) => () => void
+  /** Applies to new connections. Does nothing without TLS. */
+  readonly setCertificate: (certificate: Certificate) => void
+  /** Gives requests in progress a moment to finish. The caller closes the connections that it has upgraded. */
+  readonly close: () => Promise<void>
   readonly onRequest: (listener: RequestListener) => void
 }
 
 /** Starts the server. Returns the system error if the port cannot be bound. Port 0 picks a free port. */
-export function listen(host: string, port: number): Promise<HttpListener | NodeJS.ErrnoException> {
-  const server = createServer(UNAUTHENTICATED_LIMITS)
+export async function listen(
+  host: string,
+  port: number,
+  certificate?: Certificate,
+): Promise<HttpListener | NodeJS.ErrnoException> {
+  const secure =
+    certificate &&
+    (await import('node:https')).createServer({
+      ...UNAUTHENTICATED_LIMITS,
+      ...certificate,
+      handshakeTimeout: IDLE_TIMEOUT_MS,
+    })
+  const server: Server = secure ?? createServer(UNAUTHENTICATED_LIMITS)
   server.timeout = IDLE_TIMEOUT_MS
-  const unauthenticated = limitUnauthenticated(server)
+  const { protect, evictAll } = limitUnauthenticated(server)
   const busySockets = new WeakSet<Duplex>()
   const onRequest = (listener: RequestListener): void =>
     void server.on('request', (request, response) => {
@@ -45,22 +67,51 @@ export function listen(host: string, port: number): Promise<HttpListener | NodeJ
       response.once('close', () => busySockets.delete(socket))
       listener(request, response)
     })
+  const close = async (): Promise<void> => {
+    const stopped = new Promise((resolve) => server.close(resolve))
+    const timer = setTimeout(() => {
+      evictAll()
+      server.closeAllConnections()
+    }, CLOSE_TIMEOUT_MS)
+    await stopped
+    clearTimeout(timer)
+  }
+  const setCertificate = (renewed: Certificate): void => secure?.setSecureContext(renewed)
   return new Promise((resolve) => {
     server
       .on('error', resolve)
       .listen({ host, port, exclusive: true, backlog: BACKLOG }, () =>
-        resolve({ server, port: (server.address() as AddressInfo).port, unproven: unauthenticated, onRequest }),
+        resolve({ server, port: (server.address() as AddressInfo).port, protect, setCertificate, close, onRequest }),
       )
   })
 }
 
-function limitUnauthenticated(server: Server): Set<Duplex> {
-  const unauthenticated = new Set<Duplex>()
-  server.on('connection', (socket: Duplex) => {
+function limitUnauthenticated(server: Server): Pick<HttpListener, 'protect'> & { readonly evictAll: () => void } {
+  // Keyed by the peer, because with TLS a request has another socket object than its connection.
+  const unauthenticated = new Map<string, Socket>()
+  const peerOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`
+  const add = (peer: string, socket: Socket): void => {
     const [oldest] = unauthenticated
-    if (unauthenticated.size >= UNAUTHENTICATED_MAX) oldest?.destroy()
-    unauthenticated.add(socket)
-    socket.once('close', () => unauthenticated.delete(socket))
+    if (oldest && unauthenticated.size >= UNAUTHENTICATED_MAX) {
+      unauthenticated.delete(oldest[0])
+      oldest[1].destroy()
+    }
+    unauthenticated.set(peer, socket)
+  }
+  server.on('connection', (socket: Socket) => {
+    const peer = peerOf(socket)
+    add(peer, socket)
+    socket.once('close', () => unauthenticated.get(peer) === socket && unauthenticated.delete(peer))
   })
-  return unauthenticated
+  return {
+    protect: (socket) => {
+      const peer = peerOf(socket)
+      const connection = unauthenticated.get(peer)
+      unauthenticated.delete(peer)
+      return () => void (connection?.destroyed === false && add(peer, connection))
+    },
+    evictAll: () => {
+      for (const socket of unauthenticated.values()) socket.destroy()
+    },
+  }
 }

@@ -1,6 +1,5 @@
 import type { IncomingMessage } from 'node:http'
 import { describe, expect, it } from 'vitest'
-import { LOOPBACK_PROTOCOL, loopbackProtocols } from '../../contract/loopback'
 import { newToken, tokensEqual } from '../listening'
 import { createGuard } from './guard'
 
@@ -11,8 +10,9 @@ const request = (headers: Record<string, string>, again: readonly string[] = [])
 }
 
 describe('the guard', () => {
-  const guard = createGuard('127.0.0.1', 8080, TOKEN)
-  const six = createGuard('::1', 8080, TOKEN)
+  const local = { host: '127.0.0.1', port: 8080, url: null, tls: null, proxies: null }
+  const guard = createGuard(local)
+  const six = createGuard({ ...local, host: '::1' })
 
   it('makes tokens of 256 bits, each its own', () => {
     expect(Buffer.from(TOKEN, 'base64url')).toHaveLength(32)
@@ -24,8 +24,8 @@ describe('the guard', () => {
 
   it('answers to its own names only', () => {
     for (const host of ['127.0.0.1:8080', 'localhost:8080', 'LOCALHOST:8080'])
-      expect(guard.request(request({ host })).status).toBe(200)
-    for (const host of ['[::1]:8080', 'localhost:8080']) expect(six.request(request({ host })).status).toBe(200)
+      expect(guard(request({ host })).status).toBe(200)
+    for (const host of ['[::1]:8080', 'localhost:8080']) expect(six(request({ host })).status).toBe(200)
     const foreign = [
       '',
       '127.0.0.1',
@@ -40,20 +40,38 @@ describe('the guard', () => {
       '127.0.0.1:8080/',
       '2130706433:8080',
     ]
-    for (const host of foreign) expect(guard.request(request({ host })).status, host).toBe(403)
-    expect(guard.request(request({})).status).toBe(403)
-    expect(guard.request(request({ host: '127.0.0.1:8080' }, ['Host', 'evil.example'])).status).toBe(403)
+    for (const host of foreign) expect(guard(request({ host })).status, host).toBe(403)
+    expect(guard(request({})).status).toBe(403)
+    expect(guard(request({ host: '127.0.0.1:8080' }, ['Host', 'evil.example'])).status).toBe(403)
   })
 
-  it('lets a WebSocket in with the token, from no other origin', () => {
-    const upgrade = (protocols: readonly string[], more: Record<string, string> = {}) =>
-      guard.upgrade(request({ host: '127.0.0.1:8080', 'sec-websocket-protocol': protocols.join(', '), ...more })).status
-    expect(upgrade(loopbackProtocols(TOKEN))).toBe(200)
-    expect(upgrade(loopbackProtocols(TOKEN), { origin: 'http://127.0.0.1:8080' })).toBe(200)
-    expect(upgrade(loopbackProtocols(TOKEN), { origin: 'http://127.0.0.1:8081' })).toBe(403)
-    expect(upgrade(loopbackProtocols(TOKEN), { origin: 'null' })).toBe(403)
-    expect(upgrade(loopbackProtocols(newToken()))).toBe(401)
-    expect(upgrade([LOOPBACK_PROTOCOL])).toBe(401)
-    expect(upgrade([])).toBe(401)
+  it('accepts no other origin', () => {
+    const status = (origin: string) => guard(request({ host: '127.0.0.1:8080', origin })).status
+    expect(['http://127.0.0.1:8080', 'http://127.0.0.1:8081', 'null'].map(status)).toEqual([200, 403, 403])
+  })
+
+  const proxied = createGuard({ ...local, host: '0.0.0.0', url: new URL('https://ops.example:8443/q/'), proxies: [] })
+  it.each([
+    ['ops.example:8443', 'https://ops.example:8443', 200],
+    ['ops.example', 'https://ops.example:8443', 200],
+    ['10.0.0.5:8080', 'https://ops.example:8443', 200],
+    ['localhost:9000', 'http://localhost:9000', 200],
+    ['ops.example', 'http://ops.example', 403],
+    ['ops.example', 'https://ops.example', 403],
+    ['127.0.0.1:8080', 'http://127.0.0.1:8081', 403],
+    ['evil.example:8080', 'https://ops.example:8443', 403],
+    ['ops.example:99999', 'https://ops.example:8443', 403],
+    ['x@ops.example', 'https://ops.example:8443', 403],
+  ])('behind a proxy, answers the Host %s and the Origin %s with %i', (host, origin, status) => {
+    expect(proxied(request({ host, origin })).status).toBe(status)
+  })
+
+  it('with TLS, answers to any name, but only to its page of that name', () => {
+    const secure = createGuard({ ...local, host: '0.0.0.0', tls: { certFile: '', keyFile: '' } })
+    const status = (host: string, origin: string) => secure(request({ host, origin })).status
+    expect(status('eu-1.example:8080', 'https://eu-1.example:8080')).toBe(200)
+    expect(status('eu-1.example:8080', 'https://evil.example:8080')).toBe(403)
+    expect(status('eu-1.example:8080', 'http://eu-1.example:8080')).toBe(403)
+    expect(status('a; script-src *', 'https://a; script-src *')).toBe(403)
   })
 })

@@ -1,32 +1,28 @@
 /**
- * Access control for the loopback server. Any web site can make a browser send requests to 127.0.0.1, and with DNS
- * rebinding even read the response. So the Host must be one of our names, the Origin must be ours, and the WebSocket
- * needs the token of this run.
+ * Any web site can make a browser send requests to this server, and with DNS rebinding even read the response. So the
+ * Host must be one of our names, and the Origin must be ours.
  */
-import type { IncomingMessage } from 'node:http'
-import { tokenInProtocols } from '../../contract/loopback'
-import { createRequestGuard, tokensEqual, type GuardResult } from '../listening'
+import { isIP } from 'node:net'
+import { hostOf, isLoopbackHost } from '../../contract/loopback'
+import { createRequestGuard, guardWith, type RequestGuard } from '../listening'
+import { schemeOf, type Endpoint } from './endpoint'
 
-export interface Guard {
-  /** Checks the Host of every request, and its Origin if present. */
-  request(request: IncomingMessage): GuardResult
-  /** Checks a WebSocket upgrade: its Origin if present, and the token. */
-  upgrade(request: IncomingMessage): GuardResult
-}
+const HOST = /^([a-z\d_.-]+|\[[a-f\d:.]+\])(:\d{1,5})?$/
 
-/** `host`: the address listened on, 127.0.0.1 or ::1. */
-export function createGuard(host: '127.0.0.1' | '::1', port: number, token: string): Guard {
-  const request = createRequestGuard(host, port)
-  return {
-    request,
-    upgrade: (incoming) => {
-      const verdict = request(incoming)
-      if (verdict.status !== 200) return verdict
-      const offered = (incoming.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim())
-      const offeredToken = tokenInProtocols(offered)
-      if (offeredToken === null || !tokensEqual(offeredToken, token))
-        return { status: 401, reason: 'The token is missing or belongs to another run.' }
-      return { status: 200 }
-    },
-  }
+export function createGuard(endpoint: Endpoint): RequestGuard {
+  const { url, tls } = endpoint
+  if (url === null && tls === null) return createRequestGuard(endpoint.host, endpoint.port)
+  const ownUrl = (host: string): string => `${schemeOf(endpoint)}://${host}`
+  const nameOf = (host: string): string => hostOf(new URL(ownUrl(host)))
+  // A foreign name fails the browser's check of the certificate, and an IP address cannot be rebound.
+  const isOwnName = (name: string): boolean =>
+    tls !== null || name === url?.hostname || name === 'localhost' || isIP(name) !== 0
+  return guardWith({
+    isOwnHost: (host) => HOST.test(host) && URL.canParse(ownUrl(host)) && isOwnName(nameOf(host)),
+    // A page that came directly from this server, without the proxy, must have come over TLS or loopback.
+    isOwnOrigin: (origin, host) =>
+      origin === url?.origin || (origin === ownUrl(host) && (tls !== null || isLoopbackHost(nameOf(host)))),
+    foreignHostReason:
+      'This server accepts only the name in its configured URL. A reverse proxy must pass the Host header.',
+  })
 }

@@ -36,8 +36,7 @@ function readOptions(): ServeOptions | null {
   return {
     dataDirectory: values.data ?? DEFAULT_DATA_DIRECTORY,
     version: readVersion(import.meta.dirname),
-    port: Number(values.port),
-    host: values.ipv6 ? '::1' : '127.0.0.1',
+    flags: { port: Number(values.port), listen: values.ipv6 ? '::1' : '127.0.0.1' },
     firstCluster: !values['no-sandbox-cluster'],
     log: { info: () => {}, warn: (text) => output.err(`${text}\n`), error: (text) => output.err(`${text}\n`) },
     nativeBinding: nativeBinding(),

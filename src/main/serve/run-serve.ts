@@ -1,21 +1,24 @@
 /** Runs the console headless until it is stopped. Used by `quorate serve`, and by `npm start` without a display. */
 import path from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
 import type { Config } from '../config'
 import { childProcesses } from '../console/hosts'
+import { formatAddress, TOKEN_PARAMETER } from '../../contract/loopback'
 import { METRICS_PATH } from '../../contract/metrics'
 import { MEMORY_ONLY_SECRET_STORE, type Log } from '../../contract/ports'
 import { createConsole, type ConsoleService } from '../console/service'
+import { newToken } from '../listening'
 import { findBuildPaths, type BuildPaths } from './build-paths'
-import { startServer } from './server'
+import { isExposed, publicUrlOf, type Endpoint } from './endpoint'
+import { startServer, type RunningServer } from './server'
+import { readCertificate, resolveEndpoint, signInSettings, type EndpointFlags } from './settings'
 
 export interface ServeOptions {
   readonly dataDirectory: string
   readonly version: string
-  /** 0 selects a free port. */
-  readonly port: number
-  readonly host?: '127.0.0.1' | '::1'
+  readonly flags: EndpointFlags
   /** On a fresh data directory a local cluster is created and started. */
   readonly firstCluster: boolean
   readonly log: Log
@@ -29,11 +32,11 @@ export interface ServeOptions {
 export interface HeadlessConsole {
   readonly console: ConsoleService
   readonly port: number
-  /** Contains the token of this run in its fragment. Show it only once, to the user who started the server. */
+  /** Unless the server is shared, its fragment has the token of this run. Show that only to the user who started it. */
   readonly url: string
   /** The startup banner: the address, and the locations of the metrics and their token. */
   readonly greeting: string
-  /** Reads the configuration file again. */
+  /** Reads the configuration file and the certificate again. */
   reload(): Promise<void>
   stop(): Promise<void>
 }
@@ -46,11 +49,24 @@ export type ServeCode =
   | 'listen-failed'
   | 'window-missing'
   | 'not-built'
+  | 'usage'
+
+const SESSIONS_FILE = 'sessions.json'
+
+/** A shared server has no token of its run: that would have all rights, name nobody, and end up in a journal. */
+const isSharedServer = (endpoint: Endpoint, config: Config | undefined): boolean =>
+  config !== undefined || isExposed(endpoint)
 
 export async function runServe(options: ServeOptions): Promise<Result<HeadlessConsole, ServeCode>> {
   const buildPaths = options.places ?? findBuildPaths()
   if (!buildPaths) return fail('not-built', 'The build is missing: no agent.js was found.', 'Run `npm run build`.')
   const { dataDirectory, version, firstCluster, log, nativeBinding = null } = options
+  const resolved = resolveEndpoint(options.flags, options.config?.server)
+  if (!resolved.ok) return resolved
+  const endpoint = resolved.value
+  const certificate = endpoint.tls ? await readCertificate(endpoint.tls) : ok(undefined)
+  if (!certificate.ok) return certificate
+  const runToken = isSharedServer(endpoint, options.config) ? null : (options.token ?? newToken())
   const opened = await createConsole({
     dataDirectory,
     version,
@@ -67,33 +83,85 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   })
   if (!opened.ok) return opened
   const console = opened.value
+  let isStopping = false
   const server = await startServer({
-    host: options.host ?? '127.0.0.1',
-    port: options.port,
+    endpoint,
+    certificate: certificate.value,
     rendererDirectory: buildPaths.rendererDirectory,
-    onChannel: (channel) => console.connect(channel),
+    version,
+    log,
+    runToken,
+    authenticate: (token, channel) => console.authenticate(token, channel),
+    signIn: signInSettings(options.config),
+    sessionsFile: path.join(console.dataDirectory, SESSIONS_FILE),
+    nowMs: Date.now,
+    isReady: () => !isStopping,
+    onChannel: (channel, caller) => console.connect(channel, caller),
     onMetrics: console.metrics.handleRequest,
-    ...(options.token === undefined ? {} : { token: options.token }),
   })
   if (!server.ok) {
     await console.stop()
     return server
   }
-  const { port, url } = server.value
-  const token = console.metrics.token()
-  const metrics = token.ok
-    ? `Metrics are at ${new URL(METRICS_PATH, url).href}, with the bearer token in ${console.metrics.tokenFile}`
-    : `Metrics are off. ${token.error.message}`
+  const { port } = server.value
+  const pageUrl = publicUrlOf({ ...endpoint, port })
+  console.ha.advertise(publicUrlOf({ ...endpoint, port, url: null }).href)
   return ok({
     console,
     port,
-    url,
-    greeting: `Quorate is at ${url}\n${metrics}\n`,
-    reload: async () => {
-      await console.reloadConfig()
-    },
+    ...greet(console, pageUrl, formatAddress(endpoint.host, port), runToken),
+    reload: createReload(console, server.value, endpoint, options),
     stop: async () => {
+      isStopping = true
       await Promise.all([server.value.close(), console.stop()])
     },
   })
+}
+
+function greet(
+  { metrics }: ConsoleService,
+  pageUrl: URL,
+  address: string,
+  runToken: string | null,
+): Pick<HeadlessConsole, 'url' | 'greeting'> {
+  const url = runToken === null ? pageUrl.href : `${pageUrl.href}#${TOKEN_PARAMETER}=${runToken}`
+  const token = metrics.token()
+  const lines = [
+    `Quorate is at ${url}${runToken === null ? ` and listens on ${address}` : ''}`,
+    token.ok
+      ? `Metrics are at ${new URL(`.${METRICS_PATH}`, pageUrl).href}, with the bearer token in ${metrics.tokenFile}`
+      : `Metrics are off. ${token.error.message}`,
+    ...(runToken === null ? ['A token to sign in with comes from: quorate token create NAME --role ROLE'] : []),
+  ]
+  return { url, greeting: `${lines.join('\n')}\n` }
+}
+
+function createReload(
+  console: ConsoleService,
+  server: RunningServer,
+  running: Endpoint,
+  { flags, log }: ServeOptions,
+): () => Promise<void> {
+  let { tls } = running
+  const fixedPart = (endpoint: Endpoint): unknown => ({
+    ...endpoint,
+    url: endpoint.url?.href,
+    tls: endpoint.tls !== null,
+  })
+  const reload = async (): Promise<void> => {
+    const config = await console.reloadConfig()
+    if (config) {
+      server.auth.configure(signInSettings(config))
+      const wanted = resolveEndpoint(flags, config.server)
+      if (tls && wanted.ok) tls = wanted.value.tls ?? tls
+      if (!wanted.ok || !isDeepStrictEqual(fixedPart(wanted.value), fixedPart(running)))
+        log.warn('A change of the listen address, the URL, the proxies or the use of TLS applies at the next start.')
+    }
+    // A mistake in the configuration file must not keep a renewed certificate out.
+    const certificate = tls && (await readCertificate(tls))
+    if (certificate?.ok) server.setCertificate(certificate.value)
+    else if (certificate) log.error(`The previous certificate stays in use. ${certificate.error.message}`)
+  }
+  let last = Promise.resolve()
+  return () => (last = last.then(reload, reload))
 }

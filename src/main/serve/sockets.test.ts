@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { expect, it, vi } from 'vitest'
 import type { WebSocket } from 'ws'
-import { terminateWhenUnresponsive } from './server'
+import { terminateWhenUnresponsive } from './sockets'
 
 it('ends the connection of a page that answers no ping, and keeps one that does', () => {
   vi.useFakeTimers()

@@ -1,0 +1,132 @@
+/** Opens a channel to the console of a `quorate serve`. */
+import type { IncomingMessage } from 'node:http'
+import { connect as connectTcp, isIP, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { connect as connectTls } from 'node:tls'
+import type { WebSocket } from 'ws'
+import {
+  hostOf,
+  isLoopbackHost,
+  isTokenText,
+  LOOPBACK_PROTOCOL,
+  loopbackSocketUrl,
+  PROTOCOL_HEADER,
+  PROTOCOL_VERSION,
+} from '../../contract/loopback'
+import { fail, ok, type Result } from '../../core/base'
+import { webSocketChannel, type Channel } from '../../wire/channel'
+import { readTextFile } from '../text-file'
+import { connectionFailure, handshakeFailure, serverVersion } from './failures'
+import { parseServerUrl } from './server-url'
+
+export interface DialOptions {
+  /** The address of the server's page, with its sub-path. */
+  readonly url: string | URL
+  readonly token: string
+  /** The PEM text, or the file, of the authorities to trust instead of the public ones. */
+  readonly ca?: string | null | undefined
+  readonly caFile?: string | null | undefined
+  /** Opens the connection instead of TCP, e.g. over SSH. It must be encrypted. */
+  readonly tunnel?: ((to: { readonly host: string; readonly port: number }) => Promise<Result<Duplex>>) | undefined
+  /** This program's version, for messages. */
+  readonly version: string
+}
+
+export interface ServerConnection {
+  readonly channel: Channel
+  /** The server's version. */
+  readonly version: string
+}
+
+const CA_BYTES_MAX = 1024 * 1024
+const MESSAGE_BYTES_MAX = 64 * 1024 * 1024
+const HANDSHAKE_TIMEOUT_MS = 10_000
+/** A server that is silent for this long is pinged. After twice this time, the connection is closed. */
+const SILENCE_MS = 10_000
+
+export async function dialServer(options: DialOptions, signal?: AbortSignal): Promise<Result<ServerConnection>> {
+  const parsed = parseServerUrl(String(options.url))
+  if (!parsed.ok) return parsed
+  const url = parsed.value
+  const isTls = url.protocol === 'https:'
+  const to = { host: hostOf(url), port: Number(url.port || (isTls ? 443 : 80)) }
+  if (!isTls && !options.tunnel && !isLoopbackHost(to.host))
+    return fail(
+      'insecure-url',
+      `The token would be sent to ${url.host} unencrypted.`,
+      'Use https://, or connect over SSH.',
+    )
+  if (!isTokenText(options.token))
+    return fail('unauthorized', 'The token is empty or malformed.', 'Copy it as `quorate token create` printed it.')
+  const ca = await readAuthorities(options)
+  if (!ca.ok) return ca
+  const { WebSocket } = await import('ws')
+  const opened = options.tunnel ? await options.tunnel(to) : ok(connectTcp({ ...to, noDelay: true }))
+  if (!opened.ok) return opened
+  const transport = opened.value
+  const stream = isTls
+    ? connectTls({
+        socket: transport,
+        host: to.host,
+        ca: ca.value,
+        ...(isIP(to.host) === 0 && { servername: to.host }),
+      })
+    : transport
+  const socket = new WebSocket(loopbackSocketUrl(url), [LOOPBACK_PROTOCOL], {
+    createConnection: () => stream as Socket,
+    maxPayload: MESSAGE_BYTES_MAX,
+    headers: { Authorization: `Bearer ${options.token}`, [PROTOCOL_HEADER]: String(PROTOCOL_VERSION) },
+  })
+  return new Promise((resolve) => {
+    const settle = (result: Result<ServerConnection>): void => {
+      clearTimeout(timer)
+      signal?.removeEventListener('abort', onTimeout)
+      resolve(result)
+      if (result.ok) return
+      socket.terminate()
+      transport.destroy()
+    }
+    const onTimeout = (): void => settle(connectionFailure(url, { code: 'ETIMEDOUT', message: '' }))
+    const timer = setTimeout(onTimeout, HANDSHAKE_TIMEOUT_MS)
+    const onError = (error: NodeJS.ErrnoException): void => settle(connectionFailure(url, error))
+    socket.on('error', onError)
+    transport.on('error', onError)
+    const onResponse = (response: IncomingMessage): void => {
+      const failure = handshakeFailure(url, response, options.version)
+      if (failure) return settle(failure)
+      socket.once('open', () => {
+        closeWhenSilent(socket, stream)
+        socket.once('close', () => transport.destroy())
+        settle(ok({ channel: webSocketChannel(socket), version: serverVersion(response) ?? 'unknown' }))
+      })
+    }
+    socket.on('upgrade', onResponse)
+    socket.on('unexpected-response', (_request, response) => onResponse(response))
+    if (signal?.aborted) onTimeout()
+    else signal?.addEventListener('abort', onTimeout)
+  })
+}
+
+async function readAuthorities({ ca, caFile }: DialOptions): Promise<Result<string | undefined>> {
+  if (!ca && !caFile) return ok(undefined)
+  const text = ca ? ok(ca) : await readTextFile(caFile ?? '', { bytesMax: CA_BYTES_MAX })
+  return !text.ok || text.value.includes('-----BEGIN CERTIFICATE-----')
+    ? text
+    : fail('invalid-input', `${ca ? 'The certificate authority' : caFile} contains no certificate in PEM format.`)
+}
+
+/** Detects a link that is cut without a reset. Bytes count rather than messages, which take long on a slow link. */
+export function closeWhenSilent(socket: Pick<WebSocket, 'ping' | 'terminate' | 'once'>, stream: Duplex): void {
+  let isPinged = false
+  const onSilence = (): void => {
+    if (isPinged) return socket.terminate()
+    isPinged = true
+    socket.ping()
+  }
+  const timer = setInterval(onSilence, SILENCE_MS).unref()
+  stream.on('data', () => {
+    isPinged = false
+    timer.refresh()
+  })
+  socket.once('close', () => clearInterval(timer))
+}

@@ -1,0 +1,84 @@
+/** Explains why a server could not be dialled. */
+import type { IncomingMessage } from 'node:http'
+import { PROTOCOL_HEADER, PROTOCOL_VERSION, VERSION_HEADER } from '../../contract/loopback'
+import { fail, type Result } from '../../core/base'
+
+const REASONS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'the connection was refused',
+  ECONNRESET: 'the connection was reset',
+  ETIMEDOUT: 'it did not respond in time',
+  ENOTFOUND: 'its name does not resolve',
+  EAI_AGAIN: 'its name does not resolve',
+  EHOSTUNREACH: 'there is no route to it',
+  ENETUNREACH: 'there is no route to it',
+}
+const GATEWAY_STATUSES = [502, 503, 504]
+
+export function connectionFailure(
+  url: URL,
+  { code = '', message }: Pick<NodeJS.ErrnoException, 'code' | 'message'>,
+): Result<never> {
+  if (/CERT|UNABLE_TO_(GET|VERIFY)/.test(code))
+    return fail(
+      'untrusted-certificate',
+      `The certificate of ${url.host} is not trusted (${code}).`,
+      code === 'ERR_TLS_CERT_ALTNAME_INVALID'
+        ? 'Use a name that the certificate is issued for.'
+        : 'Check its validity, and give the certificate of the authority that issued it.',
+    )
+  if (/^ERR_SSL_(WRONG_VERSION|PACKET_LENGTH)|^EPROTO$/.test(code))
+    return fail('not-a-server', `${url.host} does not accept TLS connections.`, 'Check the scheme and the port.')
+  return fail(
+    'unreachable',
+    `${url.host} cannot be reached: ${REASONS[code] ?? (code || message)}.`,
+    'Check the address and its scheme, and that `quorate serve` is running there.',
+  )
+}
+
+/** A server tells its version only to a caller that it has authenticated. */
+export const serverVersion = ({ headers }: Pick<IncomingMessage, 'headers'>): string | null =>
+  /^[\w.+-]{1,40}$/.exec(String(headers[VERSION_HEADER] ?? ''))?.[0] ?? null
+
+/** Returns null if the response opens a WebSocket with this program's protocol. */
+export function handshakeFailure(
+  url: URL,
+  response: Pick<IncomingMessage, 'statusCode' | 'headers'>,
+  ownVersion: string,
+): Result<never> | null {
+  const { statusCode: status = 0, headers } = response
+  const protocol = Number(headers[PROTOCOL_HEADER]) || 0
+  if (GATEWAY_STATUSES.includes(status))
+    return fail(
+      'unreachable',
+      `${url.host} is unavailable (HTTP ${status}).`,
+      'Check that `quorate serve` is running there.',
+    )
+  // A server from before the handshake sends no protocol version, and responds with 101 or an empty 401.
+  const isFromBefore = status === 101 || (status === 401 && headers['content-length'] === '0')
+  if (protocol === 0 && !isFromBefore)
+    return fail(
+      'not-a-server',
+      `${url.href} did not respond as a Quorate server (HTTP ${status}).`,
+      'Check the address and its sub-path. A reverse proxy must pass WebSockets.',
+    )
+  const version = serverVersion(response)
+  const server = `The server at ${url.host}${version === null ? '' : ` (${version})`}`
+  if (protocol < PROTOCOL_VERSION)
+    return fail('upgrade-server', `${server} is too old for this Quorate (${ownVersion}).`, 'Upgrade the server.')
+  if (protocol > PROTOCOL_VERSION)
+    return fail(
+      'upgrade-client',
+      `${server} is too new for this Quorate (${ownVersion}).`,
+      'Upgrade Quorate on this machine.',
+    )
+  if (status === 101) return null
+  const hint = 'It may have expired or been revoked. An administrator creates one with `quorate token create`.'
+  if (status === 401) return fail('unauthorized', `${server} did not accept the token.`, hint)
+  if (status === 429)
+    return fail('rate-limited', `${server} did not accept the token, after too many failed sign-ins.`, hint)
+  return fail(
+    'not-a-server',
+    `${server} refused the address ${url.href} (HTTP ${status}).`,
+    "Use the server's own URL, with its sub-path. A reverse proxy must pass WebSockets.",
+  )
+}
