@@ -5,6 +5,7 @@ import { attachingContract } from './attaching'
 import { auditContract } from './audit'
 import { canaryContract } from './canary'
 import { clustersContract } from './clusters'
+import { configContract } from './config'
 import { conflictsContract } from './conflicts'
 import { dependenciesContract } from './dependencies'
 import { enginesContract } from './engines'
@@ -45,6 +46,7 @@ export const consoleContract = {
   ...operationSettingsContract,
   ...accessContract,
   ...auditContract,
+  ...configContract,
   ...hostsContract,
   ...historyContract,
   ...healthContract,

@@ -1,6 +1,7 @@
 /** The docs agree with the real program. `npm run docs` rewrites the generated pages. */
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
+import { configJsonSchema } from '../../src/main/config/json-schema'
 import { commandsOf } from '../docs/markdown'
 import { inertProgram } from '../docs/program'
 import { alertRulesPage, commandsPage, metricsPage } from '../docs/reference-pages'
@@ -12,6 +13,10 @@ it.each([
   ['metrics', metricsPage],
 ])('docs/reference/%s.md is up to date (run `npm run docs`)', async (name, generate) => {
   await expect(await generate()).toMatchFileSnapshot(`../../docs/reference/${name}.md`)
+})
+
+it('resources/quorate.schema.json is up to date (run `npm run docs`)', async () => {
+  await expect(configJsonSchema()).toMatchFileSnapshot('../../resources/quorate.schema.json')
 })
 
 /** Returns the error, or null if the program accepts the command. The shell splits it into arguments. */

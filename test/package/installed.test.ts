@@ -48,6 +48,7 @@ it('holds only what runs, and what a desktop needs', () => {
     'better_sqlite3.node',
     'docs',
     'grafana-dashboard.json',
+    'quorate.schema.json',
     'licences.md',
   ])
   expect(existsSync(path.join(resources, 'docs/guide/README.md'))).toBe(true)

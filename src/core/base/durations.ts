@@ -36,7 +36,7 @@ export interface DurationRule {
 export const foldTyped = (text: string): string => text.normalize('NFKC').trim().replace(/\s+/g, ' ').toLowerCase()
 
 /** Formats in the largest unit that is exact, so that the result can be typed again: "90s", "7d". */
-function formatExactly(ms: number): string {
+export function formatExactly(ms: number): string {
   const unit = UNITS.findLast((each) => each !== 'w' && ms >= UNIT_MS[each] && ms % UNIT_MS[each] === 0) ?? 'ms'
   return ms === 0 ? '0' : `${ms / UNIT_MS[unit]}${unit === 'min' ? 'm' : unit}`
 }

@@ -45,6 +45,7 @@ function commandLoaders(program: Command, options: ProgramOptions, finish: Finis
       data: async () =>
         (await import('./data/data-command')).dataCommand(dataDirectory, environment, write.err, finish),
       token: async () => (await import('./token-command')).tokenCommand(dataDirectory, finish),
+      config: async () => (await import('./config-command')).configCommand(dataDirectory, environment, finish),
       audit: async () => (await import('./audit-command')).auditCommand(dataDirectory, finish),
       backup: async () => (await import('./backup-commands')).backupCommand(options, simulator.stop, finish),
       restore: async () => (await import('./backup-commands')).restoreCommand(dataDirectory, finish),

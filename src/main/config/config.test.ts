@@ -34,7 +34,7 @@ const cluster = (keys: string, address = 'redis://a'): string =>
 
 describe('a valid file', () => {
   it.each(['', '# nothing yet\n', 'clusters:\n#  - name: a\n'])('may declare nothing: %j', (text) =>
-    expect(valid(text)).toEqual({ file }),
+    expect(valid(text)).toEqual({ file, written: {} }),
   )
 
   it('reads secrets, and starts relative paths at the file', () => {

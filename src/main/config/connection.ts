@@ -59,6 +59,10 @@ export const connectionKeys = (source: Source) => ({
     v.pipe(v.string(), v.minLength(1), v.maxLength(253)),
     "The name to verify in the members' certificates, where it differs from the host.",
   ),
+  verify: optional(
+    targetSchema.entries.tls.wrapped.entries.verify.wrapped,
+    "What is verified in a member's certificate: issuer and name, only the issuer, or nothing. Default: full.",
+  ),
   via: optional(targetSchema.entries.via.wrapped, 'The SSH host through which all members are reached.'),
   sshConfig: optional(filePath(source), "An SSH configuration other than the user's own."),
 })
@@ -79,7 +83,13 @@ export function* connectionMistakes(entries: Readonly<Record<string, unknown>>):
     given,
   )
   const user = entries['user'] ?? draft.user
-  const tlsKey = given('ca') ?? cert ?? key ?? given('serverName') ?? ((draft.ca ?? draft.certificate) && 'address')
+  const tlsKey =
+    given('ca') ??
+    cert ??
+    key ??
+    given('serverName') ??
+    given('verify') ??
+    ((draft.ca ?? draft.certificate) && 'address')
   if (tlsKey && targetOfDraft(draft).tls === null)
     yield [tlsKey, `The address has no TLS. Write it as ${addressOf(engine, 'HOST', true)}.`]
   if (((cert ?? draft.certificate) === undefined) !== ((key ?? draft.key) === undefined))
@@ -109,6 +119,7 @@ export function targetOf(keys: ConnectionKeys, { directory }: Source): Target {
     user,
     dbUser,
     serverName,
+    security: keys.verify,
     password: secretOf(keys, 'password'),
     secondPassword: secretOf(keys, 'secondPassword'),
     dbPassword: secretOf(keys, 'dbPassword'),

@@ -63,7 +63,7 @@ export function parseConfig(text: string, file: string, environment: Source['env
   findings.push(...findingsOf(parsed.issues ?? []))
   const all = [...mistakes, ...findings.map(locate)]
   return parsed.success && all.length === 0
-    ? { ok: true, value: { ...parsed.output, file } }
+    ? { ok: true, value: { ...parsed.output, file, written: Object.fromEntries(sections) } }
     : {
         ok: false,
         mistakes: all.sort((a, b) => Number(a.line) - Number(b.line) || Number(a.column) - Number(b.column)),

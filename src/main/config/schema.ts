@@ -27,4 +27,6 @@ export const configSchema = (source: Source) =>
 export interface Config extends v.InferOutput<ReturnType<typeof configSchema>> {
   /** The absolute path of the file. */
   readonly file: string
+  /** The sections as they are written, with their references unresolved. */
+  readonly written: Readonly<Record<string, unknown>>
 }

@@ -22,7 +22,7 @@ import { AuditLog } from './audit'
 import { runInBackground } from './background'
 import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './clusters/handlers'
-import { createReloader, declareClusters, refusingDeclared } from './config'
+import { configHandlers, createReloader, declareClusters, refusingDeclared } from './config'
 import { conflictHandlers } from './conflicts'
 import { transactionHandlers } from './transactions'
 import { openCommandSocket, type CommandSocket } from './command-socket'
@@ -183,6 +183,8 @@ export class ConsoleService {
   private secretStore: SystemStatus['secretStore'] = 'system'
   /** Resolves once the attached clusters are loaded. */
   private resumed: Promise<unknown> = Promise.resolve()
+  /** The configuration in force. */
+  private config: Config | undefined
   private stopping: Promise<void> | null = null
   private pollTimer: NodeJS.Timeout | undefined
 
@@ -390,6 +392,7 @@ export class ConsoleService {
   async applyConfig(config: Config): Promise<void> {
     await this.resumed
     if (this.stopping) return
+    this.config = config
     const { engines, canaries, dependencies, operationSettings, prometheus, recorder, settings } = this
     await declareClusters(config, {
       engines,
@@ -793,6 +796,7 @@ export class ConsoleService {
       ...accessHandlers,
       ...this.tokens.handlers,
       ...this.audit.handlers,
+      ...configHandlers(() => ({ config: this.config, registry, document: this.document, settings: settings.get() })),
       ...recorder.handlers,
       'health.rules': (scope) => {
         const [rules, { clusterId }] = [recorder.health.handlers['health.rules'](scope), scope]

@@ -2,3 +2,4 @@
 export { declareClusters } from './clusters'
 export { refusingDeclared } from './read-only'
 export { createReloader } from './reload'
+export { configHandlers } from './handlers'

@@ -16,6 +16,7 @@ import {
   useTranslation,
 } from '../../composables'
 import { stepsDone } from '../../composables/operations/runs'
+import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import GroupScope from '../../components/groups/GroupScope.vue'
 import PageLinks from '../../components/navigation/PageLinks.vue'
 import OperateMenu from '../../components/operations/OperateMenu.vue'
@@ -90,6 +91,7 @@ const group = computed({
           t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length)
         }}</span>
         <Badge v-if="cluster.critical" tone="lost" outline>{{ t('shell.header.critical') }}</Badge>
+        <DeclaredBadge v-if="cluster.isDeclared" />
         <StaleBadge v-if="stale" :at-ms="lastSeenAtMs" :now-ms="time.viewMs" />
         <div class="menus">
           <Button v-if="run && isRunning(run)" size="s" variant="quiet" @press="operations.show(run)">
@@ -99,7 +101,7 @@ const group = computed({
             }}
           </Button>
           <OperateMenu :cluster-id="clusterId" />
-          <ClusterMenu :cluster="cluster" />
+          <ClusterMenu v-if="!cluster.isDeclared" :cluster="cluster" />
         </div>
       </div>
       <p class="state" role="status" aria-live="polite" aria-atomic="true">

@@ -32,7 +32,7 @@ watch(
   [() => props.cluster.id, () => clusters.list?.length],
   () => {
     found.value = null
-    if (!props.cluster.isManaged) void search()
+    if (!props.cluster.isManaged && !props.cluster.isDeclared) void search()
   },
   { immediate: true },
 )

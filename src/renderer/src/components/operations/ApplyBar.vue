@@ -2,8 +2,9 @@
 /** The foot of the dialog while planning: what stands in the way, the reason and confirmation, and the buttons. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useFailureFormatter, useFormat } from '../../composables'
+import { useClusters, useFailureFormatter, useFormat } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
+import DeclaredBadge from '../config/DeclaredBadge.vue'
 import type { Planning } from '../../composables/operations/usePlanning'
 import { Button, FailureNotice, Field, Notice, TextInput } from '../../ui'
 import ExplanationNotice from './ExplanationNotice.vue'
@@ -12,6 +13,7 @@ const props = defineProps<{ clusterId: string; planning: Planning }>()
 const emit = defineEmits<{ close: []; settings: [] }>()
 const REASON_CHARACTERS_MAX = 1_000
 const { t } = useI18n()
+const clusters = useClusters()
 const format = useFormat()
 const formatFailure = useFailureFormatter()
 const { settings, busy, failure: modeFailure, reload, setMode } = useOperationSettings(props.clusterId)
@@ -52,7 +54,9 @@ async function apply(): Promise<void> {
     <Notice v-if="plan && isReadOnly" :title="t('operate.readOnly.title')">
       {{ t('operate.readOnly.text') }}
       <template #actions
-        ><Button size="s" :busy="busy" @press="allow">{{ t('operate.readOnly.allow') }}</Button></template
+        ><DeclaredBadge v-if="clusters.isDeclared(clusterId)" /><Button v-else size="s" :busy="busy" @press="allow">{{
+          t('operate.readOnly.allow')
+        }}</Button></template
       >
     </Notice>
     <div v-else-if="plan?.canApply" class="fields">

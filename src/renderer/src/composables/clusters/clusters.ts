@@ -12,14 +12,18 @@ export const useClusters = defineStore('clusters', () => {
 
   const byId = (clusterId: string): ClusterInfo | null =>
     list.value?.find((cluster) => cluster.id === clusterId) ?? null
-  /** Moves a cluster before another, or to the end. Updates the list optimistically. */
+  const isDeclared = (clusterId: string): boolean => byId(clusterId)?.isDeclared === true
+  /**
+   * Moves a cluster before another, or to the end. Declared ones keep the file's order. Updates the list
+   * optimistically.
+   */
   async function move(clusterId: string, beforeId: string | null): Promise<void> {
     const moved = byId(clusterId)
-    if (!list.value || !moved || clusterId === beforeId) return
+    if (!list.value || !moved || isDeclared(clusterId) || isDeclared(beforeId ?? '') || clusterId === beforeId) return
     const others = list.value.filter((cluster) => cluster.id !== clusterId)
     const at = beforeId === null ? others.length : others.findIndex((cluster) => cluster.id === beforeId)
     list.value = others.toSpliced(at < 0 ? others.length : at, 0, moved)
     await client.call('clusters.order', { clusterIds: list.value.map((cluster) => cluster.id) })
   }
-  return { list, byId, move }
+  return { list, byId, isDeclared, move }
 })

@@ -4,7 +4,8 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
-import { useFailureFormatter, useTime } from '../../composables'
+import { useClusters, useFailureFormatter, useTime } from '../../composables'
+import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
 import LimitInput from './LimitInput.vue'
 import { useRules } from './useRules'
@@ -27,6 +28,10 @@ const sets = computed(() =>
 )
 const disabled = computed(() => !time.isLive)
 
+const clusters = useClusters()
+const isDeclared = computed(() => scope.value === 'cluster' && clusters.isDeclared(props.clusterId))
+const isLocked = (rule: AlertRule): boolean => disabled.value || rule.isDeclared === true
+
 const labelOf = ({ code }: AlertRule, column: string): string =>
   `${ruleLabels.title(code)}: ${t(`rules.columns.${column}`)}`
 </script>
@@ -40,9 +45,10 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
         :model-value="set ?? 'none'"
         :label="t('rules.set')"
         :options="sets"
-        :disabled="disabled"
+        :disabled="disabled || isDeclared"
         @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)"
       />
+      <DeclaredBadge v-if="isDeclared" />
       <small>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : (set ?? 'none')}`) }}</small>
     </div>
     <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('rules.unavailable')" />
@@ -70,7 +76,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
               <Switch
                 :model-value="rule.enabled"
                 :label="labelOf(rule, 'enabled')"
-                :disabled="disabled"
+                :disabled="isLocked(rule)"
                 @update:model-value="change(rule.code, { enabled: $event })"
               />
             </td>
@@ -79,7 +85,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
                 v-if="rule.limit"
                 :limit="rule.limit"
                 :label="labelOf(rule, 'limit')"
-                :disabled="disabled"
+                :disabled="isLocked(rule)"
                 @set="change(rule.code, { limit: $event })"
               />
             </td>
@@ -91,7 +97,7 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
                 :max="DURATION_SECONDS_MAX"
                 :unit="t('ui.units.s')"
                 time-unit="s"
-                :disabled="disabled"
+                :disabled="isLocked(rule)"
                 @update:model-value="change(rule.code, { [field]: Math.round($event * 1000) })"
               />
             </td>
@@ -99,16 +105,17 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
               <Switch
                 :model-value="rule.notify"
                 :label="labelOf(rule, 'notify')"
-                :disabled="disabled"
+                :disabled="isLocked(rule)"
                 @update:model-value="change(rule.code, { notify: $event })"
               />
             </td>
             <td class="reset">
+              <DeclaredBadge v-if="rule.isDeclared && !isDeclared" />
               <IconButton
-                v-if="rule.isChanged"
+                v-else-if="rule.isChanged && !isDeclared"
                 size="s"
                 :label="labelOf(rule, 'reset')"
-                :disabled="disabled"
+                :disabled="isLocked(rule)"
                 @press="reset(rule.code)"
                 ><Undo2 :size="14" aria-hidden="true"
               /></IconButton>

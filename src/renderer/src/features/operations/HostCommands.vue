@@ -13,7 +13,7 @@ interface Row {
   readonly service: Service | undefined
 }
 
-const props = defineProps<{ clusterId: string; services: OperationSettings['services'] }>()
+const props = defineProps<{ clusterId: string; services: OperationSettings['services']; disabled?: boolean }>()
 const { t } = useI18n()
 const derivation = useDerivation(() => props.clusterId)
 const rows = computed<readonly Row[]>(() => {
@@ -41,9 +41,13 @@ const edited = shallowRef<Row | null>(null)
       <template #cell-stop="{ row }"><code>{{ row.service?.stop }}</code></template>
       <template #cell-start="{ row }"><code>{{ row.service?.start }}</code></template>
       <template #cell-edit="{ row }"
-        ><Button size="s" :aria-label="t('operations.editOf', { name: row.name })" @press="edited = row">{{
-          t('operations.edit')
-        }}</Button></template
+        ><Button
+          size="s"
+          :aria-label="t('operations.editOf', { name: row.name })"
+          :disabled="disabled"
+          @press="edited = row"
+          >{{ t('operations.edit') }}</Button
+        ></template
       >
     </DataTable>
     <ServiceDialog

@@ -4,6 +4,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useClusters, useFailureFormatter } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
+import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import { Button, FailureNotice, Field, LoadingState, Notice, Panel, Switch } from '../../ui'
 import HostCommands from './HostCommands.vue'
 import LoginDialog from './LoginDialog.vue'
@@ -16,17 +17,20 @@ const clusters = useClusters()
 const { settings, failure, reload, setMode } = useOperationSettings(props.clusterId)
 void reload()
 const isAttached = computed(() => clusters.byId(props.clusterId)?.isManaged === false)
+const isDeclared = computed(() => clusters.isDeclared(props.clusterId))
 const edited = ref<(typeof LOGINS)[number] | null>(null)
 </script>
 
 <template>
   <div class="settings">
+    <DeclaredNote v-if="isDeclared" />
     <FailureNotice v-if="failure" :words="formatFailure(failure)" />
     <LoadingState v-else-if="!settings" />
     <Panel v-if="settings" :heading="t('operations.mode.heading')">
       <Field inline :label="t('operate.readOnly.allow')" :hint="t('operations.mode.hint')">
         <Switch
           :model-value="settings.mode === 'operate'"
+          :disabled="isDeclared"
           @update:model-value="setMode($event ? 'operate' : 'read-only')"
         />
       </Field>
@@ -46,13 +50,14 @@ const edited = ref<(typeof LOGINS)[number] | null>(null)
             <Button
               size="s"
               :aria-label="t('operations.editOf', { name: t(`operations.logins.${login}.title`) })"
+              :disabled="isDeclared"
               @press="edited = login"
               >{{ t('operations.edit') }}</Button
             >
           </div>
         </div>
       </Panel>
-      <HostCommands :cluster-id="clusterId" :services="settings.services" />
+      <HostCommands :cluster-id="clusterId" :services="settings.services" :disabled="isDeclared" />
       <LoginDialog
         v-if="edited"
         :cluster-id="clusterId"

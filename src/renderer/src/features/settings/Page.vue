@@ -5,7 +5,9 @@ import { useI18n } from 'vue-i18n'
 import { NODE_FILE, UPDATES_URL, type Settings } from '../../../../contract/system'
 import { useFormat, useSystem, useToasts } from '../../composables'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
+import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
+import ConfigPanel from './ConfigPanel.vue'
 import MetricsPanel from './MetricsPanel.vue'
 import Receivers from './Receivers.vue'
 import TextSetting from './TextSetting.vue'
@@ -39,6 +41,7 @@ const resume = setting('resumeSandboxes')
 const updatesUrl = setting('updatesUrl')
 const nodeFile = setting('nodeFile')
 const status = computed(() => system.status)
+const isDeclared = (field: keyof Settings): boolean => status.value?.declaredSettings?.includes(field) === true
 const receivers = useTemplateRef<HTMLElement>('receivers')
 watchPostEffect(() => {
   if (props.section !== 'receivers') return
@@ -63,19 +66,29 @@ watchPostEffect(() => {
         <Field inline :label="t('settings.language')"
           ><Select
             v-model="language"
+            :disabled="isDeclared('language')"
             class="select"
             :options="LANGUAGES.map((value) => ({ value, text: t(`settings.languages.${value}`) }))"
         /></Field>
+        <DeclaredNote v-if="isDeclared('language')" />
       </div>
     </Panel>
     <Panel :heading="t('settings.recording')">
       <div class="fields">
         <Field inline :label="t('settings.retention')" :hint="t('settings.retentionHint')"
-          ><NumberInput v-model="retention" class="number" :min="1" :max="730" :unit="t('settings.days')" time-unit="d"
+          ><NumberInput
+            v-model="retention"
+            :disabled="isDeclared('retentionDays')"
+            class="number"
+            :min="1"
+            :max="730"
+            :unit="t('settings.days')"
+            time-unit="d"
         /></Field>
         <Field inline :label="t('settings.poll')" :hint="t('settings.pollHint')"
           ><NumberInput
             v-model="poll"
+            :disabled="isDeclared('pollIntervalMs')"
             class="number"
             :min="200"
             :max="60000"
@@ -83,6 +96,7 @@ watchPostEffect(() => {
             :unit="t('ui.units.ms')"
             time-unit="ms"
         /></Field>
+        <DeclaredNote v-if="isDeclared('retentionDays') || isDeclared('pollIntervalMs')" />
       </div>
     </Panel>
     <Panel :heading="t('settings.behaviour')">
@@ -96,6 +110,7 @@ watchPostEffect(() => {
     </Panel>
     <div ref="receivers" class="section" tabindex="-1"><Receivers /></div>
     <MetricsPanel />
+    <ConfigPanel />
     <Panel :heading="t('settings.sources')">
       <div class="fields">
         <TextSetting

@@ -17,6 +17,7 @@ const clusters = useClusters()
 const toasts = useToasts()
 const engines = useEngines()
 const engine = computed(() => engines.value.find(({ id }) => id === clusters.byId(props.observation.clusterId)?.kind))
+const isDeclared = computed(() => clusters.isDeclared(props.observation.clusterId))
 const isAdding = ref(false)
 // The drawer closes as soon as the member is gone, which may be before the response arrives.
 const {
@@ -34,12 +35,12 @@ const {
 <template>
   <div v-if="engine && observation.reachability !== 'ok'" class="attached">
     <Button
-      v-if="observation.reachability === 'auth-failed'"
+      v-if="observation.reachability === 'auth-failed' && !isDeclared"
       size="s"
       @press="router.push({ name: 'credentials', params: { clusterId: observation.clusterId } })"
       >{{ t('shell.menu.credentials') }}</Button
     >
-    <Button size="s" @press="isAdding = true">{{ t('attach.member.other') }}</Button>
+    <Button v-if="!isDeclared" size="s" @press="isAdding = true">{{ t('attach.member.other') }}</Button>
     <Button v-if="engine.forgetsMembers" size="s" variant="danger" :busy="busy" @press="forget()">{{
       t('attach.member.remove')
     }}</Button>

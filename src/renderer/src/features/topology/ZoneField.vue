@@ -3,12 +3,13 @@
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
-import { failureTextWithDetail, useConsole, useFailureFormatter } from '../../composables'
+import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter } from '../../composables'
 import { Field, TextInput } from '../../ui'
 
 const props = defineProps<{ clusterId: string; nodeId: string; zone: string }>()
 const { t } = useI18n()
 const client = useConsole()
+const clusters = useClusters()
 const describeFailure = useFailureFormatter()
 const draft = ref(props.zone)
 const error = ref<string | null>(null)
@@ -28,6 +29,10 @@ async function save(): Promise<void> {
 
 <template>
   <Field :label="t('member.zone')" :hint="t('member.zoneHint')" :error="error"
-    ><TextInput v-model="draft" :maxlength="ZONE_CHARACTERS_MAX" @change="save"
+    ><TextInput
+      v-model="draft"
+      :maxlength="ZONE_CHARACTERS_MAX"
+      :disabled="clusters.isDeclared(clusterId)"
+      @change="save"
   /></Field>
 </template>

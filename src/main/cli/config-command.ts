@@ -1,0 +1,74 @@
+/** `quorate config`: checks and writes the configuration file of `quorate serve`. */
+import path from 'node:path'
+import { Command } from 'commander'
+import { ok } from '../../core/base'
+import { historyCommand, withHistory } from './alerts/history-access'
+import { EXIT } from './exit-codes'
+import { jsonOption } from './flags'
+import { printed, type Finish, type Outcome } from './outcome'
+
+const counted = (count: number, noun: string): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
+
+async function check(file: string, environment: NodeJS.ProcessEnv): Promise<Outcome> {
+  const { loadConfig, formatMistake } = await import('../config')
+  const loaded = await loadConfig(file, environment)
+  const document = { file: path.resolve(file), valid: loaded.ok, mistakes: loaded.ok ? [] : loaded.mistakes }
+  if (loaded.ok) {
+    const { clusters = [], receivers = [], users = [] } = loaded.value
+    const counts = [
+      counted(clusters.length, 'cluster'),
+      counted(receivers.length, 'receiver'),
+      counted(users.length, 'user'),
+    ]
+    return printed(`✓ ${file} is valid: ${counts.join(', ')}.`, EXIT.ok, document)
+  }
+  const lines = loaded.mistakes.map((mistake) => `${formatMistake(file, mistake)}\n`)
+  return {
+    exitCode: EXIT.usage,
+    stderr: `${lines.join('')}✗ ${counted(lines.length, 'mistake')} in ${file}.\n`,
+    document,
+  }
+}
+
+export function configCommand(dataDirectory: string, environment: NodeJS.ProcessEnv, finish: Finish): Command {
+  return new Command('config')
+    .description('check or write the configuration file of `quorate serve`')
+    .addCommand(
+      new Command('check')
+        .description('name the line of every mistake; reads the secrets, and connects to nothing')
+        .argument('<file>', 'the YAML file')
+        .addOption(jsonOption())
+        .action(async (file: string) => finish(await check(file, environment)))
+        .addHelpText('after', '\nExit codes: 0 the file is valid, 2 it has mistakes or cannot be read.'),
+    )
+    .addCommand(
+      historyCommand(
+        'export',
+        "print a console's clusters, rules and receivers as a file, without secrets",
+        dataDirectory,
+      ).action(async (_flags: unknown, command: Command) =>
+        finish(
+          await withHistory(command, async ({ client, warn }) => {
+            const exported = await client.call('config.export', {})
+            if (!exported.ok) return exported
+            const { text, variables } = exported.value
+            if (variables.length > 0) warn(`Secrets are not exported. Set ${variables.join(', ')}.`)
+            return ok(printed(text, EXIT.ok, exported.value))
+          }),
+        ),
+      ),
+    )
+    .addCommand(
+      new Command('schema').description("print the file's JSON Schema, for editors").action(async () => {
+        const { configJsonSchema } = await import('../config/json-schema')
+        finish(printed(configJsonSchema()))
+      }),
+    )
+    .addHelpText(
+      'after',
+      `
+Examples:
+  $ quorate config export > quorate.yaml
+  $ quorate config check quorate.yaml`,
+    )
+}

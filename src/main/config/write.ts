@@ -1,0 +1,50 @@
+/** Writes a configuration file. */
+import path from 'node:path'
+import { stringify } from 'yaml'
+import { isMapping } from './keys'
+
+export type Mapping = Readonly<Record<string, unknown>>
+
+/** Names environment variables for secrets whose source is unknown. */
+export class Variables {
+  readonly names = new Set<string>()
+
+  /** Returns the key `NAMEEnv`, with a new variable for this owner. */
+  reference(name: string, owner: string): Mapping {
+    const words = `quorate ${owner} ${name.replace(/[A-Z]/g, ' $&')}`
+    const stem = words.replace(/[^A-Za-z\d]+/g, '_').toUpperCase()
+    let variable = stem
+    for (let count = 2; this.names.has(variable); count++) variable = `${stem}_${String(count)}`
+    this.names.add(variable)
+    return { [`${name}Env`]: variable }
+  }
+}
+
+/** Makes the paths absolute, since the new file may be saved anywhere. */
+export function withAbsolutePaths(value: unknown, directory: string, key = ''): unknown {
+  if (typeof value === 'string') return /File$|^sshConfig$/.test(key) ? path.resolve(directory, value) : value
+  if (Array.isArray(value)) return value.map((each) => withAbsolutePaths(each, directory))
+  if (!isMapping(value)) return value
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]) => [name, withAbsolutePaths(each, directory, name)]),
+  )
+}
+
+/** Leaves out the keys that say nothing: null, undefined, and empty lists and mappings. */
+export const compact = (mapping: Mapping): Mapping =>
+  Object.fromEntries(
+    Object.entries(mapping).filter(
+      ([, value]) =>
+        value !== undefined && value !== null && (typeof value !== 'object' || Object.keys(value).length > 0),
+    ),
+  )
+
+export function writeConfig(sections: Mapping, { names }: Variables): string {
+  const header = [
+    'For: quorate serve --config FILE',
+    ...(names.size > 0 ? ['Set these environment variables, or replace each key ending in Env by its File:'] : []),
+    ...Array.from(names, (name) => `  ${name}`),
+  ]
+  const body = stringify(compact(sections), { lineWidth: 0, aliasDuplicateObjects: false })
+  return header.map((line) => `# ${line}\n`).join('') + body
+}

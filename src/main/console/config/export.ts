@@ -1,0 +1,93 @@
+/** Describes a console as a configuration file: what its file declares, and the attached clusters that it stores. */
+import path from 'node:path'
+import * as v from 'valibot'
+import type { ExportedConfig } from '../../../contract/config'
+import { SETTINGS_DEFAULTS, type Settings } from '../../../contract/system'
+import { formatExactly, UNIT_MS } from '../../../core/base'
+import type { Config } from '../../config'
+import { isMapping } from '../../config/keys'
+import { compact, Variables, withAbsolutePaths, writeConfig, type Mapping } from '../../config/write'
+import { canariesSchema } from '../canary'
+import type { OpenDocument } from '../data-directory'
+import { dependenciesSchema } from '../dependencies'
+import { engineOf } from '../engines'
+import { recordSchema } from '../engines/attach/stored-record'
+import { entrySchema } from '../health/rule-registry'
+import { operationSettingsSchema } from '../operation-settings'
+import { sourcesSchema } from '../prometheus'
+import type { Registry } from '../registry'
+import { exportCluster, exportRules, type StoredCluster } from './export-cluster'
+
+export interface ExportSources {
+  readonly config: Config | undefined
+  readonly registry: Pick<Registry, 'list' | 'recordOf' | 'zonesOf'>
+  readonly document: OpenDocument
+  readonly settings: Settings
+}
+
+const mappingsIn = (list: unknown): Mapping[] => (Array.isArray(list) ? list.filter(isMapping) : [])
+
+function exportSettings(settings: Settings): Mapping {
+  const isSet = (field: keyof Settings): boolean => settings[field] !== SETTINGS_DEFAULTS[field]
+  return compact({
+    pollInterval: isSet('pollIntervalMs') ? formatExactly(settings.pollIntervalMs) : null,
+    retention: isSet('retentionDays') ? formatExactly(settings.retentionDays * UNIT_MS.d) : null,
+    language: isSet('language') ? settings.language : null,
+  })
+}
+
+function storedClusters({ registry, document }: ExportSources, rules: StoredCluster['rules']): StoredCluster[] {
+  const attached = registry.list().filter(({ isManaged }) => !isManaged)
+  const operations = document('operation-settings.json', operationSettingsSchema, []).get()
+  const canaries = document('canaries.json', canariesSchema, []).get()
+  const sources = document('prometheus.json', sourcesSchema, []).get()
+  const dependencies = document('dependencies.json', dependenciesSchema, []).get()
+  return attached.flatMap((info) => {
+    const record = v.safeParse(recordSchema, info.isDeclared ? null : registry.recordOf(info.id))
+    const engine = record.success ? engineOf(record.output.target) : null
+    if (!record.success || engine === null) return []
+    const isOwn = ({ clusterId }: { readonly clusterId: string | null }): boolean => clusterId === info.id
+    return {
+      info,
+      engine,
+      record: record.output,
+      zones: registry.zonesOf(info.id),
+      dependsOn: attached.find(({ id }) => id === dependencies.find(isOwn)?.on)?.name,
+      operations: operations.find(isOwn),
+      canary: canaries.find(isOwn),
+      prometheus: sources.find(isOwn),
+      rules: rules.filter(isOwn),
+    }
+  })
+}
+
+/** The path or query of a webhook's address is often its secret. */
+function withoutSecretUrl(entries: Mapping, owner: string, variables: Variables): Mapping {
+  const { url, ...others } = entries
+  return typeof url === 'string' && !/^\w+:\/\/[^/?#@]+\/?$/.test(url)
+    ? { ...others, ...variables.reference('url', owner) }
+    : entries
+}
+
+export function exportConfig(sources: ExportSources): ExportedConfig {
+  const { config, document, settings } = sources
+  const variables = new Variables()
+  const written = (config ? withAbsolutePaths(config.written, path.dirname(config.file)) : {}) as Mapping
+  const { clusters, rules, receivers, heartbeat } = written
+  const storedRules = document('alert-rules.json', v.array(entrySchema), []).get()
+  const sections = {
+    ...written,
+    settings: exportSettings(settings),
+    clusters: [
+      ...mappingsIn(clusters),
+      ...storedClusters(sources, storedRules).map((each) => exportCluster(each, variables)),
+    ],
+    rules: {
+      ...exportRules(storedRules.filter(({ clusterId }) => clusterId === null)),
+      ...(isMapping(rules) && rules),
+    },
+    receivers: mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),
+    heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : null,
+  }
+  return { text: writeConfig(sections, variables), variables: [...variables.names] }
+}
