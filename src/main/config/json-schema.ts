@@ -2,19 +2,27 @@
 import { toJsonSchema } from '@valibot/to-json-schema'
 import { configSchema } from './schema'
 
-/** Valibot converts a pipe only up to its first transformation, which would lose the descriptions after it. */
-const descriptionOf = (schema: object): string | undefined =>
-  ('pipe' in schema ? (schema.pipe as readonly { readonly description?: string }[]) : []).findLast(
-    ({ description }) => description !== undefined,
-  )?.description
+interface Described {
+  readonly description?: string
+  readonly pipe?: readonly Described[]
+  readonly wrapped?: Described
+  readonly entries?: Readonly<Record<string, Described>>
+}
+
+const descriptionOf = ({ pipe, wrapped }: Described): string | undefined =>
+  pipe?.findLast(({ description }) => description !== undefined)?.description ?? (wrapped && descriptionOf(wrapped))
 
 export function configJsonSchema(): string {
   const schema = toJsonSchema(configSchema({ directory: '/', environment: {}, clusterNames: null }), {
     typeMode: 'input',
     errorMode: 'ignore',
+    // A pipe is converted only up to its first transformation, which would lose the description after that.
     overrideSchema: ({ valibotSchema, jsonSchema }) => {
-      const description = descriptionOf(valibotSchema)
-      return description === undefined ? undefined : { description, ...jsonSchema }
+      for (const [key, entry] of Object.entries((valibotSchema as Described).entries ?? {})) {
+        const [property, description] = [jsonSchema.properties?.[key], descriptionOf(entry)]
+        if (typeof property === 'object' && description !== undefined) property.description = description
+      }
+      return jsonSchema
     },
   })
   return `${JSON.stringify({ title: 'quorate.yaml', ...schema }, null, 2)}\n`
