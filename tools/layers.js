@@ -229,7 +229,14 @@ export const LAYERS = [
   // Engines say what their members export, and their way to read pages passes tunnels.
   row(
     'src/main/console/canary',
-    ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/console/time'],
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/main/console/engines',
+      'src/main/console/stored-secret',
+      'src/main/console/time',
+    ],
     true,
     ['valibot'],
   ),

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { CanaryResult } from '../core/observation'
 import { call } from './define'
-import { loginSchema } from './engines'
+import { loginSchema, passwordFile } from './engines'
 import { clusterId } from './fields'
 
 export interface CanaryStatus {
@@ -23,7 +23,7 @@ export const canaryContract = {
   'canary.status': call<CanaryStatus>('read')(v.object({ clusterId }), ['no-canary']),
   /** Writes once immediately, if there is a leader. If the login or grant fails, nothing changes. */
   'canary.start': call<CanaryStatus>('admin')(
-    v.object({ clusterId, auth: v.nullable(loginSchema) }),
+    v.object({ clusterId, auth: v.nullable(loginSchema), passwordFile }),
     ['no-canary', 'canary-failed'],
     CANARY_TIMEOUT_MS,
   ),

@@ -22,7 +22,7 @@ import {
 import { runHere } from './support/command-here'
 import { eventsOf, momentOf, startConsole, value } from './support/console'
 import { temporaryFolder } from './support/folders'
-import { quorate } from './support/quorate'
+import { quorate, run } from './support/quorate'
 import { until } from './support/until'
 
 const PATIENCE_MS = 60_000
@@ -40,6 +40,13 @@ async function untilPolled(client: ConsoleClient, clusterId: string, members: nu
     return observations.filter(({ reachability, atMs }) => reachability === wanted && atMs > sinceMs).length === members
   })
 }
+
+const untilCanaryWrites = (client: ConsoleClient, clusterId: string): Promise<unknown> =>
+  until(
+    'a canary write',
+    PATIENCE_MS,
+    async () => value(await client.call('canary.status', { clusterId })).result?.outcome === 'confirmed',
+  )
 
 describe.skipIf(!redisInstalled())('a configuration file', () => {
   const redis = new RedisServers()
@@ -150,11 +157,7 @@ describe.skipIf(!redisInstalled())('a configuration file', () => {
     const alert = await until('an alert', PATIENCE_MS, async () =>
       (await alertsOf(client)).find(({ phase, clusterId }) => phase === 'firing' && clusterId !== id),
     )
-    await until(
-      'a canary write',
-      PATIENCE_MS,
-      async () => value(await client.call('canary.status', { clusterId: id })).result?.outcome === 'ok',
-    )
+    await untilCanaryWrites(client, id)
     expect(await connections()).toEqual(before)
     expect(value(await client.call('operations.settings', { clusterId: id })).mode).toBe('operate')
     for (const refused of [
@@ -193,11 +196,16 @@ describe.skipIf(!redisInstalled())('a configuration file', () => {
       password,
     ]
     expect((await runHere(...attach, '--data', data)).code).toBe(0)
+    const admin = path.join(path.dirname(file), 'admin')
+    writeFileSync(admin, ADMIN_PASSWORD)
+    await untilPolled(attaching.client, (await clustersOf(attaching.client))[0]?.id ?? '', 2)
+    expect((await runHere('cluster', 'canary', 'cache', 'on', '--password-file', admin, '--data', data)).code).toBe(0)
     await attaching.service.stop()
 
     const stored = await startConsole(data)
     const [{ id: clusterId } = { id: '' }] = await clustersOf(stored.client)
     await untilPolled(stored.client, clusterId, 2)
+    await untilCanaryWrites(stored.client, clusterId)
     const operator = { user: 'default', password: ADMIN_PASSWORD }
     value(await stored.client.call('operations.setLogins', { clusterId, operator }))
     value(await stored.client.call('operations.setMode', { clusterId, mode: 'operate' }))
@@ -206,7 +214,7 @@ describe.skipIf(!redisInstalled())('a configuration file', () => {
     await stored.service.stop()
     const listed = readFileSync(path.join(data, 'clusters.json'), 'utf8')
 
-    const { stdout } = await runHere('config', 'export', '--data', data)
+    const { stdout } = await run('config', 'export', '--data', data)
     expect(stdout).not.toContain('sesame')
     const target: Target = targetAt(primary)
     expect(parseConfig(stdout, file, { QUORATE_CACHE_OPERATOR_PASSWORD: ADMIN_PASSWORD })).toMatchObject({
@@ -216,6 +224,7 @@ describe.skipIf(!redisInstalled())('a configuration file', () => {
             name: 'cache',
             target,
             operator,
+            canary: { login: operator },
             mode: 'operate',
             ruleSet: 'wan',
             rules: { 'node-failed': { pendingForMs: 0 } },

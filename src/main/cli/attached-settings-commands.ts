@@ -1,4 +1,5 @@
 /** `quorate cluster canary`, `depends` and `add-address`: settings of an attached cluster. */
+import path from 'node:path'
 import { Command } from 'commander'
 import * as v from 'valibot'
 import { splitAddresses } from '../../core/base'
@@ -73,7 +74,11 @@ async function runCanary(
         return usageError('A password requires a user.', 'Name the user with --user NAME.')
       const auth = user === undefined ? null : { user, password: password ?? '' }
       const status = await (requestedState === 'on'
-        ? client.call('canary.start', { clusterId, auth })
+        ? client.call('canary.start', {
+            clusterId,
+            auth,
+            ...(flags.passwordFile !== undefined && { passwordFile: path.resolve(flags.passwordFile) }),
+          })
         : client.call(requestedState === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
       return status.ok
         ? clusterOutcome(formatCanaryStatus(cluster.name, status.value), cluster, { canary: status.value })

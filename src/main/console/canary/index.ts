@@ -10,13 +10,20 @@ import { fail, ok, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
 import type { AttachedCluster } from '../engines'
+import { passwordFileOf, sealSecret, unsealSecret } from '../stored-secret'
 import { withTimeoutOr } from '../time/with-timeout'
 import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
 
 /** `sealed` is the encrypted password: null if the system has no secret store, empty if there is no password. */
 export const canariesSchema = v.array(
-  v.object({ clusterId: clusterIdSchema, user: v.nullable(v.string()), sealed: v.nullable(v.string()) }),
+  v.object({
+    clusterId: clusterIdSchema,
+    user: v.nullable(v.string()),
+    sealed: v.nullable(v.string()),
+    /** The file to read a password from that could not be sealed. */
+    file: v.exactOptional(v.string()),
+  }),
 )
 type StoredCanary = v.InferOutput<typeof canariesSchema>[number]
 
@@ -50,7 +57,7 @@ export class Canaries {
 
   readonly handlers = {
     'canary.status': ({ clusterId }) => this.#status(clusterId),
-    'canary.start': async ({ clusterId, auth }) => {
+    'canary.start': async ({ clusterId, auth, passwordFile }, { caller }) => {
       const before = this.#status(clusterId)
       if (!before.ok) return before
       const writer = this.#createWriter(clusterId, () => Promise.resolve(auth))
@@ -60,7 +67,12 @@ export class Canaries {
         undefined,
       )
       const { result } = writer
-      const sealed = auth?.password ? await this.#ports.secrets.seal(auth.password) : ''
+      const named = caller.channel === 'terminal' ? passwordFile : undefined
+      const secret = await sealSecret(this.#ports.secrets, auth?.password || null, named)
+      const [sealed, file] = [
+        secret.kind === 'sealed' ? secret.sealed : secret.kind === 'none' ? '' : null,
+        passwordFileOf(secret),
+      ]
       const saved =
         result?.outcome === 'failed'
           ? fail(
@@ -70,7 +82,12 @@ export class Canaries {
             )
           : this.#ports.attached(clusterId) === null
             ? NO_CANARY
-            : this.#save(clusterId, { clusterId, user: auth?.user ?? null, sealed })
+            : this.#save(clusterId, {
+                clusterId,
+                user: auth?.user ?? null,
+                sealed,
+                ...(file !== undefined && { file }),
+              })
       if (saved.ok) this.#writers.set(clusterId, writer)
       else writer.close()
       return saved.ok ? this.#status(clusterId) : saved
@@ -148,10 +165,14 @@ export class Canaries {
     }, this.#ports.nowMs)
   }
 
-  async #unseal({ clusterId, user, sealed }: StoredCanary): Promise<Login | null> {
+  async #unseal({ clusterId, user, sealed, file }: StoredCanary): Promise<Login | null> {
     const declared = this.#declared.get(clusterId)
     if (declared) return declared.login
-    const password = sealed && (await this.#ports.secrets.unseal(sealed).catch(() => null))
+    const { secrets } = this.#ports
+    const password =
+      file === undefined
+        ? sealed && (await secrets.unseal(sealed).catch(() => null))
+        : await unsealSecret(secrets, { kind: 'memory', file })
     if (password === null) throw new Error('Its password was not saved on this machine.')
     return user === null ? null : { user, password }
   }
@@ -163,7 +184,7 @@ export class Canaries {
       isOn: stored !== undefined,
       target,
       user: stored?.user ?? null,
-      isInMemory: stored?.sealed === null,
+      isInMemory: stored?.sealed === null && stored.file === undefined,
       result: this.#writers.get(clusterId)?.result ?? null,
     })
   }

@@ -63,8 +63,8 @@ export function exportCluster(cluster: StoredCluster, variables: Variables): Map
     const file = passwordFileOf(stored)
     return file === undefined ? variables.reference(name, `${info.name} ${role}`) : { [`${name}File`]: file }
   }
-  const sealed = (name: string, text: string | null, role: string): Mapping =>
-    secret(name, { kind: text === '' ? 'none' : 'memory' }, role)
+  const sealed = (name: string, stored: { sealed: string | null; file?: string }, role: string): Mapping =>
+    stored.sealed === '' ? {} : secret(name, { kind: 'memory', ...(stored.file && { file: stored.file }) }, role)
   const pem = (name: string, given: string | null | undefined): Mapping =>
     !given || given === 'system' ? {} : { [isPemText(given) ? name : `${name}File`]: given }
   const login = (role: 'operator' | 'replication'): Mapping | undefined => {
@@ -95,7 +95,7 @@ export function exportCluster(cluster: StoredCluster, variables: Variables): Map
     replication: login('replication'),
     members: exportMembers(cluster),
     dependsOn: cluster.dependsOn,
-    canary: canary && (canary.user === null || { user: canary.user, ...sealed('password', canary.sealed, 'canary') }),
+    canary: canary && (canary.user === null || { user: canary.user, ...sealed('password', canary, 'canary') }),
     prometheus:
       prometheus &&
       compact({
@@ -103,7 +103,7 @@ export function exportCluster(cluster: StoredCluster, variables: Variables): Map
         selector: prometheus.source.selector || null,
         throughHost: prometheus.source.isThroughHost || null,
         user: prometheus.source.user || null,
-        ...sealed('secret', prometheus.sealed, 'prometheus'),
+        ...sealed('secret', prometheus, 'prometheus'),
         caFile: prometheus.source.ca || null,
       }),
     ruleSet: rules.find(({ set }) => set !== undefined)?.set,
