@@ -31,12 +31,12 @@ export function isSamePerson(one: string, other: string): boolean {
 }
 
 export const approvalsContract = {
-  'approvals.approve': call<Approval>('operate', { scope: 'cluster' })(v.object({ id: planId }), []),
+  'approvals.approve': call<Approval>('operate', { scope: 'cluster' })(
+    v.object({ id: planId, clusterId: v.exactOptional(clusterId) }),
+    [],
+  ),
   /** The requests that have not expired, and the approvals of plans. Newest first. */
   'approvals.list': call<readonly Approval[]>('read', { scope: visibleEntries })(v.object({}), []),
-  /** The requests that have not expired. */
-  'approvals.watch': stream<readonly Approval[]>('read', { scope: visibleEntries })(v.object({}), {
-    policy: 'coalesce',
-    itemsMax: 1,
-  }),
+  /** The requests of a cluster that have not expired. */
+  'approvals.watch': stream<readonly Approval[]>('read')(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),
 } as const

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import { diff, piecesOf, type Patch } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
 import type { ClusterDerivation, Thresholds } from '../core/observe'
+import type { Role } from './access'
 import { call, stream, visibleItem, type Sees } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
 import { zoneName } from './system'
@@ -20,6 +21,8 @@ export interface ClusterInfo {
   readonly critical: boolean
   /** If it is critical, a change needs the approval of somebody other than its author. */
   readonly approval?: boolean
+  /** For a cluster of another server: the role there. Otherwise the caller's own applies. */
+  readonly role?: Role
   readonly group: string | null
   readonly createdAtMs: number
   /** True if it was stopped on purpose. No alerts are raised then. */

@@ -36,8 +36,8 @@ export class Approvals {
   }
 
   readonly handlers: Handlers<typeof approvalsContract> = {
-    'approvals.approve': ({ id }, { caller }) => {
-      const request = this.#current().find((each) => each.id === id)
+    'approvals.approve': ({ id, clusterId }, { caller }) => {
+      const request = this.#current().find((each) => each.id === id && each.clusterId === (clusterId ?? each.clusterId))
       if (request === undefined)
         return fail(
           'not-found',
@@ -54,9 +54,10 @@ export class Approvals {
       return saved.ok ? ok(approved) : saved
     },
     'approvals.list': () => ok(this.#retained()),
-    'approvals.watch': (_input, sink) => {
-      sink.push(this.#current())
-      return ok(this.#changes.subscribe(() => sink.push(this.#current())))
+    'approvals.watch': ({ clusterId }, sink) => {
+      const push = (): void => sink.push(this.#current().filter((each) => each.clusterId === clusterId))
+      push()
+      return ok(this.#changes.subscribe(push))
     },
   }
 

@@ -1,13 +1,16 @@
 <script setup lang="ts">
 /** Shows the overview, or the first-run screen while there are no clusters. */
-import { useClusters } from '../composables'
+import { useAccess, useClusters } from '../composables'
+import NoAccess from '../components/access/NoAccess.vue'
 import OverviewPage from '../features/overview/Page.vue'
 import WelcomePage from '../features/welcome/Page.vue'
 
+const access = useAccess()
 const clusters = useClusters()
 </script>
 
 <template>
-  <WelcomePage v-if="clusters.list?.length === 0" />
-  <OverviewPage v-else />
+  <OverviewPage v-if="clusters.list?.length !== 0" />
+  <WelcomePage v-else-if="access.canAll('admin')" />
+  <NoAccess v-else is-home />
 </template>

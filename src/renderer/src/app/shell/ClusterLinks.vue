@@ -8,10 +8,19 @@ import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { soleLeaderOf } from '../../../../core/observe'
-import { useClusterMoment, useClusters, useConsole, useDerivation, useRequest, useToasts } from '../../composables'
+import {
+  useAccess,
+  useClusterMoment,
+  useClusters,
+  useConsole,
+  useDerivation,
+  useRequest,
+  useToasts,
+} from '../../composables'
 import { Button, CopyButton } from '../../ui'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
+const access = useAccess()
 const { t } = useI18n()
 const client = useConsole()
 const clusters = useClusters()
@@ -57,7 +66,7 @@ async function accept(on: string): Promise<void> {
         dependency.name
       }}</RouterLink></span
     >
-    <span v-else-if="suggested"
+    <span v-else-if="suggested && access.can('admin', cluster.id)"
       >{{ t('depends.suggested', { name: suggested.name }) }}
       <Button size="s" @press="accept(suggested.id)">{{ t('depends.accept') }}</Button></span
     >

@@ -10,6 +10,7 @@ import { EllipsisVertical } from 'lucide-vue-next'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Result } from '../../../../core/base'
 import {
+  useAccess,
   failureTextWithDetail,
   useCommands,
   useConsole,
@@ -26,6 +27,7 @@ import PrometheusDialog from './PrometheusDialog.vue'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
 const NAME_MAX = 60
+const access = useAccess()
 const { t } = useI18n()
 const router = useRouter()
 const client = useConsole()
@@ -42,7 +44,12 @@ const deleteHistory = ref(false)
 const busy = ref(false)
 const error = ref<string | null>(null)
 const isManaged = computed(() => props.cluster.isManaged)
-const entries = computed<MenuEntry[]>(() => [
+/** These change the cluster's name or addresses, which the limits of other users rest on. */
+const CONSOLE_WIDE = ['rename', 'prometheus', 'credentials', 'address']
+const isAllowed = ({ id }: MenuEntry): boolean =>
+  access.can(id === 'start' || id === 'stop' ? 'operate' : 'admin', props.cluster.id) &&
+  (!CONSOLE_WIDE.includes(id) || access.canAll('admin'))
+const allEntries = computed<MenuEntry[]>(() => [
   { id: 'rename', text: t('shell.menu.rename') },
   { id: 'group', text: t('overview.group.menu') },
   { id: 'mark', text: props.cluster.critical ? t('shell.menu.unmarkCritical') : t('shell.menu.markCritical') },
@@ -64,6 +71,7 @@ const entries = computed<MenuEntry[]>(() => [
         { id: 'detach', text: t('shell.menu.detach'), danger: true },
       ]),
 ])
+const entries = computed(() => allEntries.value.filter(isAllowed))
 useCommands(() =>
   entries.value.map((entry) => ({
     id: `cluster.${entry.id}`,
@@ -132,7 +140,7 @@ const setOpen = (open: boolean): void => {
 </script>
 
 <template>
-  <DropdownMenu :entries="entries" @choose="choose">
+  <DropdownMenu v-if="entries.length > 0" :entries="entries" @choose="choose">
     <template #trigger>
       <button
         class="trigger"

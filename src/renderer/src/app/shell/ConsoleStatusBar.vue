@@ -2,8 +2,9 @@
 /** Status of the console, at the right end of the time bar. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useClusters, useConnection, useFormat, useRanking, useSystem } from '../../composables'
+import { useAccess, useClusters, useConnection, useFormat, useRanking, useSystem } from '../../composables'
 
+const access = useAccess()
 const { t } = useI18n()
 const clusters = useClusters()
 const ranking = useRanking()
@@ -36,6 +37,13 @@ const database = computed(() => {
     <span v-if="system.status" class="cell minor" :class="{ missing: system.status?.databaseBytes === null }">{{
       database
     }}</span>
+    <RouterLink
+      v-if="access.identity?.isSignedIn"
+      class="cell user"
+      to="/settings"
+      :title="t('access.signedIn', { name: access.identity.name })"
+      ><span>{{ access.identity.name }}</span> · {{ t(`access.roles.${access.identity.role}`) }}</RouterLink
+    >
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{
       t(`shell.connection.${connection.state}`)
     }}</span>
@@ -56,6 +64,14 @@ const database = computed(() => {
   padding: 0 var(--space-2);
   border-left: 1px solid var(--line-strong);
 }
+.user span {
+  display: inline-block;
+  max-width: 20ch;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  vertical-align: bottom;
+}
+.user,
 .need {
   color: inherit;
 }

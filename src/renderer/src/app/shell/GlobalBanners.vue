@@ -9,6 +9,7 @@ import { History } from 'lucide-vue-next'
 import { needsDecision } from '../../../../contract/plans'
 import type { SystemNotice } from '../../../../contract/system'
 import {
+  useAccess,
   useClusters,
   useConnection,
   useFailureFormatter,
@@ -23,6 +24,7 @@ import UnfinishedRun from '../../components/operations/UnfinishedRun.vue'
 import { Button, Notice } from '../../ui'
 import { errorText, uncaughtError } from '../errors'
 
+const access = useAccess()
 const i18n = useI18n({ useScope: 'global' })
 const { t } = i18n
 const connection = useConnection()
@@ -97,7 +99,7 @@ async function dismiss(id: string): Promise<void> {
       :key="notice.id"
       band
       :severity="notice.severity"
-      :dismissible="notice.dismissible"
+      :dismissible="notice.dismissible && access.canAll('operate')"
       @dismiss="dismiss(notice.id)"
     >
       {{ formatMessage(notice.sentence) }}

@@ -16,7 +16,7 @@ import {
   Server,
   Settings,
 } from 'lucide-vue-next'
-import { useClusters, useHeight, useRanking } from '../../composables'
+import { useAccess, useClusters, useHeight, useRanking } from '../../composables'
 import { DropdownMenu } from '../../ui'
 import { initialsOf } from './initials'
 import RailCluster from './RailCluster.vue'
@@ -24,6 +24,7 @@ import RailEntry from './RailEntry.vue'
 import { useRail } from './useRail'
 
 defineEmits<{ palette: [] }>()
+const access = useAccess()
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -58,7 +59,8 @@ function drop(): void {
 function moveBy(clusterId: string, by: 1 | -1): void {
   const neighbour = ranking.ranked[ranking.ranked.findIndex(({ cluster }) => cluster.id === clusterId) + by]?.cluster.id
   frozenOrder.value = null
-  if (neighbour !== undefined) void (by < 0 ? clusters.move(clusterId, neighbour) : clusters.move(neighbour, clusterId))
+  if (neighbour !== undefined && access.canAll('admin'))
+    void (by < 0 ? clusters.move(clusterId, neighbour) : clusters.move(neighbour, clusterId))
 }
 const isAt = (...names: readonly string[]): boolean => names.includes(String(route.name))
 const add = (id: string): void => void router.push({ name: id })
@@ -80,7 +82,7 @@ const add = (id: string): void => void router.push({ name: id })
       <li
         v-for="{ cluster, ranked } in shown.map((each) => ({ cluster: each.cluster, ranked: each }))"
         :key="cluster.id"
-        draggable="true"
+        :draggable="access.canAll('admin')"
         :class="{ over: over === cluster.id && dragged !== cluster.id }"
         @dragstart="dragged = cluster.id"
         @dragenter="over = cluster.id"
@@ -106,6 +108,7 @@ const add = (id: string): void => void router.push({ name: id })
       <li v-else class="end" @dragenter="over = 'end'" />
     </ol>
     <DropdownMenu
+      v-if="access.canAll('admin')"
       side="right"
       align="start"
       :entries="[

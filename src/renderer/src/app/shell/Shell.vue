@@ -5,8 +5,9 @@
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { useClusters, useConnection, useRanking, useMessageFormatter } from '../../composables'
+import { useAccess, useClusters, useConnection, useRanking, useMessageFormatter } from '../../composables'
 import { useScenarioCommands } from '../../features/theory/commands'
+import NoAccess from '../../components/access/NoAccess.vue'
 import { LoadingState } from '../../ui'
 import HostPrompts from '../prompts/HostPrompts.vue'
 import GlobalBanners from './GlobalBanners.vue'
@@ -21,6 +22,7 @@ import TimeBar from './TimeBar.vue'
 import { useKeyDispatch } from './useKeyDispatch'
 import { useShellCommands } from './useShellCommands'
 
+const access = useAccess()
 const { t } = useI18n()
 const route = useRoute()
 const clusters = useClusters()
@@ -42,7 +44,7 @@ const title = computed(() => {
   return t(route.meta.title ?? 'shell.rail.overview')
 })
 watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })
-const ready = computed(() => clusters.list !== null || route.name === 'gallery')
+const ready = computed(() => (clusters.list !== null && access.isLoaded) || route.name === 'gallery')
 // The pages share one scroll container; each opens at its top.
 watch(
   () => route.name,
@@ -58,7 +60,8 @@ const skip = (): void => page.value?.focus()
     <GlobalBanners />
     <main id="page" ref="page" class="page" tabindex="-1">
       <ErrorBoundary>
-        <RouterView v-if="ready" v-slot="{ Component }"><component :is="Component" :key="clusterId" /></RouterView>
+        <NoAccess v-if="route.meta.isForAdmins && !access.canAll('admin')" />
+        <RouterView v-else-if="ready" v-slot="{ Component }"><component :is="Component" :key="clusterId" /></RouterView>
         <div v-else class="waiting">
           <LoadingState
             :rows="6"

@@ -2,6 +2,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import {
+  useAccess,
   TIME_LIMITS,
   useClusters,
   useCommands,
@@ -20,6 +21,7 @@ import { useRail } from './useRail'
 const NUMBERED_MAX = 9
 
 export function useShellCommands(open: { readonly openPalette: () => void; readonly openKeys: () => void }): void {
+  const access = useAccess()
   const { t } = useI18n({ useScope: 'global' })
   const router = useRouter()
   const route = useRoute()
@@ -120,12 +122,16 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       { id: 'go.overview', text: t('shell.rail.overview'), group: goTo, keys: 'G', run: () => go('overview') },
       { id: 'go.hosts', text: t('shell.rail.hosts'), group: goTo, run: () => go('hosts') },
       { id: 'go.settings', text: t('shell.rail.settings'), group: goTo, keys: 'Mod+,', run: () => go('settings') },
-      {
-        id: 'go.receivers',
-        text: t('navigation.receivers'),
-        group: t('shell.rail.settings'),
-        run: () => void router.push('/settings/receivers'),
-      },
+      ...(access.canAll('admin')
+        ? [
+            {
+              id: 'go.receivers',
+              text: t('navigation.receivers'),
+              group: t('shell.rail.settings'),
+              run: () => void router.push('/settings/receivers'),
+            },
+          ]
+        : []),
       {
         id: 'go.guide',
         text: t('navigation.guide'),
@@ -134,9 +140,13 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
         words: t('navigation.guideWords'),
         run: openGuide,
       },
-      { id: 'add.attach', text: t('shell.rail.attach'), group: action, run: () => go('attach') },
-      { id: 'add.local', text: t('shell.rail.startLocal'), group: action, run: () => go('welcome') },
-      { id: 'add.adopt', text: t('hosts.takeUp.title'), group: action, run: () => go('adopt') },
+      ...(access.canAll('admin')
+        ? [
+            { id: 'add.attach', text: t('shell.rail.attach'), group: action, run: () => go('attach') },
+            { id: 'add.local', text: t('shell.rail.startLocal'), group: action, run: () => go('welcome') },
+            { id: 'add.adopt', text: t('hosts.takeUp.title'), group: action, run: () => go('adopt') },
+          ]
+        : []),
       {
         id: 'rail.toggle',
         text: t(rail.isExpanded ? 'navigation.collapse' : 'navigation.expand'),

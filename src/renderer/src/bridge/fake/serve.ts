@@ -399,6 +399,8 @@ function systemHandlers(fakeState: FakeState): PartialHandlers {
     notices: [],
   }
   return {
+    'access.caller': () => ok({ name: 'demo (browser)', role: 'admin', clusters: null, isSignedIn: false }),
+    'tokens.list': () => ok([]),
     'engines.known': () =>
       ok([
         {

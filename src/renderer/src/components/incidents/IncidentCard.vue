@@ -26,6 +26,7 @@ import IncidentMark from './IncidentMark.vue'
 import IncidentEntries from './IncidentEntries.vue'
 import { isNewPrimary, omittedPartCount, incidentStatusAt, visibleAtMs } from '../../composables/incidents/model'
 import { useIncidentText } from '../../composables/incidents/useIncidentText'
+import { useAccess } from '../../composables'
 
 /**
  * `alerts` are the cluster's alerts at the moment shown. The `leading` card has the primary button and starts expanded.
@@ -39,6 +40,7 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ silence: [] }>()
 const STEPS_MAX = 4
+const access = useAccess()
 const { t, locale } = useI18n()
 const router = useRouter()
 const client = useConsole()
@@ -185,7 +187,10 @@ async function acknowledge(): Promise<void> {
         <template v-if="lastAcknowledgement"
           ><Badge
             ><Check :size="12" aria-hidden="true" />{{
-              t('incidents.seen', { when: incidentText.short(lastAcknowledgement.atMs) })
+              t(lastAcknowledgement.by ? 'incidents.seenBy' : 'incidents.seen', {
+                when: incidentText.short(lastAcknowledgement.atMs),
+                name: lastAcknowledgement.by,
+              })
             }}</Badge
           ><q v-if="lastAcknowledgement.note">{{ lastAcknowledgement.note }}</q></template
         >
@@ -208,7 +213,7 @@ async function acknowledge(): Promise<void> {
         <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"
           ><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button
         >
-        <template v-if="time.isLive && displayStatus !== 'over'">
+        <template v-if="time.isLive && displayStatus !== 'over' && access.can('operate', incident.clusterId)">
           <Button v-if="displayStatus !== 'silenced'" size="s" @press="emit('silence')"
             ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button
           >

@@ -7,6 +7,7 @@ export default {
     openFor: 'open for {span}',
     openThen: 'open at the selected time',
     overAt: 'resolved at {when} · lasted {span}',
+    seenBy: 'acknowledged {when} by {name}',
     seen: 'acknowledged {when}',
     silentUntil: 'silenced until {when}',
     cause: 'Likely cause',

@@ -10,6 +10,7 @@ export default {
     openFor: '已持续 {span}',
     openThen: '在所示时刻尚未结束',
     overAt: '{when} 恢复 · 持续 {span}',
+    seenBy: '{name} 已于 {when} 确认',
     seen: '{when} 已确认',
     silentUntil: '静默至 {when}',
     cause: '可能原因',

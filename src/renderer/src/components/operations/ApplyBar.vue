@@ -2,9 +2,10 @@
 /** The foot of the dialog while planning: what stands in the way, the reason and confirmation, and the buttons. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useClusters, useFailureFormatter, useFormat } from '../../composables'
+import { useAccess, useClusters, useFailureFormatter, useFormat } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import DeclaredBadge from '../config/DeclaredBadge.vue'
+import { useApprovals } from '../../composables/operations/useApprovals'
 import type { Planning } from '../../composables/operations/usePlanning'
 import { Button, FailureNotice, Field, Notice, TextInput } from '../../ui'
 import ExplanationNotice from './ExplanationNotice.vue'
@@ -12,6 +13,7 @@ import ExplanationNotice from './ExplanationNotice.vue'
 const props = defineProps<{ clusterId: string; planning: Planning }>()
 const emit = defineEmits<{ close: []; settings: [] }>()
 const REASON_CHARACTERS_MAX = 1_000
+const access = useAccess()
 const { t } = useI18n()
 const clusters = useClusters()
 const format = useFormat()
@@ -26,7 +28,10 @@ const failure = computed(() => props.planning.failure ?? modeFailure.value)
 const isReadOnly = computed(() => settings.value?.mode === 'read-only')
 const isConfirmed = computed(() => !plan.value?.needsConfirmation || typedName.value.trim() === plan.value.clusterName)
 const isApplicable = computed(() => props.planning.isCurrent && plan.value?.canApply === true)
-const canApply = computed(() => isApplicable.value && !isReadOnly.value && isConfirmed.value)
+const approvals = useApprovals(props.clusterId)
+const approver = computed(() => approvals.value.find(({ id }) => id === plan.value?.id)?.approvedBy)
+const awaitsApproval = computed(() => plan.value?.needsApproval === true && !approver.value)
+const canApply = computed(() => isApplicable.value && !isReadOnly.value && isConfirmed.value && !awaitsApproval.value)
 const status = computed(() => {
   const { isPlanning, isApplying, isExpired, isCurrent } = props.planning
   if (isPlanning || isApplying) return t(isPlanning ? 'operate.apply.planning' : 'operate.apply.applying')
@@ -51,9 +56,13 @@ async function apply(): Promise<void> {
   <div class="bar">
     <ExplanationNotice v-if="planning.refusal && !(plan && isReadOnly)" :explanation="planning.refusal" />
     <FailureNotice v-if="failure" :words="formatFailure(failure)" />
+    <Notice v-if="approver">{{ t('approvals.approvedBy', { name: approver }) }}</Notice>
+    <Notice v-else-if="plan && isApplicable && awaitsApproval" :title="t('approvals.pending')"
+      >{{ t('approvals.needed') }} <code>quorate approve {{ plan.id }}</code></Notice
+    >
     <Notice v-if="plan && isReadOnly" :title="t('operate.readOnly.title')">
       {{ t('operate.readOnly.text') }}
-      <template #actions
+      <template v-if="access.can('admin', clusterId)" #actions
         ><DeclaredBadge v-if="clusters.isDeclared(clusterId)" /><Button v-else size="s" :busy="busy" @press="allow">{{
           t('operate.readOnly.allow')
         }}</Button></template

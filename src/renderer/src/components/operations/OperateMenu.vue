@@ -4,19 +4,20 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ChevronDown, Wrench } from 'lucide-vue-next'
-import { useClusters, useCommands } from '../../composables'
+import { useAccess, useClusters, useCommands } from '../../composables'
 import { useVerbMenu } from '../../composables/operations/useVerbs'
 import { Button, DropdownMenu, type MenuEntry } from '../../ui'
 
 const props = defineProps<{ clusterId: string; member?: { readonly id: string; readonly name: string } }>()
 const SETTINGS = 'settings'
+const access = useAccess()
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
 const verbs = useVerbMenu(props.clusterId, () => props.member?.id ?? null)
 const entries = computed<readonly MenuEntry[]>(() => [
   ...verbs.entries.value,
-  ...(props.member
+  ...(props.member || !access.can('operate', props.clusterId)
     ? []
     : [{ id: SETTINGS, text: t('operate.openSettings'), separatorBefore: verbs.entries.value.length > 0 }]),
 ])

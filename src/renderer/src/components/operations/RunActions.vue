@@ -4,7 +4,7 @@ import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Refusal } from '../../../../contract/operations'
 import { isRunning, needsDecision, type Run } from '../../../../contract/plans'
-import { useConnection, useConsole, useFailureFormatter, useOperations, useRequest } from '../../composables'
+import { useAccess, useConnection, useConsole, useFailureFormatter, useOperations, useRequest } from '../../composables'
 import type { RunAction } from '../../composables/operations/operations'
 import { isPastPointOfNoReturn } from '../../composables/operations/runs'
 import { PREFLIGHT } from '../../composables/operations/usePlanning'
@@ -12,6 +12,7 @@ import { Button, ConfirmDialog, FailureNotice } from '../../ui'
 import ExplanationNotice from './ExplanationNotice.vue'
 
 const props = defineProps<{ run: Run; suggested?: RunAction }>()
+const access = useAccess()
 const { t } = useI18n()
 const client = useConsole()
 const connection = useConnection()
@@ -50,9 +51,11 @@ watch(
   { immediate: true },
 )
 
+const isAllowed = computed(() => access.can('operate', props.run.plan.clusterId))
 const buttonOf = (action: RunAction) => ({
   busy: pending.value === action,
-  disabled: connection.state !== 'connected' || (pending.value !== null && pending.value !== action),
+  disabled:
+    !isAllowed.value || connection.state !== 'connected' || (pending.value !== null && pending.value !== action),
   'data-first': props.suggested === action ? '' : undefined,
 })
 const note = computed(() => {
@@ -71,7 +74,9 @@ const note = computed(() => {
       <Button v-if="isRunning(run)" v-bind="buttonOf('cancel')" @press="act('cancel')">{{
         t(isPastPointOfNoReturn(run) ? 'operate.run.stop' : 'operate.run.cancel')
       }}</Button>
-      <Button v-else :disabled="pending !== null" @press="isAbandoning = true">{{ t('operate.run.abandon') }}…</Button>
+      <Button v-else :disabled="!isAllowed || pending !== null" @press="isAbandoning = true"
+        >{{ t('operate.run.abandon') }}…</Button
+      >
     </template>
     <span class="note faint">{{ note }}</span>
     <Button v-if="run.canUndo" v-bind="buttonOf('undo')" @press="act('undo')">{{ t('operate.run.undo') }}</Button>

@@ -1,15 +1,18 @@
 <script setup lang="ts">
 /** The banner of a run that waits for the user's decision. Its buttons open the dialog, which shows the steps first. */
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Run } from '../../../../contract/plans'
-import { useOperations, useTranslation } from '../../composables'
+import { useAccess, useOperations, useTranslation } from '../../composables'
 import { stepsDone } from '../../composables/operations/runs'
 import { Button, Notice } from '../../ui'
 
-defineProps<{ run: Run; clusterName: string }>()
+const props = defineProps<{ run: Run; clusterName: string }>()
+const access = useAccess()
 const { t } = useI18n()
 const translate = useTranslation()
 const operations = useOperations()
+const isAllowed = computed(() => access.can('operate', props.run.plan.clusterId))
 </script>
 
 <template>
@@ -23,11 +26,13 @@ const operations = useOperations()
       t('operate.pause.warning')
     }}</template>
     <template #actions>
-      <Button v-if="run.canContinue" size="s" @press="operations.show(run, 'continue')"
+      <Button v-if="isAllowed && run.canContinue" size="s" @press="operations.show(run, 'continue')"
         >{{ t('operate.run.continue') }}…</Button
       >
-      <Button v-if="run.canUndo" size="s" @press="operations.show(run, 'undo')">{{ t('operate.run.undo') }}…</Button>
-      <Button v-if="!run.canContinue && !run.canUndo" size="s" @press="operations.show(run)">{{
+      <Button v-if="isAllowed && run.canUndo" size="s" @press="operations.show(run, 'undo')"
+        >{{ t('operate.run.undo') }}…</Button
+      >
+      <Button v-if="!isAllowed || (!run.canContinue && !run.canUndo)" size="s" @press="operations.show(run)">{{
         t('operate.details')
       }}</Button>
     </template>

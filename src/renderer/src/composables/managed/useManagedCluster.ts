@@ -17,12 +17,14 @@ import { useStream } from '../connection/useStream'
 import { useTime } from '../time/time'
 import { useToasts } from '../toasts/toasts'
 import { cutLinks, type NodeAction } from './actions'
+import { useAccess } from '../system/access'
 
 const NO_FAULTS: readonly ActiveFault[] = []
 
 export type ManagedClusterHandle = ReturnType<typeof useManagedCluster>
 
 export function useManagedCluster(clusterId: string) {
+  const access = useAccess()
   const { t } = useI18n({ useScope: 'global' })
   const client = useConsole()
   const toasts = useToasts()
@@ -34,7 +36,9 @@ export function useManagedCluster(clusterId: string) {
   /** Actions in progress, each identified by a node id, a fault id or the name of the call. */
   const busy = shallowRef<ReadonlySet<string>>(new Set())
   const isManaged = computed(() => clusters.byId(clusterId)?.isManaged === true)
-  const canAct = computed(() => isManaged.value && time.isLive && state.value !== null)
+  const canAct = computed(
+    () => isManaged.value && time.isLive && state.value !== null && access.can('operate', clusterId),
+  )
 
   useStream(
     'sandbox.watch',

@@ -7,6 +7,8 @@ declare module 'vue-router' {
   interface RouteMeta {
     /** Message key of the window title. */
     readonly title?: string
+    /** Only an admin of the whole console can use the page. */
+    readonly isForAdmins?: true
     /** The page has its own timeline and handles the time shortcuts instead of the time bar. */
     readonly ownTime?: true
     /** The page handles route changes itself and is not remounted when the route changes. */

@@ -9,9 +9,13 @@ import { useTranslation } from '../message/useTranslation'
 import { useDerivation } from '../moments/moments'
 import { presetForMember } from './form'
 import { useOperations } from './operations'
+import { useAccess } from '../system/access'
 
-/** The verbs of a cluster. They are reloaded when its state, its settings or its latest run change. */
+/**
+ * The verbs of a cluster. They are reloaded when its state, its settings or its latest run change. A viewer has none.
+ */
 export function useVerbs(clusterId: string): ComputedRef<readonly OfferedVerb[]> {
+  const access = useAccess()
   const client = useConsole()
   const connection = useConnection()
   const operations = useOperations()
@@ -29,7 +33,7 @@ export function useVerbs(clusterId: string): ComputedRef<readonly OfferedVerb[]>
     },
     { immediate: true },
   )
-  return computed(() => value.value ?? [])
+  return computed(() => (access.can('operate', clusterId) ? (value.value ?? []) : []))
 }
 
 const PREFIX = 'verb:'

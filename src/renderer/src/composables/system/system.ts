@@ -1,30 +1,61 @@
 import { defineStore } from 'pinia'
-import { shallowRef } from 'vue'
-import type { Result } from '../../../../core/base'
-import { SETTINGS_DEFAULTS, type Settings, type SystemStatus } from '../../../../contract/system'
+import * as v from 'valibot'
+import { computed, shallowRef } from 'vue'
+import { ok, type Result } from '../../../../core/base'
+import { SETTINGS_DEFAULTS, settingsSchema, type Settings, type SystemStatus } from '../../../../contract/system'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
+import { useAccess } from './access'
+
+const STORAGE_KEY = 'quorate.personal'
+/** On a shared server, each signed-in user keeps these in the browser. */
+const personalSchema = v.strictObject({
+  theme: v.exactOptional(settingsSchema.entries.theme),
+  language: v.exactOptional(settingsSchema.entries.language),
+})
+type Personal = v.InferOutput<typeof personalSchema>
+
+function loadPersonal(): Personal {
+  try {
+    return v.parse(personalSchema, JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}'))
+  } catch {
+    return {}
+  }
+}
 
 /** The console's status and the user's settings. */
 export const useSystem = defineStore('system', () => {
   const client = useConsole()
   const status = shallowRef<SystemStatus | null>(null)
-  const settings = shallowRef<Settings>(SETTINGS_DEFAULTS)
+  const access = useAccess()
+  const shared = shallowRef<Settings>(SETTINGS_DEFAULTS)
+  const personal = shallowRef(loadPersonal())
+  const settings = computed(() => (access.identity?.isSignedIn ? { ...shared.value, ...personal.value } : shared.value))
   const settingsLoaded = shallowRef(false)
 
   async function load(): Promise<void> {
     const result = await client.call('system.settings', {})
     if (!result.ok) return
-    settings.value = result.value
+    shared.value = result.value
     settingsLoaded.value = true
   }
   /** Applies settings optimistically; rolls them back if the console rejects them. */
   async function change(part: Partial<Settings>): Promise<Result<Settings>> {
-    const before = settings.value
-    settings.value = { ...before, ...part }
+    if (access.identity?.isSignedIn && v.is(personalSchema, part)) return changePersonal(part)
+    const before = shared.value
+    shared.value = { ...before, ...part }
     const result = await client.call('system.setSettings', part)
-    settings.value = result.ok ? result.value : before
+    shared.value = result.ok ? result.value : before
     return result
+  }
+  function changePersonal(part: Personal): Result<Settings> {
+    personal.value = { ...personal.value, ...part }
+    try {
+      localStorage.setItem(STORAGE_KEY, JSON.stringify(personal.value))
+    } catch {
+      // The choice then lasts until the page closes.
+    }
+    return ok(settings.value)
   }
   const dismiss = (noticeId: string): Promise<Result<null>> => client.call('system.dismiss', { noticeId })
 

@@ -2,7 +2,12 @@ import type { FeaturePages } from '../../composables'
 
 export default {
   routes: [
-    { path: '/adopt', name: 'adopt', component: () => import('./Page.vue'), meta: { title: 'hosts.takeUp.title' } },
+    {
+      path: '/adopt',
+      name: 'adopt',
+      component: () => import('./Page.vue'),
+      meta: { title: 'hosts.takeUp.title', isForAdmins: true },
+    },
     { path: '/take-up', redirect: '/adopt' },
   ],
 } satisfies FeaturePages

@@ -8,7 +8,15 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter, type LocationQuery } from 'vue-router'
 import { BellOff, CalendarClock } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
-import { useClusters, useDerivation, useFailureFormatter, useIncidents, useSilences, useTime } from '../../composables'
+import {
+  useAccess,
+  useClusters,
+  useDerivation,
+  useFailureFormatter,
+  useIncidents,
+  useSilences,
+  useTime,
+} from '../../composables'
 import ClusterPreview from '../../components/drawing/ClusterPreview.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
 import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
@@ -22,6 +30,7 @@ import SilenceList from './SilenceList.vue'
 const props = defineProps<{ clusterId: string }>()
 const VIEWS = ['open', 'past', 'silences', 'rules'] as const
 const SPARSE_LINES_MAX = 3
+const access = useAccess()
 const { t } = useI18n()
 const describeFailure = useFailureFormatter()
 const router = useRouter()
@@ -108,8 +117,10 @@ onScopeDispose(router.afterEach(({ query }) => applyRouteQuery(query)))
   <div class="incidents">
     <div class="bar">
       <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="selected = null" />
-      <RouterLink class="receivers" to="/settings/receivers">{{ t('navigation.receivers') }}</RouterLink>
-      <template v-if="time.isLive">
+      <RouterLink v-if="access.canAll('admin')" class="receivers" to="/settings/receivers">{{
+        t('navigation.receivers')
+      }}</RouterLink>
+      <template v-if="time.isLive && access.can('operate', clusterId)">
         <Button size="s" @press="openSilenceForm({})"
           ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.newSilence') }}</Button
         >

@@ -4,7 +4,7 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
 import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
-import { useClusters, useFailureFormatter, useTime } from '../../composables'
+import { useAccess, useClusters, useFailureFormatter, useTime } from '../../composables'
 import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
 import LimitInput from './LimitInput.vue'
@@ -12,6 +12,7 @@ import { useRules } from './useRules'
 import { useRuleLabels } from './useRuleLabels'
 
 const props = defineProps<{ clusterId: string }>()
+const access = useAccess()
 const { t } = useI18n()
 const ruleLabels = useRuleLabels()
 const [time, describeFailure] = [useTime(), useFailureFormatter()]
@@ -26,7 +27,10 @@ const scopes = computed(() =>
 const sets = computed(() =>
   (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })),
 )
-const disabled = computed(() => !time.isLive)
+const isAllowed = computed(() =>
+  scope.value === 'all' ? access.canAll('admin') : access.can('admin', props.clusterId),
+)
+const disabled = computed(() => !time.isLive || !isAllowed.value)
 
 const clusters = useClusters()
 const isDeclared = computed(() => scope.value === 'cluster' && clusters.isDeclared(props.clusterId))
@@ -49,7 +53,8 @@ const labelOf = ({ code }: AlertRule, column: string): string =>
         @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)"
       />
       <DeclaredBadge v-if="isDeclared" />
-      <small>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : (set ?? 'none')}`) }}</small>
+      <small v-if="!isAllowed">{{ t('access.onlyAdmins') }}</small>
+      <small v-else>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : (set ?? 'none')}`) }}</small>
     </div>
     <FailureNotice v-if="failure" :words="describeFailure(failure)" :title="t('rules.unavailable')" />
     <LoadingState v-else-if="rules === null" />

@@ -7,13 +7,22 @@ import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { isMaintenance, silenceEndMs, type Silence } from '../../../../contract/silences'
-import { useAlerts, useDerivation, useMessageFormatter, useSilences, useTime, useToasts } from '../../composables'
+import {
+  useAccess,
+  useAlerts,
+  useDerivation,
+  useMessageFormatter,
+  useSilences,
+  useTime,
+  useToasts,
+} from '../../composables'
 import { Button, EmptyState, LoadingState, Panel } from '../../ui'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
 import { useRuleLabels } from './useRuleLabels'
 
 const props = defineProps<{ clusterId: string; withPast?: boolean }>()
+const access = useAccess()
 const { t, locale } = useI18n()
 const ruleLabels = useRuleLabels()
 const [time, silences, toasts, alerts, formatMessage] = [
@@ -41,13 +50,15 @@ function rowOf(silence: Silence, isOver: boolean) {
     clusterId === null && t('silences.allClusters'),
     members.map(nameOf).join(', ') || t('silences.allMembers'),
     rule === null ? t('silences.allRules') : ruleLabels.title(rule),
+    silence.createdBy,
   ]
   const open = props.withPast && time.isLive && !isOver && !isPlanned ? (alerts.active ?? []) : []
   const quiet = open.filter(
     (alert) =>
       alert.phase === 'firing' && alert.clusterId === props.clusterId && silenceEndMs([silence], alert) !== null,
   )
-  return { silence, isPlanned, isOver, quiet, facts: facts.filter(Boolean).join(' · ') }
+  const isAllowed = clusterId === null ? access.canAll('operate') : access.can('operate', clusterId)
+  return { silence, isPlanned, isOver, isAllowed, quiet, facts: facts.filter(Boolean).join(' · ') }
 }
 const rows = computed(() => {
   const unexpired = silences
@@ -84,7 +95,7 @@ async function end(silenceId: string): Promise<void> {
       />
       <p v-else-if="rows.length === 0" class="faint">{{ t('silences.none') }}</p>
       <ul v-else>
-        <li v-for="{ silence, isPlanned, isOver, quiet, facts } of rows" :key="silence.id">
+        <li v-for="{ silence, isPlanned, isOver, isAllowed, quiet, facts } of rows" :key="silence.id">
           <SilenceForm
             v-if="edited === silence.id"
             class="form"
@@ -101,7 +112,7 @@ async function end(silenceId: string): Promise<void> {
                 {{ t('silences.quiet', { what: formatMessage(alert.sentence) }) }}
               </p>
             </div>
-            <template v-if="time.isLive && !isOver">
+            <template v-if="time.isLive && !isOver && isAllowed">
               <Button
                 size="s"
                 variant="quiet"

@@ -3,13 +3,14 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SilenceScope } from '../../../../contract/silences'
-import { useClusters, useDerivation } from '../../composables'
+import { useAccess, useClusters, useDerivation } from '../../composables'
 import { Select } from '../../ui'
 import { useRules } from './useRules'
 import { useRuleLabels } from './useRuleLabels'
 
 const scope = defineModel<SilenceScope>({ required: true })
 const props = defineProps<{ clusterId: string }>()
+const access = useAccess()
 const { t } = useI18n()
 const ruleLabels = useRuleLabels()
 const clusters = useClusters()
@@ -18,7 +19,7 @@ const { rules } = useRules(() => props.clusterId)
 
 const clusterOptions = computed(() => [
   { value: props.clusterId, text: clusters.byId(props.clusterId)?.name ?? props.clusterId },
-  { value: '', text: t('silences.allClusters') },
+  ...(access.canAll('operate') ? [{ value: '', text: t('silences.allClusters') }] : []),
 ])
 const ruleOptions = computed(() => [
   { value: '', text: t('silences.allRules') },

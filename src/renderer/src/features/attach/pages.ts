@@ -2,7 +2,12 @@ import type { FeaturePages } from '../../composables'
 
 export default {
   routes: [
-    { path: '/attach', name: 'attach', component: () => import('./Page.vue'), meta: { title: 'shell.rail.attach' } },
+    {
+      path: '/attach',
+      name: 'attach',
+      component: () => import('./Page.vue'),
+      meta: { title: 'shell.rail.attach', isForAdmins: true },
+    },
     {
       path: '/clusters/:clusterId/credentials',
       name: 'credentials',

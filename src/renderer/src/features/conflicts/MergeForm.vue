@@ -6,7 +6,7 @@
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CONFLICT_LIMITS, type ConflictView, type VersionView } from '../../../../contract/conflicts'
-import { useConsole, useFailureFormatter, useKeys, useTime, useToasts } from '../../composables'
+import { useAccess, useConsole, useFailureFormatter, useKeys, useTime, useToasts } from '../../composables'
 import { useRequest } from '../../composables/connection/useRequest'
 import { Button, FailureNotice, KeyHint, Notice, Panel, TextInput } from '../../ui'
 import ConflictTimeline from './ConflictTimeline.vue'
@@ -16,6 +16,7 @@ import { usePolled } from './usePolled'
 const props = defineProps<{ clusterId: string; conflict: ConflictView }>()
 const emit = defineEmits<{ merged: [] }>()
 const NEW = 'new'
+const access = useAccess()
 const { t } = useI18n()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
@@ -135,7 +136,12 @@ useKeys(
       <FailureNotice v-if="readFailure" :words="describeFailure(readFailure)" :title="t('conflicts.stale')" />
       <FailureNotice v-if="writeFailure" :words="describeFailure(writeFailure)" :title="t('conflicts.unconfirmed')" />
       <div class="line">
-        <Button variant="primary" type="submit" :busy="busy" :disabled="!isReady">{{ t('conflicts.write') }}</Button
+        <Button
+          variant="primary"
+          type="submit"
+          :busy="busy"
+          :disabled="!isReady || !access.can('operate', clusterId)"
+          >{{ t('conflicts.write') }}</Button
         ><KeyHint keys="Mod+Enter" />
       </div>
     </form>

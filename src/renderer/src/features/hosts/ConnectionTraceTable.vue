@@ -7,11 +7,12 @@ import { useI18n } from 'vue-i18n'
 import { CircleCheck, RotateCw, SquareX, TriangleAlert } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
-import { useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
+import { useAccess, useConsole, useFailureFormatter, useSystem, useToasts } from '../../composables'
 import { Button, CopyButton, TextInput } from '../../ui'
 import { failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
+const access = useAccess()
 const { t } = useI18n()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
@@ -98,13 +99,13 @@ async function retry(): Promise<void> {
       <small v-if="failure.detail" lang="en">{{ failure.detail }}</small>
     </p>
     <div class="acts">
-      <Button v-if="state !== 'reached'" size="s" @press="retry"
+      <Button v-if="state !== 'reached' && access.canAll('operate')" size="s" @press="retry"
         ><template #icon><RotateCw :size="13" aria-hidden="true" /></template
         >{{ t(state === 'idle' ? 'hosts.page.connect' : 'hosts.page.retry') }}</Button
       >
       <CopyButton :text="() => reportOf(hops)" :label="t('hosts.page.copy')" />
       <small v-if="host.transport">{{ t('hosts.page.transport', { transport: host.transport }) }}</small>
-      <form class="zone" @submit.prevent="saveZone">
+      <form v-if="access.canAll('admin')" class="zone" @submit.prevent="saveZone">
         <span class="word" aria-hidden="true">{{ t('hosts.page.zone') }}</span>
         <span @focusout="saveZone"
           ><TextInput

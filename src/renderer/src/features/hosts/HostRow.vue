@@ -9,7 +9,7 @@ import { useRouter } from 'vue-router'
 import { ChevronRight } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
 import { isUnknown, unknown } from '../../../../core/observation'
-import { useClusters, useFormat, useHosts, useTime } from '../../composables'
+import { useAccess, useClusters, useFormat, useHosts, useTime } from '../../composables'
 import EngineDiscovery from '../../components/engines/EngineDiscovery.vue'
 import { FormattedNumber, Sparkline, StateMark } from '../../ui'
 import HostCharts from './HostCharts.vue'
@@ -34,6 +34,7 @@ const MARKS = {
   failed: 'no-quorum',
   idle: 'stopped',
 } as const
+const access = useAccess()
 const i18n = useI18n()
 const { t } = i18n
 const router = useRouter()
@@ -141,11 +142,12 @@ const clock = computed(() => {
   <tr v-if="opened">
     <td :colspan="columns" class="steps">
       <ConnectionTraceTable :host="host" :hops="hops" :state="state" /><EngineDiscovery
+        v-if="access.canAll('admin')"
         class="found"
         :via="host.name"
         :ssh-config="host.sshConfig"
         @attach="router.push({ name: 'attach', query: { address: $event, via: host.name, sshConfig: host.sshConfig } })"
-      /><HostCharts :name="host.name" />
+      /><HostCharts v-if="access.canAll('read')" :name="host.name" />
     </td>
   </tr>
 </template>

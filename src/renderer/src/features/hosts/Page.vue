@@ -5,13 +5,14 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { Plus } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
-import { useClusters, useHosts, useMoments, useStream, useSystem, useTime } from '../../composables'
+import { useAccess, useClusters, useHosts, useMoments, useStream, useSystem, useTime } from '../../composables'
 import { Button, EmptyState, LoadingState, Panel, StateMark, TextInput } from '../../ui'
 import HostRow from './HostRow.vue'
 import { needsAttention, stateOf, zonesOf } from './model'
 import { useCpuTrends } from './useCpuTrends'
 
 const COLUMNS = ['host', 'state', 'way', 'runs', 'cpu', 'memory', 'disk', 'network', 'clock'] as const
+const access = useAccess()
 const { t } = useI18n()
 const router = useRouter()
 const hosts = useHosts()
@@ -80,18 +81,23 @@ function moveFocus(event: KeyboardEvent, by: 1 | -1): void {
         :placeholder="t('hosts.page.filter')"
         @keydown.esc="filter = ''"
       />
-      <Button v-if="rows.length" variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"
+      <Button
+        v-if="rows.length && access.canAll('admin')"
+        variant="primary"
+        @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"
         ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button
       >
     </header>
     <p v-if="!time.isLive && rows.length"><strong>{{ t('hosts.page.present') }}</strong></p>
     <LoadingState v-if="used === null" />
     <EmptyState v-else-if="rows.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
-      <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
-        t('hosts.page.create')
-      }}</Button>
-      <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
-      <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
+      <template v-if="access.canAll('admin')">
+        <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
+          t('hosts.page.create')
+        }}</Button>
+        <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
+        <Button @press="router.push('/adopt')">{{ t('hosts.takeUp.title') }}</Button>
+      </template>
     </EmptyState>
     <EmptyState v-else-if="shown.length === 0" :title="t('hosts.page.nothingFits')"
       ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState

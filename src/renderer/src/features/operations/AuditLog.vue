@@ -3,13 +3,22 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { AuditEntry } from '../../../../contract/audit'
-import { useConnection, useConsole, useFailureFormatter, useFormat, useOperations, useRequest } from '../../composables'
+import {
+  useAccess,
+  useConnection,
+  useConsole,
+  useFailureFormatter,
+  useFormat,
+  useOperations,
+  useRequest,
+} from '../../composables'
 import { Button, Checkbox, DataTable, EmptyState, FailureNotice, LoadingState, Panel, type Column } from '../../ui'
 import AuditCheck from './AuditCheck.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const PAGE_ENTRIES = 100
 const ENTRIES_MAX = 10_000
+const access = useAccess()
 const { t } = useI18n()
 const format = useFormat()
 const formatFailure = useFailureFormatter()
@@ -56,7 +65,7 @@ const detailsOf = ({ details }: AuditEntry): string =>
 </script>
 
 <template>
-  <AuditCheck />
+  <AuditCheck v-if="access.canAll('read')" />
   <FailureNotice v-if="failure" :words="formatFailure(failure)" />
   <Panel flush :heading="t('operations.views.audit')" :aria-busy="busy">
     <template #tools>

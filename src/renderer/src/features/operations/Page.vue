@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import { Badge, Segmented } from '../../ui'
+import ApprovalList from './ApprovalList.vue'
 import AuditLog from './AuditLog.vue'
 import RunHistory from './RunHistory.vue'
 import SettingsView from './SettingsView.vue'
@@ -35,6 +36,7 @@ const view = computed({
         t(`operations.modes.${settings.mode}`)
       }}</Badge>
     </div>
+    <ApprovalList :cluster-id="clusterId" />
     <component :is="VIEWS[view]" :cluster-id="clusterId" />
   </div>
 </template>

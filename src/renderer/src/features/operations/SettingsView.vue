@@ -2,7 +2,8 @@
 /** What operations may do on a cluster. A managed cluster needs neither logins nor host commands. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useClusters, useFailureFormatter } from '../../composables'
+import { needsApproval } from '../../../../contract/approvals'
+import { useAccess, useClusters, useConsole, useFailureFormatter, useRequest } from '../../composables'
 import { useOperationSettings } from '../../composables/operations/useOperationSettings'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import { Button, FailureNotice, Field, LoadingState, Notice, Panel, Switch } from '../../ui'
@@ -11,6 +12,7 @@ import LoginDialog from './LoginDialog.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const LOGINS = ['operator', 'replication'] as const
+const access = useAccess()
 const { t } = useI18n()
 const formatFailure = useFailureFormatter()
 const clusters = useClusters()
@@ -19,6 +21,12 @@ void reload()
 const isAttached = computed(() => clusters.byId(props.clusterId)?.isManaged === false)
 const isDeclared = computed(() => clusters.isDeclared(props.clusterId))
 const edited = ref<(typeof LOGINS)[number] | null>(null)
+const isLocked = computed(() => isDeclared.value || !access.can('admin', props.clusterId))
+const cluster = computed(() => clusters.byId(props.clusterId))
+const client = useConsole()
+const { run: setApproval, failure: approvalFailure } = useRequest((_signal, approval: boolean) =>
+  client.call('clusters.mark', { clusterId: props.clusterId, critical: true, approval }),
+)
 </script>
 
 <template>
@@ -30,10 +38,16 @@ const edited = ref<(typeof LOGINS)[number] | null>(null)
       <Field inline :label="t('operate.readOnly.allow')" :hint="t('operations.mode.hint')">
         <Switch
           :model-value="settings.mode === 'operate'"
-          :disabled="isDeclared"
+          :disabled="isLocked"
           @update:model-value="setMode($event ? 'operate' : 'read-only')"
         />
       </Field>
+    </Panel>
+    <Panel v-if="settings && cluster" :heading="t('approvals.title')">
+      <Field inline :label="t('approvals.require')" :hint="t('approvals.requireHint')">
+        <Switch :model-value="needsApproval(cluster)" :disabled="isLocked" @update:model-value="setApproval($event)" />
+      </Field>
+      <FailureNotice v-if="approvalFailure" :words="formatFailure(approvalFailure)" />
     </Panel>
     <template v-if="settings && isAttached">
       <Panel :heading="t('operations.logins.heading')">
@@ -50,14 +64,14 @@ const edited = ref<(typeof LOGINS)[number] | null>(null)
             <Button
               size="s"
               :aria-label="t('operations.editOf', { name: t(`operations.logins.${login}.title`) })"
-              :disabled="isDeclared"
+              :disabled="isLocked"
               @press="edited = login"
               >{{ t('operations.edit') }}</Button
             >
           </div>
         </div>
       </Panel>
-      <HostCommands :cluster-id="clusterId" :services="settings.services" :disabled="isDeclared" />
+      <HostCommands :cluster-id="clusterId" :services="settings.services" :disabled="isLocked" />
       <LoginDialog
         v-if="edited"
         :cluster-id="clusterId"

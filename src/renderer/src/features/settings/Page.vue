@@ -3,17 +3,19 @@
 import { computed, useTemplateRef, watchPostEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { NODE_FILE, UPDATES_URL, type Settings } from '../../../../contract/system'
-import { useFormat, useSystem, useToasts } from '../../composables'
+import { useAccess, useFormat, useSystem, useToasts } from '../../composables'
 import BrowserPermission from '../../components/incidents/BrowserPermission.vue'
 import DeclaredNote from '../../components/config/DeclaredNote.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
 import ConfigPanel from './ConfigPanel.vue'
 import MetricsPanel from './MetricsPanel.vue'
 import Receivers from './Receivers.vue'
+import Tokens from './Tokens.vue'
 import TextSetting from './TextSetting.vue'
 
 /** `section` is the panel to scroll to and focus. */
 const props = defineProps<{ section?: string }>()
+const access = useAccess()
 const { t } = useI18n()
 const system = useSystem()
 const toasts = useToasts()
@@ -40,8 +42,11 @@ const notifications = setting('notifications')
 const resume = setting('resumeSandboxes')
 const updatesUrl = setting('updatesUrl')
 const nodeFile = setting('nodeFile')
+const isAdmin = computed(() => access.canAll('admin'))
 const status = computed(() => system.status)
 const isDeclared = (field: keyof Settings): boolean => status.value?.declaredSettings?.includes(field) === true
+/** A signed-in user's language is personal. */
+const isLanguageLocked = computed(() => isDeclared('language') && !access.identity?.isSignedIn)
 const receivers = useTemplateRef<HTMLElement>('receivers')
 watchPostEffect(() => {
   if (props.section !== 'receivers') return
@@ -53,6 +58,14 @@ watchPostEffect(() => {
 <template>
   <div class="settings">
     <h1>{{ t('settings.title') }}</h1>
+    <Panel v-if="access.identity?.isSignedIn" :heading="t('access.signedIn', { name: access.identity.name })">
+      <dl class="about">
+        <dt>{{ t('access.role') }}</dt>
+        <dd>{{ t(`access.roles.${access.identity.role}`) }}</dd>
+        <dt>{{ t('access.clusters') }}</dt>
+        <dd>{{ access.identity.clusters?.join(', ') ?? t('access.allClusters') }}</dd>
+      </dl>
+    </Panel>
     <Panel :heading="t('settings.appearance')">
       <div class="fields">
         <div class="line">
@@ -66,14 +79,14 @@ watchPostEffect(() => {
         <Field inline :label="t('settings.language')"
           ><Select
             v-model="language"
-            :disabled="isDeclared('language')"
+            :disabled="isLanguageLocked"
             class="select"
             :options="LANGUAGES.map((value) => ({ value, text: t(`settings.languages.${value}`) }))"
         /></Field>
-        <DeclaredNote v-if="isDeclared('language')" />
+        <DeclaredNote v-if="isLanguageLocked" />
       </div>
     </Panel>
-    <Panel :heading="t('settings.recording')">
+    <Panel v-if="isAdmin" :heading="t('settings.recording')">
       <div class="fields">
         <Field inline :label="t('settings.retention')" :hint="t('settings.retentionHint')"
           ><NumberInput
@@ -102,16 +115,19 @@ watchPostEffect(() => {
     <Panel :heading="t('settings.behaviour')">
       <div class="fields">
         <Field inline :label="t('settings.notifications')" :hint="t('settings.notificationsHint')"
-          ><Switch v-model="notifications"
+          ><Switch v-model="notifications" :disabled="!isAdmin"
         /></Field>
         <BrowserPermission />
-        <Field inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"><Switch v-model="resume" /></Field>
+        <Field v-if="isAdmin" inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"
+          ><Switch v-model="resume"
+        /></Field>
       </div>
     </Panel>
-    <div ref="receivers" class="section" tabindex="-1"><Receivers /></div>
-    <MetricsPanel />
-    <ConfigPanel />
-    <Panel :heading="t('settings.sources')">
+    <div v-if="isAdmin" ref="receivers" class="section" tabindex="-1"><Receivers /></div>
+    <Tokens v-if="isAdmin" />
+    <MetricsPanel v-if="isAdmin" />
+    <ConfigPanel v-if="isAdmin" />
+    <Panel v-if="isAdmin" :heading="t('settings.sources')">
       <div class="fields">
         <TextSetting
           v-model="updatesUrl"
@@ -121,6 +137,7 @@ watchPostEffect(() => {
           :pattern="UPDATES_URL"
         />
         <TextSetting
+          v-if="!access.identity?.isSignedIn"
           v-model="nodeFile"
           :label="t('settings.nodeFile.label')"
           :hint="t('settings.nodeFile.hint')"

@@ -6,7 +6,7 @@ import { computed, onMounted, onScopeDispose, shallowRef, useTemplateRef, watch 
 import { Check, Cpu, Square } from 'lucide-vue-next'
 import type { Scenario, Shared } from '../../../../theory'
 import { needsProcesses, stepsOnProcesses } from '../../../../theory/processes/offer'
-import { failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
+import { useAccess, failureTextWithDetail, useConsole, useFailureFormatter, useKeys } from '../../composables'
 import { Button, EmptyState, Notice, Panel, Progress, Spinner } from '../../ui'
 import LiveCluster from './LiveCluster.vue'
 import { variantOf } from './model'
@@ -20,6 +20,7 @@ import { useTheoryMessages } from './messages'
 /** `wasAsked`: the user requested real processes for a simulated scenario. */
 const props = defineProps<{ scenario: Scenario; shared: Shared; wasAsked: boolean }>()
 const emit = defineEmits<{ begin: []; leave: [] }>()
+const access = useAccess()
 const { localize } = useTheoryMessages()
 const client = useConsole()
 const describeFailure = useFailureFormatter()
@@ -42,6 +43,7 @@ function cancel(): void {
   state.value = NOT_STARTED
 }
 async function start(): Promise<void> {
+  if (!access.canAll('operate')) return
   cancel()
   emit('begin')
   const {
@@ -80,7 +82,7 @@ useKeys(
 <template>
   <div class="real">
     <div class="tools">
-      <Button :variant="running ? 'default' : 'primary'" @press="toggle">
+      <Button :variant="running ? 'default' : 'primary'" :disabled="!access.canAll('operate')" @press="toggle">
         <template #icon><component :is="running ? Square : Cpu" :size="14" aria-hidden="true" /></template
         >{{ localize(running ? 'cancel' : 'runOnReal') }}
       </Button>

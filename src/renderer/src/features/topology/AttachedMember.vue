@@ -4,12 +4,13 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { NodeObservation } from '../../../../core/observation'
-import { useClusters, useConsole, useEngines, useRequest, useToasts } from '../../composables'
+import { useAccess, useClusters, useConsole, useEngines, useRequest, useToasts } from '../../composables'
 import AddEndpointDialog from '../../components/engines/AddEndpointDialog.vue'
 import FailureAdvice from '../../components/engines/FailureAdvice.vue'
 import { Button } from '../../ui'
 
 const props = defineProps<{ observation: NodeObservation }>()
+const access = useAccess()
 const { t } = useI18n()
 const router = useRouter()
 const client = useConsole()
@@ -33,14 +34,19 @@ const {
 </script>
 
 <template>
-  <div v-if="engine && observation.reachability !== 'ok'" class="attached">
+  <div
+    v-if="engine && observation.reachability !== 'ok' && access.can('admin', observation.clusterId)"
+    class="attached"
+  >
     <Button
-      v-if="observation.reachability === 'auth-failed' && !isDeclared"
+      v-if="observation.reachability === 'auth-failed' && !isDeclared && access.canAll('admin')"
       size="s"
       @press="router.push({ name: 'credentials', params: { clusterId: observation.clusterId } })"
       >{{ t('shell.menu.credentials') }}</Button
     >
-    <Button v-if="!isDeclared" size="s" @press="isAdding = true">{{ t('attach.member.other') }}</Button>
+    <Button v-if="!isDeclared && access.canAll('admin')" size="s" @press="isAdding = true">{{
+      t('attach.member.other')
+    }}</Button>
     <Button v-if="engine.forgetsMembers" size="s" variant="danger" :busy="busy" @press="forget()">{{
       t('attach.member.remove')
     }}</Button>

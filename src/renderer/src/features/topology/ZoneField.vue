@@ -3,10 +3,11 @@
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
-import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter } from '../../composables'
+import { failureTextWithDetail, useAccess, useClusters, useConsole, useFailureFormatter } from '../../composables'
 import { Field, TextInput } from '../../ui'
 
 const props = defineProps<{ clusterId: string; nodeId: string; zone: string }>()
+const access = useAccess()
 const { t } = useI18n()
 const client = useConsole()
 const clusters = useClusters()
@@ -32,7 +33,7 @@ async function save(): Promise<void> {
     ><TextInput
       v-model="draft"
       :maxlength="ZONE_CHARACTERS_MAX"
-      :disabled="clusters.isDeclared(clusterId)"
+      :disabled="clusters.isDeclared(clusterId) || !access.can('admin', clusterId)"
       @change="save"
   /></Field>
 </template>

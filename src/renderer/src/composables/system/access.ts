@@ -1,0 +1,36 @@
+import { defineStore } from 'pinia'
+import { shallowRef, watch } from 'vue'
+import { accessOf, type Identity } from '../../../../contract/access'
+import { hasAccess, type Access } from '../../../../contract/define'
+import { useClusters } from '../clusters/clusters'
+import { useConnection } from '../connection/connection'
+import { useConsole } from '../connection/console'
+
+/** Who uses this window, and which controls to offer. The console enforces the same rules. */
+export const useAccess = defineStore('access', () => {
+  const client = useConsole()
+  const connection = useConnection()
+  const clusters = useClusters()
+  const identity = shallowRef<Identity | null>(null)
+  const isLoaded = shallowRef(false)
+
+  // A role may have changed between two connections.
+  watch(
+    () => connection.state === 'connected',
+    async (isConnected) => {
+      if (!isConnected) return
+      const result = await client.call('access.caller', {})
+      if (result.ok) identity.value = result.value
+      isLoaded.value = true
+    },
+    { immediate: true },
+  )
+
+  /** Whether the user has this access to a cluster. */
+  const can = (needed: Access, clusterId: string): boolean =>
+    hasAccess(accessOf(clusters.byId(clusterId)?.role ?? identity.value?.role ?? 'admin'), needed)
+  /** Whether the user has this access to the whole console. */
+  const canAll = (needed: Access): boolean =>
+    identity.value === null || (identity.value.clusters === null && hasAccess(accessOf(identity.value.role), needed))
+  return { identity, isLoaded, can, canAll }
+})

@@ -1,0 +1,167 @@
+<script setup lang="ts">
+/** Lists, creates and revokes access tokens. */
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { ROLES, USER_NAME, type NewToken, type Role, type TokenInfo } from '../../../../contract/access'
+import { isSameName } from '../../../../core/base'
+import { failureTextWithDetail, useClusters, useConsole, useFailureFormatter, useRequest } from '../../composables'
+import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
+import {
+  Button,
+  ConfirmDialog,
+  CopyButton,
+  FailureNotice,
+  Field,
+  LoadingState,
+  Notice,
+  Panel,
+  Select,
+  TextInput,
+} from '../../ui'
+
+const DAY_MS = 86_400_000
+/** In days. 0: until it is revoked. */
+const VALIDITIES = ['1', '7', '30', '90', '365', '0'] as const
+const { t, locale } = useI18n()
+const [client, clusters, formatFailure] = [useConsole(), useClusters(), useFailureFormatter()]
+const { run: load, value: all, failure: listFailure } = useRequest(() => client.call('tokens.list', {}))
+void load()
+
+function factsOf({ role, clusters: names, expiresAtMs }: TokenInfo): string {
+  const when = new Date(expiresAtMs ?? 0).toLocaleString(locale.value, { dateStyle: 'medium', timeStyle: 'short' })
+  return [
+    t(`access.roles.${role}`),
+    names?.join(', ') ?? t('access.allClusters'),
+    expiresAtMs === null
+      ? t('tokens.untilRevoked')
+      : t(expiresAtMs > Date.now() ? 'tokens.expires' : 'tokens.expired', { when }),
+  ].join(' · ')
+}
+
+const name = ref('')
+const role = ref<Role>('viewer')
+const scope = ref('')
+const days = ref<(typeof VALIDITIES)[number]>('90')
+const wasSubmitted = ref(false)
+const scopeNames = computed(() => scope.value.split(/[,，]/).flatMap((each) => each.trim() || []))
+const nameError = computed(() => (USER_NAME.test(name.value.trim()) ? null : t('tokens.nameRule')))
+const scopeError = computed(() => {
+  const unknown = scopeNames.value.find((each) => !clusters.list?.some((cluster) => isSameName(cluster.name, each)))
+  return unknown === undefined ? null : t('tokens.unknownCluster', { name: unknown })
+})
+const creation = useRequest((_signal, wanted: NewToken) => client.call('tokens.create', wanted))
+const created = creation.value
+async function create(): Promise<void> {
+  wasSubmitted.value = true
+  if (nameError.value !== null || scopeError.value !== null || creation.busy.value) return
+  const result = await creation.run({
+    name: name.value.trim(),
+    role: role.value,
+    clusters: scopeNames.value.length > 0 ? scopeNames.value : null,
+    expiresAtMs: days.value === '0' ? null : Date.now() + Number(days.value) * DAY_MS,
+  })
+  if (!result?.ok) return
+  name.value = ''
+  wasSubmitted.value = false
+  await load()
+}
+
+const revoked = shallowRef<TokenInfo | null>(null)
+const revocation = useRequest((_signal, id: string) => client.call('tokens.revoke', { name: id }))
+async function revoke(id: string): Promise<void> {
+  if (!(await revocation.run(id))?.ok) return
+  if (created.value?.id === id) created.value = null
+  revoked.value = null
+  await load()
+}
+</script>
+
+<template>
+  <Panel :heading="t('tokens.title')" :note="t('tokens.note')">
+    <div class="tokens">
+      <FailureNotice v-if="listFailure" :words="formatFailure(listFailure)" />
+      <LoadingState v-else-if="all === null" />
+      <p v-else-if="all.length === 0" class="faint">{{ t('tokens.none') }}</p>
+      <ul v-else>
+        <li v-for="token of all" :key="token.id">
+          <div>
+            <b>{{ token.name }}</b> <code class="faint">{{ token.id }}</code>
+            <small>{{ factsOf(token) }}</small>
+          </div>
+          <DeclaredBadge v-if="token.isDeclared" />
+          <Button v-else size="s" :aria-label="`${t('tokens.revoke')}: ${token.name}`" @press="revoked = token"
+            >{{ t('tokens.revoke') }}…</Button
+          >
+        </li>
+      </ul>
+      <Notice v-if="created" :title="t('tokens.created', { name: created.name })" dismissible @dismiss="created = null">
+        {{ t('tokens.shownOnce') }}
+        <template #detail><code>{{ created.token }}</code></template>
+        <template #actions><CopyButton :text="created.token" :label="t('tokens.copy')" /></template>
+      </Notice>
+      <form @submit.prevent="create">
+        <Field :label="t('access.name')" :error="wasSubmitted ? nameError : null"><TextInput v-model="name" /></Field>
+        <Field :label="t('access.role')"
+          ><Select v-model="role" :options="ROLES.map((value) => ({ value, text: t(`access.roles.${value}`) }))"
+        /></Field>
+        <Field :label="t('access.clusters')" :hint="t('tokens.clustersHint')" :error="wasSubmitted ? scopeError : null"
+          ><TextInput v-model="scope"
+        /></Field>
+        <Field :label="t('tokens.validity')">
+          <Select
+            v-model="days"
+            :options="
+              VALIDITIES.map((value) => ({
+                value,
+                text: value === '0' ? t('tokens.untilRevoked') : t('tokens.days', { n: value }, Number(value)),
+              }))
+            "
+          />
+        </Field>
+        <div><Button type="submit" :busy="creation.busy.value">{{ t('tokens.create') }}</Button></div>
+      </form>
+      <FailureNotice v-if="creation.failure.value" :words="formatFailure(creation.failure.value)" />
+    </div>
+    <ConfirmDialog
+      v-if="revoked"
+      :open="true"
+      :title="t('tokens.revokeTitle', { name: revoked.name })"
+      :description="t('tokens.revokeText')"
+      :confirm="t('tokens.revoke')"
+      :busy="revocation.busy.value"
+      :error="revocation.failure.value && failureTextWithDetail(formatFailure(revocation.failure.value))"
+      @update:open="revoked = null"
+      @confirm="revoke(revoked.id)"
+    />
+  </Panel>
+</template>
+
+<style scoped>
+.tokens {
+  display: grid;
+  gap: var(--space-3);
+  overflow-wrap: anywhere;
+}
+ul {
+  margin: 0;
+  padding: 0;
+  list-style: none;
+}
+li {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-2);
+  padding: var(--space-2) 0;
+  border-bottom: 1px solid var(--line);
+}
+small {
+  display: block;
+}
+form {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  align-items: start;
+  gap: var(--space-3);
+}
+</style>
