@@ -103,9 +103,12 @@ export const LAYERS = [
   ]),
   // Engines bring rules with messages of their own.
   row('src/main/console/messages', ['src/contract', 'src/core', 'src/main/console/engines/driver-table']),
-  row('src/main/console/health', ['src/contract', 'src/core', 'src/wire', 'src/main/console/messages'], true, [
-    'valibot',
-  ]),
+  row(
+    'src/main/console/health',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console/messages', 'src/main/text-file'],
+    true,
+    ['https-proxy-agent', 'nodemailer', 'valibot'],
+  ),
   // It makes the keys of its clusters, runs their members on hosts, and changes them by operations.
   row(
     'src/main/console/managed',

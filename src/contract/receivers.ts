@@ -1,17 +1,71 @@
-/**
- * Receivers: webhooks and commands to which alerts are delivered. docs/reference/incidents.md describes the payload.
- */
+/** Receivers: the services and commands that are notified. docs/reference/receivers.md describes each kind. */
 import * as v from 'valibot'
-import { call, stream } from './define'
+import { call, stream, visibleEntries } from './define'
 import { clusterId } from './fields'
+import { REPORT_LANGUAGES, type ReportLanguage } from './incidents'
 
 export const RECEIVER_LIMITS = {
   receiversMax: 20,
+  nameCharactersMax: 64,
   urlCharactersMax: 2_000,
+  secretCharactersMax: 8_192,
+  caCharactersMax: 256 * 1024,
+  headersMax: 20,
+  recipientsMax: 50,
   /** The whole command must be readable in one dialog. */
   commandCharactersMax: 1_000,
   consentTimeoutMs: 120_000,
+  heartbeatMs: { min: 1_000, default: 60_000, max: 24 * 3_600_000 },
 } as const
+
+/** The kinds that have a URL. */
+export const SERVICE_KINDS = [
+  'webhook',
+  'alertmanager',
+  'slack',
+  'pagerduty',
+  'teams',
+  'ntfy',
+  'dingtalk',
+  'feishu',
+  'email',
+  'heartbeat',
+] as const
+export type ServiceKind = (typeof SERVICE_KINDS)[number]
+export const RECEIVER_KINDS = [...SERVICE_KINDS, 'command'] as const
+export type ReceiverKind = (typeof RECEIVER_KINDS)[number]
+
+/**
+ * What each kind is sent, and what its secret is. The secret of a `login` is a password if there is a user, and
+ * otherwise a bearer token.
+ */
+export const KIND_TRAITS: Readonly<
+  Record<
+    ReceiverKind,
+    {
+      readonly gets: 'alerts' | 'incidents' | 'beats'
+      readonly secret: 'login' | 'password' | 'routingKey' | 'signing' | null
+    }
+  >
+> = {
+  webhook: { gets: 'alerts', secret: 'login' },
+  command: { gets: 'alerts', secret: null },
+  alertmanager: { gets: 'alerts', secret: 'login' },
+  slack: { gets: 'incidents', secret: null },
+  pagerduty: { gets: 'incidents', secret: 'routingKey' },
+  teams: { gets: 'incidents', secret: null },
+  ntfy: { gets: 'incidents', secret: 'login' },
+  dingtalk: { gets: 'incidents', secret: 'signing' },
+  feishu: { gets: 'incidents', secret: 'signing' },
+  email: { gets: 'incidents', secret: 'password' },
+  heartbeat: { gets: 'beats', secret: 'login' },
+}
+
+export const PAGERDUTY_URL = 'https://events.pagerduty.com/v2/enqueue'
+
+/** In ascending order. */
+export const SEVERITIES = ['info', 'warning', 'critical'] as const
+export type Severity = (typeof SEVERITIES)[number]
 
 /** Formats a command for display, with shell quoting. This text is never executed. */
 export const commandLine = (argv: readonly string[]): string =>
@@ -26,39 +80,127 @@ export const commandSchema = v.pipe(
   v.check((argv) => commandLine(argv).length <= RECEIVER_LIMITS.commandCharactersMax, 'The command is too long.'),
 )
 
+const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
+const fileReference = v.object({ file: text(4_096) })
+/** A value, or a reference that the console resolves at each delivery. Only the command line can give a reference. */
+const valueOrReference = (charactersMax: number) =>
+  v.union([text(charactersMax), fileReference, v.object({ env: text(256) })])
+export type ValueOrReference = v.InferOutput<ReturnType<typeof valueOrReference>>
+
+export const receiverName = v.pipe(
+  v.string(),
+  v.maxLength(RECEIVER_LIMITS.nameCharactersMax),
+  v.check((name) => /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(name) && name === name.trim(), 'A name must be visible text.'),
+)
+export const headerName = v.pipe(
+  v.string(),
+  v.regex(/^[\w!#$%&'*+.^`|~-]{1,100}$/, 'This is not the name of a header.'),
+  v.check(
+    (name) => !/^(connection|content-length|transfer-encoding|proxy-authorization)$/i.test(name),
+    'Quorate sets this header itself.',
+  ),
+)
+export const mailAddress = v.pipe(
+  text(320),
+  v.regex(
+    /^([^<>@",;\r\n]*<[^\s<>@,;]+@[^\s<>@,;]+>|[^\s<>@,;]+@[^\s<>@,;]+)$/,
+    'Give one e-mail address, such as ops@example.com.',
+  ),
+)
+
+export const serviceSchema = v.object({
+  kind: v.picklist(SERVICE_KINDS),
+  url: valueOrReference(RECEIVER_LIMITS.urlCharactersMax),
+  user: v.exactOptional(text(320)),
+  secret: v.exactOptional(valueOrReference(RECEIVER_LIMITS.secretCharactersMax)),
+  headers: v.exactOptional(
+    v.pipe(
+      v.record(headerName, valueOrReference(RECEIVER_LIMITS.secretCharactersMax)),
+      v.maxEntries(RECEIVER_LIMITS.headersMax),
+    ),
+  ),
+  /** PEM. It replaces the public authorities. */
+  ca: v.exactOptional(v.union([text(RECEIVER_LIMITS.caCharactersMax), fileReference])),
+  from: v.exactOptional(mailAddress),
+  to: v.exactOptional(v.pipe(v.array(mailAddress), v.maxLength(RECEIVER_LIMITS.recipientsMax))),
+  /** The interval of a heartbeat. */
+  everyMs: v.exactOptional(
+    v.pipe(v.number(), v.minValue(RECEIVER_LIMITS.heartbeatMs.min), v.maxValue(RECEIVER_LIMITS.heartbeatMs.max)),
+  ),
+})
+export type Service = v.InferOutput<typeof serviceSchema>
+export const commandTargetSchema = v.object({ kind: v.literal('command'), command: commandSchema })
+
+export const routeFields = {
+  /** The lowest severity that is sent. Default: all. */
+  severity: v.exactOptional(v.picklist(SEVERITIES)),
+  /** Default: English. */
+  language: v.exactOptional(v.picklist(REPORT_LANGUAGES)),
+}
+
 const newReceiverSchema = v.object({
   /** Null: the alerts of all clusters. */
   clusterId: v.nullable(clusterId),
-  target: v.variant('kind', [
-    v.object({ kind: v.literal('webhook'), url: v.pipe(v.string(), v.maxLength(RECEIVER_LIMITS.urlCharactersMax)) }),
-    v.object({ kind: v.literal('command'), command: commandSchema }),
-  ]),
+  name: v.exactOptional(receiverName),
+  ...routeFields,
+  target: v.variant('kind', [serviceSchema, commandTargetSchema]),
 })
 export type NewReceiver = v.InferOutput<typeof newReceiverSchema>
+export type Target = NewReceiver['target']
+
+/** What may be shown of a target. */
+export interface TargetOutline extends Pick<Service, 'user' | 'from' | 'to' | 'everyMs'> {
+  readonly command?: readonly string[]
+  readonly headerNames?: readonly string[]
+  readonly hasSecret?: true
+  readonly hasCa?: true
+}
 
 export interface Receiver {
   readonly id: string
+  /** Null unless it was added for one cluster. */
   readonly clusterId: string | null
-  readonly kind: NewReceiver['target']['kind']
-  /** The command line, or a webhook's scheme, host and port. The rest of a URL may be a secret. */
+  /** The names of the clusters to which the configuration file limits it; otherwise null. */
+  readonly clusters: readonly string[] | null
+  readonly kind: ReceiverKind
+  /** The destination, unless it was given a name. */
   readonly name: string
+  /** The command line, or a URL's scheme, host and port. The rest of a URL may be a secret. */
+  readonly destination: string
+  readonly target: TargetOutline
+  readonly severity: Severity
+  readonly language: ReportLanguage
+  readonly isDeclared: boolean
   /** Null if nothing was delivered since the console started. */
   readonly deliveredAtMs: number | null
   /** Null if the last attempt succeeded. `retryAtMs` is null if no retry is planned. */
-  readonly failure: { readonly atMs: number; readonly reason: string; readonly retryAtMs: number | null } | null
-  /** How many alerts are queued, and how many were dropped since the console started. */
+  readonly failure: {
+    readonly atMs: number
+    readonly reason: string
+    readonly hint: string
+    readonly retryAtMs: number | null
+  } | null
+  /** How many messages are queued, and how many were dropped or refused since the console started. */
   readonly waiting: number
   readonly givenUp: number
 }
 
 const receiverIdInput = v.object({ receiverId: v.pipe(v.string(), v.maxLength(64)) })
+const ofConsole = { scope: 'console' } as const
 
 export const receiversContract = {
-  'receivers.list': call<readonly Receiver[]>('read')(v.object({}), []),
+  'receivers.list': call<readonly Receiver[]>('read', { scope: visibleEntries })(v.object({}), []),
   /** A command needs consent that no page can give: from a desktop dialog, or by being added through the CLI. */
-  'receivers.add': call<Receiver>('admin')(newReceiverSchema, ['needs-consent'], RECEIVER_LIMITS.consentTimeoutMs),
-  'receivers.remove': call<null>('admin')(receiverIdInput, []),
-  /** Sends a test alert. If it is delivered, queued alerts follow immediately. */
-  'receivers.test': call<null>('admin')(receiverIdInput, ['not-delivered']),
-  'receivers.watch': stream<readonly Receiver[]>('read')(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'receivers.add': call<Receiver>('admin', ofConsole)(
+    newReceiverSchema,
+    ['needs-consent'],
+    RECEIVER_LIMITS.consentTimeoutMs,
+  ),
+  'receivers.remove': call<null>('admin', ofConsole)(receiverIdInput, []),
+  /** Sends a test message. If it is delivered, queued messages follow immediately. */
+  'receivers.test': call<null>('admin', ofConsole)(receiverIdInput, ['not-delivered']),
+  'receivers.watch': stream<readonly Receiver[]>('read', { scope: visibleEntries })(v.object({}), {
+    policy: 'coalesce',
+    itemsMax: 1,
+  }),
 } as const

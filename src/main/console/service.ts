@@ -406,7 +406,13 @@ export class ConsoleService {
     this.publishStatus()
     void this.ha.declare(config.ha ?? null)
     this.tokens.declare(config.users ?? [])
+    recorder.receivers.declare(config, config.ha ? this.ha : null)
     this.options.log.info(`The configuration in ${config.file} is in force.`)
+  }
+
+  /** Sets the address of the page, without a token, for the links in notifications. */
+  setAddress(url: string): void {
+    this.recorder.receivers.setAddress(url)
   }
 
   /** The recorder, for events that this console only observes. Null in the console of a read-only command. */

@@ -105,6 +105,7 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
   }
   const { port } = server.value
   const pageUrl = publicUrlOf({ ...endpoint, port })
+  console.setAddress(pageUrl.href)
   console.ha.advertise(publicUrlOf({ ...endpoint, port, url: null }).href)
   return ok({
     console,

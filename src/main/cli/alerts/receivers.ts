@@ -1,8 +1,21 @@
-/** `quorate alerts receivers`: the webhooks and commands that receive alerts. */
+/** `quorate alerts receivers`: the services and commands that are notified. */
 import path from 'node:path'
-import type { Command } from 'commander'
-import type { NewReceiver, Receiver } from '../../../contract/receivers'
-import { fail, ok, type Result } from '../../../core/base'
+import { Option, type Command } from 'commander'
+import { REPORT_LANGUAGES, type ReportLanguage } from '../../../contract/incidents'
+import {
+  KIND_TRAITS,
+  PAGERDUTY_URL,
+  RECEIVER_LIMITS,
+  SERVICE_KINDS,
+  SEVERITIES,
+  type Receiver,
+  type Service,
+  type ServiceKind,
+  type Severity,
+  type Target,
+  type ValueOrReference,
+} from '../../../contract/receivers'
+import { fail, isSameName, ok, parseDuration, type Result } from '../../../core/base'
 import type { Outcome, Finish } from '../outcome'
 import {
   localTime,
@@ -15,7 +28,7 @@ import {
 
 const stateOf = ({ failure, deliveredAtMs }: Receiver): string =>
   failure
-    ? `failed ${localTime(failure.atMs)}: ${failure.reason}`
+    ? `failed ${localTime(failure.atMs)}: ${failure.reason} ${failure.hint}`
     : deliveredAtMs === null
       ? '-'
       : `delivered ${localTime(deliveredAtMs)}`
@@ -23,41 +36,163 @@ const stateOf = ({ failure, deliveredAtMs }: Receiver): string =>
 async function list({ client, clusterId, nameOf }: HistoryContext): Promise<Result<Outcome>> {
   const listed = await client.call('receivers.list', {})
   if (!listed.ok) return listed
-  const receivers = listed.value.filter((each) => clusterId === null || (each.clusterId ?? clusterId) === clusterId)
+  const clustersOf = (each: Receiver): readonly string[] | null =>
+    each.clusterId === null ? each.clusters : [nameOf(each.clusterId) ?? '']
+  const wanted = nameOf(clusterId)
+  const receivers = listed.value.filter(
+    (each) => wanted === null || (clustersOf(each)?.some((name) => isSameName(name, wanted)) ?? true),
+  )
   const rows = receivers.map((each) => [
     each.id,
-    nameOf(each.clusterId) ?? 'all clusters',
-    each.name,
+    `${each.name === each.destination ? '-' : each.name}${each.isDeclared ? ' (declared)' : ''}`,
+    each.kind,
+    each.kind === 'heartbeat' ? '-' : (clustersOf(each)?.join(', ') ?? 'all clusters'),
+    each.severity === 'info' ? '-' : each.severity,
+    each.destination,
     String(each.waiting),
     stateOf(each),
   ])
   return ok(
-    tableOutcome(['ID', 'CLUSTER', 'TO', 'WAITING', 'LAST'], rows, 'Alerts go to no webhook and no command.', {
-      receivers,
-    }),
+    tableOutcome(
+      ['ID', 'NAME', 'KIND', 'CLUSTER', 'SEVERITY', 'TO', 'WAITING', 'LAST'],
+      rows,
+      'Alerts go to no webhook and no command.',
+      { receivers },
+    ),
   )
 }
 
-async function add(
-  url: string | undefined,
-  [program = '', ...args]: readonly string[],
-  { client, clusterId }: HistoryContext,
-): Promise<Result<Outcome>> {
-  if ((url === undefined) === (program === ''))
-    return fail('usage', 'A receiver is a webhook or a command.', 'Give --webhook URL, or a program after --.')
-  // Resolves a relative path, because the console has a different working directory.
-  const command = [path.basename(program) === program ? program : path.resolve(program), ...args]
-  const target: NewReceiver['target'] = url === undefined ? { kind: 'command', command } : { kind: 'webhook', url }
-  const added = await client.call('receivers.add', { clusterId, target })
-  return added.ok
-    ? messageOutcome(`Receiver ${added.value.id}: alerts go to ${added.value.name}`, { receiver: added.value })
-    : added
+interface AddFlags {
+  readonly webhook?: string
+  readonly kind?: ServiceKind
+  readonly name?: string
+  readonly url?: string
+  readonly urlFile?: string
+  readonly urlEnv?: string
+  readonly user?: string
+  readonly secretFile?: string
+  readonly secretEnv?: string
+  readonly header?: readonly string[]
+  readonly headerFile?: readonly string[]
+  readonly headerEnv?: readonly string[]
+  readonly caFile?: string
+  readonly from?: string
+  readonly to?: readonly string[]
+  readonly every?: string
+  readonly severity?: Severity
+  readonly lang?: ReportLanguage
 }
+
+/** Paths are resolved, because the console has a different working directory. */
+const fileReference = (file: string): { file: string } => ({ file: file.includes('://') ? file : path.resolve(file) })
+
+const referenceOf = (file: string | undefined, env: string | undefined): ValueOrReference | undefined =>
+  file !== undefined ? fileReference(file) : env !== undefined ? { env } : undefined
+
+function headersOf({ header = [], headerFile = [], headerEnv = [] }: AddFlags): Result<Service['headers']> {
+  const sources: [readonly string[], (text: string) => ValueOrReference][] = [
+    [header, (value) => value],
+    [headerFile, fileReference],
+    [headerEnv, (env) => ({ env })],
+  ]
+  const headers: [string, ValueOrReference][] = []
+  for (const [given, toValue] of sources)
+    for (const text of given) {
+      const [, name, value] = /^([^:=\s]+)\s*[:=]\s*(.*)$/s.exec(text) ?? []
+      if (name === undefined || value === undefined)
+        return fail('usage', 'A header needs a name and a value.', "Write it as 'X-Scope-OrgID: ops'.")
+      headers.push([name, toValue(value)])
+    }
+  return ok(headers.length === 0 ? undefined : Object.fromEntries(headers))
+}
+
+function serviceOf(flags: AddFlags): Result<Service> {
+  const { kind = 'webhook', user, caFile, from, to, every } = flags
+  const url =
+    flags.webhook ??
+    flags.url ??
+    referenceOf(flags.urlFile, flags.urlEnv) ??
+    (kind === 'pagerduty' ? PAGERDUTY_URL : undefined)
+  if (url === undefined)
+    return fail(
+      'usage',
+      'A receiver needs a URL or a command.',
+      'Give --url, --url-file or --url-env, or a program after --.',
+    )
+  const headers = headersOf(flags)
+  if (!headers.ok) return headers
+  const { min: minMs, max: maxMs } = RECEIVER_LIMITS.heartbeatMs
+  const everyMs = every === undefined ? ok(undefined) : parseDuration(every, { minMs, maxMs })
+  if (!everyMs.ok) return fail('usage', everyMs.error.message, everyMs.error.hint)
+  const secret = referenceOf(flags.secretFile, flags.secretEnv)
+  return ok({
+    kind,
+    url,
+    ...(user !== undefined && { user }),
+    ...(secret !== undefined && { secret }),
+    ...(headers.value && { headers: headers.value }),
+    ...(caFile !== undefined && { ca: fileReference(caFile) }),
+    ...(from !== undefined && { from }),
+    ...(to && { to: to.flatMap((each) => each.split(',').map((address) => address.trim())) }),
+    ...(everyMs.value !== undefined && { everyMs: everyMs.value }),
+  })
+}
+
+function targetOf(flags: AddFlags, [program = '', ...args]: readonly string[]): Result<Target> {
+  if (program === '') return serviceOf(flags)
+  if (serviceOptions().some((option) => option.attributeName() in flags))
+    return fail('usage', 'A receiver is a service or a command.', 'Give a URL with its options, or a program after --.')
+  return ok({
+    kind: 'command',
+    command: [path.basename(program) === program ? program : path.resolve(program), ...args],
+  })
+}
+
+async function add(flags: AddFlags, command: readonly string[], context: HistoryContext): Promise<Result<Outcome>> {
+  const target = targetOf(flags, command)
+  if (!target.ok) return target
+  const { name, severity, lang: language } = flags
+  const added = await context.client.call('receivers.add', {
+    clusterId: context.clusterId,
+    target: target.value,
+    ...(name !== undefined && { name }),
+    ...(severity && { severity }),
+    ...(language && { language }),
+  })
+  if (!added.ok) return added
+  const { id, kind, destination } = added.value
+  return messageOutcome(`Receiver ${id}: ${KIND_TRAITS[kind].gets} go to ${destination}`, { receiver: added.value })
+}
+
+const repeatable = (flags: string, description: string): Option =>
+  new Option(flags, `${description}; repeatable`).argParser((value, earlier: string[] = []) => [...earlier, value])
+
+/** The options that a command does not have. */
+const serviceOptions = (): Option[] => [
+  new Option('--kind <kind>', 'the service; default: webhook').choices(SERVICE_KINDS),
+  new Option('--url <url>', 'its address; for e-mail, smtp://HOST:PORT or smtps://HOST:PORT'),
+  new Option('--url-file <file>', 'file with the address, read at each delivery').conflicts('url'),
+  new Option('--url-env <name>', 'variable of the console with the address').conflicts(['url', 'urlFile']),
+  new Option('--webhook <url>', 'the same as --url').conflicts(['url', 'urlFile', 'urlEnv']),
+  new Option('--user <name>', 'the user that logs in'),
+  new Option(
+    '--secret-file <file>',
+    "file with the user's password, a bearer token, a routing key or a signing secret",
+  ),
+  new Option('--secret-env <name>', 'variable of the console with that secret').conflicts('secretFile'),
+  repeatable('--header <name:value>', 'an HTTP header'),
+  repeatable('--header-file <name:file>', 'a header whose value is in a file'),
+  repeatable('--header-env <name:variable>', 'a header whose value is in a variable of the console'),
+  new Option('--ca-file <file>', "authority of the service's certificate (PEM)"),
+  new Option('--from <address>', 'e-mail: the sender'),
+  repeatable('--to <address>', 'e-mail: a recipient'),
+  new Option('--every <duration>', 'heartbeat: the interval; default: 1m'),
+]
 
 export function receiversCommand(dataDirectory: string, finish: Finish): Command {
   const receiverSubcommand = (name: 'test' | 'remove', description: string, done: string): Command =>
     historyCommand(name, description, dataDirectory)
-      .argument('<id>', 'as `quorate alerts receivers` lists it')
+      .argument('<id>', 'its ID or name, as `quorate alerts receivers` lists it')
       .action(async (receiverId: string, _flags: unknown, self: Command) =>
         finish(
           await withHistory(
@@ -72,16 +207,19 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
       )
   const addSubcommand = historyCommand(
     'add',
-    'send alerts to a webhook, or to the standard input of a program',
+    'send alerts to a service, or to the standard input of a program',
     dataDirectory,
   )
     .argument('[command...]', 'after --: a program and its arguments; they are not passed to a shell')
-    .option('--webhook <url>', 'a URL that accepts the Alertmanager webhook format, version 4')
+    .option('--name <name>', 'a name for lists and commands')
     .option('--cluster <name>', 'only the alerts of this cluster')
-    .action(async (command: string[], flags: { webhook?: string }, self: Command) =>
-      finish(await withHistory(self, (records) => add(flags.webhook, command, records), { adds: true })),
+    .addOption(new Option('--severity <level>', 'only this severity and higher ones').choices(SEVERITIES))
+    .addOption(new Option('--lang <language>', 'the language of messages; default: en').choices(REPORT_LANGUAGES))
+    .action(async (command: string[], flags: AddFlags, self: Command) =>
+      finish(await withHistory(self, (records) => add(flags, command, records), { adds: true })),
     )
-  return historyCommand('receivers', 'list the webhooks and commands that receive alerts', dataDirectory)
+  for (const option of serviceOptions()) addSubcommand.addOption(option)
+  return historyCommand('receivers', 'list the services and commands that receive alerts', dataDirectory)
     .option('--cluster <name>', 'only the receivers of this cluster')
     .action(async (_flags: unknown, self: Command) => finish(await withHistory(self, list)))
     .addCommand(addSubcommand)
@@ -92,6 +230,8 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
       `
 Examples:
   $ quorate alerts receivers add --webhook https://pager.example/hook
+  $ quorate alerts receivers add --kind slack --url-file slack.url --name chat
+  $ quorate alerts receivers add --kind pagerduty --secret-file routing.key --severity critical
   $ quorate alerts receivers add --cluster orders -- ./page.sh --team storage`,
     )
 }

@@ -17,7 +17,7 @@ const RECORDED = [
   // Tokens.
   'role clusters expiresAtMs',
   // Alerts and settings.
-  'alertId code enabled limit notify pendingForMs resolveAfterMs members rule untilMs set silenceId receiverId target.kind noticeId',
+  'alertId code enabled limit notify pendingForMs resolveAfterMs members rule untilMs set silenceId receiverId severity target.kind noticeId',
   'pollIntervalMs retentionDays resumeSandboxes notifications theme language metrics',
 ].flatMap((paths) => paths.split(' '))
 

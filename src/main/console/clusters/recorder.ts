@@ -98,6 +98,8 @@ export class Recorder {
   private readonly runs = new Map<string, RunProgress>()
   private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
   private noticeIds: readonly string[] = []
+  /** When observations were last evaluated for alerts. */
+  private polledAtMs = 0
 
   constructor(dependencies: RecorderOptions) {
     this.dependencies = dependencies
@@ -194,6 +196,7 @@ export class Recorder {
     if (isOperating || completed !== null || (lab !== null && isOperationInProgress(lab.operation)))
       this.dependencies.onPlanned(clusterId)
     this.summaries.set(clusterId, derivation.sentence)
+    if (observations.length > 0) this.polledAtMs = this.dependencies.options.nowMs()
     const issues = isOperating
       ? unexpectedIssues(withHosts.issues, firing())
       : switchovers.unsuppressedIssues(withHosts.issues, () => this.health.open(clusterId))
@@ -356,14 +359,21 @@ export class Recorder {
       secrets,
       nowMs,
       mayRun,
-      nameOf: (clusterId) => cluster(clusterId)?.name ?? null,
+      cluster,
       summaryOf: (clusterId) => this.summaries.get(clusterId),
+      incident: (id) => {
+        const found = this.incidents.find(id)
+        return found.ok ? found.value : null
+      },
+      hasPolledSince: (atMs) =>
+        this.polledAtMs > atMs || [...this.summaries.keys()].every((id) => cluster(id)?.paused !== false),
       onFailure: ({ id, name }, reason) =>
         reason === null
           ? notices.withdraw(`receiver-${id}`)
           : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason }),
     })
     if (isReadOnly(mode)) return receivers
+    this.incidents.watch((incident) => receivers.onIncident(incident))
     this.health.onChange(() => receivers.sync(this.health.open()))
     receivers.sync(this.health.open())
     return receivers

@@ -30,6 +30,7 @@ export const DOCUMENTS = [
   'notices.json',
   'notifications.json',
   'operation-settings.json',
+  'outboxes.json',
   'prometheus.json',
   'receivers.json',
   'settings.json',

@@ -11,7 +11,7 @@ export interface StoredList<Entry> {
 
 /** Opens a list. Entries that do not match the schema are hidden, and stay in the file. */
 export type OpenStoredList = <Entry>(
-  name: 'alert-rules' | 'silences' | 'receivers',
+  name: 'alert-rules' | 'silences' | 'receivers' | 'outboxes',
   schema: v.GenericSchema<unknown, Entry[]>,
 ) => StoredList<Entry>
 

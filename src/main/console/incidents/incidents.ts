@@ -91,14 +91,16 @@ export class Incidents {
   readonly handlers = {
     'incidents.list': (query) => ok(fitIntoMessage(this.list(query))),
     'incidents.get': ({ incidentId }) => this.find(incidentId),
-    'incidents.watch': (_input, sink) => {
-      const push = (incident: Incident): void => sink.push(incident, incident.id)
-      for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each)))
-        push(toIncidentCard(record))
-      this.listeners.add(push)
-      return ok(() => void this.listeners.delete(push))
-    },
+    'incidents.watch': (_input, sink) => ok(this.watch((incident) => sink.push(incident, incident.id))),
   } satisfies Partial<Handlers<typeof incidentsContract>>
+
+  /** Sends the listener each open incident, then each change. Returns the unsubscribe function. */
+  watch(listener: (incident: Incident) => void): () => void {
+    for (const record of new Set(this.open().map((each) => this.parents.get(each) ?? each)))
+      listener(toIncidentCard(record))
+    this.listeners.add(listener)
+    return () => void this.listeners.delete(listener)
+  }
 
   /** An incident that is part of another is listed as its parent. */
   list(query: Query): Incident[] {

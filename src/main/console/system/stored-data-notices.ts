@@ -14,6 +14,7 @@ const WITHOUT_OWN_MESSAGE = [
   'allowed-commands',
   'notices',
   'operation-settings',
+  'outboxes',
   'ssh-secrets',
 ]
 

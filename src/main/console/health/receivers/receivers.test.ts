@@ -1,60 +1,54 @@
-import { once } from 'node:events'
-import { createServer, type ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { text } from 'node:stream/consumers'
-import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import type { AlertState } from '../../../../contract/health'
-import { ok } from '../../../../core/base'
-import { inMemoryLists } from '../stored-list.fixture'
-import { deliver, DELIVERY_TIMEOUT_MS, notDelivered } from './deliver'
-import { toAlertPayload } from './message'
+import { MEMORY_ONLY_SECRET_STORE } from '../../../../contract/ports'
+import { deliver, DELIVERY_TIMEOUT_MS } from './deliver'
+import { notDelivered, refused, type Delivery } from './delivery'
+import { ATTEMPTS_MAX } from './dispatcher'
+import { runCommand } from './command'
 import { Outbox, OUTBOX_LIMITS } from './outbox'
-import { Receivers, type ReceiversPorts } from './receivers'
+import { alert, FROM_WINDOW, receiversOf, serve } from './receivers.fixture'
+import { subjectsFor } from './subjects'
 
-const alert = (name: string, change: Partial<AlertState> = {}): AlertState => ({
-  id: name,
-  clusterId: 'c1',
-  issueKey: name,
-  code: 'node-failed',
-  severity: 'warning',
-  phase: 'firing',
-  nodeId: name,
-  peerId: null,
-  sinceMs: 0,
-  firedAtMs: 2_000,
-  resolvedAtMs: null,
-  seenAtMs: 0,
-  by: [],
-  sentence: { key: 'Dead.', parameters: {} },
-  cause: 'Why.',
-  advice: 'Look.',
-  acknowledged: null,
-  silencedUntilMs: null,
-  ...change,
-})
 const QUIET = { silencedUntilMs: 1 }
 const PATIENT = { timeout: 20_000 }
 afterEach(() => void vi.useRealTimers())
 
 describe('an outbox', () => {
-  function outboxOf(accepts: (line: string) => boolean = () => true, kept: ReturnType<Outbox['toStored']> = []) {
+  function outboxOf(
+    accepts: (line: string) => boolean = () => true,
+    kept: ReturnType<Outbox['toStored']> = [],
+    failure: Delivery = notDelivered('No.'),
+  ) {
     vi.useFakeTimers({ now: 0 })
     const [heard, triedAtMs]: [string[], number[]] = [[], []]
     const outbox = new Outbox(kept, {
       nowMs: Date.now,
-      payloadOf: (each) => toAlertPayload(each, 'orders'),
-      onIdle: () => undefined,
-      send: (message) => {
-        const { status, commonLabels } = JSON.parse(message) as { status: string; commonLabels: { issue: string } }
-        const line = `${commonLabels.issue} ${status}`
+      policy: () => ({ attemptsMax: ATTEMPTS_MAX.plain, sendsEscalation: true }),
+      shared: () => null,
+      mergedInto: () => null,
+      onProgress: () => undefined,
+      send: ([sent]) => {
+        const line = `${sent?.letter.labels['issue']} ${sent?.resolvedAtMs === null ? 'firing' : 'resolved'}`
         triedAtMs.push(Date.now())
         if (accepts(line)) heard.push(line)
-        return Promise.resolve(accepts(line) ? ok(null) : notDelivered('No.'))
+        return Promise.resolve(accepts(line) ? null : failure)
       },
     })
     const follow = async (...steps: AlertState[][]): Promise<void> => {
       for (const open of steps) {
-        outbox.sync(open)
+        outbox.sync(
+          subjectsFor(
+            { kind: 'webhook', clusterId: null, clusters: null, severity: 'info', language: 'en' },
+            {
+              alerts: new Map(open.map((each) => [each.id, each])),
+              incidents: [],
+              site: '',
+              nameOf: () => 'orders',
+              wordingOf: (_id, language) => ({ language, cluster: 'orders' }),
+              isShared: () => false,
+            },
+          ),
+        )
         await vi.advanceTimersByTimeAsync(0)
       }
     }
@@ -81,13 +75,36 @@ describe('an outbox', () => {
     const { outbox, triedAtMs, follow } = outboxOf(() => false)
     await follow([alert('n1')], [alert('n1')])
     await vi.runAllTimersAsync()
-    expect([triedAtMs.slice(0, 4), triedAtMs.length]).toEqual([[0, 1_000, 3_000, 7_000], OUTBOX_LIMITS.attemptsMax])
+    expect([triedAtMs.slice(0, 4), triedAtMs.length]).toEqual([[0, 1_000, 3_000, 7_000], 60])
     expect(outbox.state()).toMatchObject({ waiting: 0, givenUp: 1, failure: { reason: 'No.', retryAtMs: null } })
+  })
+
+  test('waits as long as the receiver asks, even if more is queued', async () => {
+    const { triedAtMs, follow } = outboxOf(() => false, [], { ...notDelivered('Later.'), retryAfterMs: 90_000 })
+    await follow([alert('n1')], [alert('n1'), alert('n2')])
+    await vi.advanceTimersByTimeAsync(100_000)
+    expect(triedAtMs).toEqual([0, 90_000])
+  })
+
+  test('does not repeat what was refused, until a test succeeds', async () => {
+    let isBroken = true
+    const { outbox, heard, triedAtMs, follow } = outboxOf(
+      (line) => !isBroken || line.startsWith('n2'),
+      [],
+      refused('No.', ''),
+    )
+    await follow([alert('n1'), alert('n2')])
+    await vi.runAllTimersAsync()
+    expect([triedAtMs, heard, outbox.state().givenUp]).toEqual([[0, 0], ['n2 firing'], 1])
+    isBroken = false
+    await outbox.test([])
+    await outbox.drain()
+    expect(heard.at(-1)).toBe('n1 firing')
   })
 
   test('counts an abandoned message once, also when it is evicted', async () => {
     const { outbox, follow } = outboxOf((line) => !line.startsWith('lost'))
-    const others = Array.from({ length: OUTBOX_LIMITS.alertsMax }, (_, i) => alert(`n${i}`))
+    const others = Array.from({ length: OUTBOX_LIMITS.entriesMax }, (_, i) => alert(`n${i}`))
     await follow([alert('lost')])
     await vi.runAllTimersAsync()
     await follow(others)
@@ -106,47 +123,6 @@ describe('an outbox', () => {
   })
 })
 
-const FROM_WINDOW = {
-  signal: new AbortController().signal,
-  caller: { name: 'user', access: 'admin', channel: 'window' },
-} as const
-
-function receiversOf(change: Partial<ReceiversPorts> = {}) {
-  const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
-  const receivers = new Receivers({
-    openStoredList: inMemoryLists(files),
-    nowMs: () => 9_000,
-    nameOf: () => 'orders',
-    mayRun: () => Promise.resolve(false),
-    onFailure: (_receiver, reason) => failures.push(reason),
-    summaryOf: () => ({ key: 'writes.go-on', parameters: {} }),
-    secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) },
-    ...change,
-  })
-  onTestFinished(() => receivers.close())
-  return { receivers, files, failures }
-}
-
-async function serve(answer: (response: ServerResponse) => void) {
-  const got: { path: string | undefined; body: unknown }[] = []
-  const server = createServer(
-    (request, response) =>
-      void text(request).then((body) => {
-        got.push({ path: request.url, body: JSON.parse(body) })
-        answer(response)
-      }),
-  )
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => server.close().closeAllConnections())
-  return {
-    got,
-    target: {
-      kind: 'webhook',
-      url: `http://me:s3cret@127.0.0.1:${(server.address() as AddressInfo).port}/s3cret`,
-    } as const,
-  }
-}
-
 describe('a webhook', () => {
   test('gets the alerts of its cluster as Alertmanager writes them, though its answers never end', async () => {
     const { got, target } = await serve((response) => response.write('and so on'))
@@ -160,7 +136,7 @@ describe('a webhook', () => {
       { ...groupLabels, cluster: 'orders', member: 'n1', severity: 'warning' },
       { summary: 'Dead.', description: 'Why. Look.', situation: 'Writes go on.' },
     ]
-    expect(got.map(({ body }) => body)).toEqual(
+    expect(got.map(({ body }) => JSON.parse(body) as unknown)).toEqual(
       [
         ['firing', '0001-01-01T00:00:00Z'],
         ['resolved', '1970-01-01T00:00:09.000Z'],
@@ -236,9 +212,7 @@ describe('a webhook', () => {
 
 describe('a command', () => {
   const run = (message: string, ...command: string[]) =>
-    deliver({ kind: 'command', command }, message, new AbortController().signal).then((delivery) =>
-      delivery.ok ? 'done' : delivery.error.message,
-    )
+    runCommand(command, message, new AbortController().signal).then((failure) => failure?.reason ?? 'done')
 
   test('is added by a page only after a person has said yes', async () => {
     const wanted = { clusterId: null, target: { kind: 'command' as const, command: ['page', 'the boss'] } }
@@ -261,8 +235,17 @@ describe('a command', () => {
     expect(await run('', '/no/such')).toBe('The program did not start (ENOENT).')
     expect(await run('x'.repeat(1_000_000), 'true')).toBe('done')
     vi.useFakeTimers()
-    const hanging = run('', 'sleep', '600')
+    const hanging = deliver(
+      {
+        target: { kind: 'command', command: ['sleep', '600'] },
+        language: 'en',
+        notifications: [],
+        secrets: MEMORY_ONLY_SECRET_STORE,
+        nowMs: Date.now,
+      },
+      new AbortController().signal,
+    )
     vi.advanceTimersByTime(DELIVERY_TIMEOUT_MS)
-    expect(await hanging).toBe('There was no response within 10 s.')
+    expect((await hanging)?.reason).toBe('There was no response within 10 s.')
   })
 })

@@ -1,0 +1,35 @@
+/** The result of one attempt. A failure includes neither the URL nor the response, because both may contain secrets. */
+
+export interface DeliveryFailure {
+  readonly reason: string
+  readonly hint: string
+  /** Sending the same message again would not help. */
+  readonly isRefusal?: true
+  /** The receiver asks for this pause. */
+  readonly retryAfterMs?: number
+}
+
+/** Null if the message was delivered. */
+export type Delivery = DeliveryFailure | null
+
+export const notDelivered = (reason: string, hint = 'Check the receiver, then test it again.'): DeliveryFailure => ({
+  reason,
+  hint,
+})
+export const refused = (reason: string, hint: string): DeliveryFailure => ({ reason, hint, isRefusal: true })
+
+export const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
+
+const UNTRUSTED = /CERT|UNABLE_TO_(VERIFY|GET_ISSUER)|SELF.SIGNED/i
+
+/** Describes a connection error. `party` is the subject of the sentence. */
+export function unreachable(error: unknown, party = 'The server'): DeliveryFailure {
+  const code = codeOf(error)
+  // Nodemailer replaces the code of a TLS error with its own.
+  return UNTRUSTED.test(code.startsWith('E') && error instanceof Error ? `${code} ${error.message}` : code)
+    ? notDelivered(
+        `The server's certificate is not trusted (${code}).`,
+        'Check its name and expiry. For a private authority, give its certificate: caFile, or --ca-file.',
+      )
+    : notDelivered(`${party} is unreachable (${code}).`)
+}

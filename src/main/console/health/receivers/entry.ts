@@ -1,0 +1,22 @@
+/** What an outbox knows of one alert or incident. */
+import * as v from 'valibot'
+import { dateMs, letterSchema } from './message'
+
+/** `heard` is the severity last delivered to the receiver; null if nothing was delivered. */
+export const entrySchema = v.object({
+  id: v.string(),
+  letter: letterSchema,
+  heard: v.nullable(v.string()),
+  resolvedAtMs: v.nullable(dateMs),
+})
+export type StoredEntry = v.InferOutput<typeof entrySchema>
+
+export interface Entry extends StoredEntry {
+  attempts: number
+  /** It is silenced. */
+  isQuiet: boolean
+  /** Nothing is sent before this time. */
+  heldUntilMs: number
+}
+
+export const toEntry = (stored: StoredEntry): Entry => ({ ...stored, attempts: 0, isQuiet: false, heldUntilMs: 0 })
