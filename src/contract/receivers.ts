@@ -1,6 +1,6 @@
 /** Receivers: the services and commands that are notified. docs/reference/receivers.md describes each kind. */
 import * as v from 'valibot'
-import { call, stream, visibleEntries } from './define'
+import { ADMIN_VIEW, call, stream } from './define'
 import { clusterId } from './fields'
 import { REPORT_LANGUAGES, type ReportLanguage } from './incidents'
 
@@ -108,6 +108,12 @@ export const mailAddress = v.pipe(
   ),
 )
 
+/** Splits `Name: value`. Null if the text has no name. */
+export function parseHeader(line: string): readonly [name: string, value: string] | null {
+  const [, name, value = ''] = /^([^:=\s]+)\s*[:=](.*)$/s.exec(line.trim()) ?? []
+  return name === undefined ? null : [name, value.trim()]
+}
+
 export const serviceSchema = v.object({
   kind: v.picklist(SERVICE_KINDS),
   url: valueOrReference(RECEIVER_LIMITS.urlCharactersMax),
@@ -189,7 +195,8 @@ const receiverIdInput = v.object({ receiverId: v.pipe(v.string(), v.maxLength(64
 const ofConsole = { scope: 'console' } as const
 
 export const receiversContract = {
-  'receivers.list': call<readonly Receiver[]>('read', { scope: visibleEntries })(v.object({}), []),
+  /** Only for admins, because a command line may hold a secret. */
+  'receivers.list': call<readonly Receiver[]>('admin', ADMIN_VIEW)(v.object({}), []),
   /** A command needs consent that no page can give: from a desktop dialog, or by being added through the CLI. */
   'receivers.add': call<Receiver>('admin', ofConsole)(
     newReceiverSchema,
@@ -199,7 +206,7 @@ export const receiversContract = {
   'receivers.remove': call<null>('admin', ofConsole)(receiverIdInput, []),
   /** Sends a test message. If it is delivered, queued messages follow immediately. */
   'receivers.test': call<null>('admin', ofConsole)(receiverIdInput, ['not-delivered']),
-  'receivers.watch': stream<readonly Receiver[]>('read', { scope: visibleEntries })(v.object({}), {
+  'receivers.watch': stream<readonly Receiver[]>('admin', ADMIN_VIEW)(v.object({}), {
     policy: 'coalesce',
     itemsMax: 1,
   }),

@@ -5,6 +5,7 @@ import { REPORT_LANGUAGES, type ReportLanguage } from '../../../contract/inciden
 import {
   KIND_TRAITS,
   PAGERDUTY_URL,
+  parseHeader,
   RECEIVER_LIMITS,
   SERVICE_KINDS,
   SEVERITIES,
@@ -98,10 +99,10 @@ function headersOf({ header = [], headerFile = [], headerEnv = [] }: AddFlags): 
   const headers: [string, ValueOrReference][] = []
   for (const [given, toValue] of sources)
     for (const text of given) {
-      const [, name, value] = /^([^:=\s]+)\s*[:=]\s*(.*)$/s.exec(text) ?? []
-      if (name === undefined || value === undefined)
+      const parsed = parseHeader(text)
+      if (parsed === null)
         return fail('usage', 'A header needs a name and a value.', "Write it as 'X-Scope-OrgID: ops'.")
-      headers.push([name, toValue(value)])
+      headers.push([parsed[0], toValue(parsed[1])])
     }
   return ok(headers.length === 0 ? undefined : Object.fromEntries(headers))
 }

@@ -2,11 +2,17 @@ import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { onTestFinished } from 'vitest'
 import type { AlertState } from '../../../../contract/health'
 import type { Incident } from '../../../../contract/incidents'
 import { inMemoryLists } from '../stored-list.fixture'
 import { Receivers, type ReceiversPorts } from './receivers'
+
+const closers: (() => void)[] = []
+
+/** Closes the receivers and servers of a test. */
+export function closeAll(): void {
+  for (const close of closers.splice(0)) close()
+}
 
 export const alert = (name: string, change: Partial<AlertState> = {}): AlertState => ({
   id: name,
@@ -71,7 +77,7 @@ export function receiversOf(change: Partial<ReceiversPorts> = {}, files = new Ma
     secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) },
     ...change,
   })
-  onTestFinished(() => receivers.close())
+  closers.push(() => receivers.close())
   /** Publishes the incidents that have changed, then all open alerts. */
   const observe = (alerts: AlertState[], ...changed: Incident[]): void => {
     for (const each of changed) {
@@ -103,7 +109,7 @@ export async function serve(
       }),
   )
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => server.close().closeAllConnections())
+  closers.push(() => server.close().closeAllConnections())
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`
   return {
     got,

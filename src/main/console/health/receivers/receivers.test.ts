@@ -6,12 +6,13 @@ import { notDelivered, refused, type Delivery } from './delivery'
 import { ATTEMPTS_MAX } from './dispatcher'
 import { runCommand } from './command'
 import { Outbox, OUTBOX_LIMITS } from './outbox'
-import { alert, FROM_WINDOW, receiversOf, serve } from './receivers.fixture'
+import { alert, closeAll, FROM_WINDOW, receiversOf, serve } from './receivers.fixture'
 import { subjectsFor } from './subjects'
 
 const QUIET = { silencedUntilMs: 1 }
 const PATIENT = { timeout: 20_000 }
 afterEach(() => void vi.useRealTimers())
+afterEach(closeAll)
 
 describe('an outbox', () => {
   function outboxOf(

@@ -1,30 +1,59 @@
 <script setup lang="ts">
-/**
- * Adds a webhook or command receiver. If this client may not add a command, shows the equivalent command line for a
- * terminal.
- */
-import { computed, ref, shallowRef } from 'vue'
+/** Adds a receiver. If this client may not add a command, shows the equivalent command line for a terminal. */
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { commandLine, RECEIVER_LIMITS, type NewReceiver } from '../../../../contract/receivers'
+import { REPORT_LANGUAGES, type ReportLanguage } from '../../../../contract/incidents'
+import {
+  commandLine,
+  KIND_TRAITS,
+  PAGERDUTY_URL,
+  RECEIVER_LIMITS,
+  SERVICE_KINDS,
+  SEVERITIES,
+  type NewReceiver,
+  type ReceiverKind,
+  type ServiceKind,
+} from '../../../../contract/receivers'
 import { useClusters, useConsole, useFailureFormatter, useRequest, useSystem } from '../../composables'
-import { Button, CopyButton, FailureNotice, Field, Segmented, Select, TextInput } from '../../ui'
+import { Button, CopyButton, FailureNotice, Field, NumberInput, Segmented, Select, TextInput } from '../../ui'
+import { commandOf, emptyDraft, hasLanguage, hasUser, headersOf, kindKey, toNewReceiver } from './receiver-draft'
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const [client, system, describeFailure] = [useConsole(), useSystem(), useFailureFormatter()]
 const clusters = useClusters()
 
-const kind = ref<NewReceiver['target']['kind']>('webhook')
-/** The id of the cluster whose alerts it receives; empty for all clusters. */
-const scope = ref('')
-const [url, program, argumentLines] = [ref(''), ref(''), ref('')]
-const kinds = computed(() =>
-  (['webhook', 'command'] as const).map((value) => ({ value, text: t(`receivers.kinds.${value}`) })),
+const GROUPS = ['webhook', 'service', 'command'] as const
+const group = ref<(typeof GROUPS)[number]>('webhook')
+const service = ref<ServiceKind>('alertmanager')
+const kind = computed<ReceiverKind>(() => (group.value === 'service' ? service.value : group.value))
+const traits = computed(() => KIND_TRAITS[kind.value])
+const draft = reactive(emptyDraft())
+const language = ref<ReportLanguage>(locale.value === 'zh-CN' ? 'zh-CN' : 'en')
+// One service's credentials must not go to another.
+watch(kind, () => Object.assign(draft, { user: '', secret: '', headers: '' }))
+
+const optionsOf = <Value extends string>(values: readonly Value[], key: string) =>
+  computed(() => values.map((value) => ({ value, text: t(`${key}.${value}`) })))
+const groups = optionsOf(GROUPS, 'receivers.kinds')
+const services = computed(() =>
+  SERVICE_KINDS.flatMap((value) => (value === 'webhook' ? [] : [{ value, text: t(kindKey(value)) }])),
 )
+const severities = optionsOf(SEVERITIES, 'receivers.severities')
+const languages = optionsOf(REPORT_LANGUAGES, 'settings.languages')
 const scopes = computed(() => [
   { value: '', text: t('rules.scopes.all') },
   ...(clusters.list ?? []).map(({ id, name }) => ({ value: id, text: name })),
 ])
-const command = computed(() => [program.value.trim(), ...argumentLines.value.split('\n').filter((word) => word !== '')])
+const urlHint = computed(() =>
+  [
+    t(`receivers.hints.${kind.value}`),
+    t(system.status?.secretStore === 'system' ? 'receivers.sealed' : 'receivers.unsealed'),
+  ].join(' '),
+)
+const urlPlaceholder = computed(() =>
+  kind.value === 'pagerduty' ? PAGERDUTY_URL : kind.value === 'email' ? 'smtp://' : 'https://',
+)
+const headersError = computed(() => (headersOf(draft) === null ? t('receivers.badHeader') : null))
 const terminalLine = computed(() =>
   commandLine([
     'quorate',
@@ -32,47 +61,90 @@ const terminalLine = computed(() =>
     'receivers',
     'add',
     ...(system.status ? ['--data', system.status.dataDirectory] : []),
-    ...(scope.value === '' ? [] : ['--cluster', scope.value]),
+    ...(draft.clusterId === '' ? [] : ['--cluster', draft.clusterId]),
+    ...(draft.severity === 'info' ? [] : ['--severity', draft.severity]),
+    ...(draft.name.trim() === '' ? [] : ['--name', draft.name.trim()]),
     '--',
-    ...command.value,
+    ...commandOf(draft),
   ]),
 )
 
+const isExpanded = ref(false)
 const submittedKind = shallowRef(kind.value)
 const { run, busy, failure } = useRequest((signal, wanted: NewReceiver) =>
   client.call('receivers.add', wanted, { signal, timeoutMs: RECEIVER_LIMITS.consentTimeoutMs }),
 )
 async function add(): Promise<void> {
-  if (busy.value) return
+  if (headersError.value !== null) isExpanded.value = true
+  if (busy.value || headersError.value !== null) return
   submittedKind.value = kind.value
-  const target =
-    kind.value === 'webhook'
-      ? { kind: kind.value, url: url.value.trim() }
-      : { kind: kind.value, command: command.value }
-  const added = await run({ clusterId: scope.value || null, target })
-  if (added?.ok) for (const field of [url, program, argumentLines]) field.value = ''
+  const added = await run(toNewReceiver(kind.value, language.value, draft))
+  if (added?.ok) Object.assign(draft, emptyDraft(), { clusterId: draft.clusterId })
 }
 </script>
 
 <template>
   <form @submit.prevent="add">
     <div class="line">
-      <Segmented v-model="kind" :label="t('receivers.kind')" :options="kinds" />
-      <Select v-model="scope" :label="t('receivers.scope')" :options="scopes" />
+      <Segmented v-model="group" :label="t('receivers.kind')" :options="groups" />
+      <Select v-if="group === 'service'" v-model="service" :label="t('receivers.kinds.service')" :options="services" />
     </div>
-    <Field
-      v-if="kind === 'webhook'"
-      :label="t('receivers.url')"
-      :hint="t(system.status?.secretStore === 'system' ? 'receivers.sealed' : 'receivers.unsealed')"
-    >
-      <TextInput v-model="url" mono placeholder="https://" :maxlength="RECEIVER_LIMITS.urlCharactersMax" />
-    </Field>
-    <template v-else>
+    <template v-if="kind === 'command'">
       <Field :label="t('receivers.program')" :hint="t('receivers.programHint')"
-        ><TextInput v-model="program" mono placeholder="/usr/local/bin/page"
+        ><TextInput v-model="draft.program" mono placeholder="/usr/local/bin/page"
       /></Field>
-      <Field :label="t('receivers.words')"><TextInput v-model="argumentLines" mono :rows="2" /></Field>
+      <Field :label="t('receivers.words')"><TextInput v-model="draft.argumentLines" mono :rows="2" /></Field>
     </template>
+    <Field v-else :label="t('receivers.url')" :hint="urlHint">
+      <TextInput v-model="draft.url" mono :placeholder="urlPlaceholder" :maxlength="RECEIVER_LIMITS.urlCharactersMax" />
+    </Field>
+    <Field v-if="traits.secret && !hasUser(kind)" :label="t(`receivers.secrets.${traits.secret}`)">
+      <TextInput v-model="draft.secret" type="password" />
+    </Field>
+    <div v-if="kind === 'email'" class="pair">
+      <Field :label="t('receivers.from')"><TextInput v-model="draft.from" mono /></Field>
+      <Field :label="t('receivers.to')"><TextInput v-model="draft.to" mono /></Field>
+    </div>
+    <div v-if="traits.gets === 'beats'" class="pair">
+      <Field :label="t('receivers.every')">
+        <NumberInput
+          v-model="draft.everySeconds"
+          time-unit="s"
+          unit="s"
+          :min="1"
+          :max="RECEIVER_LIMITS.heartbeatMs.max / 1000"
+        />
+      </Field>
+    </div>
+    <div v-else class="pair">
+      <Field :label="t('receivers.scope')"><Select v-model="draft.clusterId" :options="scopes" /></Field>
+      <Field :label="t('receivers.severity')"><Select v-model="draft.severity" :options="severities" /></Field>
+    </div>
+    <details :open="isExpanded" @toggle="isExpanded = ($event.target as HTMLDetailsElement).open">
+      <summary>{{ t(kind === 'command' || !hasUser(kind) ? 'receivers.more' : 'receivers.moreWithLogin') }}</summary>
+      <div>
+        <div v-if="hasUser(kind)" class="pair">
+          <Field :label="t('receivers.user')"><TextInput v-model="draft.user" /></Field>
+          <Field :label="t(`receivers.secrets.${traits.secret}`)"
+            ><TextInput v-model="draft.secret" type="password"
+          /></Field>
+        </div>
+        <div class="pair">
+          <Field :label="t('receivers.name')">
+            <TextInput v-model="draft.name" :maxlength="RECEIVER_LIMITS.nameCharactersMax" />
+          </Field>
+          <Field v-if="hasLanguage(kind)" :label="t('receivers.language')">
+            <Select v-model="language" :options="languages" />
+          </Field>
+        </div>
+        <Field v-if="kind !== 'command' && kind !== 'email'" :label="t('receivers.headers')" :error="headersError">
+          <TextInput v-model="draft.headers" mono :rows="2" placeholder="X-Scope-OrgID: ops" />
+        </Field>
+        <Field v-if="kind !== 'command'" :label="t('receivers.ca')">
+          <TextInput v-model="draft.ca" mono :rows="2" placeholder="-----BEGIN CERTIFICATE-----" />
+        </Field>
+      </div>
+    </details>
     <template v-if="failure && submittedKind === kind">
       <div v-if="failure.code === 'needs-consent'" class="terminal" role="status">
         <p>{{ t('receivers.inTerminal') }}</p>
@@ -96,6 +168,22 @@ form {
   grid-template-columns: auto minmax(0, 1fr);
   align-items: center;
   gap: var(--space-2);
+}
+.pair {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(180px, 1fr));
+  align-items: start;
+  gap: var(--space-3);
+}
+summary {
+  width: fit-content;
+  font-size: var(--text-s);
+  cursor: pointer;
+}
+details > div {
+  display: grid;
+  gap: var(--space-3);
+  margin-top: var(--space-3);
 }
 .terminal {
   display: grid;

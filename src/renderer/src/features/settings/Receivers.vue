@@ -1,11 +1,13 @@
 <script setup lang="ts">
-/** Lists the webhooks and commands that receive alerts, with the result of the last delivery to each. */
-import { reactive, shallowRef } from 'vue'
+/** Lists the receivers, with the result of the last delivery to each. */
+import { reactive, shallowRef, type Component } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { SquareTerminal, Trash2, Webhook } from 'lucide-vue-next'
-import type { Receiver } from '../../../../contract/receivers'
+import { BellRing, HeartPulse, Mail, MessageSquare, SquareTerminal, Trash2, Webhook } from 'lucide-vue-next'
+import type { Receiver, ReceiverKind } from '../../../../contract/receivers'
+import DeclaredBadge from '../../components/config/DeclaredBadge.vue'
 import { useClusters, useConsole, useFormat, useStream, useToasts } from '../../composables'
 import { Badge, Button, IconButton, LoadingState, Panel } from '../../ui'
+import { kindKey } from './receiver-draft'
 import ReceiverForm from './ReceiverForm.vue'
 
 const { t } = useI18n()
@@ -13,9 +15,37 @@ const [client, clusters, format, toasts] = [useConsole(), useClusters(), useForm
 const all = shallowRef<readonly Receiver[] | null>(null)
 useStream('receivers.watch', {}, (receivers) => (all.value = receivers))
 
-const detailsOf = ({ clusterId, waiting, givenUp, failure }: Receiver): string =>
+const ICONS: Readonly<Record<ReceiverKind, Component>> = {
+  webhook: Webhook,
+  command: SquareTerminal,
+  alertmanager: BellRing,
+  pagerduty: BellRing,
+  ntfy: BellRing,
+  slack: MessageSquare,
+  teams: MessageSquare,
+  dingtalk: MessageSquare,
+  feishu: MessageSquare,
+  email: Mail,
+  heartbeat: HeartPulse,
+}
+
+function routeOf({ clusterId, clusters: names, target: { everyMs } }: Receiver): string {
+  if (everyMs !== undefined) return t('receivers.beatsEvery', { n: everyMs / 1000 })
+  return clusterId === null
+    ? (names?.join(', ') ?? t('rules.scopes.all'))
+    : (clusters.byId(clusterId)?.name ?? clusterId)
+}
+
+const detailsOf = (
+  receiver: Receiver,
+  { kind, name, destination, target, severity, waiting, givenUp, failure } = receiver,
+): string =>
   [
-    clusterId === null ? t('rules.scopes.all') : (clusters.byId(clusterId)?.name ?? clusterId),
+    t(kindKey(kind)),
+    name !== destination && destination,
+    target.to?.join(', '),
+    routeOf(receiver),
+    severity !== 'info' && t(`receivers.severities.${severity}`),
     waiting > 0 && t('receivers.waiting', { n: waiting }),
     failure?.retryAtMs && t('receivers.retry', { when: format.value.when(failure.retryAtMs) }),
     givenUp > 0 && t('receivers.givenUp', { n: givenUp }),
@@ -39,12 +69,7 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
     <p v-else-if="all.length === 0" class="faint none">{{ t('receivers.none') }}</p>
     <ul v-else>
       <li v-for="receiver of all" :key="receiver.id">
-        <component
-          :is="receiver.kind === 'webhook' ? Webhook : SquareTerminal"
-          :size="15"
-          role="img"
-          :aria-label="t(`receivers.kinds.${receiver.kind}`)"
-        />
+        <component :is="ICONS[receiver.kind]" :size="15" aria-hidden="true" />
         <code>{{ receiver.name }}</code>
         <Button
           size="s"
@@ -53,7 +78,12 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
           @press="act('test', receiver.id)"
           >{{ t('receivers.test') }}</Button
         >
-        <IconButton size="s" :label="`${t('receivers.remove')}: ${receiver.name}`" @press="act('remove', receiver.id)"
+        <DeclaredBadge v-if="receiver.isDeclared" />
+        <IconButton
+          v-else
+          size="s"
+          :label="`${t('receivers.remove')}: ${receiver.name}`"
+          @press="act('remove', receiver.id)"
           ><Trash2 :size="14" aria-hidden="true"
         /></IconButton>
         <div class="state">
@@ -61,7 +91,7 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
             <template v-if="receiver.failure"
               ><Badge tone="lost">{{
                 t('receivers.failedAt', { when: format.when(receiver.failure.atMs) })
-              }}</Badge> <span lang="en">{{ receiver.failure.reason }}</span></template
+              }}</Badge> <span lang="en">{{ receiver.failure.reason }} {{ receiver.failure.hint }}</span></template
             >
             <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{
               t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) })
