@@ -81,6 +81,8 @@ export const LAYERS = [
     'valibot',
     'yaml',
   ]),
+  // The JSON that the command line and the HTTP API share.
+  row('src/main/public-json', ['src/contract', 'src/core', 'src/main/console/messages']),
   row('src/main/static-files', ['src/contract'], true),
   row(
     'src/main/desktop',
@@ -282,6 +284,7 @@ export const LAYERS = [
       'src/main/console',
       'src/main/installed',
       'src/main/listening',
+      'src/main/public-json',
       'src/main/static-files',
       'src/main/terminal',
       'src/main/text-file',
@@ -307,6 +310,7 @@ export const LAYERS = [
       'src/main/config',
       'src/main/console',
       'src/main/remote',
+      'src/main/public-json',
       'src/main/serve',
       'src/main/installed',
       'src/main/text-file',

@@ -23,6 +23,15 @@ export function filterByName<Item>(
   return exact.length > 0 ? exact : items.filter((item) => namesOf(item).some((name) => isSameName(name, typed)))
 }
 
+/** An id takes precedence over a name. */
+export const lookUpCluster = <Cluster extends { readonly id: string; readonly name: string }>(
+  clusters: readonly Cluster[],
+  name: string | null | undefined,
+): Cluster | undefined =>
+  name === null || name === undefined
+    ? undefined
+    : (clusters.find((each) => each.id === name) ?? filterByName(clusters, name, (each) => [each.name, each.id])[0])
+
 const EDITS_MAX = 2
 
 /** Whether at most `edits` insertions, deletions, replacements or swaps turn one text into the other. */

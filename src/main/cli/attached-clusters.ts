@@ -12,6 +12,7 @@ import type { ConsoleClient } from '../../wire/client'
 import { EXIT } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
 import { withConsole } from './managed-clusters'
+import { isRemote } from './running-console'
 import { sshOptions } from './ssh-options'
 import type { AddressTarget, TargetFlags } from './target'
 import { withSshTunnels } from './ssh-tunnels'
@@ -106,7 +107,8 @@ export function attachAddress(
   name: string | undefined,
   flags: TargetFlags,
 ): Promise<Outcome> {
-  const [target, passwordFiles] = [withAbsolutePaths(parsedTarget), passwordFilesOf(flags)]
+  // A server cannot read this machine's files, so it gets only the passwords.
+  const [target, passwordFiles] = [withAbsolutePaths(parsedTarget), isRemote() ? {} : passwordFilesOf(flags)]
   const attach = (): Promise<Outcome> =>
     withConsole(
       dataDirectory,

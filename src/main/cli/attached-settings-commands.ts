@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { Command } from 'commander'
 import * as v from 'valibot'
-import { splitAddresses } from '../../core/base'
+import { lookUpCluster, splitAddresses } from '../../core/base'
 import { VIA_SSH_TIMEOUT_MS } from '../../contract/attaching'
 import type { CanaryStatus } from '../../contract/canary'
 import { endpointSchema } from '../../contract/engines'
@@ -15,7 +15,7 @@ import {
   withAttachedCluster,
   type AttachedCluster,
 } from './attached-clusters'
-import { findCluster, lookUpCluster } from './find-cluster'
+import { findCluster } from './find-cluster'
 import { dataOption, jsonOption } from './flags'
 import { failed, type Outcome, type Finish } from './outcome'
 import { readPassword } from './password-file'

@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { InvalidArgumentError, type Command } from 'commander'
 import type { AuditEntry, AuditVerdict } from '../../contract/audit'
-import { ok } from '../../core/base'
+import { fail, lookUpCluster, ok, type Result } from '../../core/base'
 import { listEntries, verifyLog } from '../console/audit/read'
 import { historyCommand, localTime, tableOutcome, withHistory } from './alerts/history-access'
 import { EXIT } from './exit-codes'
-import { lookUpCluster } from './find-cluster'
 import type { ClusterFlags } from './flags'
 import { failed, printed, type Finish, type Outcome } from './outcome'
 import { parseInteger } from './parse-values'
+import { connectToServer, isRemote } from './running-console'
 
 const LIMIT_MAX = 10_000
 
@@ -52,7 +52,7 @@ async function list(name: string | undefined, command: Command): Promise<Outcome
     },
     { argument: name },
   )
-  if (outcome.exitCode === EXIT.ok || name === undefined) return outcome
+  if (outcome.exitCode === EXIT.ok || name === undefined || isRemote()) return outcome
   return (await ofRemovedCluster(data, name, limit.value)) ?? outcome
 }
 
@@ -69,15 +69,19 @@ function formatVerdict({ entries, head, fault }: AuditVerdict): string {
   return `The audit log is NOT intact: ${what}.${head === null ? '' : `\nIntact before that: ${count}, up to ${head}`}`
 }
 
-/** Reads the files itself, so that the verdict depends on no console. */
+/** Reads local files itself, so that the verdict depends on no console. */
+async function verdictOf(directory: string, head: string | undefined): Promise<Result<AuditVerdict>> {
+  const remote = await connectToServer()
+  if (remote?.ok)
+    return remote.value.call('audit.verify', head === undefined ? {} : { head }).finally(() => remote.value.close())
+  if (remote !== null) return remote
+  return existsSync(directory)
+    ? verifyLog(path.resolve(directory), head)
+    : fail('not-usable', `No data directory was found at ${directory}.`, 'Check --data.')
+}
+
 async function verify(directory: string, head: string | undefined): Promise<Outcome> {
-  if (!existsSync(directory))
-    return failed({
-      code: 'not-usable',
-      message: `No data directory was found at ${directory}.`,
-      hint: 'Check --data.',
-    })
-  const verdict = await verifyLog(path.resolve(directory), head)
+  const verdict = await verdictOf(directory, head)
   if (!verdict.ok) return failed(verdict.error)
   const intact = verdict.value.fault === null
   return printed(formatVerdict(verdict.value), intact ? EXIT.ok : EXIT.notIntact, { intact, ...verdict.value })

@@ -17,6 +17,7 @@ import { nativeBinding } from '../installed'
 import { findBuildPaths } from '../serve/build-paths'
 import { readVersion } from '../serve/version'
 import { output } from '../terminal/output'
+import { connectToRunning, connectToServer } from './running-console'
 import { handleConsolePrompts } from './ssh-prompts'
 
 export interface ConsoleConnection {
@@ -26,6 +27,11 @@ export interface ConsoleConnection {
   /** The console runs in this process. */
   readonly isEmbedded?: boolean
 }
+
+export const connectionOf = (client: ConsoleClient): ConsoleConnection => ({
+  client,
+  release: () => Promise.resolve(client.close()),
+})
 
 export interface EmbeddedConsoleOptions {
   readonly dataDirectory: string
@@ -113,13 +119,15 @@ export interface AcquireConsoleOptions {
 }
 
 /**
- * Connects to the console of a data directory. Clusters on remote hosts need no running console: for them one is
- * embedded until the command completes. Returns null if none runs and none is needed.
+ * Connects to the selected server, or to the console of a data directory. Clusters on remote hosts need no running
+ * console: for them one is embedded until the command completes. Returns null if none runs and none is needed.
  */
 export async function acquireConsole(
   dataDirectory: string,
   options: AcquireConsoleOptions = {},
 ): Promise<Result<ConsoleConnection> | null> {
+  const remote = await connectToServer()
+  if (remote !== null) return remote.ok ? runSetup(withSshPrompts(connectionOf(remote.value)), options.first) : remote
   const format = checkFormat(dataDirectory)
   if (!format.ok) return format
   for (const endMs = performance.now() + READY_TIMEOUT_MS; ; await sleep(POLL_INTERVAL_MS)) {
@@ -135,8 +143,8 @@ export async function acquireConsoleOrHistory(
   onlyReads: boolean,
 ): Promise<Result<ConsoleConnection & { readonly isLive: boolean }>> {
   for (const endMs = performance.now() + SHARE_TIMEOUT_MS; ; await sleep(POLL_INTERVAL_MS)) {
-    const client = await connectToConsole(dataDirectory)
-    if (client !== null) return ok({ client, isLive: true, release: () => Promise.resolve(client.close()) })
+    const running = await connectToRunning(dataDirectory)
+    if (running !== null) return running.ok ? ok({ ...connectionOf(running.value), isLive: true }) : running
     const opened = await openEmbeddedConsole({
       dataDirectory,
       mode: 'history',
@@ -151,23 +159,14 @@ export async function acquireConsoleOrHistory(
 
 async function tryAcquireConsole(
   dataDirectory: string,
-  {
-    isNeeded = false,
-    isReadOnly = false,
-    savesChanges = false,
-    startsNoMember = false,
-    first = () => Promise.resolve(ok()),
-  }: AcquireConsoleOptions,
+  { isNeeded = false, isReadOnly = false, savesChanges = false, startsNoMember = false, first }: AcquireConsoleOptions,
 ): Promise<Result<ConsoleConnection> | null> {
   const running = await connectToConsole(dataDirectory)
   const { files } = await readClusterFiles(path.join(dataDirectory, 'sandboxes'))
   const remoteClusters = files.filter(({ nodes }) => nodes.some(({ host }) => host !== undefined))
   const status = remoteClusters.length === 0 ? undefined : await running?.call('system.status', {})
   if (running !== null && (status?.ok !== false || status.error.code !== 'disconnected')) {
-    const joined = await runSetup(
-      withSshPrompts({ client: running, release: () => Promise.resolve(running.close()) }),
-      first,
-    )
+    const joined = await runSetup(withSshPrompts(connectionOf(running)), first)
     const isRecentlyStarted = status?.ok === true && Date.now() - status.value.startedAtMs < READY_TIMEOUT_MS
     if (joined.ok && isRecentlyStarted)
       await Promise.all(
@@ -208,10 +207,10 @@ async function wasStarted(client: ConsoleClient, clusterId: string): Promise<boo
 
 async function runSetup(
   connection: ConsoleConnection,
-  first: NonNullable<AcquireConsoleOptions['first']>,
+  first: AcquireConsoleOptions['first'],
 ): Promise<Result<ConsoleConnection>> {
-  const done = await first(connection.client)
-  if (done.ok) return ok(connection)
+  const done = await first?.(connection.client)
+  if (done?.ok !== false) return ok(connection)
   await connection.release()
   return done
 }

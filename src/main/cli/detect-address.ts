@@ -1,10 +1,10 @@
 /** Completes HOST:PORT to an address by detecting its engine, as the window does. Detection sends no password. */
 import * as v from 'valibot'
 import { addressOf, endpointSchema } from '../../contract/engines'
-import { fail, ok, splitAddresses, type Result } from '../../core/base'
+import { fail, lookUpCluster, ok, splitAddresses, type Result } from '../../core/base'
 import { connectToConsole } from '../console/command-socket'
 import { detectEngineAtHost, engineOf, type Tunnels } from '../console/engines'
-import { lookUpCluster } from './find-cluster'
+import { isRemote } from './running-console'
 import { sshOptions } from './ssh-options'
 import { useSshTunnels } from './ssh-tunnels'
 import { EXAMPLE_ADDRESS, type TargetFlags } from './target'
@@ -45,7 +45,7 @@ async function detect(
   )
 }
 
-/** Returns any text other than a list of HOST:PORT unchanged. */
+/** Returns any text other than a list of HOST:PORT unchanged. For a server, that too is a cluster's name. */
 export async function withDetectedEngine(
   text: string,
   flags: TargetFlags,
@@ -53,7 +53,12 @@ export async function withDetectedEngine(
 ): Promise<Result<string>> {
   const endpoints = splitAddresses(text)
   const isEndpoint = (each: string): boolean => v.is(endpointSchema, each)
-  if (endpoints.length === 0 || !endpoints.every(isEndpoint) || (await isClusterName(text, dataDirectory)))
+  if (
+    isRemote() ||
+    endpoints.length === 0 ||
+    !endpoints.every(isEndpoint) ||
+    (await isClusterName(text, dataDirectory))
+  )
     return ok(text)
   return flags.via === undefined
     ? detect(endpoints, flags, null)

@@ -1,6 +1,6 @@
 /** Resolves the cluster that a command names. */
 import type { ClusterInfo } from '../../contract/clusters'
-import { fail, filterByName, ok, type Result } from '../../core/base'
+import { fail, lookUpCluster, ok, type Result } from '../../core/base'
 
 type Named = Pick<ClusterInfo, 'id' | 'name'> & Partial<Pick<ClusterInfo, 'isManaged'>>
 /** The kind of cluster that a command works on. */
@@ -12,12 +12,6 @@ const HOW_TO_ADD = {
   any: 'Attach one with `quorate cluster attach ADDRESS`, or create one with `quorate cluster up`.',
 } as const
 export const NO_CLUSTERS = `There are no clusters. ${HOW_TO_ADD.any}`
-
-/** An id takes precedence over a name. */
-export const lookUpCluster = <Cluster extends Named>(clusters: readonly Cluster[], name: string | null | undefined) =>
-  name === null || name === undefined
-    ? undefined
-    : (clusters.find((each) => each.id === name) ?? filterByName(clusters, name, (each) => [each.name, each.id])[0])
 
 /** Finds a cluster by name or id. Without a name, returns the only one. A failure lists the candidates. */
 export function findCluster<Cluster extends Named>(

@@ -2,14 +2,14 @@
 import type { Log } from '../../contract/ports'
 import type { Result } from '../../core/base'
 import type { Config } from '../config'
-import { connectToConsole } from '../console/command-socket'
 import { nativeBinding } from '../installed'
 import { createLog } from '../serve/log'
-import { withSshPrompts, openEmbeddedConsole } from './console-connection'
+import { connectionOf, withSshPrompts, openEmbeddedConsole } from './console-connection'
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
 import type { ServeRequest } from './serve-command'
 import { bringClusterUp, type UpRequest } from './managed-clusters'
+import { connectToRunning } from './running-console'
 
 export interface Terminal {
   readonly version: string
@@ -76,9 +76,10 @@ export async function serveInForeground(request: ServeRequest, terminal: Termina
  */
 export async function upInForeground(request: UpRequest, terminal: Terminal): Promise<Outcome> {
   const { dataDirectory, ...spec } = request
-  const running = await connectToConsole(dataDirectory)
+  const running = await connectToRunning(dataDirectory)
+  if (running?.ok === false) return failed(running.error)
   if (running !== null) {
-    const { client, release } = withSshPrompts({ client: running, release: () => Promise.resolve(running.close()) })
+    const { client, release } = withSshPrompts(connectionOf(running.value))
     const outcome = await bringClusterUp(client, spec)
     await release()
     return outcome

@@ -4,7 +4,7 @@ import { present } from '../../core/base'
 import { DEFAULT_THRESHOLDS, INITIAL_DERIVATION_STATE } from '../../core/observe'
 import { expectedMembers, momentOf } from '../../core/observe/cluster.fixture'
 import { BROKERS, brokers } from '../../core/observe/groups.fixture'
-import { observationJson } from './public-json'
+import { observationJson } from '../public-json/observation'
 import { observationTable } from './table'
 
 const CLUSTER = { target: 'events', id: 'c1', name: 'events', engine: 'Broker 1' }

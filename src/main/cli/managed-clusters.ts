@@ -14,18 +14,19 @@ import {
 } from '../../contract/managed'
 import { THREE_PHASE_WARNING } from '../../contract/shards'
 import type { ProtocolName } from '../../core/machine'
-import { fail, isSameName, ok, oneLine, type Result } from '../../core/base'
+import { fail, isSameName, lookUpCluster, ok, oneLine, type Result } from '../../core/base'
 import { withStaleness } from '../../core/observe'
 import { PROTOCOLS, toleratedBy, type ProtocolOptions } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { acquireConsole, noConsoleFailure, type AcquireConsoleOptions } from './console-connection'
 import { differingSettings, type GivenSettings } from './existing-cluster'
 import { EXIT } from './exit-codes'
-import { findCluster, lookUpCluster } from './find-cluster'
+import { findCluster } from './find-cluster'
 import { failed, printed, type Outcome } from './outcome'
 import { sshOptions, type SshFlags } from './ssh-options'
 import { formatColumns } from './columns'
-import { publicClusterStatus, requestStatus } from './status-command'
+import { publicClusterStatus } from '../public-json/status'
+import { requestStatus } from './status-command'
 import { observationTable } from './table'
 
 type Calls = Pick<ConsoleClient, 'call'>
@@ -207,7 +208,7 @@ async function showAttachedStatus(connection: ConsoleClient, info: ClusterInfo):
   if (!view.ok) return failed(view.error)
   const { moment, derivation, thresholds } = view.value
   return printed(
-    observationTable({ ...info, target: info.name }, moment, withStaleness(derivation, Date.now(), thresholds)),
+    observationTable({ ...info, target: info.name }, moment, withStaleness(derivation, report.value.atMs, thresholds)),
     EXIT.ok,
     { clusters: report.value.clusters.filter(({ cluster }) => cluster.id === info.id).map(publicClusterStatus) },
   )

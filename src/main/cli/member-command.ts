@@ -1,6 +1,6 @@
 /** `quorate cluster lie`, `trust`, `member`, `transfer` and `recover`: member behaviour, membership and leadership. */
 import { Command, Argument, Option } from 'commander'
-import { nameKey } from '../../core/base'
+import { lookUpCluster, nameKey } from '../../core/base'
 import { BEHAVIOURS, type Behaviour } from '../../contract/agent'
 import { CREATE_TIMEOUT_MS, type ManagedMemberChange } from '../../contract/managed'
 import type { ClusterInfo } from '../../contract/clusters'
@@ -13,7 +13,6 @@ import { showClusterStatus, withManagedCluster, checkNodesExist, waitForOperatio
 import { parseGroup } from './shards/command'
 import { describeLosses } from './shards/format'
 import { parseHostArgument, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
-import { lookUpCluster } from './find-cluster'
 
 export function memberCommands(defaultDirectory: string, finish: Finish): readonly Command[] {
   return [

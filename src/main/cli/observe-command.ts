@@ -6,6 +6,7 @@ import { dataOption, jsonOption } from './flags'
 import { observe } from './observe'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions } from './ssh-options'
 import { failed, type Finish } from './outcome'
+import { isRemote, localOnly } from './running-console'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type TargetFlags } from './target'
 import type { Watcher } from './watch'
 import { withDetectedEngine } from './detect-address'
@@ -48,6 +49,7 @@ export function observeCommand(
       const address = await withDetectedEngine(text, options, options.data)
       const target = address.ok ? await readTarget(address.value, options, environment) : address
       if (!target.ok) return finish(failed(target.error))
+      if (target.value.kind === 'address' && isRemote()) return finish(failed(localOnly('Observing an address')))
       finish(
         await observe(target.value, {
           json: options.json === true,

@@ -17,7 +17,8 @@ import type { Tunnels } from '../ssh'
 import { acquireConsole, noConsoleFailure } from './console-connection'
 import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
-import { observationJson } from './public-json'
+import { observationJson } from '../public-json/observation'
+import { clockOf } from './running-console'
 import { observationTable } from './table'
 import { EXAMPLE_ADDRESS, type AddressTarget, type ObserveTarget } from './target'
 import { withSshTunnels } from './ssh-tunnels'
@@ -162,6 +163,7 @@ async function observeNamed(
     // Reports the reason if the console cannot read the cluster.
     const state = found.isManaged ? await connection.call('sandbox.state', { clusterId: found.id }) : null
     if (state?.ok === false) return failed(state.error)
+    const nowMs = await clockOf(connection)
     return await handler(async () => {
       const view = await (group === null
         ? connection.call('clusters.view', { clusterId: found.id })
@@ -171,7 +173,7 @@ async function observeNamed(
       return ok({
         cluster: { target: name, id: found.id, name: found.name, engine: found.engine, isManaged: found.isManaged },
         moment,
-        derivation: withStaleness(derivation, Date.now(), thresholds),
+        derivation: withStaleness(derivation, nowMs(), thresholds),
         failure: null,
       })
     })

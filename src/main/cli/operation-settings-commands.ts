@@ -23,6 +23,7 @@ import { dataOption, jsonOption } from './flags'
 import { withConsole } from './managed-clusters'
 import { failed, type Finish, type Outcome } from './outcome'
 import { readPassword } from './password-file'
+import { isRemote } from './running-console'
 import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type SshFlags } from './ssh-options'
 import { useSshTunnels } from './ssh-tunnels'
 
@@ -110,7 +111,7 @@ async function readLogin(
   return ok({
     user,
     password: password.value ?? defaultPassword,
-    ...(file !== undefined && { passwordFile: path.resolve(file) }),
+    ...(file !== undefined && !isRemote() && { passwordFile: path.resolve(file) }),
   })
 }
 

@@ -1,9 +1,7 @@
 /** The result of a command: standard output, standard error and exit code. */
 import { toPublicJson, type Failure } from '../../core/base'
+import { JSON_VERSION } from '../public-json/version'
 import { EXIT, type ExitCode } from './exit-codes'
-
-/** The version of all JSON output. A breaking change increments it. */
-export const JSON_VERSION = 1
 
 export interface Outcome {
   /** One of `EXIT`, unless the command passes on the exit code of a child process. */
@@ -40,6 +38,10 @@ const REJECTED_CODES = [
   'host-key-changed',
   'host-key-revoked',
   'login-rejected',
+  'unauthorized',
+  'rate-limited',
+  'untrusted-certificate',
+  'not-a-server',
 ]
 const UNREACHABLE_CODES = [
   'unreachable',
@@ -62,6 +64,7 @@ export function exitCodeOf(code: string): ExitCode {
     code === 'name-needed' ||
     code === 'circular-dependency' ||
     code === 'invalid-input' ||
+    code === 'insecure-url' ||
     code === 'invalid-config' ||
     code === 'bad-name'
   )

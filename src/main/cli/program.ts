@@ -10,6 +10,7 @@ import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { HELP_LAYOUT, helpCommand, type HelpGroup } from './help'
 import { applyOutputFormat, failed, type Finish, type Outcome } from './outcome'
 import type { ServeCommandOptions } from './serve-command'
+import { acceptServer, selectServer, SERVER_HELP, withServerLast } from './server-option'
 import { suggestSubcommand } from './suggest-subcommand'
 
 export interface ProgramOptions extends ClusterCommandOptions, ServeCommandOptions {
@@ -85,6 +86,7 @@ function warnOfRepeatedOptions(command: Command, write: ProgramOptions['write'])
 /** Makes every subcommand throw instead of exiting the process, and write to the program's output streams. */
 function configureCommandTree(command: Command, write: ProgramOptions['write']): Command {
   acceptClusterBothWays(command)
+  acceptServer(command)
   warnOfRepeatedOptions(command, write)
   for (const sub of command.commands) configureCommandTree(sub, write)
   return command
@@ -121,6 +123,7 @@ Examples:
 
 Give a cluster's name or id as the first argument, or with --cluster NAME.
 Every command has its own --help.${isPackaged ? ' Without a command, quorate opens its window.' : ''}
+${SERVER_HELP}
 ${EXIT_CODES_HELP}`,
     )
   const all = Object.entries(commandLoaders(program, options, finish)).flatMap(([group, loaders]) =>
@@ -153,7 +156,7 @@ function rejectLeadingOption(argv: readonly string[], { write }: ProgramOptions)
   )
 }
 
-class RefusedDataDirectory extends Error {
+class RefusedCommand extends Error {
   readonly failure: Failure
   constructor(failure: Failure) {
     super(failure.message)
@@ -161,24 +164,31 @@ class RefusedDataDirectory extends Error {
   }
 }
 
-/** Throws for a newer data directory. `observe` needs none for an address, and checks it when it looks up a name. */
-function checkDataDirectory(command: Command): void {
+/**
+ * Throws for a server that the command cannot use, and for a newer data directory. `observe` needs none for an address,
+ * and checks it when it looks up a name.
+ */
+function selectConsole(command: Command, options: ProgramOptions): void {
+  const server = selectServer(command, options)
+  if (!server.ok) throw new RefusedCommand(server.error)
+  if (server.value !== null) return
   const { data } = command.optsWithGlobals<{ data?: string }>()
   const format = data === undefined || command.name() === 'observe' ? null : checkFormat(data)
-  if (format?.ok === false) throw new RefusedDataDirectory(format.error)
+  if (format?.ok === false) throw new RefusedCommand(format.error)
 }
 
-export async function runProgram(argv: readonly string[], options: ProgramOptions): Promise<number> {
+export async function runProgram(given: readonly string[], options: ProgramOptions): Promise<number> {
+  const argv = withServerLast(given)
   let outcome: Outcome = { exitCode: EXIT.ok }
   let flags: { readonly json?: boolean; readonly watch?: boolean } = {}
   try {
     rejectLeadingOption(argv, options)
     const program = await createProgram(options, (result) => void (outcome = result), argv[0])
     program.hook('preAction', (_program, command) => void (flags = command.optsWithGlobals()))
-    program.hook('preAction', (_program, command) => checkDataDirectory(command))
+    program.hook('preAction', (_program, command) => selectConsole(command, options))
     await program.parseAsync([...argv], { from: 'user' })
   } catch (error) {
-    if (error instanceof RefusedDataDirectory) outcome = failed(error.failure)
+    if (error instanceof RefusedCommand) outcome = failed(error.failure)
     else if (!(error instanceof CommanderError)) throw error
     else if (error.exitCode === 0) return EXIT.ok
     else {

@@ -5,12 +5,13 @@ import { Command } from 'commander'
 import type { ClusterStatus, Section, StatusReport } from '../../contract/clusters'
 import { ok, type Result } from '../../core/base'
 import type { ConsoleClient } from '../../wire/client'
-import { connectToConsole } from '../console/command-socket'
+import { publicClusterStatus } from '../public-json/status'
 import { formatColumns } from './columns'
 import { dataOption, jsonOption } from './flags'
 import { EXIT, type ExitCode } from './exit-codes'
 import { findCluster, NO_CLUSTERS } from './find-cluster'
 import { failed, printed, type Finish, type Outcome } from './outcome'
+import { connectToRunning, isDataMissing, isRemote } from './running-console'
 
 /** Longer than a console waits for its first polls. A suspended console accepts the connection but never responds. */
 const RESPONSE_TIMEOUT_MS = 12_000
@@ -48,13 +49,15 @@ async function requestWithWarnings(client: ConsoleClient): Promise<Result<Status
 
 /** Queries the running console. If there is none, a read-only console polls every cluster once. */
 async function readStatus(dataDirectory: string): Promise<Result<Status>> {
-  const running = await connectToConsole(dataDirectory)
-  if (running !== null) {
+  const connected = await connectToRunning(dataDirectory)
+  if (connected?.ok === false) return connected
+  if (connected !== null) {
+    const running = connected.value
     const report = await requestWithWarnings(running)
     // The console of another command may exit at any time.
     const hasExited = running.state === 'disconnected'
     running.close()
-    if (report.ok || !hasExited) return report
+    if (report.ok || !hasExited || isRemote()) return report
   }
   if (!CLUSTER_RECORDS.some((name) => existsSync(path.join(dataDirectory, name))))
     return ok({ atMs: Date.now(), isLive: false, clusters: [], warnings: [] })
@@ -70,16 +73,6 @@ export function statusExitCode(clusters: readonly ClusterStatus[]): ExitCode {
   if (counted.some(({ summary }) => summary.writes === 'refused' || summary.state === 'no-quorum')) return EXIT.noQuorum
   return counted.every(({ section }) => section === 'well') ? EXIT.ok : EXIT.atRisk
 }
-
-export const publicClusterStatus = ({ cluster, section, hasOpenIncident, summary }: ClusterStatus): object => ({
-  id: cluster.id,
-  name: cluster.name,
-  engine: cluster.engine,
-  isManaged: cluster.isManaged,
-  isSilenced: section === 'silenced',
-  hasOpenIncident,
-  summary,
-})
 
 interface Listing {
   readonly headings: readonly string[]
@@ -124,7 +117,7 @@ async function listClusters(listing: Listing, dataDirectory: string, name?: stri
   if (named?.ok === false) return failed(named.error)
   const clusters = all.filter(({ cluster }) => named === null || cluster === named.value)
   const text = clusters.length === 0 ? NO_CLUSTERS : formatColumns([listing.headings, ...clusters.map(listing.rowOf)])
-  const warning = !existsSync(dataDirectory)
+  const warning = isDataMissing(dataDirectory)
     ? `No data directory was found at ${dataDirectory}. If the console uses another, add --data DIR.`
     : !isLive &&
       clusters.length > 0 &&

@@ -23,7 +23,7 @@ import {
 } from '../../core/observe'
 import { ENGINES } from '../console/engines'
 import { formatInEnglish } from '../console/messages'
-import type { ClusterIdentity } from './public-json'
+import type { ClusterIdentity } from '../public-json/observation'
 import { columnLines } from './columns'
 
 /** The placeholder for an unknown value. */

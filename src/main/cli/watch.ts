@@ -6,7 +6,7 @@ import { formatTimeOfDay, type ClusterDerivation } from '../../core/observe'
 import { formatInEnglish } from '../console/messages'
 import { EXIT } from './exit-codes'
 import { exitCodeOf, failed, type Outcome } from './outcome'
-import { observationJson, type ClusterIdentity } from './public-json'
+import { observationJson, type ClusterIdentity } from '../public-json/observation'
 
 const POLL_INTERVAL_MS = 500
 

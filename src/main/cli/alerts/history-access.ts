@@ -1,7 +1,7 @@
 /**
  * Shared by the alert, incident and event commands: access to the recorded history, and formatting of rows and times.
  */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { Command } from 'commander'
@@ -14,6 +14,7 @@ import { dataOption, type ClusterFlags, jsonOption } from '../flags'
 import { failed, printed, type Outcome } from '../outcome'
 import { formatColumns } from '../columns'
 import { findCluster } from '../find-cluster'
+import { isDataMissing, isRemote } from '../running-console'
 import { suggestSubcommand } from '../suggest-subcommand'
 
 /** A suspended console accepts the connection but never responds. */
@@ -47,6 +48,7 @@ async function runInDataDirectory(
   const { client, release, isLive } = acquired.value
   try {
     const listed = await client.call('clusters.list', {}, { timeoutMs: RESPONSE_TIMEOUT_MS })
+    if (!listed.ok && isRemote()) return listed
     if (!listed.ok)
       return fail(
         listed.error.code,
@@ -92,7 +94,7 @@ export async function withHistory(
 ): Promise<Outcome> {
   // Options that a command shares with its parent are parsed by the parent.
   const { data, cluster = argument } = command.optsWithGlobals<ClusterFlags>()
-  const isMissing = !existsSync(data)
+  const isMissing = isDataMissing(data)
   const warnings = isMissing ? [`No data directory was found at ${data}.`] : []
   const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
   try {
@@ -120,8 +122,6 @@ export async function withHistory(
     if (empty !== null) rmSync(empty, { recursive: true, force: true })
   }
 }
-
-export const formatMessageKey = (key: string): string => formatInEnglish({ key, parameters: {} })
 
 export const messageOutcome = (text: string, document: object): Result<Outcome, never> =>
   ok(printed(oneLine(text), EXIT.ok, document))

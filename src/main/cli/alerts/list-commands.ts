@@ -1,23 +1,16 @@
 /** `quorate incidents`, `quorate alerts` and `quorate events`: recorded history, newest first. */
 import type { Command } from 'commander'
-import { alertMembersOf, type AlertState } from '../../../contract/health'
 import type { RecordedEvent } from '../../../contract/history'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { fail, ok, parseDuration, parseTime, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatInEnglish } from '../../console/messages'
+import { publicAlert, publicIncident } from '../../public-json/records'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Outcome, Finish } from '../outcome'
 import { receiversCommand } from './receivers'
-import {
-  localTime,
-  withHistory,
-  historyCommand,
-  tableOutcome,
-  formatMessageKey,
-  type HistoryContext,
-} from './history-access'
-import { publicIncident, showIncidentCommand } from './show-incident'
+import { localTime, withHistory, historyCommand, tableOutcome, type HistoryContext } from './history-access'
+import { showIncidentCommand } from './show-incident'
 import { silenceCommands } from './silences'
 
 const PAGE_ROWS = 1_000
@@ -54,44 +47,6 @@ const readIncidents: ListReader = async ({ client, clusterId, nameOf }, fromMs) 
     entries,
     truncated: entries.length === INCIDENTS_LISTED_MAX,
   })
-}
-
-function publicAlert(alert: AlertState, cluster: string | null) {
-  const {
-    id,
-    clusterId,
-    code,
-    severity,
-    phase,
-    nodeId,
-    peerId,
-    sinceMs,
-    firedAtMs,
-    resolvedAtMs,
-    by,
-    acknowledged,
-    silencedUntilMs,
-  } = alert
-  return {
-    id,
-    clusterId,
-    cluster,
-    code,
-    severity,
-    phase,
-    nodeId,
-    peerId,
-    members: alertMembersOf(alert),
-    sinceMs,
-    firedAtMs,
-    resolvedAtMs,
-    by,
-    sentence: formatInEnglish(alert.sentence),
-    cause: formatMessageKey(alert.cause),
-    advice: formatMessageKey(alert.advice),
-    acknowledged,
-    silencedUntilMs,
-  }
 }
 
 const readAlerts: ListReader = async ({ client, clusterId, nameOf }, fromMs) => {

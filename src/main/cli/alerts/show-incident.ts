@@ -2,37 +2,19 @@
 import { writeFile } from 'node:fs/promises'
 import path from 'node:path'
 import { Option, type Command } from 'commander'
-import { REPORT_LANGUAGES, type Incident, type ReportLanguage } from '../../../contract/incidents'
+import { REPORT_LANGUAGES, type ReportLanguage } from '../../../contract/incidents'
 import { fail, ok, oneLine, type Result } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
-import { formatInEnglish } from '../../console/messages'
+import { publicIncident } from '../../public-json/records'
 import { EXIT, EXIT_CODES_HELP } from '../exit-codes'
 import { printed, type Outcome, type Finish } from '../outcome'
 import { formatColumns } from '../columns'
-import {
-  localTime,
-  withHistory,
-  historyCommand,
-  messageOutcome,
-  formatMessageKey,
-  type HistoryContext,
-} from './history-access'
+import { localTime, withHistory, historyCommand, messageOutcome, type HistoryContext } from './history-access'
 
 interface Flags {
   readonly html?: string
   readonly lang: ReportLanguage
 }
-
-export const publicIncident = (incident: Incident, nameOf: HistoryContext['nameOf']) => ({
-  ...incident,
-  cluster: nameOf(incident.clusterId),
-  what: incident.what.map(formatInEnglish).join(' '),
-  likelyCause: formatMessageKey(incident.likelyCause),
-  advice: formatMessageKey(incident.advice),
-  parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
-  lostWrites: incident.lostWrites ?? [],
-  dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
-})
 
 function formatIncident(incident: ReturnType<typeof publicIncident>, nameOf: HistoryContext['nameOf']): string {
   const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts } = incident

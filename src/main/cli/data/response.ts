@@ -1,7 +1,8 @@
 /** The response of a data command, as text and as JSON. */
 import { escapeControls, toPublicJson, utf8Decode, type Failure } from '../../../core/base'
 import { EXIT, type ExitCode } from '../exit-codes'
-import { printed, JSON_VERSION, type Outcome } from '../outcome'
+import { JSON_VERSION } from '../../public-json/version'
+import { printed, type Outcome } from '../outcome'
 
 export interface DataResponse {
   /**

@@ -15,9 +15,10 @@ import { EXIT } from '../exit-codes'
 import { findCluster } from '../find-cluster'
 import { dataOption, jsonOption } from '../flags'
 import { failed, printed, type Finish, type Outcome } from '../outcome'
+import { inEnglish, publicRun } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
 import { callFailed, contactLost, follow, OPERATION_EXIT_CODES_HELP, refused } from './follow'
-import { formatNextCommand, formatOutcome, formatPlan, formatRun, formatVerbs, inEnglish, publicRun } from './format'
+import { formatNextCommand, formatOutcome, formatPlan, formatRun, formatVerbs } from './format'
 
 const SLOW_CALL = { timeoutMs: PREFLIGHT_TIMEOUT_MS }
 

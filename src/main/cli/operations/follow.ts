@@ -5,8 +5,9 @@ import type { Failure } from '../../../core/base'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, printed, type Outcome } from '../outcome'
+import { inEnglish, publicRun } from '../../public-json/records'
 import { processTerminal } from '../../terminal/prompts'
-import { formatConditions, formatOutcome, formatStep, inEnglish, publicRun } from './format'
+import { formatConditions, formatOutcome, formatStep } from './format'
 
 export const OPERATION_EXIT_CODES_HELP = `
 Exit codes:
@@ -41,6 +42,7 @@ export function refused({ code, message, advice, plan }: Refusal): Outcome {
 export const callFailed = (error: Failure): Outcome => ({
   ...failed(error),
   ...(error.code === 'not-found' && { exitCode: EXIT.usage }),
+  ...(error.code === 'forbidden' && { exitCode: EXIT.refused }),
 })
 
 /** For a request that the console may have begun to execute. */

@@ -1,32 +1,10 @@
-/** Plans and runs as text and as JSON, in English. */
-import type { Translations } from '../../../contract/engines'
+/** Plans and runs as text, in English. */
 import type { Explanation, OfferedVerb, Plan, PlanCondition, Run, RunState, StepStatus } from '../../../contract/plans'
 import { oneLine } from '../../../core/base'
 import { formatDuration } from '../../../core/observe'
 import { formatArguments } from '../../console/operations/arguments'
 import { localTime } from '../alerts/history-access'
 import { formatColumns } from '../columns'
-
-const isTranslations = (value: object): value is Translations => 'en' in value && 'zh-CN' in value
-
-/** Replaces each pair of translations by its English text. */
-export function inEnglish(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return value.map(inEnglish)
-  if (isTranslations(value)) return value.en
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, inEnglish(each)]))
-}
-
-export const publicRun = ({ plan, steps, ...run }: Run): unknown =>
-  inEnglish({
-    id: plan.id,
-    clusterId: plan.clusterId,
-    clusterName: plan.clusterName,
-    verb: plan.verb,
-    summary: plan.summary,
-    ...run,
-    steps: plan.steps.map((step, i) => ({ ...step, status: steps[i] })),
-  })
 
 const indented = (text: string, by: number): string[] =>
   text === '' ? [] : text.split('\n').map((line) => ' '.repeat(by) + line)

@@ -19,7 +19,7 @@ import type {
   LeaderlessDerivation,
 } from '../../core/observe'
 import { formatInEnglish } from '../console/messages'
-import { JSON_VERSION } from './outcome'
+import { JSON_VERSION } from './version'
 
 export interface ClusterIdentity {
   /** The target argument of the command, without secrets. */
@@ -283,15 +283,13 @@ function publicSummary(derivation: ClusterDerivation) {
   }
 }
 
-/** Serializes an observation. 64-bit numbers become decimal strings, and unknown values {"unknown": reason}. */
-export function observationJson(
+export function publicObservation(
   cluster: ClusterIdentity,
   moment: ClusterMoment,
   derivation: ClusterDerivation,
-  indent = 2,
-): string {
+): object {
   const dependency = moment.observations.find((each) => each.dependency)?.dependency
-  const output = {
+  return {
     version: JSON_VERSION,
     target: cluster.target,
     atMs: derivation.atMs,
@@ -304,5 +302,12 @@ export function observationJson(
       ...(dependency && { dependsOn: dependency }),
     },
   }
-  return toPublicJson(output, indent)
 }
+
+/** Serializes an observation. 64-bit numbers become decimal strings, and unknown values {"unknown": reason}. */
+export const observationJson = (
+  cluster: ClusterIdentity,
+  moment: ClusterMoment,
+  derivation: ClusterDerivation,
+  indent = 2,
+): string => toPublicJson(publicObservation(cluster, moment, derivation), indent)

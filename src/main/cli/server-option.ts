@@ -1,0 +1,92 @@
+/** `--server URL`: lets the commands that have a data directory work on a `quorate serve` instead. */
+import { Option, type Command } from 'commander'
+import { fail, ok, type Result } from '../../core/base'
+import { localOnly, useServer, type Server } from './running-console'
+
+/** These reach their console only through running-console.ts. Any other command refuses a server. */
+const REMOTE_COMMANDS = [
+  'status',
+  'observe',
+  'alerts',
+  'incidents',
+  'events',
+  'plan',
+  'apply',
+  'approve',
+  'operations',
+  'cluster',
+  'audit',
+  'token',
+]
+/** They refer to this machine's SSH set-up. */
+const LOCAL_OPTIONS = ['--ssh-config', '--accept-new', '--allow-commands', '--node-file']
+
+export const SERVER_HELP = `
+To work on a \`quorate serve\` elsewhere, add --server URL or set QUORATE_SERVER. The token is in QUORATE_TOKEN, or in
+--token-file FILE (QUORATE_TOKEN_FILE). --server-ca FILE (QUORATE_SERVER_CA) names a private certificate authority.`
+
+interface Flags {
+  readonly data?: string
+  readonly server?: string
+  readonly tokenFile?: string
+  readonly serverCa?: string
+}
+
+const pathOf = (command: Command): string[] => (command.parent ? [...pathOf(command.parent), command.name()] : [])
+const worksRemotely = (command: Command): boolean => REMOTE_COMMANDS.includes(pathOf(command)[0] ?? '')
+
+/** A local command accepts the options too, in order to explain that it cannot use them. */
+export function acceptServer(command: Command): void {
+  if (!command.options.some(({ long }) => long === '--data')) return
+  command
+    .addOption(
+      new Option('--server <url>', 'use this server instead, with QUORATE_TOKEN; see `quorate --help`').hideHelp(
+        !worksRemotely(command),
+      ),
+    )
+    .addOption(new Option('--token-file <file>').hideHelp())
+    .addOption(new Option('--server-ca <file>').hideHelp())
+}
+
+/** Moves these options from before the command to behind it, where they are parsed. */
+export function withServerLast(argv: readonly string[]): readonly string[] {
+  let count = 0
+  for (let match; (match = /^--(?:server|server-ca|token-file)(=|$)/.exec(argv[count] ?? ''));)
+    count += match[1] === '=' ? 1 : 2
+  const rest = argv.slice(count)
+  return rest.toSpliced(rest.includes('--') ? rest.indexOf('--') : rest.length, 0, ...argv.slice(0, count))
+}
+
+interface Context {
+  readonly environment: NodeJS.ProcessEnv
+  readonly version: string
+}
+
+function serverOf(command: Command, { environment, version }: Context): Result<Server | null> {
+  const flags = command.optsWithGlobals<Flags>()
+  const variable = (name: string): string | undefined => (environment[name] === '' ? undefined : environment[name])
+  const hasData = command.getOptionValueSourceWithGlobals('data') === 'cli'
+  if (hasData && flags.server !== undefined && worksRemotely(command))
+    return fail('usage', '--server and --data name two different consoles.', 'Give one of them.')
+  const ignoresVariable = hasData || flags.data === undefined || command.name() === 'serve'
+  const url = flags.server ?? (ignoresVariable ? undefined : variable('QUORATE_SERVER'))
+  if (url === undefined)
+    return (flags.tokenFile ?? flags.serverCa) === undefined
+      ? ok(null)
+      : fail('usage', '--token-file and --server-ca need a server.', 'Add --server URL.')
+  if (!worksRemotely(command)) return { ok: false, error: localOnly(`\`quorate ${pathOf(command).join(' ')}\``) }
+  const local = command.options.find(
+    (option) => LOCAL_OPTIONS.includes(option.long ?? '') && option.attributeName() in flags,
+  )
+  if (local !== undefined) return { ok: false, error: localOnly(`--${local.name()}`) }
+  const token = flags.tokenFile === undefined ? variable('QUORATE_TOKEN') : undefined
+  const tokenFile = token === undefined ? (flags.tokenFile ?? variable('QUORATE_TOKEN_FILE')) : undefined
+  return ok({ url, token, tokenFile, caFile: flags.serverCa ?? variable('QUORATE_SERVER_CA'), version })
+}
+
+/** Selects the server for the command that is about to run. An option overrides its variable, and so does `--data`. */
+export function selectServer(command: Command, context: Context): Result<Server | null> {
+  const server = serverOf(command, context)
+  useServer(server.ok ? server.value : null)
+  return server
+}

@@ -1,0 +1,81 @@
+/** The documented JSON of alerts, incidents, plans and runs (docs/reference/json.md). */
+import type { Translations } from '../../contract/engines'
+import { alertMembersOf, type AlertState } from '../../contract/health'
+import type { Incident } from '../../contract/incidents'
+import type { Run } from '../../contract/plans'
+import { formatInEnglish } from '../console/messages'
+
+/** Returns the name of a cluster, or its id if the name is unknown. */
+export type NameOf = (clusterId: string | null) => string | null
+
+const formatMessageKey = (key: string): string => formatInEnglish({ key, parameters: {} })
+
+export function publicAlert(alert: AlertState, cluster: string | null) {
+  const {
+    id,
+    clusterId,
+    code,
+    severity,
+    phase,
+    nodeId,
+    peerId,
+    sinceMs,
+    firedAtMs,
+    resolvedAtMs,
+    by,
+    acknowledged,
+    silencedUntilMs,
+  } = alert
+  return {
+    id,
+    clusterId,
+    cluster,
+    code,
+    severity,
+    phase,
+    nodeId,
+    peerId,
+    members: alertMembersOf(alert),
+    sinceMs,
+    firedAtMs,
+    resolvedAtMs,
+    by,
+    sentence: formatInEnglish(alert.sentence),
+    cause: formatMessageKey(alert.cause),
+    advice: formatMessageKey(alert.advice),
+    acknowledged,
+    silencedUntilMs,
+  }
+}
+
+export const publicIncident = (incident: Incident, nameOf: NameOf) => ({
+  ...incident,
+  cluster: nameOf(incident.clusterId),
+  what: incident.what.map(formatInEnglish).join(' '),
+  likelyCause: formatMessageKey(incident.likelyCause),
+  advice: formatMessageKey(incident.advice),
+  parts: incident.parts.map((part) => ({ ...part, sentence: formatInEnglish(part.sentence) })),
+  lostWrites: incident.lostWrites ?? [],
+  dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
+})
+
+const isTranslations = (value: object): value is Translations => 'en' in value && 'zh-CN' in value
+
+/** Replaces each pair of translations by its English text. */
+export function inEnglish(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(inEnglish)
+  if (isTranslations(value)) return value.en
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, inEnglish(each)]))
+}
+
+export const publicRun = ({ plan, steps, ...run }: Run): unknown =>
+  inEnglish({
+    id: plan.id,
+    clusterId: plan.clusterId,
+    clusterName: plan.clusterName,
+    verb: plan.verb,
+    summary: plan.summary,
+    ...run,
+    steps: plan.steps.map((step, i) => ({ ...step, status: steps[i] })),
+  })
