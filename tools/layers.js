@@ -290,7 +290,7 @@ export const LAYERS = [
       'src/main/text-file',
     ],
     true,
-    ['openid-client', 'ws', 'valibot'],
+    ['@valibot/to-json-schema', 'openid-client', 'ws', 'valibot'],
   ),
   row(
     'src/main/cli',

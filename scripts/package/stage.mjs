@@ -80,12 +80,13 @@ export async function stage(folder, electron) {
   )
   cpSync(inRoot('resources', 'grafana-dashboard.json'), at('beside/grafana-dashboard.json'))
   cpSync(inRoot('resources', 'quorate.schema.json'), at('beside/quorate.schema.json'))
-  for (const page of globSync('docs/**/*.md', { cwd: inRoot() })) cpSync(inRoot(page), at(`beside/${page}`))
+  for (const page of globSync('docs/**/*.{md,json}', { cwd: inRoot() })) cpSync(inRoot(page), at(`beside/${page}`))
   if (process.platform !== 'linux') return
 
   put(at('usr/share/doc/quorate/copyright'), licences)
   put(at('usr/share/man/man1/quorate.1.gz'), gzipSync(manPage(version)))
   cpSync(inRoot('resources', 'icon.svg'), at('usr/share/icons/hicolor/scalable/apps/quorate.svg'))
+  cpSync(inRoot('resources', 'linux', 'quorate.service'), at('usr/lib/systemd/system/quorate.service'))
   mkdirSync(at('usr/bin'))
   symlinkSync(`/opt/${productName}/bin/quorate`, at('usr/bin/quorate'))
 }

@@ -2,21 +2,27 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { configJsonSchema } from '../../src/main/config/json-schema'
+import { openApiFile, withRoutes } from '../docs/api-pages'
 import { commandsOf } from '../docs/markdown'
 import { inertProgram } from '../docs/program'
 import { alertRulesPage, commandsPage, metricsPage } from '../docs/reference-pages'
-import { files } from './project'
+import { files, read } from './project'
 
 it.each([
   ['commands', async () => commandsPage(await inertProgram())],
   ['alert-rules', alertRulesPage],
   ['metrics', metricsPage],
+  ['api', () => withRoutes(read('docs/reference/api.md'))],
 ])('docs/reference/%s.md is up to date (run `npm run docs`)', async (name, generate) => {
   await expect(await generate()).toMatchFileSnapshot(`../../docs/reference/${name}.md`)
 })
 
 it('resources/quorate.schema.json is up to date (run `npm run docs`)', async () => {
   await expect(configJsonSchema()).toMatchFileSnapshot('../../resources/quorate.schema.json')
+})
+
+it('docs/reference/openapi.json is up to date (run `npm run docs`)', async () => {
+  await expect(openApiFile()).toMatchFileSnapshot('../../docs/reference/openapi.json')
 })
 
 /** Returns the error, or null if the program accepts the command. The shell splits it into arguments. */

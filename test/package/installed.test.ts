@@ -53,11 +53,15 @@ it('holds only what runs, and what a desktop needs', () => {
   ])
   expect(existsSync(path.join(resources, 'docs/guide/README.md'))).toBe(true)
   // From the .deb: a small system may be set to install no manuals.
-  execFileSync('sh', ['-c', 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/share', trial.deb], { cwd: trial.folder })
+  execFileSync('sh', ['-c', 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/share ./usr/lib', trial.deb], {
+    cwd: trial.folder,
+  })
   const shared = (name: string) => readFileSync(path.join(trial.folder, 'usr/share', name))
   expect(String(shared('applications/quorate.desktop'))).toMatch(/^Exec=\/opt\/Quorate\/quorate %U$/m)
   expect(String(shared('applications/quorate.desktop'))).toMatch(/^MimeType=x-scheme-handler\/quorate;$/m)
   expect(String(gunzipSync(shared('man/man1/quorate.1.gz')))).toContain('.B observe')
+  expect(String(shared('../lib/systemd/system/quorate.service'))).toMatch(/^ExecStart=.* quorate serve --config/m)
+  expect(existsSync('/etc/systemd/system/multi-user.target.wants/quorate.service')).toBe(false)
   for (const size of [16, 32, 48, 64, 128, 256, 512])
     expect(shared(`icons/hicolor/${size}x${size}/apps/quorate.png`).readUInt32BE(16)).toBe(size)
 })

@@ -114,6 +114,7 @@ describe.skipIf(process.platform === 'win32')('the npm package', () => {
     await install(prefix, NODE_24_PATH, '--ignore-scripts', '--omit=optional', await pack())
     const command = path.join(prefix, 'node_modules/.bin/quorate')
     await expectMainJob(prefix, command, NODE_24_PATH)
+    expect(existsSync(path.join(prefix, 'node_modules/quorate/resources/linux/quorate.service'))).toBe(true)
 
     // This is what npm installs from git with ignore-scripts on.
     rmSync(path.join(prefix, 'node_modules/quorate/out'), { recursive: true })

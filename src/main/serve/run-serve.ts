@@ -97,6 +97,8 @@ export async function runServe(options: ServeOptions): Promise<Result<HeadlessCo
     nowMs: Date.now,
     isReady: () => !isStopping,
     onChannel: (channel, caller) => console.connect(channel, caller),
+    onApi: async (...request) =>
+      (await import('./api')).serveApi(...request, (channel, caller) => console.connect(channel, caller)),
     onMetrics: console.metrics.handleRequest,
   })
   if (!server.ok) {

@@ -7,7 +7,8 @@ import { fail, ok, oneLine, type Result } from '../../../core/base'
 import { historyCommand, localTime, tableOutcome, withHistory, type HistoryContext } from '../alerts/history-access'
 import { EXIT } from '../exit-codes'
 import { printed, type Finish, type Outcome } from '../outcome'
-import { formatPlan, inEnglish } from './format'
+import { inEnglish } from '../../public-json/records'
+import { formatPlan } from './format'
 
 async function list({ client, nameOf }: HistoryContext): Promise<Result<Outcome>> {
   const listed = await client.call('approvals.list', {})

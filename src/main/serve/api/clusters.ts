@@ -1,0 +1,66 @@
+/** The routes of clusters, and the look-ups that other routes share. */
+import * as v from 'valibot'
+import type { ClusterInfo } from '../../../contract/clusters'
+import { groupId } from '../../../contract/fields'
+import { lookUpCluster } from '../../../core/base'
+import { withStaleness } from '../../../core/observe'
+import { publicObservation } from '../../public-json/observation'
+import { publicClusterStatus } from '../../public-json/status'
+import { OBSERVATION, RESOURCES } from './responses'
+import { ApiError, described, route, type Call } from './route'
+
+export const clusterField = described(
+  v.pipe(v.string(), v.minLength(1), v.maxLength(256)),
+  'The name or id of a cluster.',
+)
+
+/** A cluster outside the caller's scope is not listed, so it gets the same error as one that does not exist. */
+export function requireCluster<Cluster extends Pick<ClusterInfo, 'id' | 'name'>>(
+  clusters: readonly Cluster[],
+  name: string,
+): Cluster {
+  const found = lookUpCluster(clusters, name)
+  if (found !== undefined) return found
+  throw new ApiError({ code: 'not-found', message: 'There is no such cluster.', hint: 'GET /clusters lists them.' })
+}
+
+export const clusterNamed = async (call: Call, name: string): Promise<ClusterInfo> =>
+  requireCluster(await call('clusters.list', {}), name)
+
+export const CLUSTER_ROUTES = [
+  route({
+    id: 'listClusters',
+    method: 'GET',
+    path: '/clusters',
+    summary: 'Every cluster with its summary, worst first, as `quorate status`',
+    through: 'clusters.status',
+    response: { atMs: v.number(), isLive: v.boolean(), clusters: v.array(RESOURCES.Cluster) },
+    handle: async ({ call }) => {
+      const { atMs, isLive, clusters } = await call('clusters.status', {})
+      return { atMs, isLive, clusters: clusters.map(publicClusterStatus) }
+    },
+  }),
+  route({
+    id: 'getCluster',
+    method: 'GET',
+    path: '/clusters/{name}',
+    summary: "The members' reports and the derived state, as `quorate observe`",
+    through: 'clusters.view',
+    query: { group: v.exactOptional(described(groupId, 'Only this queue, shard or stream.')) },
+    response: OBSERVATION,
+    handle: async ({ call, parameter, query: { group } }) => {
+      const cluster = await clusterNamed(call, parameter)
+      const clusterId = cluster.id
+      // Fails with the reason if the console cannot read the cluster.
+      if (cluster.isManaged) await call('sandbox.state', { clusterId })
+      const { moment, derivation, thresholds } = await (group === undefined
+        ? call('clusters.view', { clusterId })
+        : call('groups.view', { clusterId, atMs: null, groupId: group }))
+      return publicObservation(
+        { ...cluster, target: parameter },
+        moment,
+        withStaleness(derivation, Date.now(), thresholds),
+      )
+    },
+  }),
+]

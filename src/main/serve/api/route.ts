@@ -1,0 +1,61 @@
+/** What a route of the HTTP API is made of. */
+import * as v from 'valibot'
+import type { ConsoleContract } from '../../../contract/console'
+import type { CallName, InputOf, OutputOf } from '../../../contract/define'
+import type { Failure } from '../../../core/base'
+
+export type Method = 'GET' | 'POST' | 'DELETE'
+
+/** Ends a request with an error. `more` holds further fields of the response. */
+export class ApiError extends Error {
+  readonly failure: Failure
+  readonly more: object
+  constructor(failure: Failure, more: object = {}) {
+    super(failure.message)
+    this.failure = failure
+    this.more = more
+  }
+}
+
+/** Calls the console as the request's caller. Throws an `ApiError` if the call fails. */
+export type Call = <Name extends CallName<ConsoleContract>>(
+  name: Name,
+  input: InputOf<ConsoleContract[Name]>,
+) => Promise<OutputOf<ConsoleContract[Name]>>
+
+export interface RouteInput<Query = unknown, Body = unknown> {
+  readonly call: Call
+  /** The decoded value of the path's one `{parameter}`; empty if it has none. */
+  readonly parameter: string
+  readonly query: Query
+  readonly body: Body
+}
+
+export interface Route<
+  Query extends v.ObjectEntries = v.ObjectEntries,
+  Body extends v.ObjectEntries = v.ObjectEntries,
+> {
+  /** The `operationId` in the OpenAPI document. */
+  readonly id: string
+  readonly method: Method
+  readonly path: string
+  readonly summary: string
+  /** The call that does the work. Its access level is the route's. */
+  readonly through: CallName<ConsoleContract>
+  readonly query?: Query
+  readonly body?: Body
+  /** The status of a success. Default: 200. */
+  readonly status?: 201 | 202
+  /** The fields of a success, besides `version`. */
+  readonly response: v.ObjectEntries
+  handle(input: RouteInput<Parsed<Query>, Parsed<Body>>): Promise<object>
+}
+
+type Parsed<Entries extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchema<Entries, undefined>>
+
+/** Infers the types of the handler's input from the schemas. */
+export const route = <Query extends v.ObjectEntries, Body extends v.ObjectEntries>(each: Route<Query, Body>): Route =>
+  each as Route
+
+export const described = <Schema extends v.GenericSchema>(schema: Schema, text: string) =>
+  v.pipe(schema, v.description(text))

@@ -1,0 +1,11 @@
+/** The table of the HTTP API. Routes only make contract calls, which the console validates, guards and audits. */
+import type { Access } from '../../../contract/define'
+import { consoleContract } from '../../../contract/console'
+import { ALERT_ROUTES } from './alerts'
+import { CLUSTER_ROUTES } from './clusters'
+import { OPERATION_ROUTES } from './operations'
+import type { Route } from './route'
+
+export const ROUTES: readonly Route[] = [...CLUSTER_ROUTES, ...ALERT_ROUTES, ...OPERATION_ROUTES]
+
+export const accessOfRoute = ({ through }: Route): Access => consoleContract[through].access

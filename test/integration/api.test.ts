@@ -1,0 +1,296 @@
+/** The HTTP API and `--server`, against a server with one cluster in the users' scope and two outside it. */
+import { rmSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import * as v from 'valibot'
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import type { Role } from '../../src/contract/access'
+import { loadConfig } from '../../src/main/config'
+import { responseSchemaOf } from '../../src/main/serve/api/openapi'
+import type { Route } from '../../src/main/serve/api/route'
+import { ROUTES } from '../../src/main/serve/api/routes'
+import { runServe, type HeadlessConsole } from '../../src/main/serve/run-serve'
+import { channelPair } from '../../src/wire/channel'
+import { clientOver, type ConsoleClient } from '../../src/wire/client'
+import { built } from './support/built'
+import { runHere } from './support/command-here'
+import { createCluster, leaderOf, untilState, value } from './support/console'
+import { temporaryFolder } from './support/folders'
+import { freePorts } from './support/ports'
+import { run } from './support/quorate'
+import { until } from './support/until'
+
+const NAME = '订单 a/b%'
+const SECRET = 's3cret-value'
+const folder = temporaryFolder(() => undefined)
+const data = path.join(folder, 'data')
+
+/** A cluster with an incident, an alert, a silence and a finished operation. */
+interface Subject {
+  readonly name: string
+  readonly clusterId: string
+  readonly ids: Readonly<Record<string, string>>
+}
+let server: HeadlessConsole
+let local: ConsoleClient
+let shown: Subject
+let hidden: Subject
+let closedPort: number
+const tokens = { viewer: '', operator: '', admin: '', unlimited: '' }
+
+async function request(token: string | null, method: string, route: string, body?: unknown) {
+  const response = await fetch(new URL(`api/v1${route}`, server.url), {
+    method,
+    headers: token === null ? {} : { Authorization: `Bearer ${token}` },
+    ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
+  })
+  const text = await response.text()
+  // oxlint-disable-next-line typescript/no-explicit-any
+  return { status: response.status, headers: response.headers, text, json: JSON.parse(text) as Record<string, any> }
+}
+
+/** Sends a well-formed request about the subject. */
+function send(
+  token: string | null,
+  { id, method, path: pattern, query }: Route,
+  { name, ids }: Subject,
+  isFiltered = false,
+) {
+  const bodies: Readonly<Record<string, object>> = {
+    createSilence: { cluster: name, for: '1h', reason: 'walk', rule: 'high-latency' },
+    createPlan: { cluster: name, verb: 'restart', input: { member: 'n1' } },
+    applyPlan: { plan: ids['plans'] },
+  }
+  const parameter = pattern.includes('{name}') ? name : (ids[pattern.split('/')[1] ?? ''] ?? '')
+  const filter = isFiltered && query?.['cluster'] ? `?cluster=${encodeURIComponent(name)}` : ''
+  return request(token, method, pattern.replace(/\{\w+\}/, encodeURIComponent(parameter)) + filter, bodies[id])
+}
+
+const planSwitchover = (token: string, cluster: string): Promise<string> =>
+  until('a plan that can be applied', 60_000, async () => {
+    const { json } = await request(token, 'POST', '/plans', { cluster, verb: 'switchover' })
+    return json['plan']?.canApply === true && String(json['plan'].id)
+  })
+
+async function prepare(name: string): Promise<Subject> {
+  const { id: clusterId } = await createCluster(local, 3, name)
+  const id = await planSwitchover(tokens.unlimited, name)
+  expect(await request(tokens.unlimited, 'POST', '/operations', { plan: id })).toMatchObject({ status: 202 })
+  await until(
+    'the run to end',
+    60_000,
+    async () => value(await local.call('operations.get', { id })).run?.endedAtMs ?? false,
+  )
+  await planSwitchover(tokens.unlimited, name)
+  const nodeId = leaderOf(await untilState(local, clusterId, 'quorate')) === 'n3' ? 'n2' : 'n3'
+  value(await local.call('sandbox.node', { clusterId, nodeId, action: 'kill' }))
+  const incident = await until('an incident with an alert', 60_000, async () =>
+    value(await local.call('incidents.list', { clusterId, fromMs: 0, toMs: null, limit: 9 })).find(
+      ({ alertIds, untilMs }) => alertIds.length > 0 && untilMs === null,
+    ),
+  )
+  const silence = { cluster: name, for: '1h', reason: 'patching', rule: 'replication-lag' }
+  const { json } = await request(tokens.unlimited, 'POST', '/silences', silence)
+  const [alerts = '', silences] = [incident.alertIds[0], String(json['silence'].id)]
+  return { name, clusterId, ids: { incidents: incident.id, alerts, silences, plans: id, operations: id } }
+}
+
+beforeAll(async () => {
+  const file = path.join(folder, 'quorate.yaml')
+  writeFileSync(path.join(folder, 'password'), SECRET, { mode: 0o600 })
+  closedPort = (await freePorts(1))[0] ?? 0
+  writeFileSync(
+    file,
+    `clusters: [{ name: hidden-cache, address: "redis://127.0.0.1:${closedPort}", passwordFile: password }]`,
+  )
+  const log = { info: () => undefined, warn: () => undefined, error: console.error }
+  const loaded = await loadConfig(file)
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.mistakes))
+  const config = loaded.value
+  server = value(
+    await runServe({
+      dataDirectory: data,
+      version: '0.0.0-test',
+      flags: {},
+      firstCluster: false,
+      log,
+      places: built,
+      config,
+    }),
+  )
+  const [near, far] = channelPair()
+  server.console.connect(far, 'terminal')
+  local = clientOver(near)
+  const create = async (name: string, role: Role, clusters: string[] | null): Promise<string> =>
+    value(await local.call('tokens.create', { name, role, clusters, expiresAtMs: null })).token
+  tokens.unlimited = await create('ann', 'admin', null)
+  for (const role of ['viewer', 'operator', 'admin'] as const) tokens[role] = await create(role, role, [NAME])
+  ;[shown, hidden] = await Promise.all([prepare(NAME), prepare('hidden-ledger')])
+}, 180_000)
+
+afterAll(async () => {
+  await server.stop()
+  rmSync(folder, { recursive: true, force: true })
+})
+
+describe.each(ROUTES.map((route) => [route.method, route.path, route] as const))('%s %s', (method, pattern, route) => {
+  it('needs a token', async () => {
+    expect(await send(null, route, shown)).toMatchObject({ status: 401, json: { error: { code: 'unauthorized' } } })
+  })
+
+  it('works for a viewer only if it changes nothing', async () => {
+    expect((await send(tokens.viewer, route, shown)).status).toBe(method === 'GET' ? 200 : 403)
+  })
+
+  it('neither shows nor changes a cluster outside the scope', async () => {
+    for (const token of [tokens.operator, tokens.admin]) {
+      const named = await send(token, route, hidden, true)
+      expect(named.status, named.text).toBe(pattern === '/clusters' ? 200 : 404)
+      const { text } = method === 'GET' ? await send(token, route, shown) : named
+      for (const word of ['hidden', hidden.clusterId, ...Object.values(hidden.ids)]) expect(text).not.toContain(word)
+    }
+  })
+
+  it('responds as documented, without secrets', async () => {
+    const { status, json, text } = await send(method === 'GET' ? tokens.unlimited : tokens.operator, route, shown)
+    // The subject's plan has run to its end.
+    if (method === 'POST' && /^\/operations|approve$/.test(pattern))
+      expect([status, Object.keys(json['error'])]).toEqual([expect.toBeOneOf([404, 409]), ['code', 'message', 'hint']])
+    else
+      expect([status, v.safeParse(responseSchemaOf(route), json).issues], text).toEqual([
+        route.status ?? 200,
+        undefined,
+      ])
+    if (method === 'GET' && !pattern.includes('{')) expect(text).toContain(hidden.clusterId)
+    for (const secret of [SECRET, ...Object.values(tokens)]) expect(text).not.toContain(secret)
+  })
+})
+
+it('shows no password of an attached cluster', async () => {
+  const { status, text } = await request(tokens.unlimited, 'GET', '/clusters/hidden-cache')
+  expect([status, text.includes(SECRET)]).toEqual([200, false])
+})
+
+it.each<[string, string, unknown, number]>([
+  ['GET', '/nothing', undefined, 404],
+  ['GET', '/clusters/%E4', undefined, 400],
+  ['GET', '/plans/xyz', undefined, 404],
+  ['GET', '/alerts?since=soon', undefined, 400],
+  ['GET', '/alerts?clustr=a', undefined, 400],
+  ['GET', '/alerts?since=1h&since=2h', undefined, 400],
+  ['PUT', '/silences', {}, 405],
+  ['POST', '/silences', '{', 400],
+  ['POST', '/silences', [], 400],
+  ['POST', '/silences', { reason: 'no end' }, 400],
+  ['POST', '/silences', { reason: 'mistyped', for: '1h', clusterId: 'a' }, 400],
+  ['POST', '/silences', { reason: 'x'.repeat(70_000), for: '1h' }, 413],
+])('%s %s is refused (%#)', async (method, route, body, status) => {
+  expect(await request(tokens.unlimited, method, route, body)).toMatchObject({
+    status,
+    json: { error: { code: expect.any(String) as string, message: expect.any(String) as string } },
+  })
+})
+
+it('lets nobody who is limited to clusters silence all of them', async () => {
+  expect((await request(tokens.admin, 'POST', '/silences', { reason: 'all', for: '1h' })).status).toBe(403)
+})
+
+it('serves its OpenAPI document to those with a token', async () => {
+  expect((await request(null, 'GET', '/openapi.json')).status).toBe(401)
+  const { json } = await request(tokens.viewer, 'GET', '/openapi.json')
+  expect(json['servers']).toEqual([{ url: `${server.url}api/v1` }])
+  for (const { method, path: pattern } of ROUTES) expect(json['paths'][pattern]).toHaveProperty(method.toLowerCase())
+})
+
+it('lets only a second person approve a plan', async () => {
+  value(await local.call('clusters.mark', { clusterId: shown.clusterId, critical: true, approval: true }))
+  for (const nodeId of ['n2', 'n3'])
+    await local.call('sandbox.node', { clusterId: shown.clusterId, nodeId, action: 'start' })
+  const id = await planSwitchover(tokens.operator, NAME)
+  expect((await request(tokens.operator, 'POST', `/plans/${id}/approve`)).status).toBe(403)
+  expect((await request(tokens.admin, 'POST', `/plans/${id}/approve`)).status).toBe(200)
+  expect((await request(tokens.viewer, 'GET', `/plans/${id}`)).json).toMatchObject({ approvedBy: 'admin' })
+})
+
+describe('--server', () => {
+  afterEach(() => void vi.unstubAllEnvs())
+  function remotely(token: string, ...argv: string[]) {
+    vi.stubEnv('QUORATE_TOKEN', token)
+    return runHere(...argv, '--server', server.url)
+  }
+  const keysOf = (text: string): string[] => [...new Set(text.match(/"\w+":/g))].sort()
+
+  it.each([
+    ['status'],
+    ['observe', NAME],
+    ['cluster', 'list'],
+    ['cluster', 'status', NAME],
+    ['cluster', 'mode', NAME],
+    ['alerts'],
+    ['alerts', 'silences'],
+    ['incidents', NAME],
+    ['events'],
+    ['plan', NAME],
+    ['operations'],
+    ['token', 'list'],
+    ['audit'],
+    ['audit', 'verify'],
+    ['status', 'none'],
+  ])('%s %s %s gives what it gives locally', async (...argv) => {
+    // The clusters are live, so an alert may fire between the two.
+    await vi.waitFor(async () => {
+      const here = await runHere(...argv, '--json', '--data', data)
+      const there = await remotely(tokens.unlimited, ...argv, '--json')
+      expect([there.code, keysOf(there.stdout)]).toEqual([here.code, keysOf(here.stdout)])
+      expect(there.stdout.includes('"error": {')).toBe(argv.includes('none'))
+    }, 10_000)
+  })
+
+  it('prints the JSON of the API', async () => {
+    await vi.waitFor(async () => {
+      const { stdout } = await remotely(tokens.viewer, 'observe', NAME, '--json')
+      const { text } = await request(tokens.viewer, 'GET', `/clusters/${encodeURIComponent(NAME)}`)
+      expect(keysOf(text)).toEqual(keysOf(stdout))
+    }, 10_000)
+  })
+
+  it('acts as the token, and exits by the kind of a refusal', async () => {
+    const silence = ['alerts', 'silence', '--for', '1m', '--reason', 'cli', '--cluster', NAME]
+    expect((await remotely(tokens.operator, ...silence)).code).toBe(0)
+    expect(value(await local.call('audit.list', { limit: 1 }))).toMatchObject([{ caller: 'operator' }])
+    expect((await remotely(tokens.viewer, ...silence)).code).toBe(6)
+    expect((await remotely(tokens.viewer, 'plan', NAME, 'switchover')).code).toBe(1)
+    expect((await remotely('x'.repeat(43), 'status')).code).toBe(5)
+    expect((await remotely('', 'status')).code).toBe(5)
+    expect((await remotely(tokens.viewer, 'observe', `redis://127.0.0.1:${closedPort}`)).code).toBe(2)
+    expect((await runHere('--server', `http://127.0.0.1:${closedPort}`, 'status')).code).toBe(3)
+  })
+
+  it('takes the server and a token file from the environment, unless --data is given', async () => {
+    writeFileSync(path.join(folder, 'token'), `${tokens.viewer}\n`)
+    vi.stubEnv('QUORATE_SERVER', server.url).stubEnv('QUORATE_TOKEN_FILE', path.join(folder, 'token'))
+    expect((await runHere('cluster', 'list')).stdout).toMatch(/^CLUSTER.*\n订单.*\n$/)
+    expect((await runHere('cluster', 'list', '--data', data)).stdout).toContain('hidden')
+    expect(await runHere('restore', 'b.tar.gz')).toMatchObject({ code: 2 })
+  })
+
+  it.each([
+    ['backup', 'b.tar.gz'],
+    ['data', 'get', 'key'],
+    ['cluster', 'start', '--accept-new'],
+  ])('%s %s works only locally', async (...argv) => {
+    expect(await remotely(tokens.unlimited, ...argv)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('only on this machine') as string,
+    })
+  })
+})
+
+it('is backed up while it runs, and restored with its history, tokens and audit log', async () => {
+  const [file, copy] = [path.join(folder, 'backup.tar.gz'), path.join(folder, 'copy')]
+  expect(await run('backup', file, '--data', data)).toMatchObject({ code: 0 })
+  expect(await runHere('restore', file, '--data', data)).toMatchObject({ code: 6 })
+  expect((await runHere('restore', file, '--data', copy)).stdout).toContain(`${NAME} lacks its members' data`)
+  expect(JSON.stringify(await runHere('incidents', '--data', copy))).toContain(shown.ids['incidents'])
+  expect((await runHere('token', 'list', '--data', copy)).stdout).toContain('ann')
+  expect(await runHere('audit', 'verify', '--data', copy)).toMatchObject({ code: 0 })
+})
