@@ -188,7 +188,7 @@ export const LAYERS = [
   row('src/main/console/audit', ['src/contract', 'src/core', 'src/wire', 'src/main/console/data-directory'], true, [
     'valibot',
   ]),
-  row('src/main/console/backup', ['src/core', 'src/main/console/data-directory'], true, ['valibot']),
+  row('src/main/console/archive', ['src/core', 'src/main/console/data-directory'], true, ['valibot']),
   row('src/main/console/stored-secret', ['src/contract', 'src/main/text-file'], true, ['valibot']),
   // It gives operations their logins, and runs their host commands.
   row(

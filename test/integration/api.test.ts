@@ -37,6 +37,15 @@ let hidden: Subject
 let closedPort: number
 const tokens = { viewer: '', operator: '', admin: '', unlimited: '' }
 
+/** The fields that the tests read. */
+interface ResponseBody {
+  readonly plan?: { readonly id: string; readonly canApply: boolean }
+  readonly silence?: { readonly id: string }
+  readonly error?: object
+  readonly servers?: unknown
+  readonly paths?: Readonly<Record<string, unknown>>
+}
+
 async function request(token: string | null, method: string, route: string, body?: unknown) {
   const response = await fetch(new URL(`api/v1${route}`, server.url), {
     method,
@@ -44,8 +53,7 @@ async function request(token: string | null, method: string, route: string, body
     ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
   })
   const text = await response.text()
-  // oxlint-disable-next-line typescript/no-explicit-any
-  return { status: response.status, headers: response.headers, text, json: JSON.parse(text) as Record<string, any> }
+  return { status: response.status, headers: response.headers, text, json: JSON.parse(text) as ResponseBody }
 }
 
 /** Sends a well-formed request about the subject. */
@@ -68,7 +76,7 @@ function send(
 const planSwitchover = (token: string, cluster: string): Promise<string> =>
   until('a plan that can be applied', 60_000, async () => {
     const { json } = await request(token, 'POST', '/plans', { cluster, verb: 'switchover' })
-    return json['plan']?.canApply === true && String(json['plan'].id)
+    return json.plan?.canApply === true && json.plan.id
   })
 
 async function prepare(name: string): Promise<Subject> {
@@ -90,7 +98,7 @@ async function prepare(name: string): Promise<Subject> {
   )
   const silence = { cluster: name, for: '1h', reason: 'patching', rule: 'replication-lag' }
   const { json } = await request(tokens.unlimited, 'POST', '/silences', silence)
-  const [alerts = '', silences] = [incident.alertIds[0], String(json['silence'].id)]
+  const [alerts = '', silences] = [incident.alertIds[0], json.silence?.id ?? '']
   return { name, clusterId, ids: { incidents: incident.id, alerts, silences, plans: id, operations: id } }
 }
 
@@ -154,7 +162,10 @@ describe.each(ROUTES.map((route) => [route.method, route.path, route] as const))
     const { status, json, text } = await send(method === 'GET' ? tokens.unlimited : tokens.operator, route, shown)
     // The subject's plan has run to its end.
     if (method === 'POST' && /^\/operations|approve$/.test(pattern))
-      expect([status, Object.keys(json['error'])]).toEqual([expect.toBeOneOf([404, 409]), ['code', 'message', 'hint']])
+      expect([status, Object.keys(json.error ?? {})]).toEqual([
+        expect.toBeOneOf([404, 409]),
+        ['code', 'message', 'hint'],
+      ])
     else
       expect([status, v.safeParse(responseSchemaOf(route), json).issues], text).toEqual([
         route.status ?? 200,
@@ -197,8 +208,8 @@ it('lets nobody who is limited to clusters silence all of them', async () => {
 it('serves its OpenAPI document to those with a token', async () => {
   expect((await request(null, 'GET', '/openapi.json')).status).toBe(401)
   const { json } = await request(tokens.viewer, 'GET', '/openapi.json')
-  expect(json['servers']).toEqual([{ url: `${server.url}api/v1` }])
-  for (const { method, path: pattern } of ROUTES) expect(json['paths'][pattern]).toHaveProperty(method.toLowerCase())
+  expect(json.servers).toEqual([{ url: `${server.url}api/v1` }])
+  for (const { method, path: pattern } of ROUTES) expect(json.paths?.[pattern]).toHaveProperty(method.toLowerCase())
 })
 
 it('lets only a second person approve a plan', async () => {
@@ -290,7 +301,7 @@ it('is backed up while it runs, and restored with its history, tokens and audit 
   expect(await run('backup', file, '--data', data)).toMatchObject({ code: 0 })
   expect(await runHere('restore', file, '--data', data)).toMatchObject({ code: 6 })
   expect((await runHere('restore', file, '--data', copy)).stdout).toContain(`${NAME} lacks its members' data`)
-  expect(JSON.stringify(await runHere('incidents', '--data', copy))).toContain(shown.ids['incidents'])
-  expect((await runHere('token', 'list', '--data', copy)).stdout).toContain('ann')
+  expect((await run('incidents', '--data', copy)).stdout).toContain(shown.ids['incidents'])
+  expect((await run('token', 'list', '--data', copy)).stdout).toContain('ann')
   expect(await runHere('audit', 'verify', '--data', copy)).toMatchObject({ code: 0 })
 })

@@ -55,7 +55,7 @@ type Parsed<Entries extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchem
 
 /** Infers the types of the handler's input from the schemas. */
 export const route = <Query extends v.ObjectEntries, Body extends v.ObjectEntries>(each: Route<Query, Body>): Route =>
-  each as Route
+  each
 
 export const described = <Schema extends v.GenericSchema>(schema: Schema, text: string) =>
   v.pipe(schema, v.description(text))

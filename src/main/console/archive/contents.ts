@@ -4,7 +4,7 @@ import path from 'node:path'
 import * as v from 'valibot'
 import { errorCode } from '../data-directory'
 import { DOCUMENTS, HISTORY_FILE, LEGACY_RECORDS_FILE, MARKER_FILE } from '../data-directory/format'
-import { readAll, type ArchiveEntry } from './archive'
+import { readAll, type ArchiveEntry } from './tar'
 
 /** The first entry of a backup. */
 export const MANIFEST_FILE = 'quorate-backup.json'

@@ -8,7 +8,7 @@ import { checkNativeModule } from './database'
 const ALL_PAGES = 0x7fff_ffff
 
 /** Throws on failure. */
-export async function copyOnline(from: string, to: string, nativeBinding: string | null): Promise<void> {
+export async function snapshotHistory(from: string, to: string, nativeBinding: string | null): Promise<void> {
   const loaded = checkNativeModule(nativeBinding)
   if (!loaded.ok) throw new Error(loaded.error.message)
   const db = new Database(from, { readonly: true, ...(nativeBinding !== null && { nativeBinding }) })

@@ -1,8 +1,8 @@
 /** `quorate backup` and `quorate restore`. */
 import path from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
-import { createBackup, restoreBackup, type Restored } from '../console/backup'
-import { copyOnline } from '../console/history/online-copy'
+import { createBackup, restoreBackup, type Restored } from '../console/archive'
+import { snapshotHistory } from '../console/history/snapshot'
 import { readClusterFiles } from '../console/managed/cluster-file'
 import { nativeBinding } from '../installed'
 import { EXIT } from './exit-codes'
@@ -44,7 +44,7 @@ export const backupCommand = (options: BackupCommandOptions, stop: () => AbortSi
       const backup = await createBackup(data, to, {
         version: options.version,
         nowMs: Date.now(),
-        copyHistory: (from, copy) => copyOnline(from, copy, nativeBinding()),
+        copyHistory: (from, copy) => snapshotHistory(from, copy, nativeBinding()),
         signal: stop(),
       })
       if (!backup.ok) return finish(failed(backup.error))

@@ -4,7 +4,7 @@ import path from 'node:path'
 import { fail, ok, type Result } from '../../../core/base'
 import { errorCode, flushDirectory, HISTORY_FILE, writeDurably } from '../data-directory'
 import { checkFormat } from '../data-directory/format'
-import { InvalidArchive, readArchive, writeArchive } from './archive'
+import { InvalidArchive, readArchive, writeArchive } from './tar'
 import { MANIFEST_FILE, readManifest, stampFiles, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
 

@@ -5,7 +5,7 @@ import path from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { acquireLock } from '../data-directory/lock'
-import { writeArchive } from './archive'
+import { writeArchive } from './tar'
 import { MANIFEST_FILE } from './contents'
 import { createBackup, restoreBackup } from '.'
 

@@ -6,7 +6,7 @@ import { fail, ok, type Result } from '../../../core/base'
 import { flushDirectory, HISTORY_FILE, writeDurably } from '../data-directory'
 import { checkFormat, FORMAT } from '../data-directory/format'
 import { acquireLock } from '../data-directory/lock'
-import { InvalidArchive, readArchive, type ArchiveEntry } from './archive'
+import { InvalidArchive, readArchive, type ArchiveEntry } from './tar'
 import { isBackedUp, MANAGED, OPERATIONS, readManifest, TOP_FILES, type Manifest } from './contents'
 import { diskFailure } from './disk-failure'
 
