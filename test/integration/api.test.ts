@@ -244,6 +244,8 @@ describe('--server', () => {
     ['operations'],
     ['token', 'list'],
     ['audit'],
+    ['approve'],
+    ['config', 'export'],
     ['audit', 'verify'],
     ['status', 'none'],
   ])('%s %s %s gives what it gives locally', async (...argv) => {

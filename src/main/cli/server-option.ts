@@ -17,6 +17,7 @@ const REMOTE_COMMANDS = [
   'cluster',
   'audit',
   'token',
+  'config',
 ]
 /** They refer to this machine's SSH set-up. */
 const LOCAL_OPTIONS = ['--ssh-config', '--accept-new', '--allow-commands', '--node-file']
