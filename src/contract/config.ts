@@ -7,6 +7,8 @@ export interface ExportedConfig {
   readonly text: string
   /** The environment variables that stand for secrets whose source is unknown. They must be set before a start. */
   readonly variables: readonly string[]
+  /** The files that must be created beside it, for the secrets of receivers. */
+  readonly files: readonly string[]
 }
 
 export const configContract = {

@@ -51,8 +51,9 @@ export function configCommand(dataDirectory: string, environment: NodeJS.Process
           await withHistory(command, async ({ client, warn }) => {
             const exported = await client.call('config.export', {})
             if (!exported.ok) return exported
-            const { text, variables } = exported.value
+            const { text, variables, files } = exported.value
             if (variables.length > 0) warn(`Secrets are not exported. Set ${variables.join(', ')}.`)
+            if (files.length > 0) warn(`Secrets are not exported. Create ${files.join(', ')} beside the file.`)
             return ok(printed(text, EXIT.ok, exported.value))
           }),
         ),

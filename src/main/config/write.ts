@@ -1,6 +1,7 @@
 /** Writes a configuration file. */
 import path from 'node:path'
 import { stringify } from 'yaml'
+import type { ExportedConfig } from '../../contract/config'
 import { isMapping } from './keys'
 
 export type Mapping = Readonly<Record<string, unknown>>
@@ -39,11 +40,18 @@ export const compact = (mapping: Mapping): Mapping =>
     ),
   )
 
-export function writeConfig(sections: Mapping, { names }: Variables): string {
+export const relativeFilesIn = (value: unknown): string[] =>
+  Object.entries(typeof value === 'object' && value !== null ? value : {}).flatMap(([key, each]) =>
+    typeof each === 'string' && key.endsWith('File') && !path.isAbsolute(each) ? [each] : relativeFilesIn(each),
+  )
+
+export function writeConfig(sections: Mapping, { variables, files }: Omit<ExportedConfig, 'text'>): string {
+  const listed = (heading: string, names: readonly string[]): string[] =>
+    names.length === 0 ? [] : [heading, ...names.map((name) => `  ${name}`)]
   const header = [
     'For: quorate serve --config FILE',
-    ...(names.size > 0 ? ['Set these environment variables, or replace each key ending in Env by its File:'] : []),
-    ...Array.from(names, (name) => `  ${name}`),
+    ...listed('Set these environment variables, or replace each key ending in Env by its File:', variables),
+    ...listed('Create these files beside this one, each with its secret:', files),
   ]
   const body = stringify(compact(sections), { lineWidth: 0, aliasDuplicateObjects: false })
   return header.map((line) => `# ${line}\n`).join('') + body

@@ -242,7 +242,7 @@ export class ConsoleService {
       onPlanned: (clusterId) => this.live.markPlannedChange(clusterId),
       hosts: (clusterId) => this.usedHosts.statusesFor(clusterId),
       cluster: (clusterId) => this.registry.get(clusterId),
-      detached: (clusterId) => this.registry.detached().find(({ id }) => id === clusterId),
+      detached: this.registry.former,
     })
     this.recorder.health.onChange(() => this.badge.refresh())
     this.live = createLive({
@@ -601,7 +601,7 @@ export class ConsoleService {
     return createGuard({
       cluster: registry.get,
       clusters: () => [...registry.list(), ...registry.detached()],
-      nameOf: (clusterId) => (registry.get(clusterId) ?? registry.detached().find(({ id }) => id === clusterId))?.name,
+      nameOf: (clusterId) => (registry.get(clusterId) ?? registry.former(clusterId))?.name,
       dependencyOf: (clusterId) => this.dependencies.dependencyOf(clusterId),
       clusterOfPlan: (id) => this.operations.clusterOf(id) ?? approvals.get(id)?.clusterId ?? null,
       clusterOfSilence: (silenceId) =>
@@ -802,7 +802,13 @@ export class ConsoleService {
       ...accessHandlers,
       ...this.tokens.handlers,
       ...this.audit.handlers,
-      ...configHandlers(() => ({ config: this.config, registry, document: this.document, settings: settings.get() })),
+      ...configHandlers(() => ({
+        config: this.config,
+        registry,
+        document: this.document,
+        settings: settings.get(),
+        receivers: recorder.receivers.handlers['receivers.list']().value,
+      })),
       ...recorder.handlers,
       'health.rules': (scope) => {
         const [rules, { clusterId }] = [recorder.health.handlers['health.rules'](scope), scope]

@@ -2,11 +2,13 @@
 import path from 'node:path'
 import * as v from 'valibot'
 import type { ExportedConfig } from '../../../contract/config'
+import type { Receiver } from '../../../contract/receivers'
 import { SETTINGS_DEFAULTS, type Settings } from '../../../contract/system'
 import { formatExactly, UNIT_MS } from '../../../core/base'
 import type { Config } from '../../config'
 import { isMapping } from '../../config/keys'
-import { compact, Variables, withAbsolutePaths, writeConfig, type Mapping } from '../../config/write'
+import { exportReceivers } from '../../config/receivers'
+import { compact, relativeFilesIn, Variables, withAbsolutePaths, writeConfig, type Mapping } from '../../config/write'
 import { canariesSchema } from '../canary'
 import type { OpenDocument } from '../data-directory'
 import { dependenciesSchema } from '../dependencies'
@@ -23,6 +25,7 @@ export interface ExportSources {
   readonly registry: Pick<Registry, 'list' | 'recordOf' | 'zonesOf'>
   readonly document: OpenDocument
   readonly settings: Settings
+  readonly receivers: readonly Receiver[]
 }
 
 const mappingsIn = (list: unknown): Mapping[] => (Array.isArray(list) ? list.filter(isMapping) : [])
@@ -69,12 +72,22 @@ function withoutSecretUrl(entries: Mapping, owner: string, variables: Variables)
     : entries
 }
 
+/** Leaves out the receivers of a managed cluster, like that cluster. */
+function storedReceivers({ registry, receivers }: ExportSources): ReturnType<typeof exportReceivers> {
+  const names = new Map(registry.list().flatMap(({ id, name, isManaged }) => (isManaged ? [] : [[id, name] as const])))
+  return exportReceivers(
+    receivers.filter(({ isDeclared, clusterId }) => !isDeclared && (clusterId === null || names.has(clusterId))),
+    (clusterId) => names.get(clusterId) ?? clusterId,
+  )
+}
+
 export function exportConfig(sources: ExportSources): ExportedConfig {
   const { config, document, settings } = sources
   const variables = new Variables()
   const written = (config ? withAbsolutePaths(config.written, path.dirname(config.file)) : {}) as Mapping
   const { clusters, rules, receivers, heartbeat } = written
   const storedRules = document('alert-rules.json', v.array(entrySchema), []).get()
+  const stored = storedReceivers(sources)
   const sections = {
     ...written,
     settings: exportSettings(settings),
@@ -86,8 +99,12 @@ export function exportConfig(sources: ExportSources): ExportedConfig {
       ...exportRules(storedRules.filter(({ clusterId }) => clusterId === null)),
       ...(isMapping(rules) && rules),
     },
-    receivers: mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),
-    heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : null,
+    receivers: [
+      ...mappingsIn(receivers).map((each) => withoutSecretUrl(each, String(each['name']), variables)),
+      ...(stored.receivers ?? []),
+    ],
+    heartbeat: isMapping(heartbeat) ? withoutSecretUrl(heartbeat, 'heartbeat', variables) : stored.heartbeat,
   }
-  return { text: writeConfig(sections, variables), variables: [...variables.names] }
+  const missing = { variables: [...variables.names], files: relativeFilesIn(stored) }
+  return { text: writeConfig(sections, missing), ...missing }
 }

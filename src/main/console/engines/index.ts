@@ -77,6 +77,8 @@ export class Engines {
   readonly #attached = new Map<string, Attachment>()
   /** By id: what each cluster of the configuration file was last connected with. */
   #declared: ReadonlyMap<string, unknown> = new Map()
+  /** Their first poll is scheduled. A start requests several rounds at once, which would only multiply the load. */
+  readonly #awaitingFirstPoll = new WeakSet<Attachment>()
   #isClosed = false
   #attaching: Promise<void> = Promise.resolve()
   readonly #pendingSecrets: PendingSecrets
@@ -254,6 +256,7 @@ export class Engines {
         onExpected(info.id, this.#attached.get(info.id)?.observed.expected ?? [])
         if (isNew) onAttached(info)
       }
+      for (const attached of opened.values()) this.#awaitingFirstPoll.add(attached)
       this.#poll([...opened.values()], opened.size * FIRST_POLL_SLOT_MS)
       if (uncovered.length > 0) void this.resume()
     }
@@ -308,20 +311,25 @@ export class Engines {
    * time.
    */
   pollAll(withinMs = this.#attached.size * FIRST_POLL_SLOT_MS): void {
-    this.#poll([...this.#attached.values()], withinMs)
+    this.#poll(
+      [...this.#attached.values()].filter((each) => !this.#awaitingFirstPoll.has(each)),
+      withinMs,
+    )
   }
 
   #poll(clusters: readonly Attachment[], withinMs: number): void {
     const due = clusters
       .filter((attached) => attached.tryStartRound())
       .sort((one, other) => one.engine.id.localeCompare(other.engine.id))
-    runStaggered(due, withinMs, ({ info }) =>
-      this.observeAll(info.id).catch((error: unknown) => {
+    runStaggered(due, withinMs, (attached) => {
+      const { info } = attached
+      this.#awaitingFirstPoll.delete(attached)
+      return this.observeAll(info.id).catch((error: unknown) => {
         this.#ports.log.error(
           `Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`,
         )
-      }),
-    )
+      })
+    })
   }
 
   close(): void {

@@ -17,19 +17,22 @@ export type RememberedCluster = v.InferOutput<typeof declaredSchema>[number]
 
 const remembered = (cluster: StoredCluster): RememberedCluster => v.parse(declaredSchema.item, cluster)
 
+const byId = <Entry extends { readonly id: string }>(entries: readonly Entry[]): Map<string, Entry> =>
+  new Map(entries.map((each) => [each.id, each]))
+
 export class DeclaredClusters {
   readonly #document: RegistryDocument<RememberedCluster[]>
   readonly #onLabelChange: () => void
   #current = new Map<string, StoredCluster>()
   /** Declared earlier, oldest first. Their history is retained. */
-  #former: readonly RememberedCluster[]
+  #former: Map<string, RememberedCluster>
   #timer: NodeJS.Timeout | undefined
   #hasNewLabel = false
 
   constructor(document: RegistryDocument<RememberedCluster[]>, onLabelChange: () => void) {
     this.#document = document
     this.#onLabelChange = onLabelChange
-    this.#former = document.get()
+    this.#former = byId(document.get())
   }
 
   /** By id, in the file's order. A new map after each `replace`. */
@@ -37,20 +40,20 @@ export class DeclaredClusters {
     return this.#current
   }
 
-  get former(): readonly RememberedCluster[] {
+  get former(): ReadonlyMap<string, RememberedCluster> {
     return this.#former
   }
 
   get all(): RememberedCluster[] {
-    return [...this.#former, ...Array.from(this.#current.values(), remembered)]
+    return [...this.#former.values(), ...Array.from(this.#current.values(), remembered)]
   }
 
   replace(clusters: readonly StoredCluster[]): void {
-    const next = new Map(clusters.map((each) => [each.id, each]))
+    const next = byId(clusters)
     // Without its record, a cluster that is declared again is discovered anew, as one that was rebuilt must be.
-    this.#former = this.all
-      .flatMap(({ record: _record, ...each }) => (next.has(each.id) ? [] : [each]))
-      .slice(-FORMER_MAX)
+    this.#former = byId(
+      this.all.flatMap(({ record: _record, ...each }) => (next.has(each.id) ? [] : [each])).slice(-FORMER_MAX),
+    )
     this.#current = next
     this.#saveSoon()
   }
@@ -62,9 +65,7 @@ export class DeclaredClusters {
   }
 
   forget(clusterId: string): void {
-    if (!this.#former.some((each) => each.id === clusterId)) return
-    this.#former = this.#former.filter((each) => each.id !== clusterId)
-    this.#saveSoon()
+    if (this.#former.delete(clusterId)) this.#saveSoon()
   }
 
   /** A write that fails is repeated with the next change. Until then, only a restart would have to discover again. */

@@ -89,12 +89,15 @@ export function createRegistry(
     /** Also lists the clusters that were once declared. */
     detached: (): Detached[] => [
       ...detached(),
-      ...declared.former.flatMap(({ record: _record, ...each }) =>
+      ...[...declared.former.values()].flatMap(({ record: _record, ...each }) =>
         find(each.id) || detachedDocument.get().some(({ id }) => id === each.id)
           ? []
           : [{ ...each, critical: false, group: null, identity: UNKNOWN_IDENTITY }],
       ),
     ],
+    /** Returns what is known of a cluster that is no longer listed. */
+    former: (id: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined =>
+      declared.former.get(id) ?? detachedDocument.get().find((each) => each.id === id),
     known: () => ({ stored: storedClusters(), declared: declared.all }),
     /** Replaces the clusters of the configuration file. One with the id of a stored cluster hides that. */
     declare: (clusters: readonly StoredCluster[]): void => {
